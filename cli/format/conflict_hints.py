@@ -9,15 +9,15 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 
 from pyvcs.cli.format.text import FIX_UPSTREAM, is_host
+from pyvcs.conflicts.markers.removed_markers import edited_conflicts, keeps_old_side, last_marked
 from pyvcs.conflicts.open_conflicts import command_to_resolve
-from pyvcs.conflicts.our_side import our_sides
-from pyvcs.conflicts.removed_markers import edited_conflicts, keeps_old_side, last_marked
+from pyvcs.conflicts.ours.our_side import our_sides
 from pyvcs.conflicts.returned_files import returned_files
 from pyvcs.merge.conflicts.conflict import OpenConflict
+from pyvcs.path_text import path_argument
 from pyvcs.replica import Replica
 from pyvcs.state.watcher import read_watcher
 from pyvcs.worktree.marked_files import file_has_markers
-from pyvcs.worktree.path_text import path_argument
 
 _MERGE = "run `pyvcs merge` to get markers, edit until they are gone, and commit"
 _EDIT = "edit the file until its markers are gone, and commit"
@@ -155,7 +155,7 @@ def _steps_in_editor(
 def _markable_paths(replica: Replica, conflicts: Collection[OpenConflict]) -> set[bytes]:
     """Return the files into which `pyvcs merge` would write markers."""
     # This import loads the merge engine.
-    from pyvcs.conflicts.local_markers import markable_paths, paths_to_mark
+    from pyvcs.conflicts.markers.local_markers import markable_paths, paths_to_mark
 
     if replica.refs.position.branch is None:
         return set()
@@ -172,7 +172,7 @@ def _how_to_edit(replica: Replica, conflicts: Collection[OpenConflict]) -> str |
 
 
 def _command_to_take_a_side(replica: Replica, conflicts: Collection[OpenConflict]) -> str:
-    from pyvcs.conflicts.resolutions import missing_sides
+    from pyvcs.conflicts.resolutions.plan_resolutions import missing_sides
 
     ours = dict(zip(conflicts, our_sides(replica, conflicts), strict=True))
     if missing_sides(ours, "theirs"):

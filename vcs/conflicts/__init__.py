@@ -11,14 +11,13 @@ The first three types belong to `pyvcs.merge`. messages.py turns a conflict into
 counters.py finds the conflicts in which a suggestion could lose an increment, by the rules that
 file_rules.py reads.
 
-To resolve conflicts, `plan_resolutions` in resolutions.py applies `Resolutions` to `PlannedFiles`.
-The commands in operations/resolve/ then write or commit these files. local_markers.py puts markers
-into working files, and removed_markers.py finds those that you have edited away. stop.py and
-unfinished_merge.py tell a sync which conflicts wait for you. For hints, returned_files.py finds
-ignored files that came back, and left_behind.py new files in a folder that has moved.
+The other parts, in the order in which a person meets them:
 
-Why doesn't a conflict file say which side is ours? Every replica must compute the same merge
-commit, and "ours" differs between them. The file on the disk can't tell either, because after the
-merge it may show the other side. So note_sides.py notes our side when a conflict arrives, and
-our_side.py looks it up. worktree/conflict_notes.py stores these notes, which are never synced.
+    stop.py         a sync stops at a conflict, before it reaches your files
+    ours/           it arrives, and pyvcs notes which side is yours
+    markers/        your file gets markers, and you edit them away
+    resolutions/    or you take a side, and pyvcs plans the new files
+
+checks/ warns of merges that have no conflict, but look wrong. returned_files.py finds the conflicts
+that mean that an ignored file came back.
 """

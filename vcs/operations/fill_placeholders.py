@@ -9,7 +9,7 @@ from pyvcs.objects.store.tree_files import File
 from pyvcs.queries.placeholders import committed_placeholders
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import oid_of_file
-from pyvcs.worktree.replace_files import FileWriter, Replacement
+from pyvcs.worktree.update.replace_files import FileWriter, Replacement
 
 
 def fill_placeholders(replica: Replica, blobs: Iterable[Oid]) -> list[bytes]:

@@ -17,9 +17,10 @@ from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.paths import path_prefixes
 from pyvcs.objects.store.tree_files import File, commit_differences
-from pyvcs.operations.follow import FollowResult
+from pyvcs.operations.follow.update_worktree import FollowResult
 from pyvcs.operations.heads import with_heads
 from pyvcs.operations.retry import retry_if_file_changes
+from pyvcs.path_text import in_quotes, some_of
 from pyvcs.queries.log import last_commit_with
 from pyvcs.queries.revision import previous_branch
 from pyvcs.queries.taken_changes import taken_changes
@@ -29,9 +30,8 @@ from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction
 from pyvcs.worktree.held_files import base_file
-from pyvcs.worktree.ignore import committed_ignore
-from pyvcs.worktree.path_text import in_quotes, some_of
-from pyvcs.worktree.plan_update import UpdatePlan
+from pyvcs.worktree.ignore.rules import committed_ignore
+from pyvcs.worktree.update.plan_update import UpdatePlan
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,11 +8,11 @@ from pyvcs.errors import ContentAbsent
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.placeholder import PLACEHOLDER_BYTES, parse_placeholder
 from pyvcs.objects.store.tree_files import File
+from pyvcs.path_text import in_quotes, path_argument, some_of
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.refs.erasures import evicted_blobs, listed_blobs
 from pyvcs.refs.ref import ERASED_BRANCH
 from pyvcs.replica import Replica
-from pyvcs.worktree.path_text import in_quotes, path_argument, some_of
 
 
 def find_placeholders(replica: Replica, scan: WorktreeScan | None = None) -> list[bytes]:

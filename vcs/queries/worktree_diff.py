@@ -13,7 +13,7 @@ from pyvcs.queries.taken_changes import taken_changes
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import changes
-from pyvcs.worktree.kept_ignored import KeptIgnored
+from pyvcs.worktree.ignore.kept_ignored import KeptIgnored
 
 
 def diff(

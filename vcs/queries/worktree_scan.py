@@ -7,10 +7,10 @@ from collections.abc import Collection
 from pyvcs.errors import PathUnknown, PyvcsError, WouldOverwrite
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.paths import is_within
+from pyvcs.path_text import in_quotes
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import changes
-from pyvcs.worktree.kept_ignored import KeptIgnored
-from pyvcs.worktree.path_text import in_quotes
+from pyvcs.worktree.ignore.kept_ignored import KeptIgnored
 
 
 class WorktreeScan:

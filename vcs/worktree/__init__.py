@@ -1,29 +1,17 @@
-"""The working tree: its files, their changes, and checkouts.
+"""The working tree. The modules here read it, and only update/ writes to it.
 
-For reading, start with changes.py. It compares a `Worktree` (files.py) with the `StatCache`, and
-reports each difference as a `ChangedFile`. ignore.py decides which new files count, also by git's
-rules (git_excludes.py). queries/taken_changes.py then decides which changes a commit takes:
+Start with changes.py, which reports each difference from the commit as a `ChangedFile`.
 
-    skipped.py           a `SkipReason` for each other path, and what to tell a person
+    what is on the disk     files.py (`Worktree`), and disk.py for what it can't store
+    what was checked out    stat_cache.py, which stat_scan.py compares with the disk;
+                            the exceptions are in held_files.py and repeated_folders.py
+    what pyvcs has marked   marked_files.py tells our markers from your edits, by conflict_notes.py
+    what must not change    obstacles.py, such as an open database
+
+queries/taken_changes.py then decides which of the changes a commit takes. It asks these:
+
+    ignore/              the ignore rules, and the record of what commits have left out
     unwanted_files.py    new files that are secrets, or too large for the watcher
     local_deletions.py   deletions that only this machine ignores
-    kept_ignored.py      the record of what was left out, so that it stays out
-
-For writing, start with update.py. A command gets a plan from `replica.planner`, and passes it to
-`Transaction.commit`, as operations/follow.py does for a sync. An update takes these steps:
-
-    plan      plan_update.py     an `UpdatePlan`; a checkout has a `CheckoutPlan` (plan_checkout.py)
-    stage     replace_files.py   `FileWriter` writes the new files to temporary paths
-    record    journal.py         the `Journal` lists the old and the new files
-    replace   replace_files.py   each file is renamed, if the old one is as the plan found it
-    recover   roll_back.py       after an error or a crash, the old files come back
-
-merge_edit.py and conflicting_edits.py carry uncommitted edits over to the new commit. A file with
-an `Obstacle`, such as an open database, can stay on its old commit: see held_files.py.
-marked_files.py tells the conflict markers that pyvcs wrote from your edits. If an update removes
-an ignore rule, kept_ignored.py keeps its files out of commits.
-
-Why not just write the files of the new commit? An editor may save one of them meanwhile, and that
-edit would be lost. After a crash halfway, the new files would look like your own edits. And a
-commit may have names that this disk can't tell apart, such as `a.txt` and `A.txt`: see disk.py.
+    skipped.py           a `SkipReason` for each path that stays out, and what to tell a person
 """

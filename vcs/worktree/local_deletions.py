@@ -12,8 +12,8 @@ from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.paths import is_within, path_prefixes
 from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.files import Worktree
-from pyvcs.worktree.ignore import Ignore, worktree_ignore
-from pyvcs.worktree.kept_ignored import KeptIgnored
+from pyvcs.worktree.ignore.kept_ignored import KeptIgnored
+from pyvcs.worktree.ignore.rules import Ignore, worktree_ignore
 
 
 def is_ignored_only_here(path: bytes, kept: KeptIgnored, *, here: Ignore, shared: Ignore) -> bool:

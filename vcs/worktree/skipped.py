@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from enum import Enum
 from typing import TypeAlias
 
-from pyvcs.worktree.path_text import path_argument, path_text, some_of
+from pyvcs.path_text import path_argument, path_text, some_of
 
 _MAX_NAMES = 5
 

@@ -10,7 +10,7 @@ from typing import Any, Literal
 import pytest
 
 from pyvcs.conflicts.open_conflicts import open_conflicts
-from pyvcs.conflicts.our_side import our_sides
+from pyvcs.conflicts.ours.our_side import our_sides
 from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone

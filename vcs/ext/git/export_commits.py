@@ -18,8 +18,8 @@ from pyvcs.ext.git.run_git import GitRepository
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import files_of
+from pyvcs.path_text import in_quotes
 from pyvcs.replica import Replica
-from pyvcs.worktree.path_text import in_quotes
 
 
 @contextmanager

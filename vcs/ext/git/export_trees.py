@@ -28,7 +28,7 @@ from pyvcs.objects.partial_decode import MAX_PIECES, entries_from, entry_of, tre
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.placeholder import check_has_content, real_content
 from pyvcs.objects.tree import TreeEntry
-from pyvcs.worktree.path_text import in_quotes
+from pyvcs.path_text import in_quotes
 
 _OCTAL = re.compile(rb"[0-7]+")
 

@@ -19,7 +19,7 @@ from watchdog.observers import Observer
 from pyvcs.ext.watch.mounts import Mount, mounts_of
 from pyvcs.replica import Replica
 from pyvcs.state.location import RepositoryLocation
-from pyvcs.worktree.ignore import local_excludes
+from pyvcs.worktree.ignore.rules import local_excludes
 
 MAX_SCAN_AGE_MS = 60 * 1000
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from pyvcs.errors import Refused
 from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.operations.status import status
+from pyvcs.path_text import path_text, some_of
 from pyvcs.queries.vanished_content import vanished_content
 from pyvcs.replica import Replica
-from pyvcs.worktree.path_text import path_text, some_of
 
 
 def check_local_work(replica: Replica) -> list[str]:

@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.remote_tracking import tag_targets
+from pyvcs.path_text import some_of
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 from pyvcs.sync.report import ExchangeResult, FetchResult, SyncOptions, moved_branches
@@ -29,7 +30,6 @@ from pyvcs.sync.transfer.send import largest_file_advice
 from pyvcs.sync.transfer.stubs import dropped_files, paths_with_content
 from pyvcs.sync.transfer.withhold import sendable_refs, withheld_branches
 from pyvcs.worktree.disk import is_out_of_space
-from pyvcs.worktree.path_text import some_of
 
 _REPACK = "run `pyvcs sync --repack` in a repository that has all commits"
 

@@ -1,0 +1,146 @@
+"""Check the result of a merge or a pick. Failed checks are warnings, and are never stored."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import cache
+
+from pyvcs.conflicts.checks.left_behind import files_left_behind
+from pyvcs.conflicts.open_conflicts import conflicts_without_pointers
+from pyvcs.errors import Refused
+from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
+from pyvcs.merge.file_format import REFRESH, is_lock_file
+from pyvcs.merge.merged_file import FileConflict
+from pyvcs.merge.suggestions.checks import failed_checks, has_checks
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.paths import base_name
+from pyvcs.objects.store.object_store import ObjectReader
+from pyvcs.objects.store.tree_files import File, content_at, differences, file_at, merged_files
+from pyvcs.path_text import in_quotes, path_text, printable, some_of
+from pyvcs.queries.renames import renames_among
+from pyvcs.replica import Replica
+from pyvcs.worktree.update.plan_checkout import CheckoutPlan
+
+
+def check_merge(
+    replica: Replica, merge: Oid, *, result: Oid | None = None, branch: str | None = None
+) -> list[bytes]:
+    """Run `check_result` for a commit, if it is a merge.
+
+    `result` is a later commit whose files count instead, because it accepted suggestions.
+    """
+    store = replica.store
+    parents = store.commit(merge).parents
+    if len(parents) < 2:
+        return []
+    bases = replica.history.merge_bases(parents[:1], parents[1:])
+    base = store.commit(bases[0]).tree if bases else None
+    sides = [store.commit(parent).tree for parent in parents]
+    return check_result(replica, store, result or merge, base=base, sides=sides, branch=branch)
+
+
+def check_result(
+    replica: Replica,
+    objects: ObjectReader,
+    commit: Oid,
+    *,
+    base: Oid | None,
+    sides: Sequence[Oid],
+    branch: str | None = None,
+) -> list[bytes]:
+    """Warn of the checks that a commit fails, and return the files with faulty contents.
+
+    `base` and `sides` are the trees in `objects` that it was merged from. The warnings name
+    `branch` if it is not the current one.
+    """
+    where = "" if branch in (None, replica.refs.position.branch) else f" (on {branch})"
+    tree = objects.commit(commit).tree
+    try:
+        faults = dict(_faulty_files(replica, objects, commit, base=base, sides=sides))
+        left_behind = files_left_behind(objects, tree, base=base, sides=sides) if base else {}
+    except Refused as error:  # The merge is done, so too many folders must not fail the command.
+        replica.warn(f"the merge was not checked{where}: {error}")
+        return []
+    for path, failed in faults.items():
+        replica.warn(f"failed check{where}: {_describe(path, failed)}")
+    for folder, paths in left_behind.items():
+        names = some_of([in_quotes(path) for path in paths])
+        replica.warn(
+            f"the merge{where} left {names} in {in_quotes(folder)}, whose other files have moved"
+            " away. Move what belongs with them, and commit"
+        )
+    return list(faults)
+
+
+def check_edits(replica: Replica, checkout: CheckoutPlan) -> None:
+    """Warn of the checks that uncommitted edits fail, after a checkout has merged them."""
+    objects = checkout.overlay
+
+    def committed(commit: Oid | None, path: bytes) -> bytes | None:
+        return content_at(objects, objects.commit(commit).tree, path) if commit else None
+
+    def content(file: File | None) -> bytes | None:
+        return None if file is None or objects.is_stub(file.oid) else objects.blob(file.oid)
+
+    in_conflict = {subject_of(path) for path in checkout.merged_edits if parse_conflict_name(path)}
+    for path in filter(has_checks, sorted(checkout.merged_edits.keys() - in_conflict)):
+        ours, merged = map(content, checkout.merged_edits[path])
+        theirs = committed(checkout.commit, path)
+        if ours is None or theirs is None or merged is None:
+            continue
+        base = committed(checkout.cache.commit, path)
+        if failed := failed_checks(path, merged, base=base, sides=[ours, theirs]):
+            replica.warn(f"failed check: {_describe(path, failed)}")
+
+
+def _faulty_files(
+    replica: Replica, objects: ObjectReader, commit: Oid, *, base: Oid | None, sides: Sequence[Oid]
+) -> Iterator[tuple[bytes, Sequence[FileConflict]]]:
+    """Yield each file that fails checks, with these checks. Skips files in conflict."""
+    tree = objects.commit(commit).tree
+    paths = set(merged_files(objects, tree, sides, has_checks))
+    if not paths:
+        return
+    in_conflict = {conflict.path for conflict in conflicts_without_pointers(replica, commit)}
+    renames_since = cache(lambda old: renames_among(objects, differences(objects, old, tree)))
+
+    def version_in(old_tree: Oid, path: bytes) -> bytes | None:
+        if not file_at(objects, old_tree, path):
+            path = renames_since(old_tree).get(path, path)
+        return content_at(objects, old_tree, path)
+
+    for path in sorted(paths - in_conflict):
+        merged = content_at(objects, tree, path)
+        versions = [text for side in sides if (text := version_in(side, path)) is not None]
+        if merged is None or len(versions) < 2:
+            continue
+        original = version_in(base, path) if base else None
+        if failed := failed_checks(path, merged, base=original, sides=versions):
+            yield path, failed
+
+
+def _describe(path: bytes, failed: Sequence[FileConflict]) -> str:
+    reasons = [printable(check.reason) for check in failed if check.reason]
+    return f"{path_text(path)}: {some_of(reasons)}. {_advice(path)}"
+
+
+def _advice(path: bytes) -> str:
+    if command := REFRESH.get(base_name(path)):
+        return f"Take either side of the file, run `{command}`, and commit"
+    return "The file has the changes of both sides, without markers: correct it, and commit"
+
+
+def merged_lock_files(replica: Replica, merge: Oid) -> list[bytes]:
+    """Return the lock files that differ from all sides of a merge commit, sorted.
+
+    Only their package manager knows which packages are still needed, so let it update them.
+    """
+    store = replica.store
+    commit = store.commit(merge)
+    sides = [store.commit(parent).tree for parent in commit.parents]
+    if len(sides) < 2:
+        return []
+    try:
+        return sorted(merged_files(store, commit.tree, sides, is_lock_file))
+    except Refused:
+        return []  # The merge is done, and `check_result` warns that it has too many folders.

@@ -1,0 +1,273 @@
+"""Note which side of a conflict is ours, when it comes into the working tree.
+
+Idea.        Ours is the side that our file had just before. A side can also be in no file, if it
+             contains merged changes. Then only our own merge or pick can tell: it knows the two
+             commits that it combined, and each side names the commit that wrote it.
+Invariant.   A side is judged once, since afterwards the file may merely show it. In doubt, and
+             after an error or a crash, no side is ours.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from contextlib import suppress
+from dataclasses import replace
+from functools import cached_property
+from typing import TYPE_CHECKING
+
+from pyvcs.conflicts.ours.our_files import OurFiles
+from pyvcs.conflicts.ours.our_side import keys_of_our_sides, side_keys
+from pyvcs.conflicts.ours.uncommitted_side import is_own_edit
+from pyvcs.errors import DECODE_ERRORS, PyvcsError
+from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, ConflictSide, Origin
+from pyvcs.merge.conflicts.names import subject_of
+from pyvcs.merge.display.side_in_file import Match
+from pyvcs.merge.result import ConflictKind
+from pyvcs.objects.oid import Oid
+from pyvcs.queries.side_commits import commits_of_side
+from pyvcs.refs.operation_log import NO_FILES, FileChanges
+from pyvcs.replica import Replica
+from pyvcs.worktree.conflict_notes import CONFLICT_NOTES, ConflictNotes, SideNote
+from pyvcs.worktree.repeated_folders import checkout_differences
+
+if TYPE_CHECKING:
+    from pyvcs.worktree.update.plan_update import UpdatePlan
+
+MAX_OLD_NOTES = 10_000
+"""The most notes of earlier commands that are kept."""
+
+_ERRORS = (PyvcsError, OSError, *DECODE_ERRORS)
+"""The files have changed already, so neither a crafted conflict nor the disk may fail a command."""
+
+
+def note_update(
+    replica: Replica, update: UpdatePlan, *, before: Oid | None, theirs: Collection[Oid] = ()
+) -> None:
+    """Note our sides after an `update` of files that were on the commit `before`.
+
+    `theirs` has the new tip, if the person asked to merge it.
+    """
+    replaced = {file.path: (file.before, file.after) for file in update.replacements}
+    files = OurFiles(replica.store, before, {**update.logged, **replaced})
+    with suppress(*_ERRORS):
+        if files.new_conflict_files:
+            _store_notes(replica, _Judge(replica, files, theirs).verdicts(_old_keys(files)))
+
+
+def note_merge(
+    replica: Replica,
+    *,
+    ours: Oid | None,
+    theirs: Collection[Oid],
+    before: Oid | None,
+    after: Oid,
+    edits: FileChanges = NO_FILES,
+) -> None:
+    """Note our sides after our own merge or pick has taken the files from `before` to `after`.
+
+    `ours` is the commit of our branch that met the commits `theirs`. It is ahead of `before` if
+    the files were behind. `edits` are the uncommitted files that the checkout has met.
+    """
+    if ours is None or not replica.has_worktree:
+        return
+    if before is not None and before != ours:  # Catching up can bring conflicts of its own.
+        _note_commit(replica, ours=before, theirs=[ours], before=before, after=ours)
+    _note_commit(replica, ours=ours, theirs=theirs, before=before, after=after, edits=edits)
+
+
+def note_stash_pop(replica: Replica, *, stash: Oid, before: Oid, after: Oid) -> None:
+    """Note the sides of a `stash` as ours, after it took the files from `before` to `after`."""
+    _note_commit(replica, ours=stash, theirs=[before], before=before, after=after)
+
+
+def _note_commit(
+    replica: Replica,
+    *,
+    ours: Oid,
+    theirs: Collection[Oid],
+    before: Oid | None,
+    after: Oid,
+    edits: FileChanges = NO_FILES,
+) -> None:
+    """Judge the sides that are in conflict in `after`, but neither in `ours` nor in `before`."""
+    with suppress(*_ERRORS):
+        differences = checkout_differences(replica.store, ours, after).found
+        changes = {path: (old, new) for path, old, new in differences}
+        files = OurFiles(replica.store, ours, {**changes, **edits})
+        if files.new_conflict_files:
+            known = _old_keys(files)
+            if before is not None and before != ours:
+                known |= _keys_in(replica, before)
+            _store_notes(replica, _Judge(replica, files, theirs).verdicts(known))
+
+
+def _keys_in(replica: Replica, commit: Oid) -> set[str]:
+    """Return the keys of the sides that a commit has in conflict."""
+    return _old_keys(OurFiles(replica.store, commit, {}))
+
+
+def _old_keys(files: OurFiles) -> set[str]:
+    """Return the keys of the sides that were in conflict before."""
+    keys: set[str] = set()
+    for path, file in files.old_conflict_files.items():
+        shown_file = files.old(subject_of(path)) if file.form is ConflictForm.COPY else None
+        for hunk in file.hunks:
+            keys.update(side_keys(hunk, shown_file))
+    return keys
+
+
+def _store_notes(replica: Replica, verdicts: Mapping[str, bool]) -> None:
+    branch = replica.refs.position.branch
+    new = [SideNote(branch, key, is_ours) for key, is_ours in verdicts.items()]
+
+    def with_new(notes: ConflictNotes) -> ConflictNotes:
+        old = [note for note in notes.sides if note.branch != branch or note.key not in verdicts]
+        return replace(notes, sides=(*old[-MAX_OLD_NOTES:], *new))
+
+    CONFLICT_NOTES.update(replica.backend, with_new)
+
+
+class _Judge:
+    """Decides which new sides are ours. `theirs` is empty unless our own command merged them."""
+
+    def __init__(self, replica: Replica, files: OurFiles, theirs: Collection[Oid]) -> None:
+        self._replica = replica
+        self._files = files
+        self._theirs = theirs
+        self._our_keys = keys_of_our_sides(replica)
+
+    def verdicts(self, known: set[str]) -> dict[str, bool]:
+        """Return whether each side is ours, by key. The `known` sides have been judged before."""
+        verdicts: dict[str, bool] = {}
+        for path in self._files.new_conflict_files:
+            for key, is_ours in self._verdicts_in(path, known):
+                # Equal sides in several conflicts share a key, so all must agree.
+                verdicts[key] = is_ours and verdicts.get(key, True)
+        return verdicts
+
+    def _verdicts_in(self, conflict_path: bytes, known: set[str]) -> Iterator[tuple[str, bool]]:
+        file = self._files.new_conflict_files[conflict_path]
+        path = subject_of(conflict_path)
+        shown_file = self._files.new(path) if file.form is ConflictForm.COPY else None
+        sides_we_had = self._files.sides_we_had(conflict_path)
+        earlier = self._files.earlier_conflicts(path)
+        disputed = {side.origins for hunk in earlier for side in hunk.sides}
+        our_origins = self._origins_of_our_sides(earlier)
+        for hunk in file.hunks:
+            keys = side_keys(hunk, shown_file)
+            ours = self._side_we_had(hunk, keys, sides_we_had.get(hunk.id, []), disputed)
+            if ours is None or any(_showed(old, hunk, ours, file.form) for old in earlier):
+                # The file proves nothing, so keep an earlier verdict. Find it by origins: a later
+                # merge can widen a conflict, which changes its keys.
+                ours = _only_true(side.origins in our_origins for side in hunk.sides)
+            has_ours = any(key in known and key in self._our_keys for key in keys)
+            # Our value is hidden behind Bob's, and then Bob and Cy each overwrite the shown one.
+            # Bob's new value was in our file when Cy's arrived, but that doesn't make it ours.
+            if has_ours and ours is not None and not self._is_written_here(hunk.sides[ours]):
+                ours = None
+            if ours is None or keys[ours] in known:
+                yield from ((key, False) for key in keys if key not in known)
+            else:  # A new side of ours also takes over from an earlier one.
+                yield from ((key, key == keys[ours]) for key in keys)
+
+    def _side_we_had(
+        self,
+        hunk: ConflictHunk,
+        keys: list[str],
+        matches: list[Match],
+        disputed: set[tuple[Origin, ...]],
+    ) -> int | None:
+        """Return the side that our file had, or else the one that our history has.
+
+        The history also has all sides of the file's earlier conflicts, so it says nothing about
+        their origins, which are `disputed`.
+        """
+        index = _only_true(map(self._had, hunk.sides, matches))
+        if index is not None and matches[index] is Match.YES:
+            return index
+        if index is None:
+            index = self._side_by_origins(hunk, keys)
+        if index is None or hunk.sides[index].origins in disputed:
+            return None
+        return index
+
+    def _origins_of_our_sides(self, hunks: Iterable[ConflictHunk]) -> set[tuple[Origin, ...]]:
+        return {
+            side.origins
+            for hunk in hunks
+            for side, key in zip(hunk.sides, side_keys(hunk, None), strict=True)
+            if side.origins and key in self._our_keys
+        }
+
+    def _had(self, side: ConflictSide, match: Match) -> bool:
+        if match is Match.MAYBE:
+            return self._comes_from_us(side)
+        return match is Match.YES
+
+    def _side_by_origins(self, hunk: ConflictHunk, keys: list[str]) -> int | None:
+        """Return the only side that can come from us while all others can come from `theirs`.
+
+        A sync has no `theirs`. It only knows the uncommitted edit that it has merged.
+        """
+        if not self._theirs:
+            return _only_true(map(self._is_our_edit, hunk.sides))
+        is_made_now = self._their_keys.isdisjoint(keys)
+        if is_made_now and hunk.kind is ConflictKind.REVIEW and len(set(hunk.contents)) == 1:
+            return 0  # A review can list one side twice.
+        from_them = [self._can_come_from_them(side) for side in hunk.sides]
+        fits = []
+        for index, side in enumerate(hunk.sides):
+            # A side has no origin if, for example, we never had the file that a pick changes.
+            from_us = self._comes_from_us(side) if side.origins else is_made_now
+            fits.append(from_us and all(from_them[:index] + from_them[index + 1 :]))
+        return _only_true(fits)
+
+    @cached_property
+    def _their_keys(self) -> set[str]:
+        """The keys of the sides that `theirs` had in conflict, maybe between other people."""
+        return {key for commit in self._theirs for key in _keys_in(self._replica, commit)}
+
+    def _can_come_from_them(self, side: ConflictSide) -> bool:
+        if not self._comes_from_us(side):
+            return True
+        return any(self._is_in_history(side, commit) for commit in self._theirs)  # as in a revert
+
+    def _comes_from_us(self, side: ConflictSide) -> bool:
+        if not side.origins:
+            return False
+        commit = self._files.commit
+        return self._is_our_edit(side) or (commit is not None and self._is_in_history(side, commit))
+
+    def _is_written_here(self, side: ConflictSide) -> bool:
+        commits = map(self._replica.store.commit, commits_of_side(self._replica, side))
+        replicas = {commit.replica for commit in commits}
+        return self._is_our_edit(side) or replicas == {self._replica.id}
+
+    def _is_our_edit(self, side: ConflictSide) -> bool:
+        return len(side.origins) == 1 and is_own_edit(self._replica, side.origins[0])
+
+    def _is_in_history(self, side: ConflictSide, commit: Oid) -> bool:
+        """Return whether each origin of a side is `commit` or one of its ancestors."""
+        writers = commits_of_side(self._replica, side)
+        if len(writers) < len(side.origins):
+            return False
+        return all(self._replica.history.is_ancestor(writer, commit) for writer in writers)
+
+
+def _showed(earlier: ConflictHunk, hunk: ConflictHunk, index: int, form: ConflictForm) -> bool:
+    """Return whether an `earlier` conflict had put a side into our file, as into everybody's."""
+    side = hunk.sides[index]
+    if form is ConflictForm.VALUES:
+        return earlier.address == hunk.address and earlier.shown == side.content
+    if form is ConflictForm.COPY:  # Our file was a mixture, or one of several copies.
+        return True
+    if form is ConflictForm.PATHS:
+        return earlier.shown == side.content or earlier.sides[0].origins == side.origins
+    shorter, longer = sorted((earlier.shown, side.content), key=len)
+    return bool(shorter) and shorter in longer
+
+
+def _only_true(conditions: Iterable[bool]) -> int | None:
+    """Return the index of the true condition, or None unless there is exactly one."""
+    indices = [index for index, is_true in enumerate(conditions) if is_true]
+    return indices[0] if len(indices) == 1 else None

@@ -1,0 +1,148 @@
+"""Choose the sides of one writer in several conflicts, by a name or by the number of a side.
+
+Each conflict numbers its own sides, so side 2 can be Ann's host here and Bob's port there.
+Therefore a number only counts in the first conflict of a file, where it stands for a writer.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass
+from itertools import product
+from typing import TypeAlias
+
+from pyvcs.conflicts.describe import with_copy_origins
+from pyvcs.conflicts.messages import conflict_location
+from pyvcs.errors import Refused
+from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictSide, OpenConflict
+from pyvcs.objects.oid import Oid
+from pyvcs.path_text import printable
+from pyvcs.queries.side_commits import commits_of_side
+from pyvcs.replica import Replica
+
+_Sides: TypeAlias = Mapping[OpenConflict, Collection[ConflictSide]]
+
+
+@dataclass(frozen=True, slots=True)
+class Writer:
+    """The name of a person, of a machine, or of both: `Ann on laptop`. Case doesn't matter."""
+
+    name: str
+
+    def wrote(self, side: ConflictSide) -> bool:
+        """Return whether the name fits a side."""
+        names = [name for by in side.origins for name in (by.author, by.machine, by.who) if name]
+        return self.name.casefold() in map(str.casefold, names)
+
+
+def choose_sides(
+    replica: Replica, conflicts: Iterable[OpenConflict], choice: int | Writer, commit: Oid | None
+) -> tuple[dict[OpenConflict, bytes], dict[OpenConflict, str]]:
+    """Return the content that a choice gives each conflict, and for the others why they stay open.
+
+    `choice` is a writer, or the number of a side, from 1. The history of `commit` tells who wrote
+    the copies of binary files. Raises Refused if a name fits no side at all, or rival sides.
+    """
+    by_path: dict[bytes, dict[OpenConflict, tuple[ConflictSide, ...]]] = {}
+    reasons = {}
+    for conflict in conflicts:
+        if conflict.form is ConflictForm.UNREADABLE:
+            reasons[conflict] = "its conflict file can't be read"
+            continue
+        is_copy = conflict.form is ConflictForm.COPY
+        named = with_copy_origins(replica, conflict, commit) if is_copy and commit else conflict
+        by_path.setdefault(conflict.path, {})[conflict] = named.hunk.sides
+
+    contents = {}
+    for sides in by_path.values():
+        if isinstance(choice, Writer):
+            fitting = {conflict: [*filter(choice.wrote, sides[conflict])] for conflict in sides}
+            if unclear := _with_rivals(fitting):
+                problem = f"{choice.name!r} fits several sides"
+                raise _refusal(problem, {conflict: sides[conflict] for conflict in unclear})
+            reason = f"none of its sides is by {choice.name!r}"
+        else:
+            fitting, reason = _by_number(replica, sides, choice)
+        for conflict in sides:
+            if fitting.get(conflict):
+                contents[conflict] = fitting[conflict][0].content
+            else:
+                reasons[conflict] = reason
+    if isinstance(choice, Writer) and by_path and not contents:
+        everything = {conflict: sides[conflict] for sides in by_path.values() for conflict in sides}
+        raise _refusal(f"{choice.name!r} fits no side", everything)
+    return contents, reasons
+
+
+def _by_number(
+    replica: Replica, sides: Mapping[OpenConflict, tuple[ConflictSide, ...]], number: int
+) -> tuple[dict[OpenConflict, list[ConflictSide]], str]:
+    """Return the sides that a number stands for in one file, and the reason where it has none."""
+    numbered = {
+        conflict: [of_conflict[number - 1]]
+        for conflict, of_conflict in sides.items()
+        if 1 <= number <= len(of_conflict)
+    }
+    if not numbered:
+        return {}, f"it has no side {number}"
+    if copies := _with_rivals(numbered):
+        return {}, f"the file has {len(copies)} copies"
+    first, [chosen] = next(iter(numbered.items()))
+    fitting = {conflict: _by_same_writer(replica, sides[conflict], chosen) for conflict in sides}
+    fitting[first] = [chosen]
+    for conflict in _with_rivals(fitting):
+        del fitting[conflict]
+    who = printable(_who(chosen)) or "an unknown writer"
+    return fitting, f"side {number} stands for {who}, who has no single side here"
+
+
+def _by_same_writer(
+    replica: Replica, sides: Collection[ConflictSide], chosen: ConflictSide
+) -> list[ConflictSide]:
+    if not chosen.origins:
+        return [side for side in sides if side == chosen]
+    if from_same_commit := [side for side in sides if side.origins == chosen.origins]:
+        return from_same_commit
+    same_name = [side for side in sides if _who(side) == _who(chosen)]
+    if len(same_name) < 2:
+        return same_name
+    # One person has worked on several branches, which only the history can tell apart.
+    return [side for side in same_name if _are_on_one_branch(replica, side, chosen)]
+
+
+def _are_on_one_branch(replica: Replica, first: ConflictSide, second: ConflictSide) -> bool:
+    is_ancestor = replica.history.is_ancestor
+    pairs = product(commits_of_side(replica, first), commits_of_side(replica, second))
+    return any(is_ancestor(one, other) or is_ancestor(other, one) for one, other in pairs)
+
+
+def _who(side: ConflictSide) -> str:
+    return " with ".join(sorted({origin.who for origin in side.origins}))
+
+
+def _with_rivals(fitting: _Sides) -> list[OpenConflict]:
+    """Return the conflicts of one file in which different contents fit.
+
+    Each copy of a binary file is a conflict of its own, but the file can only be one of them.
+    """
+    copies = [
+        side
+        for conflict in fitting
+        if conflict.form is ConflictForm.COPY
+        for side in fitting[conflict]
+    ]
+    return [
+        conflict
+        for conflict, sides in fitting.items()
+        if len({side.content for side in (copies if conflict.form is ConflictForm.COPY else sides)})
+        > 1
+    ]
+
+
+def _refusal(problem: str, sides: _Sides) -> Refused:
+    lines = [f"{problem}:"]
+    for conflict, of_conflict in sides.items():
+        lines.append(f"  {conflict_location(conflict)} (id {conflict.hunk.id})")
+        for number, side in enumerate(of_conflict, 1):
+            lines.append(f"    side {number}: {printable(side.label) or 'an unknown writer'}")
+    return Refused("\n".join(lines), hint="take one with `pyvcs resolve PATH --id ID --side N`")

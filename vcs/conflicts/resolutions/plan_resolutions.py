@@ -1,0 +1,417 @@
+"""Plan resolutions: first settle what each file is, and then move all files at once.
+
+Only a side that deleted a file can delete it, and if any resolution keeps the file, it stays.
+A file that is in the way of a move steps aside.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Literal, NamedTuple, TypeAlias
+
+from pyvcs.conflicts.ours.our_side import keys_of_our_sides, side_keys
+from pyvcs.conflicts.resolutions.planned_files import PlannedFiles
+from pyvcs.errors import Refused
+from pyvcs.history.path_history import name_before
+from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
+from pyvcs.merge.conflicts.conflict_file import ConflictFile, parse_conflict_file
+from pyvcs.merge.conflicts.names import ConflictName, aside_path, parse_conflict_name
+from pyvcs.merge.conflicts.origins import last_change, stored_commit
+from pyvcs.merge.conflicts.take_sides import take_sides
+from pyvcs.merge.conflicts.value_hunks import decode_value, encode_value
+from pyvcs.merge.result import ConflictKind
+from pyvcs.merge.text.lines import LF, end_lines, line_ending
+from pyvcs.objects.clock import Clock
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.paths import folder_of, folders_above
+from pyvcs.objects.store.placeholder import parse_placeholder
+from pyvcs.objects.store.tree_files import File, content_at, file_at
+from pyvcs.objects.tree import check_path, folded
+from pyvcs.path_text import in_quotes
+from pyvcs.queries.placeholders import check_no_new_placeholder
+from pyvcs.queries.side_commits import commits_of_side
+from pyvcs.refs.operation_log import OperationKind
+from pyvcs.replica import Replica
+
+SideChoice: TypeAlias = Literal["base", "ours", "theirs", "both"]
+"""A side by its role. See choose_sides.py for numbers and the names of writers."""
+
+Resolutions: TypeAlias = Mapping[OpenConflict, bytes | None]
+"""The new content of each hunk, in its `ConflictForm`. None keeps what is there."""
+
+
+def chosen_content(
+    files: PlannedFiles, conflict: OpenConflict, take: SideChoice | None, ours: int | None
+) -> bytes | None:
+    """Return what a resolution puts in a hunk, or None if it keeps the file as it is.
+
+    `ours` is the index of our side. Without one, the shown side is first for `both`. Raises
+    Refused if this conflict has no such resolution.
+    """
+    if take is None:
+        return None
+    contents = list(conflict.hunk.contents)
+    own = contents.pop(0 if ours is None else ours)
+    theirs = contents[0]
+    match take, conflict.form:
+        case (_, ConflictForm.UNREADABLE) | ("base", ConflictForm.COPY):
+            pass  # There is no such side.
+        case "ours", _:
+            return own
+        case "theirs", _:
+            return theirs
+        case "base", ConflictForm.PATHS:
+            return conflict.hunk.base or None  # a file that stepped aside has no base, and stays
+        case "base", _:
+            return conflict.hunk.base
+        case "both", ConflictForm.LINES:
+            *above, last = own, *contents
+            ending = line_ending(b"".join((conflict.hunk.base, *conflict.hunk.contents)))
+            if ending is None:  # The conflict is in a last line that has no newline.
+                ending = line_ending(conflict_file_of(files, conflict).text_with({}))
+            return b"".join(end_lines([*filter(None, above), last], ending or LF))
+        case "both", ConflictForm.VALUES if conflict.kind is ConflictKind.ORDER:
+            return own
+        case "both", ConflictForm.VALUES if _is_between_new_lists(conflict):
+            return encode_value([item for side in (own, *contents) for item in decode_value(side)])
+    raise Refused(
+        f"{in_quotes(conflict.path)} has no side {take!r}",
+        hint=f"edit it, then delete {in_quotes(conflict.file)}",
+    )
+
+
+def _is_between_new_lists(conflict: OpenConflict) -> bool:
+    """Return whether each side added a list, so that joining them repeats no old item."""
+    hunk = conflict.hunk
+    are_lists = all(isinstance(decode_value(content), list) for content in hunk.contents)
+    return hunk.kind is ConflictKind.VALUE and not hunk.base and are_lists
+
+
+def missing_sides(
+    ours: Mapping[OpenConflict, int | None], take: SideChoice | None
+) -> dict[OpenConflict, str]:
+    """Return the conflicts in which a resolution names no single side, each with the reason.
+
+    `ours` has the index of our side for all conflicts that get this resolution.
+    """
+    copies = Counter(conflict.path for conflict in ours if conflict.form is ConflictForm.COPY)
+    reasons = {}
+    for conflict, index in ours.items():
+        count = len(conflict.hunk.sides)
+        has_more_copies = conflict.form is ConflictForm.COPY and copies[conflict.path] > 1
+        if take is not None and conflict.form is ConflictForm.UNREADABLE:
+            reasons[conflict] = "its conflict file can't be read"
+        elif take == "theirs" and has_more_copies:
+            reasons[conflict] = f"the file has {copies[conflict.path]} copies"
+        elif take == "theirs" and count > 2:
+            reasons[conflict] = f"it has {count} sides"
+        elif take in ("ours", "theirs") and index is None:
+            reasons[conflict] = "none of its sides is known to be yours"
+        elif take == "base" and conflict.kind in (ConflictKind.COPY, ConflictKind.ADD_ADD):
+            reasons[conflict] = "it has no base"
+    return reasons
+
+
+def plan_resolutions(
+    files: PlannedFiles, chosen: Resolutions, *, overwrite: bool = False
+) -> set[OpenConflict]:
+    """Plan the resolutions in `files`, close their hunks, and return the resolved conflicts.
+
+    The others stay open, because their file is gone or has changed there. With `overwrite`, values
+    of documents are set without a merge. Raises Refused for a conflict in an ignored file.
+    """
+    resolved = {conflict for conflict, content in chosen.items() if content is None}
+    sides = {conflict: content for conflict, content in chosen.items() if content is not None}
+    for group in by_conflict_file(files.replica, sides):
+        resolved.update(_plan_group(files, group, sides, overwrite=overwrite))
+    about_paths = {
+        conflict: content
+        for conflict, content in chosen.items()
+        if conflict.form is ConflictForm.PATHS and conflict in resolved
+    }
+    close_hunks(files, resolved)
+    _take_paths(files, about_paths)
+    return resolved
+
+
+def _plan_group(
+    files: PlannedFiles,
+    group: Sequence[OpenConflict],
+    sides: Mapping[OpenConflict, bytes],
+    *,
+    overwrite: bool,
+) -> list[OpenConflict]:
+    """Plan the content for the conflicts of one conflict file, and return the resolved ones."""
+    first = group[0]
+    files.check_not_private(first.path)  # Otherwise it would be reported as changed or gone.
+    if first.form is ConflictForm.PATHS:  # The file is moved or deleted later, by `_take_paths`.
+        is_deletion = sides[first] == b""
+        is_possible = (
+            not _is_edited_since(files, first) if is_deletion else bool(files.below(first.path))
+        )
+        return [first] if is_possible else []
+    if first.form is ConflictForm.COPY:
+        is_taken = _take_version(files, first, sides[first])
+        return [first] if is_taken else []
+    if _take_sides(files, group, sides, overwrite=overwrite):
+        return list(group)
+    if len(group) == 1:
+        return []
+    # A hunk that has changed must not stop the others, so try them one by one.
+    return [
+        conflict for conflict in group if _take_sides(files, [conflict], sides, overwrite=overwrite)
+    ]
+
+
+def by_conflict_file(
+    replica: Replica, conflicts: Iterable[OpenConflict]
+) -> list[list[OpenConflict]]:
+    """Group conflicts by their conflict file. The newest is first, as it may hide an older one."""
+    groups: dict[bytes, list[OpenConflict]] = {}
+    for conflict in conflicts:
+        groups.setdefault(conflict.file, []).append(conflict)
+
+    def clocks(group: list[OpenConflict]) -> list[Clock]:
+        commits = [oid for side in group[0].hunk.sides for oid in commits_of_side(replica, side)]
+        return sorted((replica.store.commit(oid).clock for oid in commits), reverse=True)
+
+    return sorted(groups.values(), key=clocks, reverse=True)
+
+
+def conflict_file_of(files: PlannedFiles, conflict: OpenConflict) -> ConflictFile:
+    """Read the conflict file that lists a conflict. It has no hunks if it is gone."""
+    content = b"" if conflict.form is ConflictForm.COPY else files.read(conflict.file)
+    file = None if content is None else parse_conflict_file(conflict.file, content)
+    return file or ConflictFile(conflict.form, ())
+
+
+def close_hunks(files: PlannedFiles, conflicts: Iterable[OpenConflict]) -> None:
+    """Plan to remove hunks from their conflict files, and each such file with its last hunk."""
+    for group in by_conflict_file(files.replica, conflicts):
+        ids = {conflict.hunk.id for conflict in group}
+        rest = conflict_file_of(files, group[0]).without(ids)
+        if rest.hunks:
+            files.write(group[0].file, rest.encode())
+        else:
+            files.changes[group[0].file] = None
+
+
+def _take_sides(
+    files: PlannedFiles,
+    group: Sequence[OpenConflict],
+    sides: Mapping[OpenConflict, bytes],
+    *,
+    overwrite: bool,
+) -> bool:
+    """Plan the sides for some hunks of one conflict file, and return whether all of them fit."""
+    path = group[0].path
+    content = files.read(path)
+    if content is None:
+        return False
+    if erased := parse_placeholder(content):
+        raise Refused(
+            f"{in_quotes(path)} can't be changed: its version {erased.short()} was erased",
+            hint="write the file yourself, then run `pyvcs resolve` without a side",
+        )
+    by_id = {conflict.hunk.id: sides[conflict] for conflict in group}
+    file = conflict_file_of(files, group[0])
+    like = _versions_with(files.replica, {conflict: sides[conflict] for conflict in group})
+    result = take_sides(file, path, content, by_id, overwrite=overwrite, like=like)
+    if result is None:
+        return False
+    files.write(path, result)
+    return True
+
+
+def _versions_with(replica: Replica, chosen: Mapping[OpenConflict, bytes]) -> Iterator[bytes]:
+    """Yield the versions of a document that had the chosen values, each once."""
+    store = replica.store
+    paths: dict[Oid, bytes] = {}
+    for conflict, content in chosen.items():
+        # `--both` joins the YAML lists `["NO"]` and `[SE]`. The result equals no side, so we need
+        # the versions of all sides to keep the quotes around NO.
+        may_mix_sides = content not in (conflict.hunk.base, *conflict.hunk.contents)
+        for side in conflict.hunk.sides:
+            commits = commits_of_side(replica, side)
+            # A value from before the merge base has no origin, but a commit that had it.
+            if not commits and (holder := stored_commit(store, side.commit)):
+                commits = [holder]
+            for commit in commits:
+                if content == side.content or may_mix_sides:
+                    paths[commit] = conflict.path
+                elif content == conflict.hunk.base:
+                    paths |= dict.fromkeys(store.commit(commit).parents, conflict.path)
+    for commit, path in paths.items():
+        if version := content_at(store, store.commit(commit).tree, path):
+            yield version
+
+
+def _take_version(files: PlannedFiles, conflict: OpenConflict, source: bytes) -> bool:
+    """Plan to keep a file or to replace it with its copy, and return whether that is possible."""
+    if source == conflict.path:
+        return True
+    copy = files.file(conflict.file)
+    is_folder = any(path != conflict.path for path in files.below(conflict.path))
+    if copy is None or is_folder or _is_edited_since(files, conflict):
+        return False
+    check_no_new_placeholder(
+        files.replica,
+        [(conflict.path, files.file(conflict.path), copy)],
+        hint="take the other side, or run `pyvcs resolve` without a side",
+    )
+    files.changes[conflict.path] = copy
+    return True
+
+
+def _is_edited_since(files: PlannedFiles, conflict: OpenConflict) -> bool:
+    """Return whether a file was edited after it got a conflict about the whole file.
+
+    Taking a deletion or a copy would drop that edit. These conflicts record paths, not contents,
+    so we compare the file with its commit, and then look for a later edit in the history.
+    """
+    replica = files.replica
+    now = files.file(conflict.path)
+    is_planned = conflict.path in files.changes
+    is_copy = conflict.form is ConflictForm.COPY
+    if now is None or (is_copy and is_planned):
+        return False  # The file is gone, or another resolution of this command has replaced it.
+    if files.commit is None or _version(replica, files.commit, conflict.file) is None:
+        return False  # The conflict is not committed, so there is no history to compare with.
+    if not is_planned and now != _version(replica, files.commit, conflict.path):
+        return True  # The edit is uncommitted.
+    if is_copy:
+        shown_key, _ = side_keys(conflict.hunk, now)
+        if shown_key in keys_of_our_sides(replica):
+            return False  # We had it before the conflict, even if a rebase put its commit later.
+    name = parse_conflict_name(conflict.file)
+    if name is None or not _has_later_edit(replica, files.commit, name):
+        return False
+    # After a rebase, an edit may only seem to be later. For a copy, we have ruled that out above.
+    return is_copy or not _had_before_conflict(replica, conflict, now)
+
+
+def _had_before_conflict(replica: Replica, conflict: OpenConflict, version: File) -> bool:
+    """Return whether this version was checked out when our own command brought the conflict.
+
+    A rebase puts the conflict into the first commit that edits the file, so the history shows the
+    other edits as later ones. The sides are only paths, so the notes of our sides can't tell.
+    """
+    for operation in replica.ref_store.operations():
+        commits = operation.checkout() if operation.kind is OperationKind.OTHER else None
+        if commits is None or not all(map(replica.store.has, commits)):
+            continue
+        had_conflict, has_conflict = (_version(replica, oid, conflict.file) for oid in commits)
+        had_version = _version(replica, commits[0], conflict.path) == version
+        if had_version and has_conflict and not had_conflict:
+            return True
+    return False
+
+
+def _has_later_edit(replica: Replica, commit: Oid, name: ConflictName) -> bool:
+    """Return whether a conflict file was there before the commit that wrote the file beside it."""
+    store = replica.store
+    path = name.subject
+    writer = last_change(store, commit, lambda oid: _version(replica, oid, path))
+    for parent in store.commit(writer).parents:
+        old_path = name_before(store, replica.history.graph, parent, writer, path) or path
+        old_name = name._replace(subject=old_path)
+        if _version(replica, parent, old_name.path) is None:
+            continue
+        is_only_renamed = _version(replica, parent, old_path) == _version(replica, writer, path)
+        if not is_only_renamed or _has_later_edit(replica, parent, old_name):
+            return True
+    return False
+
+
+def _version(replica: Replica, commit: Oid, path: bytes) -> File | None:
+    return file_at(replica.store, replica.store.commit(commit).tree, path)
+
+
+def _take_paths(files: PlannedFiles, chosen: Resolutions) -> None:
+    """Delete and move files. A conflict file can only ever affect the file beside it."""
+    kept = set()
+    deleted = set()
+    moves = {}
+    for conflict, wanted in chosen.items():
+        has_deleting_side = b"" in conflict.hunk.contents
+        if wanted == b"":
+            deleted.add(conflict.path)
+        elif has_deleting_side:
+            kept.add(conflict.path)
+        # To choose the path that the merge showed keeps the file, even if it has moved since.
+        staying_paths = (conflict.hunk.shown, conflict.path)
+        if wanted and wanted not in staying_paths:
+            kept.add(conflict.path)
+            moves[conflict.path] = wanted
+    for path in sorted(deleted - kept):
+        if files.file(path):
+            files.changes[path] = None
+    move_files(files, moves)
+
+
+class _Lifted(NamedTuple):
+    """A file or folder on its way: its `files` by the rest of their paths, and what follows it."""
+
+    files: dict[bytes, File]
+    conflict_files: dict[ConflictName, File]
+
+
+def move_files(files: PlannedFiles, moves: Mapping[bytes, bytes]) -> None:
+    """Plan moves, given as new paths by old path. Open conflict files follow their files.
+
+    Raises InvalidObject for an invalid path.
+    """
+    for new in moves.values():
+        check_path(new)
+    # A file leaves its folder before that moves, and arrives after it.
+    lifted = {old: _lift(files, old) for old in sorted(moves, reverse=True)}
+    for old in sorted(moves, key=lambda path: moves[path]):
+        _put_down(files, lifted[old], moves[old])
+
+
+def _lift(files: PlannedFiles, top: bytes) -> _Lifted:
+    """Plan to remove a file or folder with its conflict files, and return them."""
+    lifted = _Lifted({}, {})
+    for path in files.below(top):
+        if file := files.file(path):
+            lifted.files[path.removeprefix(top)] = file
+            files.changes[path] = None
+    for path in files.children(folder_of(top)):
+        name = parse_conflict_name(path)
+        if name and name.subject == top and (file := files.file(path)):
+            lifted.conflict_files[name] = file
+            files.changes[path] = None
+    return lifted
+
+
+def _put_down(files: PlannedFiles, lifted: _Lifted, top: bytes) -> None:
+    """Plan to write what was lifted at its new path, `top`."""
+    if lifted.files:
+        _make_room(files, top)
+    for rest, file in lifted.files.items():
+        files.changes[top + rest] = file
+    for name, file in lifted.conflict_files.items():
+        path = name._replace(subject=top).path
+        _make_room(files, path)
+        files.changes[path] = file
+
+
+def _make_room(files: PlannedFiles, target: bytes) -> None:
+    """Plan to move whatever blocks a path to a free name beside it."""
+    for path in _blocking(files, target):
+        lifted = _lift(files, path)
+        oid = min(oid for _, oid in lifted.files.values())
+        _put_down(files, lifted, aside_path(path, oid, lambda name: bool(files.below(name))))
+
+
+def _blocking(files: PlannedFiles, target: bytes) -> Iterator[bytes]:
+    """Yield what has the name of a path, or of a folder above it, in any spelling."""
+    for wanted in filter(None, (target, *folders_above(target))):
+        for path in sorted({wanted, *files.children(folder_of(wanted))}):
+            if folded(path) != folded(wanted):
+                continue
+            # A folder above the target can stay if it is spelled right. A file never can.
+            folder_can_stay = path == wanted and wanted != target
+            if files.file(path) or (not folder_can_stay and files.below(path)):
+                yield path

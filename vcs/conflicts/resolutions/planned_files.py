@@ -1,0 +1,182 @@
+"""Collect the changes that resolving conflicts makes to files, before any is written.
+
+`PlannedFiles` starts from the working tree, and `CommittedFiles` from a commit.
+"""
+
+from __future__ import annotations
+
+from functools import cached_property
+
+from pyvcs.errors import Refused
+from pyvcs.merge.conflicts.find_files import folder_entries
+from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
+from pyvcs.objects.kind import Mode
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.paths import is_within
+from pyvcs.objects.store.damage import reading_file
+from pyvcs.objects.store.placeholder import put_file
+from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.objects.store.tree_files import File, entry_at, file_at
+from pyvcs.path_text import in_quotes
+from pyvcs.queries.worktree_scan import WorktreeScan
+from pyvcs.replica import Replica
+from pyvcs.worktree.changes import store_file
+from pyvcs.worktree.files import file_mode
+from pyvcs.worktree.repeated_folders import listed_files
+from pyvcs.worktree.stat_cache import StatCache
+from pyvcs.worktree.stat_scan import scan
+from pyvcs.worktree.unwanted_files import new_secrets
+from pyvcs.worktree.update.plan_update import UpdatePlan
+
+
+class PlannedFiles:
+    """The working tree with planned changes: reads return the planned content."""
+
+    def __init__(self, replica: Replica) -> None:
+        self.replica = replica
+        self.changes: dict[bytes, File | None] = {}
+        self.commit = replica.refs.position.commit
+
+    def file(self, path: bytes) -> File | None:
+        """Return the file at a path. A file without planned changes is saved to the store."""
+        return self.changes[path] if path in self.changes else self._original_file(path)
+
+    def below(self, path: bytes) -> list[bytes]:
+        """Return the files at or below a path, sorted.
+
+        Raises Refused if there are files that pyvcs does not record, such as another repository.
+        """
+        paths = set(self._original_paths(path))
+        for planned_path, file in self.changes.items():
+            if file is None:
+                paths.discard(planned_path)
+            elif is_within(planned_path, path):
+                paths.add(planned_path)
+        return sorted(paths)
+
+    def read(self, path: bytes) -> bytes | None:
+        """Return the content of a small file, or None if it is ignored or no regular file."""
+        if path not in self.changes:
+            return None if self._is_private(path) else self.replica.worktree.read(path)
+        file = self.changes[path]
+        if file is None:
+            return None
+        mode, blob = file
+        with reading_file(path):
+            return self.replica.store.blob(blob) if mode.is_file else None
+
+    def write(self, path: bytes, content: bytes) -> Oid:
+        """Plan new content for a file, and return its blob."""
+        mode = file_mode(self.file(path)) or Mode.FILE
+        with StoreWriter(self.replica.store) as writer:
+            blob = put_file(writer.store, writer, content)
+            writer.publish()
+        self.changes[path] = File(mode, blob)
+        return blob
+
+    def children(self, folder: bytes) -> list[bytes]:
+        """Return the paths directly in a folder that are committed, edited or planned, sorted."""
+        prefix = folder + b"/" if folder else b""
+        paths = {
+            prefix + path.removeprefix(prefix).partition(b"/")[0]
+            for path in (*self.changes, *self._uncommitted)
+            if path.startswith(prefix)
+        }
+        if self.commit is not None:
+            tree = self.replica.store.commit(self.commit).tree
+            paths.update(path for path, _ in folder_entries(self.replica.store, tree, folder))
+        return sorted(paths)
+
+    def plan_update(self) -> UpdatePlan:
+        """Return the update that makes the changes. Raises Refused if one is to a private file.
+
+        A peer can name a conflict file after any file, also one that no commit could change.
+        """
+        for path in self.changes:
+            self.check_not_private(path)
+        return self.replica.planner.plan_overwrite(self.commit, self.changes)
+
+    def check_not_private(self, path: bytes) -> None:
+        """Raise Refused for an ignored file or a new secret: a resolution must not touch it."""
+        if self._is_private(path):
+            raise Refused(
+                f"{in_quotes(path)} already exists, and is ignored or a secret",
+                hint="move it away, or run `pyvcs resolve` without a side",
+            )
+
+    def _is_private(self, path: bytes) -> bool:
+        if self._committed.get(path) or self.replica.worktree.look(path) is None:
+            return False
+        return path not in self._uncommitted
+
+    @cached_property
+    def _uncommitted(self) -> set[bytes]:
+        """The changed files, except new secrets, unless their conflict is uncommitted, too."""
+        scan = WorktreeScan(self.replica, self.commit)
+        secrets = new_secrets(scan.worktree, scan.cache, scan.changes.values())
+        added = (path for path, change in scan.changes.items() if change.before is None)
+        in_conflict = {subject_of(path) for path in added if parse_conflict_name(path)}
+        private = {path for path in secrets if subject_of(path) not in in_conflict}
+        return scan.changes.keys() - private
+
+    @cached_property
+    def _committed(self) -> StatCache:
+        return self.replica.stat_cache(self.commit)
+
+    def _original_file(self, path: bytes) -> File | None:
+        cached = self._committed.get(path)
+        entry = self.replica.worktree.look(path, None if cached is None else cached.mode)
+        if entry is None:
+            return None
+        with StoreWriter(self.replica.store) as writer:
+            oid = store_file(self.replica.worktree, writer, entry)
+            writer.publish()
+        return File(entry.mode, oid)
+
+    def _original_paths(self, path: bytes) -> list[bytes]:
+        worktree = self.replica.worktree
+        if not worktree.is_folder(path):
+            return [path] if worktree.look(path) is not None else []
+        recordable = [entry.path for entry in scan(worktree, lambda _: True, path)]
+        if len(worktree.all_files(path)) > len(recordable):
+            raise Refused(
+                f"{in_quotes(path)} contains files that pyvcs does not record",
+                hint="move them away, and try again",
+            )
+        return recordable
+
+
+class CommittedFiles(PlannedFiles):
+    """The files of a commit with planned changes: reads return the planned content."""
+
+    def __init__(self, replica: Replica, commit: Oid) -> None:
+        super().__init__(replica)
+        self.commit = commit
+        self._tree = replica.store.commit(commit).tree
+
+    def read(self, path: bytes) -> bytes | None:
+        """Return the content of a small file, or None if there is no regular file."""
+        file = self.file(path)
+        if file is None:
+            return None
+        mode, oid = file
+        with reading_file(path):
+            return self.replica.store.blob(oid) if mode.is_file else None
+
+    def check_not_private(self, path: bytes) -> None:
+        """Accept every path, because a commit has no ignored files."""
+
+    @cached_property
+    def _uncommitted(self) -> set[bytes]:
+        return set()
+
+    def _original_file(self, path: bytes) -> File | None:
+        return file_at(self.replica.store, self._tree, path)
+
+    def _original_paths(self, path: bytes) -> list[bytes]:
+        entry = entry_at(self.replica.store, self._tree, path)
+        if entry is None:
+            return []
+        if entry.mode is not Mode.TREE:
+            return [path]
+        return [below for below, _ in listed_files(self.replica.store, entry.oid, path + b"/")]

@@ -1,0 +1,87 @@
+"""Say why the working tree is behind its branch, and what to do about it.
+
+`why_behind` in update_worktree.py finds the reason. Only a failed update can tell that a file is
+in use. Nothing records the reason, because it can end without a command, as when you move a file
+away. A held file (hold.py) is another matter: it alone keeps its old version, while the working
+tree moves on.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from enum import Enum, auto
+
+from pyvcs.conflicts.stop import Stop, StopReason
+from pyvcs.path_text import path_text, some_of
+
+
+class BehindReason(Enum):
+    """Why the working tree is behind its branch, if no conflict has stopped it."""
+
+    NEEDS_MERGE = auto()
+    """No file is in the way: the branch has moved, and `pyvcs merge` would follow it."""
+    IN_USE = auto()
+    """A program has files open that would be replaced."""
+    IN_THE_WAY = auto()
+    """Files would be overwritten, and can't be merged."""
+
+
+@dataclass(frozen=True, slots=True)
+class Behind:
+    """Why the working tree is behind its branch, and the files to which this reason applies.
+
+    `private` are those of the `paths` that commits leave out, such as ignored files. You have to
+    move them, because a commit can't clear the way.
+    """
+
+    reason: BehindReason | StopReason
+    paths: tuple[bytes, ...] = ()
+    private: tuple[bytes, ...] = ()
+
+    @property
+    def stop(self) -> Stop | None:
+        """The conflicts, if they are the reason."""
+        return Stop(self.reason, self.paths) if isinstance(self.reason, StopReason) else None
+
+    @property
+    def blocking_paths(self) -> tuple[bytes, ...]:
+        """The files that are in the way or in use, if they are the reason."""
+        return () if self.stop else self.paths
+
+    def explain(self, opening: str) -> str:
+        """Complete a sentence about "your files" with the reason and the next step.
+
+        If there is a `stop`, this doesn't name its conflicts: `Stop.sentence` does.
+
+        >>> Behind(BehindReason.NEEDS_MERGE).explain("your files are behind main")
+        'your files are behind main; run `pyvcs merge` to update them'
+        """
+        names = some_of([path_text(path) for path in self.private or self.paths])
+        match self.reason:
+            case BehindReason.NEEDS_MERGE:
+                return f"{opening}; run `pyvcs merge` to update them"
+            case BehindReason.IN_USE:
+                return (
+                    f"{opening}, because a program has {names} open;"
+                    " close it first, then `pyvcs merge`"
+                )
+            case BehindReason.IN_THE_WAY if self.private:
+                return (
+                    f"{opening}, because files that you don't track are in the way: {names};"
+                    " move them away, then `pyvcs merge`"
+                )
+            case BehindReason.IN_THE_WAY:
+                return (
+                    f"{opening}, because of edits in {names};"
+                    " commit or move them, then `pyvcs merge`"
+                )
+            case StopReason.UNFINISHED_MERGE:
+                return (
+                    f"{opening}, because an update would remove their markers;"
+                    " sync again after your commit"
+                )
+            case StopReason.SHARED | StopReason.UNSENT | StopReason.UNCOMMITTED:
+                return (
+                    f"{opening}; `pyvcs merge` brings the conflict into them,"
+                    " and `pyvcs conflicts` only shows it"
+                )

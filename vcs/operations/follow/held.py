@@ -1,0 +1,28 @@
+"""List the files that wait for a newer version."""
+
+from __future__ import annotations
+
+import os
+import shutil
+
+from pyvcs.path_text import in_quotes, some_of
+from pyvcs.replica import Replica
+from pyvcs.worktree.held_files import WorktreeBase, base_differences, new_sizes
+from pyvcs.worktree.obstacles import Obstacle, find_obstacles
+
+
+def held_files(replica: Replica) -> dict[bytes, str]:
+    """Return the held paths in order, each with the reason why it is not updated."""
+    cache = replica.stat_cache(replica.refs.position.commit)
+    waiting = base_differences(replica.store, cache.base, WorktreeBase(cache.commit, {})).found
+    obstacles = find_obstacles(replica.worktree, cache, waiting)
+    for path, size in new_sizes(replica.store, waiting).items():
+        if size > shutil.disk_usage(os.fsdecode(replica.worktree.root)).free:
+            obstacles.setdefault(path, Obstacle.NO_SPACE)
+    return {path: obstacles.get(path, Obstacle.OTHER).value for path in sorted(cache.held)}
+
+
+def held_warning(replica: Replica) -> str:
+    """Return a line that names the held files, with their reasons. There must be some."""
+    names = [f"{in_quotes(path)} ({reason})" for path, reason in held_files(replica).items()]
+    return f"not updated yet: {some_of(names)}"

@@ -1,0 +1,159 @@
+"""Decide which files stay behind when the working tree follows its branch; see `held_files`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from contextlib import suppress
+from dataclasses import replace
+
+from pyvcs.errors import ChangedWhileRead, PathUnknown
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import Difference, File
+from pyvcs.queries.worktree_scan import WorktreeScan
+from pyvcs.replica import Replica
+from pyvcs.transaction import Transaction
+from pyvcs.worktree.changes import oid_of_file
+from pyvcs.worktree.disk import is_out_of_space
+from pyvcs.worktree.held_files import (
+    TiedPaths,
+    WorktreeBase,
+    base_differences,
+    base_file,
+    new_sizes,
+    tied_among,
+)
+from pyvcs.worktree.marked_files import file_has_markers
+from pyvcs.worktree.obstacles import Obstacle, find_obstacles
+from pyvcs.worktree.repeated_folders import checkout_differences
+from pyvcs.worktree.update.plan_update import UpdatePlan
+
+
+class HeldPathPlanner:
+    """Collects the paths that are `held` after a checkout of `tip`.
+
+    Only the watcher `may_start` to hold a path. For other commands, only paths that are held
+    already can stay so, and other open files are listed in `in_use`, which stops the checkout.
+    The methods return whether they held more paths, in which case you must plan again.
+    """
+
+    def __init__(self, replica: Replica, tip: Oid, *, may_start: bool) -> None:
+        self.held: dict[bytes, Oid | None] = {}
+        self.in_use: set[bytes] = set()
+        self._may_start = may_start
+        self._store = replica.store
+        self._worktree = replica.worktree
+        self._cache = replica.stat_cache(replica.refs.position.commit)
+        self._held_before = TiedPaths(self._cache.held)
+        incoming = base_differences(replica.store, self._cache.base, WorktreeBase(tip, {})).found
+        self._incoming = {difference.path: difference for difference in incoming}
+        self._merged_paths: tuple[bytes, ...] = ()  # those of the latest plan
+        self._hold(self._blocked(incoming))
+
+    def add_for_plan(self, update: UpdatePlan) -> bool:
+        """Hold what is in the way of a plan, and the edits whose merge can't be written."""
+        self._merged_paths = update.merged_paths
+        if update.blocking_paths:
+            return self._hold(filter(self._keeps_blocking, update.blocking_paths))
+        side_effects = [
+            Difference(path, before, after)
+            for path, _, before, after in update.replacements
+            if before != after and path not in self._incoming
+        ]
+        return self._avoid(self._blocked(side_effects))
+
+    def add_for_error(self, error: OSError) -> bool:
+        """Hold the file of the working tree that could not be read or written."""
+        path = self._worktree.failed_path(error)
+        if path is None:
+            return False
+        if is_out_of_space(error):  # one try for each file would fill the disk again and again
+            return self._avoid(self._at_least_as_large_as(path))
+        return self._avoid([path])
+
+    def _avoid(self, paths: list[bytes]) -> bool:
+        """Hold the incoming paths because of which the checkout would change these files."""
+        if self._hold(paths):
+            return True
+        # Merging an edit can change a file that no incoming path is tied to. If you have moved
+        # plan.md into a folder that is read-only now, a colleague's edit can't be written there.
+        # Holding the old path lets the other files be updated.
+        if any(path in self._merged_paths for path in paths):
+            return self._hold(self._merged_paths)
+        return False
+
+    def _at_least_as_large_as(self, failed: bytes) -> list[bytes]:
+        sizes = new_sizes(self._store, self._incoming.values())
+        if failed not in sizes:
+            return [failed]
+        return [path for path, size in sizes.items() if size >= sizes[failed]]
+
+    def _blocked(self, wanted: list[Difference]) -> list[bytes]:
+        """Return the paths with an obstacle, and add to `in_use` the open ones that can't wait."""
+        obstacles = find_obstacles(self._worktree, self._cache, wanted)
+        for path, obstacle in obstacles.items():
+            if obstacle is Obstacle.IN_USE and not self._may_hold(path):
+                self.in_use.add(path)
+        return list(obstacles)
+
+    def _keeps_blocking(self, path: bytes) -> bool:
+        """Return whether a blocking file would still block after the next commit.
+
+        Other edits are not held, because then they could not be committed.
+        """
+        is_untracked = self._cache.get(path) is None
+        if is_untracked or path in self._held_before:
+            return True
+        return file_has_markers(self._worktree, path)
+
+    def _may_hold(self, path: bytes) -> bool:
+        return self._may_start or path in self._held_before
+
+    def _hold(self, paths: Iterable[bytes]) -> bool:
+        """Hold the incoming paths that are tied to these; return whether any of them is new."""
+        new = tied_among(self._incoming.keys() - self.held.keys(), filter(self._may_hold, paths))
+        self.held.update({path: self._cache.commit_of(path) for path in new})
+        return bool(new)
+
+
+def hold_old_copies(replica: Replica, tx: Transaction, tip: Oid) -> None:
+    """Before the first checkout, hold each old copy on the commit that wrote its content.
+
+    An old copy is a file that was in the folder already, and equals an earlier version on the
+    branch. Once held, it no longer counts as an edit, so the checkout updates or removes it.
+    At worst, this compares each commit of the branch with its first parent.
+    """
+    store = replica.store
+    unmatched = _files_unlike(replica, tip)
+    held: dict[bytes, Oid] = {}
+    unchanged: dict[bytes, tuple[File, File]] = {}  # so that `undo` doesn't remove them
+    for commit in replica.history.latest_first([tip]):
+        if not unmatched:
+            break
+        parent = next(iter(store.commit(commit).parents), None)
+        for path, _, file in checkout_differences(store, parent, commit).found:
+            if file is None:
+                continue
+            _, blob = file
+            if blob == unmatched.get(path) and not store.is_stub(blob):
+                del unmatched[path]
+                held[path] = commit
+                unchanged[path] = file, file
+    if held:
+        with replica.ref_store.one_command():
+            refs = replace(tx.refs, held={**tx.refs.held, **held})
+            tx.commit(refs, "recognize old copies", UpdatePlan([], unchanged))
+
+
+def _files_unlike(replica: Replica, tip: Oid) -> dict[bytes, Oid]:
+    """Return the oids of the new files whose content is not that of the tip."""
+    scan = WorktreeScan(replica, None)
+    files = {}
+    for path, change in scan.changes.items():
+        if change.found is None:
+            continue
+        with suppress(OSError, ChangedWhileRead, PathUnknown):
+            oid = oid_of_file(scan.worktree, change.found)
+            at_tip = base_file(replica.store, tip, {}, path)
+            if at_tip is None or at_tip[1] != oid:
+                files[path] = oid
+    return files

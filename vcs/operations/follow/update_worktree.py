@@ -1,0 +1,295 @@
+"""Update the working tree after its branch moved.
+
+Receiving commits only moves refs. The files change only if the owner runs a command (`sync`,
+`merge`) or has set `sync.follow`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from typing import TYPE_CHECKING
+
+from pyvcs.conflicts.markers.unfinished_merge import unfinished_paths
+from pyvcs.conflicts.open_conflicts import (
+    conflicts_in_tree,
+    conflicts_without_pointers,
+    open_conflicts,
+)
+from pyvcs.conflicts.ours.uncommitted_side import uncommitted_origin
+from pyvcs.conflicts.stop import Stop, StopReason, stop_at_edits, stop_at_tip
+from pyvcs.errors import ChangedWhileRead, PyvcsError
+from pyvcs.merge.canonical import MAX_HEADS
+from pyvcs.merge.conflicts.conflict import OpenConflict
+from pyvcs.merge.conflicts.names import parse_conflict_name
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.paths import is_selected
+from pyvcs.objects.store.tree_files import apply_changes
+from pyvcs.operations.follow.behind import Behind, BehindReason
+from pyvcs.operations.retry import retry_if_file_changes
+from pyvcs.refs.erasures import evicted_blobs
+from pyvcs.refs.operation_log import FileChanges, LoggedCommand, OperationKind
+from pyvcs.refs.ref import Held, Position, Refs
+from pyvcs.replica import Replica
+from pyvcs.state.config import stops_on_conflict
+from pyvcs.transaction import Transaction
+from pyvcs.worktree.held_files import TiedPaths
+from pyvcs.worktree.marked_files import file_has_markers
+from pyvcs.worktree.obstacles import private_file_test
+
+if TYPE_CHECKING:
+    from pyvcs.operations.follow.hold import HeldPathPlanner
+    from pyvcs.worktree.update.plan_update import UpdatePlan
+
+FOLLOW_KEY = "sync.follow"
+
+
+@dataclass(frozen=True, slots=True)
+class FollowResult:
+    """Result of updating the working tree after its branch moved.
+
+    `commit` is the new commit, or None if the working tree stayed on its commit.
+    `merged_edits` are edited files that were merged with the new commit, and are still uncommitted.
+    `edit_conflict_files` are the conflict files that they got.
+    `behind` says why the files were not updated, if they were not.
+    `changed` has the old and new version of each file that was written or removed.
+    """
+
+    commit: Oid | None = None
+    merged_edits: tuple[bytes, ...] = ()
+    edit_conflict_files: tuple[bytes, ...] = ()
+    behind: Behind | None = None
+    changed: FileChanges = field(default_factory=dict)
+
+    @property
+    def stop(self) -> Stop | None:
+        """The conflicts because of which the files were not updated."""
+        return self.behind.stop if self.behind else None
+
+
+UP_TO_DATE = FollowResult()
+"""No files were changed, and none were in the way."""
+
+
+def update_worktree(
+    replica: Replica, *, stop_on_conflict: bool | None = None, hold: bool = False
+) -> FollowResult:
+    """Update the working tree to the tip of its branch, under the lock, and keep edits.
+
+    Edited files that the tip changed, too, are merged, and stay uncommitted. If they conflict,
+    they get uncommitted conflict files. If a file can't be merged at all, such as an ignored one,
+    nothing changes: the working tree stays on its commit, and the next commit there becomes another
+    head of the branch. It also stays if it would lose the markers of an unfinished merge.
+
+    With `stop_on_conflict`, it stays if the tip has a conflict, or if an edit would get one. By
+    default, the setting sync.conflicts decides.
+
+    With `hold`, a file that is in use, unwritable or private holds back only itself. Files that
+    were held before are released if they are free, with or without `hold`.
+
+    The placeholder of an evicted version gets its content if that is here again.
+    """
+    if not replica.has_worktree:
+        return UP_TO_DATE
+    if not replica.is_trusted:
+        return UP_TO_DATE  # Only its owner updates the files, and sees that they are behind.
+    _fill_evicted(replica)
+    if not _has_old_files(replica.refs):
+        return UP_TO_DATE
+    if stop_on_conflict is None:
+        stop_on_conflict = stops_on_conflict(replica.config)
+    with replica.transaction("follow") as tx:
+        return retry_if_file_changes(
+            lambda: _follow(replica, tx, stop_on_conflict=stop_on_conflict, hold=hold)
+        )
+
+
+def _fill_evicted(replica: Replica) -> None:
+    if evicted := evicted_blobs(replica.store, replica.refs):
+        from pyvcs.operations.fill_placeholders import fill_placeholders
+
+        # One file must not hold back the others. `status` names it, and the next sync tries again.
+        with suppress(ChangedWhileRead, OSError):
+            fill_placeholders(replica, evicted)
+
+
+def check_out_tip(replica: Replica) -> None:
+    """Check out the tip of the branch in a new repository, however many heads it has."""
+    with replica.transaction("follow") as tx:
+        branch = tx.refs.position.branch
+        if tip := tx.refs.tips.get(branch or ""):
+            tx.move_head(tx.refs, Position(branch, tip), _follow_command(branch))
+
+
+def follow_if_allowed(replica: Replica) -> None:
+    """Update the working tree after another replica synced to this one, if its owner allows it.
+
+    Raises no errors: the commits are already received, and `status` shows that files are behind.
+    """
+    if replica.has_worktree and replica.config.get(FOLLOW_KEY) is True:
+        with suppress(PyvcsError, OSError):
+            update_worktree(replica)
+
+
+def why_behind(replica: Replica, *, stop_on_conflict: bool = False) -> Behind | None:
+    """Return why the working tree is behind its branch, or None if it isn't. This changes no files.
+
+    With `stop_on_conflict`, a conflict that the files would get is a reason, too. The reason is
+    never IN_USE, because only `update_worktree` notices that a program has a file open.
+    """
+    refs = replica.refs
+    tip = refs.current_tip
+    if tip is None or not replica.has_worktree or not refs.is_behind:
+        return None
+    update = retry_if_file_changes(lambda: plan_follow(replica, refs.position.commit, tip))
+    if behind := _reason_to_stay(replica, update, stop_on_conflict=stop_on_conflict):
+        return behind
+    if stop_on_conflict and (stop := stop_at_tip(replica, tip)):
+        return Behind(stop.reason, stop.paths)
+    return Behind(BehindReason.NEEDS_MERGE)
+
+
+def waiting_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenConflict]:
+    """Return the new conflicts that `merge` would bring to `paths`. This changes no files."""
+    refs = replica.refs
+    tip = refs.current_tip
+    if tip is None or not replica.has_worktree or not _has_old_files(refs):
+        return []
+    update = retry_if_file_changes(lambda: plan_follow(replica, refs.position.commit, tip, held={}))
+    edits = {path: after for path, (_, after) in update.logged.items()}
+    assert update.checkout is not None
+    overlay = update.checkout.overlay
+    tree = apply_changes(overlay, overlay, overlay.commit(tip).tree, edits)
+    # The commit also has those that you have resolved in your files. They won't come back.
+    old = open_conflicts(replica, with_pointers=False)
+    if refs.position.commit is not None:
+        held = TiedPaths(refs.held)  # These never got the conflicts of the commit.
+        committed = conflicts_without_pointers(replica, refs.position.commit)
+        old += tuple(conflict for conflict in committed if conflict.path not in held)
+    known = {(conflict.path, conflict.hunk.id) for conflict in old}
+    return [
+        conflict
+        for conflict in conflicts_in_tree(overlay, tree)
+        if (conflict.path, conflict.hunk.id) not in known
+        and any(is_selected(path, paths) for path in conflict.paths)
+    ]
+
+
+def plan_follow(
+    replica: Replica, before: Oid | None, tip: Oid, *, held: Held | None = None
+) -> UpdatePlan:
+    """Plan to check out the tip and to merge edits, which may get conflicts."""
+    origin = uncommitted_origin(replica)
+    return replica.planner.plan_checkout(before, tip, merge=True, edit_origin=origin, held=held)
+
+
+def find_stop(replica: Replica, branch: str, tip: Oid, *, stop_on_conflict: bool) -> Stop | None:
+    """Return why a sync must not send a branch with this tip, or None. This changes no files."""
+    if paths := unfinished_paths(replica, branch):
+        return Stop(StopReason.UNFINISHED_MERGE, paths)
+    if not stop_on_conflict:
+        return None
+    if stop := stop_at_tip(replica, tip):
+        return stop
+    position = replica.refs.position
+    if not replica.has_worktree or position.branch != branch or position.commit == tip:
+        return None
+    update = retry_if_file_changes(lambda: plan_follow(replica, position.commit, tip))
+    return stop_at_edits(update.edit_conflict_files)
+
+
+def _follow(
+    replica: Replica, tx: Transaction, *, stop_on_conflict: bool, hold: bool
+) -> FollowResult:
+    """Do the work of `update_worktree`. A file that fails is held, and the rest tried again."""
+    refs = tx.refs
+    branch = refs.position.branch
+    tip = refs.tips.get(branch or "")
+    if branch is None or tip is None or not _has_old_files(refs):
+        return UP_TO_DATE
+    heads = refs.branch(branch).oids
+    # The tip merges only the oldest heads. If you commit beside 130 others, it lacks your commit,
+    # so checking it out would take your work out of your files.
+    if len(heads) > MAX_HEADS:
+        return FollowResult(behind=Behind(BehindReason.NEEDS_MERGE))
+    if stop_on_conflict and (stop := stop_at_tip(replica, tip)):
+        return FollowResult(behind=Behind(stop.reason, stop.paths))
+    from pyvcs.operations.follow.hold import HeldPathPlanner, hold_old_copies
+
+    if hold and refs.position.commit is None:
+        hold_old_copies(replica, tx, tip)
+    planner = HeldPathPlanner(replica, tip, may_start=hold)
+    while True:
+        try:
+            return _check_out(replica, tx, tip, planner, stop_on_conflict=stop_on_conflict)
+        except OSError as error:  # the transaction has restored the files
+            if not planner.add_for_error(error):
+                raise
+
+
+def _check_out(
+    replica: Replica, tx: Transaction, tip: Oid, planner: HeldPathPlanner, *, stop_on_conflict: bool
+) -> FollowResult:
+    """Plan until no more files need to be held, and apply the plan unless a file blocks it."""
+    old = tx.refs.position
+    while True:
+        update = plan_follow(replica, old.commit, tip, held=dict(planner.held))
+        if not planner.add_for_plan(update):
+            break
+    if planner.in_use:
+        return FollowResult(behind=Behind(BehindReason.IN_USE, tuple(sorted(planner.in_use))))
+    if behind := _reason_to_stay(replica, update, stop_on_conflict=stop_on_conflict):
+        return FollowResult(behind=behind)
+    refs = replace(tx.refs, position=Position(old.branch, tip))
+    tx.commit(refs, _follow_command(old.branch), update)
+    if any(parse_conflict_name(file.path) for file in update.replacements):
+        from pyvcs.conflicts.ours.note_sides import note_update
+
+        note_update(replica, update, before=old.commit)
+    if update.checkout and update.merged_paths:
+        from pyvcs.conflicts.checks.check_merge import check_edits
+
+        check_edits(replica, update.checkout)
+    new_commit = None if tip == old.commit else tip
+    changed = {
+        file.path: (file.before, file.after)
+        for file in update.replacements
+        if file.before != file.after
+    }
+    return FollowResult(
+        new_commit,
+        changed=changed,
+        merged_edits=update.edited_paths,
+        edit_conflict_files=update.edit_conflict_files,
+    )
+
+
+def _reason_to_stay(
+    replica: Replica, update: UpdatePlan, *, stop_on_conflict: bool
+) -> Behind | None:
+    """Return why a planned update must not be applied, or None."""
+    if paths := update.blocking_paths:
+        cache = replica.stat_cache(replica.refs.position.commit)
+        is_private = private_file_test(replica.worktree, cache)
+        return Behind(BehindReason.IN_THE_WAY, paths, private=tuple(filter(is_private, paths)))
+    if stop_on_conflict and (stop := stop_at_edits(update.edit_conflict_files)):
+        return Behind(stop.reason, stop.paths)
+    return _stop_at_markers(replica, update)
+
+
+def _stop_at_markers(replica: Replica, update: UpdatePlan) -> Behind | None:
+    """Keep the markers of an unfinished merge. Without them, the next sync would send it."""
+    marked = {path for path in update.merged_paths if file_has_markers(replica.worktree, path)}
+    if not marked:
+        return None
+    paths = unfinished_paths(replica, replica.refs.position.branch or "")
+    return None if marked.isdisjoint(paths) else Behind(StopReason.UNFINISHED_MERGE, paths)
+
+
+def _follow_command(branch: str | None) -> LoggedCommand:
+    return LoggedCommand(f"follow {branch}", OperationKind.FOLLOW)
+
+
+def _has_old_files(refs: Refs) -> bool:
+    return refs.is_behind or bool(refs.held)

@@ -1,0 +1,268 @@
+"""Remember what commits have left out, so that it stays out until a person names it.
+
+If you edit an ignore rule away, you want its files. But a rule also stops matching if an update
+removes it, or if a folder gets another name. Its files are then *uncovered*, and stay out.
+
+Idea.        An update first records all that is ignored as uncovered, and afterwards releases what
+             still is ignored. So if a path is no longer ignored, has not moved, and is not in the
+             record, you removed its rule.
+             Each scan also notes the topmost ignored paths. If one turns up elsewhere, it has
+             moved with a folder. We know it by its name, and the inode of the nearest folder. A
+             file's own inode won't do, because editors replace it. Nor will the name alone: `.venv`
+             has a `lib`, too.
+Invariant.   An uncovered path stays in the record until you commit it by name, or a rule ignores it
+             again. That holds even while its file is away, or if the disk changes its inodes.
+Cost.        An ignored folder is one entry, and one `lstat`. A scan writes only if it learns more.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Collection, Mapping
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from typing import Any
+
+from pyvcs.objects.arguments import path_str
+from pyvcs.objects.backends.directory import DirectoryBackend
+from pyvcs.objects.paths import base_name, folder_of, folders_above, is_within, path_prefixes
+from pyvcs.state.state_file import StateFile
+from pyvcs.worktree.files import Worktree
+from pyvcs.worktree.ignore.rules import Ignore, worktree_ignore
+from pyvcs.worktree.stat_scan import scan
+
+_MAX_OUTDATED = 10_000
+"""With more outdated inodes, a scan forgets them, since some machines never commit."""
+
+_NO_INODE = 0
+"""Some disks report this for every folder."""
+
+
+@dataclass(frozen=True, slots=True)
+class Record:
+    """What is left out. Secrets and databases need no record, because the file shows them."""
+
+    uncovered: frozenset[bytes] = frozenset()
+    """The files and folders that stay out, although no rule may ignore them."""
+    inodes: Mapping[bytes, int] = field(default_factory=dict)
+    """For each ignored or uncovered path, the inode of that folder, or of the file's folder."""
+    deletions: frozenset[bytes] = frozenset()
+    """The files that were ignored here when they were found to be deleted."""
+    large: frozenset[bytes] = frozenset()
+    """The files and folders that the watcher has skipped for their size."""
+
+
+def _to_json(record: Record) -> dict[str, Any]:
+    return {
+        "paths": sorted(map(path_str, record.uncovered)),
+        "inodes": {path_str(path): inode for path, inode in record.inodes.items()},
+        "deletions": sorted(map(path_str, record.deletions)),
+        "large": sorted(map(path_str, record.large)),
+    }
+
+
+def _from_json(document: dict[str, Any]) -> Record:
+    """Parse the record. Version 0.5.0 reads and writes only `paths`."""
+    inodes = dict(document.get("inodes", {}))
+    return Record(
+        uncovered=frozenset(map(_path_of, document["paths"])),
+        inodes={_path_of(path): int(inode) for path, inode in inodes.items()},
+        deletions=frozenset(map(_path_of, document.get("deletions", ()))),
+        large=frozenset(map(_path_of, document.get("large", ()))),
+    )
+
+
+def _path_of(text: str) -> bytes:
+    return bytes(text, "utf-8", "surrogateescape")
+
+
+_RECORD = StateFile[Record](
+    "kept-ignored",
+    _to_json,
+    _from_json,
+    Record,
+    repair_hint="stop `pyvcs watch`, delete .pyvcs/kept-ignored, and check `pyvcs status` for"
+    " files that must not be committed",
+)
+
+
+class KeptIgnored:
+    """The `record` as one scan finds it, and what that scan learns, until it is saved.
+
+    A person wants to commit the `named` paths. To name a folder above an uncovered path, as in
+    `pyvcs commit .`, doesn't release it. Nor does naming a folder that has committed files.
+    """
+
+    def __init__(self, worktree: Worktree, named: Collection[bytes] = ()) -> None:
+        self._worktree = worktree
+        self._backend = DirectoryBackend(os.fsdecode(worktree.repository_folder))
+        self.named = frozenset(named)
+        self.record = _RECORD.read(self._backend)
+        self.deletions: set[bytes] = set()
+        """The deletions to record, with any new files in their place."""
+        self.large: set[bytes] = set()
+        """What this scan skips for its size."""
+        self._uncovered: set[bytes] = set()
+        self._released: set[bytes] = set()
+        self._inodes: dict[bytes, int] = {}
+        self._folder_inodes: dict[bytes, int] = {}
+
+    # -- during a scan ---------------------------------------------------------------------------
+
+    def note(self, path: bytes, *, is_dir: bool) -> None:
+        """Note where an ignored file or folder is, to recognize it after a move."""
+        self._inodes[path] = self._nearest_inode(path, is_dir=is_dir)
+
+    def hides(self, path: bytes, *, is_dir: bool) -> bool:
+        """Return whether a new file or folder stays out without a rule, and note it if so."""
+        uncovered = self._nearest_uncovered(path, is_dir=is_dir)
+        if uncovered is None or self._is_released(path):
+            return False
+        if path in self.named:
+            self._released.add(path)
+            return False
+        # The two differ if the folder has committed files. People then name or rename it like any
+        # other folder, so each of your own files in it needs an entry, too.
+        self._uncovered |= {uncovered, path}
+        self.note(uncovered, is_dir=is_dir or uncovered != path)
+        self.note(path, is_dir=is_dir)
+        leads_to_named = any(is_within(name, path) for name in self.named)
+        return not leads_to_named
+
+    def _is_released(self, path: bytes) -> bool:
+        return not self._released.isdisjoint(path_prefixes(path))
+
+    def _nearest_uncovered(self, path: bytes, *, is_dir: bool) -> bytes | None:
+        if not (self.record.uncovered or self.record.inodes):
+            return None
+        if self._is_uncovered(path, is_dir=is_dir):
+            return path
+        folders = filter(None, folders_above(path))
+        return next((folder for folder in folders if self._is_uncovered(folder, is_dir=True)), None)
+
+    def _is_uncovered(self, path: bytes, *, is_dir: bool) -> bool:
+        if path in self.record.uncovered:
+            return True
+        inode = self._nearest_inode(path, is_dir=is_dir)
+        known_paths = self._paths_by_inode_and_name.get((inode, base_name(path)))
+        return known_paths is not None and path not in known_paths  # Then it has moved.
+
+    @cached_property
+    def _paths_by_inode_and_name(self) -> dict[tuple[int, bytes], set[bytes]]:
+        paths: dict[tuple[int, bytes], set[bytes]] = {}
+        for path, inode in self.record.inodes.items():
+            if inode != _NO_INODE:
+                paths.setdefault((inode, base_name(path)), set()).add(path)
+        return paths
+
+    def _nearest_inode(self, path: bytes, *, is_dir: bool) -> int:
+        folder = path if is_dir else folder_of(path)
+        if folder not in self._folder_inodes:
+            try:
+                self._folder_inodes[folder] = os.lstat(self._worktree.absolute(folder)).st_ino
+            except OSError:
+                self._folder_inodes[folder] = _NO_INODE
+        return self._folder_inodes[folder]
+
+    # -- after a scan ----------------------------------------------------------------------------
+
+    @property
+    def noted(self) -> set[bytes]:
+        """The topmost paths that the scan has found to be ignored or uncovered."""
+        return set(self._inodes)
+
+    def save(self) -> None:
+        """Add what the scan has learned to the record, and drop the deletions that were undone.
+
+        Only a commit removes other entries: during a move, a scan may see a folder at neither path.
+        """
+        outdated = self.record.inodes.keys() - self._inodes.keys()
+        forgotten = outdated if len(outdated) > _MAX_OUTDATED else self._found_elsewhere(outdated)
+        restored = set(filter(self._worktree.look, self.record.deletions - self.deletions))
+
+        def updated(record: Record) -> Record:
+            return Record(
+                uncovered=record.uncovered | self._uncovered,
+                inodes={**_without(record.inodes, forgotten), **self._inodes},
+                deletions=(record.deletions - restored) | self.deletions,
+                large=record.large | self.large,
+            )
+
+        if updated(self.record) != self.record:
+            self._update(updated)
+
+    def _found_elsewhere(self, paths: set[bytes]) -> set[bytes]:
+        """Return those recorded paths whose file or folder the scan has found at another path.
+
+        If one comes back to its old path, that is a move, too: its rule may be gone by then.
+        """
+        if not paths:
+            return set()
+        found = {(inode, base_name(path)) for path, inode in self._inodes.items()}
+        return {path for path in paths if (self.record.inodes[path], base_name(path)) in found}
+
+    def forget_after_commit(self, uncommitted: Collection[bytes]) -> None:
+        """Release what was named or is ignored again, and forget what the scan has not found.
+
+        `uncommitted` are the changes that the commit left behind. You may have named one of them,
+        and then declined it in `commit --patch`, so it stays out.
+        The repository must be locked, or this could release what an update is about to uncover.
+        """
+        outdated = self.record.inodes.keys() - self._inodes.keys()
+        declined = set(filter(self._is_released, uncommitted))
+        ended_deletions = self.record.deletions.difference(self.deletions, uncommitted)
+
+        def updated(record: Record) -> Record:
+            released = self.named.union(filter(self._is_released, record.uncovered))
+            uncovered = (record.uncovered - released - self._ignored(record.uncovered)) | declined
+            return Record(
+                uncovered=uncovered,
+                inodes=_without(record.inodes, outdated - uncovered),
+                deletions=record.deletions - ended_deletions,
+                large=record.large - (self.record.large - self.large),
+            )
+
+        self._update(updated)
+
+    # -- around an update ------------------------------------------------------------------------
+
+    def keep_out(self, paths: Collection[bytes]) -> None:
+        """Before an update, record the paths that it may uncover."""
+        self._update(lambda record: replace(record, uncovered=record.uncovered.union(paths)))
+
+    def release_after_update(self) -> None:
+        """Release what a rule ignores now, and what `keep_out` has added without need."""
+        self._worktree.listings.forget()
+        ignore = worktree_ignore(self._worktree)
+
+        def updated(record: Record) -> Record:
+            uncovered = record.uncovered - self._ignored(record.uncovered)
+            added = uncovered - self.record.uncovered
+            needless = {
+                path for path in added if not has_unignored_file(self._worktree, ignore, path)
+            }
+            return replace(record, uncovered=uncovered - needless)
+
+        self._update(updated)
+
+    def _ignored(self, paths: Collection[bytes]) -> set[bytes]:
+        ignore = worktree_ignore(self._worktree)
+        is_folder = self._worktree.is_folder
+        return {path for path in paths if ignore.is_ignored(path, is_dir=is_folder(path))}
+
+    def _update(self, change: Callable[[Record], Record]) -> None:
+        _RECORD.update(self._backend, change)
+
+
+def has_unignored_file(worktree: Worktree, ignore: Ignore, path: bytes) -> bool:
+    """Return whether there is a file at or below a path that no rule ignores."""
+    if not worktree.is_folder(path):
+        return worktree.look(path) is not None and not ignore.is_ignored(path, is_dir=False)
+    files = scan(worktree, lambda folder: not ignore.is_ignored(folder, is_dir=True), path)
+    return any(not ignore.is_ignored(file.path, is_dir=False) for file in files)
+
+
+def _without(inodes: Mapping[bytes, int], paths: Collection[bytes]) -> Mapping[bytes, int]:
+    if not paths:
+        return inodes
+    return {path: inode for path, inode in inodes.items() if path not in paths}

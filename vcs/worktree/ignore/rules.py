@@ -1,0 +1,180 @@
+"""Ignore rules: which new files a commit leaves out.
+
+They work as in git: the last line that matches a path decides. The lines of a folder come after
+those of its parent folders, and in each folder, `.pyvcsignore` comes after `.gitignore`. The user's
+global excludes file, `.pyvcs/exclude` and `.git/info/exclude` come first. Files in an ignored
+folder are always ignored.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from functools import partial
+
+from pyvcs.merge.conflicts.names import parse_conflict_name
+from pyvcs.merge.rules.gitignore_pattern import Pattern, parse_line
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.paths import base_name, folder_of
+from pyvcs.objects.store.object_store import ObjectReader
+from pyvcs.objects.store.tree_files import entry_at
+from pyvcs.objects.tree import is_own_folder
+from pyvcs.worktree.files import Worktree
+from pyvcs.worktree.ignore.git_excludes import (
+    content_or_empty,
+    global_excludes_path,
+    repository_excludes_path,
+)
+
+IGNORE_FILES = (b".gitignore", b".pyvcsignore")
+"""The ignore files of a folder. Later ones take precedence."""
+
+EXCLUDE_KEY = "exclude"
+"""The ignore file in the repository's own folder, which is not synced."""
+
+_BYTE_ORDER_MARK = b"\xef\xbb\xbf"
+
+
+@dataclass(frozen=True, slots=True)
+class IgnoreRule:
+    """A line of an ignore file. `source` is a path in the working tree, or an absolute one."""
+
+    source: bytes
+    line_number: int
+    text: bytes
+    pattern: Pattern
+
+
+class Ignore:
+    """The ignore rules of a working tree.
+
+    `read` returns the content of a file in it, or None if there is no such file. `excludes` returns
+    the contents of this machine's ignore files, by absolute path.
+    """
+
+    def __init__(
+        self,
+        read: Callable[[bytes], bytes | None],
+        excludes: Callable[[], Mapping[bytes, bytes | None]] = dict,
+    ) -> None:
+        self._read = read
+        self._excludes = excludes
+        self._rules_by_folder: dict[bytes, list[_FolderRules]] = {}
+        self._ignored_folders: dict[bytes, IgnoreRule | None] = {b"": None}
+
+    def is_ignored(self, path: bytes, *, is_dir: bool) -> bool:
+        """Return whether the file or folder at `path` is ignored, maybe because a parent folder is.
+
+        `.pyvcs` is always ignored. A conflict file follows the rules for its subject. The result
+        doesn't apply to tracked files and their conflict files.
+        """
+        if self.rule_for(path, is_dir=is_dir) is not None:
+            return True
+        folder = path if is_dir else folder_of(path)
+        return any(map(is_own_folder, folder.split(b"/")))
+
+    def rule_for(self, path: bytes, *, is_dir: bool) -> IgnoreRule | None:
+        """Return the rule that ignores a path or a folder above it, or None."""
+        if is_dir:
+            return self._rule_for_folder(path)
+        if rule := self._rule_for_folder(folder_of(path)):
+            return rule
+        if conflict_name := parse_conflict_name(path):
+            return self.rule_for(conflict_name.subject, is_dir=False)
+        return self._own_rule(path, is_dir=False)
+
+    def _rule_for_folder(self, folder: bytes) -> IgnoreRule | None:
+        if folder not in self._ignored_folders:
+            inherited = self._rule_for_folder(folder_of(folder))
+            self._ignored_folders[folder] = inherited or self._own_rule(folder, is_dir=True)
+        return self._ignored_folders[folder]
+
+    def _own_rule(self, path: bytes, *, is_dir: bool) -> IgnoreRule | None:
+        """Return the rule that ignores this path itself. The deepest matching file decides."""
+        folder, _, name = path.rpartition(b"/")
+        for rules in self._rules_for(folder):
+            if rule := rules.last_match(path, name, is_dir=is_dir):
+                return rule if rule.pattern.ignores else None
+        return None
+
+    def _rules_for(self, folder: bytes) -> list[_FolderRules]:
+        """Return all rules that apply to the files of a folder, the deepest first."""
+        if folder in self._rules_by_folder:
+            return self._rules_by_folder[folder]
+        if folder:
+            prefix = folder + b"/"
+            inherited = self._rules_for(folder_of(folder))
+        else:
+            prefix = b""
+            inherited = [_FolderRules(prefix, self._excludes())]
+        paths = [prefix + name for name in IGNORE_FILES]
+        own = _FolderRules(prefix, {path: self._read(path) for path in paths})
+        self._rules_by_folder[folder] = [rules for rules in (own, *inherited) if rules.lines]
+        return self._rules_by_folder[folder]
+
+
+class _FolderRules:
+    """The patterns in the ignore `files` of one folder. `prefix` is its path, with a final `/`."""
+
+    def __init__(self, prefix: bytes, files: Mapping[bytes, bytes | None]) -> None:
+        self._prefix = prefix
+        self.lines: list[IgnoreRule] = []
+        for source, content in files.items():
+            if not content:
+                continue
+            for number, line in enumerate(content.removeprefix(_BYTE_ORDER_MARK).split(b"\n"), 1):
+                if pattern := parse_line(line):
+                    self.lines.append(IgnoreRule(source, number, line.removesuffix(b"\r"), pattern))
+
+    def last_match(self, path: bytes, name: bytes, *, is_dir: bool) -> IgnoreRule | None:
+        """Return the last line that matches the path, or None."""
+        relative_path = path.removeprefix(self._prefix)
+        for rule in reversed(self.lines):
+            pattern = rule.pattern
+            if pattern.folders_only and not is_dir:
+                continue
+            if pattern.matches(name if pattern.by_name else relative_path):
+                return rule
+        return None
+
+
+def worktree_ignore(worktree: Worktree) -> Ignore:
+    """Return the ignore rules of the files on disk, together with those of this machine."""
+    return Ignore(worktree.read, partial(local_excludes, worktree))
+
+
+def local_excludes(worktree: Worktree) -> dict[bytes, bytes]:
+    """Return this machine's ignore files by absolute path: the user's, then the repository's."""
+    own = _exclude_path(worktree)
+    paths = (global_excludes_path(worktree.root), own, repository_excludes_path(worktree.root))
+    return {path: content_or_empty(path) for path in paths}
+
+
+def is_allowed_here(worktree: Worktree, path: bytes) -> bool:
+    """Return whether a `!` line matches a file itself in `.pyvcs/exclude`, which no sync writes."""
+    own = _exclude_path(worktree)
+    rules = _FolderRules(b"", {own: content_or_empty(own)})
+    rule = rules.last_match(path, base_name(path), is_dir=False)
+    return rule is not None and not rule.pattern.ignores
+
+
+def _exclude_path(worktree: Worktree) -> bytes:
+    return os.path.join(worktree.repository_folder, os.fsencode(EXCLUDE_KEY))
+
+
+def committed_ignore(
+    objects: ObjectReader, commit: Oid | None, edits: Mapping[bytes, bytes | None] | None = None
+) -> Ignore:
+    """Return the rules of a commit, which all replicas share. `edits` replace some of its files."""
+    tree = None if commit is None else objects.commit(commit).tree
+
+    def read(path: bytes) -> bytes | None:
+        if edits and path in edits:
+            return edits[path]
+        entry = None if tree is None else entry_at(objects, tree, path)
+        if entry is None or not entry.mode.is_file:
+            return None
+        return objects.blob(entry.oid)
+
+    return Ignore(read)

@@ -1,0 +1,18 @@
+"""Change the files of the working tree, completely or not at all. Start with updater.py.
+
+A command gets a plan from `replica.planner`, and passes it to `Transaction.commit`, as
+operations/follow/ does for a sync. An update takes these steps:
+
+    plan      plan_update.py     an `UpdatePlan`; a checkout has a `CheckoutPlan` (plan_checkout.py)
+    stage     replace_files.py   `FileWriter` writes the new files to temporary paths
+    record    journal.py         the `Journal` lists the old and the new files
+    replace   replace_files.py   each file is renamed, if the old one is as the plan found it
+    recover   roll_back.py       after an error or a crash, the old files come back
+
+merge_edit.py and conflicting_edits.py carry uncommitted edits over to the new commit.
+permissions.py keeps the permissions of each old file.
+
+Why not just write the files of the new commit? An editor may save one of them meanwhile, and that
+edit would be lost. After a crash halfway, the new files would look like your own edits. And a
+commit may have names that this disk can't tell apart, such as `a.txt` and `A.txt`: see ../disk.py.
+"""

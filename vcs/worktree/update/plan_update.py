@@ -1,0 +1,249 @@
+"""Plan a change of the working tree. No file changes until updater.py applies the plan."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING
+
+from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.paths import path_prefixes
+from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.objects.store.tree_files import File
+from pyvcs.objects.tree import folded
+from pyvcs.refs.operation_log import NO_FILES, FileChanges
+from pyvcs.refs.ref import Held
+from pyvcs.worktree.changes import changes, store_file, version_of
+from pyvcs.worktree.disk import Limit
+from pyvcs.worktree.files import Worktree
+from pyvcs.worktree.held_files import base_file
+from pyvcs.worktree.ignore.rules import worktree_ignore
+from pyvcs.worktree.obstacles import private_file_test
+from pyvcs.worktree.stat_cache import StatCache
+from pyvcs.worktree.update.plan_checkout import CheckoutPlan, plan_checkout
+from pyvcs.worktree.update.replace_files import Replacement, same_name
+
+if TYPE_CHECKING:
+    from pyvcs.merge.conflicts.conflict import Origin
+
+
+@dataclass(frozen=True, slots=True)
+class UpdatePlan:
+    """A planned change of the working tree. Pass it to `Transaction.commit`."""
+
+    replacements: Sequence[Replacement]
+    """The files to write or remove."""
+    logged: FileChanges
+    """The uncommitted versions that the operation log must record for `undo`."""
+    moves: Sequence[tuple[bytes, bytes]] = ()
+    """Old and new paths. If there are any, renaming them carries out all `replacements`."""
+    checkout: CheckoutPlan | None = None
+    """The details of a move to another commit; None if the working tree stays on its commit."""
+    displaced: Sequence[Replacement] = ()
+    """The edits that were in the way. They are in the store, and the update says where."""
+
+    @classmethod
+    def of_edits(
+        cls, replacements: Sequence[Replacement], moves: Sequence[tuple[bytes, bytes]] = ()
+    ) -> UpdatePlan:
+        """Return a plan that stays on the commit. All files are logged, as no commit has them."""
+        logged = {file.path: (file.before, file.after) for file in replacements}
+        return cls(replacements, logged, moves)
+
+    @property
+    def blocking_paths(self) -> tuple[bytes, ...]:
+        """The uncommitted files because of which a checkout can't be applied."""
+        return () if self.checkout is None else self.checkout.blocking_paths
+
+    @property
+    def merged_paths(self) -> tuple[bytes, ...]:
+        """The edited files that a checkout merges with the new commit."""
+        return () if self.checkout is None else tuple(self.checkout.merged_edits)
+
+    @property
+    def edited_paths(self) -> tuple[bytes, ...]:
+        """The `merged_paths`, except those whose only uncommitted change was their markers."""
+        if self.checkout is None:
+            return ()
+        unmarked = set(self.checkout.unmarked_paths)
+        only_marked = {
+            file.path
+            for file, committed in self.checkout.steps
+            if file.path in unmarked and file.after == committed
+        }
+        return tuple(path for path in self.merged_paths if path not in only_marked)
+
+    @property
+    def edit_conflict_files(self) -> tuple[bytes, ...]:
+        """The conflict files that a checkout writes for edited files. They may hold an edit."""
+        edited = {subject_of(path) for path in self.edited_paths}
+        written = [file.path for file in self.replacements if file.after not in (None, file.before)]
+        conflict_files = filter(parse_conflict_name, written)
+        return tuple(path for path in conflict_files if subject_of(path) in edited)
+
+    @property
+    def old_files(self) -> dict[bytes, File | None]:
+        """The files that are replaced, by path. They are in the store."""
+        return {replacement.path: replacement.before for replacement in self.replacements}
+
+
+class UpdatePlanner:
+    """Turns what a command wants to do with the files into an `UpdatePlan`.
+
+    There are two kinds of update. `plan_checkout` moves the working tree to another commit, and
+    keeps your edits. `plan_overwrite` stays on the commit, and replaces the files that you name.
+    `plan_displace` does the same for edits that are merely in the way, and so tells you of them.
+
+    `stat_cache` returns the stat cache for a commit.
+    """
+
+    def __init__(
+        self, store: ObjectStore, worktree: Worktree, stat_cache: Callable[[Oid | None], StatCache]
+    ) -> None:
+        self._store = store
+        self._worktree = worktree
+        self._stat_cache = stat_cache
+
+    def plan_checkout(
+        self,
+        before: Oid | None,
+        after: Oid | None,
+        *,
+        merge: bool = False,
+        edit_origin: Origin | None = None,
+        known: FileChanges = NO_FILES,
+        held: Held | None = None,
+        displace: bool = False,
+    ) -> UpdatePlan:
+        """Plan to move from one commit to another. `plan_checkout.py` explains the options.
+
+        With `displace`, edits that are in the way are saved to the store, and replaced. A file
+        that commits leave out, such as an ignored one, still blocks the checkout.
+        """
+        cache = self._stat_cache(before)
+        self._worktree.listings.forget()
+        checkout = plan_checkout(
+            self._store,
+            self._worktree,
+            cache,
+            after,
+            merge=merge,
+            edit_origin=edit_origin,
+            known=known,
+            held=held,
+        )
+        if displace and checkout.blocking_paths:
+            is_private = private_file_test(self._worktree, cache)
+            wanted = {
+                path: known[path][1]
+                if path in known
+                else base_file(self._store, after, checkout.held, path)
+                for path in checkout.blocking_paths
+                if not is_private(path)
+            }
+            edits = self.plan_displace(before, wanted)
+            known = {**known, **edits.logged}
+            plan = self.plan_checkout(
+                before, after, merge=merge, edit_origin=edit_origin, known=known, held=held
+            )
+            return replace(plan, displaced=edits.displaced)
+        return UpdatePlan(
+            replacements=[step.replacement for step in checkout.steps],
+            logged={**checkout.redundant_edits, **checkout.merged_edits},
+            checkout=checkout,
+        )
+
+    def plan_overwrite(self, commit: Oid | None, files: Mapping[bytes, File | None]) -> UpdatePlan:
+        """Plan to overwrite files (None removes one), and save the current ones to the store.
+
+        `commit` is the one that is checked out. Raises WouldOverwrite if the disk can't tell a new
+        path from another one.
+        """
+        cache = self._stat_cache(commit)
+        self._worktree.listings.forget()
+        replacements = []
+        with StoreWriter(self._store) as writer:
+            for path, after in files.items():
+                cached = cache.get(path)
+                entry = self._worktree.look(path, None if cached is None else cached.mode)
+                if entry is None:
+                    before = None
+                elif cached is not None and cached.stat == entry.stat:
+                    before = cached.file
+                else:
+                    before = File(entry.mode, store_file(self._worktree, writer, entry))
+                replacements.append(Replacement(path, entry, before, after))
+            writer.publish()
+        check_spellings(self._worktree, replacements)
+        return UpdatePlan.of_edits(replacements)
+
+    def plan_displace(self, commit: Oid | None, files: Mapping[bytes, File | None]) -> UpdatePlan:
+        """Plan as `plan_overwrite` does, for files whose edits you haven't asked to drop.
+
+        A new file also goes if one of the `files` needs its path for a folder, or its folder's path
+        for a file. The update says where each edit is saved.
+        """
+        cache = self._stat_cache(commit)
+        is_private = private_file_test(self._worktree, cache)
+        written = {path for path, file in files.items() if file is not None}
+        folders = {folder for path in written for folder in path_prefixes(path)[:-1]}
+        in_the_way = [
+            change.path
+            for change in changes(self._worktree, cache)
+            if change.before is None
+            and (change.path in folders or written.intersection(path_prefixes(change.path)))
+            and not is_private(change.path)
+        ]
+        plan = self.plan_overwrite(commit, {**dict.fromkeys(in_the_way), **files})
+
+        def is_edit(file: Replacement) -> bool:
+            committed = base_file(self._store, commit, cache.held, file.path)
+            return file.before not in (None, committed, file.after)
+
+        return replace(plan, displaced=list(filter(is_edit, plan.replacements)))
+
+
+def replacement_at(
+    worktree: Worktree, path: bytes, *, expected: File | None, wanted: File | None
+) -> Replacement:
+    """Return the replacement of whatever is at a path by the `wanted` version.
+
+    The result's `before` is the version on disk. The caller decides what to do if that is not the
+    `expected` one, because then it may not be in the store.
+    """
+    entry = worktree.look(path)
+    current = None if entry is None else version_of(worktree, entry, expected, wanted)
+    return Replacement(path, entry, current, wanted)
+
+
+def check_spellings(worktree: Worktree, replacements: Sequence[Replacement]) -> None:
+    """Raise WouldOverwrite if the disk confuses a new path with another new one, or one that stays.
+
+    Ignored files in a folder don't count.
+    """
+    new_paths = [file.path for file in replacements if file.is_creation]
+    if Limit.SPELLING in worktree.limits:
+        _check_spelled_alike(new_paths)
+    removed_paths = {file.path for file in replacements if file.after is None}
+    ignore = worktree_ignore(worktree)
+    clashes = {clash for path in new_paths if (clash := worktree.clash(path))}
+    for wanted, existing in sorted(clashes):
+        if worktree.is_folder(existing):
+            files = worktree.all_files(existing)
+            occupants = [path for path in files if not ignore.is_ignored(path, is_dir=False)]
+        else:
+            occupants = [existing]
+        if not removed_paths.issuperset(occupants):
+            raise same_name(wanted, existing)
+
+
+def _check_spelled_alike(paths: Iterable[bytes]) -> None:
+    """Raise WouldOverwrite if the paths spell one file or folder in two ways."""
+    spellings: dict[str, bytes] = {}
+    for path in paths:
+        for part in path_prefixes(path):
+            first_spelling = spellings.setdefault(folded(part), part)
+            if part != first_spelling:
+                raise same_name(part, first_spelling)

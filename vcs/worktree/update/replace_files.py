@@ -1,0 +1,533 @@
+"""The system calls that replace, move and remove files. Only updates and rollbacks use them.
+
+Files are created, replaced and removed relative to their open directory. So nothing outside the
+tree changes, even if a symlink replaces a directory at the same time. Systems without `dir_fd`
+(Windows) check the directories right before.
+"""
+
+from __future__ import annotations
+
+import errno
+import os
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from contextlib import ExitStack, closing, suppress
+from functools import partial
+from stat import S_ISDIR, S_ISREG, S_IWUSR, S_IXUSR
+from typing import NamedTuple, Self
+
+from pyvcs.errors import ChangedWhileRead, WouldOverwrite
+from pyvcs.merge.conflicts.names import may_be_shortened, parse_conflict_name, path_before_aside
+from pyvcs.objects.backends.directory import write_all
+from pyvcs.objects.backends.files_in_use import retry_if_in_use
+from pyvcs.objects.backends.flush import flush_file, flush_paths
+from pyvcs.objects.kind import Mode
+from pyvcs.objects.paths import base_name, folder_of, path_prefixes
+from pyvcs.objects.progress import Progress, quiet
+from pyvcs.objects.store.damage import reading_file
+from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.store.tree_files import File
+from pyvcs.path_text import in_quotes
+from pyvcs.worktree.disk import IMPOSSIBLE, is_out_of_space, temporary_path
+from pyvcs.worktree.files import FileStat, Worktree, WorktreeEntry, entry_of_stat
+from pyvcs.worktree.update.permissions import (
+    EVERYONE,
+    EXECUTE,
+    OWNER_ONLY,
+    PRIVATE_FILE,
+    Permissions,
+    copy_permissions,
+)
+
+HAS_DIR_FD = {os.open, os.mkdir, os.symlink, os.stat, os.unlink, os.rename} <= os.supports_dir_fd
+_ROOT = os.O_RDONLY | getattr(os, "O_DIRECTORY", 0) | getattr(os, "O_CLOEXEC", 0)
+_DIRECTORY = _ROOT | getattr(os, "O_NOFOLLOW", 0)
+"""Flags for opening a directory that must not be a symlink."""
+
+Location = tuple[bytes, "int | None"]
+"""A name and its open directory: `path` and `dir_fd` of the functions in `os`."""
+
+
+class Replacement(NamedTuple):
+    """A file to create, replace or remove. If `before` equals `after`, it stays as it is."""
+
+    path: bytes
+    found: WorktreeEntry | None
+    """What was at the path during planning. It is replaced only if it still has this stat."""
+    before: File | None
+    """The version of that file."""
+    after: File | None
+    """The version to write, or None to remove the file."""
+
+    @classmethod
+    def creating(cls, path: bytes, file: File | None) -> Replacement:
+        """Return the replacement for a path that has no file yet."""
+        return cls(path, None, None, file)
+
+    @property
+    def is_creation(self) -> bool:
+        """Whether a file is written where there was none."""
+        return self.found is None and self.after is not None
+
+
+def rename_paths(worktree: Worktree, moves: Sequence[tuple[bytes, bytes]]) -> None:
+    """Move files or directories to free paths, and remove directories that become empty.
+
+    A path is also free if only its spelling changes. If a move fails, the earlier ones are moved
+    back, because the journal doesn't know the ignored files in a directory.
+    """
+    with closing(OpenFolders(worktree)) as folders:
+        # Create all folders first, so that no file has moved if one of them can't be created.
+        for _, target in moves:
+            _respell_folders(worktree, target)
+            folders.locate(target, create=True)
+    with ExitStack() as moves_back:
+        for source, target in moves:
+            _rename_path(worktree, source, target)
+            moves_back.callback(_rename_path, worktree, target, source)
+        moves_back.pop_all()
+    with closing(OpenFolders(worktree)) as folders:
+        for source, _ in moves:
+            folders.remove_empty(folder_of(source))
+    worktree.listings.forget()
+
+
+def _rename_path(worktree: Worktree, source: bytes, target: bytes) -> None:
+    """Move one file or directory into a folder that exists."""
+    source = worktree.on_disk(source) or source
+    if source == worktree.on_disk(target):
+        _respell(worktree, source, target)
+        return
+    with closing(OpenFolders(worktree)) as sources, closing(OpenFolders(worktree)) as targets:
+        old, old_folder = sources.locate(source)
+        new, new_folder = targets.locate(target)
+        if not worktree.is_free(target):
+            raise WouldOverwrite(f"{in_quotes(target)} already exists")
+        try:
+            retry_if_in_use(os.rename, old, new, src_dir_fd=old_folder, dst_dir_fd=new_folder)
+        except OSError as error:
+            error.filename = worktree.absolute(source)
+            error.filename2 = worktree.absolute(target)
+            raise
+    worktree.listings.forget()
+
+
+def _respell_folders(worktree: Worktree, path: bytes) -> None:
+    """Give the folders above `path` its spelling, if the disk has them in another one."""
+    folder = folder_of(path)
+    if worktree.clash(folder) is None:
+        return
+    for wanted in path_prefixes(folder):
+        existing = worktree.on_disk(wanted)
+        if existing and worktree.is_folder(existing):
+            _respell(worktree, existing, wanted)
+
+
+def _respell(worktree: Worktree, existing: bytes, wanted: bytes) -> None:
+    """Change the spelling of the last name of a path."""
+    if existing == wanted:
+        return
+    with closing(OpenFolders(worktree)) as folders:
+        old, directory = folders.locate(existing)
+        new, _ = folders.locate(wanted)
+        rename = partial(os.rename, src_dir_fd=directory, dst_dir_fd=directory)
+        retry_if_in_use(rename, old, new)
+        worktree.listings.forget()
+        if worktree.on_disk(wanted) == existing:  # Linux does nothing if both are the same inode
+            between = temporary_path(os.path.dirname(old))
+            retry_if_in_use(rename, old, between)
+            retry_if_in_use(rename, between, new)
+            worktree.listings.forget()
+
+
+def same_name(path: bytes, existing: bytes) -> WouldOverwrite:
+    """Return the error for a path that the disk confuses with an existing one."""
+    return WouldOverwrite(
+        f"{in_quotes(path)} and {in_quotes(existing)} are the same name on this disk",
+        hint=f"rename {in_quotes(existing)} or move it away, and try again",
+    )
+
+
+class FileWriter:
+    """Replaces files in two phases: `stage` writes them aside, and `put_all` moves them in.
+
+    Use it in a `with` block, whose end removes the temporary files that are left. Files and
+    folders that it creates get the permissions that are `recorded` for their paths, if any.
+    """
+
+    def __init__(
+        self,
+        store: ObjectStore,
+        worktree: Worktree,
+        recorded: Mapping[bytes, Permissions] | None = None,
+    ) -> None:
+        self.untouched: set[bytes] = set()
+        """The paths that were given to `stage`, and that this writer has not tried to change."""
+        self._recorded = recorded or {}
+        self._store = store
+        self._worktree = worktree
+        self._folders = OpenFolders(worktree, recorded)
+        self._temporary_prefix = temporary_path(worktree.repository_folder)
+        self._staged: dict[bytes, bytes] = {}  # the temporary file for each path
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._folders.close()
+        self._worktree.listings.forget()
+        for staged in self._staged.values():
+            with suppress(FileNotFoundError):
+                os.unlink(staged)
+
+    def stage(
+        self,
+        replacements: Collection[Replacement],
+        progress: Progress = quiet,
+    ) -> None:
+        """Write the new files to their temporary location, and flush them to disk.
+
+        Each gets the permissions of the file that it replaces, or from which it was renamed.
+        A conflict file, or a file that steps aside, gets no more than the file it is named after.
+        """
+        self.untouched = {file.path for file in replacements}
+        removed_by_version = {
+            file.before: file.found for file in replacements if file.after is None
+        }
+        predecessors = {
+            file.path: file.found or removed_by_version.get(file.after)
+            for file in replacements
+            if file.after is not None
+        }
+        for number, (path, _, before, after) in enumerate(replacements):
+            progress("writing files", number, len(replacements))
+            if after is None or after == before:
+                continue
+            mode, blob = after
+            if mode is Mode.SYMLINK and not self._worktree.has_symlinks:
+                mode = Mode.FILE
+            # The record comes first, because a rename is only guessed from the content. When two
+            # equal files with the modes 600 and 644 move back, both would get the same mode.
+            permissions = self._recorded.get(path) or self._permissions_for(path, predecessors)
+            self._staged[path] = b"%s-%d" % (self._temporary_prefix, number)
+            try:
+                with reading_file(path):
+                    _create_file(
+                        self._staged[path], mode, self._store.blob_stream(blob), permissions
+                    )
+            except OSError as error:
+                if is_out_of_space(error):
+                    error.filename = self._worktree.absolute(path)
+                raise
+        flush_paths(self._staged.values())
+
+    def _permissions_for(
+        self, path: bytes, predecessors: Mapping[bytes, WorktreeEntry | None]
+    ) -> Permissions | None:
+        """Return the permissions that a path has after the update, or None for the default ones.
+
+        `predecessors` has the file that each written path replaces, or from which it is renamed.
+        """
+        entry = predecessors[path] if path in predecessors else self._worktree.look(path)
+        own = self._permissions_of(entry)
+        if own is None and may_be_shortened(path):
+            return PRIVATE_FILE  # The name doesn't tell which file's content this is.
+        if name := parse_conflict_name(path):
+            limit = self._permissions_for(name.subject, predecessors)
+        elif own is None and (old_path := path_before_aside(path)):
+            limit = self._permissions_for(old_path, predecessors)
+        else:
+            limit = None
+        if limit is None:
+            return own
+        mode = limit.mode if own is None else limit.mode & own.mode
+        return limit._replace(mode=mode | S_IWUSR)  # You can delete it, even if that is read-only.
+
+    def _permissions_of(self, entry: WorktreeEntry | None) -> Permissions | None:
+        """Return the permissions of a regular file. Those of a symlink mean nothing."""
+        status = None if entry is None else self._worktree.listed_status(entry.path)
+        if status is None or not S_ISREG(status.st_mode):
+            return None
+        return Permissions.of(status)
+
+    def put_all(self, replacements: Sequence[Replacement]) -> None:
+        """Remove files, move the staged ones into place, and flush the folders that changed.
+
+        Removals come first, because a file may replace a folder. Raises ChangedWhileRead if a file
+        has changed since it was planned, and WouldOverwrite if something else has its path.
+        """
+        removals = [file for file in replacements if file.after is None]
+        writes = [file for file in replacements if file.after is not None]
+        changed_folders = self._remove_files(removals, writes)
+        for file in writes:
+            if file.is_creation and self._worktree.forbids(file.path):
+                continue
+            self._put(file)
+            changed_folders.add(folder_of(file.path))
+        flush_paths({self._existing_folder(folder) for folder in changed_folders})
+
+    def _remove_files(
+        self, removals: Sequence[Replacement], writes: Sequence[Replacement]
+    ) -> set[bytes]:
+        """Remove files and emptied folders, unless `writes` need them. Return their parents."""
+        spelling = self._worktree.spelling
+        # If only the Unicode composition of a name changes, both paths are the same file.
+        overwritten = {spelling(file.path) for file in writes if file.found is not None}
+        folders = set()
+        for file in removals:
+            if spelling(file.path) in overwritten:
+                self.untouched.discard(file.path)
+            elif file.found is not None:
+                self._put(file)
+                folders.add(folder_of(file.path))
+        # A folder that is removed and created again would lose its permissions.
+        needed = {folder for file in writes for folder in path_prefixes(file.path)[:-1]}
+        for folder in sorted(folders, reverse=True):
+            self._folders.remove_empty(folder, keep=needed)
+        self._folders.close()
+        self._worktree.listings.forget()
+        return folders
+
+    def _existing_folder(self, path: bytes) -> bytes:
+        """Return a directory, or the nearest parent directory that still exists."""
+        folder = self._worktree.absolute(path)
+        while not os.path.isdir(folder):
+            folder = os.path.dirname(folder)
+        return folder
+
+    def _put(self, replacement: Replacement) -> None:
+        """Move one file into place, or remove it. Skips names that can't exist here."""
+        path, entry, before, after = replacement
+        if before == after:
+            return
+        try:
+            if entry is None:
+                _respell_folders(self._worktree, path)
+            name, directory = self._folders.locate(path, create=entry is None)
+            self._check_unchanged(replacement, _stat_of(path, name, directory))
+            self.untouched.discard(path)
+            if after is None:
+                retry_if_in_use(os.unlink, name, dir_fd=directory)
+            else:
+                _rename(self._staged[path], path, name, directory)
+                del self._staged[path]
+        except FileNotFoundError:
+            if entry is None and self._worktree.refusal(path):
+                return  # some systems report an impossible name as a missing one
+            raise _edited(path) from None
+        except OSError as error:
+            if error.errno in IMPOSSIBLE and entry is None:
+                self._worktree.refused[path] = str(error.strerror)
+                return
+            error.filename = self._worktree.absolute(path)
+            raise
+
+    def _check_unchanged(self, replacement: Replacement, now: FileStat | None) -> None:
+        """Raise an error unless the path of a file is as it was found."""
+        expected = None if replacement.found is None else replacement.found.stat
+        if now == expected:
+            return
+        if replacement.found is None and self._worktree.is_free(replacement.path):
+            return  # the system still remembers a removed file under this spelling
+        if clash := self._worktree.clash(replacement.path):
+            raise same_name(clash.wanted, clash.existing)
+        raise _edited(replacement.path)
+
+
+def _edited(path: bytes) -> ChangedWhileRead:
+    return ChangedWhileRead(f"{in_quotes(path)} was edited at the same time", hint="try again")
+
+
+def _stat_of(path: bytes, name: bytes, directory: int | None) -> FileStat | None:
+    try:
+        entry = entry_of_stat(path, os.stat(name, dir_fd=directory, follow_symlinks=False))
+    except FileNotFoundError:
+        return None
+    return None if entry is None else entry.stat
+
+
+def _rename(staged: bytes, path: bytes, name: bytes, directory: int | None) -> None:
+    """Rename a new file into place. Removes empty directories there."""
+    try:
+        _move(staged, name, directory)
+    except (IsADirectoryError, PermissionError):  # the second one on Windows
+        if not _is_directory(name, directory):
+            raise
+        try:
+            _remove_empty(name, directory)
+        except PermissionError:
+            raise
+        except OSError:
+            raise WouldOverwrite(
+                f"{in_quotes(path)} is a folder, but a file should be written there",
+                hint="move the folder away, or commit its files first",
+            ) from None
+        _move(staged, name, directory)
+
+
+def _is_directory(name: bytes, directory: int | None) -> bool:
+    try:
+        return S_ISDIR(os.stat(name, dir_fd=directory, follow_symlinks=False).st_mode)
+    except FileNotFoundError:
+        return False
+
+
+def _move(staged: bytes, name: bytes, directory: int | None) -> None:
+    """Replace a file in one step, also on another drive that is mounted in the working tree."""
+    try:
+        retry_if_in_use(os.replace, staged, name, dst_dir_fd=directory)
+        return
+    except OSError as error:
+        if error.errno != errno.EXDEV:
+            raise
+    beside = os.path.join(os.path.dirname(name), b".%s.tmp" % os.path.basename(staged))
+    try:
+        _copy(staged, beside, directory)
+        os.replace(beside, name, src_dir_fd=directory, dst_dir_fd=directory)
+    finally:
+        with suppress(FileNotFoundError):
+            os.unlink(beside, dir_fd=directory)
+    os.unlink(staged)
+
+
+def _copy(source: bytes, name: bytes, directory: int | None) -> None:
+    """Copy a file or symlink to a free name, and flush it."""
+    if os.path.islink(source):
+        os.symlink(os.readlink(source), name, dir_fd=directory)
+        return
+    status = os.stat(source)
+    opener = partial(os.open, mode=status.st_mode & OWNER_ONLY, dir_fd=directory)
+    with open(source, "rb") as old, open(name, "xb", opener=opener) as new:
+        copy_permissions(
+            Permissions.of(status), new.fileno(), is_executable=bool(status.st_mode & S_IXUSR)
+        )
+        new.writelines(iter(partial(old.read, 1 << 20), b""))
+        new.flush()
+        flush_file(new.fileno())
+
+
+def _remove_empty(name: bytes, directory: int | None) -> None:
+    """Remove a directory if it contains only empty ones. Raises OSError if it contains a file."""
+    if directory is None:
+        for above, _, _ in os.walk(name, topdown=False):
+            os.rmdir(above)
+        return
+    for _, folders, _, parent in os.fwalk(name, topdown=False, dir_fd=directory):
+        for folder in folders:
+            os.rmdir(folder, dir_fd=parent)
+    os.rmdir(name, dir_fd=directory)
+
+
+def _create_file(
+    staged: bytes, mode: Mode, content: Iterable[bytes], old: Permissions | None
+) -> None:
+    """Create a file or symlink at a free path. A file gets the permissions of `old`, if given."""
+    if mode is Mode.SYMLINK:
+        os.symlink(b"".join(content), staged)
+        return
+    flags = os.O_WRONLY | os.O_CREAT | os.O_EXCL | getattr(os, "O_BINARY", 0)
+    is_executable = mode is Mode.EXECUTABLE
+    bits = EVERYONE if old is None else OWNER_ONLY
+    if not is_executable:
+        bits &= ~EXECUTE
+    descriptor = os.open(staged, flags, bits)
+    try:
+        if old is not None:
+            copy_permissions(old, descriptor, is_executable=is_executable)
+        for piece in content:
+            write_all(descriptor, piece)
+    except OSError as error:
+        error.filename = staged  # errors of open files don't contain the name
+        raise
+    finally:
+        os.close(descriptor)
+
+
+class OpenFolders:
+    """Opens the directory of each file. The last one stays open.
+
+    A folder that it creates gets the permissions that are `recorded` for its path, if any.
+    """
+
+    def __init__(
+        self, worktree: Worktree, recorded: Mapping[bytes, Permissions] | None = None
+    ) -> None:
+        self._recorded = recorded or {}
+        self._worktree = worktree
+        self._folder: bytes | None = None
+        self._descriptor: int | None = None
+
+    def locate(self, path: bytes, *, create: bool = False) -> Location:
+        """Return the name and the open directory of a file. With `create`, make missing folders.
+
+        Raises FileNotFoundError if its directory is missing, and WouldOverwrite if a file or
+        symlink is there instead.
+        """
+        folder, _, name = path.rpartition(b"/")
+        try:
+            if not HAS_DIR_FD:
+                self._check_real(folder, create=create)
+                return self._worktree.absolute(path), None
+            if folder != self._folder:
+                self.close()
+                self._descriptor = self._open(folder, create=create)
+                self._folder = folder
+        except NotADirectoryError:
+            raise WouldOverwrite(
+                f"{in_quotes(path)} can't be written, because {in_quotes(folder)} is not a folder",
+                hint="move it away, or commit it first",
+            ) from None
+        return name, self._descriptor
+
+    def close(self) -> None:
+        """Close the open directory."""
+        if self._descriptor is not None:
+            os.close(self._descriptor)
+        self._folder = self._descriptor = None
+
+    def remove_empty(self, folder: bytes, keep: Collection[bytes] = ()) -> None:
+        """Remove a directory if it is empty, and then each parent directory that becomes empty.
+
+        The folders in `keep` stay. As in git, so does the current directory.
+        """
+        with suppress(OSError, WouldOverwrite):
+            while folder and folder not in keep:
+                name, directory = self.locate(folder)
+                if os.path.samestat(os.stat(name, dir_fd=directory), os.stat(os.curdir)):
+                    return
+                os.rmdir(name, dir_fd=directory)
+                folder = folder_of(folder)
+
+    def _open(self, folder: bytes, *, create: bool) -> int:
+        """Open a directory without following symlinks, and return its descriptor."""
+        here = os.open(self._worktree.root, _ROOT)
+        for path in path_prefixes(folder):
+            name = base_name(path)
+            try:
+                if create:
+                    self._create_if_missing(path, name, here)
+                below = os.open(name, _DIRECTORY, dir_fd=here)
+            finally:
+                os.close(here)
+            here = below
+        return here
+
+    def _check_real(self, folder: bytes, *, create: bool) -> None:
+        """Raise NotADirectoryError if `folder` or one above it is not a real directory."""
+        for path in path_prefixes(folder):
+            absolute = self._worktree.absolute(path)
+            if create:
+                self._create_if_missing(path, absolute, None)
+            if not S_ISDIR(os.lstat(absolute).st_mode):
+                raise NotADirectoryError(absolute)
+
+    def _create_if_missing(self, path: bytes, name: bytes, directory: int | None) -> None:
+        try:
+            os.mkdir(name, dir_fd=directory)
+        except FileExistsError:
+            return
+        if path in self._recorded and os.name != "nt":  # Windows can't open a folder.
+            descriptor = os.open(name, _DIRECTORY, dir_fd=directory)
+            try:
+                copy_permissions(self._recorded[path], descriptor, is_executable=True)
+            finally:
+                os.close(descriptor)

@@ -1,0 +1,294 @@
+"""Update the files of the working tree. Every command does it here, through a transaction.
+
+Idea.        Plan first, and refuse before anything changes. Write all new files to a temporary
+             path, and flush them. Record the old and new files in a journal. Then rename each new
+             file to its path, if the old one hasn't changed since it was read. If the refs are not
+             updated afterwards, because of an error or a crash, the journal restores the old files.
+Invariant.   The content of an old file is in the store before it is replaced. Each file is either
+             the old or the new one, also after a power failure. A file that can't be restored
+             stays new, and the operation log keeps its old version.
+
+`plan_update.py` makes the plans, `replace_files.py` has the system calls, and `roll_back.py`
+restores the files that `journal.py` lists.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from contextlib import contextmanager, suppress
+from dataclasses import replace
+
+from pyvcs.errors import WouldOverwrite
+from pyvcs.objects.kind import Mode
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.paths import base_name, folder_of, is_within
+from pyvcs.objects.progress import Progress, Warn
+from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.tree import check_name
+from pyvcs.path_text import in_quotes, some_of
+from pyvcs.refs.operation_log import FileChanges
+from pyvcs.worktree.changes import changes
+from pyvcs.worktree.files import Worktree, file_mode
+from pyvcs.worktree.ignore.git_excludes import settings_paths
+from pyvcs.worktree.ignore.kept_ignored import KeptIgnored
+from pyvcs.worktree.ignore.rules import IGNORE_FILES, local_excludes, worktree_ignore
+from pyvcs.worktree.obstacles import is_open_database
+from pyvcs.worktree.stat_cache import StatCache
+from pyvcs.worktree.update.journal import has_journal, read_journal, remove_journal, write_journal
+from pyvcs.worktree.update.plan_checkout import CheckoutPlan
+from pyvcs.worktree.update.plan_update import UpdatePlan, UpdatePlanner
+from pyvcs.worktree.update.replace_files import FileWriter, rename_paths
+from pyvcs.worktree.update.roll_back import roll_back
+
+
+class WorktreeUpdater:
+    """Applies the plans of its `planner` to one working tree, completely or not at all.
+
+    It calls `warn` with what a person should know, such as files that the disk can't store.
+    """
+
+    def __init__(
+        self,
+        store: ObjectStore,
+        worktree: Worktree,
+        stat_cache: Callable[[Oid | None], StatCache],
+        progress: Progress,
+        warn: Warn,
+    ) -> None:
+        self.planner = UpdatePlanner(store, worktree, stat_cache)
+        self._store = store
+        self._worktree = worktree
+        self._progress = progress
+        self._warn = warn
+
+    @contextmanager
+    def applying(
+        self,
+        plan: UpdatePlan,
+        last_operation: Callable[[], int],
+        log: Callable[[FileChanges], object],
+    ) -> Iterator[None]:
+        """Change the files, and roll them back if the block fails before it has changed the refs.
+
+        `last_operation` returns the number of the operation that made the current refs. It is
+        called again after an error, to find out whether they changed. For `log`, see `recover`.
+
+        Raises WouldOverwrite if an edit, a directory or an open database is in the way, and
+        ChangedWhileRead if a file has changed since it was planned. Raises InvalidObject if a file
+        would get a name that no commit can have, such as `.pyvcs`.
+        """
+        _check_names(plan)
+        self._check_no_open_database(plan)
+        if plan.checkout is not None:
+            plan.checkout.check_not_blocked(self._worktree)
+            plan.checkout.save_merged_edits(self._store)
+        kept = self._keep_ignored(plan)
+        writer = FileWriter(self._store, self._worktree)
+        try:
+            self._write_files(plan, writer, last_operation())
+            yield
+        except BaseException:
+            self.recover(last_operation(), log, writer.untouched)
+            raise
+        remove_journal(self._store)
+        if kept is not None:
+            with suppress(OSError):  # The update is done, and the next commit releases them, too.
+                kept.release_after_update()
+        self._warn_of_displaced_edits(plan)
+        self._warn_of_disk_limits(plan)
+        self._warn_of_placeholders(plan)
+        if plan.checkout is not None:
+            self._warn_of_removed_markers(plan.checkout)
+            self._save_stat_cache(plan.checkout)
+
+    @property
+    def is_interrupted(self) -> bool:
+        """Whether a command is changing files, or was killed while it did."""
+        return has_journal(self._store)
+
+    def recover(
+        self,
+        last_operation: int,
+        log: Callable[[FileChanges], object],
+        untouched: Collection[bytes] = (),
+    ) -> None:
+        """Roll back an update that failed or was killed, and remove its journal.
+
+        `log` must record the `Leftovers` in the operation log. `untouched` are paths that the
+        update is known not to have written, so whatever they have now is somebody's own work.
+        """
+        journal = read_journal(self._store)
+        # No file changes before the journal is complete. And once the refs have changed, the new
+        # files are the right ones.
+        if journal is not None and journal.last_operation == last_operation:
+            # An editor may save exactly the content that we were about to write, which makes the
+            # update fail. That file looks as if we had written it, but it must not go back.
+            files = [file for file in journal.files if file.path not in untouched]
+            journal = replace(journal, files=files)
+            leftovers = roll_back(self._store, self._worktree, journal, self._keep_ignored)
+            if versions := leftovers.merged | leftovers.stayed:
+                log(versions)
+            if leftovers.stayed:
+                self._warn(
+                    f"could not put back {_names(leftovers.stayed)} after an interrupted command;"
+                    " `pyvcs op log` lists it as 'interrupted', and undoing that tries again"
+                )
+        remove_journal(self._store)
+
+    def _check_no_open_database(self, plan: UpdatePlan) -> None:
+        for path, entry, before, after in plan.replacements:
+            is_replaced = entry is not None and before != after
+            if is_replaced and is_open_database(self._worktree, path):
+                raise WouldOverwrite(
+                    f"{in_quotes(path)} can't be replaced, because this database is open",
+                    hint="close its program (after a crash, open it once more), and try again",
+                )
+
+    def _keep_ignored(self, plan: UpdatePlan) -> KeptIgnored | None:
+        """Record the left-out paths that this update may uncover, so that commits skip them."""
+        if not plan.replacements:
+            return None
+        backend = self._store.backend
+        tracked = StatCache.load(backend) if plan.checkout is None else plan.checkout.cache
+        return _record_uncovered(self._worktree, tracked, plan)
+
+    def _write_files(self, plan: UpdatePlan, writer: FileWriter, last_operation: int) -> None:
+        """Write the journal, and then change the files."""
+        if not plan.replacements:
+            return
+        if plan.moves:
+            write_journal(self._store, self._worktree, plan.replacements, last_operation)
+            rename_paths(self._worktree, plan.moves)
+            return
+        with writer:
+            writer.stage(plan.replacements, self._progress)
+            write_journal(self._store, self._worktree, plan.replacements, last_operation)
+            writer.put_all(plan.replacements)
+
+    def _save_stat_cache(self, checkout: CheckoutPlan) -> None:
+        """Turn the stat cache of the old commit into that of the new one, and save it."""
+        cache = checkout.cache
+        for replacement, committed in checkout.steps:
+            path, entry, before, after = replacement
+            if committed is None:
+                cache.remove(path)
+            elif entry is not None and before == after == committed:
+                cache.put(path, committed, entry.stat)
+            else:
+                # The stat of a file that was just written is racy, so it is of no use.
+                cache.put(path, committed, None)
+        cache.commit = checkout.commit
+        cache.held = checkout.held
+        cache.left_out = checkout.left_out
+        cache.changed = True
+        cache.save(self._store.backend)
+
+    def _warn_of_displaced_edits(self, plan: UpdatePlan) -> None:
+        for path, _, edit, after in plan.displaced:
+            assert edit is not None
+            verb = "removed" if after is None else "replaced"
+            self._warn(f"{verb} {in_quotes(path)} (your edits: pyvcs cat {edit.oid.short()})")
+
+    def _warn_of_disk_limits(self, plan: UpdatePlan) -> None:
+        """Name the new files that the disk can't store as they are."""
+        created = {file.path: file.after for file in plan.replacements if file.is_creation}
+        reasons = self._worktree.refused
+        refused = [path for path in reasons if path in created]
+        if plan.checkout is not None:
+            # Those of the old commit were named when that was checked out.
+            refused = [path for path in refused if plan.checkout.cache.get(path) is None]
+        if refused:
+            names = some_of([f"{in_quotes(path)} ({reasons[path]})" for path in refused])
+            self._warn(f"this disk can't store {names}: left out here, but kept in commits")
+        links = [path for path, file in created.items() if file_mode(file) is Mode.SYMLINK]
+        if links and not self._worktree.has_symlinks:
+            self._warn(
+                f"this disk has no symlinks: wrote the target of {_names(links)} into a plain file"
+            )
+
+    def _warn_of_placeholders(self, plan: UpdatePlan) -> None:
+        stubs: dict[bytes, Oid] = {}
+        for path, _, before, after in plan.replacements:
+            if after is None or after == before:
+                continue
+            _, blob = after
+            if self._store.is_stub(blob):
+                stubs[path] = blob
+        if not stubs:
+            return
+        warning = f"the content of {_names(stubs)} was erased: wrote a placeholder"
+        if self._store.evicted.issuperset(stubs.values()):
+            warning += ", until a sync finds the content"
+        self._warn(warning)
+
+    def _warn_of_removed_markers(self, checkout: CheckoutPlan) -> None:
+        if checkout.unmarked_paths:
+            names = _names(checkout.unmarked_paths)
+            self._warn(
+                f"took the markers out of {names}; for a conflict that is still open,"
+                " `pyvcs resolve FILE --edit` writes them again"
+            )
+
+
+def _record_uncovered(
+    worktree: Worktree, tracked: StatCache, plan: UpdatePlan
+) -> KeptIgnored | None:
+    """Record all that an update may uncover, before it changes a file.
+
+    If a colleague renames a folder, its ignore file moves, but your ignored password file stays.
+    A nested git repository is uncovered, too, when a committed file arrives in its top folder.
+
+    Afterwards, call `release_after_update` on the result. It is None if nothing is at risk.
+    If the update fails, the next commit releases what is still ignored.
+    """
+    at_risk = _entered_repositories(worktree, tracked, plan)
+    may_change_rules = bool(plan.moves) or _writes_ignore_file(worktree, plan)
+    if not (at_risk or may_change_rules):
+        return None
+    kept = KeptIgnored(worktree)
+    if may_change_rules:
+        found = changes(Worktree(worktree.root, worktree.repository_folder), tracked, kept)
+        ignore = worktree_ignore(worktree)
+        deleted = (change.path for change in found if change.found is None)
+        # This records more than needed, since `local_deletions` asks the shared rules later.
+        kept.deletions = {path for path in deleted if ignore.is_ignored(path, is_dir=False)}
+        kept.save()
+        at_risk |= kept.noted | _moved(kept.noted, plan.moves)
+    kept.keep_out(at_risk)
+    return kept
+
+
+def _entered_repositories(worktree: Worktree, tracked: StatCache, plan: UpdatePlan) -> set[bytes]:
+    """Return the nested git repositories whose top folder gets its first file of ours."""
+    folders = {folder_of(file.path) for file in plan.replacements if file.after is not None}
+    return set(filter(worktree.has_git, folders.difference(tracked.packed(), [b""])))
+
+
+def _writes_ignore_file(worktree: Worktree, plan: UpdatePlan) -> bool:
+    # A repository of dotfiles may track an excludes file under any name, or git's setting for it.
+    local_paths = {*map(os.path.realpath, local_excludes(worktree)), *settings_paths(worktree.root)}
+    names = {*IGNORE_FILES, *map(os.path.basename, local_paths)}
+    return any(base_name(file.path) in names for file in plan.replacements)
+
+
+def _moved(paths: Iterable[bytes], moves: Sequence[tuple[bytes, bytes]]) -> set[bytes]:
+    """Return the new names of those paths that move."""
+    return {
+        target + path.removeprefix(source)
+        for path in paths
+        for source, target in moves
+        if is_within(path, source)
+    }
+
+
+def _check_names(plan: UpdatePlan) -> None:
+    """Check the paths to write here, since not all of them come from trees, which are checked."""
+    # A peer's conflict file can name a path in `.pyvcs`, and taking that side would write there.
+    paths = [file.path for file in plan.replacements if file.after is not None]
+    for name in sorted({name for path in paths for name in path.split(b"/")}):
+        check_name(name)
+
+
+def _names(paths: Iterable[bytes]) -> str:
+    return some_of([in_quotes(path) for path in paths])
