@@ -11,12 +11,13 @@ The first three types belong to `pyvcs.merge`. messages.py turns a conflict into
 counters.py finds the conflicts in which a suggestion could lose an increment, by the rules that
 file_rules.py reads.
 
-The other parts, in the order in which a person meets them:
+The other parts follow the life of a conflict, which docs/suggestions.md shows in a diagram:
 
-    stop.py         a sync stops at a conflict, before it reaches your files
-    ours/           it arrives, and pyvcs notes which side is yours
-    markers/        your file gets markers, and you edit them away
-    resolutions/    or you take a side, and pyvcs plans the new files
+    stopped   stop.py        a sync stops at a conflict, before it reaches your files
+    open      ours/          it arrives, and pyvcs notes which side is yours
+    marked    markers/       your file gets markers, and you edit them away
+    decided   resolutions/   or you take a side, and pyvcs plans the new files
+    resolved                 a commit deletes the conflict file, and syncs like any other
 
 checks/ warns of merges that have no conflict, but look wrong. returned_files.py finds the conflicts
 that mean that an ignored file came back.
