@@ -1,6 +1,6 @@
-"""Ada upgrades in the middle of a conflict, while Bob stays on the real 0.4.0.
+"""Ada upgrades in the middle of a conflict, while Bob stays on a real earlier release.
 
-Unlike fixtures/releases, this covers working trees, local state, and what 0.4.0 has to read.
+Unlike fixtures/releases, this covers working trees, local state, and what that release has to read.
 """
 
 from __future__ import annotations
@@ -16,9 +16,14 @@ from support.terminals.terminal import Terminal
 pytestmark = [pytest.mark.git, pytest.mark.slow]
 
 
+@pytest.fixture(scope="module", params=["0.4.0", "0.5.0"])
+def version(request: pytest.FixtureRequest) -> str:
+    return str(request.param)
+
+
 @pytest.fixture(scope="module")
-def release(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    return unpack_release("0.4.0", tmp_path_factory.mktemp("release"))
+def release(version: str, tmp_path_factory: pytest.TempPathFactory) -> Path:
+    return unpack_release(version, tmp_path_factory.mktemp("release"))
 
 
 def write_dish(terminal: Terminal, dish: str) -> None:
@@ -33,10 +38,10 @@ def commit_dish(old: Terminal, dish: str) -> None:
 
 @pytest.mark.parametrize("kind", ["--bare", "--folder"])
 def test_a_conflict_of_a_sync_is_resolved_and_both_versions_go_on(
-    release: Path, tmp_path: Path, kind: str
+    version: str, release: Path, tmp_path: Path, kind: str
 ) -> None:
     old = with_release(Terminal(tmp_path), release)
-    assert old.run_process("--version").out == "pyvcs 0.4.0\n"
+    assert old.run_process("--version").out == f"pyvcs {version}\n"
     old.run_process("init", kind, "hub")
     old.run_process("init", "ada")
     ada = Terminal(tmp_path / "ada")
