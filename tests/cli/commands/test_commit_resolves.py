@@ -144,6 +144,18 @@ def test_without_a_terminal_an_old_buffer_takes_back_no_merged_line(tmp_path: Pa
     assert you.read("a b").endswith("cake\n")
 
 
+@pytest.mark.parametrize("room", ["garden", "cellar"])
+def test_restore_ends_the_markers_also_if_you_left_the_shown_side(
+    tmp_path: Path, room: str
+) -> None:
+    """One of the two rooms is what the commit has, so that `restore` has nothing to write."""
+    you = marked(tmp_path)
+    you.write("f", TEXT % room)
+    you.run("restore", "f")
+    you.commit("other work", {"g": "new\n"})
+    assert count_open(you) == 1
+
+
 @pytest.mark.parametrize("lines", [["switch --detach HEAD^1", "switch main"], ["undo", "sync"]])
 def test_markers_that_a_command_removed_are_no_decision(tmp_path: Path, lines: list[str]) -> None:
     you = marked(tmp_path)
