@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from itertools import chain
 
-from pyvcs.merge.display.rule_warnings import RuledValue, rule_warnings
+from pyvcs.merge.display.rule_warnings import RuledValue, rule_checks, run_checks, warnings_of
 from pyvcs.merge.documents.merge_document import with_toml_keys
 from pyvcs.merge.documents.read_document import parse_if_valid
 from pyvcs.merge.driver import merge_format
@@ -19,28 +18,54 @@ def file_warnings(path: bytes, rules: FileRules, versions: Iterable[bytes | None
     """Return a sentence for each declared rule that can't apply to the versions of a file."""
     if not rules.has_declared_rules:
         return []
-    return _warnings(rules, [_read(path, rules, content) for content in versions])
+    group = _CheckGroup(rules)
+    for content in versions:
+        _run([group], _read(path, rules, content))
+    return group.warnings()
 
 
 def tree_warnings(
     rules: Rules, paths: Sequence[bytes], content_of: Callable[[bytes], bytes | None]
 ) -> Iterator[str]:
-    """Yield a sentence for each `[[file]]` without a file, and each rule that can't apply."""
-    for table in rules.paths:
-        matched = list(filter(table.matches, paths))
-        if not matched:
+    """Yield a sentence for each `[[file]]` without a file, and each rule that can't apply.
+
+    It reads the files one by one, and each only once, however many `[[file]]` match it.
+    """
+    tables = [(table, _CheckGroup(table.rules)) for table in rules.paths]
+    with_file: set[_CheckGroup] = set()
+    for path in paths:
+        matching = [group for table, group in tables if table.matches(path)]
+        with_file.update(matching)
+        if any(group.checks for group in matching):
+            _run(matching, _read(path, rules_for_path(rules, path), content_of(path)))
+    for table, group in tables:
+        if group in with_file:
+            yield from (f"{table.name}: {text}" for text in group.warnings())
+        else:
             yield f"the path {table.name!r} matches no file"
-        elif table.rules.has_declared_rules:
-            values = (_read(at, rules_for_path(rules, at), content_of(at)) for at in matched)
-            yield from (f"{table.name}: {text}" for text in _warnings(table.rules, values))
 
 
-def _warnings(rules: FileRules, values: Iterable[RuledValue | None]) -> list[str]:
-    documents = (value for value in values if value is not None)
-    first = next(documents, None)
-    if first is None:
-        return ["the rules for values can't apply, because the file doesn't merge by value"]
-    return list(rule_warnings(rules, chain([first], documents)))
+class _CheckGroup:
+    """What the files so far have shown about some rules, such as those of one `[[file]]`."""
+
+    def __init__(self, rules: FileRules) -> None:
+        self.checks = rule_checks(rules)
+        self.has_document = False
+
+    def warnings(self) -> list[str]:
+        """Return a sentence for each problem."""
+        if self.checks and not self.has_document:
+            return ["the rules for values can't apply, because the file doesn't merge by value"]
+        return list(warnings_of(self.checks))
+
+
+def _run(groups: Sequence[_CheckGroup], document: RuledValue | None) -> None:
+    """Run all checks on a file, if it merges by value."""
+    if document is None:
+        return
+    for group in groups:
+        group.has_document = True
+    run_checks([check for group in groups for check in group.checks], document)
 
 
 def _read(path: bytes, rules: FileRules, content: bytes | None) -> RuledValue | None:

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from pyvcs.merge.json.pointer import join_pointer
 from pyvcs.merge.json.rule_fit import misfit, required_rule, wrong_type
 from pyvcs.merge.json.value import Json
-from pyvcs.merge.json.value_rules import FileRules, PointerPattern, ValueRule
+from pyvcs.merge.json.value_rules import FileRules, PointerPattern, ValueRule, trie_of
 
 
 class RuledValue(NamedTuple):
@@ -24,48 +24,75 @@ def rule_warnings(rules: FileRules, documents: Iterable[RuledValue]) -> Iterator
 
     It reads the documents one by one, so they need not fit into memory together.
     """
-    checks = [_RuleCheck(pattern, rule) for pattern, rule in rules.value_rules if rule.is_declared]
+    checks = rule_checks(rules)
     for document in documents:
-        for check in checks:
-            check.read(document)
+        run_checks(checks, document)
+    return warnings_of(checks)
+
+
+def rule_checks(rules: FileRules) -> list[RuleCheck]:
+    """Return a new check for each declared rule."""
+    return [RuleCheck(pattern, rule) for pattern, rule in rules.value_rules if rule.is_declared]
+
+
+def run_checks(checks: Sequence[RuleCheck], document: RuledValue) -> None:
+    """Try the rules of all checks on one more document, without searching it for each of them."""
+    if toml_keys := document.rules.toml_keys:
+        # A pointer means the keys that a program loads. Only if it finds none, it means a header.
+        matched = _check_matches(checks, document._replace(value=toml_keys.nested(document.value)))
+        checks = [check for check in checks if check not in matched]
+    _check_matches(checks, document)
+
+
+def warnings_of(checks: Iterable[RuleCheck]) -> Iterator[str]:
+    """Yield a sentence for each check that has found a problem."""
     for check in checks:
         if problem := check.problem():
             yield f"the rule for {join_pointer(check.pattern.steps)!r} {problem}"
 
 
-class _RuleCheck:
+def _check_matches(checks: Sequence[RuleCheck], document: RuledValue) -> set[RuleCheck]:
+    """Show each check the values that its pointer matches. Return the checks that had any."""
+    if not checks:
+        return set()
+    matched: set[RuleCheck] = set()
+    for path, value, numbers in trie_of(check.pattern for check in checks).find(document.value):
+        here = [checks[number] for number in numbers]
+        matched.update(here)
+        reasons = {check: check.read(value) for check in here if not check.first_misfit}
+        unfit = [check for check, reason in reasons.items() if reason]
+        # Another rule may override or complete those that don't fit.
+        if unfit and misfit(required_rule(document.rules, path, value), [value]):
+            in_file = f" in {document.file}" if document.file else ""
+            where = f"{join_pointer(path) or 'the document'}{in_file}"
+            for check in unfit:
+                check.first_misfit = f"{where}: {reasons[check]}"
+    return matched
+
+
+class RuleCheck:
     """What the documents so far have shown about one rule."""
 
     def __init__(self, pattern: PointerPattern, rule: ValueRule) -> None:
         self.pattern = pattern
+        self.first_misfit = ""
         self._rule = rule
         self._has_match = False
         self._unseen_members = {field for group in rule.together for field in group}
-        self._first_misfit = ""
 
-    def read(self, document: RuledValue) -> None:
-        """Try the rule on one more document."""
-        if self._first_misfit:
-            return
-        toml_keys = document.rules.toml_keys
-        matches = list(self.pattern.find(toml_keys.nested(document.value))) if toml_keys else []
-        for path, value in matches or self.pattern.find(document.value):
-            if self.pattern.is_open_ended and wrong_type(self._rule, [value]):
-                continue
-            self._has_match = True
-            if isinstance(value, dict):
-                self._unseen_members.difference_update(value)
-            reason = misfit(self._rule, [value])
-            # Another rule may override or complete this one.
-            if reason and misfit(required_rule(document.rules, path, value), [value]):
-                in_file = f" in {document.file}" if document.file else ""
-                self._first_misfit = f"{join_pointer(path) or 'the document'}{in_file}: {reason}"
-                return
+    def read(self, value: Json) -> str:
+        """Note a value that the pointer matches. Return why the rule alone doesn't fit, or ""."""
+        if self.pattern.is_open_ended and wrong_type(self._rule, [value]):
+            return ""
+        self._has_match = True
+        if isinstance(value, dict):
+            self._unseen_members.difference_update(value)
+        return misfit(self._rule, [value])
 
     def problem(self) -> str:
         """Return what is wrong with the rule, or "" if nothing is."""
-        if self._first_misfit:
-            return f"can't apply to {self._first_misfit}"
+        if self.first_misfit:
+            return f"can't apply to {self.first_misfit}"
         if not self._has_match:
             return "matches no value that it can apply to; check its pointer"
         if self._unseen_members:
