@@ -39,15 +39,17 @@ size = {{ w = {size[w]}, h = {size[h]} }}
 
 
 def benchmark(folder: Path, scale: Scale) -> list[Row]:
-    """Measure each format."""
+    """Measure each format. The merges of YAML and TOML take long, so they run only once."""
     return [
-        merge(folder, scale, "json", _as_json),
-        merge(folder, scale, "yaml", _as_yaml),
-        merge(folder, scale, "toml", _as_toml),
+        merge(folder, scale, "json", _as_json, runs=3),
+        merge(folder, scale, "yaml", _as_yaml, runs=1),
+        merge(folder, scale, "toml", _as_toml, runs=1),
     ]
 
 
-def merge(folder: Path, scale: Scale, suffix: str, as_text: Callable[[Records], str]) -> Row:
+def merge(
+    folder: Path, scale: Scale, suffix: str, as_text: Callable[[Records], str], *, runs: int
+) -> Row:
     """Merge a document in which each side changed the price of one in a thousand records."""
     size = scale.size(5_000_000)
     typical_record = as_text([record(10_000)])
@@ -68,7 +70,7 @@ def merge(folder: Path, scale: Scale, suffix: str, as_text: Callable[[Records], 
         "pyvcs": ["pyvcs", "merge-file", ours.name, base.name, theirs.name],
         "git": ["git", "merge-file", "--stdout", ours.name, base.name, theirs.name],
     }
-    for _ in scale.runs(3):
+    for _ in scale.runs(runs):
         for program, command in commands.items():
             merged = row.cpu_time_and_memory(program, folder, *command)
             check(merged == expected, f"{program} merged {ours.name} wrongly")

@@ -71,7 +71,7 @@ def _measure_waits(folder: Path, scale: Scale, *, servers: int) -> dict[str, lis
         client = httpx.Client(headers={"authorization": f"Bearer {token}"}, timeout=TIMEOUT_SECONDS)
         balancer = LoadBalancer(stack.enter_context(client), urls)
         with ThreadPoolExecutor(CLIENTS) as threads:
-            list(threads.map(lambda path: _edit(balancer, path, scale.size(150)), paths[:CLIENTS]))
+            list(threads.map(lambda path: _edit(balancer, path, scale.size(100)), paths[:CLIENTS]))
     return balancer.waits_ms
 
 
