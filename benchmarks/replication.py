@@ -1,21 +1,28 @@
 """Bring files from a laptop to a desktop, beside git, rclone and Syncthing.
 
-Two folders play the machines, and the CPU time of both counts. pyvcs, git and rclone go through a
-third folder, the stick, and start anew for each sync. Two Syncthings talk to each other directly.
-They keep running, and their start is not measured.
+Two folders play the machines, and the CPU time of both counts. The commands of pyvcs, git and
+rclone go through a third folder, the stick, and start anew for each sync.
+
+Syncthing keeps running, so it is compared with a running `pyvcs watch`. The start of these daemons
+is not measured. Two watchers go through a stick, and two Syncthings talk to each other directly.
 """
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-from measure import Row, Scale, check, run, wait_until
+from measure import Row, Scale, check, daemon, run, wait_until
 from sample_data import Files, has_files, text_files, write_files
 from syncthing import syncthing_pair
 
 FIRST_FILE = {"hello.txt": b"The machines know each other.\n"}
+FIRST_EDIT = {"hello.txt": b"The machines know each other, and notice edits.\n"}
+
+# Syncthing waits for a second after a change, too.
+WATCH = ["pyvcs", "watch", "--every=1", "../stick"]
 
 
 @dataclass(frozen=True)
@@ -67,33 +74,78 @@ SCRIPTS = {
 def benchmark(folder: Path, scale: Scale) -> list[Row]:
     """Measure the first sync of many files, and then the syncs of single edits."""
     files = text_files(scale.size(2_000))
-    first_sync = Row(f"sync {len(files):,} new files")
-    edit = Row(f"sync an edit in 1 of {len(files):,} files")
+    edited_paths = [list(files)[number] for number in scale.runs(5)]
+    edits = [{path: files[path] + b"one more line\n"} for path in edited_paths]
+    return [
+        *with_commands(folder / "commands", files, edits),
+        *with_daemons(folder / "daemons", files, edits),
+    ]
+
+
+def with_commands(folder: Path, files: Files, edits: list[Files]) -> list[Row]:
+    """Run the commands of each program after each change."""
+    first_sync, later_sync = _rows(files)
     for program, scripts in SCRIPTS.items():
         write_files(folder / program / "laptop", FIRST_FILE)
         run(folder / program, "sh", "-ec", scripts.connect)
-    write_files(folder / "Syncthing/laptop", FIRST_FILE)
-
-    with syncthing_pair(folder / "Syncthing") as daemons:
-        _wait_for_syncthing(folder, FIRST_FILE)
-        _measure_sync(first_sync, folder, files, daemons)
-        for number in scale.runs(5):
-            path = list(files)[number]
-            _measure_sync(edit, folder, {path: files[path] + b"one more line\n"}, daemons)
-    return [first_sync, edit]
+    _measure_commands(first_sync, folder, files)
+    for edit in edits:
+        _measure_commands(later_sync, folder, edit)
+    return [first_sync, later_sync]
 
 
-def _measure_sync(row: Row, folder: Path, changes: Files, daemons: Sequence[int]) -> None:
+def with_daemons(folder: Path, files: Files, edits: list[Files]) -> list[Row]:
+    """Let the daemons of each program notice the changes, and count until these have arrived.
+
+    Each change follows as soon as the last one has arrived. So what a daemon does afterwards, such
+    as scanning the files that it wrote, counts for the next change.
+    """
+    first_sync, later_sync = _rows(files, suffix=", with `watch`")
+    for program, start_pair in {"pyvcs": _watcher_pair, "Syncthing": syncthing_pair}.items():
+        machines = folder / program
+        write_files(machines / "laptop", FIRST_FILE)
+        with start_pair(machines) as daemons:
+            _wait_for_arrival(machines, FIRST_FILE)
+            _change_and_wait(machines, FIRST_EDIT)  # Now both daemons are surely running.
+            with first_sync.cpu_time(program, daemons=daemons):
+                _change_and_wait(machines, files)
+            for edit in edits:
+                with later_sync.cpu_time(program, daemons=daemons):
+                    _change_and_wait(machines, edit)
+    return [first_sync, later_sync]
+
+
+def _rows(files: Files, suffix: str = "") -> tuple[Row, Row]:
+    return (
+        Row(f"sync {len(files):,} new files{suffix}"),
+        Row(f"sync an edit in 1 of {len(files):,} files{suffix}"),
+    )
+
+
+def _measure_commands(row: Row, folder: Path, changes: Files) -> None:
     for program, scripts in SCRIPTS.items():
         write_files(folder / program / "laptop", changes)
         with row.cpu_time(program):
             run(folder / program, "sh", "-ec", scripts.sync)
         check(has_files(folder / program / "desktop", changes), f"{program} did not sync all files")
-    with row.cpu_time("Syncthing", daemons=daemons):
-        write_files(folder / "Syncthing/laptop", changes)
-        _wait_for_syncthing(folder, changes)
 
 
-def _wait_for_syncthing(folder: Path, files: Files) -> None:
-    desktop = folder / "Syncthing/desktop"
-    wait_until(lambda: has_files(desktop, files), "Syncthing did not sync all files")
+@contextmanager
+def _watcher_pair(folder: Path) -> Iterator[list[int]]:
+    """Keep `laptop` and `desktop` in `folder` in sync, and yield the ids of both processes."""
+    run(folder, "sh", "-ec", SCRIPTS["pyvcs"].connect)
+    with (
+        daemon(folder / "laptop", *WATCH) as laptop_process,
+        daemon(folder / "desktop", *WATCH) as desktop_process,
+    ):
+        yield [laptop_process, desktop_process]
+
+
+def _change_and_wait(machines: Path, changes: Files) -> None:
+    write_files(machines / "laptop", changes)
+    _wait_for_arrival(machines, changes)
+
+
+def _wait_for_arrival(machines: Path, files: Files) -> None:
+    problem = f"{machines.name} did not sync all files"
+    wait_until(lambda: has_files(machines / "desktop", files), problem)
