@@ -21,8 +21,9 @@ TIMEOUT_SECONDS = 300
 
 IMPORT_CLICK = "`import click`"
 THREE_PARSES = "three parses"
-FLOORS = (IMPORT_CLICK, THREE_PARSES)
-"""A row records these like programs, but they only do the first step of the work."""
+SQLITE = "SQLite"
+FLOORS = (IMPORT_CLICK, THREE_PARSES, SQLITE)
+"""A row records these like programs, but they only do a part of the work."""
 
 
 class BenchmarkFailed(Exception):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import platform
+import sqlite3
 import sys
 import tempfile
 from datetime import date
@@ -21,7 +22,8 @@ PAGE = """\
 
 A ratio is the time or space of pyvcs, divided by that of the other program.
 Less is better: **bold** shows where pyvcs loses.
-The last column divides by a [floor](README.md#floors) instead: only starting Python, or parsing.
+The last column divides by a [floor](README.md#floors) instead:
+only starting Python, parsing, or adding a row to a table.
 
 {ratios}
 
@@ -69,6 +71,7 @@ def describe_versions() -> list[str]:
         f"pyvcs and its Python peers ran on `{Path(sys.executable).resolve()}`: {sys.version}",
         f"Linux on {platform.machine()}, {os.cpu_count()} cores, data on {file_system}",
         *(run(here, program, "--version").splitlines()[0] for program in PROGRAMS),
+        f"SQLite {sqlite3.sqlite_version}",
         ", ".join(f"{library} {version(library)}" for library in LIBRARIES),
     ]
 
