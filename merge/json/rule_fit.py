@@ -1,4 +1,4 @@
-"""Decide whether a declared rule fits a value.
+"""Decide whether a declared rule fits a value, and what it says about the changes of the sides.
 
 A built-in rule applies where it fits, and is skipped elsewhere. A person who declares a rule relies
 on it, so the merge must not fall back to the guesses that the rule was meant to replace.
@@ -88,6 +88,30 @@ def _misfit_of_items(rule: ValueRule, items: list[Json]) -> str:
     elif rule.content and not has_texts:
         return f"a record has no text in {rule.content[0]!r}"
     return ""
+
+
+def differ_in_linked(
+    together: Sequence[str], base: dict[str, Json], ours: dict[str, Json], theirs: dict[str, Json]
+) -> bool:
+    """Return whether the sides changed different linked members. Equal changes don't count.
+
+    The members are one decision, such as where a dependency comes from. Each side was consistent,
+    but the merged object may not be.
+    """
+
+    def changed(before: dict[str, Json], after: dict[str, Json]) -> set[str]:
+        return {
+            key
+            for key in together
+            if not equal_values(before.get(key, ABSENT), after.get(key, ABSENT))
+        }
+
+    differing = changed(ours, theirs)
+    by_ours = changed(base, ours) & differing
+    by_theirs = changed(base, theirs) & differing
+    if not by_ours or not by_theirs:
+        return False
+    return len(by_ours | by_theirs) > 1  # Two changes of a single member mix nothing.
 
 
 def counts_in(rules: FileRules, path: Path, value: SideValue) -> dict[Path, Json]:

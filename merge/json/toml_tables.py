@@ -1,37 +1,93 @@
-"""Find the TOML tables that one side deleted, while the other side changed a part of them.
+"""Find the TOML tables that consist of several members, and must not merge member by member.
 
 `[servers.alpha]` and `[servers.alpha.tls]` are two members of a document. If they merged one by
-one, a new certificate would outlive its deleted server.
+one, a new certificate would outlive its deleted server, and a rule for the server would miss it.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import TypeAlias
 
-from pyvcs.merge.json.equality import equal_values
+from pyvcs.merge.json.equality import all_differ, equal_values
+from pyvcs.merge.json.rule_fit import differ_in_linked, required_rule, wrong_type
 from pyvcs.merge.json.toml_keys import Keys, TomlKeys
 from pyvcs.merge.json.value import Json
+from pyvcs.merge.json.value_rules import FileRules, Path
 
+_Members: TypeAlias = dict[str, Json]
 _Parts: TypeAlias = dict[str, Json]
 """What each member of an object contributes to one table, by the name of that member."""
 
 
-def half_deleted_tables(
-    toml_keys: TomlKeys,
-    *,
-    base: Mapping[str, Json],
-    ours: Mapping[str, Json],
-    theirs: Mapping[str, Json],
+def mixed_tables(
+    rules: FileRules, path: Path, *, base: _Members, ours: _Members, theirs: _Members
+) -> Iterator[tuple[str, ...]]:
+    """Yield the tables in the object at `path` that need a review. Other formats have none.
+
+    Each is a tuple with the names of the members that make it up.
+    """
+    if rules.toml_keys is None:
+        return
+    toml_keys = rules.toml_keys.inside(path)
+    if rules.has_declared_rules:
+        yield from _tables_mixed_against_rules(rules, path, toml_keys, (base, ours, theirs))
+    yield from _half_deleted_tables(toml_keys, base=base, ours=ours, theirs=theirs)
+
+
+def _tables_mixed_against_rules(
+    rules: FileRules, path: Path, toml_keys: TomlKeys, versions: Sequence[_Members]
+) -> Iterator[tuple[str, ...]]:
+    """Yield each group of members of a scattered table that a rule forbids to mix.
+
+    `[a.b]` and `[a.c]` are two members, so the walk never visits `/a`, which may be `whole`.
+    The object itself counts as a table, too, because its rule may link `a` with another key.
+    """
+    keys_of = {name: toml_keys.split(name) for version in versions for name in version}
+    dotted = [keys for keys in keys_of.values() if len(keys) > 1]
+    tables = {keys[:depth] for keys in dotted for depth in range(len(keys))}
+    loaded = [toml_keys.nested(version) for version in versions] if tables else []
+    for table in sorted(tables):
+        base, ours, theirs = (_table_at(version, table) for version in loaded)
+        if not all_differ(base, ours, theirs):
+            continue
+        rule = required_rule(rules, (*path, *table), {})
+        needs_whole_table = rule.atomic or rule.merger or wrong_type(rule, [ours])
+        if table and needs_whole_table:  # The walk has applied this rule to the object itself.
+            yield _members_below(keys_of, [table])
+        for group in rule.together:
+            scattered = _members_below(keys_of, [(*table, key) for key in group])
+            if scattered and differ_in_linked(group, base, ours, theirs):
+                # The other linked members are in the section that has the table's own header.
+                section = [name for name, keys in keys_of.items() if keys == table]
+                yield (*section, *scattered)
+
+
+def _members_below(keys_of: Mapping[str, Path], tops: Sequence[Path]) -> tuple[str, ...]:
+    """Return the names of the members that are at or below one of some paths."""
+    return tuple(
+        name for name, keys in keys_of.items() if any(keys[: len(top)] == top for top in tops)
+    )
+
+
+def _table_at(table: _Members, keys: Sequence[str]) -> _Members:
+    """Return the table that some keys lead to, or an empty one."""
+    for key in keys:
+        inner = table.get(key)
+        table = inner if isinstance(inner, dict) else {}
+    return table
+
+
+def _half_deleted_tables(
+    toml_keys: TomlKeys, *, base: _Members, ours: _Members, theirs: _Members
 ) -> Iterator[tuple[str, ...]]:
     """Yield each table of an object that one side deleted, and the other side changed.
 
-    Each is a tuple with the names of the members that make it up.
     A table that is a single member is left out, because that member has a conflict itself.
 
     >>> base, theirs = {"a": {"n": 1}}, {"a": {"n": 1}, "a.b": {"m": 2}}
-    >>> list(half_deleted_tables(TomlKeys(), base=base, ours={}, theirs=theirs))
+    >>> list(_half_deleted_tables(TomlKeys(), base=base, ours={}, theirs=theirs))
     [('a', 'a.b')]
     """
     if not any("." in name for name in (*base, *ours, *theirs)):
@@ -54,9 +110,7 @@ def half_deleted_tables(
                 yield tuple(names)
 
 
-def _has_lost_a_part(
-    toml_keys: TomlKeys, *, base: Mapping[str, Json], side: Mapping[str, Json]
-) -> bool:
+def _has_lost_a_part(toml_keys: TomlKeys, *, base: _Members, side: _Members) -> bool:
     """Return whether a member of the base is gone, or no longer has one of its tables."""
     if base.keys() - side.keys():
         return True
@@ -68,7 +122,7 @@ def _has_lost_a_part(
     )
 
 
-def _tables(toml_keys: TomlKeys, members: Mapping[str, Json]) -> dict[Keys, _Parts]:
+def _tables(toml_keys: TomlKeys, members: _Members) -> dict[Keys, _Parts]:
     """Return the parts of all tables in an object, whether they have headers or dotted keys."""
     tables: defaultdict[Keys, _Parts] = defaultdict(dict)
     for name, value in members.items():
@@ -77,7 +131,7 @@ def _tables(toml_keys: TomlKeys, members: Mapping[str, Json]) -> dict[Keys, _Par
     return tables
 
 
-def _inner_tables(table: Mapping[str, Json], keys: Keys) -> Iterator[tuple[Keys, Json]]:
+def _inner_tables(table: _Members, keys: Keys) -> Iterator[tuple[Keys, Json]]:
     for key, value in table.items():
         if isinstance(value, dict):
             yield (*keys, key), value
