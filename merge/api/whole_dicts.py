@@ -22,27 +22,36 @@ class _WholeDict:
     content: dict[Any, Any]
 
 
-def checked_value(name: str, value: Any) -> Any:
-    """Return a caller's value as the engine takes it. Raises InvalidValue, which has its `name`.
+class WholeDicts:
+    """Wraps and unwraps the values of one merge.
 
-    >>> checked_value("ours", {"stock": {7: 1}})
+    >>> WholeDicts().wrap("ours", {"stock": {7: 1}})
     {'stock': _WholeDict(content={7: 1})}
     """
-    if is_json_value(value, any_type=True):
-        return value
 
-    def wrap(item: Any) -> Any:
-        has_other_keys = isinstance(item, dict) and not all(isinstance(key, str) for key in item)
-        return _WholeDict(item) if has_other_keys else item
+    def __init__(self) -> None:
+        self._has_wrapped = False
+        """Most merges have no such dict, and need not search their results for one."""
 
-    wrapped = _replaced(value, wrap, {})
-    check_argument(name, wrapped, any_type=True)
-    return wrapped
+    def wrap(self, name: str, value: Any) -> Any:
+        """Return a caller's value as the engine takes it. Raises InvalidValue with its `name`."""
+        if is_json_value(value, any_type=True):
+            return value
+        self._has_wrapped = True
+        return check_argument(name, _replaced(value, _wrapped, {}), any_type=True)
+
+    def unwrap(self, value: Any) -> Any:
+        """Return a value of the engine as the caller knows it."""
+        return _replaced(value, _unwrapped, {}) if self._has_wrapped else value
 
 
-def unwrap_dicts(value: Any) -> Any:
-    """Return a value with the dicts that `checked_value` has wrapped."""
-    return _replaced(value, lambda item: item.content if isinstance(item, _WholeDict) else item, {})
+def _wrapped(item: Any) -> Any:
+    has_other_keys = isinstance(item, dict) and not all(isinstance(key, str) for key in item)
+    return _WholeDict(item) if has_other_keys else item
+
+
+def _unwrapped(item: Any) -> Any:
+    return item.content if isinstance(item, _WholeDict) else item
 
 
 def _replaced(
