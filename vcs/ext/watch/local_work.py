@@ -25,11 +25,13 @@ def check_local_work(replica: Replica) -> list[str]:
             f"stopped, because {vanished.sentence}",
             hint="to get them back, connect their drive, or run `pyvcs restore .`",
         )
-    if current.branch is None:
-        return ["you are not on a branch, so no updates come; `pyvcs sync --reset` goes back"]
-    if current.is_private:
+    if current.branch is not None and current.is_private:
         return [f"{current.branch} is private, so no updates come; `pyvcs switch BRANCH` goes back"]
     warnings = []
+    if current.branch is None:
+        warnings.append(
+            "you are not on a branch, so no updates come; `pyvcs sync --reset` goes back"
+        )
     edited = {
         path_text(subject_of(change.path))
         for change in current.changes
