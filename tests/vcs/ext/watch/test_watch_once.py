@@ -13,6 +13,7 @@ from pyvcs.cli.service.deployer import Deployer
 from pyvcs.cli.session import Session
 from pyvcs.replica import Replica
 from pyvcs.state.state_file import StateFile
+from support.people import files_in
 from support.replication.moto_service import moto_bucket
 from support.replication.servers import serving
 from support.terminals.hosts import LOAD, loaded, new_admin, new_host, set_deploy
@@ -358,12 +359,29 @@ def test_the_hint_drops_an_edit_with_its_conflict(
     assert newcomer.read("shop") == "1\n"
 
 
-def test_the_file_that_a_host_joins_with_is_ours(admin: Terminal, newcomer: Terminal) -> None:
-    newcomer.write("shop", "3\n")
+@pytest.mark.parametrize("winner", ["host", "admin"])
+def test_a_host_that_joins_with_a_file_that_differs_keeps_its_files_until_you_decide(
+    admin: Terminal, newcomer: Terminal, winner: str
+) -> None:
+    live = {"shop": b"3\n", "blog": admin.read("blog").encode()}
+    admin.commit("second", {"blog": "2\n"})
+    for path, content in live.items():
+        newcomer.write(path, content.decode())
     mail(newcomer, "--pull", str(admin.folder))
-    newcomer.run("resolve", "shop", "--theirs")
+    hint = reset_hint(newcomer)
+    assert files_in(newcomer.folder) == live
+    if winner == "host":
+        admin.commit("as on the host", {"shop": "3\n"})
+    else:
+        newcomer.type_line(hint)
     assert once(newcomer, "--pull") == SILENT
-    assert newcomer.read("shop") == "1\n"
+    assert files_in(newcomer.folder) == files_in(admin.folder)
+
+
+def test_a_host_that_is_rolled_back_still_reports_its_hotfix(host: Terminal) -> None:
+    host.run("switch", "--detach", "HEAD")
+    host.write("shop", "hotfix\n")
+    assert "edited here, and not sent: shop" in mail(host, "--pull")
 
 
 def test_the_hint_drops_a_hotfix_of_a_deleted_file(admin: Terminal, host: Terminal) -> None:
