@@ -337,6 +337,14 @@ def test_a_stash_does_not_reopen_what_you_have_resolved(tmp_path: Path, command:
     assert (count_open(you), you.read("f")) == (0, TEXT % "attic")
 
 
+def test_a_stash_does_not_reopen_a_document_that_you_have_half_edited(tmp_path: Path) -> None:
+    you = marked(tmp_path, "merge", "f.json", JSON)
+    you.write("f.json", '{"room": "attic",')
+    assert "not marked as resolved" in you.run("stash", check=False).err
+    you.commit("attic", {"f.json": JSON % "attic"})
+    assert count_open(you) == 0
+
+
 def test_a_stash_calls_an_automatic_merge_by_its_name(tmp_path: Path) -> None:
     you = apart(tmp_path)
     you.commit("other", {"f": TEXT % "open", "other": "text\n"})

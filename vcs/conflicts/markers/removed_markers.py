@@ -30,6 +30,16 @@ _MARKER_LINE = re.compile(rb"(?m)^[ \t]*[<|=>]{7}")
 
 
 def edited_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenConflict]:
+    """Return those of the `unmarked_conflicts` that a commit by hand would resolve."""
+    return [
+        conflict
+        for conflict in unmarked_conflicts(replica, paths)
+        # A value has no pointer if the edit has left an invalid document.
+        if conflict.form is ConflictForm.LINES or conflict.pointer is not None
+    ]
+
+
+def unmarked_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenConflict]:
     """Return the open conflicts at or below `paths` whose markers were edited away."""
     worktree = replica.worktree
     once_marked = {note.path for note in CONFLICT_NOTES.read(replica.backend).marked_files}
@@ -52,8 +62,6 @@ def edited_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenCon
         conflict
         for conflict in open_conflicts(replica)
         if conflict.hunk.id in shown.get(conflict.path, ())
-        # A value has no pointer if the edit has left an invalid document.
-        and (conflict.form is ConflictForm.LINES or conflict.pointer is not None)
     ]
 
 
