@@ -76,6 +76,18 @@ def correct_by_history(
     return {old: new for new, old in old_by_new.items()}
 
 
+def follow_files(
+    objects: MergeStore, paths: AbstractSet[bytes], commits: Sequence[Oid]
+) -> dict[bytes, bytes]:
+    """Return where the last of some commits has the files that were at `paths` before them.
+
+    Parents come first in `commits`. The result is by old path, and lacks the deleted files.
+    """
+    walk = _Walk(objects, paths, strict=set(), guessed=())
+    locations = walk.visit(commits)[commits[-1]]
+    return {old: location.path for old, location in locations.items() if location.exists}
+
+
 def _is_certain(
     folders: DirectoryCache, before: Entries, after: Entries, old: bytes, new: bytes
 ) -> bool:
@@ -126,6 +138,13 @@ class _Walk:
 
     def follow(self, commits: Sequence[Oid], side: TreeSide) -> _Locations:
         """Return where a side has the files, as far as its commits show that."""
+        visited = self.visit(commits)
+        # The side may be an unfinished merge of several heads, which has no commit yet.
+        heads = [head for head in side.source.commits if head in visited]
+        return self._locate(self._objects.put(side.tree), heads)
+
+    def visit(self, commits: Sequence[Oid]) -> Mapping[Oid, _Locations]:
+        """Return where each of these commits, and each of their parents, has the files."""
         objects = self._objects
         parents = {oid: objects.commit(oid).parents for oid in commits}
         for oid in TopologicalSorter(parents).static_order():
@@ -135,9 +154,7 @@ class _Walk:
             else:  # both sides have this commit, so the walk starts here
                 present = (path for path in self._paths if file_at(objects, tree, path))
                 self._by_commit[oid] = {path: _Location(path) for path in present}
-        # The side may be an unfinished merge of several heads, which has no commit yet.
-        heads = [head for head in side.source.commits if head in self._by_commit]
-        return self._locate(objects.put(side.tree), heads)
+        return self._by_commit
 
     def _locate(self, tree: Oid, parents: Sequence[Oid]) -> _Locations:
         steps = [

@@ -48,7 +48,8 @@ def note_update(
     `theirs` has the new tip, if the person asked to merge it.
     """
     replaced = {file.path: (file.before, file.after) for file in update.replacements}
-    files = OurFiles(replica.store, before, {**update.logged, **replaced})
+    after = None if update.checkout is None else update.checkout.commit
+    files = _our_files(replica, {**update.logged, **replaced}, before=before, after=after)
     with suppress(*_ERRORS):
         if files.new_conflict_files:
             _store_notes(replica, _Judge(replica, files, theirs).verdicts(_old_keys(files)))
@@ -93,12 +94,23 @@ def _note_commit(
     with suppress(*_ERRORS):
         differences = checkout_differences(replica.store, ours, after).found
         changes = {path: (old, new) for path, old, new in differences}
-        files = OurFiles(replica.store, ours, {**changes, **edits})
+        files = _our_files(replica, {**changes, **edits}, before=ours, after=after)
         if files.new_conflict_files:
             known = _old_keys(files)
             if before is not None and before != ours:
                 known |= _keys_in(replica, before)
             _store_notes(replica, _Judge(replica, files, theirs).verdicts(known))
+
+
+def _our_files(
+    replica: Replica, changes: FileChanges, *, before: Oid | None, after: Oid | None
+) -> OurFiles:
+    """Return our files around the `changes` that lead from one commit to another."""
+
+    def arriving() -> list[Oid]:
+        return replica.history.missing(wants=[after], haves=[before]) if before and after else []
+
+    return OurFiles(replica.store, before, changes, arriving)
 
 
 def _keys_in(replica: Replica, commit: Oid) -> set[str]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping, Sequence
 from functools import cached_property
 
 from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk
@@ -12,19 +12,31 @@ from pyvcs.merge.conflicts.names import parse_conflict_name, path_before_aside, 
 from pyvcs.merge.display.side_in_file import Match, sides_in_file
 from pyvcs.merge.tree.directory_cache import is_folder
 from pyvcs.merge.tree.renames.detect import detect_renames
+from pyvcs.merge.tree.renames.in_history import follow_files
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.paths import base_name, folder_of, join
 from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.tree_files import File, entry_at, file_at
 from pyvcs.objects.tree import folded
 from pyvcs.refs.operation_log import FileChanges
 
 
 class OurFiles:
-    """Our files before and after some `changes`. All other files are as in `commit`, if any."""
+    """Our files before and after some `changes`. All other files are as in `commit`, if any.
 
-    def __init__(self, store: ObjectStore, commit: Oid | None, changes: FileChanges) -> None:
+    `arriving` returns the commits that bring the changes, parents first.
+    """
+
+    def __init__(
+        self,
+        store: ObjectStore,
+        commit: Oid | None,
+        changes: FileChanges,
+        arriving: Callable[[], Sequence[Oid]] = tuple,
+    ) -> None:
         self._store = store
+        self._arriving = arriving
         self._changes = changes
         self.commit = commit
 
@@ -129,6 +141,13 @@ class OurFiles:
             former = path_before_aside(path)
             if former in self._gone and self.new(former) is None:  # however much it has changed
                 renames.setdefault(path, former)
+        # One commit may have moved a file, and another one rewritten it. The merge has followed it.
+        unexplained = self._gone.keys() - renames.values()
+        if unexplained and (commits := self._arriving()):
+            followed = follow_files(OverlayStore(self._store), unexplained, commits)
+            for old, new in sorted(followed.items()):
+                if new in self._added:
+                    renames.setdefault(new, old)
         return renames
 
     @cached_property

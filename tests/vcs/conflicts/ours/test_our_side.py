@@ -233,12 +233,7 @@ def test_ours_is_known_after_a_switch_catches_up_with_the_current_branch(
     assert not open_conflicts(ann)
 
 
-_BY_SIMILARITY = pytest.mark.xfail(
-    raises=AssertionError, strict=True, reason="OurFiles doesn't follow a file through the history"
-)
-
-
-@pytest.mark.parametrize("new_lines", [0, pytest.param(30, marks=_BY_SIMILARITY)])
+@pytest.mark.parametrize("new_lines", [0, 30])
 def test_ours_is_known_in_a_file_that_others_moved(tmp_path: Path, new_lines: int) -> None:
     ann = new_repository(tmp_path / "ann")
     commit(ann, {"menu.txt": "tea\nsoup\ncake\n"})
