@@ -1,7 +1,7 @@
 """CutClone: what a clone has received before it lost its connection.
 
-Its partial packs wait in `.pyvcs/tmp-clone-HASH` in the target, also those of a bare clone, and all
-else is removed. So the target is no repository, and the same clone can start anew with these packs.
+Its partial packs wait in `.pyvcs/tmp-clone-HASH` in the target, also those of a bare clone, and the
+rest of the replica is removed. So the target is no repository, and the same clone can start anew.
 If you run `init` there instead, `gc` and `erase` remove them like any other temporary file.
 
 Nothing checks partial packs again, so they must be our own. That is why they are in a `.pyvcs`:
@@ -23,7 +23,7 @@ from pyvcs.errors import UnsafeFile
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.backends.folder import Folder
 from pyvcs.objects.store.pack_list import PARTIAL_PREFIX
-from pyvcs.state.location import FOLDER, RepositoryLocation
+from pyvcs.state.location import FILES, FOLDER, RepositoryLocation
 
 _STORE = os.fsdecode(FOLDER)
 _GITIGNORE = ".gitignore"
@@ -74,10 +74,23 @@ class CutClone:
                 if self._bare:
                     RepositoryLocation.of_worktree(self._target.root).create()
                 self._target.replace(self._partial, self._kept)
-                self._clear("", keep={_STORE})
-                self._clear(f"{_STORE}/", keep={self._name, _GITIGNORE})
+                self._remove("", self._names_of_replica() - {_STORE})
+                self._remove(f"{_STORE}/", self._names_in(_STORE) - {self._name, _GITIGNORE})
                 return True
         return False
+
+    def discard(self) -> None:
+        """Remove an unfinished replica with its packs. Other files in the target stay."""
+        with suppress(OSError):
+            self._remove("", self._names_of_replica())
+
+    def _names_of_replica(self) -> set[str]:
+        """Return what the replica has in the target. Someone may have put other files there."""
+        names = self._names_in("")
+        if not self._bare:
+            return names & {_STORE}
+        of_backend = {name for name in names if name.startswith(("lock-", "tmp-"))}
+        return names.intersection((_STORE, *FILES)) | of_backend
 
     def _is_folder_of_packs(self, name: str) -> bool:
         if not _PACKS_OF_ANY_SOURCE.fullmatch(name):
@@ -88,9 +101,9 @@ class CutClone:
         with self._target.scan(folder) as entries:
             return {entry.name for entry in entries}
 
-    def _clear(self, prefix: str, *, keep: Collection[str]) -> None:
+    def _remove(self, prefix: str, names: Collection[str]) -> None:
         with self._target.scan(prefix.removesuffix("/")) as entries:
-            for entry in [entry for entry in entries if entry.name not in keep]:
+            for entry in [entry for entry in entries if entry.name in names]:
                 if entry.is_dir(follow_symlinks=False):
                     self._target.remove_folder(prefix + entry.name)
                 else:

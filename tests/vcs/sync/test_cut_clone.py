@@ -11,14 +11,14 @@ from pathlib import Path
 
 import pytest
 
-from pyvcs.errors import ConnectionLost, LocationTaken, NotARepository, Refused
+from pyvcs.errors import ConnectionLost, LocationTaken, NotARepository, PyvcsError, Refused
 from pyvcs.operations.erase.erase import erase
 from pyvcs.operations.gc import collect
 from pyvcs.operations.status import status
 from pyvcs.queries.branches import tip
 from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
-from support.people import commit, files_in, new_repository, root_of
+from support.people import commit, files_in, new_repository, root_of, write
 from support.replication.dying_link import DyingLink
 from support.replication.replicas import assert_whole
 from support.replication.servers import serving
@@ -126,6 +126,39 @@ def test_a_file_beside_a_cut_clone_is_neither_taken_nor_deleted(
     with pytest.raises(Refused, match="is not empty"):
         clone(link.url, tmp_path / "clone")
     assert (tmp_path / "clone" / name).read_text() == "mine"
+
+
+@pytest.mark.parametrize("bare", [False, True])
+@pytest.mark.parametrize("error", [ConnectionLost, Refused])
+def test_a_clone_that_fails_keeps_a_file_that_you_have_put_there_meanwhile(
+    link: DyingLink, tmp_path: Path, bare: bool, error: type[PyvcsError]
+) -> None:
+    def write_and_fail(*_: object) -> None:
+        write(target, {"d/mine": "1"})
+        raise error("it fails")
+
+    target = tmp_path / "clone"
+    cut_clone(link, target, bare=bare)
+    with pytest.raises(error):
+        clone(link.url, target, bare=bare, progress=write_and_fail)
+    assert files_in(target) == {"d/mine": b"1"}
+
+
+@pytest.mark.parametrize("bare", [False, True])
+def test_ctrl_c_keeps_what_an_earlier_attempt_has_received(
+    there: Replica, link: DyingLink, tmp_path: Path, bare: bool
+) -> None:
+    def interrupt(*_: object) -> None:
+        raise KeyboardInterrupt
+
+    target = tmp_path / "clone"
+    with pytest.raises(KeyboardInterrupt):
+        clone(link.url, target, bare=bare, progress=interrupt)
+    assert not target.exists()
+    cut_clone(link, target, bare=bare)
+    with pytest.raises(KeyboardInterrupt):
+        clone(link.url, target, bare=bare, progress=interrupt)
+    assert tip(clone(link.url, target, bare=bare)) == tip(there)
 
 
 @pytest.mark.posix
