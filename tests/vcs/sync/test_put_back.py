@@ -241,6 +241,16 @@ def test_the_hint_fetches_only_current_files_from_a_storage(
     assert shows_photo(machines.new_clone(), "back.jpg")
 
 
+@through("folder")
+def test_a_tag_gets_the_hint_only_while_it_is_checked_out(machines: Machines) -> None:
+    small = machines.small
+    machines.make_room()
+    small.run("tag", "old", "HEAD~1")
+    assert "fsck" not in small.run("sync").err
+    small.run("switch", "--detach", "old", check=False)
+    assert "fsck --repair" in small.run("sync", check=False).err
+
+
 def test_a_repair_takes_a_photo_that_you_have_copied_over_its_placeholder(
     machines: Machines,
 ) -> None:

@@ -13,7 +13,7 @@ Not handled. A storage can't be asked for one blob. `repair` reads all of it int
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.partial_decode import FOLDER, parents_of, tree_entries, tree_of
@@ -78,7 +78,7 @@ def evicted_stubs(replica: Replica) -> set[Oid]:
     return set(filter(replica.store.is_stub, evicted_blobs(replica.store, replica.refs)))
 
 
-def blobs_to_fetch(replica: Replica) -> set[Oid]:
+def blobs_to_fetch(replica: Replica, *, for_tags: bool = True) -> set[Oid]:
     """Return the evicted blobs that are absent here, although a tip, a tag or a file needs one."""
     stubs = evicted_stubs(replica)
     if not stubs:
@@ -86,7 +86,8 @@ def blobs_to_fetch(replica: Replica) -> set[Oid]:
     from pyvcs.queries.placeholders import committed_placeholders
 
     on_disk = committed_placeholders(replica, stubs).values()
-    return current_among(replica.store, stubs, replica.refs).union(on_disk)
+    refs = replica.refs if for_tags else replace(replica.refs, tags={})
+    return current_among(replica.store, stubs, refs).union(on_disk)
 
 
 @dataclass(frozen=True, slots=True)
