@@ -132,6 +132,33 @@ def test_a_reader_with_commits_of_its_own_still_receives(store: Repository, ada:
     assert json.loads(ada.run("status", "--json").out)["remotes"][0]["ahead"] == 1
 
 
+@pytest.mark.parametrize("move", [[], ["main"]], ids=["reader", "writer of main"])
+def test_a_branch_that_others_have_merged_and_deleted_is_no_push(
+    store: Repository, ada: Terminal, url: str, tmp_path: Path, move: list[str]
+) -> None:
+    ada.environ["PYVCS_TOKEN"] = add_token(store, "narrow", move=move)
+    bob = Terminal(tmp_path / "bob")
+    bob.environ["PYVCS_TOKEN"] = add_token(store, "bob", move=["*"])
+    bob.run("clone", url, ".")
+    for name in ("kept", "topic"):
+        bob.run("switch", "-c", name, "main")
+        bob.commit(name, {name: "1"})
+        bob.run("sync", "-b", name)
+    ada.run("sync")
+    for number in "23":
+        bob.commit(number, {"topic": number})
+    bob.run("switch", "main")
+    bob.run("merge", "topic")
+    bob.run("branch", "-d", "topic")
+    bob.run("sync")
+    assert "topic: deleted" in ada.run("sync").out
+    assert ada.run("sync").err == ""
+
+    ada.run("branch", "-D", "kept")
+    assert ada.run("sync", check=False).code == 5
+    assert "kept" in store.branches()
+
+
 def test_a_watcher_syncs_the_rest_and_reports_the_refusal(
     store: Repository, ada: Terminal, url: str
 ) -> None:
