@@ -151,8 +151,13 @@ def test_a_branch_that_others_have_merged_and_deleted_is_no_push(
     bob.run("merge", "topic")
     bob.run("branch", "-d", "topic")
     bob.run("sync")
+    deleted = replica_of(store).refs.branch("topic").deleted
     assert "topic: deleted" in ada.run("sync").out
+    if move:
+        ada.commit("more", {"more": "1"})
     assert ada.run("sync").err == ""
+    # A branch remembers only so many deleted commits, so nobody may add to them without the right.
+    assert replica_of(store).refs.branch("topic").deleted == deleted
 
     ada.run("branch", "-D", "kept")
     assert ada.run("sync", check=False).code == 5
