@@ -6,13 +6,13 @@ import click
 
 from pyvcs.cli.commands.branch import current_branch
 from pyvcs.cli.format.text import counted
-from pyvcs.cli.hooks import hook_after_move
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import quiet_option
 from pyvcs.cli.placeholders import reports_placeholders
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write
 from pyvcs.errors import Usage, WouldOverwrite
+from pyvcs.hooks.run import Hooks
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import (
     count_unreachable,
@@ -65,7 +65,7 @@ def switch_command(
         branch = current_branch(replica) if name is None else previous_branch(replica)
         name = branch if create else f"refs/heads/{branch}"  # a tag may have the same name
     try:
-        with hook_after_move(session, "post-checkout"):
+        with Hooks(replica).after_move("post-checkout"):
             oid = switch(
                 replica,
                 name,

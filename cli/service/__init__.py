@@ -1,10 +1,9 @@
 """The terminal side of `serve --http`, `ui` and `watch`. Start with watch.py.
 
-    watch.py   connects the watcher and its `AutoCommitter` to hooks, signals and questions
+    watch.py   connects the watcher and its `AutoCommitter` to signals and questions
     log.py     `PeerLog` turns `SyncAttempt`s into log lines; `run_server` runs an `HttpServer`
     ui.py      runs a server with a secret link, and opens its page in a browser
 
-deployer.py runs the hook `deploy` after the rounds of a watcher.
 The work itself happens in vcs/ext/watch/ and vcs/ext/server/.
 
 Why isn't this code in those extensions? Programs use them, too, and a library must not take over a

@@ -9,7 +9,7 @@ import time
 from typing import Any
 
 from pyvcs.cli.terminal.output import before_text
-from pyvcs.objects.progress import BYTES
+from pyvcs.objects.progress import BYTES, IDLE
 
 QUIET_SECONDS = 1.0
 
@@ -25,6 +25,9 @@ class ProgressBar:
     def __call__(self, step: str, done: int, total: int | None) -> None:
         """Report progress. Bytes are shown next to the current step."""
         if time.monotonic() - self._begun < QUIET_SECONDS:
+            return
+        if step == IDLE:
+            self.clear()
             return
         if step == BYTES:
             if self._bar is not None:

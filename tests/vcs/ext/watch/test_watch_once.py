@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from pyvcs.cli.service.deployer import Deployer
 from pyvcs.cli.session import Session
+from pyvcs.ext.watch.deployer import Deployer
 from pyvcs.replica import Replica
 from pyvcs.state.state_file import StateFile
 from support.people import files_in
@@ -306,7 +306,7 @@ def test_a_failing_hook_waits_longer_each_time_but_not_with_a_new_commit(host: T
         if now == 9:
             host.commit("fix", {"shop": "2\n"})
         host.write("../now", f"{now}\n")
-        deployer.poll(session)
+        deployer.poll(session.replica)
     session.close()
     assert loaded(host) == ["0", "1", "3", "7", "9"]
 
@@ -316,8 +316,8 @@ def test_the_pause_begins_when_a_slow_hook_has_failed(host: Terminal) -> None:
     host.write("../now", "0\n")
     deployer = Deployer(every=1, clock=lambda: float(host.read("../now")))
     session = Session(str(host.folder))
-    deployer.poll(session)
-    deployer.poll(session)
+    deployer.poll(session.replica)
+    deployer.poll(session.replica)
     session.close()
     assert loaded(host) == ["0"]
 

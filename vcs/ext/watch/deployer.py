@@ -7,12 +7,12 @@ import math
 import time
 from collections.abc import Callable
 
-from pyvcs.cli.hooks import deploy
-from pyvcs.cli.session import Session
 from pyvcs.errors import PyvcsError
 from pyvcs.ext.watch.gossip import backoff_seconds
+from pyvcs.hooks.deploy import deploy
 from pyvcs.objects.oid import Oid
 from pyvcs.queries.branches import head
+from pyvcs.replica import Replica
 from pyvcs.state.deployed import DEPLOYED
 
 _log = logging.getLogger(__name__)
@@ -30,18 +30,18 @@ class Deployer:
         self._failures = 0
         self._tried_at = -math.inf
 
-    def poll(self, session: Session) -> None:
+    def poll(self, replica: Replica) -> None:
         """Run the hook if it is due."""
         try:
-            commit = head(session.replica).commit
+            commit = head(replica).commit
             if commit != self._commit:  # It may be the fix, so it doesn't wait.
                 self._commit = commit
                 self._failures = 0
             if self._clock() - self._tried_at < backoff_seconds(self._failures, self._every):
                 return
-            problem = deploy(session)
+            problem = deploy(replica)
             self._tried_at = self._clock()  # A slow hook must not use up its own pause.
-            has_failed = bool(DEPLOYED.read(session.replica.backend).failure)
+            has_failed = bool(DEPLOYED.read(replica.backend).failure)
             self._failures = self._failures + 1 if has_failed else 0
         except (PyvcsError, OSError) as error:
             problem = str(error)

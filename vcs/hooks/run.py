@@ -1,0 +1,200 @@
+"""Find and run hooks. They are in the repository's own folder, where no sync or clone writes."""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Iterator
+from contextlib import AbstractContextManager, contextmanager, nullcontext
+
+from pyvcs.errors import Refused
+from pyvcs.objects.backends.folder import Folder
+from pyvcs.objects.progress import IDLE
+from pyvcs.queries.branches import head
+from pyvcs.replica import Replica
+from pyvcs.state.links import links_on_the_way
+from pyvcs.state.lock import lock
+from pyvcs.state.programs import command_line
+from pyvcs.state.remote import Remote
+
+HOOKS = (
+    "pre-commit",
+    "commit-msg",
+    "post-commit",
+    "post-checkout",
+    "post-merge",
+    "pre-rebase",
+    "post-rewrite",
+    "pre-sync",
+    "post-sync",
+    "deploy",
+)
+"""All hooks. Those that run before something can stop it."""
+
+MAX_OVERLAP_SECONDS = 60.0
+"""How long to wait for another run. If a hook hangs, the jobs of cron must fail, not pile up."""
+
+_RUNNING_HOOK = "PYVCS_HOOK"
+"""Environment variable with the name of the running hook. Its own commands run no hooks."""
+
+
+class Hooks:
+    """The hooks of a repository. Without `verify`, those that can stop a command are skipped."""
+
+    def __init__(self, replica: Replica, *, verify: bool = True) -> None:
+        self._replica = replica
+        self._verify = verify
+
+    def before(self, name: str, *arguments: str) -> None:
+        """Run a hook that can stop the command. Raises Refused if its exit code is not 0."""
+        if self._verify and (code := self.run(name, *arguments)):
+            raise Refused(
+                f"the hook {name} stopped the command: it exited with {code}",
+                hint="`--no-verify` skips this hook",
+            )
+
+    def after(self, name: str, *arguments: str) -> None:
+        """Run a hook after a command; its exit code doesn't matter."""
+        if code := self.run(name, *arguments):
+            self._replica.warn(f"the hook {name} exited with {code}")
+
+    def checked_message(self, message: str) -> str:
+        """Return the message after the hook commit-msg. Raises Refused if the hook fails."""
+        if not self._verify or self.find("commit-msg") is None:
+            return message
+        import tempfile  # slow to load, and most repositories have no hooks
+
+        with tempfile.TemporaryDirectory(prefix="pyvcs-") as folder:
+            path = os.path.join(folder, "message.txt")
+            with open(path, "w", encoding="utf-8", errors="surrogateescape", newline="") as file:
+                file.write(message.rstrip("\n") + "\n")
+            self.before("commit-msg", path)
+            with open(path, encoding="utf-8", errors="surrogateescape") as file:
+                changed = file.read()
+        if not changed.strip():
+            raise Refused("the hook commit-msg left an empty message: nothing was committed")
+        return changed
+
+    @contextmanager
+    def after_move(self, name: str) -> Iterator[None]:
+        """Run a hook after the block if the working tree is at another commit than before.
+
+        Its arguments are the oids of both commits; an oid is empty if there was no commit.
+        """
+        if self.find(name) is None:
+            yield
+            return
+        before = head(self._replica).commit
+        yield
+        after = head(self._replica).commit
+        if before != after:
+            self.after(name, str(before or ""), str(after or ""))
+
+    @contextmanager
+    def around_sync(self, remote: Remote) -> Iterator[None]:
+        """Run the hooks before and after a sync."""
+        self.before("pre-sync", remote.name_or_address, remote.address)
+        with self.after_move("post-merge"), deploy_lock(self._replica, "sync"):
+            yield
+        self.after("post-sync", remote.name_or_address, remote.address)
+
+    def find(self, name: str) -> str | None:
+        """Return the path of a hook, or None if there is none or it must not run."""
+        replica = self._replica
+        path = hook_file(replica, name)
+        if path is None:
+            return None
+        assert replica.directory is not None
+        if reason := _reason_to_skip(path, replica.directory, replica.root):
+            replica.warn(f"the hook {path} was skipped: {reason}")
+            return None
+        return path
+
+    def run(self, name: str, *arguments: str) -> int:
+        """Run a hook, if it exists, at the top of the working tree, and return its exit code.
+
+        Its output goes to stderr, because stdout is for the data of the command.
+        """
+        path = self.find(name)
+        if path is None:
+            return 0
+        pyvcs_dir = self._replica.directory
+        assert pyvcs_dir is not None
+        import subprocess  # slow to load, and most repositories have no hooks
+
+        self._replica.progress(IDLE, 0, None)
+        sys.stdout.flush()
+        environ = {**os.environ, _RUNNING_HOOK: name, "PYVCS_DIR": pyvcs_dir}
+        try:
+            done = subprocess.run(
+                command_line([path, *arguments]),
+                cwd=self._replica.root or pyvcs_dir,
+                env=environ,
+                stdin=subprocess.DEVNULL,
+                stdout=2,
+                check=False,
+            )
+        except OSError as error:
+            raise Refused(
+                f"the hook {path} can't be run: {error.strerror}",
+                hint="the first line must name an existing program, like #!/bin/sh",
+            ) from None
+        return done.returncode
+
+
+def deploy_lock(replica: Replica, command: str) -> AbstractContextManager[None]:
+    """Keep other syncs away, so that the hook deploy loads the very files that it has checked.
+
+    The lock of the repository won't do, because the hook may run pyvcs.
+    """
+    if replica.directory is None or hook_file(replica, "deploy") is None:
+        return nullcontext()
+    folder = Folder(replica.directory)
+    return lock(folder, command=command, timeout=MAX_OVERLAP_SECONDS, name="deploy-lock")
+
+
+def may_run_hooks(replica: Replica) -> bool:
+    """Return False in the repository of another user, and in a command that a hook started."""
+    return replica.is_trusted and _RUNNING_HOOK not in os.environ
+
+
+def hook_file(replica: Replica, name: str) -> str | None:
+    """Return the path of a hook, even if it has to be skipped. None if no hooks run here."""
+    assert name in HOOKS
+    pyvcs_dir = replica.directory
+    if pyvcs_dir is None or not may_run_hooks(replica):
+        return None
+    folder = str(replica.config.get("core.hooks") or os.path.join(pyvcs_dir, "hooks"))
+    path = os.path.join(replica.root or pyvcs_dir, os.path.expanduser(folder), name)
+    return path if os.path.isfile(path) else None
+
+
+def _reason_to_skip(path: str, pyvcs_dir: str, root: str | None) -> str:
+    """Return why a hook must not run, or ""."""
+    if _is_in_worktree(os.path.realpath(path), pyvcs_dir, root):
+        return "it is in the working tree, so it could come from a sync"
+    for link in links_on_the_way(path, start=pyvcs_dir):
+        # A link to /usr/bin/make would run the Makefile of a peer.
+        if _is_in_worktree(link, pyvcs_dir, root):
+            return f"it leads through the symlink {link}, which could come from a sync"
+    if not os.access(path, os.X_OK):
+        return "it is not executable"
+    owners = {os.stat(path).st_uid, os.lstat(path).st_uid}
+    if hasattr(os, "geteuid"):  # Windows has no user ids.
+        superuser = 0
+        trusted = {superuser, os.geteuid(), os.stat(pyvcs_dir).st_uid}
+        if not owners <= trusted:
+            return "it belongs to another user"
+    return ""
+
+
+def _is_in_worktree(path: str, pyvcs_dir: str, root: str | None) -> bool:
+    if root is None:
+        return False
+    return _is_in(path, os.path.realpath(root)) and not _is_in(path, os.path.realpath(pyvcs_dir))
+
+
+def _is_in(path: str, folder: str) -> bool:
+    return os.path.normcase(os.path.join(path, "")).startswith(
+        os.path.normcase(os.path.join(folder, ""))
+    )
