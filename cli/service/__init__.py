@@ -1,6 +1,6 @@
 """The terminal side of `serve --http`, `ui` and `watch`. Start with watch.py.
 
-    watch.py   connects the watcher and its `AutoCommitter` to signals and questions
+    watch.py   connects a `Watcher` to signals, the log and questions
     log.py     `PeerLog` turns `SyncAttempt`s into log lines; `run_server` runs an `HttpServer`
     ui.py      runs a server with a secret link, and opens its page in a browser
 

@@ -16,8 +16,6 @@ def check_local_work(replica: Replica) -> list[str]:
     New files get none, because a host may have its own, such as a key. Raises Refused if most files
     have vanished: don't sync then.
     """
-    if not replica.has_worktree:
-        return []
     current = status(replica)
     vanished = vanished_content(replica, current.changes)
     if vanished.is_most_files:

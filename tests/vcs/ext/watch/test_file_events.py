@@ -24,10 +24,10 @@ pytestmark = pytest.mark.posix
 COUNTING_WATCHER = """
 import gc, os, threading
 from pyvcs.cli.main import main
-from pyvcs.ext.watch import file_events, gossip
+from pyvcs.ext.watch import file_events, watcher
 from pyvcs.queries.worktree_scan import WorktreeScan
 
-LETTERS = {gossip.Gossip.step.__code__: b"r", WorktreeScan.__init__.__code__: b"s"}
+LETTERS = {watcher.Watcher.run_round.__code__: b"r", WorktreeScan.__init__.__code__: b"s"}
 
 def count(frame, event, argument):
     if frame.f_code in LETTERS:

@@ -1,0 +1,175 @@
+"""Watcher: the rounds of `pyvcs watch`. Each one commits edits, syncs, deploys and reports."""
+
+from __future__ import annotations
+
+import logging
+from collections.abc import Callable
+from contextlib import AbstractContextManager, closing, suppress
+from dataclasses import dataclass
+from threading import Event
+
+from pyvcs.errors import NotARepository, PyvcsError
+from pyvcs.ext.watch.auto_commit import AutoCommitter, Question
+from pyvcs.ext.watch.background import new_gossip
+from pyvcs.ext.watch.deployer import Deployer
+from pyvcs.ext.watch.file_events import FileEvents
+from pyvcs.ext.watch.gossip import HERE, SyncAttempt, failed_attempt
+from pyvcs.ext.watch.local_work import check_local_work
+from pyvcs.ext.watch.reporter import Reporter
+from pyvcs.hooks.run import Hooks
+from pyvcs.replica import Replica
+from pyvcs.state.remote import Remote
+
+_log = logging.getLogger(__name__)
+
+
+@dataclass(frozen=True, kw_only=True)
+class WatchOptions:
+    """What the rounds of a watcher do."""
+
+    remote: str | None
+    """None for all remotes and peers."""
+    token: str | None
+    every: float
+    once: bool
+    """Whether there is only one round, so that it can leave nothing to the next."""
+    commits: bool
+    only_pull: bool
+    verify: bool
+    """Whether to run the hooks that can stop a commit or a sync."""
+    allow_unrelated: bool
+
+
+@dataclass(frozen=True, slots=True)
+class Round:
+    """The syncs of one round, and why edits or commits are still waiting after it."""
+
+    attempts: list[SyncAttempt]
+    waiting: list[str]
+
+
+class Watcher:
+    """Keeps the repository in the folder of `reporter` in sync.
+
+    `log_syncs` gets the syncs of each round, and returns the problems that remain with any peer.
+    `question` is that of `AutoCommitter`.
+    """
+
+    def __init__(
+        self,
+        replica: Replica,
+        options: WatchOptions,
+        reporter: Reporter,
+        log_syncs: Callable[[list[SyncAttempt]], list[str]],
+        question: Question | None = None,
+    ) -> None:
+        self.deployer = Deployer(options.every)
+        self._replica = replica
+        self._options = options
+        self._reporter = reporter
+        self._log_syncs = log_syncs
+        self._events = FileEvents(reporter.folder)
+        self._committer = AutoCommitter(verify=options.verify, question=question)
+        self._edit_warnings: list[str] = []
+        """Why edits are not committed, or, on a host, which local work is never sent."""
+        self._is_clean = False
+        """Whether the last check for local work neither found any, nor failed."""
+        self._gossip = new_gossip(
+            replica,
+            options.remote,
+            every=options.every,
+            only_pull=options.only_pull,
+            token=options.token,
+            allow_unrelated=options.allow_unrelated,
+            warn=reporter.warn,
+            around_sync=self._around_sync,
+        )
+
+    def run(self, stop: Event) -> None:
+        """Run rounds until `stop`. Raises the error if no sync can ever work."""
+        with closing(self._events):
+            while not stop.is_set():
+                self.run_round()
+                self._gossip.pause(stop, is_urgent=self._is_save_waiting)
+
+    def run_round(self) -> Round:
+        """Reopen the repository, commit edits, sync, deploy, and report what is still waiting."""
+        try:
+            self._reopen()
+            self._record_running()
+            if self._options.commits:
+                self._commit_edits()
+            elif self._options.only_pull:
+                self._look_for_local_work()
+            attempts = self._gossip.step(with_all=self._options.once)
+        except (PyvcsError, OSError) as error:  # The drive is away, or most files have vanished.
+            attempts = [failed_attempt(HERE, error)]
+        sync_problems = self._log_syncs(attempts)
+
+        # Even a round that couldn't sync must deploy, as after a rollback to an old commit.
+        with suppress(PyvcsError, OSError):  # This round or the next one reports it.
+            self._reopen()
+            self.deployer.poll(self._replica)
+            if self._options.only_pull and self._edit_warnings:
+                self._check_local_work()  # The sync may have brought the same edits.
+
+        self._raise_if_hopeless(attempts)
+        waiting = [*sync_problems, *self._edit_warnings]
+        self._reporter.record_round(waiting, commits=self._options.commits)
+        return Round(attempts, waiting)
+
+    def _reopen(self) -> None:
+        """Open the repository again, because its drive can come and go, and its settings change."""
+        try:
+            # If it is gone, a repository above is not meant.
+            replica = Replica.open(self._reporter.folder, search=False)
+        except NotARepository as error:
+            error.set_hint("if it is on a drive, connect it")
+            raise
+        replica.progress = self._replica.progress
+        replica.warn = self._reporter.warn
+        self._replica = replica
+
+    def _record_running(self) -> None:
+        assert self._replica.directory is not None
+        if not self._options.once:
+            self._reporter.record_running(self._replica.directory)
+
+    def _commit_edits(self) -> None:
+        """Commit the edits that have settled. Raises Refused if most files have vanished."""
+        if self._options.once:
+            self._committer.poll_twice(self._replica, self._options.every)
+        elif self._events.needs_scan(self._replica) or not self._committer.is_idle:
+            self._committer.poll(self._replica)
+        self._set_edit_warnings(self._committer.warnings)
+
+    def _look_for_local_work(self) -> None:
+        """Warn of what a host never sends. Raises Refused if most files have vanished."""
+        if not self._replica.has_worktree:
+            return
+        if self._options.once or self._events.needs_scan(self._replica) or not self._is_clean:
+            self._check_local_work()
+
+    def _check_local_work(self) -> None:
+        self._is_clean = False
+        self._set_edit_warnings(check_local_work(self._replica))
+        self._is_clean = not self._edit_warnings
+
+    def _set_edit_warnings(self, warnings: list[str]) -> None:
+        """Log each warning when it appears, not in each round."""
+        for warning in warnings:
+            if warning not in self._edit_warnings:
+                _log.warning(warning)
+        self._edit_warnings = warnings
+
+    def _raise_if_hopeless(self, attempts: list[SyncAttempt]) -> None:
+        """Stop if no later round can sync. A single round just reports its failures."""
+        for attempt in attempts:
+            if attempt.fatal is not None and not self._options.once:
+                raise attempt.fatal
+
+    def _around_sync(self, remote: Remote) -> AbstractContextManager[None]:
+        return Hooks(self._replica, verify=self._options.verify).around_sync(remote)
+
+    def _is_save_waiting(self) -> bool:
+        return self._events.has_first_write or self._committer.has_new_edit
