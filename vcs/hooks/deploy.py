@@ -27,9 +27,14 @@ def deploy(replica: Replica) -> str:
         return ""
     with deploy_lock(replica, "the hook deploy"):
         commit = head(replica).commit
-        last = DEPLOYED.read(replica.backend)
-        if commit is None or _is_deployed(replica, commit, last):
+        if commit is None:
             return ""
+        last = DEPLOYED.read(replica.backend)
+        if _has_succeeded(replica, commit, last):
+            edited = _edited_files(replica, commit)
+            if not _dropped_edits(replica, commit, last, edited):
+                _record(replica, replace(last, edited=edited))
+                return ""
         if obstacle := _deploy_obstacle(replica, commit):
             return f"the hook deploy waits, because {obstacle}"
         subject = f"the hook deploy for {commit.short()}"
@@ -46,25 +51,25 @@ def deploy(replica: Replica) -> str:
         return ""
 
 
-def _is_deployed(replica: Replica, commit: Oid, last: Deployed) -> bool:
-    """Return whether the hook deploy has succeeded for `commit`, and no edit was dropped since.
-
-    You may edit a file, and reload the service by hand. If you drop the edit before any sync has
-    seen it, only the time of the file shows that. A file that still differs from the commit doesn't
-    count, since its edit may be unfinished: this only records it.
-    """
+def _has_succeeded(replica: Replica, commit: Oid, last: Deployed) -> bool:
+    """Return whether the last run succeeded for `commit`, and none of its files is erased."""
     from pyvcs.queries.placeholders import find_placeholders  # Most syncs never need it.
 
-    if last.failure or last.commit != str(commit) or find_placeholders(replica):
-        return False
-    edited = _edited_files(replica, commit)
+    return not last.failure and last.commit == str(commit) and not find_placeholders(replica)
+
+
+def _dropped_edits(
+    replica: Replica, commit: Oid, last: Deployed, edited: frozenset[bytes]
+) -> set[bytes]:
+    """Return the files that were edited since the last run, and equal the commit again.
+
+    You may edit a file, and reload the service by hand. If you drop the edit before any sync has
+    seen it, only the time of the file shows that. A file that is still `edited` doesn't count,
+    since its edit may be unfinished.
+    """
     times = _write_times(replica, commit)
     written = {path for path, time_ns in times.items() if time_ns > last.written_ns}
-    dropped = (written | last.edited) - edited
-    if dropped:
-        return False
-    _record(replica, replace(last, edited=edited))
-    return True
+    return (written | last.edited) - edited
 
 
 def _edited_files(replica: Replica, commit: Oid) -> frozenset[bytes]:
