@@ -147,6 +147,7 @@ def test_a_branch_that_others_have_merged_and_deleted_is_no_push(
     ada.run("sync")
     for number in "23":
         bob.commit(number, {"topic": number})
+    bob.run("sync")  # Now only Ada has the first commit as a head.
     bob.run("switch", "main")
     bob.run("merge", "topic")
     bob.run("branch", "-d", "topic")
