@@ -2,37 +2,31 @@
 
 from __future__ import annotations
 
+from random import Random
+
 import pytest
 from hypothesis import example, given
-from hypothesis import strategies as st
 
 from pyvcs.errors import InvalidObject
 from pyvcs.objects import codec
 from pyvcs.objects.kind import Mode
-from pyvcs.objects.oid import OID_BYTES, Oid
+from pyvcs.objects.oid import Oid
 from pyvcs.objects.partial_decode import entry_of, find_entry, tree_entries
 from pyvcs.objects.tree import Tree, TreeEntry
-
-NAMES = ["x", "f x", "f", "x f x", "xx"]
-"""Each ends as another one does, after a byte that may be the letter of a mode."""
-
-names = st.sampled_from([name.encode() for name in NAMES])
-oids = st.sampled_from([b"7", b"f x\0", b" x\0f", b"\0f x\0"]).map(
-    lambda some: Oid((some * OID_BYTES)[:OID_BYTES])
-)
-trees = st.dictionaries(names, st.tuples(st.sampled_from(Mode), oids)).map(
-    lambda found: Tree.of(TreeEntry(name, *rest) for name, rest in found.items())
-)
+from support.generators.odd_trees import odd_name, odd_trees, seeded
 
 
-@given(trees, names)
-@example(Tree.of([TreeEntry(b"a", Mode.FILE, Oid(b"f x\0" * 8))]), b"x")
-def test_finds_the_entry_that_decoding_finds(tree: Tree, name: bytes) -> None:
-    found = find_entry(codec.encode(tree), name)
-    assert (None if found is None else entry_of(found)) == tree.get(name)
+@given(odd_trees, seeded)
+@example(Tree.of([TreeEntry(b"a", Mode.FILE, Oid(b"f x\0" * 8))]), Random(0))
+def test_finds_the_entry_that_decoding_finds(tree: Tree, random: Random) -> None:
+    canonical = codec.encode(tree)
+    others = [b"", b"a", b"x", *(odd_name(random) for _ in range(50))]
+    for name in [entry.name for entry in tree] + others:
+        found = find_entry(canonical, name)
+        assert (None if found is None else entry_of(found)) == tree.get(name)
 
 
-@given(trees)
+@given(odd_trees)
 def test_lists_the_entries_that_decoding_lists(tree: Tree) -> None:
     assert tuple(map(entry_of, tree_entries(codec.encode(tree)))) == tree.entries
 
