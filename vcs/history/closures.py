@@ -5,7 +5,7 @@ Idea.        A pack may begin with a `Closure`: its heads, and all that they rea
              what that of an earlier pack has, so closures form a chain.
 Invariant.   Only the wanted heads decide. What was shared when the pack was written doesn't count:
              a branch may be deleted or private by now.
-Cost.        Reads the index of these packs, and the commit graph down to their heads.
+Cost.        Reads the commit graph down to their heads, and the index of each open pack once.
 """
 
 from __future__ import annotations
@@ -48,14 +48,14 @@ def _is_within(
             return False
         if unnamed_heads and history.missing(wants=unnamed_heads, haves=store.commits_of(wants)):
             return False
-        pack.index.verify(pack.key)  # a flipped bit must not move the end of the closure
     except (NotFound, Corrupt):
         return False
-    return _agrees_on_stubs(store, pack)
+    # A flipped bit must not move the end of the closure.
+    return pack.index.is_intact and _agrees_on_stubs(store, pack)
 
 
 def _agrees_on_stubs(store: ObjectStore, pack: PackReader) -> bool:
     """Return whether a closure has no erased content, and no stub whose content has come since."""
-    stubs = set(pack.index.stubs())
+    stubs = pack.index.stubs
     outdated = (store.erased - stubs) | {oid for oid in stubs if not store.is_stub(oid)}
     return not any(map(pack.index.closure_has, outdated))
