@@ -15,6 +15,7 @@ the call raises OSError, and no key changes.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from contextlib import AbstractContextManager
 from mmap import mmap
@@ -25,8 +26,8 @@ View: TypeAlias = bytes | mmap
 MAX_KEY_LENGTH = 255
 """This also ends a listing in a peer that has thousands of folders inside each other."""
 
-_LETTERS = frozenset("abcdefghijklmnopqrstuvwxyz0123456789._-")
-_RESERVED = (".", "tmp-", "lock-")
+_WORD = r"(?!\.|tmp-|lock-)[a-z0-9._-]+"
+_KEY = re.compile(f"{_WORD}(?:/{_WORD})*")
 
 
 class BackendWriter(Protocol):
@@ -121,10 +122,7 @@ def is_key(text: str) -> bool:
     >>> is_key("objects/ab12.pack"), is_key("../refs"), is_key("tmp-1f")
     (True, False, False)
     """
-    return len(text) <= MAX_KEY_LENGTH and all(
-        word and _LETTERS.issuperset(word) and not word.startswith(_RESERVED)
-        for word in text.split("/")
-    )
+    return len(text) <= MAX_KEY_LENGTH and _KEY.fullmatch(text) is not None
 
 
 def check_key(key: str) -> str:
