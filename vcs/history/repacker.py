@@ -5,12 +5,14 @@ Idea.        Merge the small packs into one that continues the chain of closures
 Cost.        `auto_repack` copies each object a logarithmic number of times, see `packs_to_merge`.
              So if the chain breaks, as when a private branch is shared, it stays broken until the
              pack in question has its turn. `repack` mends it at once, and may copy everything.
+             Others wait for `auto_repack`, so it copies large closures without sorting them again.
+             It still has to sort the packs after a break in the chain, however large they are.
 Source.      git gc, and git gc --auto.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from itertools import takewhile
 
@@ -21,6 +23,7 @@ from pyvcs.objects.packs.pack import PackReader
 from pyvcs.objects.packs.pack_index import PackOrder
 from pyvcs.objects.progress import Progress
 from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.store.pack_list import MANY_PACKS
 from pyvcs.objects.store.repack import in_closures, merge_packs, packs_out_of_order, packs_to_merge
 
 
@@ -36,14 +39,15 @@ class Repacker:
     def auto_repack(self) -> None:
         """Merge packs of similar size if there are many, and sort those that a sync inflated."""
         packs = self.store.packs
-        small = packs_to_merge({key: len(pack.index) for key, pack in packs.items()})
+        sizes = {key: len(pack.index) for key, pack in packs.items()}
+        small = packs_to_merge(sizes, max_packs=MANY_PACKS)
         inflated = [key for key, pack in packs.items() if pack.index.order == PackOrder.INFLATED]
-        self._merge({*small, *inflated})
+        self._merge({*small, *inflated}, may_copy=set(small).difference(inflated))
 
     def repack(self) -> None:
         """Merge as few packs as needed, so that all are sorted, and closures cover the heads."""
         keys = packs_out_of_order(self.store)
-        chain = self._chain_before(keys)
+        chain = _start_without(closures_within(self.store, self.history, self.heads), keys)
         if self.heads:
             keys = [key for key, pack in self.store.packs.items() if pack not in chain]
         self._merge(keys)
@@ -51,18 +55,26 @@ class Repacker:
             # The heads reach objects that were private when a pack of the chain was written.
             self._merge(list(self.store.packs))
 
-    def _merge(self, keys: Collection[str]) -> None:
-        """Merge some packs into one that continues the chain."""
+    def _merge(self, keys: Collection[str], *, may_copy: Collection[str] = ()) -> None:
+        """Merge some packs into one that continues the chain. For `may_copy`, see `merge_packs`."""
         if not keys:
             return
-        chain = self._chain_before(keys)
-        merge_packs(self.store, sorted(keys), heads=self.heads, after=chain, progress=self.progress)
-
-    def _chain_before(self, keys: Collection[str]) -> list[PackReader]:
-        """Return the part of the chain that remains if these packs are replaced."""
         chain = closures_within(self.store, self.history, self.heads)
-        return list(takewhile(lambda pack: pack.key not in keys, chain))
+        staying = _start_without(chain, keys)
+        merge_packs(
+            self.store,
+            sorted(keys),
+            heads=self.heads,
+            after=staying,
+            may_copy=list(takewhile(lambda pack: pack.key in may_copy, chain[len(staying) :])),
+            progress=self.progress,
+        )
 
     def _are_heads_covered(self) -> bool:
         chain = closures_within(self.store, self.history, self.heads)
         return all(in_closures(chain, head) for head in self.heads)
+
+
+def _start_without(chain: Sequence[PackReader], keys: Collection[str]) -> list[PackReader]:
+    """Return the part of a chain that remains if these packs are replaced."""
+    return list(takewhile(lambda pack: pack.key not in keys, chain))

@@ -31,6 +31,8 @@ from support.people import commit, merge_automatically, merged_branches, new_rep
 from support.stored_bytes import files_with
 from support.terminals.terminal import Terminal
 
+pytestmark = pytest.mark.usefixtures("also_with_copied_packs")
+
 SECRET = "hunter2-9f3a"
 FILM = random.Random(1).randbytes(700_000)
 

@@ -16,6 +16,8 @@ from pyvcs.sync.sync import sync
 from support.replication.absent_blobs import make_absent, oid_of_blob
 from support.terminals.terminal import Terminal
 
+pytestmark = pytest.mark.usefixtures("also_with_copied_packs")
+
 SIZE = 600_000
 FILMS = [b"\0" + random.Random(seed).randbytes(SIZE) for seed in range(4)]
 ERASE = ("erase", "--yes", "--before", "now")

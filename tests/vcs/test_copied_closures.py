@@ -1,0 +1,169 @@
+"""An automatic repack copies large closures, but never damage or what should have gone."""
+
+from __future__ import annotations
+
+import random
+
+import pytest
+
+from pyvcs.history.closures import closures_within
+from pyvcs.objects.backends.base import overwrite
+from pyvcs.objects.packs.block import BLOCK, BlockCache
+from pyvcs.objects.packs.pack import PackReader
+from pyvcs.objects.packs.pack_index import PackOrder
+from pyvcs.objects.store.erase_blobs import Absence, erase_blobs
+from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.store.pack_list import ERASED_KEY, pack_key
+from pyvcs.objects.store.repack import merge_packs
+from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.operations.gc import collect
+from pyvcs.queries.commit_files import read_file
+from pyvcs.replica import Replica
+from support.counted_work import counted_calls
+from support.generators.packs import pack_of, put_all, read_everything
+from support.replication.absent_blobs import has_bytes, oid_of_blob
+from support.replication.replicas import Team, assert_whole
+from support.replication.wires import run_session
+
+SECRET = random.Random(1).randbytes(64)
+TEXT = random.Random(2).randbytes(100_000).hex().encode()
+
+
+def with_secret() -> tuple[Team, Replica]:
+    """Return a replica with one pack, whose closure has the secret in an old commit."""
+    team = Team(1)
+    team.commit(0, {"key": SECRET})
+    team.commit(0, {"key": b"removed"})
+    collect(team.replicas[0])
+    return team, team.replicas[0]
+
+
+def chain_of(replica: Replica) -> list[PackReader]:
+    return closures_within(replica.store, replica.history, replica.refs.shared_heads())
+
+
+def add_pack(store: ObjectStore, content: bytes) -> None:
+    """Add a pack with a blob that the store may have already, as a sync can."""
+    name, pack = pack_of([content])
+    overwrite(store.backend, pack_key(name), pack)
+    store.refresh()
+
+
+def test_a_chain_is_copied_unread_and_a_gc_sorts_it(request: pytest.FixtureRequest) -> None:
+    team = Team(1)
+    there = team.replicas[0]
+    team.commit(0, {f"many/{number}": b"%d" % number for number in range(100)})
+    for _ in range(2):  # Both closures get blocks with bases.
+        for _ in range(3):
+            head = team.commit(0, {"text": TEXT + str(there.refs.tips).encode()})
+        collect(there)
+    assert len(chain_of(there)) == 2
+    request.getfixturevalue("copied_packs")
+    with counted_calls() as calls:
+        there.repacker.auto_repack()
+    assert calls["compressed"] == calls["decompressed"] == 0
+    team.commit(0, {"new": b"1"})
+    assert chain_of(there) == list(there.store.packs.values())
+    here = team.joins()
+    run_session(here, there)
+    assert read_file(here, head, "text").startswith(TEXT)
+    assert_whole([here, there])
+    collected = collect(there)
+    assert collected.bytes_after < collected.bytes_before - 50_000
+
+
+def test_a_small_closure_is_sorted_again(
+    request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    team, there = with_secret()
+    request.getfixturevalue("copied_packs")
+    monkeypatch.setattr("pyvcs.objects.store.repack.MIN_COPIED_BYTES", len(TEXT))
+    for order in (PackOrder.BY_PATH, PackOrder.AS_WRITTEN):
+        team.commit(0, {"text": TEXT + order.name.encode()})
+        assert [pack.index.order for pack in there.store.packs.values()] == [order]
+
+
+def test_a_version_that_arrives_again_keeps_no_closure_from_being_copied(
+    request: pytest.FixtureRequest,
+) -> None:
+    team, there = with_secret()
+    team.commit(0, {f"many/{number}": b"%d" % number for number in range(100)})
+    collect(there)
+    team.commit(0, {"key": SECRET})
+    add_pack(there.store, SECRET)
+    collect(there)
+    assert len(chain_of(there)) == 3
+    assert len(list(there.store.copies(oid_of_blob(SECRET)))) == 2
+    request.getfixturevalue("copied_packs")
+    with counted_calls() as calls:
+        there.repacker.auto_repack()
+    assert calls["add_closure"] == 3
+    here = team.joins()
+    run_session(here, there)
+    assert_whole([here, there])
+
+
+@pytest.mark.parametrize("has_good_copy", [False, True])
+def test_a_damaged_closure_is_neither_copied_nor_removed(
+    request: pytest.FixtureRequest, has_good_copy: bool
+) -> None:
+    team, there = with_secret()
+    store = there.store
+    [(pack, entry)] = store.copies(oid_of_blob(SECRET))
+    content = bytearray(store.backend.read(pack.key) or b"")
+    content[entry.block + BLOCK.size + 20] ^= 1
+    overwrite(store.backend, pack.key, bytes(content))
+    store.block_cache = BlockCache()
+    if has_good_copy:
+        add_pack(store, SECRET)
+    request.getfixturevalue("copied_packs")
+    team.commit(0, {"new": b"1"})
+    assert store.backend.read(pack.key) == bytes(content)
+    [new] = [other for other in store.packs.values() if other.key != pack.key]
+    for oid, entry in new.index.items():
+        new.record(oid, entry, BlockCache())
+    assert (new.index.find(oid_of_blob(SECRET)) is not None) == has_good_copy
+
+
+@pytest.mark.usefixtures("copied_packs")
+@pytest.mark.parametrize("absence", Absence)
+def test_no_copy_keeps_erased_bytes(absence: Absence) -> None:
+    team, there = with_secret()
+    team.commit(0, {"before": b"1"})
+    erase_blobs(there.store, [oid_of_blob(SECRET)], absence=absence)
+    for number in range(3):
+        assert not has_bytes(there, SECRET)
+        team.commit(0, {"after": b"%d" % number})
+    assert [pack.index.order for pack in there.store.packs.values()] == [PackOrder.AS_WRITTEN]
+    assert there.store.is_stub(oid_of_blob(SECRET))
+    read_everything(there.store)
+
+
+def merge_with_closure(replica: Replica, pack: PackReader) -> None:
+    """Merge all packs, and allow a copy of this closure, although it is outdated."""
+    store = replica.store
+    store.refresh()
+    merge_packs(store, sorted(store.packs), heads=pack.index.closure.heads, may_copy=[pack])
+
+
+@pytest.mark.usefixtures("copied_packs")
+def test_a_closure_is_not_copied_while_its_content_is_being_erased() -> None:
+    _, there = with_secret()
+    [pack] = chain_of(there)
+    with StoreWriter(there.store) as writer:
+        writer.put_stub(oid_of_blob(SECRET), len(SECRET))
+        writer.publish()
+    overwrite(there.backend, ERASED_KEY, oid_of_blob(SECRET))
+    merge_with_closure(there, pack)
+    assert not has_bytes(there, SECRET)
+
+
+@pytest.mark.usefixtures("copied_packs")
+def test_a_copied_stub_does_not_replace_content_that_was_put_back() -> None:
+    _, there = with_secret()
+    erase_blobs(there.store, [oid_of_blob(SECRET)], absence=Absence.EVICTED)
+    collect(there)
+    [pack] = chain_of(there)
+    put_all(there.store, [SECRET])
+    merge_with_closure(there, pack)
+    assert there.store.blob(oid_of_blob(SECRET)) == SECRET
