@@ -41,10 +41,11 @@ class Folder:
 
     def __init__(self, root: str | bytes | os.PathLike[str]) -> None:
         self.root = os.fsdecode(root)
+        self._prefix = os.path.join(self.root, "")
 
     def path(self, name: str) -> str:
         """Return the full path of a name, for messages and for flushing. Don't read or write it."""
-        return os.path.join(self.root, name)
+        return self._prefix + name
 
     def open(self, name: str, flags: int = os.O_RDONLY) -> int:
         """Open a regular file, and return its descriptor.
