@@ -14,7 +14,7 @@ from __future__ import annotations
 
 import struct
 import sys
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from typing import NamedTuple
 
 from pyvcs.errors import Corrupt
@@ -46,7 +46,8 @@ BASE = struct.Struct("<QII")
 """The fields of a `BlockBase`, before the frame."""
 
 CACHE_BYTES = 32 * 1024 * 1024
-"""Size of the cache of decompressed blocks."""
+"""Size of the cache of decompressed blocks. A walk over the history needs one block for each folder
+that often changes, so with a quarter of this, 32 such folders already push each other out."""
 
 BASES_BYTES = (MAX_STEPS + 1) * BLOCK_BYTES
 """Size of a cache that is enough to read a pack in its order: one block, and its bases."""
@@ -98,6 +99,12 @@ class BlockCache:
         while self._bytes > self._max_bytes and len(self._blocks) > 1:
             oldest = next(iter(self._blocks))
             self._bytes -= len(self._blocks.pop(oldest))
+
+    def discard(self, keys: Collection[str]) -> None:
+        """Drop all blocks of the packs with these keys."""
+        for key, offset in list(self._blocks):
+            if key in keys:
+                self._bytes -= len(self._blocks.pop((key, offset), b""))
 
 
 def encode_block(
