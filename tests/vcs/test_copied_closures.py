@@ -167,3 +167,19 @@ def test_a_copied_stub_does_not_replace_content_that_was_put_back() -> None:
     put_all(there.store, [SECRET])
     merge_with_closure(there, pack)
     assert there.store.blob(oid_of_blob(SECRET)) == SECRET
+
+
+def test_only_a_gc_merges_a_pack_with_very_many_objects(
+    request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    team = Team(1)
+    there = team.replicas[0]
+    team.commit(0, {f"many/{number}": b"%d" % number for number in range(30)})
+    collect(there)
+    [large] = there.store.packs
+    request.getfixturevalue("copied_packs")
+    monkeypatch.setattr("pyvcs.history.repacker.MAX_MERGED_OBJECTS", 30)
+    for number in range(3):
+        team.commit(0, {"new": b"%d" % number})
+    assert [pack.key == large for pack in chain_of(there)] == [True, False]
+    assert collect(there).packs_after == 1

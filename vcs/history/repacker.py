@@ -6,7 +6,7 @@ Cost.        `auto_repack` copies each object a logarithmic number of times, see
              So if the chain breaks, as when a private branch is shared, it stays broken until the
              pack in question has its turn. `repack` mends it at once, and may copy everything.
              Others wait for `auto_repack`, so it copies large closures without sorting them again.
-             It still has to sort the packs after a break in the chain, however large they are.
+             It still has to sort the packs after a break in the chain.
 Source.      git gc, and git gc --auto.
 """
 
@@ -26,6 +26,10 @@ from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import MANY_PACKS
 from pyvcs.objects.store.repack import in_closures, merge_packs, packs_out_of_order, packs_to_merge
 
+MAX_MERGED_OBJECTS = 100_000
+"""Only a gc merges a pack with more objects, as with git's gc.bigPackThreshold. Even a copy takes
+time for each object, so otherwise the wait of other writers would grow with the history."""
+
 
 @dataclass(frozen=True, slots=True)
 class Repacker:
@@ -40,7 +44,8 @@ class Repacker:
         """Merge packs of similar size if there are many, and sort those that a sync inflated."""
         packs = self.store.packs
         sizes = {key: len(pack.index) for key, pack in packs.items()}
-        small = packs_to_merge(sizes, max_packs=MANY_PACKS)
+        mergeable = {key: size for key, size in sizes.items() if size <= MAX_MERGED_OBJECTS}
+        small = packs_to_merge(mergeable, max_packs=MANY_PACKS)
         inflated = [key for key, pack in packs.items() if pack.index.order == PackOrder.INFLATED]
         self._merge({*small, *inflated}, may_copy=set(small).difference(inflated))
 
