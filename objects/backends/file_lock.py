@@ -27,7 +27,7 @@ WAIT_SECONDS = 10.0
 """Seconds to wait for another process."""
 
 _FIRST_PAUSE = 0.001
-_MAX_PAUSE = 0.1
+_MAX_PAUSE = 0.01  # A program that saves in a loop frees the lock only for moments, so try often.
 _FAR_BEYOND = 1 << 40  # Windows can't read or write locked bytes, so lock one that doesn't exist
 _UNSUPPORTED = (errno.ENOLCK, errno.ENOSYS, errno.ENOTSUP, errno.EOPNOTSUPP, errno.EINVAL)
 
