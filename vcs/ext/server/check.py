@@ -4,25 +4,28 @@
 it swaps the refs, so no route can move a branch without it. By then, the pushed objects are in the
 store, so a check keeps nothing secret.
 
-The check judges a tip, but a push changes heads and deletions. So a branch may hold nothing that
-its tip doesn't show: `with_ref` sees to that, and here we refuse more heads than a tip merges.
+The check judges a tip, but a push changes heads and deletions, which may hold more than it shows.
+So `with_ref` keeps no deletion for later, and here we refuse more heads than a tip merges. If the
+tip is a merge that a client has offered, the check also judges our own merge of the heads.
 """
 
 from __future__ import annotations
 
 import logging
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from inspect import isawaitable
 from typing import TypeAlias
 
 from pyvcs.api.repository import Repository
 from pyvcs.api.results import Commit, public_commit
 from pyvcs.errors import BranchesRefused, Refused
+from pyvcs.history.remerge import Remerger
 from pyvcs.merge.canonical import MAX_HEADS
 from pyvcs.objects.arguments import path_str
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import commit_differences
+from pyvcs.operations.heads import publish_merge
 from pyvcs.refs.ref import ERASED_BRANCH, BranchUpdate, Refs
 from pyvcs.replica import Replica
 
@@ -61,13 +64,15 @@ def check_branches(check: Check, client: str, replica: Replica, old: Refs, new: 
     """Raise BranchesRefused unless `check` accepts each shared branch that would move."""
     reasons = {}
     for move in _moves(old, new):
-        reason = (
-            _TOO_MANY_HEADS
-            if len(move.heads) > MAX_HEADS
-            else _reason_to_refuse(check, _public_update(replica, client, move))
-        )
-        if reason is not None:
-            reasons[move.branch] = reason
+        if len(move.heads) > MAX_HEADS:
+            reasons[move.branch] = _TOO_MANY_HEADS
+            continue
+        for tip in _tips_to_check(replica, move, old):
+            update = _public_update(replica, client, replace(move, after=tip))
+            reason = _reason_to_refuse(check, update)
+            if reason is not None:
+                reasons[move.branch] = reason
+                break
     if reasons:
         sentences = [f"the change of {name} was refused: {why}" for name, why in reasons.items()]
         refusal = BranchesRefused("; ".join(sentences))
@@ -82,6 +87,20 @@ def _moves(old: Refs, new: Refs) -> Iterator[BranchUpdate]:
         heads = new.shared(name).oids
         if before != after or heads != old.shared(name).oids:
             yield BranchUpdate(name, before, after, heads)
+
+
+def _tips_to_check(replica: Replica, move: BranchUpdate, old: Refs) -> Iterator[Oid | None]:
+    """Yield the new tip, after our own merge of new heads if that has other files.
+
+    A forged merge could leave out a file that one of the heads adds. That file would then appear
+    on every device that merges the heads with a commit of its own.
+    """
+    has_new_merge = len(move.heads) > 1 and move.heads != old.shared(move.branch).oids
+    if has_new_merge and move.after is not None:
+        remerger = Remerger(replica.store, replica.history, replica.backend)
+        if remerger.expected(move.after) != move.after:
+            yield publish_merge(replica, move.heads)
+    yield move.after
 
 
 def _shared_tip(refs: Refs, branch: str) -> Oid | None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import random
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass, replace
 from pathlib import Path
 from threading import Barrier
@@ -20,6 +20,7 @@ from pyvcs.errors import Refused
 from pyvcs.ext.live import open_document
 from pyvcs.ext.server import Update, add_token, create_app
 from pyvcs.merge.canonical import MAX_HEADS
+from pyvcs.merge.engine import ENGINE
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.operations.heads import MAX_NAMED, publish_object, with_heads, with_ref
@@ -280,36 +281,66 @@ def no_scripts(update: Update) -> bool:
     return "evil.sh" not in update.changed
 
 
+def tree_of_main(repository: Repository) -> Oid:
+    replica = replica_of(repository)
+    return replica.store.commit(replica.refs.tips["main"]).tree
+
+
+def offer_newer_merge(device: Device, tree: Oid) -> str:
+    """Give a device a tip with any tree, as the merge of a newer engine, and return its id."""
+    replica = replica_of(device.replica)
+    refs = replica.refs
+    merge = replace(replica.store.commit(refs.tips["main"]), tree=tree, engine=ENGINE + 1)
+    offered = publish_object(replica, merge)
+    set_refs(device, refs.with_branch("main", refs.branch("main"), offered))
+    return str(offered)
+
+
 def test_a_tip_that_a_client_offers_hides_no_head_from_the_check(store: Repository) -> None:
     before = store.lookup()
     with served(store, no_scripts) as tablet:
-        replica = replica_of(tablet.replica)
         evil = {"b.json": b'{"n": 3}', "evil.sh": b""}
         tablet.replica.save(evil, "conflicts, so it stays a head", onto="first", author=ADA)
-        refs = replica.refs
-        merge = replica.store.commit(refs.tips["main"])
-        assert merge.engine is not None
-        valid_tree = replica.store.commit(replica_of(store).refs.tips["main"]).tree
-        forged = publish_object(replica, replace(merge, tree=valid_tree, engine=merge.engine + 1))
-        set_refs(tablet, refs.with_branch("main", refs.branch("main"), forged))
+        offer_newer_merge(tablet, tree_of_main(store))
         with pytest.raises(Refused, match="main was refused"):
             tablet.sync()
     assert store.lookup() == before
 
 
-def test_a_client_with_a_newer_engine_keeps_its_tip_and_syncs(store: Repository) -> None:
-    before = store.lookup()
+@pytest.mark.parametrize("name", ["harmless", "evil.sh"])
+def test_the_merge_of_a_newer_engine_becomes_the_tip_if_the_check_accepts_it(
+    store: Repository, name: str
+) -> None:
+    before = store.lookup().id
     with served(store, no_scripts) as tablet:
-        replica = replica_of(tablet.replica)
-        refs = replica.refs
-        merge = replica.store.commit(refs.tips["main"])
-        assert merge.engine is not None
-        newer = publish_object(replica, replace(merge, engine=merge.engine + 1))
-        set_refs(tablet, refs.with_branch("main", refs.branch("main"), newer))
+        tablet.replica.save({name: b""}, "what the newer engine makes of the heads", author=ADA)
+        tree = tree_of_main(tablet.replica)
+        tablet.replica.undo()
+        newer = offer_newer_merge(tablet, tree)
+        with pytest.raises(Refused) if name == "evil.sh" else nullcontext():
+            tablet.sync()
+    assert store.lookup().id == (before if name == "evil.sh" else newer)
+
+
+@pytest.mark.parametrize("is_in_bucket", [False, True])
+def test_a_server_that_has_erased_the_base_takes_the_merge_of_a_client(
+    store: Repository, is_in_bucket: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    store.save({"a.json": {"owner": "Greta", "note": ""}}, "add", author=ADA)
+    if is_in_bucket:
+        monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
+        address = moto_bucket().address()
+        store.sync(address)
+        store = Repository.open(address)
+    updates: list[Update] = []
+    with served(store, updates.append) as tablet:
+        tablet.replica.save({"a.json": {"owner": "Greta", "note": "leak"}}, "offline", author=ADA)
+        store.save({"a.json": {"owner": None, "note": ""}}, "redact", author=ADA)
+        store.erase("a.json", author=ADA)
         tablet.sync()
-        assert (store.lookup(), replica.refs.tips["main"]) == (before, newer)
-        push(tablet)
-    assert store.lookup() == tablet.replica.lookup()
+        laptop = new_device(store, tablet.url, "laptop")
+    assert laptop.replica.lookup() == tablet.replica.lookup() == updates[-1].after
+    assert laptop.replica.read_json("a.json") == {"owner": None, "note": "leak"}
 
 
 def test_a_stub_that_poses_as_a_deleted_commit_does_not_count(store: Repository) -> None:
