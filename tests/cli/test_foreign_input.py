@@ -56,7 +56,8 @@ def test_a_yaml_tag_constructs_nothing(me: Terminal) -> None:
     assert not (me.folder / "ran").exists()
 
 
-def test_a_token_follows_no_redirect(me: Terminal) -> None:
+@pytest.mark.parametrize("paths", [["/"], ["/store", "/store/"]])
+def test_a_token_follows_no_redirect(me: Terminal, paths: list[str]) -> None:
     requests = []
 
     class Redirecting(BaseHTTPRequestHandler):
@@ -69,10 +70,10 @@ def test_a_token_follows_no_redirect(me: Terminal) -> None:
             self.rfile.read()  # Closing with unread bytes would reset the connection.
 
     with HTTPServer(("127.0.0.1", 0), Redirecting) as server:
-        me.run("remote", "add", "origin", f"http://127.0.0.1:{server.server_port}/")
+        me.run("remote", "add", "origin", f"http://127.0.0.1:{server.server_port}{paths[0]}")
         me.run("config", "remote.origin.token", "sesame")
         threading.Thread(target=server.serve_forever, args=[0.01], daemon=True).start()
         refusal = me.run("sync", check=False)
         server.shutdown()
     assert "307" in refusal.err
-    assert requests == [("/", "Bearer sesame")]
+    assert requests == [(path, "Bearer sesame") for path in paths]
