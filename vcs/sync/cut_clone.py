@@ -2,7 +2,7 @@
 
 Its partial packs wait in `.pyvcs/tmp-clone-HASH` in the target, also those of a bare clone, and the
 rest of the replica is removed. So the target is no repository, and the same clone can start anew.
-If you run `init` there instead, `gc` and `erase` remove them like any other temporary file.
+`init` refuses the target, because no clone could resume there afterwards.
 
 Nothing checks partial packs again, so they must be our own. That is why they are in a `.pyvcs`:
 no commit can bring one, no other account can open it, and `RepositoryLocation.create` refuses one
@@ -12,7 +12,6 @@ that is a link, belongs to another user, or is tracked by git.
 from __future__ import annotations
 
 import os
-import re
 import stat
 from collections.abc import Collection
 from contextlib import suppress
@@ -23,11 +22,10 @@ from pyvcs.errors import UnsafeFile
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.backends.folder import Folder
 from pyvcs.objects.store.pack_list import PARTIAL_PREFIX
-from pyvcs.state.location import FILES, FOLDER, RepositoryLocation
+from pyvcs.state.location import CUT_CLONE_PACKS, FILES, FOLDER, RepositoryLocation
 
 _STORE = os.fsdecode(FOLDER)
 _GITIGNORE = ".gitignore"
-_PACKS_OF_ANY_SOURCE = re.compile("tmp-clone-[0-9a-f]{16}")
 
 
 class CutClone:
@@ -60,7 +58,7 @@ class CutClone:
         names = self._names_in(_STORE)
         if self._name in names:
             self._target.replace(self._kept, self._partial)
-        for name in filter(_PACKS_OF_ANY_SOURCE.fullmatch, names - {self._name}):
+        for name in filter(CUT_CLONE_PACKS.fullmatch, names - {self._name}):
             self._target.remove_folder(f"{_STORE}/{name}")
         if self._bare:
             self._target.remove_folder(_STORE)
@@ -93,7 +91,7 @@ class CutClone:
         return names.intersection((_STORE, *FILES)) | of_backend
 
     def _is_folder_of_packs(self, name: str) -> bool:
-        if not _PACKS_OF_ANY_SOURCE.fullmatch(name):
+        if not CUT_CLONE_PACKS.fullmatch(name):
             return False
         return stat.S_ISDIR(self._target.status(f"{_STORE}/{name}").st_mode)
 

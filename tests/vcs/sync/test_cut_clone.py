@@ -11,9 +11,9 @@ from pathlib import Path
 
 import pytest
 
+from pyvcs import Repository
 from pyvcs.errors import ConnectionLost, LocationTaken, NotARepository, PyvcsError, Refused
 from pyvcs.operations.erase.erase import erase
-from pyvcs.operations.gc import collect
 from pyvcs.operations.status import status
 from pyvcs.queries.branches import tip
 from pyvcs.replica import Replica
@@ -109,12 +109,21 @@ def test_a_clone_of_another_source_gets_nothing_of_a_cut_one(
     assert not has_piece_of_photo(tmp_path / "clone")
 
 
-def test_gc_removes_a_cut_clone_that_became_a_new_repository(
-    link: DyingLink, tmp_path: Path
+@pytest.mark.parametrize("bare", [False, True])
+def test_a_cut_clone_says_what_it_is_and_becomes_no_empty_repository(
+    there: Replica, link: DyingLink, tmp_path: Path, bare: bool
 ) -> None:
-    cut_clone(link, tmp_path / "clone")
-    collect(new_repository(tmp_path / "clone"))
-    assert not has_piece_of_photo(tmp_path / "clone")
+    target = root_of(new_repository(tmp_path / "around")) / "clone"
+    cut_clone(link, target, bare=bare)
+    with pytest.raises(NotARepository, match="unfinished clone"):
+        Repository.open(target)
+    with pytest.raises(LocationTaken, match="unfinished clone"):
+        Repository.init(target, bare=bare)
+    for command in (["status"], ["init"], ["watch", "--once", link.url]):
+        refusal = Terminal(target).run(*command, check=False).err
+        assert "unfinished clone" in refusal
+        assert "run the same `pyvcs clone` again" in refusal
+    assert tip(clone(link.url, target, bare=bare)) == tip(there)
 
 
 @pytest.mark.parametrize("name", ["mine", ".pyvcs/config"])
