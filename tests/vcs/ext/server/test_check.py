@@ -271,6 +271,28 @@ def test_an_invalid_merge_of_valid_edits_is_refused_until_a_commit_corrects_it(
     assert store.lookup() == tablet.replica.lookup()
 
 
+def test_a_backup_that_is_restored_as_documented_erases_and_takes_no_refused_record(
+    store: Repository, tmp_path: Path
+) -> None:
+    store.save({"secret": b"1"}, "add", author=ADA)
+    backup = Repository.clone(tmp_path / "store", tmp_path / "backup", bare=True)
+    store.save({"secret": b"2"}, "edit", author=ADA)
+    store.save({"secret": None}, "remove", author=ADA)
+    store.erase("secret", author=ADA)
+    with served(store, at_most_ten) as first:
+        second = new_device(store, first.url, "laptop")
+    second.replica.save({"a.json": {"n": 11}}, "too many", author=ADA)
+    with running(create_app(backup, check=at_most_ten)) as url:
+        narrow = add_token(backup, "narrow", move=["main"])
+        with pytest.raises(Refused, match="so they need pyvcs/erased"):
+            first.replica.sync(url, token=narrow)
+        first.replica.sync(url, token=add_token(backup, "wide", move=["main", "pyvcs/erased"]))
+        assert "secret" in backup.accept_erasures().versions
+        with pytest.raises(Refused, match="more than ten"):
+            second.replica.sync(url, token=narrow)
+    assert backup.lookup() == store.lookup()
+
+
 def set_refs(device: Device, refs: Refs) -> None:
     """Give a device any refs, as an attacker can."""
     with replica_of(device.replica).transaction("forge") as tx:
