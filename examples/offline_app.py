@@ -89,6 +89,12 @@ class Tablet:
         edited = record | {"severity": severity, "findings": [*record["findings"], finding]}
         self.repository.save({path: edited}, finding, onto=seen, author=self.author)
 
+    def correct(self, path: str, *, severity: int) -> None:
+        """Save another severity. The server checks only the result, so it then takes all edits."""
+        seen = self.repository.lookup()
+        corrected = self.repository.read_json(path, at=seen) | {"severity": severity}
+        self.repository.save({path: corrected}, "correct", onto=seen, author=self.author)
+
     def sync(self) -> None:
         """Sync, and retry while the connection fails. A refusal needs a person instead."""
         pause = 0.1
@@ -145,8 +151,7 @@ def main(folder: Path, listener: socket.socket) -> None:
             ann.sync()
             ann.report(MILL, "rotten beam", severity=30)
             ann.sync()
-            ann.repository.revert("main", author=ann.author)
-            ann.report(MILL, "rotten beam", severity=3)
+            ann.correct(MILL, severity=3)
             ann.sync()
 
             revoke_token(store, "Ben")  # He has lost his tablet.
