@@ -34,6 +34,7 @@ MAX_PAUSE_SECONDS = 60
 class Inspection(BaseModel, strict=True, extra="forbid"):
     """One record. Each has a file of its own."""
 
+    id: str  # Without it, a deleted record and a similar new one could count as a renamed file.
     address: str
     severity: int = Field(ge=0, le=3)
     findings: list[str]
@@ -126,7 +127,7 @@ class Tablet:
 def main(folder: Path, listener: socket.socket) -> None:
     """Play one day of two inspectors."""
     store = Repository.init(folder / "store", bare=True)
-    mill = Inspection(address="Old Mill", severity=0, findings=[])
+    mill = Inspection(id="mill", address="Old Mill", severity=0, findings=[])
     store.save({MILL: mill.model_dump()}, "plan the day", author=OFFICE)
     store.set_rules("inspections/*.json", {"/findings": "appended"}, author=OFFICE)
 
