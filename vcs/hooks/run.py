@@ -54,9 +54,12 @@ class Hooks:
             )
 
     def after(self, name: str, *arguments: str) -> None:
-        """Run a hook after a command; its exit code doesn't matter."""
-        if code := self.run(name, *arguments):
-            self._replica.warn(f"the hook {name} exited with {code}")
+        """Run a hook after a command. That is done by now, so a failure is only a warning."""
+        try:
+            if code := self.run(name, *arguments):
+                self._replica.warn(f"the hook {name} exited with {code}")
+        except Refused as error:
+            self._replica.warn(f"{error.message}; {error.hint}")
 
     def checked_message(self, message: str) -> str:
         """Return the message after the hook commit-msg. Raises Refused if the hook fails."""
