@@ -13,11 +13,13 @@ file_rules.py reads.
 
 The other parts follow the life of a conflict, which docs/suggestions.md shows in a diagram:
 
-    stopped   stop.py        a sync stops at a conflict, before it reaches your files
-    open      ours/          it arrives, and pyvcs notes which side is yours
-    marked    markers/       your file gets markers, and you edit them away
-    decided   resolutions/   or you take a side, and pyvcs plans the new files
-    resolved                 a commit deletes the conflict file, and syncs like any other
+    stopped   stop.py        if you ask for that, `sync` stops before it reaches your files
+    open      ours/          it arrives in a conflict file, and pyvcs notes which side is yours
+    marked    markers/       if you run `merge`, your file gets markers, which you can edit away
+    decided   resolutions/   `resolve` takes its hunk out of the conflict file, which may then go
+    resolved                 `commit` records that, and the commit syncs like any other
+
+Your sync sends an open conflict, unless it stops at conflicts, or your own merge is unfinished.
 
 checks/ warns of merges that have no conflict, but look wrong. returned_files.py finds the conflicts
 that mean that an ignored file came back.

@@ -1,10 +1,11 @@
-"""The working tree. The modules here read it, and only update/ writes to it.
+"""The working tree. Of the modules here, only those in update/ write to it.
 
 Start with changes.py, which reports each difference from the commit as a `ChangedFile`.
 
     what is on the disk     files.py (`Worktree`), and disk.py for what it can't store
     what was checked out    stat_cache.py, which stat_scan.py compares with the disk;
-                            the exceptions are in held_files.py and repeated_folders.py
+                            held_files.py has the files that stayed on an older commit, and
+                            repeated_folders.py the folders that are too large to check out
     what pyvcs has marked   marked_files.py tells our markers from your edits, by conflict_notes.py
     what must not change    obstacles.py, such as an open database
 
@@ -14,4 +15,6 @@ queries/taken_changes.py then decides which of the changes a commit takes. It as
     unwanted_files.py    new files that are secrets, or too large for the watcher
     local_deletions.py   deletions that only this machine ignores
     skipped.py           a `SkipReason` for each path that stays out, and what to tell a person
+
+Markers, or an edit of a held file, are not skipped: operations/commit.py refuses the whole commit.
 """

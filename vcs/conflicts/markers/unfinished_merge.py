@@ -1,4 +1,4 @@
-"""Remember the conflicts that your own merge or pick has marked, so that no sync sends them.
+"""Remember the conflicts that your own merge or pick has marked, so that your syncs wait.
 
 Such a merge is *unfinished* as long as one of these conflicts is in the commit of the working tree,
 and its files have uncommitted changes: first the markers, and then your resolution. So `commit`,

@@ -100,7 +100,7 @@ class Watcher:
             if self._options.commits:
                 self._commit_edits()
             elif self._options.only_pull:
-                self._look_for_local_work()
+                self._look_for_local_work()  # With --no-commit alone, edits are left to a person.
             attempts = self._gossip.step(with_all=self._options.once)
         except (PyvcsError, OSError) as error:  # The drive is away, or most files have vanished.
             attempts = [failed_attempt(HERE, error)]
