@@ -8,7 +8,6 @@ from pyvcs.cli.commands.branch import current_branch
 from pyvcs.cli.format.text import counted
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import quiet_option
-from pyvcs.cli.placeholders import reports_placeholders
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write
 from pyvcs.errors import Usage, WouldOverwrite
@@ -32,7 +31,6 @@ from pyvcs.replica import Replica
 @click.option("-m", "--merge", is_flag=True, help="Merge your edits, if there is no conflict.")
 @quiet_option
 @click.pass_obj
-@reports_placeholders
 def switch_command(
     session: Session,
     name: str | None,

@@ -33,7 +33,7 @@ from support.people import ADA
 from support.replication.absent_blobs import has_bytes, oid_of_blob
 from support.replication.servers import new_token, serving
 from support.replication.wires import Wire
-from support.terminals.terminal import Terminal
+from support.terminals.terminal import Done, Terminal
 
 SIZE = 600_000
 PHOTO, OLD = (b"\0" + random.Random(seed).randbytes(SIZE) for seed in range(2))
@@ -64,7 +64,8 @@ class Machines:
         self.small.run("sync", *(["--repack"] if on_hub and self.is_storage else []))
 
     def new_clone(self) -> Terminal:
-        self.big.run("clone", self.address, "../new")
+        done = self.big.run("clone", self.address, "../new", check=False)
+        assert done.code == (1 if "wrote a placeholder" in done.err else 0), done
         return self.big.at(self.big.folder.parent / "new")
 
 
@@ -107,6 +108,12 @@ def through(*kinds: str) -> pytest.MarkDecorator:
 def stores(terminal: Terminal, content: bytes) -> bool:
     with Replica.open(terminal.folder) as replica:
         return has_bytes(replica, content[:100])
+
+
+def get_placeholder(terminal: Terminal, command: str) -> Done:
+    done = terminal.run(command, check=False)
+    assert (done.code, "wrote a placeholder" in done.err) == (1, True), done
+    return done
 
 
 def shows_photo(terminal: Terminal, path: str) -> bool:
@@ -231,7 +238,7 @@ def test_the_hint_fetches_only_current_files_from_a_storage(
     small.run(*MAKE_ROOM)
     big.commit("copy", {"back.jpg": PHOTO})
     big.run("sync")  # It can't know yet that anyone lacks the photo.
-    assert "`pyvcs fsck --repair --from origin`" in small.run("sync").err
+    assert "`pyvcs fsck --repair --from origin`" in get_placeholder(small, "sync").err
     if repacks_first:  # That must not destroy the only copy that it could get.
         small.run("sync", "--repack")
     small.run("fsck", "--repair", "--from", "origin")
@@ -295,7 +302,7 @@ def test_a_secret_stays_banned_whatever_makes_room(machines: Machines, order: st
     small.run("sync", *["--repack"] * machines.is_storage)
     big.commit("back", {"back.jpg": PHOTO})
     assert "asks to erase" in big.run("sync").err
-    small.run("sync")
+    get_placeholder(small, "sync")
     small.run("fsck", "--repair", "--from", "../big")
     assert not stores(small, PHOTO)
     small.write("again.jpg", PHOTO)
@@ -315,7 +322,7 @@ def test_no_sync_brings_back_what_someone_asks_to_erase(machines: Machines) -> N
     small.run("sync")
     big.commit("back", {"back.jpg": PHOTO})
     assert "did not store" in big.run("sync", "../small").err
-    small.run("sync")
+    get_placeholder(small, "sync")
     assert not stores(small, PHOTO)
 
 
@@ -445,7 +452,7 @@ def test_a_request_counts_in_the_sync_that_brings_the_bytes(machines: Machines) 
     big.commit("back", {"back.jpg": PHOTO})
     if machines.is_storage:
         big.run("sync")
-        small.run("sync")
+        get_placeholder(small, "sync")
     else:
         big.run("sync", "../small")
     assert not stores(small, PHOTO)

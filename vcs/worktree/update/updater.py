@@ -23,7 +23,7 @@ from pyvcs.errors import WouldOverwrite
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.paths import base_name, folder_of, is_within
-from pyvcs.objects.progress import Progress, Warn
+from pyvcs.objects.progress import PlaceholderWarning, Progress, Warn
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.tree import check_name
 from pyvcs.path_text import in_quotes, some_of
@@ -208,6 +208,9 @@ class WorktreeUpdater:
             )
 
     def _warn_of_placeholders(self, plan: UpdatePlan) -> None:
+        """Name the erased files. To refuse instead would put a whole commit out of reach."""
+        if plan.moves:
+            return  # A rename writes nothing.
         stubs: dict[bytes, Oid] = {}
         for path, _, before, after in plan.replacements:
             if after is None or after == before:
@@ -220,7 +223,7 @@ class WorktreeUpdater:
         warning = f"the content of {_names(stubs)} was erased: wrote a placeholder"
         if self._store.evicted.issuperset(stubs.values()):
             warning += ", until a sync finds the content"
-        self._warn(warning)
+        self._warn(PlaceholderWarning(warning))
 
     def _warn_of_removed_markers(self, checkout: CheckoutPlan) -> None:
         if checkout.unmarked_paths:

@@ -109,8 +109,8 @@ def test_a_placeholder_is_no_document(name: bytes) -> None:
 def test_a_placeholder_stands_for_its_blob(terminal: Terminal) -> None:
     switch_to_placeholder(terminal)
     assert (terminal.read("conf.json"), status(opened(terminal)).changes) == (PLACEHOLDER, ())
-    terminal.run("mv", "conf.json", "moved")
-    terminal.run("stash")
+    assert "placeholder" not in terminal.run("mv", "conf.json", "moved").err
+    assert terminal.run("stash", check=False).code == 1
     assert terminal.run("stash", "pop", check=False).code == 1
     terminal.run("commit", "-m", "moved")
     assert blob_at(terminal, "moved") == ERASED
@@ -236,6 +236,37 @@ def test_to_merge_an_erased_version_exits_with_1(terminal: Terminal, command: st
     assert (terminal.read("notes"), conflicts(opened(terminal))) == (PLACEHOLDER, ())
 
 
+@pytest.fixture
+def bob(terminal: Terminal, tmp_path: Path) -> Terminal:
+    """A clone. Since then, the erased version has come back to `main`, as the file `notes`."""
+    terminal.run("clone", ".", "../bob")
+    terminal.commit("copy", {"notes": PLACEHOLDER})
+    return terminal.at(tmp_path / "bob")
+
+
+@pytest.mark.parametrize(
+    "command",
+    [
+        "sync",
+        "sync --reset",
+        "clone ../ann ../cat",
+        pytest.param("watch --once --pull", marks=pytest.mark.extension),
+    ],
+)
+def test_to_receive_an_erased_version_exits_with_1(bob: Terminal, command: str) -> None:
+    done = bob.run(*command.split(), check=False)
+    assert done.code == 1
+    assert "'notes' was erased: wrote a placeholder" in done.err
+
+
+def test_the_library_warns_of_a_placeholder(
+    bob: Terminal, caplog: pytest.LogCaptureFixture
+) -> None:
+    with Repository.open(bob.folder) as repository:
+        repository.sync()
+    assert "'notes' was erased: wrote a placeholder" in caplog.text
+
+
 def test_to_redo_a_visit_to_an_erased_version_exits_with_1(terminal: Terminal) -> None:
     switch_to_placeholder(terminal)
     terminal.run("undo")
@@ -331,7 +362,7 @@ def test_a_side_is_not_taken_in_a_text_that_is_erased(terminal: Terminal) -> Non
 def test_the_removal_of_an_erased_file_is_undone(terminal: Terminal) -> None:
     switch_to_placeholder(terminal)
     terminal.run("rm", "conf.json")
-    terminal.run("undo")
+    assert terminal.run("undo", check=False).code == 1
     assert "D conf.json" not in terminal.run("status").out
     terminal.run("redo")
     assert "D conf.json" in terminal.run("status").out
@@ -340,7 +371,7 @@ def test_the_removal_of_an_erased_file_is_undone(terminal: Terminal) -> None:
 def test_a_version_in_place_of_an_erased_file_is_undone(terminal: Terminal) -> None:
     switch_to_placeholder(terminal)
     terminal.run("restore", "--source", "main", "conf.json")
-    terminal.run("undo")
+    assert terminal.run("undo", check=False).code == 1
     assert json.loads(terminal.run("status", "--json").out)["changes"] == []
     terminal.run("redo")
     assert "M conf.json" in terminal.run("status").out
@@ -349,7 +380,7 @@ def test_a_version_in_place_of_an_erased_file_is_undone(terminal: Terminal) -> N
 def test_redo_writes_an_erased_file_that_replaces_an_edit(terminal: Terminal) -> None:
     switch_to_placeholder(terminal)
     terminal.write("conf.json", NEW)
-    terminal.run("stash")
+    assert terminal.run("stash", check=False).code == 1
     terminal.run("undo")
     assert terminal.read("conf.json") == NEW
     assert terminal.run("redo", check=False).code == 1
