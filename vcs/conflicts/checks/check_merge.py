@@ -8,18 +8,16 @@ from functools import cache
 from pyvcs.conflicts.checks.left_behind import files_left_behind
 from pyvcs.conflicts.open_conflicts import conflicts_without_pointers
 from pyvcs.errors import Refused
-from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
-from pyvcs.merge.file_format import REFRESH, is_lock_file
+from pyvcs.merge.file_format import is_lock_file
 from pyvcs.merge.merged_file import FileConflict
 from pyvcs.merge.suggestions.checks import failed_checks, has_checks
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.paths import base_name
 from pyvcs.objects.store.object_store import ObjectReader
-from pyvcs.objects.store.tree_files import File, content_at, differences, file_at, merged_files
-from pyvcs.path_text import in_quotes, path_text, printable, some_of
+from pyvcs.objects.store.tree_files import content_at, differences, file_at, merged_files
+from pyvcs.path_text import in_quotes, some_of
 from pyvcs.queries.renames import renames_among
 from pyvcs.replica import Replica
-from pyvcs.worktree.update.plan_checkout import CheckoutPlan
+from pyvcs.worktree.update.check_edits import describe_failed
 
 
 def check_merge(
@@ -62,7 +60,7 @@ def check_result(
         replica.warn(f"the merge was not checked{where}: {error}")
         return []
     for path, failed in faults.items():
-        replica.warn(f"failed check{where}: {_describe(path, failed)}")
+        replica.warn(f"failed check{where}: {describe_failed(path, failed)}")
     for folder, paths in left_behind.items():
         names = some_of([in_quotes(path) for path in paths])
         replica.warn(
@@ -70,27 +68,6 @@ def check_result(
             " away. Move what belongs with them, and commit"
         )
     return list(faults)
-
-
-def check_edits(replica: Replica, checkout: CheckoutPlan) -> None:
-    """Warn of the checks that uncommitted edits fail, after a checkout has merged them."""
-    objects = checkout.overlay
-
-    def committed(commit: Oid | None, path: bytes) -> bytes | None:
-        return content_at(objects, objects.commit(commit).tree, path) if commit else None
-
-    def content(file: File | None) -> bytes | None:
-        return None if file is None or objects.is_stub(file.oid) else objects.blob(file.oid)
-
-    in_conflict = {subject_of(path) for path in checkout.merged_edits if parse_conflict_name(path)}
-    for path in filter(has_checks, sorted(checkout.merged_edits.keys() - in_conflict)):
-        ours, merged = map(content, checkout.merged_edits[path])
-        theirs = committed(checkout.commit, path)
-        if ours is None or theirs is None or merged is None:
-            continue
-        base = committed(checkout.cache.commit, path)
-        if failed := failed_checks(path, merged, base=base, sides=[ours, theirs]):
-            replica.warn(f"failed check: {_describe(path, failed)}")
 
 
 def _faulty_files(
@@ -117,17 +94,6 @@ def _faulty_files(
         original = version_in(base, path) if base else None
         if failed := failed_checks(path, merged, base=original, sides=versions):
             yield path, failed
-
-
-def _describe(path: bytes, failed: Sequence[FileConflict]) -> str:
-    reasons = [printable(check.reason) for check in failed if check.reason]
-    return f"{path_text(path)}: {some_of(reasons)}. {_advice(path)}"
-
-
-def _advice(path: bytes) -> str:
-    if command := REFRESH.get(base_name(path)):
-        return f"Take either side of the file, run `{command}`, and commit"
-    return "The file has the changes of both sides, without markers: correct it, and commit"
 
 
 def merged_lock_files(replica: Replica, merge: Oid) -> list[bytes]:

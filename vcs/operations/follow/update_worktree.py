@@ -247,10 +247,6 @@ def _check_out(
         from pyvcs.conflicts.ours.note_sides import note_update
 
         note_update(replica, update, before=old.commit)
-    if update.checkout and update.merged_paths:
-        from pyvcs.conflicts.checks.check_merge import check_edits
-
-        check_edits(replica, update.checkout)
     new_commit = None if tip == old.commit else tip
     changed = {
         file.path: (file.before, file.after)

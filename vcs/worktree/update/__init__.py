@@ -10,6 +10,7 @@ operations/follow/ does for a sync. An update takes these steps:
     recover   roll_back.py       after an error or a crash, the old files come back
 
 merge_edit.py and conflicting_edits.py carry uncommitted edits over to the new commit.
+check_edits.py warns if such a merge looks wrong.
 permissions.py keeps the permissions of each old file.
 
 Why not just write the files of the new commit? An editor may save one of them meanwhile, and that

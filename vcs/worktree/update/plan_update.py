@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
@@ -30,6 +30,17 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True, slots=True)
+class EditMerge:
+    """The merge of an edited file, `ours`, with the one of the new commit, `theirs`."""
+
+    path: bytes
+    base: File | None
+    ours: File
+    theirs: File
+    merged: File
+
+
+@dataclass(frozen=True, slots=True)
 class UpdatePlan:
     """A planned change of the working tree. Pass it to `Transaction.commit`."""
 
@@ -43,6 +54,8 @@ class UpdatePlan:
     """The details of a move to another commit; None if the working tree stays on its commit."""
     displaced: Sequence[Replacement] = ()
     """The edits that were in the way. They are in the store, and the update says where."""
+    merges: Sequence[EditMerge] = ()
+    """The edits that were merged without a conflict. The update warns if one fails a check."""
 
     @classmethod
     def of_edits(
@@ -153,6 +166,7 @@ class UpdatePlanner:
             replacements=[step.replacement for step in checkout.steps],
             logged={**checkout.redundant_edits, **checkout.merged_edits},
             checkout=checkout,
+            merges=list(_clean_merges(checkout, known)),
         )
 
     def plan_overwrite(self, commit: Oid | None, files: Mapping[bytes, File | None]) -> UpdatePlan:
@@ -203,6 +217,19 @@ class UpdatePlanner:
             return file.before not in (None, committed, file.after)
 
         return replace(plan, displaced=list(filter(is_edit, plan.replacements)))
+
+
+def _clean_merges(checkout: CheckoutPlan, known: FileChanges) -> Iterator[EditMerge]:
+    """Yield the edits that a checkout combines with a change. `known` ones are only replayed."""
+    edited = checkout.merged_edits.keys() - known.keys()
+    in_conflict = {subject_of(path) for path in edited if parse_conflict_name(path)}
+    for (path, _, ours, merged), theirs in checkout.steps:
+        if path not in edited or path in in_conflict or not (ours and theirs and merged):
+            continue
+        cached = checkout.cache.get(path)
+        base = None if cached is None else cached.file
+        if theirs not in (base, merged):  # Otherwise, the file only loses its markers.
+            yield EditMerge(path, base=base, ours=ours, theirs=theirs, merged=merged)
 
 
 def replacement_at(

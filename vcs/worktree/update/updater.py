@@ -98,6 +98,7 @@ class WorktreeUpdater:
         self._warn_of_displaced_edits(plan)
         self._warn_of_disk_limits(plan)
         self._warn_of_placeholders(plan)
+        self._warn_of_failed_checks(plan)
         if plan.checkout is not None:
             self._warn_of_removed_markers(plan.checkout)
             self._save_stat_cache(plan.checkout)
@@ -224,6 +225,13 @@ class WorktreeUpdater:
         if self._store.evicted.issuperset(stubs.values()):
             warning += ", until a sync finds the content"
         self._warn(PlaceholderWarning(warning))
+
+    def _warn_of_failed_checks(self, plan: UpdatePlan) -> None:
+        if plan.merges:  # Most updates needn't load the checks.
+            from pyvcs.worktree.update.check_edits import failed_check_warnings
+
+            for warning in failed_check_warnings(self._store, plan.merges):
+                self._warn(warning)
 
     def _warn_of_removed_markers(self, checkout: CheckoutPlan) -> None:
         if checkout.unmarked_paths:

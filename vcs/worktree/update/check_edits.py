@@ -1,0 +1,43 @@
+"""Check the uncommitted edits that an update has merged, like the result of any other merge."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+
+from pyvcs.merge.file_format import REFRESH
+from pyvcs.merge.merged_file import FileConflict
+from pyvcs.merge.suggestions.checks import failed_checks, has_checks
+from pyvcs.objects.paths import base_name
+from pyvcs.objects.store.object_store import ObjectReader
+from pyvcs.objects.store.tree_files import File
+from pyvcs.path_text import path_text, printable, some_of
+from pyvcs.worktree.update.plan_update import EditMerge
+
+
+def failed_check_warnings(objects: ObjectReader, merges: Iterable[EditMerge]) -> Iterator[str]:
+    """Yield a warning for each merge that fails checks. Skips those with an erased side."""
+
+    def content(file: File | None) -> bytes | None:
+        return None if file is None or objects.is_stub(file.oid) else objects.blob(file.oid)
+
+    for merge in merges:
+        if not has_checks(merge.path):
+            continue
+        ours, theirs, merged = content(merge.ours), content(merge.theirs), content(merge.merged)
+        if ours is None or theirs is None or merged is None:
+            continue
+        base = content(merge.base)
+        if failed := failed_checks(merge.path, merged, base=base, sides=[ours, theirs]):
+            yield f"failed check: {describe_failed(merge.path, failed)}"
+
+
+def describe_failed(path: bytes, failed: Sequence[FileConflict]) -> str:
+    """Return why a file fails these checks, and what to do."""
+    reasons = [printable(check.reason) for check in failed if check.reason]
+    return f"{path_text(path)}: {some_of(reasons)}. {_advice(path)}"
+
+
+def _advice(path: bytes) -> str:
+    if command := REFRESH.get(base_name(path)):
+        return f"Take either side of the file, run `{command}`, and commit"
+    return "The file has the changes of both sides, without markers: correct it, and commit"
