@@ -18,7 +18,7 @@ from dataclasses import dataclass, replace
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.partial_decode import FOLDER, parents_of, tree_entries, tree_of
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.refs.erasures import evicted_blobs
+from pyvcs.refs.erasures import evicted_stubs
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 
@@ -73,14 +73,9 @@ def current_among(store: ObjectStore, blobs: Collection[Oid], refs: Refs) -> set
     return {oid for oid, _ in files_of_commits(store, store.commits_of(tips)) if oid in blobs}
 
 
-def evicted_stubs(replica: Replica) -> set[Oid]:
-    """Return the evicted blobs whose content is absent here."""
-    return set(filter(replica.store.is_stub, evicted_blobs(replica.store, replica.refs)))
-
-
 def blobs_to_fetch(replica: Replica, *, for_tags: bool = True) -> set[Oid]:
     """Return the evicted blobs that are absent here, although a tip, a tag or a file needs one."""
-    stubs = evicted_stubs(replica)
+    stubs = evicted_stubs(replica.store, replica.refs)
     if not stubs:
         return set()
     from pyvcs.queries.placeholders import committed_placeholders
