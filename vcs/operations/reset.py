@@ -15,7 +15,7 @@ from pyvcs.conflicts.stop import stop_at_tip
 from pyvcs.errors import Refused
 from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.paths import path_prefixes
+from pyvcs.objects.paths import in_the_way_of
 from pyvcs.objects.store.tree_files import File, commit_differences
 from pyvcs.operations.follow.update_worktree import FollowResult
 from pyvcs.operations.heads import with_heads
@@ -111,15 +111,8 @@ def _own_files(
     incoming = list(commit_differences(store, last, tip))
     removed = {path: before for path, before, after in incoming if before and after is None}
     written = {path for path, _, after in incoming if after is not None}
-    folders = {folder for path in written for folder in path_prefixes(path)}
-    return {
-        path: file
-        for path, file in removed.items()
-        if path in added
-        and not parse_conflict_name(path)
-        and path not in folders
-        and written.isdisjoint(path_prefixes(path))
-    }
+    own = added.intersection(removed) - in_the_way_of(written, removed)
+    return {path: removed[path] for path in sorted(own) if not parse_conflict_name(path)}
 
 
 def _plan_update(

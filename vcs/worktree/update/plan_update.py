@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.paths import path_prefixes
+from pyvcs.objects.paths import in_the_way_of, path_prefixes
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import File
@@ -202,14 +202,8 @@ class UpdatePlanner:
         cache = self._stat_cache(commit)
         is_private = private_file_test(self._worktree, cache)
         written = {path for path, file in files.items() if file is not None}
-        folders = {folder for path in written for folder in path_prefixes(path)[:-1]}
-        in_the_way = [
-            change.path
-            for change in changes(self._worktree, cache)
-            if change.before is None
-            and (change.path in folders or written.intersection(path_prefixes(change.path)))
-            and not is_private(change.path)
-        ]
+        added = (change.path for change in changes(self._worktree, cache) if change.before is None)
+        in_the_way = sorted(path for path in in_the_way_of(written, added) if not is_private(path))
         plan = self.plan_overwrite(commit, {**dict.fromkeys(in_the_way), **files})
 
         def is_edit(file: Replacement) -> bool:
