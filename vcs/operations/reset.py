@@ -88,13 +88,9 @@ def _apply(
         own_files |= _own_files(replica, only_here([commit], their_heads), last=commit, tip=tip)
     update = _plan_update(replica, current=current, tip=tip, own_files=own_files)
     tx.commit(refs, LoggedCommand("sync --reset", OperationKind.ADOPT), update)
-    changed = {
-        file.path: (file.before, file.after)
-        for file in update.replacements
-        if file.before != file.after
-    }
     kept = tuple(path for path in sorted(own_files) if replica.worktree.look(path))
-    return Reset(FollowResult(None if tip == current else tip, changed=changed), dropped, kept)
+    following = FollowResult(None if tip == current else tip, changed=update.changed_files)
+    return Reset(following, dropped, kept)
 
 
 def _own_files(

@@ -248,14 +248,9 @@ def _check_out(
 
         note_update(replica, update, before=old.commit)
     new_commit = None if tip == old.commit else tip
-    changed = {
-        file.path: (file.before, file.after)
-        for file in update.replacements
-        if file.before != file.after
-    }
     return FollowResult(
         new_commit,
-        changed=changed,
+        changed=update.changed_files,
         merged_edits=update.edited_paths,
         edit_conflict_files=update.edit_conflict_files,
     )
