@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import posixpath
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 from pyvcs.objects.paths import file_argument
 
@@ -71,6 +71,16 @@ def some_of(names: Sequence[str], limit: int = 5) -> str:
     """Return the first few names on one line: `a, b and 3 more`."""
     more = f" and {len(names) - limit} more" if len(names) > limit else ""
     return ", ".join(names[:limit]) + more
+
+
+def some_paths(paths: Iterable[bytes], limit: int = 5) -> str:
+    """Return the first few paths on one line."""
+    return some_of([path_text(path) for path in paths], limit)
+
+
+def some_in_quotes(paths: Iterable[bytes], limit: int = 5) -> str:
+    """Return the first few paths for a sentence: `'a', 'b' and 3 more`."""
+    return some_of([in_quotes(path) for path in paths], limit)
 
 
 def printable(text: str) -> str:

@@ -20,7 +20,7 @@ from pyvcs.objects.store.tree_files import File, commit_differences
 from pyvcs.operations.follow.update_worktree import FollowResult
 from pyvcs.operations.heads import with_heads
 from pyvcs.operations.retry import retry_if_file_changes
-from pyvcs.path_text import in_quotes, some_of
+from pyvcs.path_text import some_in_quotes
 from pyvcs.queries.log import last_commit_with
 from pyvcs.queries.revision import previous_branch
 from pyvcs.queries.taken_changes import taken_changes
@@ -64,7 +64,7 @@ def reset_to(replica: Replica, theirs: Refs, *, stop_on_conflict: bool) -> Reset
         refs = with_heads(replica, tx.refs, branch, heads)
         tip = refs.tips[branch]
         if stop_on_conflict and (stop := stop_at_tip(replica, tip)):
-            names = some_of([in_quotes(path) for path in stop.paths])
+            names = some_in_quotes(stop.paths)
             raise Refused(
                 f"nothing was reset, because the remote has a conflict in {names}",
                 hint="resolve it upstream, and try again",

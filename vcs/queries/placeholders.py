@@ -8,7 +8,7 @@ from pyvcs.errors import ContentAbsent
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.placeholder import PLACEHOLDER_BYTES, parse_placeholder
 from pyvcs.objects.store.tree_files import File
-from pyvcs.path_text import in_quotes, path_argument, some_of
+from pyvcs.path_text import path_argument, some_in_quotes
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.refs.erasures import evicted_blobs, listed_blobs
 from pyvcs.refs.ref import ERASED_BRANCH
@@ -101,7 +101,7 @@ def check_no_new_placeholder(
         )
     else:
         advice = f"{log} lists other versions"
-    names = some_of([in_quotes(path) for path in refused])
+    names = some_in_quotes(refused)
     raise ContentAbsent(
         f"nothing was changed, because that version of {names} was erased", hint=hint or advice
     )

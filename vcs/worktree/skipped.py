@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from enum import Enum
 from typing import TypeAlias
 
-from pyvcs.path_text import path_argument, path_text, some_of
+from pyvcs.path_text import path_argument, some_paths
 
 _MAX_NAMES = 5
 
@@ -54,7 +54,7 @@ def _by_reason(skipped: Skipped) -> dict[SkipReason, list[bytes]]:
 
 
 def _summary(reason: SkipReason, paths: Sequence[bytes]) -> str:
-    return f"{some_of([path_text(path) for path in paths], _MAX_NAMES)} ({reason.value})"
+    return f"{some_paths(paths, _MAX_NAMES)} ({reason.value})"
 
 
 def _advice(reason: SkipReason, paths: Sequence[bytes]) -> str:

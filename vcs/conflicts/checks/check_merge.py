@@ -14,7 +14,7 @@ from pyvcs.merge.suggestions.checks import failed_checks, has_checks
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import content_at, differences, file_at, merged_files
-from pyvcs.path_text import in_quotes, some_of
+from pyvcs.path_text import in_quotes, some_in_quotes
 from pyvcs.queries.renames import renames_among
 from pyvcs.replica import Replica
 from pyvcs.worktree.update.check_edits import describe_failed
@@ -62,7 +62,7 @@ def check_result(
     for path, failed in faults.items():
         replica.warn(f"failed check{where}: {describe_failed(path, failed)}")
     for folder, paths in left_behind.items():
-        names = some_of([in_quotes(path) for path in paths])
+        names = some_in_quotes(paths)
         replica.warn(
             f"the merge{where} left {names} in {in_quotes(folder)}, whose other files have moved"
             " away. Move what belongs with them, and commit"

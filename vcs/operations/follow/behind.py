@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from enum import Enum, auto
 
 from pyvcs.conflicts.stop import Stop, StopReason
-from pyvcs.path_text import path_text, some_of
+from pyvcs.path_text import some_paths
 
 
 class BehindReason(Enum):
@@ -56,7 +56,7 @@ class Behind:
         >>> Behind(BehindReason.NEEDS_MERGE).explain("your files are behind main")
         'your files are behind main; run `pyvcs merge` to update them'
         """
-        names = some_of([path_text(path) for path in self.private or self.paths])
+        names = some_paths(self.private or self.paths)
         match self.reason:
             case BehindReason.NEEDS_MERGE:
                 return f"{opening}; run `pyvcs merge` to update them"

@@ -16,7 +16,7 @@ from pyvcs.objects.store.object_store import ObjectReader, ObjectStore
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.tree_files import Difference, File
 from pyvcs.objects.tree import folded
-from pyvcs.path_text import in_quotes, some_of
+from pyvcs.path_text import some_in_quotes
 from pyvcs.refs.operation_log import NO_FILES, FileChanges
 from pyvcs.refs.ref import Held
 from pyvcs.worktree.changes import changes, version_of
@@ -478,7 +478,7 @@ def _would_overwrite(
         for path in paths
         if not any(is_within(edit, path) or is_within(path, edit) for edit in edited)
     ]
-    names = some_of([in_quotes(path) for path in private or paths], limit=10)
+    names = some_in_quotes(private or paths, limit=10)
     if private:
         ignore = worktree_ignore(worktree)
         are_ignored = all(

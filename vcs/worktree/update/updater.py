@@ -26,7 +26,7 @@ from pyvcs.objects.paths import base_name, folder_of, is_within
 from pyvcs.objects.progress import PlaceholderWarning, Progress, Warn
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.tree import check_name
-from pyvcs.path_text import in_quotes, some_of
+from pyvcs.path_text import in_quotes, some_in_quotes, some_of
 from pyvcs.refs.operation_log import FileChanges
 from pyvcs.worktree.changes import changes
 from pyvcs.worktree.files import Worktree, file_mode
@@ -131,8 +131,9 @@ class WorktreeUpdater:
             if versions := leftovers.merged | leftovers.stayed:
                 log(versions)
             if leftovers.stayed:
+                names = some_in_quotes(leftovers.stayed)
                 self._warn(
-                    f"could not put back {_names(leftovers.stayed)} after an interrupted command;"
+                    f"could not put back {names} after an interrupted command;"
                     " `pyvcs op log` lists it as 'interrupted', and undoing that tries again"
                 )
         remove_journal(self._store)
@@ -204,9 +205,8 @@ class WorktreeUpdater:
             self._warn(f"this disk can't store {names}: left out here, but kept in commits")
         links = [path for path, file in created.items() if file_mode(file) is Mode.SYMLINK]
         if links and not self._worktree.has_symlinks:
-            self._warn(
-                f"this disk has no symlinks: wrote the target of {_names(links)} into a plain file"
-            )
+            names = some_in_quotes(links)
+            self._warn(f"this disk has no symlinks: wrote the target of {names} into a plain file")
 
     def _warn_of_placeholders(self, plan: UpdatePlan) -> None:
         """Name the erased files. To refuse instead would put a whole commit out of reach."""
@@ -221,7 +221,7 @@ class WorktreeUpdater:
                 stubs[path] = blob
         if not stubs:
             return
-        warning = f"the content of {_names(stubs)} was erased: wrote a placeholder"
+        warning = f"the content of {some_in_quotes(stubs)} was erased: wrote a placeholder"
         if self._store.evicted.issuperset(stubs.values()):
             warning += ", until a sync finds the content"
         self._warn(PlaceholderWarning(warning))
@@ -235,7 +235,7 @@ class WorktreeUpdater:
 
     def _warn_of_removed_markers(self, checkout: CheckoutPlan) -> None:
         if checkout.unmarked_paths:
-            names = _names(checkout.unmarked_paths)
+            names = some_in_quotes(checkout.unmarked_paths)
             self._warn(
                 f"took the markers out of {names}; for a conflict that is still open,"
                 " `pyvcs resolve FILE --edit` writes them again"
@@ -299,7 +299,3 @@ def _check_names(plan: UpdatePlan) -> None:
     paths = [file.path for file in plan.replacements if file.after is not None]
     for name in sorted({name for path in paths for name in path.split(b"/")}):
         check_name(name)
-
-
-def _names(paths: Iterable[bytes]) -> str:
-    return some_of([in_quotes(path) for path in paths])
