@@ -23,7 +23,7 @@ from pyvcs.worktree.changes import ChangedFile, oid_if_readable
 from pyvcs.worktree.files import BARE_MARKERS
 from pyvcs.worktree.ignore.rules import IGNORE_FILES, committed_ignore
 from pyvcs.worktree.local_deletions import local_deletions
-from pyvcs.worktree.obstacles import unfinished_database_files
+from pyvcs.worktree.obstacles import open_database_files
 from pyvcs.worktree.skipped import Skipped, SkipReason
 from pyvcs.worktree.unwanted_files import large_additions, new_secrets
 
@@ -62,7 +62,7 @@ def taken_changes(replica: Replica, scan: WorktreeScan, *, unattended: bool = Fa
         skipped[path] = SkipReason.LARGE
         for file in files:
             taken.pop(file, None)  # A large file may also be in a large folder.
-    skip(SkipReason.DATABASE, unfinished_database_files(worktree, taken.values()))
+    skip(SkipReason.DATABASE, open_database_files(worktree, taken.values()))
     skip(SkipReason.SECRET, new_secrets(worktree, scan.cache, taken.values()))
     if others := {change.path for change in candidates}.difference(taken):
         skip(SkipReason.TIED, _tied_to(replica, candidates, others))
