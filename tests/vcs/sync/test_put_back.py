@@ -600,7 +600,7 @@ def test_a_tagged_photo_that_is_gone_stops_no_repack_and_no_compaction(machines:
 
 
 @through("folder")
-def test_a_photo_that_is_gone_holds_no_other_one_back(machines: Machines) -> None:
+def test_a_photo_that_is_gone_delays_no_other_one(machines: Machines) -> None:
     big, small = machines.big, machines.small
     small.commit("only here", {"trip/diary": DIARY})
     machines.make_room(on_hub=True)

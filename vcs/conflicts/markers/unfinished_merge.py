@@ -26,7 +26,7 @@ def record_marked(replica: Replica, marked: Iterable[OpenConflict]) -> None:
 
 
 def forget_abandoned(replica: Replica) -> None:
-    """Forget the conflicts whose markers you have dropped, so later edits hold nothing back."""
+    """Forget the conflicts whose markers you have dropped, so later edits defer no branch."""
     if not _recorded(replica):
         return
     with replica.transaction("sync"):  # A merge may be about to write its markers.

@@ -85,7 +85,7 @@ def update_worktree(
     With `stop_on_conflict`, it stays if the tip has a conflict, or if an edit would get one. By
     default, the setting sync.conflicts decides.
 
-    With `hold`, a file that is in use, unwritable or private holds back only itself. Files that
+    With `hold`, a file that is in use, unwritable or private delays no other file. Files that
     were held before are released if they are free, with or without `hold`.
 
     The placeholder of an evicted version gets its content if that is here again.
@@ -109,7 +109,7 @@ def _fill_evicted(replica: Replica) -> None:
     if evicted := evicted_blobs(replica.store, replica.refs):
         from pyvcs.operations.fill_placeholders import fill_placeholders
 
-        # One file must not hold back the others. `status` names it, and the next sync tries again.
+        # One file must not delay the others. `status` names it, and the next sync tries again.
         with suppress(ChangedWhileRead, OSError):
             fill_placeholders(replica, evicted)
 

@@ -13,6 +13,7 @@ from pyvcs.sync.report import ExchangeResult, FetchResult, SyncOptions, moved_br
 from pyvcs.sync.storage.contents import count_commits, lacking
 from pyvcs.sync.storage.files import nothing_there
 from pyvcs.sync.storage.remote import StorageRemote
+from pyvcs.sync.transfer.defer import deferred_branches, sendable_refs
 from pyvcs.sync.transfer.merge_refs import (
     are_related,
     disputed_tips,
@@ -28,7 +29,6 @@ from pyvcs.sync.transfer.reachable_objects import leaving_out_lost
 from pyvcs.sync.transfer.receive import object_receiver, publish
 from pyvcs.sync.transfer.send import largest_file_advice
 from pyvcs.sync.transfer.stubs import dropped_files, paths_with_content
-from pyvcs.sync.transfer.withhold import sendable_refs, withheld_branches
 from pyvcs.worktree.disk import is_out_of_space
 
 _REPACK = "run `pyvcs sync --repack` in a repository that has all commits"
@@ -118,10 +118,10 @@ def _push(
     """Push what we offer, and return the result and these refs."""
     stored = remote.stored_refs()
     ours = offered_refs(replica)
-    withheld = withheld_branches(
+    deferred = deferred_branches(
         replica, ours=ours, theirs=stored, stop_on_conflict=options.stop_on_conflict
     )
-    sendable = sendable_refs(replica, ours=ours, theirs=stored, withheld=withheld)
+    sendable = sendable_refs(replica, ours=ours, theirs=stored, deferred=deferred)
     try:
         count, refs = leaving_out_lost(
             replica.store, sendable, lambda refs: remote.push(refs, repack=options.repack)
@@ -136,7 +136,7 @@ def _push(
         store = replica.store
         commits = _new_commits(replica, refs, stored=stored)
         dropped = paths_with_content(store, dropped_files(store, commits, stubs.__contains__))
-    return FetchResult(count or 0, moved, lost_refs(refs), dropped=dropped, withheld=withheld), refs
+    return FetchResult(count or 0, moved, lost_refs(refs), dropped=dropped, deferred=deferred), refs
 
 
 def _explain_write_error(replica: Replica, error: OSError, *, stored: Refs) -> str:

@@ -307,7 +307,7 @@ class ObjectReceiver:
         if invalid:
             self.partial.remove()  # Otherwise, each later attempt would fail, too.
             raise InvalidObject(
-                f"the other side withheld the content of {min(invalid)}, which is not a blob that"
+                f"the other side omitted the content of {min(invalid)}, which is not a blob that"
                 f" the branch {ERASED_BRANCH} lists",
                 hint=_FSCK_HINT,
             )

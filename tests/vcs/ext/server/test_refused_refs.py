@@ -95,7 +95,7 @@ def test_a_merged_branch_and_its_tag_stay_while_the_merge_is_refused(
     assert store.files(at="topic") == store.files(at="v1") == ["a.json", "work"]
 
 
-def test_a_refused_tag_or_deletion_holds_back_no_deletion(store: Repository, url: str) -> None:
+def test_a_refused_tag_or_deletion_blocks_no_deletion(store: Repository, url: str) -> None:
     tablet = Repository.in_memory()
     tablet.sync(store)
     tablet.create_branch("topic")

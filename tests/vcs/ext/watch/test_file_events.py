@@ -147,7 +147,7 @@ def test_a_warning_ends_when_another_command_commits_the_file(here: Terminal) ->
 
 @pytest.mark.slow
 @pytest.mark.parametrize("by_peer", [False, True])
-def test_a_held_back_deletion_follows_its_ignore_rule(here: Terminal, *, by_peer: bool) -> None:
+def test_a_skipped_deletion_follows_its_ignore_rule(here: Terminal, *, by_peer: bool) -> None:
     here.write(".pyvcs/exclude", "/notes/a\n")
     (here.folder / "notes/a").unlink()
     with watching(here) as watcher:

@@ -15,28 +15,28 @@ from pyvcs.replica import Replica
 from pyvcs.sync.transfer.merge_refs import wants_of, without_tag_heads
 
 
-def withheld_branches(
+def deferred_branches(
     replica: Replica, *, ours: Refs, theirs: Refs, stop_on_conflict: bool
 ) -> dict[str, Stop]:
     """Return the offered branches that differ from theirs, but must not be sent, and why."""
-    withheld = {}
+    deferred = {}
     for name, ref in sorted(ours.branches.items()):
         if ref.is_deleted or ref == theirs.branch(name):
             continue
         tip = ref.tip or ref.oids[0]
         if stop := find_stop(replica, name, tip, stop_on_conflict=stop_on_conflict):
-            withheld[name] = stop
-    return withheld
+            deferred[name] = stop
+    return deferred
 
 
-def sendable_refs(replica: Replica, *, ours: Refs, theirs: Refs, withheld: Collection[str]) -> Refs:
-    """Return our offered refs without the withheld branches, and without tags that may leak them.
+def sendable_refs(replica: Replica, *, ours: Refs, theirs: Refs, deferred: Collection[str]) -> Refs:
+    """Return our offered refs without the deferred branches, and without tags that may leak them.
 
-    While a branch is withheld, a tag is only sent if they have its commit, or get it with a branch.
+    While a branch is deferred, a tag is only sent if they have its commit, or get it with a branch.
     """
-    if not withheld:
+    if not deferred:
         return ours
-    for name in withheld:
+    for name in deferred:
         ours = ours.with_branch(name, Ref(), None)
     store = replica.store
     heads = (head for tag in ours.tags.values() for head in tag.heads)
