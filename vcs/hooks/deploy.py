@@ -8,7 +8,7 @@ from pyvcs.conflicts.open_conflicts import count_conflicts
 from pyvcs.errors import Refused
 from pyvcs.hooks.run import Hooks, deploy_lock, hook_file, may_run_hooks
 from pyvcs.objects.oid import Oid
-from pyvcs.path_text import path_text, some_of
+from pyvcs.path_text import some_paths
 from pyvcs.queries.branches import head
 from pyvcs.replica import Replica
 from pyvcs.state.deployed import DEPLOYED, Deployed
@@ -103,10 +103,10 @@ def _deploy_obstacle(replica: Replica, commit: Oid) -> str:
     if current.held:
         return "some files still have an old version; `pyvcs status` lists them"
     if current.placeholders:
-        names = some_of([path_text(path) for path in current.placeholders])
+        names = some_paths(current.placeholders)
         return f"there is only a placeholder for {names}; commit a new version, or remove the file"
     if vanished := vanished_content(replica, current.changes).paths:
-        names = some_of([path_text(path) for path in sorted(vanished)])
+        names = some_paths(sorted(vanished))
         return f"all or most of {names} has vanished; commit that, or run `pyvcs restore .`"
     return ""
 

@@ -10,7 +10,7 @@ from pyvcs.queries.vanished_content import vanished_content
 from pyvcs.replica import Replica
 
 
-def check_local_work(replica: Replica) -> list[str]:
+def local_work_warnings(replica: Replica) -> list[str]:
     """Return warnings for edits of tracked files, their conflicts, and commits that no remote has.
 
     New files get none, because a host may have its own, such as a key. Raises Refused if most files

@@ -14,7 +14,7 @@ from pyvcs.ext.watch.background import new_gossip
 from pyvcs.ext.watch.deployer import Deployer
 from pyvcs.ext.watch.file_events import FileEvents
 from pyvcs.ext.watch.gossip import HERE, SyncAttempt, failed_attempt
-from pyvcs.ext.watch.local_work import check_local_work
+from pyvcs.ext.watch.local_work import local_work_warnings
 from pyvcs.ext.watch.reporter import Reporter
 from pyvcs.hooks.run import Hooks
 from pyvcs.replica import Replica
@@ -152,7 +152,7 @@ class Watcher:
 
     def _check_local_work(self) -> None:
         self._is_clean = False
-        self._set_edit_warnings(check_local_work(self._replica))
+        self._set_edit_warnings(local_work_warnings(self._replica))
         self._is_clean = not self._edit_warnings
 
     def _set_edit_warnings(self, warnings: list[str]) -> None:
