@@ -40,7 +40,7 @@ nav:
       - Servers: docs/serving.md
       - Hooks: docs/hooks.md
       - Erase a secret: docs/erase.md
-      - Upgrade to 0.5.0: docs/upgrading.md
+      - Upgrade to 0.6.0: docs/upgrading.md
   - Reference:
       - Commands: docs/cli.md
       - Output for scripts: docs/scripting.md
