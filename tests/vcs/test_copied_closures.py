@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+from pathlib import Path
 
 import pytest
 
@@ -14,13 +15,16 @@ from pyvcs.objects.packs.pack_index import PackOrder
 from pyvcs.objects.store.erase_blobs import Absence, erase_blobs
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import ERASED_KEY, pack_key
-from pyvcs.objects.store.repack import merge_packs
+from pyvcs.objects.store.repack import in_closures, merge_packs
 from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.gc import collect
+from pyvcs.operations.tag import create_tag
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
 from support.counted_work import counted_calls
 from support.generators.packs import pack_of, put_all, read_everything
+from support.people import ADA, commit, new_repository
 from support.replication.absent_blobs import has_bytes, oid_of_blob
 from support.replication.replicas import Team, assert_whole
 from support.replication.wires import run_session
@@ -123,6 +127,45 @@ def test_a_damaged_closure_is_neither_copied_nor_removed(
     for oid, entry in new.index.items():
         new.record(oid, entry, BlockCache())
     assert (new.index.find(oid_of_blob(SECRET)) is not None) == has_good_copy
+
+
+def test_an_index_that_was_damaged_after_its_check_is_not_copied(
+    request: pytest.FixtureRequest, tmp_path: Path
+) -> None:
+    there = new_repository(tmp_path)
+    commit(there, {"key": SECRET})
+    collect(there)
+    [pack] = chain_of(there)
+    with (tmp_path / ".pyvcs" / pack.key).open("r+b") as file:
+        file.seek(file.read().rindex(oid_of_blob(SECRET)) + 31)
+        file.write(bytes([oid_of_blob(SECRET)[31] ^ 1]))
+    request.getfixturevalue("copied_packs")
+    commit_changes(there, "more", {"new": b"1"}, author=ADA)
+    assert pack.key in there.store.packs
+
+
+@pytest.mark.parametrize("before", ["merge", "clone with a tag"])
+def test_the_chain_goes_on_after_a_pack_that_no_automatic_repack_touches(
+    request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch, before: str
+) -> None:
+    team = Team(2)
+    here, there = team.replicas
+    first = team.commit(1, {f"many/{number}": b"%d" % number for number in range(60)})
+    create_tag(there, "v1", message="annotated")
+    run_session(here, there)
+    request.getfixturevalue("copied_packs")
+    monkeypatch.setattr("pyvcs.history.repacker.MAX_MERGED_OBJECTS", 60)
+    if before == "merge":
+        for name in "ab":
+            commit_changes(here, name, {name: b"1"}, onto=first, author=ADA)
+        collect(here)
+    for number in range(2):
+        head = team.commit(0, {"new": b"%d" % number})
+    wants = [head, *here.refs.tag("v1").oids]
+    assert in_closures(closures_within(here.store, here.history, wants), head)
+    newcomer = team.joins()
+    run_session(newcomer, here)
+    assert_whole([newcomer, here])
 
 
 @pytest.mark.usefixtures("copied_packs")

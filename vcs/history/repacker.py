@@ -6,7 +6,8 @@ Cost.        `auto_repack` copies each object a logarithmic number of times, see
              So if the chain breaks, as when a private branch is shared, it stays broken until the
              pack in question has its turn. `repack` mends it at once, and may copy everything.
              Others wait for `auto_repack`, so it copies large closures without sorting them again.
-             It still has to sort the packs after a break in the chain.
+             It still has to sort the packs after a break in the chain. A pack with more than
+             MAX_MERGED_OBJECTS never has its turn, so only `repack` mends a break there.
 Source.      git gc, and git gc --auto.
 """
 
@@ -38,6 +39,8 @@ class Repacker:
     store: ObjectStore
     history: CommitHistory
     heads: Collection[Oid]
+    """The heads of the shared branches, without the automatic merges that are their tips."""
+    tags: Collection[Oid]
     progress: Progress
 
     def auto_repack(self) -> None:
@@ -64,7 +67,8 @@ class Repacker:
         """Merge some packs into one that continues the chain. For `may_copy`, see `merge_packs`."""
         if not keys:
             return
-        chain = closures_within(self.store, self.history, self.heads)
+        # The closure that a clone has received also has tags among its heads.
+        chain = closures_within(self.store, self.history, {*self.heads, *self.tags})
         staying = _start_without(chain, keys)
         merge_packs(
             self.store,
