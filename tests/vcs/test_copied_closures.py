@@ -17,6 +17,7 @@ from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import ERASED_KEY, pack_key
 from pyvcs.objects.store.repack import in_closures, merge_packs
 from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.operations.branch import create_branch
 from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.gc import collect
 from pyvcs.operations.tag import create_tag
@@ -154,6 +155,7 @@ def test_the_chain_goes_on_after_a_pack_that_no_automatic_repack_touches(
     create_tag(there, "v1", message="annotated")
     run_session(here, there)
     request.getfixturevalue("copied_packs")
+    monkeypatch.setattr("pyvcs.objects.store.repack._GROWTH", 2)
     monkeypatch.setattr("pyvcs.history.repacker.MAX_MERGED_OBJECTS", 60)
     if before == "merge":
         for name in "ab":
@@ -166,6 +168,23 @@ def test_the_chain_goes_on_after_a_pack_that_no_automatic_repack_touches(
     newcomer = team.joins()
     run_session(newcomer, here)
     assert_whole([newcomer, here])
+
+
+@pytest.mark.parametrize("private_files", [5, 50])
+def test_a_second_gc_packs_nothing_beside_a_private_branch(
+    monkeypatch: pytest.MonkeyPatch, private_files: int
+) -> None:
+    monkeypatch.setattr("pyvcs.objects.store.repack.MIN_COPIED_BYTES", 0)
+    team = Team(1)
+    there = team.replicas[0]
+    team.commit(0, {f"many/{number}": b"%d" % number for number in range(60)})
+    create_branch(there, "mine")
+    files = {f"mine/{number}": b"mine %d" % number for number in range(private_files)}
+    commit_changes(there, "private", files, branch="mine", author=ADA)
+    collect(there)
+    with counted_calls() as calls:
+        collect(there)
+    assert calls["add_as_block"] == 0
 
 
 @pytest.mark.usefixtures("copied_packs")
