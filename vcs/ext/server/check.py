@@ -66,13 +66,8 @@ def check_branches(check: Check, client: str, replica: Replica, old: Refs, new: 
     for move in _moves(old, new):
         if len(move.heads) > MAX_HEADS:
             reasons[move.branch] = _TOO_MANY_HEADS
-            continue
-        for tip in _tips_to_check(replica, move, old):
-            update = _public_update(replica, client, replace(move, after=tip))
-            reason = _reason_to_refuse(check, update)
-            if reason is not None:
-                reasons[move.branch] = reason
-                break
+        elif reason := _refusal_of_move(check, client, replica, move, old):
+            reasons[move.branch] = reason
     if reasons:
         sentences = [f"the change of {name} was refused: {why}" for name, why in reasons.items()]
         refusal = BranchesRefused("; ".join(sentences))
@@ -89,18 +84,41 @@ def _moves(old: Refs, new: Refs) -> Iterator[BranchUpdate]:
             yield BranchUpdate(name, before, after, heads)
 
 
-def _tips_to_check(replica: Replica, move: BranchUpdate, old: Refs) -> Iterator[Oid | None]:
-    """Yield the new tip, after our own merge of new heads if that has other files.
+def _refusal_of_move(
+    check: Check, client: str, replica: Replica, move: BranchUpdate, old: Refs
+) -> str | None:
+    """Return why `check` refuses a move, or None. Either tip may be a merge that was offered.
 
-    A forged merge could leave out a file that one of the heads adds. That file would then appear
-    on every device that merges the heads with a commit of its own.
+    If the new one is, our own merge of its heads must pass, too. A forged merge could leave out a
+    file that a head adds, which would then appear on every device that merges these heads.
+
+    If the old one is, a change may also start from our own merge of the old heads. What only that
+    offer had is gone with the next merge, and the client who pushes then is not to blame for it.
+    That doesn't hold if our merge has missed erased content: then the offer is worth keeping.
     """
-    has_new_merge = len(move.heads) > 1 and move.heads != old.shared(move.branch).oids
-    if has_new_merge and move.after is not None:
-        remerger = Remerger(replica.store, replica.history, replica.backend)
-        if remerger.expected(move.after) != move.after:
-            yield publish_merge(replica, move.heads)
-    yield move.after
+
+    def reason(*, before: Oid | None, after: Oid | None) -> str | None:
+        update = _public_update(replica, client, replace(move, before=before, after=after))
+        return _reason_to_refuse(check, update)
+
+    old_heads = old.shared(move.branch).oids
+    own_new = None if move.heads == old_heads else _own_merge(replica, move.after, move.heads)
+    for after in [own_new, move.after] if own_new else [move.after]:
+        if refusal := reason(before=move.before, after=after):
+            own_old = _own_merge(replica, move.before, old_heads)
+            if own_old is None or replica.store.commit(own_old).missed:
+                return refusal
+            if reason(before=own_old, after=after):
+                return refusal
+    return None
+
+
+def _own_merge(replica: Replica, tip: Oid | None, heads: tuple[Oid, ...]) -> Oid | None:
+    """Return our merge of some heads if it has other files than their `tip`, and else None."""
+    if tip is None or len(heads) < 2:
+        return None
+    remerger = Remerger(replica.store, replica.history, replica.backend)
+    return None if remerger.expected(tip) == tip else publish_merge(replica, heads)
 
 
 def _shared_tip(refs: Refs, branch: str) -> Oid | None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import random
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager, nullcontext
+from contextlib import contextmanager, nullcontext, suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
 from threading import Barrier
@@ -363,6 +363,45 @@ def test_a_server_that_has_erased_the_base_takes_the_merge_of_a_client(
         laptop = new_device(store, tablet.url, "laptop")
     assert laptop.replica.lookup() == tablet.replica.lookup() == updates[-1].after
     assert laptop.replica.read_json("a.json") == {"owner": None, "note": "leak"}
+
+
+def test_nobody_is_blamed_for_what_only_an_offered_merge_had(store: Repository) -> None:
+    def each_their_own_file(update: Update) -> bool:
+        return {*update.changed, *update.removed} <= {update.client}
+
+    with served(store, each_their_own_file) as tablet:
+        laptop = new_device(store, tablet.url, "laptop")
+        laptop.replica.save({"laptop": b""}, "offline", author=ADA)
+        tablet.replica.save({"tablet": b""}, "in no head", author=ADA)
+        tree = tree_of_main(tablet.replica)
+        tablet.replica.undo()
+        offer_newer_merge(tablet, tree)
+        tablet.sync()
+        assert "tablet" in store.files()
+        laptop.sync()
+    assert "laptop" in store.files()
+
+
+def test_a_commit_on_top_gets_past_the_worse_merge_of_a_server_that_has_erased(
+    store: Repository,
+) -> None:
+    def laptop_only_its_file(update: Update) -> bool:
+        return update.client != "laptop" or {*update.changed, *update.removed} <= {"laptop"}
+
+    store.save({"a.json": {"owner": "Greta", "note": ""}}, "add", author=ADA)
+    with served(store, laptop_only_its_file) as tablet:
+        laptop = new_device(store, tablet.url, "laptop")
+        laptop.replica.save({"laptop": b""}, "offline", author=ADA)
+        tablet.replica.save({"a.json": {"owner": "Greta", "note": "leak"}}, "offline", author=ADA)
+        store.save({"a.json": {"owner": None, "note": ""}}, "redact", author=ADA)
+        store.erase("a.json", author=ADA)
+        tablet.sync()
+        with suppress(Refused):  # See "Known bugs" in docs/laws.md.
+            laptop.sync()
+        laptop.replica.save({"laptop": b"more"}, "on top", author=ADA)
+        laptop.sync()
+    assert "laptop" in store.files()
+    assert store.read_json("a.json") == {"owner": None, "note": "leak"}
 
 
 def test_a_stub_that_poses_as_a_deleted_commit_does_not_count(store: Repository) -> None:
