@@ -41,9 +41,11 @@ class CutClone:
 
     def exists(self) -> bool:
         """Return whether the target has what a cut clone of any address has left, and no more."""
+        return self.has_packs() and self._names_in("") == {_STORE}
+
+    def has_packs(self) -> bool:
+        """Return whether the target's `.pyvcs` is that of a cut clone of any address."""
         try:
-            if self._names_in("") != {_STORE}:
-                return False
             names = self._names_in(_STORE) - {_GITIGNORE}
             return bool(names) and all(map(self._is_folder_of_packs, names))
         except (OSError, UnsafeFile):

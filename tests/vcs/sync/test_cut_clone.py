@@ -132,8 +132,9 @@ def test_a_file_beside_a_cut_clone_is_neither_taken_nor_deleted(
 ) -> None:
     cut_clone(link, tmp_path / "clone")
     (tmp_path / "clone" / name).write_text("mine")
-    with pytest.raises(Refused, match="is not empty"):
+    with pytest.raises(Refused, match="is not empty") as refused:
         clone(link.url, tmp_path / "clone")
+    assert ("to resume" in refused.value.hint) == (name == "mine")
     assert (tmp_path / "clone" / name).read_text() == "mine"
 
 
