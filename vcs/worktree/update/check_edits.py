@@ -23,7 +23,9 @@ def failed_check_warnings(objects: ObjectReader, merges: Iterable[EditMerge]) ->
     for merge in merges:
         if not has_checks(merge.path):
             continue
-        ours, theirs, merged = content(merge.ours), content(merge.theirs), content(merge.merged)
+        ours = content(merge.ours)
+        theirs = content(merge.theirs)
+        merged = content(merge.merged)
         if ours is None or theirs is None or merged is None:
             continue
         base = content(merge.base)
