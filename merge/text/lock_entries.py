@@ -27,7 +27,7 @@ from pyvcs.merge.text.merge_text import resolve_conflicts
 _ENTRY = re.compile(rb"(?m)^(?=\r?\n(?:\[\[package\]\]|\? |(?!__metadata)[^\s#\[].*:\r?$))")
 _TAIL = re.compile(rb"(?m)(?<=\n)\r?\n(?:\[(?!\[?package\b)|\Z)|\Z")
 _TOML_NAME = re.compile(rb'(?m)^name = "(.*)"')
-_YARN_KEY = re.compile(rb'\s*(?:\? )?(?:"([^"]*)"|([^,\n]*?)(?:,|:\r?\n))|')
+_YARN_KEY = re.compile(rb'\s*+(?:\? )?(?:"([^"]*)"|([^,\n]*?)(?:,|:\r?\n))|')
 _YARN_NAME = re.compile(rb"@?[^@]*@?")
 _RELEASE = re.compile(rb"(?m)^(?:version =|  resolved |  resolution:).*")
 _PIN = re.compile(rb"(?m)^ {0,2}(?:checksum|integrity|resolved|resolution|source).*|\bhash = .*")

@@ -22,12 +22,12 @@ EXECUTABLE = b"100755"
 SYMLINK = b"120000"
 GITLINK = b"160000"
 
-_FIXED_ENTRY_BYTES = 22  # a space, a NUL and the hash
 _MAX_SECONDS = 1 << 61
 
 _SHA = re.compile(rb"[0-9a-fA-F]{40}")
-_ENTRY = re.compile(rb"([0-7]+) ([^\0]+)\0(.{20})", re.DOTALL)
-_PIECE = re.compile(rb"(?>[0-7]++ [^\0]++\0.{20}){1,%d}+" % PIECE_ENTRIES, re.DOTALL)
+# `.+` takes the rest of a damaged tree. A new search at each byte would take quadratic time.
+_ENTRY = re.compile(rb"([0-7]+) ([^\0]+)\0(.{20})|.+", re.DOTALL)
+_PIECE = re.compile(rb"((?>[0-7]++ [^\0]++\0.{20}){1,%d}+)|.+" % PIECE_ENTRIES, re.DOTALL)
 _PERSON = re.compile(rb"([^<]*?) ?<(.*?)> ?(-?[0-9]{1,19})(?: ([+-][0-9]+))?", re.DOTALL)
 _NOT_IN_NAMES = re.compile("[<>\n\0]")
 _MAX_ZONE_HOURS = 24
@@ -104,8 +104,7 @@ def read_sha(value: bytes | None) -> Sha:
 def read_tree(body: bytes) -> list[Row]:
     """Return the entries of a tree. Raises InvalidObject if it is damaged."""
     rows: list[Row] = _ENTRY.findall(body)
-    variable_bytes = sum([len(mode) + len(name) for mode, name, _ in rows])
-    if variable_bytes + _FIXED_ENTRY_BYTES * len(rows) != len(body):  # `findall` skipped something.
+    if rows and not any(rows[-1]):
         raise _damaged_tree()
     return rows
 
