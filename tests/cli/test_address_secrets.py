@@ -69,7 +69,6 @@ def test_a_secret_is_refused_and_not_printed(me: Terminal, address: str) -> None
     assert_refused(me, [*settings, "clone", "sync", "-C ../me sync"], address)
 
 
-@pytest.mark.extension
 @pytest.mark.parametrize("address", WITH_SECRET)
 def test_peers_and_watchers_refuse_a_secret(me: Terminal, address: str) -> None:
     watch = [f"watch --once {option}" for option in ("", "--pull", "--no-commit")]
@@ -88,7 +87,6 @@ def test_the_library_refuses_a_secret(me: Terminal, tmp_path: Path, address: str
         Repository.clone(address, tmp_path / "copy")
 
 
-@pytest.mark.extension
 @pytest.mark.parametrize("address", WITH_SECRET)
 def test_an_old_remote_with_a_secret_is_not_printed(me: Terminal, address: str) -> None:
     me.write(".pyvcs/config", f"[remote.origin]\nurl = '{address}'\n")
@@ -98,7 +96,6 @@ def test_an_old_remote_with_a_secret_is_not_printed(me: Terminal, address: str) 
     assert not files_with(me.folder, b"sesame")
 
 
-@pytest.mark.extension
 @pytest.mark.parametrize("address", WITH_SECRET)
 def test_an_old_peer_with_a_secret_is_removed_as_it_is_printed(me: Terminal, address: str) -> None:
     replica = Replica.open(me.folder)
@@ -144,7 +141,6 @@ def test_a_path_may_have_the_same_characters(me: Terminal, address: str) -> None
 
 
 @pytest.mark.git
-@pytest.mark.extension
 @pytest.mark.parametrize("address", ["htps://ada:sesame@host", "http://127.0.0.1:1/?token=sesame"])
 def test_an_import_does_not_print_a_secret(me: Terminal, address: str) -> None:
     assert_not_printed(me, [f"git import {address}"])

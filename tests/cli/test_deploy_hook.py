@@ -135,9 +135,7 @@ def test_a_hook_that_touches_a_file_does_not_start_itself(tmp_path: Path) -> Non
     assert loaded(host) == ["1"]
 
 
-@pytest.mark.parametrize(
-    "command", ["sync", pytest.param("watch --once --pull", marks=pytest.mark.extension)]
-)
+@pytest.mark.parametrize("command", ["sync", "watch --once --pull"])
 def test_it_waits_while_a_file_is_a_placeholder(tmp_path: Path, command: str) -> None:
     admin = new_admin(tmp_path)
     host = new_host(admin)

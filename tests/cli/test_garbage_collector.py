@@ -29,7 +29,6 @@ finally:
 """
 
 
-@pytest.mark.extension
 @pytest.mark.parametrize(
     ("line", "expected"),
     [("status", "rare"), ("watch", "usual"), ("serve --http 127.0.0.1:0", "usual")],

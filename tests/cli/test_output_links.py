@@ -15,9 +15,7 @@ pytestmark = [
         [
             "archive --format tar",
             "merge-file f f f",
-            pytest.param(
-                "git driver f f f --path f", marks=[pytest.mark.extension, pytest.mark.git]
-            ),
+            pytest.param("git driver f f f --path f", marks=pytest.mark.git),
         ],
     ),
 ]

@@ -13,6 +13,7 @@ import httpx
 import pytest
 
 from pyvcs import Repository
+from pyvcs.ext.server import add_token
 from support.people import ADA
 from support.replication.dying_link import DyingLink
 from support.replication.ports import reserved_ports
@@ -21,7 +22,7 @@ from support.waiting import PATIENCE_SECONDS, wait_until
 
 NGINX = "/usr/sbin/nginx"
 
-pytestmark = [pytest.mark.slow, pytest.mark.extension, pytest.mark.root, pytest.mark.needs(NGINX)]
+pytestmark = [pytest.mark.slow, pytest.mark.root, pytest.mark.needs(NGINX)]
 
 BYTES_EACH = 3_000_000
 MAX_ATTEMPTS = 8
@@ -54,8 +55,6 @@ def store(tmp_path: Path) -> Repository:
 
 @pytest.fixture
 def token(store: Repository) -> str:
-    from pyvcs.ext.server import add_token
-
     return add_token(store, "tablet")
 
 

@@ -12,7 +12,7 @@ from support.real_release import unpack_release, with_release
 from support.replication.servers import Server
 from support.terminals.terminal import Terminal
 
-pytestmark = [pytest.mark.git, pytest.mark.slow, pytest.mark.extension, pytest.mark.posix]
+pytestmark = [pytest.mark.git, pytest.mark.slow, pytest.mark.posix]
 
 
 def mixed_versions(folder: Path, old_side: str) -> tuple[Terminal, Terminal, list[str]]:

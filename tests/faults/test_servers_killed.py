@@ -21,12 +21,13 @@ import pytest
 from pyvcs import Repository
 from pyvcs.api.repository import replica_of
 from pyvcs.errors import ConnectionLost
+from pyvcs.ext.server.tokens import add_token
 from support.people import ADA
 from support.replication.servers import Server
 from support.replication.storage_services import PATIENCE_SECONDS, new_prefix
 from support.waiting import wait_until
 
-pytestmark = [pytest.mark.storage, pytest.mark.extension]
+pytestmark = pytest.mark.storage
 
 SERVERS = 3
 WRITERS = ("ann", "bob", "cy", "dan")
@@ -131,8 +132,6 @@ def edit_during_a_kill(servers: LoadBalancer, numbers: range) -> list[str]:
 def test_no_edit_is_lost_or_doubled_and_no_rev_is_refused(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    from pyvcs.ext.server.tokens import add_token
-
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     address = new_prefix()
     outsider = Repository.in_memory()

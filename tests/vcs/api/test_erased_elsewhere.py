@@ -10,6 +10,7 @@ import pytest
 
 from pyvcs import Repository
 from pyvcs.errors import ContentAbsent, PyvcsError
+from pyvcs.ext.live import open_document
 from support.people import ADA, files_in
 from support.terminals.terminal import Terminal
 
@@ -77,11 +78,8 @@ def test_no_method_returns_erased_content(owner: Terminal, name: str, is_erased:
         assert reveals(lambda: READS[name](repository)) != is_erased
 
 
-@pytest.mark.extension
 @pytest.mark.parametrize("method", ["at", "history"])
 def test_an_open_live_document_does_not_either(owner: Terminal, method: str) -> None:
-    from pyvcs.ext.live import open_document
-
     with Repository.open(owner.folder) as repository:
         document = open_document(repository, "p.json", author=ADA)
 

@@ -18,7 +18,6 @@ def test_help_shows_the_names_that_load_on_first_use() -> None:
     assert "class Status" in pydoc.plain(pydoc.render_doc(pyvcs))
 
 
-@pytest.mark.extension
 def test_every_error_is_a_pyvcs_error_in_pyvcs_errors() -> None:
     names = (each.name for each in pkgutil.walk_packages(pyvcs.__path__, "pyvcs."))
     packages = (pyvcs.merge, importlib.import_module("pyvcs.objects"))

@@ -81,7 +81,6 @@ def test_status_shows_one_past_warning_and_counts_the_others(tmp_path: Path) -> 
     assert [warning["text"] for warning in warnings] == ["oldest", "older", "newest"]
 
 
-@pytest.mark.extension
 @pytest.mark.parametrize("command", ["sync", "tag v1"])
 def test_a_command_ends_what_a_stopped_watcher_waited_for(tmp_path: Path, command: str) -> None:
     here = Terminal.init(tmp_path / "here")

@@ -184,7 +184,7 @@ NAMEABLE = [
     pytest.param(a_switch_removes_the_rule, SkipReason.UNCOVERED),
     pytest.param(a_folder_gets_another_name, SkipReason.UNCOVERED),
     pytest.param(a_deletion_loses_its_rule, SkipReason.DELETION),
-    pytest.param(the_watcher_finds_a_film, SkipReason.LARGE, marks=pytest.mark.extension),
+    (the_watcher_finds_a_film, SkipReason.LARGE),
     pytest.param(a_database_is_open, SkipReason.DATABASE),
 ]
 REASONS = [
@@ -195,7 +195,7 @@ REASONS = [
 ]
 CALLERS = [
     commit,
-    pytest.param(watch, marks=pytest.mark.extension),
+    watch,
     stash,
     status,
     pytest.param(library, marks=pytest.mark.posix),

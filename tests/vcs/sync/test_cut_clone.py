@@ -24,8 +24,6 @@ from support.replication.replicas import assert_whole
 from support.replication.servers import serving
 from support.terminals.terminal import Terminal
 
-pytestmark = pytest.mark.extension
-
 PHOTO = random.Random(1).randbytes(2_000_000)
 
 

@@ -13,6 +13,8 @@ import pytest
 
 from pyvcs import Repository
 from pyvcs.errors import Refused
+from pyvcs.ext.live.library import open_document
+from pyvcs.ext.watch.gossip import Gossip
 from pyvcs.replica import Replica
 from pyvcs.state.remote import LocalPath
 from pyvcs.sync.exchange import exchange
@@ -24,7 +26,6 @@ from support.terminals.hosts import new_admin
 from support.terminals.terminal import Done, Terminal
 
 SECRET = "hunter2-9f3a"
-extension = pytest.mark.extension
 
 
 @pytest.fixture
@@ -71,11 +72,11 @@ def hotfix(host: Terminal, tmp_path: Path) -> Iterator[None]:
         "sync --repack ../stick",
         "sync -b main",
         pytest.param("sync attic:../admin", marks=pytest.mark.posix),
-        pytest.param("watch", marks=extension),
-        pytest.param("watch --once ../new-stick", marks=extension),
-        pytest.param("watch --once --no-commit", marks=extension),
-        pytest.param("serve --http 127.0.0.1:0 --public-read", marks=extension),
-        pytest.param("serve --http 127.0.0.1:0 --peer ../admin", marks=extension),
+        "watch",
+        "watch --once ../new-stick",
+        "watch --once --no-commit",
+        "serve --http 127.0.0.1:0 --public-read",
+        "serve --http 127.0.0.1:0 --peer ../admin",
         pytest.param("-C ../admin sync attic:{host}", marks=pytest.mark.posix),
         pytest.param("clone attic:{host} ../copy", marks=pytest.mark.posix),
         pytest.param("-C ../admin fsck --repair --from attic:{host}", marks=pytest.mark.posix),
@@ -108,8 +109,6 @@ def push_below_sync(host: Path, name: str) -> str:
 def gossip(host: Path) -> str:
     from random import Random
 
-    from pyvcs.ext.watch.gossip import Gossip
-
     [attempt] = Gossip(lambda: Replica.open(host), Random(0)).step()
     assert attempt.report is not None
     return "".join(attempt.report.notes)
@@ -137,9 +136,9 @@ def pull_from_ui(host: Path) -> str:
         pull_from_open_repository,
         lambda host: push_below_sync(host, "admin"),
         lambda host: push_below_sync(host, "stick"),
-        pytest.param(gossip, marks=extension),
-        pytest.param(create_app, marks=extension),
-        pytest.param(pull_from_ui, marks=extension),
+        gossip,
+        create_app,
+        pull_from_ui,
     ],
 )
 def test_no_call_sends_and_each_names_the_setting(
@@ -148,13 +147,10 @@ def test_no_call_sends_and_each_names_the_setting(
     assert "sync.push is false" in way(host.folder)
 
 
-@extension
 @pytest.mark.usefixtures("hotfix")
 def test_a_live_document_sends_nothing_and_warns_once(
     host: Terminal, caplog: pytest.LogCaptureFixture
 ) -> None:
-    from pyvcs.ext.live.library import open_document
-
     with Repository.open(host.folder) as repository:
         board = open_document(repository, "board.json")
         board.follow("origin")
@@ -163,7 +159,6 @@ def test_a_live_document_sends_nothing_and_warns_once(
     assert caplog.text.count("sync.push is false") == 1
 
 
-@extension
 @pytest.mark.usefixtures("hotfix")
 def test_a_running_server_stops_giving_out_commits_and_files(
     admin: Terminal, host: Terminal

@@ -98,11 +98,7 @@ def machines(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Machine
 
 
 def through(*kinds: str) -> pytest.MarkDecorator:
-    hubs = [
-        pytest.param(kind, marks=pytest.mark.extension) if kind == "http" else kind
-        for kind in kinds
-    ]
-    return pytest.mark.parametrize("machines", hubs, indirect=True)
+    return pytest.mark.parametrize("machines", kinds, indirect=True)
 
 
 def stores(terminal: Terminal, content: bytes) -> bool:

@@ -118,9 +118,7 @@ def test_an_equal_incoming_secret_does_not_publish_your_later_edits(ann: Termina
     assert "hunter2" not in ben.run("log", "-p").out
 
 
-@pytest.mark.parametrize(
-    "join", ["sync ../ann", pytest.param("watch ../ann --once", marks=pytest.mark.extension)]
-)
+@pytest.mark.parametrize("join", ["sync ../ann", "watch ../ann --once"])
 def test_if_you_join_with_a_copy_an_equal_key_stops_nothing(ann: Terminal, join: str) -> None:
     commit_by_name(ann, "tls.key", KEY)
     ben = Terminal.init(ann.folder.parent / "ben")

@@ -54,7 +54,7 @@ def assert_has_all_but_the_secret(storage: str, tmp_path: Path) -> None:
         "sync",
         "sync --push",
         "sync --push --repack",
-        pytest.param("watch --once", marks=pytest.mark.extension),
+        "watch --once",
     ],
 )
 def test_no_command_writes_erased_bytes(storage: str, tmp_path: Path, command: str) -> None:

@@ -12,6 +12,7 @@ from pyvcs import Repository
 from pyvcs.conflicts.checks.check_merge import check_merge
 from pyvcs.conflicts.open_conflicts import conflicts, open_conflicts
 from pyvcs.errors import ContentAbsent, InvalidDocument, Refused
+from pyvcs.ext.live.document import open_document
 from pyvcs.merge.documents.read_document import read_document
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.erase_blobs import erase_blobs
@@ -80,10 +81,7 @@ def test_a_command_goes_on(terminal: Terminal, command: str) -> None:
 
 
 @pytest.mark.git
-@pytest.mark.extension
 def test_git_and_programs_get_no_placeholder(terminal: Terminal) -> None:
-    from pyvcs.ext.live.document import open_document
-
     assert "was erased" in terminal.run("git", "export", "../git", check=False).err
     with pytest.raises(ContentAbsent, match=r"conf\.json"):
         read_file(opened(terminal), "old", "conf.json")
@@ -250,7 +248,7 @@ def bob(terminal: Terminal, tmp_path: Path) -> Terminal:
         "sync",
         "sync --reset",
         "clone ../ann ../cat",
-        pytest.param("watch --once --pull", marks=pytest.mark.extension),
+        "watch --once --pull",
     ],
 )
 def test_to_receive_an_erased_version_exits_with_1(bob: Terminal, command: str) -> None:

@@ -14,6 +14,8 @@ import pytest
 
 from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.errors import ChangedWhileRead, PyvcsError, WouldOverwrite
+from pyvcs.ext.git.import_refs import import_git
+from pyvcs.ext.git.run_git import GitRepository
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.tree_files import File, file_at
 from pyvcs.operations.branch import switch
@@ -334,13 +336,9 @@ def test_what_took_the_place_of_a_removed_file_blocks_no_command(
 
 @pytest.mark.git
 @CAN_FORK
-@pytest.mark.extension
 def test_an_import_from_git_restores_the_files_of_a_killed_command(
     repository: Replica, tmp_path: Path
 ) -> None:
-    from pyvcs.ext.git.import_refs import import_git
-    from pyvcs.ext.git.run_git import GitRepository
-
     history = GitHistory(tmp_path / "git")
     history.commit({"theirs": b"1"}, "theirs")
     before = files_in(tmp_path / "here")
