@@ -39,7 +39,6 @@ class Terminal:
             **IDENTITY,
             "PATH": f"{os.path.dirname(sys.executable)}{os.pathsep}{os.environ.get('PATH', '')}",
             "XDG_CONFIG_HOME": os.fspath(folder.parent / f"{folder.name}-config"),
-            "GIT_CONFIG_GLOBAL": os.devnull,
         }
 
     @classmethod

@@ -1,0 +1,44 @@
+"""Keep all tests away from the repositories and settings of the person who runs them."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+from support.terminals.terminal import IDENTITY
+
+# `git rebase --exec` sets GIT_DIR, for example. With it, tests would commit to your own repository.
+_PERSONAL_PREFIXES = ("GIT_", "PYVCS_", "XDG_", "JJ_", "HG")
+_PERSONAL = {"EDITOR", "VISUAL", "PAGER", "NO_COLOR", "AWS_PROFILE", "SSH_AUTH_SOCK"}
+
+_KEPT = {
+    "GIT_EXEC_PATH",
+    # These are options of the tests, and not of pyvcs.
+    "PYVCS_EXHAUSTIVE",
+    "PYVCS_ROUNDS",
+    "PYVCS_SEED",
+    "PYVCS_SOAK",
+    "PYVCS_TEST_DISK",
+    "PYVCS_TEST_STORAGE",
+    "PYVCS_TYPING",
+}
+
+_TOOLS_AT_HOME = {
+    "PYENV_ROOT": ".pyenv",
+    "RUSTUP_HOME": ".rustup",
+    "NPM_CONFIG_USERCONFIG": ".npmrc",
+    "PIP_CONFIG_FILE": ".config/pip/pip.conf",
+}
+"""Where other programs find their installations and package registries, in the real home."""
+
+
+def isolate_environment(home: str) -> None:
+    """Give this process and its children a new home folder, and no personal variables."""
+    for name, path in _TOOLS_AT_HOME.items():
+        os.environ.setdefault(name, os.fspath(Path.home() / path))
+    for name in os.environ.keys() - _KEPT:
+        if name.startswith(_PERSONAL_PREFIXES) or name in _PERSONAL:
+            del os.environ[name]
+    os.environ.update(HOME=home, USERPROFILE=home)
+    os.environ.update(GIT_CONFIG_GLOBAL=os.devnull, GIT_CONFIG_SYSTEM=os.devnull)
+    os.environ.update(IDENTITY)  # Otherwise, every commit would start git to ask for one.
