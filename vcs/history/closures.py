@@ -6,24 +6,43 @@ Idea.        A pack may begin with a `Closure`: its heads, and all that they rea
 Invariant.   Only the wanted heads decide. What was shared when the pack was written doesn't count:
              a branch may be deleted or private by now.
 Cost.        Reads the commit graph down to their heads, and the index of each open pack once.
+             Before an unsorted pack is sent, each of its commits is looked up in the graph.
 """
 
 from __future__ import annotations
 
 from collections.abc import Collection
+from itertools import takewhile
 
 from pyvcs.errors import Corrupt, NotFound
 from pyvcs.history.commit_history import CommitHistory
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.pack import PackReader
+from pyvcs.objects.packs.pack_index import CODES, PackOrder
 from pyvcs.objects.store.object_store import ObjectStore
+
+
+def closures_to_send(
+    store: ObjectStore, history: CommitHistory, wants: Collection[Oid]
+) -> list[PackReader]:
+    """Return a chain of packs whose closures hold only what `wants` reach, in the order to send.
+
+    When version 0.6.0 copied a closure, it dropped its heads, such as a private commit that only a
+    tag has. So the heads of a pack prove nothing, unless it was sorted, which a copy never is.
+    """
+
+    def holds_only_wanted(pack: PackReader) -> bool:
+        is_sorted = pack.index.order == PackOrder.BY_PATH
+        return is_sorted or _are_reached(store, history, _commits_and_tags(pack), wants)
+
+    return list(takewhile(holds_only_wanted, closures_within(store, history, wants)))
 
 
 def closures_within(
     store: ObjectStore, history: CommitHistory, wants: Collection[Oid]
 ) -> list[PackReader]:
-    """Return a chain of packs whose closures hold only what `wants` reach, in the order to send."""
+    """Return a chain of packs whose closures have only heads that `wants` reach."""
     packs = [pack for pack in store.packs.values() if pack.index.closure.heads]
     packs.sort(key=lambda pack: (-len(pack.index), pack.key))
     chain: list[PackReader] = []
@@ -42,16 +61,37 @@ def _is_within(
     store: ObjectStore, history: CommitHistory, pack: PackReader, wants: Collection[Oid]
 ) -> bool:
     """Return whether `wants` reach the heads of a pack's closure, and its blobs are up to date."""
-    unnamed_heads = set(pack.index.closure.heads).difference(wants)
-    try:
-        if any(store.local_kind(oid) is not Kind.COMMIT for oid in unnamed_heads):
-            return False
-        if unnamed_heads and history.missing(wants=unnamed_heads, haves=store.commits_of(wants)):
-            return False
-    except (NotFound, Corrupt):
+    if not _are_reached(store, history, pack.index.closure.heads, wants):
         return False
     # A flipped bit must not move the end of the closure.
     return pack.index.is_intact and _agrees_on_stubs(store, pack)
+
+
+def _are_reached(
+    store: ObjectStore, history: CommitHistory, oids: Collection[Oid], wants: Collection[Oid]
+) -> bool:
+    """Return whether each object is one of `wants`, or a commit that they reach."""
+    unnamed = set(oids).difference(wants)
+    if not unnamed:
+        return True
+    try:
+        if any(store.local_kind(oid) is not Kind.COMMIT for oid in unnamed):
+            return False
+        return not history.missing(wants=unnamed, haves=store.commits_of(wants))
+    except (NotFound, Corrupt):
+        return False
+
+
+def _commits_and_tags(pack: PackReader) -> list[Oid]:
+    """Return the commits and tag objects in the closure of a pack."""
+    codes = {CODES[Kind.COMMIT], CODES[Kind.TAG]}
+    end = pack.index.closure.end
+    return [
+        Oid(oid)
+        for oids, rows in pack.index.table()
+        for oid, (block, _, _, code) in zip(oids, rows, strict=True)
+        if code in codes and block < end
+    ]
 
 
 def _agrees_on_stubs(store: ObjectStore, pack: PackReader) -> bool:
