@@ -220,6 +220,20 @@ def at_most_ten(update: Update) -> None:
         raise ValueError("more than ten")
 
 
+@pytest.mark.posix
+def test_a_symlink_does_not_pass_as_a_document(store: Repository, tmp_path: Path) -> None:
+    folder = tmp_path / "laptop"
+    with served(store, at_most_ten) as tablet:
+        laptop = replace(tablet, replica=Repository.init(folder))
+        laptop.sync()
+        (folder / '{"n": 1}').write_text('{"n": 666}')
+        (folder / "a.json").unlink()
+        (folder / "a.json").symlink_to('{"n": 1}')
+        laptop.replica.commit("link", author=ADA)
+        with pytest.raises(Refused, match="is a symlink"):
+            laptop.sync()
+
+
 def test_a_refused_branch_blocks_neither_another_one_nor_the_pull(store: Repository) -> None:
     with served(store, at_most_ten) as tablet:
         tablet.replica.save({"a.json": {"n": 11}}, "too many", author=ADA)
