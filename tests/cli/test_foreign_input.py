@@ -41,6 +41,13 @@ def test_an_editor_gets_names_only_in_its_file(me: Terminal) -> None:
     assert re.fullmatch(r".*/pyvcs-\w+/message\.txt\n", me.read("../arguments"))
 
 
+@pytest.mark.parametrize("form", ["--short", "--porcelain"])
+def test_status_escapes_the_name_of_a_branch(me: Terminal, form: str) -> None:
+    me.commit("first", {"a": "1"})
+    me.run("switch", "-c", "a\x9b2J\u202e")
+    assert me.run("status", form, "-b").out == "## a\\x9b2J\\u202e\n"
+
+
 def test_the_command_imports_no_module_of_the_working_tree(me: Terminal) -> None:
     for module in ("click", "pyvcs", "blake3", "sitecustomize"):
         me.write(f"{module}.py", "open('ran', 'w')")
