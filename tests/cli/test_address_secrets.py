@@ -87,6 +87,7 @@ def test_the_library_refuses_a_secret(me: Terminal, tmp_path: Path, address: str
         Repository.clone(address, tmp_path / "copy")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("address", WITH_SECRET)
 def test_an_old_remote_with_a_secret_is_not_printed(me: Terminal, address: str) -> None:
     me.write(".pyvcs/config", f"[remote.origin]\nurl = '{address}'\n")

@@ -26,6 +26,7 @@ def test_it_runs_until_it_has_succeeded_for_the_commit(tmp_path: Path) -> None:
     assert json.loads(host.run("status", "--json").out)["deploy_failure"] is None
 
 
+@pytest.mark.slow
 def test_it_runs_again_after_a_kill(tmp_path: Path) -> None:
     host = new_host(new_admin(tmp_path))
     set_deploy(host, "kill -9 $PPID")
@@ -36,6 +37,7 @@ def test_it_runs_again_after_a_kill(tmp_path: Path) -> None:
     assert loaded(host) == ["1"]
 
 
+@pytest.mark.slow
 def test_it_loads_the_resolution_and_never_the_conflict(tmp_path: Path) -> None:
     admin = new_admin(tmp_path)
     host = new_host(admin)
@@ -67,6 +69,7 @@ def test_a_hook_that_cannot_run_is_a_failure_until_you_remove_it(tmp_path: Path)
     assert "Not deployed" not in host.run("status").out
 
 
+@pytest.mark.slow
 def test_it_can_sync_without_waiting_for_itself(tmp_path: Path) -> None:
     host = new_host(new_admin(tmp_path))
     set_deploy(host, f"pyvcs sync -q && {LOAD}")
@@ -110,6 +113,7 @@ def test_it_runs_when_a_hotfix_is_dropped_but_not_for_an_edit(tmp_path: Path, dr
     assert loaded(host) == ["1", "1"]
 
 
+@pytest.mark.slow
 def test_it_runs_even_if_no_sync_saw_the_hotfix(tmp_path: Path) -> None:
     host = new_host(new_admin(tmp_path))
     host.run("sync")
@@ -135,6 +139,7 @@ def test_a_hook_that_touches_a_file_does_not_start_itself(tmp_path: Path) -> Non
     assert loaded(host) == ["1"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["sync", "watch --once --pull"])
 def test_it_waits_while_a_file_is_a_placeholder(tmp_path: Path, command: str) -> None:
     admin = new_admin(tmp_path)

@@ -48,6 +48,7 @@ def test_status_escapes_the_name_of_a_branch(me: Terminal, form: str) -> None:
     assert me.run("status", form, "-b").out == "## a\\x9b2J\\u202e\n"
 
 
+@pytest.mark.slow
 def test_the_command_imports_no_module_of_the_working_tree(me: Terminal) -> None:
     for module in ("click", "pyvcs", "blake3", "sitecustomize"):
         me.write(f"{module}.py", "open('ran', 'w')")

@@ -29,6 +29,7 @@ finally:
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("line", "expected"),
     [("status", "rare"), ("watch", "usual"), ("serve --http 127.0.0.1:0", "usual")],

@@ -55,6 +55,7 @@ def in_traceback(error: BaseException) -> str:
     return "".join(traceback.format_exception_only(error))
 
 
+@pytest.mark.slow
 def test_the_command_line_names_no_argument_of_python() -> None:
     assert [text for text in texts_of_errors() if ARGUMENT.search(text)] == []
 

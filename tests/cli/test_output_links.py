@@ -62,5 +62,6 @@ def test_you_may_reach_your_project_through_any_link(
     assert (me.folder / "out").exists()
 
 
+@pytest.mark.slow
 def test_the_standard_output_is_no_such_link(me: Terminal, command: str) -> None:
     assert "1\n" in me.run_process(*command.split(), "-o", "/dev/stdout").out

@@ -47,6 +47,7 @@ def follow_hint(terminal: Terminal, done: Done, start: str) -> str:
     return followed.stdout
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_you_can_restore_a_deleted_file(ada: Terminal) -> None:
     ada.run("rm", PATH)
@@ -55,6 +56,7 @@ def test_you_can_restore_a_deleted_file(ada: Terminal) -> None:
     assert ada.read(NAME) == '{"salt": 1}\n'
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_you_can_commit_a_deletion_that_was_skipped(ada: Terminal) -> None:
     ada.write("../.pyvcs/exclude", "*.json\n")
@@ -63,17 +65,20 @@ def test_you_can_commit_a_deletion_that_was_skipped(ada: Terminal) -> None:
     assert ada.run("cat", f"HEAD:{PATH}", check=False).code == NOT_FOUND
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_you_can_print_a_file(ada: Terminal) -> None:
     assert "salt" in follow_hint(ada, ada.run("cat", "--", NAME, check=False), "pyvcs cat")
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_you_can_list_the_pointers_of_a_file(ada: Terminal) -> None:
     done = ada.run("blame", PATH, "--pointer", "/pepper", check=False)
     assert "/salt" in follow_hint(ada, done, "pyvcs blame")
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_you_can_resolve_a_conflict(ada: Terminal) -> None:
     ada.run("switch", "--create", "topic")
@@ -86,6 +91,7 @@ def test_you_can_resolve_a_conflict(ada: Terminal) -> None:
     assert ada.run("conflicts", "--json").out.strip() == "[]"
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_you_can_list_the_versions_of_an_erased_file(ada: Terminal) -> None:
     ada.commit("second", {NAME: '{"salt": 2}\n'})
@@ -94,6 +100,7 @@ def test_you_can_list_the_versions_of_an_erased_file(ada: Terminal) -> None:
     assert "second" in follow_hint(ada, done, "pyvcs log")
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_you_can_commit_with_a_saved_message(ada: Terminal) -> None:
     ada.environ["EDITOR"] = ada.environ["VISUAL"] = "sh -c 'echo saved > \"$0\"'"
@@ -148,6 +155,7 @@ def unquoted_arguments(source: str) -> Iterator[str]:
             text += str(part.value) if isinstance(part, ast.Constant) else "{}"
 
 
+@pytest.mark.slow
 def test_no_hint_forgets_to_quote() -> None:
     found = {
         f"{file.name}: {value}"

@@ -57,6 +57,7 @@ def state_of(person: Terminal) -> str:
     return "decided" if person.run("diff", "--exit-code", check=False).code else "open"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("walk", WALKS)
 def test_each_command_leads_to_its_state(ada: Terminal, walk: list[tuple[str, str]]) -> None:
     for command, state in walk:

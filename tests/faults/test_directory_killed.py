@@ -8,6 +8,8 @@ import sys
 from hashlib import sha256
 from pathlib import Path
 
+import pytest
+
 from pyvcs.objects.backends.directory import DirectoryBackend
 
 RACE = """
@@ -80,6 +82,7 @@ def test_one_of_many_processes_wins_each_round(tmp_path: Path) -> None:
     assert sorted(map(int, won)) == list(range(rounds))
 
 
+@pytest.mark.slow
 def test_a_killed_writer_leaves_each_key_absent_or_whole(tmp_path: Path) -> None:
     backend = DirectoryBackend(tmp_path)
     seed = random.randrange(2**32)

@@ -10,7 +10,6 @@ from pathlib import Path
 import pytest
 
 from support.project_files import ROOT
-from support.sample_sizes import sweep
 
 pytestmark = pytest.mark.posix
 
@@ -19,11 +18,11 @@ COMMANDS_BY_KIND = {
     "bare": ["watch", "own-serve", "own-repair", "own-erase", "own-gc"],
     "storage": ["watch", "clone", "repack", "check"],
 }
-SAMPLES = [("tree", "sync", 6), ("storage", "repack", 3)]
 ALL = [(kind, command, 1) for kind, commands in COMMANDS_BY_KIND.items() for command in commands]
 
 
-@pytest.mark.parametrize(("kind", "command", "step"), sweep(SAMPLES + ALL, quick=len(SAMPLES)))
+@pytest.mark.slow
+@pytest.mark.parametrize(("kind", "command", "step"), ALL)
 def test_nothing_outside_changes_leaks_or_hangs(
     tmp_path: Path, kind: str, command: str, step: int
 ) -> None:

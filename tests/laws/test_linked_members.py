@@ -19,7 +19,6 @@ import yaml
 
 from pyvcs import Identity, Repository
 from pyvcs.merge import merge_file, merge_json
-from support.sample_sizes import sample_sizes
 from support.terminals.terminal import Terminal
 
 Record = dict[str, int]
@@ -102,6 +101,7 @@ def test_mixed_members_get_a_review_whatever_else_conflicts() -> None:
         assert (merged.take("ours"), merged.take("theirs")) == (ours, theirs)
 
 
+@pytest.mark.slow
 @each_layout
 @pytest.mark.parametrize("rule", [TOGETHER, WHOLE], ids=["together", "whole"])
 def test_one_side_of_a_file_has_its_own_linked_members(layout: Layout, rule: Any) -> None:
@@ -156,10 +156,11 @@ def take_throughout(repository: Repository, author: Identity, position: int) -> 
         repository.resolve(conflict, side=side, author=CID)
 
 
+@pytest.mark.slow
 @each_layout
 @pytest.mark.parametrize("position", [0, -1], ids=["inner first", "outer first"])
 @pytest.mark.parametrize("later", [{}, {"other": 1}], ids=["at once", "after another merge"])
-@sample_sizes("step", quick=26, full=1)
+@pytest.mark.parametrize("step", [1])
 def test_you_can_take_a_side_in_either_order(
     layout: Layout, position: int, later: Record, step: int
 ) -> None:
@@ -182,6 +183,7 @@ def test_you_can_take_a_side_in_either_order(
             assert layout.read(copy.read_bytes(layout.path)) == record | later
 
 
+@pytest.mark.slow
 @each_layout
 @pytest.mark.parametrize("amount", [0, 2], ids=["note", "note and amount"])
 def test_removing_the_markers_leaves_the_review_open(

@@ -30,6 +30,7 @@ def judged(*, merges_per_family: int) -> tuple[Counter[str], str]:
     return total, "\n".join(faults)
 
 
+@pytest.mark.slow
 @pytest.mark.git
 def test_a_small_sample_is_symmetric_and_more_often_right_than_git() -> None:
     """Of 120 merges, pyvcs gets about 80 right and git 45. Often neither gets one wrong."""

@@ -7,7 +7,6 @@ from pathlib import Path
 import pytest
 
 from pyvcs import Repository
-from support.sample_sizes import sweep
 from support.terminals.terminal import Terminal
 
 FORMATS = {"menu.txt": "%s\n", "menu.json": '{"dish": "%s"}\n'}
@@ -51,6 +50,7 @@ def merge_and_take(person: Terminal, name: str, side: str | None) -> None:
         person.run("commit", "-m", "resolved")
 
 
+@pytest.mark.slow
 def test_two_merges_of_one_branch_converge_in_one_sync(tmp_path: Path) -> None:
     ada, ben = two_people(tmp_path, "menu.txt", on_main="soup")
     ada.run("merge", "topic")
@@ -61,12 +61,11 @@ def test_two_merges_of_one_branch_converge_in_one_sync(tmp_path: Path) -> None:
     assert sorted(authors) == ["Ada", "Ben", "pyvcs"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", FORMATS)
 @pytest.mark.parametrize(
     ("adas_side", "bens_side", "dish"),
-    sweep(
-        [("--ours", None, "rice"), (None, "--theirs", "tea"), ("--ours", "--ours", "rice")], quick=1
-    ),
+    [("--ours", None, "rice"), (None, "--theirs", "tea"), ("--ours", "--ours", "rice")],
 )
 def test_a_resolution_closes_the_conflict_of_both_merges(
     tmp_path: Path, name: str, adas_side: str | None, bens_side: str | None, dish: str
@@ -80,6 +79,7 @@ def test_a_resolution_closes_the_conflict_of_both_merges(
         assert person.read(name) == FORMATS[name] % dish
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", FORMATS)
 @pytest.mark.parametrize(("adas_side", "bens_side"), [(None, None), ("--ours", "--theirs")])
 def test_without_agreement_there_is_one_conflict_with_two_sides(

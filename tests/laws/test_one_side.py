@@ -58,6 +58,7 @@ class Story:
         return re.findall(r"T\d+", self.past.files(merged)[self.path])
 
 
+@pytest.mark.slow
 @each_file
 @pytest.mark.parametrize("writers", [2, 3])
 def test_a_file_shows_the_values_of_one_writer(path: str, writers: int) -> None:
@@ -66,6 +67,7 @@ def test_a_file_shows_the_values_of_one_writer(path: str, writers: int) -> None:
         assert story.shown(*story.heads) in story.wrote
 
 
+@pytest.mark.slow
 @each_file
 def test_a_writer_who_arrives_late_is_shown_everywhere_or_nowhere(path: str) -> None:
     for seed in SEEDS:
@@ -73,6 +75,7 @@ def test_a_writer_who_arrives_late_is_shown_everywhere_or_nowhere(path: str) -> 
         assert story.shown(story.on_top_of_a_merge(), story.heads[2]) in story.wrote
 
 
+@pytest.mark.slow
 @each_file
 def test_a_writer_who_changes_one_value_again_causes_no_mix(path: str) -> None:
     for seed, writer in product(SEEDS, range(2)):

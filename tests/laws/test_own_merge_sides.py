@@ -112,6 +112,7 @@ def check_both_directions(root: Path, versions: dict[str, Files], command: Comma
     return count
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", [by_merge, by_rebase, by_pick, by_stash])
 def test_each_command_knows_both_sides(tmp_path: Path, command: Command) -> None:
     assert check_both_directions(tmp_path, generated("toml", 2), command)

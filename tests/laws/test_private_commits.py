@@ -49,6 +49,7 @@ def bob(ann: Replica, tmp_path: Path) -> Iterator[Replica]:
         yield bob
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["cherry-pick", "rebase"])
 @pytest.mark.parametrize(("on_draft", "on_main"), [("water", "cider"), ("cider", "water")])
 def test_replicas_agree_without_the_original_of_a_copied_commit(
@@ -71,6 +72,7 @@ def test_replicas_agree_without_the_original_of_a_copied_commit(
     assert {b'"water"', b'"cider"', b'"soup"'} <= set(conflict.hunk.contents)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("template", ["{private}", "{private}+{shared}", "nonsense"])
 def test_replicas_agree_whichever_commit_an_edited_conflict_file_names(
     ann: Replica, bob: Replica, tmp_path: Path, template: str

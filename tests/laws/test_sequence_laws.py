@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from itertools import pairwise
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -115,6 +116,7 @@ def tiled_edits(draw: st.DrawFn) -> tuple[list[str], list[str], list[str], list[
     return base, ours, theirs, merged
 
 
+@pytest.mark.slow
 @given(tiled_edits())
 def test_edits_separated_by_what_is_unique_never_conflict(
     case: tuple[list[str], list[str], list[str], list[str]],
@@ -123,6 +125,7 @@ def test_edits_separated_by_what_is_unique_never_conflict(
     assert diff3(base=base, ours=ours, theirs=theirs).result == tuple(merged)
 
 
+@pytest.mark.slow
 @given(few, few, few, few)
 def test_any_two_edits_separated_by_a_unique_item_never_conflict(
     first: list[int], new_first: list[int], second: list[int], new_second: list[int]

@@ -20,7 +20,6 @@ import yaml
 from pyvcs import Identity, Repository
 from pyvcs.merge import Merged, merge_file, merge_json
 from support.pins.pinned_writers import write_json, write_toml, write_yaml
-from support.sample_sizes import sample_sizes
 from support.seeds import seed_range
 
 Rule: TypeAlias = dict[str, Any]
@@ -104,11 +103,12 @@ MERGES: dict[str, Merge] = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("way", MERGES)
 @pytest.mark.parametrize(
     "rule", [{}, {"identity": "login"}, {"order": "free"}, {"content": "team"}], ids=str
 )
-@sample_sizes("count", quick=5, full=30)
+@pytest.mark.parametrize("count", [30])
 def test_no_edit_reaches_another_record(way: str, rule: Rule, count: int) -> None:
     for seed in seed_range(count):
         for result in MERGES[way](drawn_versions(Random(seed)), rule):

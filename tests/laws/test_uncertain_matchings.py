@@ -68,6 +68,7 @@ def files(path: str, *parts: Versions) -> dict[str, Any]:
     return {side: write(items, indent=2).encode() for side, items in joined(*parts).items()}
 
 
+@pytest.mark.slow
 @each_doubt
 @each_unrelated
 def test_an_unrelated_conflict_takes_no_review_away(doubt: Versions, unrelated: Versions) -> None:
@@ -81,6 +82,7 @@ def test_an_unrelated_conflict_takes_no_review_away(doubt: Versions, unrelated: 
                 assert yaml.safe_load(merged.take(side)) == expected
 
 
+@pytest.mark.slow
 @each_doubt
 @each_unrelated
 @pytest.mark.parametrize("review_first", [False, True], ids=["review last", "review first"])

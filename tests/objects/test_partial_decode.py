@@ -18,6 +18,7 @@ from support.counted_work import counted_calls
 from support.generators.odd_trees import changed, changes_of, odd_name, odd_trees, seeded
 
 
+@pytest.mark.slow
 @given(odd_trees, seeded)
 @example(Tree.of([TreeEntry(b"a", Mode.FILE, Oid(b"f x\0" * 8))]), Random(0))
 def test_finds_the_entry_that_decoding_finds(tree: Tree, random: Random) -> None:
@@ -28,6 +29,7 @@ def test_finds_the_entry_that_decoding_finds(tree: Tree, random: Random) -> None
         assert (None if found is None else entry_of(found)) == tree.get(name)
 
 
+@pytest.mark.slow
 @given(odd_trees)
 def test_lists_the_entries_that_decoding_lists(tree: Tree) -> None:
     assert tuple(map(entry_of, tree_entries(codec.encode(tree)))) == tree.entries
@@ -39,6 +41,7 @@ def assert_finds_what_is_new(one: Tree, other: Tree) -> None:
         assert list(map(entry_of, rows)) == [entry for entry in new if entry != old.get(entry.name)]
 
 
+@pytest.mark.slow
 @given(odd_trees, st.data())
 def test_finds_the_entries_in_which_two_versions_differ(tree: Tree, data: st.DataObject) -> None:
     changes = data.draw(changes_of(tree))
@@ -51,6 +54,7 @@ def test_finds_the_entries_in_which_two_versions_differ(tree: Tree, data: st.Dat
     assert_finds_what_is_new(tree, changed(tree, without_clashes))
 
 
+@pytest.mark.slow
 @given(odd_trees, odd_trees)
 def test_finds_the_entries_in_which_unrelated_trees_differ(one: Tree, other: Tree) -> None:
     assert_finds_what_is_new(one, other)

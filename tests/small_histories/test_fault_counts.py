@@ -13,7 +13,6 @@ import pytest
 from small_histories.faults import KINDS
 from small_histories.shapes import SHAPES
 from small_histories.survey import Row, parse_options, survey
-from support.sample_sizes import sweep
 from support.seeds import SEED
 
 NEVER = {"crash", "lost", "closed", "undone", "swap"}
@@ -40,15 +39,13 @@ def checked_rows(command: str, *, forbidden: set[str]) -> list[Row]:
     return rows
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "shape",
-    sweep(
-        [
-            *("line", "value", "binary", "textfile", "lines --core", "records --core"),
-            *("sentences --core", "diary", "outline --core"),
-        ],
-        quick=1,
-    ),
+    [
+        *("line", "value", "binary", "textfile", "lines --core", "records --core"),
+        *("sentences --core", "diary", "outline --core"),
+    ],
 )
 def test_four_commits_lose_nothing_and_bring_nothing_back(shape: str) -> None:
     checked_rows(
@@ -56,6 +53,7 @@ def test_four_commits_lose_nothing_and_bring_nothing_back(shape: str) -> None:
     )
 
 
+@pytest.mark.slow
 def test_a_few_runs_of_machines_lose_nothing() -> None:
     checked_rows(f"machines 1 --seed {SEED} --shapes line,prose,nested", forbidden=NEVER)
 

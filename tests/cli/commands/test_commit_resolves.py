@@ -70,6 +70,7 @@ def you(tmp_path: Path, request: pytest.FixtureRequest) -> Terminal:
     return marked(tmp_path, request.param)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("room", [None, "garden", "both"], ids=["markers", "old buffer", "edited"])
 def test_status_advises_a_commit_only_if_it_works(you: Terminal, room: str | None) -> None:
     you.write("other", "new\n")
@@ -121,6 +122,7 @@ TRAPS: dict[str, Callable[[Terminal], None]] = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("trap", TRAPS)
 def test_a_conflict_stays_open_without_a_decision(you: Terminal, trap: str) -> None:
     TRAPS[trap](you)
@@ -156,6 +158,7 @@ def test_restore_ends_the_markers_also_if_you_left_the_shown_side(
     assert count_open(you) == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lines", [["switch --detach HEAD^1", "switch main"], ["undo", "sync"]])
 def test_markers_that_a_command_removed_are_no_decision(tmp_path: Path, lines: list[str]) -> None:
     you = marked(tmp_path)
@@ -192,6 +195,7 @@ def test_a_conflict_that_the_markers_did_not_show_stays_open(tmp_path: Path) -> 
     assert left["kind"] == "order"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("edits_first", [False, True])
 def test_a_third_side_stays_listed(tmp_path: Path, edits_first: bool) -> None:
     you = marked(tmp_path)
@@ -205,6 +209,7 @@ def test_a_third_side_stays_listed(tmp_path: Path, edits_first: bool) -> None:
     assert "room roof" in you.run("conflicts", check=False).out
 
 
+@pytest.mark.slow
 def test_your_edit_outlasts_another_commit_and_another_merge(you: Terminal) -> None:
     you.write("f", TEXT % "both")
     you.write("other", "text\n")
@@ -215,6 +220,7 @@ def test_your_edit_outlasts_another_commit_and_another_merge(you: Terminal) -> N
     assert count_open(you) == 0
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_a_terminal_asks_if_only_your_side_is_left(you: Terminal) -> None:
     you.write("f", TEXT % "garden")
@@ -225,6 +231,7 @@ def test_a_terminal_asks_if_only_your_side_is_left(you: Terminal) -> None:
     assert (code, count_open(you)) == (0, 0)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("ours", "theirs", "saved", "left"),
     [
@@ -255,6 +262,7 @@ def test_it_does_not_matter_which_side_the_merge_shows(
     assert count_open(you) == left
 
 
+@pytest.mark.slow
 def test_a_commit_after_resolve_says_so(tmp_path: Path) -> None:
     you = marked(tmp_path)
     you.run("resolve", "f", "--both")
@@ -280,6 +288,7 @@ def test_a_bystander_gets_neither_markers_nor_a_hint_at_ours(tmp_path: Path) -> 
     assert "<<<<<<<" not in third.read("f")
 
 
+@pytest.mark.slow
 def test_no_markers_are_promised_for_a_binary_file(tmp_path: Path) -> None:
     you = apart(tmp_path, "f.png", "\0%s")
     you.commit("garden", {})
@@ -325,6 +334,7 @@ def test_without_a_terminal_you_learn_how_to_keep_your_side(you: Terminal) -> No
     assert (count_open(you), you.read("f")) == (0, TEXT % "garden")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["stash", "rebase"])
 def test_a_stash_does_not_reopen_what_you_have_resolved(tmp_path: Path, command: str) -> None:
     you = marked(tmp_path, command)
@@ -354,6 +364,7 @@ def test_a_stash_calls_an_automatic_merge_by_its_name(tmp_path: Path) -> None:
     assert "Automatic merge" in you.run("stash", "list").out
 
 
+@pytest.mark.slow
 def test_hints_follow_their_conflict_in_a_pipe(tmp_path: Path) -> None:
     done = subprocess.run(
         [sys.executable, "-m", "pyvcs", "merge"],
@@ -366,6 +377,7 @@ def test_hints_follow_their_conflict_in_a_pipe(tmp_path: Path) -> None:
     assert done.stdout.index(b"Conflict:") < done.stdout.index(b"hint:")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "form"), [("f", TEXT), ("f.json", JSON)], ids=["text", "json"])
 def test_the_advice_names_the_next_step(tmp_path: Path, name: str, form: str) -> None:
     you = apart(tmp_path, name, form)
@@ -386,6 +398,7 @@ def test_the_advice_names_the_next_step(tmp_path: Path, name: str, form: str) ->
     assert all("`pyvcs commit` resolves it" not in text for text in advice())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("incoming", [TEXT % "roof", "new\n" + TEXT % "open"])
 @pytest.mark.parametrize("edit", ["", "cake\n"])
 def test_a_sync_does_not_call_markers_your_edits(tmp_path: Path, incoming: str, edit: str) -> None:

@@ -273,6 +273,7 @@ def bring_back_an_untracked_file(ann: Terminal, ben: Terminal) -> None:
     ann.run("sync", check=False)
 
 
+@pytest.mark.slow
 def test_rm_cached_says_where_your_edits_are_after_its_update(ann: Terminal, ben: Terminal) -> None:
     ann.commit("hers", {"git/ignore": "*.ann\n"})
     bring_back_an_untracked_file(ann, ben)
@@ -288,6 +289,7 @@ def test_rm_cached_leaves_no_conflict_file_after_a_resolution(ann: Terminal, ben
     assert ann.read("list") == "tea\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("content", ["%s\n", "\0%s"], ids=["text", "binary"])
 def test_rm_cached_sends_no_conflict_that_you_have_just_resolved(
     ann: Terminal, ben: Terminal, content: str
@@ -305,6 +307,7 @@ def test_rm_cached_sends_no_conflict_that_you_have_just_resolved(
         assert person.read("list") == content % own
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("content", ["%s\n", "\0%s"], ids=["text", "binary"])
 @pytest.mark.parametrize("is_committed", [True, False], ids=["committed", "edited"])
 @pytest.mark.parametrize("command", ["sync", "sync --stop-on-conflict", "markers"])
@@ -333,6 +336,7 @@ def test_rm_cached_ends_a_conflict_and_keeps_each_copy(
     assert ben.read("list") == content % "soup"
 
 
+@pytest.mark.slow
 def test_undo_brings_back_the_conflict_that_rm_cached_ended(ann: Terminal, ben: Terminal) -> None:
     ben.commit("ignore", {".pyvcsignore": "list\n", "list": "soup\n"})
     ann.commit("tea", {"list": "tea\n"})

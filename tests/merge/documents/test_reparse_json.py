@@ -78,6 +78,7 @@ def outcome(text: str, like: Document | None) -> object:
     return repr(document.value), positions(document.node(document.style))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("min_reused", [0, 30])
 @given(seed=st.integers(0, 2**64))
 def test_another_version_changes_no_value_position_or_error(min_reused: int, seed: int) -> None:
@@ -130,6 +131,7 @@ for opening in (b"[", b'{"a":'):
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("recursion_limit", [1000, 10**8])
 def test_hostile_nesting_in_a_side_never_overflows_the_stack(recursion_limit: int) -> None:
     notes = subprocess.check_output([sys.executable, "-c", HOSTILE_MERGE, str(recursion_limit)])

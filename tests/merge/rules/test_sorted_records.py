@@ -36,6 +36,7 @@ def test_a_conflict_points_to_the_sorted_record() -> None:
     assert [conflict.pointer for conflict in merged.conflicts] == ["/1/a"]
 
 
+@pytest.mark.slow
 def test_the_work_does_not_double_with_each_nested_list() -> None:
     depth = 10
 

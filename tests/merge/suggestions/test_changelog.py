@@ -140,6 +140,7 @@ def edited(random: Random, name: str) -> str:
     return text
 
 
+@pytest.mark.slow
 @given(st.integers(0, 2**64))
 def test_each_new_entry_is_there_once_and_in_the_release_of_its_author(seed: int) -> None:
     random = Random(seed)
@@ -248,6 +249,7 @@ def with_new_sections(random: Random, who: str) -> str:
     return "".join(f"{line}\n" for line in lines)
 
 
+@pytest.mark.slow
 @given(st.integers(0, 2**64))
 def test_no_entry_moves_to_another_release_or_section(seed: int) -> None:
     random = Random(seed)

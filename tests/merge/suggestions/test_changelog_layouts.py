@@ -99,6 +99,7 @@ def versions(layout: Layout, story: str) -> list[bytes]:
     return [layout.write(log) for log in (BASE, ours, THEIRS, both)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "story"), [*product(LAYOUTS, STORIES)])
 def test_the_suggestion_is_the_true_merge(name: str, story: str) -> None:
     base, ours, theirs, both = versions(LAYOUTS[name], story)

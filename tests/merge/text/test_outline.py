@@ -264,6 +264,7 @@ def is_ambiguous(base: list[Line], side: list[Line]) -> bool:
     return sum(list(reading) == kept for reading in readings) > 1
 
 
+@pytest.mark.slow
 @both_drivers
 @given(data=st.data())
 def test_a_new_line_is_under_the_parents_that_its_writer_gave_it(

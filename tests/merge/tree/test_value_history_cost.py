@@ -25,6 +25,7 @@ def calls_of_a_conflict(path: str, line: str, *, later_commits: int) -> int:
     return calls.total()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("path", "line"), [("a.yaml", "k{}: {}\n"), ("a.toml", "k{} = {}\n")])
 def test_later_versions_are_parsed_only_where_they_differ(path: str, line: str) -> None:
     many = calls_of_a_conflict(path, line, later_commits=30)

@@ -55,6 +55,7 @@ def test_what_is_put_is_read_back_and_the_rest_comes_from_below() -> None:
     assert not store.has(blob)
 
 
+@pytest.mark.slow
 @given(objects)
 def test_an_object_of_another_kind_is_named_so_here_and_below(value: Object) -> None:
     store = ObjectStore(MemoryBackend())

@@ -19,6 +19,7 @@ OID = Oid(bytes(OID_BYTES))
 ENTRY = b"f a\0" + OID
 
 
+@pytest.mark.slow
 @given(odd_trees, st.data())
 def test_a_spliced_tree_equals_the_encoded_one(tree: Tree, data: st.DataObject) -> None:
     changes = data.draw(changes_of(tree))

@@ -87,6 +87,7 @@ print(Repository.init("store", bare=True, exist_ok=True).files())
 """
 
 
+@pytest.mark.slow
 def test_a_slow_worker_keeps_what_a_faster_one_has_saved(tmp_path: Path) -> None:
     command = [sys.executable, "-B", "-c", SLOW_WORKER]  # -B: no folders for bytecode
     with subprocess.Popen(

@@ -23,6 +23,7 @@ pyvcs.Repository.open(".").commit("nightly", paths=sys.argv[1:] or None, author=
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("paths", [[], ["data"]])
 def test_a_program_hears_what_its_commit_leaves_out(tmp_path: Path, paths: list[str]) -> None:
     here = Terminal.init(tmp_path / "here")

@@ -7,6 +7,7 @@ from contextlib import suppress
 from random import Random
 from typing import Any
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -84,6 +85,7 @@ def crafted(random: Random, form: str) -> bytes:
     return text + b"three\n"
 
 
+@pytest.mark.slow
 @given(st.randoms(use_true_random=True))
 def test_replicas_converge_whatever_a_conflict_file_says(random: Random) -> None:
     form = random.choice(["values", "values", "lines", "files", "paths"])

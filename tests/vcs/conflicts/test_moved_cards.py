@@ -79,6 +79,7 @@ def test_each_gets_their_own_order(tmp_path: Path) -> None:
         assert result == board("done", CARD | {"tags": tags})
 
 
+@pytest.mark.slow
 def test_each_gets_their_own_version_of_a_whole_card(tmp_path: Path) -> None:
     rules = RULES + '[[file.place]]\npointer = "/*/*"\nwhole = true\n'
     moved, edited = CARD | {"who": "Bob"}, CARD | {"due": "May"}

@@ -46,6 +46,7 @@ def test_a_commit_of_many_rules_takes_linear_time(
     assert all(warning in message for message in caplog.messages)
 
 
+@pytest.mark.slow
 def test_a_merge_with_many_rules_takes_linear_time() -> None:
     def version(*items: int) -> bytes:
         return json.dumps({key: {"value": items} for key in DOCUMENT}).encode()

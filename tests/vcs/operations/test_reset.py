@@ -37,6 +37,7 @@ def own_files(host: Terminal, admin: Terminal) -> set[str]:
     return here.keys() - upstream.keys()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "commands",
     [
@@ -71,6 +72,7 @@ def test_all_kinds_of_work_are_dropped_and_undo_brings_them_back(
     assert "own" in own_files(host, admin)
 
 
+@pytest.mark.slow
 def test_it_says_what_it_dropped_and_kept_and_blames_nobody(
     admin: Terminal, host: Terminal
 ) -> None:
@@ -141,6 +143,7 @@ def test_it_drops_a_hotfix_that_a_backup_has_pulled(admin: Terminal, host: Termi
     assert admin.read("../backup/shop") == "3\n"
 
 
+@pytest.mark.slow
 def test_it_works_through_a_folder_with_several_heads(admin: Terminal, host: Terminal) -> None:
     admin.run("init", "--folder", "../stick")
     admin.run("clone", ".", "../colleague")
@@ -153,6 +156,7 @@ def test_it_works_through_a_folder_with_several_heads(admin: Terminal, host: Ter
     assert own_files(host, admin) == set()
 
 
+@pytest.mark.slow
 def test_a_conflict_upstream_is_not_checked_out(admin: Terminal, host: Terminal) -> None:
     admin.run("clone", ".", "../colleague")
     admin.at(admin.folder.parent / "colleague").commit("theirs", {"shop": "3\n"})
@@ -163,6 +167,7 @@ def test_a_conflict_upstream_is_not_checked_out(admin: Terminal, host: Terminal)
     assert files_in(host.folder) == before
 
 
+@pytest.mark.slow
 def test_the_hint_drops_a_commit_on_another_branch(admin: Terminal, host: Terminal) -> None:
     host.run("sync", "--reset")
     admin.run("branch", "staging")

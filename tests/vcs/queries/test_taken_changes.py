@@ -184,7 +184,7 @@ NAMEABLE = [
     pytest.param(a_switch_removes_the_rule, SkipReason.UNCOVERED),
     pytest.param(a_folder_gets_another_name, SkipReason.UNCOVERED),
     pytest.param(a_deletion_loses_its_rule, SkipReason.DELETION),
-    (the_watcher_finds_a_film, SkipReason.LARGE),
+    pytest.param(the_watcher_finds_a_film, SkipReason.LARGE),
     pytest.param(a_database_is_open, SkipReason.DATABASE),
 ]
 REASONS = [
@@ -206,6 +206,7 @@ def test_the_table_has_every_reason() -> None:
     assert {row.values[1] for row in REASONS} == set(SkipReason)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("caller", CALLERS)
 @pytest.mark.parametrize(("arrange", "reason"), REASONS)
 def test_every_caller_skips_it_says_why_and_takes_the_rest(

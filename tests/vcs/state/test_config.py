@@ -152,6 +152,7 @@ values = st.one_of(
 )
 
 
+@pytest.mark.slow
 @given(st.dictionaries(st.tuples(names, names), values, max_size=4))
 def test_whatever_is_set_is_read_back(entries: dict[tuple[str, str], str | int | float]) -> None:
     with tempfile.TemporaryDirectory() as folder:

@@ -28,6 +28,7 @@ for _ in range(times):
 """
 
 
+@pytest.mark.slow
 def test_no_increment_of_concurrent_processes_is_lost(tmp_path: Path) -> None:
     (tmp_path / "counter").write_text("0")
     children = [

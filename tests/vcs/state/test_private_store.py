@@ -50,6 +50,7 @@ def run_unprivileged(terminal: Terminal, words: str) -> Done:
     return terminal.type_line(f"{drop} '{sys.executable}' -m pyvcs {words}")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "words",
     ["-C inner status", "clone inner ../copy", "sync inner", "init inner", "serve --stdio inner"],
@@ -60,10 +61,12 @@ def test_an_account_that_is_locked_out_hears_of_chmod(outer: Terminal, words: st
     assert f"chmod g+rwx {outer.folder}/inner/.pyvcs" in done.out + done.err
 
 
+@pytest.mark.slow
 def test_a_closed_repository_still_keeps_its_files_out_of_the_one_above(outer: Terminal) -> None:
     outer.write("mine", "1")
     assert run_unprivileged(outer, "status --short").out == "?? mine\n"
 
 
+@pytest.mark.slow
 def test_a_command_that_needs_no_repository_works_beside_a_closed_one(outer: Terminal) -> None:
     assert run_unprivileged(outer, "-C inner merge-file diary diary diary").out == "private"

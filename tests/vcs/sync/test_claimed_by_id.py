@@ -221,6 +221,7 @@ def test_a_client_gets_nothing_of_a_deleted_private_branch(ann: Replica, how: st
     assert_still_private(ann, eve, private)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("how", CLAIMS)
 def test_a_storage_gets_nothing_that_it_claims(ann: Replica, how: str) -> None:
     storage = MemoryStorage()

@@ -53,6 +53,7 @@ def has_piece_of_photo(folder: Path) -> bool:
     return any(PHOTO[1000:1100] in pack.read_bytes() for pack in folder.rglob("*.pack"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("bare", [False, True])
 def test_a_cut_clone_resumes(there: Replica, link: DyingLink, tmp_path: Path, bare: bool) -> None:
     target = tmp_path / "clone"
@@ -68,6 +69,7 @@ def test_a_cut_clone_resumes(there: Replica, link: DyingLink, tmp_path: Path, ba
     assert (target / ".pyvcs").exists() != bare
 
 
+@pytest.mark.slow
 def test_the_first_sync_of_a_watcher_resumes(link: DyingLink, tmp_path: Path) -> None:
     here = Terminal(tmp_path / "here")
     for has_finished in (False, True):
@@ -107,6 +109,7 @@ def test_a_clone_of_another_source_gets_nothing_of_a_cut_one(
     assert not has_piece_of_photo(tmp_path / "clone")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("bare", [False, True])
 def test_a_cut_clone_says_what_it_is_and_becomes_no_empty_repository(
     there: Replica, link: DyingLink, tmp_path: Path, bare: bool
@@ -152,6 +155,7 @@ def test_a_clone_that_fails_keeps_a_file_that_you_have_put_there_meanwhile(
     assert files_in(target) == {"d/mine": b"1"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("bare", [False, True])
 def test_ctrl_c_keeps_what_an_earlier_attempt_has_received(
     there: Replica, link: DyingLink, tmp_path: Path, bare: bool
@@ -198,6 +202,7 @@ def test_a_clone_takes_no_packs_of_another_user(link: DyingLink, tmp_path: Path)
         clone(link.url, tmp_path / "clone", bare=True)
 
 
+@pytest.mark.slow
 def test_a_clone_keeps_no_piece_of_a_file_that_was_erased_between_its_attempts(
     there: Replica, link: DyingLink, tmp_path: Path
 ) -> None:

@@ -16,7 +16,6 @@ from pyvcs.sync.sync import sync
 from pyvcs.sync.transfer.merge_refs import offered_refs
 from support.counted_work import counted_calls
 from support.people import commit, new_repository
-from support.sample_sizes import sweep
 
 COMMITS = 50
 
@@ -27,7 +26,8 @@ def commits_walked_by_sync(replica: Replica, remote: Path) -> int:
     return calls["parents"]
 
 
-@pytest.mark.parametrize("is_tagged_later", sweep([False, True], quick=1))
+@pytest.mark.slow
+@pytest.mark.parametrize("is_tagged_later", [False, True])
 @pytest.mark.parametrize("kind", ["hub", "folder"])
 def test_a_sync_does_not_walk_down_to_old_tags(
     tmp_path: Path, kind: str, is_tagged_later: bool

@@ -60,6 +60,7 @@ def hotfix(host: Terminal, tmp_path: Path) -> Iterator[None]:
     assert replica.refs.tips["main"] not in replica.shared.heads()
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("hotfix")
 @pytest.mark.parametrize(
     "command",
@@ -198,6 +199,7 @@ def test_without_unsent_commits_a_quiet_sync_is_silent(admin: Terminal, host: Te
     assert host.run("sync") == Done(0, "Up to date with origin\n", "")
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_others_can_still_push_to_it(admin: Terminal, host: Terminal) -> None:
     admin.commit("second", {"shop": "2\n"})

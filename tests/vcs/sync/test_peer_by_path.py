@@ -150,6 +150,7 @@ def test_the_library_uses_only_the_history_of_another_user(mine: Terminal, peer:
     assert not (peer.folder / "b").exists()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("forged", ["format", "refs"])
 def test_a_forged_file_keeps_no_watcher_from_its_other_remotes(
     mine: Terminal, peer: Terminal, forged: str

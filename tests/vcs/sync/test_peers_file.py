@@ -123,6 +123,7 @@ def test_a_damaged_list_is_named(content: bytes, error: type[Exception]) -> None
         PEERS.decode(content)
 
 
+@pytest.mark.slow
 def test_a_list_from_outside_is_checked() -> None:
     check_peers(added(HERE))
     for wrong in [

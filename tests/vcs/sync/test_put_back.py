@@ -116,6 +116,7 @@ def shows_photo(terminal: Terminal, path: str) -> bool:
     return (terminal.folder / path).read_bytes() == PHOTO
 
 
+@pytest.mark.slow
 @through("path", "http", "encrypted")
 @pytest.mark.parametrize("way", ["commit here", "revert there", "offline copy"])
 def test_a_photo_comes_back_through_a_hub_that_has_made_room(machines: Machines, way: str) -> None:
@@ -137,6 +138,7 @@ def test_a_photo_comes_back_through_a_hub_that_has_made_room(machines: Machines,
     assert stores(small, OLD) == (way == "revert there")
 
 
+@pytest.mark.slow
 @through("http")
 def test_a_refused_tag_holds_no_photo_back(machines: Machines) -> None:
     big, small = machines.big, machines.small
@@ -150,6 +152,7 @@ def test_a_refused_tag_holds_no_photo_back(machines: Machines) -> None:
     assert shows_photo(small, "back.jpg")
 
 
+@pytest.mark.slow
 @through("folder")
 def test_a_photo_comes_back_in_a_copied_folder(machines: Machines) -> None:
     machines.make_room(on_hub=True)
@@ -159,6 +162,7 @@ def test_a_photo_comes_back_in_a_copied_folder(machines: Machines) -> None:
     assert shows_photo(machines.small, "archive/trip/photo.jpg")
 
 
+@pytest.mark.slow
 def test_a_program_puts_a_photo_back(machines: Machines) -> None:
     machines.make_room(on_hub=True)
     machines.small.write("back.jpg", PHOTO)
@@ -168,6 +172,7 @@ def test_a_program_puts_a_photo_back(machines: Machines) -> None:
     assert shows_photo(machines.new_clone(), "back.jpg")
 
 
+@pytest.mark.slow
 def test_a_host_that_only_pulls_fetches_the_photo_and_no_other_history(machines: Machines) -> None:
     big, small = machines.big, machines.small
     machines.delete_photos()
@@ -186,6 +191,7 @@ def test_a_host_that_only_pulls_fetches_the_photo_and_no_other_history(machines:
     assert shows_photo(small, "back.jpg")
 
 
+@pytest.mark.slow
 @through("path", "http")
 def test_the_hint_of_restore_fetches_an_old_photo(machines: Machines) -> None:
     machines.make_room()
@@ -203,6 +209,7 @@ def test_the_hint_of_restore_fetches_an_old_photo(machines: Machines) -> None:
         assert shows_photo(each, "trip/photo.jpg")
 
 
+@pytest.mark.slow
 def test_a_machine_that_has_the_photo_gives_it_to_those_that_lack_it(machines: Machines) -> None:
     big, small = machines.big, machines.small
     machines.make_room(on_hub=True)
@@ -224,6 +231,7 @@ def test_a_placeholder_replaces_no_file_and_the_hint_fetches_the_photo(machines:
     assert shows_photo(small, "trip/photo.jpg")
 
 
+@pytest.mark.slow
 @through("folder")
 @pytest.mark.parametrize("repacks_first", [False, True])
 def test_the_hint_fetches_only_current_files_from_a_storage(
@@ -254,6 +262,7 @@ def test_a_tag_gets_the_hint_only_while_it_is_checked_out(machines: Machines) ->
     assert "fsck --repair" in small.run("sync", check=False).err
 
 
+@pytest.mark.slow
 def test_a_repair_takes_a_photo_that_you_have_copied_over_its_placeholder(
     machines: Machines,
 ) -> None:
@@ -265,6 +274,7 @@ def test_a_repair_takes_a_photo_that_you_have_copied_over_its_placeholder(
     assert stores(small, PHOTO)
 
 
+@pytest.mark.slow
 @through("folder")
 def test_the_repack_of_a_full_machine_brings_no_old_version_back(machines: Machines) -> None:
     big, small = machines.big, machines.small
@@ -279,6 +289,7 @@ def test_the_repack_of_a_full_machine_brings_no_old_version_back(machines: Machi
     assert not stores(machines.new_clone(), PHOTO)
 
 
+@pytest.mark.slow
 @through("path", "folder")
 @pytest.mark.parametrize("order", ["room first", "secret first", "secret elsewhere"])
 def test_a_secret_stays_banned_whatever_makes_room(machines: Machines, order: str) -> None:
@@ -307,6 +318,7 @@ def test_a_secret_stays_banned_whatever_makes_room(machines: Machines, order: st
         assert not stores(machines.new_clone(), PHOTO)
 
 
+@pytest.mark.slow
 def test_no_sync_brings_back_what_someone_asks_to_erase(machines: Machines) -> None:
     big, small = machines.big, machines.small
     machines.make_room()
@@ -322,6 +334,7 @@ def test_no_sync_brings_back_what_someone_asks_to_erase(machines: Machines) -> N
     assert not stores(small, PHOTO)
 
 
+@pytest.mark.slow
 def test_a_peer_gets_no_private_file_by_calling_it_evicted(machines: Machines) -> None:
     big = machines.big
     private = b"\0" + random.Random(4).randbytes(SIZE)
@@ -364,6 +377,7 @@ def put_diary_back(terminal: Terminal) -> None:
     terminal.run("switch", "main", check=False)  # It exits with 1 if it writes a placeholder.
 
 
+@pytest.mark.slow
 def test_text_from_a_peer_never_becomes_a_private_file(machines: Machines) -> None:
     big, small = machines.big, machines.small
     bait = placeholder(oid_of_blob(DIARY))
@@ -381,6 +395,7 @@ def test_text_from_a_peer_never_becomes_a_private_file(machines: Machines) -> No
     assert {(small.folder / name).read_bytes() for name in ("bait", "copy")} == {bait}
 
 
+@pytest.mark.slow
 def test_a_symlink_is_never_filled(machines: Machines) -> None:
     big, small = machines.big, machines.small
     machines.make_room()
@@ -400,6 +415,7 @@ def test_a_symlink_is_never_filled(machines: Machines) -> None:
     assert "clean" in small.run("status").out
 
 
+@pytest.mark.slow
 @through("path", "folder")
 def test_a_peer_cannot_share_a_private_file_that_you_have_evicted(machines: Machines) -> None:
     big, small = machines.big, machines.small
@@ -420,6 +436,7 @@ def test_a_peer_cannot_share_a_private_file_that_you_have_evicted(machines: Mach
     assert not stores(machines.new_clone(), DIARY)
 
 
+@pytest.mark.slow
 def test_a_peer_may_send_the_bytes_of_a_private_file_that_you_have_evicted(
     machines: Machines,
 ) -> None:
@@ -440,6 +457,7 @@ def ask_to_erase_photo(machines: Machines) -> None:
     machines.big.run("sync", "../third")
 
 
+@pytest.mark.slow
 @through("path", "folder")
 def test_a_request_counts_in_the_sync_that_brings_the_bytes(machines: Machines) -> None:
     big, small = machines.big, machines.small
@@ -459,6 +477,7 @@ def test_a_request_counts_in_the_sync_that_brings_the_bytes(machines: Machines) 
     assert "asks to erase" not in small.run("status").out
 
 
+@pytest.mark.slow
 def test_a_request_bans_what_you_have_evicted(machines: Machines) -> None:
     big, small = machines.big, machines.small
     machines.make_room()
@@ -472,6 +491,7 @@ def test_a_request_bans_what_you_have_evicted(machines: Machines) -> None:
     assert not stores(small, PHOTO)
 
 
+@pytest.mark.slow
 def test_erasing_a_text_bans_the_versions_that_it_cannot_search(machines: Machines) -> None:
     small = machines.small
     small.commit("leak", {"trip/photo.jpg": "hunter2"})
@@ -485,6 +505,7 @@ def test_erasing_a_text_bans_the_versions_that_it_cannot_search(machines: Machin
     assert "can't be committed" in small.run("commit", "-m", "again", check=False).err
 
 
+@pytest.mark.slow
 @through("folder")
 def test_a_repack_keeps_a_photo_that_only_a_tag_has(machines: Machines) -> None:
     big = machines.big
@@ -498,6 +519,7 @@ def test_a_repack_keeps_a_photo_that_only_a_tag_has(machines: Machines) -> None:
     assert stores(machines.new_clone(), PHOTO)
 
 
+@pytest.mark.slow
 @through("folder")
 def test_a_machine_that_has_the_photo_replaces_its_stub_in_a_storage(machines: Machines) -> None:
     big, small = machines.big, machines.small
@@ -512,6 +534,7 @@ def test_a_machine_that_has_the_photo_replaces_its_stub_in_a_storage(machines: M
     assert shows_photo(small, "trip/photo.jpg")
 
 
+@pytest.mark.slow
 def test_sync_names_a_photo_that_the_hub_has_banned(machines: Machines) -> None:
     machines.make_room()
     machines.big.run("sync")
@@ -521,6 +544,7 @@ def test_sync_names_a_photo_that_the_hub_has_banned(machines: Machines) -> None:
     assert "did not store" in machines.big.run("sync").err
 
 
+@pytest.mark.slow
 def test_a_photo_that_the_hub_lacks_costs_a_reader_nothing(machines: Machines) -> None:
     big, small = machines.big, machines.small
     machines.make_room(on_hub=True)
@@ -535,6 +559,7 @@ def test_a_photo_that_the_hub_lacks_costs_a_reader_nothing(machines: Machines) -
             assert len(wire.round_trips) == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("way", ["resolve", "stash"])
 def test_text_from_a_peer_becomes_no_private_file_by_a_detour(machines: Machines, way: str) -> None:
     small = machines.small
@@ -553,6 +578,7 @@ def test_text_from_a_peer_becomes_no_private_file_by_a_detour(machines: Machines
             owner.resolve(owner.conflicts()[0], value=bait, author=ADA)
 
 
+@pytest.mark.slow
 def test_a_private_file_that_is_gone_blocks_no_sync(machines: Machines) -> None:
     big, small = machines.big, machines.small
     evict_private_diary(small)
@@ -567,6 +593,7 @@ def test_a_private_file_that_is_gone_blocks_no_sync(machines: Machines) -> None:
     assert small.run("rev-parse", "main").out == big.run("rev-parse", "main").out
 
 
+@pytest.mark.slow
 @through("folder")
 def test_a_put_back_drops_nothing_else_from_a_storage(machines: Machines) -> None:
     small = machines.small
@@ -581,6 +608,7 @@ def test_a_put_back_drops_nothing_else_from_a_storage(machines: Machines) -> Non
     assert (stores(clone, DIARY), shows_photo(clone, "back.jpg")) == (True, True)
 
 
+@pytest.mark.slow
 @through("folder")
 def test_a_tagged_photo_that_is_gone_stops_no_repack_and_no_compaction(machines: Machines) -> None:
     small = machines.small
@@ -595,6 +623,7 @@ def test_a_tagged_photo_that_is_gone_stops_no_repack_and_no_compaction(machines:
     assert any(segments[1].name.encode() in later.read_bytes() for later in segments[2:])
 
 
+@pytest.mark.slow
 @through("folder")
 def test_a_photo_that_is_gone_delays_no_other_one(machines: Machines) -> None:
     big, small = machines.big, machines.small

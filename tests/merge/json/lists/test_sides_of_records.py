@@ -44,6 +44,7 @@ def test_records_with_a_declared_identity_are_never_renamed() -> None:
     assert merged.take("ours") == [FRONT, SITE, DB]
 
 
+@pytest.mark.slow
 @pytest.mark.xfail(raises=AssertionError, strict=True, reason="too little of it is left to match")
 def test_a_small_record_without_an_identity_is_there_once() -> None:
     milk = {"text": "milk", "done": False}

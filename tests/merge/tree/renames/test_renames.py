@@ -23,6 +23,7 @@ def results(tmp_path_factory: pytest.TempPathFactory) -> dict[str, GitMerge]:
     return results_of_git(ALL, tmp_path_factory.mktemp("git"))
 
 
+@pytest.mark.slow
 @pytest.mark.git
 @pytest.mark.parametrize("scenario", ALL, ids=lambda scenario: scenario.story)
 def test_a_scenario_ends_as_it_says(scenario: Scenario, results: dict[str, GitMerge]) -> None:

@@ -243,6 +243,7 @@ def test_neither_an_edit_nor_rm_closes_a_conflict(tmp_path: Path) -> None:
     assert len(conflicts(replica, commit_worktree(replica, "gone"))) == 2
 
 
+@pytest.mark.slow
 @either_side_shown
 def test_the_hints_of_a_rebase_leave_no_conflict_in_any_commit(tmp_path: Path, mine: str) -> None:
     def files(first: str, second: str) -> dict[str, str]:

@@ -33,6 +33,7 @@ def take_ours(replica: Replica, path: str) -> str:
     return files_in(root_of(replica))[path].decode()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("by_program", [False, True])
 def test_ours_is_our_resolution_if_two_resolutions_conflict(
     tmp_path: Path, by_program: bool
@@ -129,6 +130,7 @@ def test_our_rebased_value_stays_ours_if_its_rival_is_reverted(
     assert take_ours(replica, "c.json") == document(ours)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("order", list(permutations(["bob", "cy", "dan"])))
 def test_an_unrelated_commit_that_we_had_does_not_make_a_side_ours(
     tmp_path: Path, order: tuple[str, ...]
@@ -189,6 +191,7 @@ def test_theirs_replaces_all_our_rebased_versions(
     assert files_in(tmp_path) == {path: version(theirs).encode()}
 
 
+@pytest.mark.slow
 def test_our_hidden_side_stays_ours_if_colleagues_overwrite_the_shown_one(tmp_path: Path) -> None:
     ann = new_repository(tmp_path / "ann")
     commit(ann, {"c.json": document("base")})

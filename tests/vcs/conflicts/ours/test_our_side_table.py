@@ -300,12 +300,13 @@ RARER_WAYS = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "way",
     [
         plain_sync,
         merge_own_branch,
-        *(pytest.param(way, marks=pytest.mark.slow) for way in RARER_WAYS),
+        *(way for way in RARER_WAYS),
     ],
 )
 def test_ours_is_my_version(tmp_path: Path, way: Way) -> None:

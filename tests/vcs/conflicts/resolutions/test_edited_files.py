@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import json
 
+import pytest
+
 from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.replica import Replica
@@ -11,6 +13,7 @@ from pyvcs.sync.sync import sync
 from support.counted_work import at_most_steps
 
 
+@pytest.mark.slow
 def test_a_commit_matches_a_list_once_for_all_conflicts_in_it() -> None:
     def lots(berth: int, *new: int) -> dict[str, bytes]:
         items = [*({"id": n} for n in new), *({"id": n, "berth": berth} for n in range(300))]

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import json
 
+import pytest
+
 from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.queries.commit_files import read_file
@@ -33,6 +35,7 @@ def test_a_conflict_stays_resolved_when_another_person_moves_its_item() -> None:
     assert read_file(bo, "main", "boats.json") == berths(4, "Skua")["boats.json"]
 
 
+@pytest.mark.slow
 def test_a_conflict_stays_resolved_when_another_person_has_a_merge_with_more_heads() -> None:
     """The heads are merged by oid, so try some in which the third one comes between the others."""
     for number in range(6):

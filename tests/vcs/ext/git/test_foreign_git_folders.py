@@ -101,6 +101,7 @@ def author(folder: Path) -> Terminal:
     return person
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("has_commits", [True, False])
 def test_an_export_overwrites_no_ignored_file(tmp_path: Path, has_commits: bool) -> None:
     git, person = GitHistory(tmp_path / "git"), author(tmp_path / "me")
@@ -117,6 +118,7 @@ def test_an_export_overwrites_no_ignored_file(tmp_path: Path, has_commits: bool)
     assert git.git("status", "--porcelain", "--branch") == "## main"
 
 
+@pytest.mark.slow
 def test_an_export_overwrites_no_file_of_a_repository_beside_git(tmp_path: Path) -> None:
     upstream, person = project(tmp_path / "upstream"), Terminal(tmp_path)
     upstream.git("clone", "--quiet", ".", "../git")
@@ -171,6 +173,7 @@ def test_a_refused_export_creates_nothing_and_its_hint_works(tmp_path: Path) -> 
     person.run("git", "export", "mirror")
 
 
+@pytest.mark.slow
 def test_an_export_reaches_the_usual_layouts_of_git(tmp_path: Path) -> None:
     person = author(tmp_path / "me")
     clone = GitHistory(person.folder / "clone")
@@ -183,6 +186,7 @@ def test_an_export_reaches_the_usual_layouts_of_git(tmp_path: Path) -> None:
         person.run("git", "export", target)
 
 
+@pytest.mark.slow
 def test_an_export_reaches_your_home_even_if_git_keeps_your_dotfiles(tmp_path: Path) -> None:
     home, person = GitHistory(tmp_path / "home"), author(tmp_path / "home/me")
     person.environ["HOME"] = str(home.folder)

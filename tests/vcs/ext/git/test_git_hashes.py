@@ -64,6 +64,7 @@ def tree_with(git: GitHistory, *rows: tuple[bytes, bytes]) -> str:
     return git.put("tree", b"".join(entries))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("has_hash", [True, False])
 @pytest.mark.parametrize(
     "field",
@@ -87,6 +88,7 @@ def test_git_gets_the_files_that_you_see(
     assert resolve_commit(imported(git), "side") == forged
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lie", ["name", "mode", "tree", "commit"])
 def test_the_right_hash_of_other_files_does_not_fit(git: GitHistory, lie: str) -> None:
     ours = imported(git)
@@ -141,6 +143,7 @@ def test_a_claimed_hash_replaces_no_commit_of_an_import(git: GitHistory, is_on_m
     assert read_file(ours, "v2", "f") == read_file(ours, sha, "f") == b"good"
 
 
+@pytest.mark.slow
 def test_a_true_copy_of_a_commit_does_not_fit_on_a_false_parent(git: GitHistory) -> None:
     ours = with_false_claim(git)
     sha = git.commit({"f": b"1\n"})
@@ -172,6 +175,7 @@ def test_a_replaced_name_is_not_taken_for_the_file_of_that_name_in_git(git: GitH
     assert git.git("show", "main:Makefile") == "shown"
 
 
+@pytest.mark.slow
 def test_every_odd_commit_and_tag_fits_in_a_clone(tmp_path: Path) -> None:
     git = odd_history(tmp_path / "odd")
     twice = tree_with(git, (b"100644 x", b"1"), (b"100644 x", b"2"))
@@ -183,12 +187,14 @@ def test_every_odd_commit_and_tag_fits_in_a_clone(tmp_path: Path) -> None:
     assert export_history(cloned(ours), git.folder).commits == 0
 
 
+@pytest.mark.slow
 def test_a_git_commit_cannot_pose_as_the_export_of_an_imported_one(git: GitHistory) -> None:
     twin = to_git(read_commit(imported(git)), git.git("rev-parse", "main^{tree}"), (), ())
     git.branch("twin", git.put("commit", twin))
     assert export_history(cloned(imported(git)), git.folder.with_name("back")).refs == git.refs()
 
 
+@pytest.mark.slow
 def test_what_git_made_of_our_merge_with_a_submodule_fits_in_a_clone(git: GitHistory) -> None:
     git.git("update-index", "--add", "--cacheinfo", f"160000,{'1' * 40},d/sub")
     git.git("commit", "--quiet", "--message", "submodule")
@@ -211,6 +217,7 @@ def test_a_clone_imports_from_a_shallow_clone_what_it_lacks(git: GitHistory) -> 
     assert import_history(ours, git.folder.with_name("shallow")).commits == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("first", ["import", "export"])
 def test_erased_commits_that_git_has_export_with_the_cache_of_an_earlier_version(
     git: GitHistory, tmp_path: Path, first: str
@@ -242,6 +249,7 @@ def test_an_erased_file_makes_no_claim_true(git: GitHistory, tmp_path: Path) -> 
     assert "was erased" in person.run("git", "export", "../git", "--branch=claim", check=False).err
 
 
+@pytest.mark.slow
 def test_checking_a_hash_brings_no_erased_bytes_back_to_a_clone(
     git: GitHistory, tmp_path: Path
 ) -> None:
@@ -274,6 +282,7 @@ def test_the_cache_of_a_foreign_repository_makes_no_claim_true(tmp_path: Path) -
         resolve_commit(ForeignReplica(RepositoryLocation.at(tmp_path), ""), "a" * 40)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["import", "export"])
 def test_git_confirms_an_erased_commit_that_was_exported_to_it(
     git: GitHistory, tmp_path: Path, command: str
@@ -292,6 +301,7 @@ def test_git_confirms_an_erased_commit_that_was_exported_to_it(
     assert git.git("rev-parse", "main") == tip
 
 
+@pytest.mark.slow
 def test_a_copy_of_an_exported_commit_with_an_odd_tree_is_another_commit(git: GitHistory) -> None:
     ours = imported(git)
     commit_changes(ours, "release", {"f": b"2"}, author=ADA)
@@ -307,6 +317,7 @@ def test_a_copy_of_an_exported_commit_with_an_odd_tree_is_another_commit(git: Gi
     assert git.refs() == before
 
 
+@pytest.mark.slow
 def test_an_author_of_many_brackets_stalls_nothing(git: GitHistory) -> None:
     """With backtracking, this would take hours."""
     ours = imported(git)

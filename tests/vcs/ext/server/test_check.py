@@ -29,7 +29,6 @@ from pyvcs.sync.client import MAX_SPECULATIVE_BYTES
 from support.people import ADA
 from support.replication.moto_service import moto_bucket
 from support.replication.servers import running
-from support.sample_sizes import sweep
 from support.waiting import PATIENCE_SECONDS
 
 
@@ -192,6 +191,7 @@ def assert_is_judged(way: Callable[[Device], None], store: Repository, source: s
     assert (update.changed, update.removed) == (changed, removed)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("way", WAYS)
 def test_no_branch_moves_without_the_check(
     way: Callable[[Device], None], store: Repository, tmp_path: Path
@@ -199,7 +199,8 @@ def test_no_branch_moves_without_the_check(
     assert_is_judged(way, store, str(tmp_path / "store"))
 
 
-@pytest.mark.parametrize("way", sweep(WAYS, quick=2))
+@pytest.mark.slow
+@pytest.mark.parametrize("way", WAYS)
 def test_nothing_reaches_a_bucket_without_the_check(
     way: Callable[[Device], None],
     store: Repository,
@@ -234,6 +235,7 @@ def test_a_symlink_does_not_pass_as_a_document(store: Repository, tmp_path: Path
             laptop.sync()
 
 
+@pytest.mark.slow
 def test_a_refused_branch_blocks_neither_another_one_nor_the_pull(store: Repository) -> None:
     with served(store, at_most_ten) as tablet:
         tablet.replica.save({"a.json": {"n": 11}}, "too many", author=ADA)
@@ -272,6 +274,7 @@ def test_a_branch_stays_until_the_check_accepts_its_merge(store: Repository) -> 
     assert store.branches() == {"main": tablet.replica.lookup()}
 
 
+@pytest.mark.slow
 def test_an_invalid_merge_of_valid_edits_is_refused_until_a_commit_corrects_it(
     store: Repository,
 ) -> None:
@@ -285,6 +288,7 @@ def test_an_invalid_merge_of_valid_edits_is_refused_until_a_commit_corrects_it(
     assert store.lookup() == tablet.replica.lookup()
 
 
+@pytest.mark.slow
 def test_a_backup_that_is_restored_as_documented_erases_and_takes_no_refused_record(
     store: Repository, tmp_path: Path
 ) -> None:
@@ -332,6 +336,7 @@ def offer_newer_merge(device: Device, tree: Oid) -> str:
     return str(offered)
 
 
+@pytest.mark.slow
 def test_a_tip_that_a_client_offers_hides_no_head_from_the_check(store: Repository) -> None:
     before = store.lookup()
     with served(store, no_scripts) as tablet:
@@ -358,6 +363,7 @@ def test_the_merge_of_a_newer_engine_becomes_the_tip_if_the_check_accepts_it(
     assert store.lookup().id == (before if name == "evil.sh" else newer)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_in_bucket", [False, True])
 def test_a_server_that_has_erased_the_base_takes_the_merge_of_a_client(
     store: Repository, is_in_bucket: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
@@ -379,6 +385,7 @@ def test_a_server_that_has_erased_the_base_takes_the_merge_of_a_client(
     assert laptop.replica.read_json("a.json") == {"owner": None, "note": "leak"}
 
 
+@pytest.mark.slow
 def test_nobody_is_blamed_for_what_only_an_offered_merge_had(store: Repository) -> None:
     def each_their_own_file(update: Update) -> bool:
         return {*update.changed, *update.removed} <= {update.client}
@@ -396,6 +403,7 @@ def test_nobody_is_blamed_for_what_only_an_offered_merge_had(store: Repository) 
     assert "laptop" in store.files()
 
 
+@pytest.mark.slow
 def test_a_commit_on_top_gets_past_the_worse_merge_of_a_server_that_has_erased(
     store: Repository,
 ) -> None:
@@ -429,6 +437,7 @@ def test_a_stub_that_poses_as_a_deleted_commit_does_not_count(store: Repository)
     assert set(with_ref(replica, replica.refs, "main", main).branch("main").heads.values()) == {1}
 
 
+@pytest.mark.slow
 def test_a_deletion_that_the_check_has_not_seen_never_takes_effect(store: Repository) -> None:
     with served(store, lambda update: update.after is not None) as tablet:
         replica = replica_of(tablet.replica)
@@ -445,6 +454,7 @@ def test_a_deletion_that_the_check_has_not_seen_never_takes_effect(store: Reposi
     assert laptop.replica.lookup("main") == store.lookup("main") == accepted
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_continued", [False, True])
 def test_a_branch_with_commits_that_were_never_pushed_can_be_deleted(
     store: Repository, is_continued: bool
@@ -499,6 +509,7 @@ class Later:
         yield
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("check", "reason"),
     [
@@ -545,6 +556,7 @@ def test_a_private_branch_that_makes_room_is_not_the_clients_change(tmp_path: Pa
     assert "new.private" in store.branches()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_push", [True, False])
 def test_requests_at_the_same_time_are_judged_each_as_its_own_clients(
     store: Repository, is_push: bool

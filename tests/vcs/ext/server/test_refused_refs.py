@@ -45,6 +45,7 @@ def ada(store: Repository, url: str, tmp_path: Path) -> Terminal:
     return ada
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("size", [1, 2 * MAX_SPECULATIVE_BYTES], ids=["small", "large"])
 def test_a_sync_pushes_the_rest_and_updates_the_files(
     store: Repository, ada: Terminal, size: int
@@ -67,6 +68,7 @@ def test_a_sync_pushes_the_rest_and_updates_the_files(
     assert not replica_of(store).refs.tags
 
 
+@pytest.mark.slow
 def test_a_refused_rename_deletes_no_branch(store: Repository, ada: Terminal) -> None:
     before = store.branches()
     ada.run("branch", "-m", "main", "trunk")
@@ -79,6 +81,7 @@ def test_a_refused_rename_deletes_no_branch(store: Repository, ada: Terminal) ->
     assert store.branches() == {"trunk": before["main"]}
 
 
+@pytest.mark.slow
 def test_a_merged_branch_and_its_tag_stay_while_the_merge_is_refused(
     store: Repository, ada: Terminal
 ) -> None:
@@ -132,6 +135,7 @@ def test_a_reader_with_commits_of_its_own_still_receives(store: Repository, ada:
     assert json.loads(ada.run("status", "--json").out)["remotes"][0]["ahead"] == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("move", [[], ["main"]], ids=["reader", "writer of main"])
 def test_a_branch_that_others_have_merged_and_deleted_is_no_push(
     store: Repository, ada: Terminal, url: str, tmp_path: Path, move: list[str]
@@ -165,6 +169,7 @@ def test_a_branch_that_others_have_merged_and_deleted_is_no_push(
     assert "kept" in store.branches()
 
 
+@pytest.mark.slow
 def test_a_watcher_syncs_the_rest_and_reports_the_refusal(
     store: Repository, ada: Terminal, url: str
 ) -> None:
@@ -176,6 +181,7 @@ def test_a_watcher_syncs_the_rest_and_reports_the_refusal(
     assert "work" in store.files()
 
 
+@pytest.mark.slow
 def test_a_follower_warns_once_of_a_tag_but_fails_for_its_own_branch(
     store: Repository, url: str, tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -193,6 +199,7 @@ def test_a_follower_warns_once_of_a_tag_but_fails_for_its_own_branch(
             document.poll()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("has_the_content", [True, False])
 def test_main_waits_for_the_list_of_erasures_only_if_the_server_needs_it(
     store: Repository, url: str, tmp_path: Path, has_the_content: bool

@@ -79,6 +79,7 @@ def cut_push(here: Replica, url: str, token: str) -> None:
             sync(here, link.url, token=token)
 
 
+@pytest.mark.slow
 def test_a_cut_push_resumes_although_both_sides_get_commits(
     here: Replica, there: Replica, url: str, tmp_path: Path
 ) -> None:
@@ -111,6 +112,7 @@ def test_a_sync_that_reaches_no_server_shares_no_commit(here: Replica, there: Re
     assert offline not in here.shared.heads()
 
 
+@pytest.mark.slow
 def test_a_reader_can_store_no_part(here: Replica, there: Replica, url: str) -> None:
     reader = new_token(there, rights=READ_ONLY)
     assert [put(url, token, b"x") for token in (reader, None, "wrong")] == [403, 403, 401]
@@ -124,6 +126,7 @@ def test_a_reader_can_store_no_part(here: Replica, there: Replica, url: str) -> 
     assert parts_in(there) == []
 
 
+@pytest.mark.slow
 def test_parts_move_no_branch_that_their_token_may_not_move(
     here: Replica, there: Replica, url: str
 ) -> None:
@@ -135,6 +138,7 @@ def test_parts_move_no_branch_that_their_token_may_not_move(
     assert parts_in(there) == []
 
 
+@pytest.mark.slow
 def test_parts_belong_to_one_token_and_one_replica(there: Replica, url: str) -> None:
     ada, bob = new_token(there, "ada"), new_token(there, "bob")
     assert put(url, ada, b"secret") == 200
@@ -145,6 +149,7 @@ def test_parts_belong_to_one_token_and_one_replica(there: Replica, url: str) -> 
     assert send("GET", f"{url}uploads/1", ada).text == name
 
 
+@pytest.mark.slow
 def test_no_name_leads_to_another_file(there: Replica, url: str) -> None:
     token = new_token(there)
     assert put(url, token, b"x") == 200
@@ -155,6 +160,7 @@ def test_no_name_leads_to_another_file(there: Replica, url: str) -> None:
     assert parts_in(there) == []
 
 
+@pytest.mark.slow
 def test_the_limit_of_a_request_holds_for_its_parts(here: Replica, there: Replica) -> None:
     token = new_token(there)
     add_photos(here, 3)
@@ -177,6 +183,7 @@ def test_a_part_has_a_limit_of_its_own(there: Replica, url: str) -> None:
     assert put(url, new_token(there), bytes(MAX_PART_BYTES + 1)) == 413
 
 
+@pytest.mark.slow
 def test_only_tiny_parts_count_against_the_rate(there: Replica) -> None:
     token = new_token(there)
     with serving(there, limits=Limits(per_minute=1)) as url:
@@ -197,6 +204,7 @@ def test_any_sync_deletes_the_parts_that_are_a_week_old(
     assert parts_in(there) == [recent]
 
 
+@pytest.mark.slow
 def test_a_push_finishes_after_gc_has_deleted_its_parts(
     here: Replica, there: Replica, url: str
 ) -> None:
@@ -210,6 +218,7 @@ def test_a_push_finishes_after_gc_has_deleted_its_parts(
     assert tip(there) == tip(here)
 
 
+@pytest.mark.slow
 def test_no_part_keeps_what_its_sender_has_erased_since(
     here: Replica, there: Replica, url: str
 ) -> None:

@@ -92,6 +92,7 @@ def watching(here: Terminal, *prefix: str) -> Iterator[Watcher]:
             process.kill()
 
 
+@pytest.mark.slow
 def test_each_kind_of_edit_is_scanned_and_then_the_scans_stop(here: Terminal) -> None:
     edits = [
         "echo more >> notes/a",
@@ -111,6 +112,7 @@ def test_each_kind_of_edit_is_scanned_and_then_the_scans_stop(here: Terminal) ->
             assert watcher.counts.read_text().count("s") >= scans + 2
 
 
+@pytest.mark.slow
 def test_a_folder_that_moves_into_a_new_one_stays_watched(here: Terminal) -> None:
     with watching(here) as watcher:
         watcher.wait_until_idle()
@@ -124,6 +126,7 @@ def test_a_folder_that_moves_into_a_new_one_stays_watched(here: Terminal) -> Non
     assert "Warning" not in watcher.log.read_text()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rules", [".pyvcs/exclude", "../git/ignore"])
 def test_a_file_is_committed_when_a_rule_of_this_machine_goes(here: Terminal, rules: str) -> None:
     here.write(rules, "draft\n")
@@ -135,6 +138,7 @@ def test_a_file_is_committed_when_a_rule_of_this_machine_goes(here: Terminal, ru
         watcher.wait_for_log("Edit draft")
 
 
+@pytest.mark.slow
 def test_a_warning_ends_when_another_command_commits_the_file(here: Terminal) -> None:
     here.write("talk.key", "slides\n")
     with watching(here) as watcher:

@@ -106,6 +106,7 @@ def test_the_state_of_a_watcher_of_0_5_0_still_loads(host: Terminal) -> None:
     assert "the stick is away" in host.run("status").out
 
 
+@pytest.mark.slow
 def test_a_held_file_is_reported_in_each_round(admin: Terminal, host: Terminal) -> None:
     admin.commit("second", {"shop": "2\n", "local": "theirs\n"})
     host.write(".pyvcs/exclude", "local\n")
@@ -120,6 +121,7 @@ def test_a_held_file_is_reported_in_each_round(admin: Terminal, host: Terminal) 
     assert loaded(host) == ["2"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("options", [(), ("--pull",)])
 def test_a_rollback_is_deployed_and_reported(
     admin: Terminal, host: Terminal, options: tuple[str, ...]
@@ -135,6 +137,7 @@ def test_a_rollback_is_deployed_and_reported(
     assert loaded(host) == ["2", "1", "2"]
 
 
+@pytest.mark.slow
 def test_a_round_on_a_private_branch_says_that_it_sent_nothing(
     admin: Terminal, host: Terminal
 ) -> None:
@@ -172,6 +175,7 @@ def test_the_hint_shows_a_hotfix_without_the_key_of_the_host(host: Terminal) -> 
     assert "secret" not in shown
 
 
+@pytest.mark.slow
 def test_the_hint_drops_a_committed_hotfix(admin: Terminal, host: Terminal) -> None:
     host.commit("hotfix", {"shop": "3\n"})
     admin.commit("second", {"shop": "2\n"})
@@ -200,6 +204,7 @@ def test_renamed_files_have_not_vanished_but_deploy_needs_their_paths(host: Term
     assert "the hook deploy waits, because all or most of blog, wiki has vanished" in report
 
 
+@pytest.mark.slow
 def test_no_hint_deletes_a_key_that_a_hotfix_took_along(admin: Terminal, host: Terminal) -> None:
     host.commit("hotfix", {"shop": "3\n", "tls.key": "secret\n", "shop.old": "1\n"})
     host.run("commit", "-m", "key", "tls.key")
@@ -211,6 +216,7 @@ def test_no_hint_deletes_a_key_that_a_hotfix_took_along(admin: Terminal, host: T
     assert (host.read("shop"), host.read("tls.key")) == ("2\n", "secret\n")
 
 
+@pytest.mark.slow
 def test_no_hint_writes_markers_into_a_hotfix(admin: Terminal, host: Terminal) -> None:
     host.write("shop", "3\n")
     admin.commit("second", {"shop": "2\n"})
@@ -221,6 +227,7 @@ def test_no_hint_writes_markers_into_a_hotfix(admin: Terminal, host: Terminal) -
     assert loaded(host) == ["2"]
 
 
+@pytest.mark.slow
 def test_a_deleted_branch_is_not_reported_forever(admin: Terminal, host: Terminal) -> None:
     host.run("config", "sync.push", "false")
     admin.run("switch", "-c", "topic")
@@ -233,6 +240,7 @@ def test_a_deleted_branch_is_not_reported_forever(admin: Terminal, host: Termina
     assert once(host, "--pull") == SILENT
 
 
+@pytest.mark.slow
 def test_a_host_joins_with_a_read_only_token(admin: Terminal, newcomer: Terminal) -> None:
     newcomer.environ["PYVCS_TOKEN"] = admin.run("token", "add", "web", "--read-only").out.strip()
     newcomer.write("tls.key", "secret\n")
@@ -257,6 +265,7 @@ def test_a_host_writes_nothing_to_a_storage(
     assert set(tmp_path.glob("stick/**/*")) == before
 
 
+@pytest.mark.slow
 def test_a_host_pulls_from_a_bucket(admin: Terminal, newcomer: Terminal) -> None:
     address = moto_bucket().address()
     for machine in (admin, newcomer):
@@ -267,6 +276,7 @@ def test_a_host_pulls_from_a_bucket(admin: Terminal, newcomer: Terminal) -> None
     assert newcomer.read("shop") == "1\n"
 
 
+@pytest.mark.slow
 def test_a_host_that_joins_checks_out_no_conflict(
     admin: Terminal, host: Terminal, newcomer: Terminal
 ) -> None:
@@ -287,6 +297,7 @@ def test_a_mistyped_address_creates_nothing(
     assert host.run("remote").out.count("\n") == 1
 
 
+@pytest.mark.slow
 def test_runs_that_overlap_deploy_once(admin: Terminal, host: Terminal) -> None:
     host.run("config", "sync.push", "false")
     admin.commit("second", {"shop": "2\n"})
@@ -298,6 +309,7 @@ def test_runs_that_overlap_deploy_once(admin: Terminal, host: Terminal) -> None:
     assert loaded(host) == ["2"]
 
 
+@pytest.mark.slow
 def test_a_failing_hook_waits_longer_each_time_but_not_with_a_new_commit(host: Terminal) -> None:
     set_deploy(host, "cat ../now >> ../loaded; exit 1")
     deployer = Deployer(every=1, clock=lambda: float(host.read("../now")))
@@ -322,6 +334,7 @@ def test_the_pause_begins_when_a_slow_hook_has_failed(host: Terminal) -> None:
     assert loaded(host) == ["0"]
 
 
+@pytest.mark.slow
 def test_a_conflict_on_another_branch_is_no_problem_of_a_host_that_pulls(
     admin: Terminal, host: Terminal
 ) -> None:
@@ -334,6 +347,7 @@ def test_a_conflict_on_another_branch_is_no_problem_of_a_host_that_pulls(
     assert "conflict on topic" in mail(host)
 
 
+@pytest.mark.slow
 def test_the_hint_drops_a_hotfix_after_an_automatic_merge(admin: Terminal, host: Terminal) -> None:
     host.commit("hotfix", {"shop": "3\n"})
     commit_side_by_side(admin, ours={"shop": "2\n"}, theirs={"blog": "news\n"})
@@ -346,6 +360,7 @@ def test_the_hint_drops_a_hotfix_after_an_automatic_merge(admin: Terminal, host:
     assert loaded(host) == ["2", "4"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("has_markers", [False, True])
 def test_the_hint_drops_an_edit_with_its_conflict(
     admin: Terminal, newcomer: Terminal, has_markers: bool
@@ -359,6 +374,7 @@ def test_the_hint_drops_an_edit_with_its_conflict(
     assert newcomer.read("shop") == "1\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("winner", ["host", "admin"])
 def test_a_host_that_joins_with_a_file_that_differs_keeps_its_files_until_you_decide(
     admin: Terminal, newcomer: Terminal, winner: str
@@ -384,6 +400,7 @@ def test_a_host_that_is_rolled_back_still_reports_its_hotfix(host: Terminal) -> 
     assert "edited here, and not sent: shop" in mail(host, "--pull")
 
 
+@pytest.mark.slow
 def test_the_hint_drops_a_hotfix_of_a_deleted_file(admin: Terminal, host: Terminal) -> None:
     host.write("blog", "hotfix\n")
     admin.type_line("rm blog")
@@ -408,6 +425,7 @@ def advice(host: Terminal) -> str:
     return "".join(done.out + done.err for done in results)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["diff", "commit -m hotfix shop", "merge", "sync"])
 @pytest.mark.parametrize("changed_upstream", ["shop", "blog"])
 def test_a_host_that_pulls_is_not_told_to_merge_commit_or_send(
@@ -422,6 +440,7 @@ def test_a_host_that_pulls_is_not_told_to_merge_commit_or_send(
     assert not re.search("pyvcs (merge|commit|sync`)|and commit", said)
 
 
+@pytest.mark.slow
 def test_a_shared_conflict_is_left_to_upstream_while_a_host_only_pulls(
     admin: Terminal, host: Terminal
 ) -> None:
@@ -433,6 +452,7 @@ def test_a_shared_conflict_is_left_to_upstream_while_a_host_only_pulls(
     assert "upstream" not in advice(host)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("who", "rule"), [("offline", "/editor/"), ("held", "*.json"), ("behind", "/editor/")]
 )
@@ -463,6 +483,7 @@ def test_one_command_ends_the_conflict_of_a_file_that_should_not_sync(
     assert (host.read(state), admin.read(state)) == ("1", "2")
 
 
+@pytest.mark.slow
 def test_only_a_round_that_sends_an_ignored_file_reports_it(host: Terminal) -> None:
     host.write(".pyvcsignore", "shop\n")
     assert once(host) == SILENT
@@ -471,6 +492,7 @@ def test_only_a_round_that_sends_an_ignored_file_reports_it(host: Terminal) -> N
     assert once(host) == SILENT
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("way", ["watch", "sync", "unrelated commits"])
 @pytest.mark.parametrize(
     ("name", "recipe"),

@@ -65,6 +65,7 @@ def ask_for(replica: Replica, *oids: Oid) -> None:
         commit_request(replica, tx, oids, subject="erase junk", author=eve)
 
 
+@pytest.mark.slow
 def test_shows_what_will_go_and_asks(ann: Terminal) -> None:
     declined = ann.run("erase", "d", stdin="n\n", check=False)
     assert declined.code == 5
@@ -82,6 +83,7 @@ def test_shows_what_will_go_and_asks(ann: Terminal) -> None:
     assert "asks to erase" not in ann.run("status").err
 
 
+@pytest.mark.slow
 def test_a_request_waits_for_the_owner(ann: Terminal) -> None:
     ben = ann.at(ann.folder.parent / "ben")
     ben.run("config", "sync.follow", "true")
@@ -173,6 +175,7 @@ def test_erases_the_sides_of_closed_conflicts(tmp_path: Path) -> None:
     assert not has_secret(tmp_path)
 
 
+@pytest.mark.slow
 def test_erases_a_conflict_file_that_was_never_committed(tmp_path: Path) -> None:
     replica = new_repository(tmp_path)
     commit(replica, {"key": "old\n"})
@@ -259,6 +262,7 @@ def test_a_request_names_no_private_file(ann: Terminal) -> None:
     assert ann.run("log", "--oneline", ERASED_BRANCH).out.endswith("erase 1 version of 'd/conf'\n")
 
 
+@pytest.mark.slow
 def test_undo_brings_nothing_back_and_goes_on(ann: Terminal) -> None:
     ann.write("notes", f"an edit with {SECRET}")
     ann.write("d/conf", "my work")
@@ -275,6 +279,7 @@ def test_undo_brings_nothing_back_and_goes_on(ann: Terminal) -> None:
     ann.run("fsck")
 
 
+@pytest.mark.slow
 def test_goes_on_without_a_lost_file_and_asks_nobody_to_erase_it(tmp_path: Path) -> None:
     replica = new_repository(tmp_path / "ann")
     first = commit(replica, {"film": FILM, "other": "x"})
@@ -298,6 +303,7 @@ def test_goes_on_without_a_lost_file_and_asks_nobody_to_erase_it(tmp_path: Path)
     assert read_file(replica, first, "film") == FILM
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("options", [[], ["--push"]], ids=["both ways", "only pushing"])
 @pytest.mark.parametrize("remote", ["../ann", "../stick"])
 def test_the_sender_is_told_which_file_was_dropped(

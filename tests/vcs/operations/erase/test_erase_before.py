@@ -53,6 +53,7 @@ def test_text_and_small_tagged_and_current_versions_stay(ann: Terminal) -> None:
     ann.run("fsck")
 
 
+@pytest.mark.slow
 def test_the_advised_order_takes_no_room_on_other_machines(ann: Terminal, tmp_path: Path) -> None:
     ann.run("init", "--folder", "../stick")
     ann.run("sync", "../stick")
@@ -68,6 +69,7 @@ def test_the_advised_order_takes_no_room_on_other_machines(ann: Terminal, tmp_pa
     assert set(ben.folder.rglob("*.pack")) == packs
 
 
+@pytest.mark.slow
 def test_age_counts_from_the_replacement(ann: Terminal) -> None:
     with Replica.open(ann.folder) as replica:
         time = let_a_minute_pass(replica)
@@ -77,6 +79,7 @@ def test_age_counts_from_the_replacement(ann: Terminal) -> None:
     assert erased_films(ann) == [0, 1]
 
 
+@pytest.mark.slow
 def test_a_version_stays_whose_replacement_arrived_late(ann: Terminal, tmp_path: Path) -> None:
     ann.run("clone", ".", "../ben")
     ann.at(tmp_path / "ben").commit("offline", {"film": FILMS[3]})
@@ -87,6 +90,7 @@ def test_a_version_stays_whose_replacement_arrived_late(ann: Terminal, tmp_path:
     assert erased_films(ann) == [0, 1]
 
 
+@pytest.mark.slow
 def test_a_version_that_a_concurrent_commit_keeps_is_named(ann: Terminal, tmp_path: Path) -> None:
     ann.run("clone", ".", "../ben")
     ann.at(tmp_path / "ben").commit("offline", {"note": "1"})
@@ -99,6 +103,7 @@ def test_a_version_that_a_concurrent_commit_keeps_is_named(ann: Terminal, tmp_pa
     assert erased_films(ann) == [0, 1, 2]
 
 
+@pytest.mark.slow
 def test_a_version_that_a_fast_clock_keeps_is_named(ann: Terminal, tmp_path: Path) -> None:
     ann.run("clone", ".", "../ben")
     ann.write("../ben/note", "1")
@@ -124,6 +129,7 @@ def test_you_are_asked_and_nothing_is_banned(ann: Terminal) -> None:
     assert erased_films(ann) == []
 
 
+@pytest.mark.slow
 def test_a_backup_keeps_all_and_can_go_back(ann: Terminal, tmp_path: Path) -> None:
     ann.run("clone", ".", "../backup")
     ann.run(*ERASE)
@@ -136,6 +142,7 @@ def test_a_backup_keeps_all_and_can_go_back(ann: Terminal, tmp_path: Path) -> No
     assert (ann.folder / "film").read_bytes() == FILMS[1]
 
 
+@pytest.mark.slow
 def test_you_are_warned_of_a_ban_that_an_older_release_has_written(
     ann: Terminal, tmp_path: Path
 ) -> None:

@@ -68,6 +68,7 @@ def test_edits_elsewhere_in_the_file_stay_edits_on_top_of_what_came(tmp_path: Pa
     assert read_file(here, "main", "a") == (tmp_path / "here" / "a").read_bytes()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("edit", "theirs"),
     [
@@ -127,6 +128,7 @@ def test_an_edit_follows_a_rename(tmp_path: Path) -> None:
     assert files_in(tmp_path / "here") == {"b": f"{LINES}eight\n".encode()}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mine", ["alpha", "zulu"])
 @pytest.mark.parametrize("name", ["d.json", "d.txt"])
 def test_an_edit_in_conflict_outlasts_further_syncs(tmp_path: Path, name: str, mine: str) -> None:
@@ -177,6 +179,7 @@ _TEXTS = st.lists(st.sampled_from("abcdef"), min_size=1, max_size=6).map(
 _FILES = st.dictionaries(st.sampled_from(["x", "y", "z.json", "d/x"]), _TEXTS | st.none())
 
 
+@pytest.mark.slow
 @given(base=_FILES, edit=_FILES, theirs=_FILES)
 def test_nothing_that_was_not_committed_is_ever_lost(
     tmp_path_factory: pytest.TempPathFactory,
@@ -259,6 +262,7 @@ def test_a_file_that_is_ignored_elsewhere_stays_on_this_disk(tmp_path: Path) -> 
     assert status(here).is_clean
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("resolution", ["resolved\n", None])
 @pytest.mark.parametrize("command", ["merge later", "switch later", "cherry-pick later"])
 def test_a_moved_file_keeps_its_conflict(

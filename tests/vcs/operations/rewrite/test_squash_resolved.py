@@ -44,6 +44,7 @@ def squashed_versions(replica: Replica, name: str, first: Oid) -> list[str]:
 
 
 # Any two values meet in one row.
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "words", "resolution"),
     [
@@ -79,6 +80,7 @@ def test_commits_that_change_the_same_thing(
     assert squashed_versions(replica, name, first) == expected
 
 
+@pytest.mark.slow
 @either_side_shown
 @pytest.mark.parametrize(
     ("name", "layout"),

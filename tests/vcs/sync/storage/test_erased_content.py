@@ -50,6 +50,7 @@ def assert_has_all_but_the_secret(storage: str, tmp_path: Path) -> None:
     assert not files_with(tmp_path / "stick", SECRET.encode())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "command",
     [

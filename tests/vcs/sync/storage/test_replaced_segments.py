@@ -66,6 +66,7 @@ def work_of_sync(replica: Replica, storage: MemoryStorage) -> int:
     return sum(entry.callcount for entry in profile.getstats() if entry.code in counted)
 
 
+@pytest.mark.slow
 def test_a_sync_does_no_more_work_after_many_pushes(ada: Replica, storage: MemoryStorage) -> None:
     bob = clone_of(storage)
 

@@ -23,7 +23,6 @@ from pyvcs.sync.storage.files import StorageFiles
 from pyvcs.sync.transfer.merge_refs import heads_of
 from support.memory_storage import MemoryStorage
 from support.replication.storage_remotes import clone_of, sync_with
-from support.sample_sizes import sweep
 
 Change = tuple[str, bytes | None]
 """A file with its new content, or None if it was deleted."""
@@ -111,7 +110,8 @@ def assert_built_on_lower_levels(storage: MemoryStorage) -> None:
     assert inventory.usable() == whole
 
 
-@pytest.mark.parametrize("seed", sweep(range(2), quick=1))
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", range(2))
 def test_no_confirmed_commit_is_lost_when_writers_race_and_are_killed(seed: int) -> None:
     random.seed(seed)
     scheduler, seen = getcurrent(), Counter[str]()
@@ -179,7 +179,8 @@ class Copy:
                 self.storage.put(name, content)
 
 
-@pytest.mark.parametrize("seed", sweep(range(2), quick=1))
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", range(2))
 def test_copies_agree_when_files_come_late_truncated_or_after_their_deletion(seed: int) -> None:
     random.seed(seed)
     copies, confirmed, notes = [Copy() for _ in range(4)], set(), list[str]()

@@ -13,7 +13,6 @@ import pytest
 
 from pyvcs.merge.rules.gitignore_pattern import parse_line
 from pyvcs.worktree.ignore.rules import Ignore
-from support.sample_sizes import sample_sizes
 
 Tree = dict[bytes, bool]
 """Paths, and whether each is a folder."""
@@ -129,6 +128,7 @@ def test_pyvcsignore_has_the_last_word_in_its_folder() -> None:
     assert ignore.is_ignored(b"a/keep.log", is_dir=False)
 
 
+@pytest.mark.slow
 def test_no_line_makes_matching_slow() -> None:
     """Nothing counts the steps of a pattern. A search that is tried again for each star does not
     end within a life, so it is enough that this ends; in a process that can be given up.
@@ -224,10 +224,11 @@ def ask_git(root: Path, paths: list[bytes]) -> set[bytes]:
     return {path for line, path in lines if line and not line.startswith(b"!")}
 
 
+@pytest.mark.slow
 @pytest.mark.git
 @pytest.mark.skipif(sys.platform != "linux", reason="names that are not UTF-8 need Linux")
 @pytest.mark.parametrize("alphabet", [ORDINARY, HOSTILE], ids=["ordinary", "hostile"])
-@sample_sizes("count", quick=40, full=150)
+@pytest.mark.parametrize("count", [150])
 def test_decides_as_git_does_on_random_rules(
     alphabet: tuple[bytes, ...], tmp_path: Path, count: int
 ) -> None:

@@ -142,6 +142,7 @@ def test_an_uncovered_file_stays_out_even_if_it_is_away_during_a_commit(here: Te
     assert new_files(here) == ""
 
 
+@pytest.mark.slow
 def test_an_uncovered_file_follows_its_folder(here: Terminal) -> None:
     receive(here, "rm", "app/.gitignore")
     for old, new in (("app", "shop"), ("shop", "store")):

@@ -125,6 +125,7 @@ def test_an_edited_placeholder_is_a_new_file(terminal: Terminal) -> None:
     assert read_file(opened(terminal), "old", "conf.json") == f"{PLACEHOLDER}mine\n".encode()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("named", [OLD, NEW, "unknown"], ids=["erased", "here", "unknown"])
 def test_the_lookalike_of_a_peer_is_plain_text(
     terminal: Terminal, tmp_path: Path, named: str
@@ -312,6 +313,7 @@ def test_a_conflict_whose_base_is_erased_can_be_resolved(terminal: Terminal, com
     assert not conflicts(opened(terminal))
 
 
+@pytest.mark.slow
 def test_the_conflicts_of_an_erased_version_can_be_resolved(tmp_path: Path) -> None:
     made = Terminal.init(tmp_path / "bob")
     made.commit("base", {"a.json": '{"v": 0}'})

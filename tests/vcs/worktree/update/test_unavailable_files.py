@@ -31,7 +31,6 @@ from pyvcs.sync.clone import clone
 from pyvcs.sync.sync import sync
 from pyvcs.worktree.repeated_folders import listed_files, repeated_folders
 from support.people import ADA, commit, files_in, new_repository
-from support.sample_sizes import sweep
 from support.terminals.terminal import Terminal
 
 LONG = "ß" * 128
@@ -118,7 +117,8 @@ def few_files(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("pyvcs.objects.store.tree_files.MAX_REPEATED_PATHS", 20_000)
 
 
-@pytest.mark.parametrize(("width", "depth"), sweep([(7, 12), (2, 40), (90, 5)], quick=1))
+@pytest.mark.slow
+@pytest.mark.parametrize(("width", "depth"), [(7, 12), (2, 40), (90, 5)])
 def test_billions_of_files_in_a_small_commit_stop_nobody(
     tmp_path: Path, few_files: None, width: int, depth: int
 ) -> None:
@@ -139,6 +139,7 @@ def test_billions_of_files_in_a_small_commit_stop_nobody(
         assert len(replica.store.tree(big.oid)) == width
 
 
+@pytest.mark.slow
 def test_endless_folders_stop_nobody(tmp_path: Path) -> None:
     ada, bob = two(tmp_path)
     with_repeated_folder(ada, width=1, depth=1_500)
@@ -191,6 +192,7 @@ def test_a_large_folder_in_fifty_copies_is_checked_out(tmp_path: Path) -> None:
     assert repeated_folders(replica.store, many) == {folder}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("empty", [False, True])
 def test_commands_end_despite_billions_of_folders(
     tmp_path: Path, few_files: None, empty: bool
@@ -214,6 +216,7 @@ def test_a_merge_within_billions_of_folders_is_refused(tmp_path: Path, few_files
     assert "too many copies" in Terminal(tmp_path / "bob").run("sync", check=False).err
 
 
+@pytest.mark.slow
 def test_renames_are_found_beside_billions_of_folders(tmp_path: Path, few_files: None) -> None:
     ada, bob = two(tmp_path)
     commit(ada, {"a": None, "b": "1"})
@@ -227,6 +230,7 @@ def folder_with(objects: OverlayStore, oids: list[Oid], mode: Mode = Mode.TREE) 
     return objects.put(Tree.of(TreeEntry(b"%d" % n, mode, oid) for n, oid in enumerate(oids)))
 
 
+@pytest.mark.slow
 def test_the_copies_of_different_folders_add_up(tmp_path: Path, few_files: None) -> None:
     objects = OverlayStore(new_repository(tmp_path).store)
     leaves = [folder_with(objects, [objects.put(b"%d" % n)] * 5, Mode.FILE) for n in range(50)]
