@@ -414,3 +414,20 @@ def test_a_sync_does_not_call_markers_your_edits(tmp_path: Path, incoming: str, 
     assert "took the markers out" in done.err
     assert ("your edits" in done.out) == bool(edit)
     assert you.read("f").endswith(edit)
+
+
+def test_markers_of_another_repository_are_text(you: Terminal, tmp_path: Path) -> None:
+    writer = Terminal.init(tmp_path / "writer")
+    writer.commit("an example", {"handbook": you.read("f")})
+    assert writer.run("cat", "HEAD:handbook").out == you.read("f")
+
+
+@pytest.mark.parametrize("command", ["commit -m moved", "stash"])
+def test_a_conflict_file_in_place_of_its_file_has_markers(tmp_path: Path, command: str) -> None:
+    you = apart(tmp_path)
+    you.commit("garden", {})
+    you.run("config", "sync.conflicts", "continue")
+    sync(you)
+    [conflict_file] = you.folder.glob("f.*conflict")
+    conflict_file.replace(you.folder / "f")
+    assert "still has conflict markers" in you.run(*command.split(), check=False).err

@@ -21,7 +21,7 @@ from pyvcs.path_text import in_quotes
 from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction
 from pyvcs.worktree.conflict_notes import MarkedFile
-from pyvcs.worktree.marked_files import file_has_markers, note_marked_files, unmark
+from pyvcs.worktree.marked_files import file_has_markers, has_own_markers, note_marked_files, unmark
 
 
 def write_markers(
@@ -187,7 +187,7 @@ def shown_as_ours(files: PlannedFiles, lifted: Collection[OpenConflict]) -> list
 def _remove_markers(files: PlannedFiles, path: bytes) -> frozenset[str]:
     """Plan a file without its markers, and return the ids of the conflicts that had some."""
     content = files.read(path) or b""
-    if not has_markers(content):
+    if not has_own_markers(files.replica.worktree, path, content):
         return frozenset()
     unmarked = unmark(files.replica.store, files.replica.worktree, path, content)
     if unmarked is None:
