@@ -63,7 +63,7 @@ def taken_changes(replica: Replica, scan: WorktreeScan, *, unattended: bool = Fa
         for file in files:
             taken.pop(file, None)  # A large file may also be in a large folder.
     skip(SkipReason.DATABASE, open_database_files(worktree, taken.values()))
-    skip(SkipReason.SECRET, new_secrets(worktree, scan.cache, taken.values()))
+    skip(SkipReason.SECRET, set(new_secrets(worktree, scan.cache, taken.values())) - scan.forced)
     if others := {change.path for change in candidates}.difference(taken):
         skip(SkipReason.TIED, _tied_to(replica, candidates, others))
     for folder in _old_names_of_bare_folders(scan):
@@ -94,7 +94,7 @@ def _large(
     replica: Replica, scan: WorktreeScan, changes: list[ChangedFile], *, unattended: bool
 ) -> dict[bytes, list[bytes]]:
     """Return the `large_additions` to skip, without the files that are only renamed, or named."""
-    skipped_before, named = scan.kept.record.large, scan.kept.named
+    skipped_before, named = scan.kept.record.large - scan.forced, scan.kept.named
     is_first = scan.cache.commit is None
     if not (unattended or skipped_before) or not large_additions(changes, is_first=is_first):
         return {}

@@ -17,14 +17,23 @@ class WorktreeScan:
     """The files of the working tree, and their `changes` since the checked out commit, by path.
 
     `taken_changes` says which of them a commit takes. For `named`, see `KeptIgnored`.
+    The `forced` paths don't stop a commit. Unlike a named path, they release nothing else.
     """
 
-    def __init__(self, replica: Replica, commit: Oid | None, named: Collection[bytes] = ()) -> None:
+    def __init__(
+        self,
+        replica: Replica,
+        commit: Oid | None,
+        named: Collection[bytes] = (),
+        forced: Collection[bytes] = (),
+    ) -> None:
         self.store = replica.store
         self.worktree = replica.worktree
         self.cache = replica.stat_cache(commit)
         self.kept = KeptIgnored(self.worktree, named)
-        self.changes = {each.path: each for each in changes(self.worktree, self.cache, self.kept)}
+        self.forced = frozenset(forced)
+        changed = changes(self.worktree, self.cache, self.kept, forced)
+        self.changes = {change.path: change for change in changed}
         self.cache.save(replica.backend)
 
     def is_edited(self, path: bytes) -> bool:

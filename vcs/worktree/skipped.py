@@ -28,6 +28,15 @@ class SkipReason(Enum):
 Skipped: TypeAlias = Mapping[bytes, SkipReason]
 """The files and folders that commits skip, each with its reason."""
 
+STOPS_COMMIT = frozenset((SkipReason.SECRET, SkipReason.BARE, SkipReason.LARGE))
+"""These reasons are guesses, so a person must decide. Only the watcher commits the rest."""
+
+# Without the names, so that nobody pastes a command that publishes a private file.
+STOP_ADVICE = (
+    "list it in .gitignore, or share it with `pyvcs commit -m add PATH`,"
+    " or add --force to your commit to share all"
+)
+
 
 def skipped_warnings(skipped: Skipped) -> list[str]:
     """Return a line for each reason, with some of its paths, and what to do.
@@ -54,17 +63,17 @@ def _by_reason(skipped: Skipped) -> dict[SkipReason, list[bytes]]:
 
 
 def _summary(reason: SkipReason, paths: Sequence[bytes]) -> str:
-    return f"{some_paths(paths, _MAX_NAMES)} ({reason.value})"
+    # A real `.env` must not hide behind five test keys, since --force includes them all.
+    limit = len(paths) if reason in STOPS_COMMIT else _MAX_NAMES
+    return f"{some_paths(paths, limit)} ({reason.value})"
 
 
 def _advice(reason: SkipReason, paths: Sequence[bytes]) -> str:
     match reason:
-        case SkipReason.SECRET | SkipReason.UNCOVERED | SkipReason.BARE:
-            # Without the names, so that nobody pastes a command that publishes a private file.
+        case SkipReason.SECRET | SkipReason.BARE | SkipReason.LARGE:
+            return STOP_ADVICE
+        case SkipReason.UNCOVERED:
             return "list it in .gitignore, or share it with `pyvcs commit -m add PATH`"
-        case SkipReason.LARGE:
-            names = _arguments(paths)
-            return f"list it in .gitignore, or share it with `pyvcs commit -m add {names}`"
         case SkipReason.DELETION:
             names = _arguments(paths)
             return (

@@ -200,13 +200,13 @@ def test_a_sync_that_untracked_a_file_can_be_undone(ann: Terminal, ben: Terminal
 
 
 @pytest.mark.parametrize("kind", ["--bare", "--folder"])
-def test_a_hub_inside_the_working_tree_is_left_out_with_a_note(ann: Terminal, kind: str) -> None:
+def test_a_hub_inside_the_working_tree_stops_a_commit(ann: Terminal, kind: str) -> None:
     ann.run("init", kind, "backup/hub")
     ann.run("sync", "backup/hub")
     ann.write("backup/format", "A4\n")
     assert "backup/hub (a bare repository or" in ann.run("status").out
-    done = ann.run("commit", "-m", "paper", "backup")
-    assert "1 file added" in done.out
+    done = ann.run("commit", "-m", "paper", "backup", check=False)
+    assert done.code == 10
     assert "backup/hub (a bare repository or" in done.err
 
 
@@ -230,7 +230,8 @@ def test_a_hub_that_you_commit_by_name_is_a_folder_like_any_other(
     ann.run("init", kind, "private")
     ann.run("sync", "private")
     (ann.folder / "fixtures").rename(ann.folder / "samples")
-    assert "private (a bare repository or" in ann.run("commit", "-m", "move").err
+    assert "private (a bare repository or" in ann.run("commit", "-m", "move", check=False).err
+    ann.commit("move", {".gitignore": "private\n"})
     assert ann.run("cat", "HEAD:samples/hub/notes").out == "new\n"
 
 
@@ -261,7 +262,7 @@ def test_no_incoming_file_publishes_a_hub(ann: Terminal, ben: Terminal, incoming
     ben.run("commit", "-m", "ideas", "hub")
     ann.run("sync", check=False)
     update_worktree(Replica.open(ann.folder), hold=True)
-    ann.commit("tea", {"list": "tea\n"})
+    ann.commit("tea", {"list": "tea\n"}, check=False)
     assert "patients" not in ann.run("log", "-p").out
 
 

@@ -60,11 +60,11 @@ class Terminal:
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_bytes(content.encode() if isinstance(content, str) else content)
 
-    def commit(self, message: str, files: Mapping[str, str | bytes]) -> Done:
+    def commit(self, message: str, files: Mapping[str, str | bytes], *, check: bool = True) -> Done:
         """Write files below the folder, and commit them with all other changes."""
         for name, content in files.items():
             self.write(name, content)
-        return self.run("commit", "-m", message)
+        return self.run("commit", "-m", message, check=check)
 
     def read(self, name: str) -> str:
         """The content of a file below the folder."""

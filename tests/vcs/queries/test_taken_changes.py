@@ -13,8 +13,10 @@ from typing import NamedTuple, TypeAlias
 
 import pytest
 
+from pyvcs import Repository
+from pyvcs.errors import UnconfirmedFiles
 from pyvcs.worktree.skipped import SkipReason
-from pyvcs.worktree.unwanted_files import MAX_NEW_BYTES
+from pyvcs.worktree.unwanted_files import MANY_FILES, MAX_NEW_BYTES
 from support.terminals.terminal import Done, Terminal
 
 WATCH = "pyvcs watch --once --every 0.01"
@@ -193,12 +195,15 @@ REASONS = [
     pytest.param(a_hub_inside, SkipReason.BARE),
     pytest.param(a_folder_is_unreadable, SkipReason.UNREADABLE, marks=LINUX),
 ]
-CALLERS = [
-    commit,
-    watch,
-    stash,
-    status,
-    pytest.param(library, marks=pytest.mark.posix),
+GUESSES = (SkipReason.SECRET, SkipReason.BARE, SkipReason.LARGE)
+STOPS = [row for row in REASONS if row.values[1] in GUESSES]
+EXCEPTIONS = [row for row in REASONS if row.values[1] not in (*GUESSES, SkipReason.TIED)]
+
+STOPPING = [pytest.param(commit), pytest.param(library, marks=pytest.mark.posix)]
+NEVER_STOPPING = [
+    pytest.param(watch),
+    pytest.param(stash),
+    pytest.param(status),
 ]
 
 
@@ -206,9 +211,59 @@ def test_the_table_has_every_reason() -> None:
     assert {row.values[1] for row in REASONS} == set(SkipReason)
 
 
+@pytest.mark.parametrize(("arrange", "reason"), STOPS)
+def test_a_commit_stops_with_the_advice_of_status(
+    ann: Terminal, arrange: Callable[[Terminal], str], reason: SkipReason
+) -> None:
+    listed = f"  {arrange(ann)} ({reason.value})"
+    ann.run("tag", "before")
+    refused = ann.commit("all", {"list": "tea\n"}, check=False)
+    assert refused.code == 10
+    assert listed in refused.err
+    assert refused.err[refused.err.index("list it in") :] in ann.run("status").out
+    with Repository.open(ann.folder) as repository, pytest.raises(UnconfirmedFiles) as raised:
+        repository.commit("all")
+    assert listed in raised.value.message
+    assert not changed_since_tag(ann.type_line, "main")
+
+
+@pytest.mark.parametrize(
+    "arrange",
+    [a_sync_removes_the_rule, a_deletion_loses_its_rule, a_database_is_open, a_repository_inside],
+)
+def test_force_includes_no_exception(ann: Terminal, arrange: Callable[[Terminal], str]) -> None:
+    arrange(ann)
+    ann.run("tag", "before")
+    key = a_new_key(ann)
+    ann.run("commit", "-m", "all", "--force")
+    assert changed_since_tag(ann.type_line, "main") == {key}
+
+
 @pytest.mark.slow
-@pytest.mark.parametrize("caller", CALLERS)
-@pytest.mark.parametrize(("arrange", "reason"), REASONS)
+def test_a_large_folder_hides_nothing_from_the_stop(ann: Terminal) -> None:
+    deleted = a_deletion_loses_its_rule(ann)
+    for name in [".env", *range(MANY_FILES + 1)]:
+        ann.write(f"videos/{name}", "")
+    ann.type_line(WATCH)
+    ann.run("commit", "-m", "only one", "videos/0")
+    refused = ann.commit("all", {}, check=False)
+    assert "  videos (" in refused.err
+    assert "  videos/.env (" in refused.err
+    ann.run("commit", "-m", "all", "--force")
+    assert ann.run("cat", "main:videos/1").out == ""
+    assert ann.run("cat", f"main:{deleted}").out == "film\n"
+
+
+@pytest.mark.parametrize(
+    ("arrange", "reason", "caller"),
+    [
+        pytest.param(*row.values, *caller.values, marks=[*row.marks, *caller.marks])
+        for rows, callers in [(REASONS, NEVER_STOPPING), (EXCEPTIONS, STOPPING)]
+        for row in rows
+        for caller in callers
+    ],
+)
+@pytest.mark.slow
 def test_every_caller_skips_it_says_why_and_takes_the_rest(
     ann: Terminal,
     arrange: Callable[[Terminal], str],
@@ -234,7 +289,8 @@ def test_a_commit_takes_it_if_you_name_it_but_not_for_the_top_folder(
     ann: Terminal, arrange: Callable[[Terminal], str], reason: SkipReason
 ) -> None:
     path = arrange(ann)
-    assert reason.value in ann.run("commit", "-m", "all", ".", check=False).err
+    ann.run("commit", "-m", "all", ".", check=False)
+    assert reason.value in ann.run("status").out
     ann.run("tag", "before")
     if reason is SkipReason.LARGE:  # To store all of it would take too long.
         assert path in ann.run("diff", "--name-only", path).out
@@ -259,6 +315,6 @@ def test_no_other_way_to_a_commit_takes_a_secret(ann: Terminal, command: str) ->
     ann.commit("second", {".gitignore": "plan.txt\n"})
     ann.write("work/.env", "PASSWORD=hunter2\n")
     ann.write("work/plan.txt", "a better plan\n")
-    ann.run(*command.split(), stdin="y\n" * 9)
+    ann.run(*command.split(), stdin="y\n" * 9, check=not command.startswith("commit"))
     ann.run("commit", "-m", "the rest", check=False)
     assert "hunter2" not in ann.run("log", "-p").out + ann.run("diff", "main").out

@@ -46,9 +46,10 @@ def commit_by_name(person: Terminal, name: str, content: str) -> None:
     ],
 )
 def test_a_secret_needs_to_be_named(ann: Terminal, name: str, content: str) -> None:
-    warning = ann.commit("second", {name: content, "list": "tea\n"}).err
-    assert f"not committed: {name} (may contain passwords" in warning
-    assert name not in warning.split("`")[1]  # Nobody can paste a command that publishes it.
+    refused = ann.commit("second", {name: content, "list": "tea\n"}, check=False)
+    assert refused.code == 10
+    assert name not in refused.err.partition("hint:")[2]  # You can't paste it by mistake.
+    assert f"  {name} (may contain passwords" in refused.err
     done = ann.run("commit", "-m", "add", name)
     assert "1 file added" in done.out
     assert f"may publish passwords or private keys: {name}\n" in done.err
@@ -75,6 +76,23 @@ def test_a_key_that_powershell_has_written_is_a_secret(ann: Terminal) -> None:
     assert "deploy (may contain passwords" in ann.run("status").out
 
 
+def test_force_takes_all_secrets_below_the_paths_but_no_ignored_one(ann: Terminal) -> None:
+    keys = {f"tests/{number}.key": KEY for number in range(9)}
+    refused = ann.commit("all", {**keys, "web/.env": "PASSWORD=hunter2\n"}, check=False)
+    assert "web/.env" in refused.err
+    assert "web/.env" in ann.run("status").out
+    assert "9 files added" in ann.run("commit", "-m", "keys", "--force", "tests").out
+    ann.write(".gitignore", ".env\n")
+    ann.run("commit", "-m", "the rest", "--force")
+    assert "hunter2" not in ann.run("log", "-p").out
+
+
+def test_the_stop_also_lists_a_secret_in_a_bare_repository(ann: Terminal) -> None:
+    ann.run("init", "--bare", "hub")
+    assert "  hub/.env (" in ann.commit("all", {"hub/.env": "A=1\n"}, check=False).err
+    assert "private keys: hub/.env" in ann.run("commit", "-m", "all", "--force").err
+
+
 def test_what_no_commit_takes_is_no_change(ann: Terminal) -> None:
     ann.write(".env", "A=1\n")
     assert ann.run("status", "--porcelain").out == ann.run("diff").out == ""
@@ -83,7 +101,8 @@ def test_what_no_commit_takes_is_no_change(ann: Terminal) -> None:
 
 def test_only_an_exception_of_this_machine_allows_secrets(ann: Terminal) -> None:
     rules = {".gitignore": "!.env\n", ".pyvcs/exclude": "!/tests/**\n"}
-    ann.commit("second", {**rules, ".env": "A=1\n", "tests/keys/id_rsa": KEY})
+    ann.commit("second", {**rules, ".env": "A=1\n", "tests/keys/id_rsa": KEY}, check=False)
+    ann.run("commit", "-m", "keys", "tests")
     assert ann.run("cat", "main:tests/keys/id_rsa").out == KEY
     assert ann.run("cat", "main:.env", check=False).code != 0
 
@@ -103,7 +122,7 @@ def test_a_committed_secret_may_move_but_no_template_becomes_one(
 ) -> None:
     commit_by_name(ann, old, content)
     (ann.folder / old).unlink()
-    ann.commit("move", {new: content, "list": "tea\n"})
+    ann.commit("move", {new: content, "list": "tea\n"}, check=False)
     assert (ann.run("cat", f"main:{new}", check=False).code == 0) == is_taken
 
 
@@ -114,7 +133,7 @@ def test_an_equal_incoming_secret_does_not_publish_your_later_edits(ann: Termina
     ben.write(".env", "PASSWORD=\n")
     assert "in the way: .env" in ben.run("sync", check=False).err
     assert "you don't track would be overwritten: '.env'" in ben.run("merge", check=False).err
-    ben.commit("second", {".env": "PASSWORD=hunter2\n", "list": "tea\n"})
+    ben.commit("second", {".env": "PASSWORD=hunter2\n", "list": "tea\n"}, check=False)
     assert "hunter2" not in ben.run("log", "-p").out
 
 

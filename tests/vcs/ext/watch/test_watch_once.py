@@ -206,7 +206,8 @@ def test_renamed_files_have_not_vanished_but_deploy_needs_their_paths(host: Term
 
 @pytest.mark.slow
 def test_no_hint_deletes_a_key_that_a_hotfix_took_along(admin: Terminal, host: Terminal) -> None:
-    host.commit("hotfix", {"shop": "3\n", "tls.key": "secret\n", "shop.old": "1\n"})
+    host.commit("hotfix", {"shop": "3\n", "shop.old": "1\n"})
+    host.write("tls.key", "secret\n")
     host.run("commit", "-m", "key", "tls.key")
     admin.type_line("rm blog")
     admin.commit("second", {"shop": "2\n"})

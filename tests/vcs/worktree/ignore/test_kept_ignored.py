@@ -102,9 +102,8 @@ def test_a_rule_that_you_remove_yourself_is_gone_but_adds_no_secret(here: Termin
     here.commit("rule", {"art/.gitignore": "*\n", "news": "", "art/.env": "A=1\n"})
     here.commit("more", {"news": "1", **{f"art/{number}.png": "" for number in range(9)}})
     (here.folder / "art/.gitignore").unlink()
-    done = here.commit("no rule", {"news": "2"})
-    assert "9 files added" in done.out
-    assert "art/.env (may contain" in done.err
+    assert "art/.env (may contain" in here.commit("no rule", {"news": "2"}, check=False).err
+    assert "9 files added" in here.commit("no rule", {".pyvcs/exclude": ".env\n"}).out
 
 
 def test_an_update_keeps_out_only_what_it_uncovers(here: Terminal) -> None:
