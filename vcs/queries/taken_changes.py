@@ -15,12 +15,11 @@ from contextlib import suppress
 from typing import NamedTuple
 
 from pyvcs.merge.conflicts.names import subject_of
-from pyvcs.objects.paths import base_name, folder_of, is_selected, is_within, join, path_prefixes
+from pyvcs.objects.paths import base_name, is_selected, path_prefixes
 from pyvcs.queries.renames import uncommitted_renames
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
-from pyvcs.worktree.changes import ChangedFile, oid_if_readable
-from pyvcs.worktree.files import BARE_MARKERS
+from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.ignore.rules import IGNORE_FILES, committed_ignore
 from pyvcs.worktree.local_deletions import local_deletions
 from pyvcs.worktree.obstacles import open_database_files
@@ -66,9 +65,6 @@ def taken_changes(replica: Replica, scan: WorktreeScan, *, unattended: bool = Fa
     skip(SkipReason.SECRET, set(new_secrets(worktree, scan.cache, taken.values())) - scan.forced)
     if others := {change.path for change in candidates}.difference(taken):
         skip(SkipReason.TIED, _tied_to(replica, candidates, others))
-    for folder in _old_names_of_bare_folders(scan):
-        skipped[folder] = SkipReason.TIED
-        taken = {path: change for path, change in taken.items() if not is_within(path, folder)}
 
     with suppress(OSError):  # `status` must work on a full or read-only disk.
         kept.save()
@@ -124,22 +120,3 @@ def _tied_to(replica: Replica, changes: list[ChangedFile], skipped: set[bytes]) 
         if (subject in skipped or subject in old_names) and not is_foreign:
             conflict_files.add(change.path)
     return (old_names | conflict_files) - skipped
-
-
-def _old_names_of_bare_folders(scan: WorktreeScan) -> set[bytes]:
-    """Return the committed bare repositories that are gone, and may be skipped ones now.
-
-    One that was moved and changed counts as new. Its files are alike in all such repositories, or
-    have changed, so only a person can tell whether it is the same. Until then, its deletion waits.
-    """
-    worktree = scan.worktree
-    bare = [folder for folder, reason in worktree.skipped.items() if reason is SkipReason.BARE]
-    markers = (worktree.look(join(folder, name)) for folder in bare for name in BARE_MARKERS)
-    contents = {oid_if_readable(worktree, marker) for marker in markers if marker}
-    old_names = set()
-    for path, change in scan.changes.items():
-        is_deleted_marker = change.found is None and base_name(path) in BARE_MARKERS
-        if is_deleted_marker and change.before and change.before.oid in contents:
-            old_names.add(folder_of(path))
-    named = scan.kept.named - {b""}
-    return {folder for folder in old_names - {b""} if named.isdisjoint(path_prefixes(folder))}

@@ -235,25 +235,6 @@ def test_a_hub_that_you_commit_by_name_is_a_folder_like_any_other(
     assert ann.run("cat", "HEAD:samples/hub/notes").out == "new\n"
 
 
-@pytest.mark.parametrize("named", ["samples/hub", "fixtures/hub", "fixtures"])
-def test_a_hub_that_you_move_and_change_is_not_deleted_until_you_name_it(
-    ann: Terminal, named: str
-) -> None:
-    ann.run("init", "--bare", "fixtures/hub")
-    ann.run("commit", "-m", "a fixture", "fixtures/hub")
-    (ann.folder / "fixtures").rename(ann.folder / "samples")
-    ann.run("sync", "samples/hub")
-    done = ann.commit("tea", {"list": "tea\n"})
-    assert "fixtures/hub (the old name" in done.err
-    assert ann.run("diff", "--name-only", "HEAD~1", "HEAD").out == "list\n"
-
-    ann.run("commit", "-m", "named", named)
-    ann.commit("coffee", {"list": "coffee\n"})
-    assert ann.run("cat", "HEAD:fixtures/hub/format", check=False).code != 0
-    is_shared = ann.run("cat", "HEAD:samples/hub/format", check=False).code == 0
-    assert is_shared == (named == "samples/hub")
-
-
 @pytest.mark.parametrize("incoming", ["ideas", "format", "segments/ideas"])
 def test_no_incoming_file_publishes_a_hub(ann: Terminal, ben: Terminal, incoming: str) -> None:
     ann.run("init", "--folder", "hub")
