@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 
 from pyvcs.cli.format.text import FIX_UPSTREAM, is_host
-from pyvcs.conflicts.markers.removed_markers import edited_conflicts, keeps_old_side, last_marked
+from pyvcs.conflicts.markers.removed_markers import edited_conflicts, last_marked
 from pyvcs.conflicts.open_conflicts import command_to_resolve
 from pyvcs.conflicts.ours.our_side import our_sides
 from pyvcs.conflicts.returned_files import returned_files
@@ -23,7 +23,6 @@ _MERGE = "run `pyvcs merge` to get markers, edit until they are gone, and commit
 _EDIT = "edit the file until its markers are gone, and commit"
 _ACCEPT = "or accept what pyvcs suggests with `pyvcs resolve --suggested`"
 _COMMIT = "the markers are gone, so `pyvcs commit` resolves it"
-_CONFIRM = "only your old side is left; on a terminal, `pyvcs commit` asks whether to resolve it"
 # A watcher commits your edit before you can, and its commits resolve nothing.
 _EDIT_AND_RUN = "edit the file until it has what you want of each side, then run"
 
@@ -119,21 +118,12 @@ def next_steps(replica: Replica, conflicts: Collection[OpenConflict]) -> dict[Op
     return steps
 
 
-def stops_commit(replica: Replica, conflicts: Collection[OpenConflict]) -> bool:
-    """Return whether a commit of all changes would stop at markers, or at a stale buffer."""
-    paths = {conflict.path for conflict in conflicts}
-    if any(file_has_markers(replica.worktree, path) for path in paths):
-        return True
-    return bool(keeps_old_side(replica, edited_conflicts(replica, paths)))
-
-
 def _steps_in_editor(
     replica: Replica, conflicts: Collection[OpenConflict]
 ) -> dict[OpenConflict, str]:
     """Return what is left of "merge, edit, commit", for the conflicts that this way resolves."""
     paths = {conflict.path for conflict in conflicts}
     edited = edited_conflicts(replica, paths)
-    only_our_side = keeps_old_side(replica, edited)
     finished = {(conflict.path, conflict.hunk.id) for conflict in edited}
     marked = {
         note.path: note.conflict_ids
@@ -144,7 +134,7 @@ def _steps_in_editor(
     steps = {}
     for conflict in conflicts:
         if (conflict.path, conflict.hunk.id) in finished:
-            steps[conflict] = _CONFIRM if conflict.path in only_our_side else _COMMIT
+            steps[conflict] = _COMMIT
         elif conflict.hunk.id in marked.get(conflict.path, ()):
             steps[conflict] = _EDIT
         elif conflict.path in markable:

@@ -13,7 +13,6 @@ import pytest
 
 from pyvcs import Identity, Repository
 from support.sample_sizes import sweep
-from support.terminals.pseudo_terminal import on_a_terminal
 from support.terminals.terminal import Done, Terminal
 
 TEXT = "top\n1\n2\n3\nroom %s\n4\n5\n6\nend\n"
@@ -71,7 +70,7 @@ def you(tmp_path: Path, request: pytest.FixtureRequest) -> Terminal:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("room", [None, "garden", "both"], ids=["markers", "old buffer", "edited"])
+@pytest.mark.parametrize("room", [None, "garden", "both"], ids=["markers", "own side", "edited"])
 def test_status_advises_a_commit_only_if_it_works(you: Terminal, room: str | None) -> None:
     you.write("other", "new\n")
     if room is not None:
@@ -81,8 +80,7 @@ def test_status_advises_a_commit_only_if_it_works(you: Terminal, room: str | Non
     assert is_advised or you.run("commit", "-m", "only this", "other").code == 0
 
 
-# The last two are also the old buffers that get through, as docs/laws.md says.
-@pytest.mark.parametrize("room", sweep(["both", "cellar", "gardens"], quick=1))
+@pytest.mark.parametrize("room", sweep(["garden", "both", "cellar"], quick=2))
 @pytest.mark.parametrize("you", COMMANDS, indirect=True)
 def test_a_commit_resolves_what_you_have_edited(you: Terminal, room: str) -> None:
     done = you.commit("decide", {"f": TEXT % room})
@@ -110,9 +108,6 @@ def undo_the_resolution(you: Terminal) -> None:
 
 
 TRAPS: dict[str, Callable[[Terminal], None]] = {
-    "old buffer": lambda you: you.write("f", TEXT % "garden"),
-    "old buffer, edited elsewhere": lambda you: you.write("f", TEXT % "garden" + "cake\n"),
-    "old buffer, edited on the next line": lambda you: you.write("f", TEXT % "garden\ncake"),
     "deleted": lambda you: (you.folder / "f").unlink(),
     "emptied": lambda you: you.write("f", ""),
     "divider left": lambda you: you.write("f", TEXT % "hall\n=======\nroof"),
@@ -128,22 +123,9 @@ def test_a_conflict_stays_open_without_a_decision(you: Terminal, trap: str) -> N
     TRAPS[trap](you)
     you.write("other", "text\n")
     done = you.run("commit", "-m", "more", check=False)
-    assert done.code == (5 if trap.startswith("old buffer") else 0)
+    assert done.code == 0
     assert "resolved" not in (done.out + done.err).lower()
     assert count_open(you) == 1
-
-
-def test_without_a_terminal_an_old_buffer_takes_back_no_merged_line(tmp_path: Path) -> None:
-    you = apart(tmp_path, "a b")
-    you.at(tmp_path / "origin").commit("cake", {"a b": TEXT % "cellar" + "cake\n"})
-    you.commit("garden", {})
-    you.run("sync", "--stop-on-conflict", check=False)
-    you.run("merge", check=False)
-    you.write("a b", TEXT % "garden")
-    refused = you.run("commit", "-m", "save", check=False)
-    assert refused.code == 5
-    assert you.type_line(refused.err.split("`")[1]).code == 0
-    assert you.read("a b").endswith("cake\n")
 
 
 @pytest.mark.parametrize("room", ["garden", "cellar"])
@@ -169,7 +151,7 @@ def test_markers_that_a_command_removed_are_no_decision(tmp_path: Path, lines: l
     assert count_open(you) == 1
 
 
-@pytest.mark.parametrize("text", ['{"room": "both",,', '{"guests": 12}', '{"room": "garden"}'])
+@pytest.mark.parametrize("text", ['{"room": "both",,', '{"guests": 12}'])
 @pytest.mark.parametrize("command", sweep(COMMANDS, quick=1))
 def test_a_document_needs_a_new_value(tmp_path: Path, command: str, text: str) -> None:
     you = marked(tmp_path, command, name="f.json", form=JSON)
@@ -218,48 +200,6 @@ def test_your_edit_outlasts_another_commit_and_another_merge(you: Terminal) -> N
     assert (count_open(you), you.read("f")) == (1, TEXT % "both")
     assert " 1 file changed, 1 conflict resolved\n" in you.commit("decide", {}).out
     assert count_open(you) == 0
-
-
-@pytest.mark.slow
-@pytest.mark.posix
-def test_a_terminal_asks_if_only_your_side_is_left(you: Terminal) -> None:
-    you.write("f", TEXT % "garden")
-    code, shown = on_a_terminal(you, "commit", "-m", "mine", typed="\n")
-    assert "Did you see the other side" in shown
-    assert (code, count_open(you)) == (5, 1)
-    code, shown = on_a_terminal(you, "commit", "-m", "mine", typed="y\n")
-    assert (code, count_open(you)) == (0, 0)
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(
-    ("ours", "theirs", "saved", "left"),
-    [
-        ("a\n", "b\n", "above\na\nbelow\n", 1),
-        ("b\n", "a\n", "above\nb\nbelow\n", 1),
-        ("a\n", "b\n", "a\r\n", 1),
-        ("", "b\n", "", 1),
-        ("a\n", "", "a\nbelow\n", 1),
-        ("a\n", "b\n", "a\nb\n", 0),
-        ("b\n", "a\n", "b\na\n", 0),
-        ("", "b\n", "b\n", 0),
-        ("a\n", "", "", 0),
-    ],
-)
-def test_it_does_not_matter_which_side_the_merge_shows(
-    tmp_path: Path, ours: str, theirs: str, saved: str, left: int
-) -> None:
-    you = Terminal.init(tmp_path / "you")
-    you.commit("start", {"f": "top\nopen\nend\n"})
-    you.run("switch", "-c", "topic")
-    you.commit("theirs", {"f": f"top\n{theirs}end\n"})
-    you.run("switch", "main")
-    you.commit("ours", {"f": f"top\n{ours}end\n"})
-    you.run("merge", "topic", check=False)
-    you.write("f", f"top\n{saved}end\n")
-    you.write("other", "text\n")
-    you.run("commit", "-m", "save", check=False)
-    assert count_open(you) == left
 
 
 @pytest.mark.slow
@@ -326,14 +266,6 @@ def test_resolve_says_how_to_get_the_waiting_conflict_of_an_edit(tmp_path: Path)
     assert "`pyvcs merge`" in you.run("resolve", "f", "--theirs", check=False).err
 
 
-@pytest.mark.parametrize("you", COMMANDS, indirect=True)
-def test_without_a_terminal_you_learn_how_to_keep_your_side(you: Terminal) -> None:
-    you.write("f", TEXT % "garden")
-    assert "`pyvcs resolve f`" in you.run("commit", "-m", "mine", check=False).err
-    you.run("resolve", "f")
-    assert (count_open(you), you.read("f")) == (0, TEXT % "garden")
-
-
 @pytest.mark.slow
 @pytest.mark.parametrize("command", ["stash", "rebase"])
 def test_a_stash_does_not_reopen_what_you_have_resolved(tmp_path: Path, command: str) -> None:
@@ -391,8 +323,6 @@ def test_the_advice_names_the_next_step(tmp_path: Path, name: str, form: str) ->
     you.run("merge", check=False)
     assert all("until its markers are gone, and commit" in text for text in advice())
     you.write(name, form % "garden")
-    assert all("`pyvcs commit` asks" in text for text in advice())
-    you.write(name, form % "both")
     assert all("`pyvcs commit` resolves it" in text for text in advice())
     you.run("restore", name)
     assert all("`pyvcs commit` resolves it" not in text for text in advice())

@@ -4,7 +4,7 @@ Idea.        The operation log tells what pyvcs last did to a file. If it wrote 
              are gone, then somebody else removed them.
 Invariant.   Only conflicts that these markers showed count. If pyvcs has touched the file since
              (`restore`, `stash`, a sync, a commit of the watcher), none does.
-Not handled. An editor that never loaded the markers removes them, too. See `keeps_old_side`.
+Not handled. An editor that never loaded the markers removes them, too, as in git.
 """
 
 from __future__ import annotations
@@ -63,37 +63,6 @@ def unmarked_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenC
         for conflict in open_conflicts(replica)
         if conflict.hunk.id in shown.get(conflict.path, ())
     ]
-
-
-def keeps_old_side(replica: Replica, conflicts: Collection[OpenConflict]) -> set[bytes]:
-    """Return the files with our side in all these conflicts, as an editor's old buffer has, too.
-
-    If no side is ours, that buffer has the first side, which the file showed before its markers.
-    """
-    by_path: dict[bytes, list[OpenConflict]] = {}
-    for conflict in conflicts:
-        by_path.setdefault(conflict.path, []).append(conflict)
-    return {path for path, of_file in by_path.items() if _has_old_sides(replica, path, of_file)}
-
-
-def _has_old_sides(replica: Replica, path: bytes, conflicts: Collection[OpenConflict]) -> bool:
-    from pyvcs.conflicts.describe import describe_conflicts  # loads the merge engine
-    from pyvcs.merge.conflicts.locate_hunks import has_only_sides
-
-    old_lines = {}
-    for details in describe_conflicts(replica, conflicts):
-        hunk = details.conflict.hunk
-        old_side = details.ours or 0
-        if details.conflict.form is ConflictForm.LINES:
-            old_lines[hunk.id] = hunk.contents[old_side]
-        elif details.in_file.side != old_side:
-            return False
-    content = replica.worktree.read(path) or b""
-    return all(
-        has_only_sides(file, content, old_lines)
-        for file in conflict_files_beside(replica.worktree, path)
-        if file.form is ConflictForm.LINES
-    )
 
 
 def last_marked(replica: Replica, paths: Collection[bytes]) -> list[MarkedFile]:
