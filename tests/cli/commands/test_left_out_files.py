@@ -327,3 +327,11 @@ def test_undo_brings_back_the_conflict_that_rm_cached_ended(ann: Terminal, ben: 
     ann.run("rm", "--cached", "list")
     ann.run("undo")
     assert (files_in(ann.folder), ann.run("status").out) == before
+
+
+@pytest.mark.parametrize("file", [".hg/hgrc", ".hg", ".jj/repo", ".pyvcs/notes", ".HG/hgrc"])
+def test_a_commit_names_a_reserved_name_below_the_top(ben: Terminal, file: str) -> None:
+    name = file.partition("/")[0]
+    done = ben.commit("more", {f"lib/{file}": "", "lib/code": "", ".hg/hgrc": ""})
+    assert f"not committed: lib/{name} (" in done.err
+    assert ben.commit("ignore it", {".gitignore": name}).err == ""

@@ -65,6 +65,8 @@ class CommitImport:
     """The clocks of the commits in the unpublished pack, which the store can't read yet."""
     facts: dict[Oid, CommitFacts] = field(default_factory=dict)
     """What the commit graph needs to know about these commits."""
+    renamed: dict[bytes, bytes] = field(default_factory=dict)
+    """The name in git of each path that has another name in a new commit."""
     count: int = 0
     """The number of new commits in the packs so far."""
     published: int = 0
@@ -141,6 +143,7 @@ class CommitImport:
         parents = [self.known[parent] for parent in git.parents]
         before = self._tree_before(git, parents)
         imported = self.trees.tree(bytes.fromhex(git.tree), before=before)
+        self.renamed |= {each.path: each.name for each in imported.overrides if each.name}
         clocks = {oid: self._clock(oid) for oid in parents}
         commit = to_ours(sha, raw, imported, clocks, self._merged_parents(git), self._fits)
         oid = self.writer.put(commit)
