@@ -37,6 +37,9 @@ def note_left_out(
     """Note which of the `marks` that a command had to leave out it has seen, or has uncovered."""
     unseen = set() if words in _FULL_SCANS else to_leave_out(world, name, after)
     world.model.left_out |= dict.fromkeys(marks - unseen, name)
+    if words[0] == "undo":  # If you undo `rm --cached`, you track the file again, with its edits.
+        for path in after.private.keys() & after.committed.private.keys():
+            release(world, marks.intersection(MARK.findall(after.private[path].text)))
 
 
 @contextmanager
