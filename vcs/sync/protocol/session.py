@@ -180,9 +180,12 @@ Event: TypeAlias = Message | ReceivedBlock
 
 
 class SyncSession:
-    """One side of a session. `send` returns bytes for the transport, `receive` reads its bytes."""
+    """One side of a session. `send` returns bytes for the transport, `receive` reads its bytes.
 
-    def __init__(self, role: Role) -> None:
+    `max_bytes` limits each request or response of the other side, after decompression.
+    """
+
+    def __init__(self, role: Role, *, max_bytes: int | None = None) -> None:
         self.role = role
         self.state = State.IDLE
         self.sent_bytes = 0
@@ -192,6 +195,8 @@ class SyncSession:
         self._frames = FrameReader()
         self._pieces = bytearray()
         self._received_refs = 0
+        self._max_bytes = max_bytes
+        self._body_bytes = 0
 
     @property
     def is_our_turn(self) -> bool:
@@ -219,10 +224,16 @@ class SyncSession:
         events: list[Event] = []
         try:
             for code, body in self._frames.feed(data):
+                self._count(body)
                 events += self._received(decode_message(code, body))
         except (RemoteProtocolError, InvalidObject, UnsupportedFormat) as error:
             raise self._fail(error) from None
         return events
+
+    def _count(self, body: bytes) -> None:
+        self._body_bytes += len(body)
+        if self._max_bytes is not None and self._body_bytes > self._max_bytes:
+            raise RemoteProtocolError(f"the other side sent more than {self._max_bytes} bytes")
 
     def _received(self, message: Message) -> list[Event]:
         next_state = self._next_state(message, is_sending=False)
@@ -259,7 +270,7 @@ class SyncSession:
 
     def _enter(self, next_state: State, message: Message) -> None:
         if isinstance(message, EndOfMessage):
-            self._received_refs = 0
+            self._received_refs = self._body_bytes = 0
             if next_state is State.IDLE:
                 self.round_trips += 1
         self.state = next_state
