@@ -32,10 +32,7 @@ STOPS_COMMIT = frozenset((SkipReason.SECRET, SkipReason.BARE, SkipReason.LARGE))
 """These reasons are guesses, so a person must decide. Only the watcher commits the rest."""
 
 # Without the names, so that nobody pastes a command that publishes a private file.
-STOP_ADVICE = (
-    "list it in .gitignore, or share it with `pyvcs commit -m add PATH`,"
-    " or add --force to your commit to share all"
-)
+IGNORE_OR_NAME = "list it in .gitignore, or share it with `pyvcs commit -m add PATH`"
 
 
 def skipped_warnings(skipped: Skipped) -> list[str]:
@@ -70,10 +67,8 @@ def _summary(reason: SkipReason, paths: Sequence[bytes]) -> str:
 
 def _advice(reason: SkipReason, paths: Sequence[bytes]) -> str:
     match reason:
-        case SkipReason.SECRET | SkipReason.BARE | SkipReason.LARGE:
-            return STOP_ADVICE
-        case SkipReason.UNCOVERED:
-            return "list it in .gitignore, or share it with `pyvcs commit -m add PATH`"
+        case SkipReason.SECRET | SkipReason.BARE | SkipReason.LARGE | SkipReason.UNCOVERED:
+            return IGNORE_OR_NAME
         case SkipReason.DELETION:
             names = _arguments(paths)
             return (

@@ -220,7 +220,9 @@ def test_a_commit_stops_with_the_advice_of_status(
     refused = ann.commit("all", {"list": "tea\n"}, check=False)
     assert refused.code == 10
     assert listed in refused.err
-    assert refused.err[refused.err.index("list it in") :] in ann.run("status").out
+    status = ann.run("status").out
+    assert refused.err[refused.err.index("list it in") : refused.err.index("; --force")] in status
+    assert "--force" not in status  # It doesn't list the keys inside a large folder.
     with Repository.open(ann.folder) as repository, pytest.raises(UnconfirmedFiles) as raised:
         repository.commit("all")
     assert listed in raised.value.message
