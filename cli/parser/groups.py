@@ -11,6 +11,9 @@ import click
 _TYPED = "pyvcs.typed"
 """The key in `Context.meta` for the command that was typed, such as `pyvcs remote add`."""
 
+ALIASES = {"pull": "sync --pull", "push": "sync --push", "reflog": "op log", "remote rm": "remove"}
+"""Commands of git, and the words that replace their last one. The user's aliases come first."""
+
 
 class Group(click.Group):
     """A group whose error for an unknown command has a hint."""
@@ -27,10 +30,13 @@ class Group(click.Group):
     ) -> tuple[str | None, click.Command | None, list[str]]:
         """Return the typed command. Raises Usage if there is none of this name."""
         known = self.list_commands(ctx)
+        group = ctx.info_name if ctx.parent else None
+        if alias := ALIASES.get(f"{group} {args[0]}" if group else args[0]):
+            args = [*alias.split(), *args[1:]]
         if args[0] not in known and not ctx.resilient_parsing:
             from pyvcs.cli.parser.usage_errors import unknown_command
 
-            raise unknown_command(args[0], known, group=ctx.info_name if ctx.parent else None)
+            raise unknown_command(args[0], known, group=group)
         ctx.meta[_TYPED] = f"{ctx.command_path} {args[0]}"
         return super().resolve_command(ctx, args)
 

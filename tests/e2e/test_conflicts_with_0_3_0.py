@@ -140,7 +140,7 @@ def test_the_old_release_merges_beside_new_conflicts_and_loses_no_side(
 ) -> None:
     new = disagree(tmp_path)
     for word in WORDS:
-        new.run("sync", "--pull", f"../{word}", check=False)
+        new.run("sync", "--pull", "--no-stop-on-conflict", f"../{word}", check=False)
     before = sides(listed(new))
     [hunk] = listed(new, "lines.txt")
     old = with_release(new.at(tmp_path / "soup"), release)

@@ -88,6 +88,7 @@ def test_without_agreement_there_is_one_conflict_with_two_sides(
     ada, ben = two_people(tmp_path, name, on_main="rice")
     merge_and_take(ada, name, adas_side)
     merge_and_take(ben, name, bens_side)
+    ben.run("config", "sync.conflicts", "continue")
     assert_one_sync_converges(ada, ben)
     with Repository.open(ben.folder) as repository:
         [conflict] = repository.conflicts()

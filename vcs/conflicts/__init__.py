@@ -19,7 +19,7 @@ The other parts follow the life of a conflict, which docs/suggestions.md shows i
     decided   resolutions/   `resolve` takes its hunk out of the conflict file, which may then go
     resolved                 `commit` records that, and the commit syncs like any other
 
-Your sync sends an open conflict, unless it stops at conflicts, or your own merge is unfinished.
+stop.py also says which syncs send an open conflict.
 
 checks/ warns of merges that have no conflict, but look wrong. returned_files.py finds the conflicts
 that mean that an ignored file came back.

@@ -14,7 +14,7 @@ from typing import Self
 from urllib.parse import urlsplit
 
 from pyvcs.errors import InvalidConfig
-from pyvcs.operations.remotes import remotes
+from pyvcs.queries.remotes import remotes
 from pyvcs.replica import Replica
 from pyvcs.sync.peers import PeerStore
 

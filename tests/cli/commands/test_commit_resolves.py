@@ -144,6 +144,7 @@ def test_restore_ends_the_markers_also_if_you_left_the_shown_side(
 @pytest.mark.parametrize("lines", [["switch --detach HEAD^1", "switch main"], ["undo", "sync"]])
 def test_markers_that_a_command_removed_are_no_decision(tmp_path: Path, lines: list[str]) -> None:
     you = marked(tmp_path)
+    you.run("config", "sync.conflicts", "continue")
     for line in lines:
         you.run(*line.split(), check=False)
     assert "<<<<<<<" not in you.read("f")
@@ -181,6 +182,7 @@ def test_a_conflict_that_the_markers_did_not_show_stays_open(tmp_path: Path) -> 
 @pytest.mark.parametrize("edits_first", [False, True])
 def test_a_third_side_stays_listed(tmp_path: Path, edits_first: bool) -> None:
     you = marked(tmp_path)
+    you.run("config", "sync.conflicts", "continue")
     Terminal(tmp_path / "third").commit("roof", {"f": TEXT % "roof"})
     if edits_first:
         you.write("f", TEXT % "both")
@@ -218,6 +220,7 @@ def test_a_moved_conflict_is_not_called_resolved(tmp_path: Path) -> None:
 
 def test_a_bystander_gets_neither_markers_nor_a_hint_at_ours(tmp_path: Path) -> None:
     you = apart(tmp_path)
+    you.run("config", "sync.conflicts", "continue")
     you.commit("garden", {})
     assert "`pyvcs merge`" in sync(you).err
     third = Terminal(tmp_path / "third")
@@ -317,6 +320,7 @@ def test_the_advice_names_the_next_step(tmp_path: Path, name: str, form: str) ->
     def advice() -> list[str]:
         return [you.run(command, check=False).out for command in ("status", "conflicts")]
 
+    you.run("config", "sync.conflicts", "continue")
     you.commit("garden", {})
     sync(you)
     assert all("`pyvcs merge` to get markers" in text for text in advice())
@@ -333,11 +337,13 @@ def test_the_advice_names_the_next_step(tmp_path: Path, name: str, form: str) ->
 @pytest.mark.parametrize("edit", ["", "cake\n"])
 def test_a_sync_does_not_call_markers_your_edits(tmp_path: Path, incoming: str, edit: str) -> None:
     you = apart(tmp_path)
+    you.run("config", "sync.conflicts", "continue")
     you.commit("garden", {})
     sync(you)
     you.run("merge", check=False)
     you.write("f", you.read("f") + edit)
     third = Terminal(tmp_path / "third")
+    third.run("config", "sync.conflicts", "continue")
     third.commit("more", {"f": incoming})
     sync(third)
     done = sync(you)

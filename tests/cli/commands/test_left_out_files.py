@@ -252,6 +252,7 @@ def bring_back_an_untracked_file(ann: Terminal, ben: Terminal) -> None:
     ben.commit("ignore", {".pyvcsignore": "list\n"})
     ben.run("rm", "--cached", "list")
     ann.commit("offline", {"list": "tea\n"})
+    ann.run("config", "sync.conflicts", "continue")
     ann.run("sync", check=False)
 
 
@@ -322,6 +323,7 @@ def test_rm_cached_ends_a_conflict_and_keeps_each_copy(
 def test_undo_brings_back_the_conflict_that_rm_cached_ended(ann: Terminal, ben: Terminal) -> None:
     ben.commit("ignore", {".pyvcsignore": "list\n", "list": "soup\n"})
     ann.commit("tea", {"list": "tea\n"})
+    ann.run("config", "sync.conflicts", "continue")
     ann.run("sync", check=False)
     before = files_in(ann.folder), ann.run("status").out
     ann.run("rm", "--cached", "list")

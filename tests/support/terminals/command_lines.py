@@ -32,6 +32,7 @@ def usage_problem(words: Sequence[str]) -> str | None:
     """Why pyvcs does not take these arguments, or None. Nothing is run."""
     command: click.Command = root
     context, rest = click.Context(root, info_name="pyvcs"), list(words)
+    context.params["folder"] = "."  # where aliases are looked up
     try:
         while isinstance(command, click.Group):
             _, rest, _ = command.make_parser(context).parse_args(rest)

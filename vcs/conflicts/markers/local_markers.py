@@ -6,7 +6,6 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 
 from pyvcs.conflicts.markers.removed_markers import last_marked
-from pyvcs.conflicts.markers.unfinished_merge import record_marked
 from pyvcs.conflicts.open_conflicts import open_conflicts, still_has_markers
 from pyvcs.conflicts.ours.our_side import our_sides
 from pyvcs.conflicts.resolutions.plan_resolutions import by_conflict_file, conflict_file_of
@@ -39,7 +38,6 @@ def write_markers(
     in_these_files = open_conflicts(replica, paths=paths, with_pointers=False)
     marked = plan_markers(files, in_these_files)
     update = files.plan_update()
-    record_marked(replica, (conflict for conflict in conflicts if conflict.path in files.changes))
     tx.commit(tx.refs, "mark the conflicts in your files", update)
     for file in marked:
         ids = {conflict.hunk.id for conflict in in_these_files if conflict.path == file.path}
@@ -49,6 +47,14 @@ def write_markers(
                 " `pyvcs conflicts` does"
             )
     return [file.path for file in marked]
+
+
+def mark_our_conflicts(replica: Replica, paths: Collection[bytes]) -> None:
+    """Write markers into those of some files in which a conflict has a side of ours."""
+    with replica.transaction("sync") as tx:
+        conflicts = open_conflicts(replica, paths=paths)
+        ours = paths_to_mark(replica, conflicts)
+        write_markers(replica, tx, [each for each in conflicts if each.path in ours])
 
 
 def paths_to_mark(replica: Replica, conflicts: Collection[OpenConflict]) -> set[bytes]:

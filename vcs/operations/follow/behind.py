@@ -80,7 +80,7 @@ class Behind:
                     f"{opening}, because an update would remove their markers;"
                     " sync again after your commit"
                 )
-            case StopReason.SHARED | StopReason.UNSENT | StopReason.UNCOMMITTED:
+            case StopReason():
                 return (
                     f"{opening}; `pyvcs merge` brings the conflict into them,"
                     " and `pyvcs conflicts` only shows it"

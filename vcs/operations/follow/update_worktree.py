@@ -11,14 +11,13 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 
-from pyvcs.conflicts.markers.unfinished_merge import unfinished_paths
 from pyvcs.conflicts.open_conflicts import (
     conflicts_in_tree,
     conflicts_without_pointers,
     open_conflicts,
 )
 from pyvcs.conflicts.ours.uncommitted_side import uncommitted_origin
-from pyvcs.conflicts.stop import Stop, StopReason, stop_at_edits, stop_at_tip
+from pyvcs.conflicts.stop import Stop, StopReason, stop_at_edits, stop_at_tip, unfinished_paths
 from pyvcs.errors import ChangedWhileRead, PyvcsError
 from pyvcs.merge.canonical import MAX_HEADS
 from pyvcs.merge.conflicts.conflict import OpenConflict
@@ -184,12 +183,8 @@ def plan_follow(
     return replica.planner.plan_checkout(before, tip, merge=True, edit_origin=origin, held=held)
 
 
-def find_stop(replica: Replica, branch: str, tip: Oid, *, stop_on_conflict: bool) -> Stop | None:
-    """Return why a sync must not send a branch with this tip, or None. This changes no files."""
-    if paths := unfinished_paths(replica, branch):
-        return Stop(StopReason.UNFINISHED_MERGE, paths)
-    if not stop_on_conflict:
-        return None
+def find_stop(replica: Replica, branch: str, tip: Oid) -> Stop | None:
+    """Return why a sync that stops at conflicts must not send this tip. This changes no files."""
     if stop := stop_at_tip(replica, tip):
         return stop
     position = replica.refs.position
@@ -270,12 +265,14 @@ def _reason_to_stay(
 
 
 def _stop_at_markers(replica: Replica, update: UpdatePlan) -> Behind | None:
-    """Keep the markers of an unfinished merge. Without them, the next sync would send it."""
+    """Keep the markers of an unfinished merge, unless the tip has resolved their conflicts."""
     marked = {path for path in update.merged_paths if file_has_markers(replica.worktree, path)}
-    if not marked:
+    tip = replica.refs.current_tip
+    if not marked or tip is None:
         return None
-    paths = unfinished_paths(replica, replica.refs.position.branch or "")
-    return None if marked.isdisjoint(paths) else Behind(StopReason.UNFINISHED_MERGE, paths)
+    still_open = marked & {conflict.path for conflict in conflicts_without_pointers(replica, tip)}
+    paths = unfinished_paths(replica)
+    return None if still_open.isdisjoint(paths) else Behind(StopReason.UNFINISHED_MERGE, paths)
 
 
 def _follow_command(branch: str | None) -> LoggedCommand:

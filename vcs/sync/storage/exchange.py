@@ -118,9 +118,7 @@ def _push(
     """Push what we offer, and return the result and these refs."""
     stored = remote.stored_refs()
     ours = offered_refs(replica)
-    deferred = deferred_branches(
-        replica, ours=ours, theirs=stored, stop_on_conflict=options.stop_on_conflict
-    )
+    deferred = deferred_branches(replica, ours=ours, theirs=stored, options=options)
     sendable = sendable_refs(replica, ours=ours, theirs=stored, deferred=deferred)
     try:
         count, refs = leaving_out_lost(

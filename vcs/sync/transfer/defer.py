@@ -1,4 +1,4 @@
-"""Choose the branches that our own sync doesn't send, because of their conflicts.
+"""Choose the branches that our own sync doesn't send, such as those with conflicts.
 
 A peer that fetches from us gets them anyway: only a private branch is hidden from others.
 """
@@ -8,25 +8,58 @@ from __future__ import annotations
 from collections.abc import Collection
 from dataclasses import replace
 
-from pyvcs.conflicts.stop import Stop
+from pyvcs.conflicts.stop import Stop, StopReason, stop_at_unpublished
 from pyvcs.operations.follow.update_worktree import find_stop
-from pyvcs.refs.ref import Ref, Refs
+from pyvcs.refs.ref import ERASED_BRANCH, Ref, Refs
 from pyvcs.replica import Replica
+from pyvcs.state.config import ConflictPolicy
+from pyvcs.sync.report import SyncOptions
 from pyvcs.sync.transfer.merge_refs import wants_of, without_tag_heads
 
 
 def deferred_branches(
-    replica: Replica, *, ours: Refs, theirs: Refs, stop_on_conflict: bool
+    replica: Replica, *, ours: Refs, theirs: Refs, options: SyncOptions
 ) -> dict[str, Stop]:
     """Return the offered branches that differ from theirs, but must not be sent, and why."""
+    if not options.may_defer:
+        return {}
     deferred = {}
     for name, ref in sorted(ours.branches.items()):
-        if ref.is_deleted or ref == theirs.branch(name):
+        if name == ERASED_BRANCH or ref == theirs.branch(name):  # Stubs need their list.
             continue
-        tip = ref.tip or ref.oids[0]
-        if stop := find_stop(replica, name, tip, stop_on_conflict=stop_on_conflict):
+        if stop := _reason_to_defer(replica, name, ref, theirs, options):
             deferred[name] = stop
     return deferred
+
+
+def _reason_to_defer(
+    replica: Replica, branch: str, ref: Ref, theirs: Refs, options: SyncOptions
+) -> Stop | None:
+    if options.only_branch not in (None, branch):
+        return Stop(StopReason.NOT_NAMED, ())
+    if ref.is_deleted:
+        return None
+    tip = ref.tip or ref.oids[0]
+    unpublished = stop_at_unpublished(replica, branch, tip, theirs=theirs)
+    if unpublished and not set(unpublished.paths).isdisjoint(options.unfinished):
+        return Stop(StopReason.UNFINISHED_MERGE, options.unfinished)
+    match options.conflicts:
+        case ConflictPolicy.CONTINUE:
+            return None
+        case ConflictPolicy.STOP:
+            return find_stop(replica, branch, tip)
+        case ConflictPolicy.RESOLVE:
+            if not options.pull and _is_behind(replica, ours=ref, theirs=theirs.branch(branch)):
+                return Stop(StopReason.BEHIND, ())
+            return unpublished
+
+
+def _is_behind(replica: Replica, *, ours: Ref, theirs: Ref) -> bool:
+    """Return whether their branch has commits that ours lacks, and has not deleted."""
+    heads = theirs.heads.keys() - ours.deleted.keys()
+    if not all(map(replica.store.has, heads)):
+        return True
+    return bool(replica.shared.compare.only_in(heads, ours.oids))
 
 
 def sendable_refs(replica: Replica, *, ours: Refs, theirs: Refs, deferred: Collection[str]) -> Refs:

@@ -6,7 +6,7 @@ from contextlib import AbstractContextManager
 from shlex import quote
 
 from pyvcs.errors import InvalidConfig
-from pyvcs.operations.remotes import remotes
+from pyvcs.queries.remotes import remotes
 from pyvcs.replica import Replica
 from pyvcs.state.address_secrets import unsupported_protocol
 from pyvcs.state.remote import Http, Remote, Ssh

@@ -283,6 +283,7 @@ def test_a_host_that_joins_checks_out_no_conflict(
 ) -> None:
     admin.commit("second", {"shop": "2\n"})
     host.commit("hotfix", {"shop": "3\n"})
+    host.run("config", "sync.conflicts", "continue")
     host.run("sync", check=False)
     assert "conflict" in mail(newcomer, "--pull", "../admin")
     assert os.listdir(newcomer.folder) == [".pyvcs"]
@@ -513,6 +514,7 @@ def test_a_line_that_differs_in_a_joining_copy_is_a_conflict(
     if way == "unrelated commits":
         desk.run("commit", "-m", "mine")
     if way != "watch":
+        desk.run("config", "sync.conflicts", "continue")
         desk.run("sync", "--allow-unrelated-histories", stick, check=False)
     once(desk, stick)
     # The conflict outlasts the next merge, which has a base.

@@ -114,6 +114,7 @@ def test_a_push_that_arrives_after_the_repack_is_written_again_once(
     ann.run("sync", "--repack")
     segments = tmp_path / "stick/segments"
     shutil.copy(max((tmp_path / "copy/segments").iterdir()), segments)
+    ben.run("config", "sync.conflicts", "continue")
     ben.run("sync", "../stick", check=False)
     written = set(segments.iterdir())
     for each in (ann, ben):

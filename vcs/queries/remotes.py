@@ -1,0 +1,54 @@
+"""List the remotes in the settings, and what they had at the last sync."""
+
+from __future__ import annotations
+
+from pyvcs.errors import InvalidConfig
+from pyvcs.objects.oid import Oid
+from pyvcs.replica import Replica
+from pyvcs.state.address_secrets import has_secret
+from pyvcs.state.remote import LocalPath, Remote, parse_remote
+from pyvcs.state.remote_state import RemoteState
+
+
+def remote_urls(replica: Replica) -> dict[str, str]:
+    """Return the path or URL of each remote as the settings have it, sorted by name."""
+    urls = {}
+    for key, value in replica.config.items():
+        section, _, rest = key.partition(".")
+        name, _, field = rest.rpartition(".")
+        if section == "remote" and field == "url":
+            urls[name] = str(value)
+    return dict(sorted(urls.items()))
+
+
+def remotes(replica: Replica) -> list[Remote]:
+    """Return all remotes, sorted by name. A relative path starts at our repository."""
+    configured = []
+    for name, url in remote_urls(replica).items():
+        remote = parse_remote(url, name)
+        # Behind our folder, a mistyped URL would pass for a path, and its secret be printed.
+        is_path = isinstance(remote, LocalPath) and not has_secret(url)
+        if is_path and replica.location is not None:
+            remote = LocalPath(replica.location.resolve(url), name)
+        configured.append(remote)
+    return configured
+
+
+def remote_heads(replica: Replica, branch: str) -> list[tuple[Oid, ...]]:
+    """Return the heads of a branch at each remote that had it at the last sync."""
+    states = known_states(replica).values()
+    return [heads for state in states if (heads := state.branches.get(branch))]
+
+
+def known_states(replica: Replica) -> dict[str, RemoteState]:
+    """Return the recorded state of each remote that has one, by name."""
+    try:
+        configured = remotes(replica)
+    except InvalidConfig:  # The rest of `status` needs no settings, so it must still work.
+        return {}
+    states = {}
+    for remote in configured:
+        state = RemoteState.load(replica.backend, remote.state_key)
+        if state is not None:
+            states[remote.name] = state
+    return states
