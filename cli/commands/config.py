@@ -8,7 +8,6 @@ from typing import Literal
 import click
 
 from pyvcs.cli.exit_codes import ANSWER_IS_NO, DONE
-from pyvcs.cli.parser import git_hints
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import git_defaults
 from pyvcs.cli.session import Session
@@ -75,8 +74,6 @@ def config_command(
 
 def _get(config: Config, key: str, as_json: bool) -> int:
     """Print one setting, and return the exit code."""
-    if key.lower() in git_hints.SETTINGS:
-        _note_unused(key)
     stored = config.get(key)
     value = None if stored is None else _shown(key, stored)
     if as_json:
@@ -99,7 +96,7 @@ def _instead_of(key: str) -> str:
     for known in KNOWN_KEYS:
         if known.lower() == key.lower():
             return f"write {known}, because case matters"
-    return git_hints.SETTINGS.get(key.lower(), "`pyvcs help config` lists its settings")
+    return "`pyvcs help config` lists its settings"
 
 
 def _list(config: Config, as_json: bool) -> None:
