@@ -82,7 +82,8 @@ def check_removals(
             world.fault("silent-removal", f"{words[0]}: {unnamed[0].short()}")
         return
     note_dropped(world, before, after)
-    is_allowed = "-D" in words or (words[0] == "undo" and _undid_a_sync(done))
+    is_undo = words[0] == "undo" or "--abort" in words
+    is_allowed = "-D" in words or (is_undo and _undid_a_sync(done))
     for branch in after.refs.private - before.refs.private:  # the others keep what they got
         gone -= on_branch(world, before, branch)
     if not is_allowed and (shared := gone & model.known.get(name, set())):

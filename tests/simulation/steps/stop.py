@@ -16,6 +16,13 @@ def start_stopping(world: World, name: str) -> None:
     world.stopping.add(name)
 
 
+def start_resolving(world: World, name: str) -> None:
+    """Let a replica resolve its conflicts before it sends them. The last one never does."""
+    if name != world.names[-1]:
+        world.shell.pyvcs(name, "config", "sync.conflicts", "resolve")
+        world.resolving.add(name)
+
+
 def look_at_conflict(world: World, name: str) -> None:
     """Bring a conflict at which a sync has stopped into the files, and resolve it."""
     if world.state(name).refs.is_behind:
