@@ -99,6 +99,8 @@ def _half_deleted_tables(
         added = [part for keys in kept.keys() - old_tables.keys() for part in kept[keys].values()]
         for keys in sorted((old_tables.keys() & edited.keys()) - kept.keys()):
             old, new = old_tables[keys], edited[keys]
+            if all(_is_prefix(toml_keys, keys, parts) for parts in (old, new)):
+                continue
             has_new_part = bool(new.keys() - old.keys())
             has_edited_part = any(
                 not equal_values(old[name], new[name]) for name in old.keys() & new.keys()
@@ -108,6 +110,16 @@ def _half_deleted_tables(
             names = sorted(old.keys() | new.keys())
             if len(names) > 1 and (has_new_part or (has_edited_part and not was_renamed)):
                 yield tuple(names)
+
+
+def _is_prefix(toml_keys: TomlKeys, keys: Keys, parts: _Parts) -> bool:
+    """Return whether a table only begins the names of other tables, as `tool` does."""
+    return all(
+        len(toml_keys.split(name)) > len(keys)
+        and isinstance(part, dict)
+        and all(isinstance(value, dict) for value in part.values())
+        for name, part in parts.items()
+    )
 
 
 def _has_lost_a_part(toml_keys: TomlKeys, *, base: _Members, side: _Members) -> bool:

@@ -49,6 +49,7 @@ def test_an_unrelated_new_table_does_not_make_a_deletion_a_rename() -> None:
     "texts",
     [
         ("[s.a]\n[s.b]\n", "[s.b]\n", "[s.a]\n[s.b]\n[s.c]\n", "[s.b]\n[s.c]\n"),
+        ("[t.a]\n[b]\n", "[b]\n", "[t.a]\n[b]\n[t.c]\n", "[b]\n[t.c]\n"),
         ("[a]\nn = 1\n", "[a]\n", "[a]\nn = 1\n[a.b]\n", "[a]\n[a.b]\n"),
         ("[a]\n[a.b]\n[c]\n", "[c]\n", "[a]\n[c]\n", "[c]\n"),
         (
@@ -64,7 +65,7 @@ def test_an_unrelated_new_table_does_not_make_a_deletion_a_rename() -> None:
             "[c]\n[c.b]\nm = 1\nn = 2\n",
         ),
     ],
-    ids=["sibling", "emptied", "deleted part", "quoted dot", "renamed"],
+    ids=["sibling", "only sibling", "emptied", "deleted part", "quoted dot", "renamed"],
 )
 def test_other_changes_of_nested_tables_merge(texts: tuple[str, str, str, str]) -> None:
     *versions, expected = texts
