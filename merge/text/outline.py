@@ -4,12 +4,13 @@ Idea.        Two edits can change each other's meaning without touching: you add
              section, and I delete its heading. So match the lines of each side with those of the
              result. If a side added or moved a line, its parent there must match its parent in the
              result. Equal texts are not enough, because notes repeat their lines. If the parents
-             differ, the edits around the line become one conflict.
-Invariant.   Every other chunk stays as it is.
-Cost.        A diff of each side with the base and with the result.
+             differ, the note merges by lines alone.
+Invariant.   A clean merge by lines stands, and no conflict is larger than it is by lines.
+Cost.        A diff of each side with the base and with the result, if a conflict was resolved.
 Result.      The same chunks if ours and theirs are swapped, except that their sides swap.
-Not handled. Headings that are underlined or indented, and lists in quotes. A line that both sides
-             moved can be there twice.
+Not handled. A heading that comes or goes further above a new line, as in git. Headings that are
+             underlined or indented, and lists in quotes. A line that both sides moved can be there
+             twice.
 """
 
 from __future__ import annotations
@@ -21,7 +22,7 @@ from itertools import pairwise
 from operator import attrgetter
 from typing import NamedTuple, TypeAlias
 
-from pyvcs.merge.result import Chunk, ChunkKind
+from pyvcs.merge.result import Chunk
 from pyvcs.merge.sequence.matching import matched_runs
 from pyvcs.merge.text.line_edits import BLANKS, depth_of, has_text, without_tick
 
@@ -54,8 +55,8 @@ _Matching: TypeAlias = dict[int, int]
 
 def keep_lines_under_parents(
     chunks: Sequence[Chunk[bytes]], resolved: Sequence[Chunk[bytes]], *, edited_parent_is_same: bool
-) -> Iterator[Chunk[bytes]]:
-    """Yield the resolved chunks, but a conflict where they put a line under another parent.
+) -> Sequence[Chunk[bytes]]:
+    """Return the `resolved` chunks, or the `chunks` if a line would get another parent.
 
     `chunks` come from diff3, and `resolved` are the same ones after a finer merge of each conflict.
 
@@ -63,22 +64,17 @@ def keep_lines_under_parents(
     Otherwise it may be another one, as when `- book flight` replaces `- buy milk`. With
     `edited_parent_is_same`, it counts as the same one then, too.
     """
-    if not _has_edits_of_both(chunks):
-        yield from resolved
-        return
+    if resolved == chunks:
+        return chunks
     base = _outline(chunk.base for chunk in chunks)
     ours = _Side(base, _outline(chunk.ours for chunk in chunks))
     theirs = _Side(base, _outline(chunk.theirs for chunk in chunks))
-    misplaced: set[int] = set()
     for result in map(_outline, _results(resolved)):
         for side, other in ((ours, theirs), (theirs, ours)):
             placement = _Placement(side, other, result, edited_parent_is_same=edited_parent_is_same)
-            misplaced.update(line.chunk for line in placement.misplaced_lines())
-    for group in _independent_groups(chunks, ours=ours, theirs=theirs):
-        if misplaced.isdisjoint(range(group.start, group.stop)):
-            yield from resolved[group]
-        else:
-            yield from _as_one_conflict(chunks[group])
+            if any(placement.misplaced_lines()):
+                return chunks
+    return resolved
 
 
 def _results(chunks: Sequence[Chunk[bytes]]) -> set[tuple[tuple[bytes, ...], ...]]:
@@ -87,40 +83,6 @@ def _results(chunks: Sequence[Chunk[bytes]]) -> set[tuple[tuple[bytes, ...], ...
         tuple(chunk.ours if chunk.is_conflict else chunk.result for chunk in chunks),
         tuple(chunk.theirs if chunk.is_conflict else chunk.result for chunk in chunks),
     }
-
-
-def _independent_groups(
-    chunks: Sequence[Chunk[bytes]], *, ours: _Side, theirs: _Side
-) -> Iterator[slice]:
-    """Split the chunks after each stable one at whose end both sides have the same parents."""
-    our_ends, their_ends = ours.paths_at_chunk_ends(), theirs.paths_at_chunk_ends()
-    start = 0
-    for index, path in our_ends.items():
-        if chunks[index].kind is ChunkKind.STABLE and path == their_ends.get(index):
-            yield slice(start, index + 1)
-            start = index + 1
-    yield slice(start, len(chunks))
-
-
-def _has_edits_of_both(chunks: Sequence[Chunk[bytes]]) -> bool:
-    kinds = {chunk.kind for chunk in chunks}
-    return ChunkKind.CONFLICT in kinds or {ChunkKind.OURS, ChunkKind.THEIRS} <= kinds
-
-
-def _as_one_conflict(chunks: Sequence[Chunk[bytes]]) -> Iterator[Chunk[bytes]]:
-    """Join the chunks from the first change to the last one, unless only one side made them."""
-    changed = [index for index, chunk in enumerate(chunks) if chunk.kind is not ChunkKind.STABLE]
-    if not changed:
-        yield from chunks
-        return
-    joined = chunks[changed[0] : changed[-1] + 1]
-    yield from chunks[: changed[0]]
-    yield Chunk.unstable(
-        [line for chunk in joined for line in chunk.base],
-        [line for chunk in joined for line in chunk.ours],
-        [line for chunk in joined for line in chunk.theirs],
-    )
-    yield from chunks[changed[-1] + 1 :]
 
 
 # -- comparing parents -------------------------------------------------------------------------
@@ -142,17 +104,6 @@ class _Side:
             return True
         old_parent = self._base[self.in_base[index]].parents[0]
         return self.in_base.get(self.lines[index].parents[0]) != old_parent
-
-    def paths_at_chunk_ends(self) -> dict[int, list[Hashable]]:
-        """Return the last line of each chunk with its parents, to compare with the other side."""
-        last_lines = {line.chunk: index for index, line in enumerate(self.lines)}
-        return {
-            chunk: [
-                (self.in_base.get(index, self.lines[index].text), self.lines[index].depth)
-                for index in (last, *self.lines[last].parents[:-1])
-            ]
-            for chunk, last in last_lines.items()
-        }
 
     def _find_kept_parents(self) -> Iterator[int]:
         for index, line in enumerate(self.lines):

@@ -7,7 +7,7 @@ from itertools import combinations, count
 from typing import NamedTuple
 
 import pytest
-from hypothesis import given
+from hypothesis import assume, given
 from hypothesis import strategies as st
 
 import pyvcs.merge
@@ -96,10 +96,15 @@ def test_what_continues_a_part_comes_before_a_new_part(
         pytest.param(("## A/a/b/", "### A/a/b/", "## A/a/b/### B/"), id="lowered heading"),
     ],
 )
-def test_a_line_that_would_get_another_parent_is_a_conflict(
+def test_a_note_merges_by_lines_if_a_line_would_get_another_parent(
     driver: Driver, notes: tuple[str, str, str]
 ) -> None:
-    assert merge_note(*notes, driver=driver) is None
+    assert merge_note(*notes, driver=driver) == merge_note(*notes, driver="text")
+    # These ends conflict by lines, so only the check of parents can stop the merge.
+    ends = "# End/y/z/", "# End/Y/z/", "# End/y/Z/"
+    assert merge_note(*ends, driver=driver) == "# End/Y/Z/"
+    longer = (note + end for note, end in zip(notes, ends, strict=True))
+    assert merge_note(*longer, driver=driver) is None
 
 
 @both_drivers
@@ -158,21 +163,33 @@ def test_any_notes_merge_alike_whichever_side_is_ours(
     merge_note(*("/".join(note) for note in notes), driver=driver)  # It compares both ways.
 
 
+@both_drivers
+@given(base=any_note, ours=any_note, theirs=any_note)
+def test_a_clean_merge_by_lines_stands(
+    driver: Driver, base: list[str], ours: list[str], theirs: list[str]
+) -> None:
+    versions = [*base, "middle", *base], [*ours, "middle", *base], [*base, "middle", *theirs]
+    notes = ["/".join(lines) + "/" for lines in versions]
+    by_lines = merge_note(*notes, driver="text")
+    assume(by_lines is not None)
+    assert merge_note(*notes, driver=driver) == by_lines
+
+
 def test_only_words_take_a_changed_item_without_sub_items_for_the_same_one() -> None:
     notes = "- buy milk/", "- book flight/", "- buy milk/  - low fat/"
     assert merge_note(*notes) is None
     assert merge_note(*notes, driver="words") == "- book flight/  - low fat/"
 
 
-def test_the_conflict_reaches_from_the_heading_to_the_line_and_no_further() -> None:
+def test_a_conflict_about_a_heading_is_no_larger_than_by_lines() -> None:
     base, ours, theirs = (
         note.replace("/", "\n").encode()
-        for note in ("a/b/# B/c/# C/d/", "x/b/c/# C/d/", "a/b/# B/c/new/# C/y/")
+        for note in ("a/b/# B/c/# C/d/", "x/b/c/# C/d/", "a/b/# B/new/c/# C/y/")
     )
     rules = FileRules(driver="sentences")
     merged = merge_file("a.md", base=base, ours=ours, theirs=theirs, rules=rules)
     assert text_with_side(merged, "ours") == b"x\nb\nc\n# C\ny\n"
-    assert text_with_side(merged, "theirs") == b"x\nb\n# B\nc\nnew\n# C\ny\n"
+    assert text_with_side(merged, "theirs") == b"x\nb\n# B\nnew\nc\n# C\ny\n"
 
 
 def test_the_merge_that_misplaces_a_line_is_not_suggested() -> None:
@@ -202,7 +219,7 @@ def test_a_stored_conflict_gets_no_suggestion_that_misplaces_a_line() -> None:
     repository = pyvcs.Repository.in_memory()
     rules = b'version = 1\n[[file]]\npath = "*.md"\ndriver = "sentences"\n'
     start = repository.save({".pyvcs.toml": rules, "a.md": b"# A\na\nb\none two three\nc\n"}, "a")
-    for side in (b"# A\na\n# B\nb\n1 two three\nc\n", b"# A\na\nb\none two 3\nc\nnew\n"):
+    for side in (b"# A\na\nb\n# B\n1 two three\nc\n", b"# A\na\nb\none two 3\nnew\nc\n"):
         repository.save({"a.md": side}, "edit", onto=start)
     [conflict] = repository.conflicts()
     assert pyvcs.merge.suggest(conflict) is None
@@ -276,7 +293,9 @@ def test_a_new_line_is_under_the_parents_that_its_writer_gave_it(
         for line in new_lines(data, numbers, max_size=8)
     ]
     ours, theirs = edited(data, base, numbers), edited(data, base, numbers)
-    notes = ("".join(f"{line.text}/" for line in lines) for lines in (base, ours, theirs))
+    notes = ["".join(f"{line.text}/" for line in lines) for lines in (base, ours, theirs)]
+    if merge_note(*notes, driver="text") is not None:
+        return
     merged = merge_note(*notes, driver=driver)
     if merged is None or is_ambiguous(base, ours) or is_ambiguous(base, theirs):
         return
