@@ -15,6 +15,7 @@ from __future__ import annotations
 import re
 from bisect import bisect_left
 from collections.abc import Iterator
+from itertools import pairwise
 
 from pyvcs.merge.text.line_edits import (
     BLANKS,
@@ -67,7 +68,29 @@ def _merge_note(base: str, ours: str, theirs: str) -> str | None:
     merged = merge_line_edits(base=base, ours=ours, theirs=theirs, resolve=_merge_overlap)
     if merged is None or repeats(_tasks_and_keys, merged, ours=ours, theirs=theirs):
         return None
+    if any(_joins_new_paragraph(merged, base=base, side=side) for side in (ours, theirs)):
+        return None
     return merged
+
+
+def _joins_new_paragraph(merged: str, *, base: str, side: str) -> bool:
+    """Return whether a side began a paragraph below a blank line that the other side removed."""
+    old, new, result = map(_bare_lines, (base, side, merged))
+    if "" not in old:
+        return False
+    # We can't see the line above the conflict. Take it for text if a blank line followed it.
+    if old[0]:
+        result.insert(0, "")
+    new_starts = _paragraph_starts(new).difference(old)
+    return not new_starts.intersection(result) <= _paragraph_starts(result)
+
+
+def _paragraph_starts(lines: list[str]) -> set[str]:
+    return {line for above, line in pairwise(lines) if line and not above}
+
+
+def _bare_lines(text: str) -> list[str]:
+    return [without_tick(line).strip(BLANKS) for line in LINE.findall(text)]
 
 
 def _tasks_and_keys(text: str) -> Iterator[str]:
@@ -102,8 +125,7 @@ def _join_new_lines(ours: str, theirs: str) -> str | None:
 
 def _comparable_lines(text: str) -> list[str]:
     """Return sorted lines without ticks. Each ends with a blank, so `tea` doesn't begin `team`."""
-    lines = (without_tick(line).strip(BLANKS) for line in LINE.findall(text))
-    return sorted(f"{line} " for line in lines if line)
+    return sorted(f"{line} " for line in _bare_lines(text) if line)
 
 
 def _continues(sorted_lines: list[str], beginnings: list[str]) -> bool:

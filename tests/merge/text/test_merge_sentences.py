@@ -70,6 +70,17 @@ def test_two_versions_of_a_new_line_conflict(base: str, ours: str, theirs: str) 
     assert merge_note(base, f"# Monday/{ours}/", f"# Monday/{theirs}/") is None
 
 
+@pytest.mark.parametrize("newline", ["\n", "\r\n"])
+@pytest.mark.parametrize("ours", ["- tent/- stove/# Route/", "- tent/# Route/"])
+def test_a_new_paragraph_never_loses_its_blank_line(ours: str, newline: str) -> None:
+    theirs = "- tent//Pack early.//# Route/"
+    assert merge_note("- tent//# Route/", ours, theirs, newline=newline) is None
+
+
+def test_a_new_paragraph_may_follow_a_deleted_one() -> None:
+    assert merge_note("A//B//C/", "A//C/", "A//B//New//C/") == "A//New//C/"
+
+
 def test_entries_that_share_a_line_are_not_mixed() -> None:
     assert merge_note("Log/", "Log/# Mon/- gym/- read/", "Log/# Tue/- gym/- cook/") is None
 
