@@ -17,6 +17,7 @@ from bisect import bisect_left
 from collections.abc import Iterator
 from itertools import pairwise
 
+from pyvcs.merge.text.conflict_markers import Text
 from pyvcs.merge.text.line_edits import (
     BLANKS,
     CHECKBOX,
@@ -41,6 +42,7 @@ _SENTENCE_BREAK = re.compile(
     """,
     re.ASCII,
 )
+_FRONT_MATTER = re.compile(rb"(?:\xef\xbb\xbf)?(?:---|\+\+\+)\r?\n")
 _KEY = re.compile(
     r"""
     \| [^|]++ (?=\|)                  # the first cell of a row
@@ -106,6 +108,38 @@ def _tasks_and_keys(text: str) -> Iterator[str]:
 def _merge_overlap(base: str, ours: str, theirs: str) -> str | None:
     """Merge lines that both sides changed, or that they added at one position."""
     return _merge_sentences(base, ours, theirs) if base else _join_new_lines(ours, theirs)
+
+
+# -- the whole note ----------------------------------------------------------------------------
+
+
+def must_merge_by_lines(merged: Text, *, base: bytes, ours: bytes, theirs: bytes) -> bool:
+    """Return whether a merge by sentences mixes unrelated notes, or displaces new front matter.
+
+    This takes whole notes, because a few lines often look rewritten when their note is not.
+    """
+    return _is_rewritten(base=base, ours=ours, theirs=theirs) or any(
+        _displaces_front_matter(merged, base=base, side=side) for side in (ours, theirs)
+    )
+
+
+def _is_rewritten(*, base: bytes, ours: bytes, theirs: bytes) -> bool:
+    """Return whether a side has only sentences of its own, like a new note under an old name."""
+    in_base, in_ours, in_theirs = map(_unticked_sentences, (base, ours, theirs))
+    if not (in_base and in_ours and in_theirs):
+        return False
+    return in_ours.isdisjoint(in_base | in_theirs) or in_theirs.isdisjoint(in_base | in_ours)
+
+
+def _unticked_sentences(note: bytes) -> set[str]:
+    return set(map(without_tick, _bare_sentences(note.decode(errors="surrogateescape"))))
+
+
+def _displaces_front_matter(merged: Text, *, base: bytes, side: bytes) -> bool:
+    """Return whether a side added front matter, and the merged note begins with other lines."""
+    if _FRONT_MATTER.match(base) or not _FRONT_MATTER.match(side):
+        return False
+    return isinstance(merged[0], bytes) and not _FRONT_MATTER.match(merged[0])
 
 
 # -- new lines ---------------------------------------------------------------------------------

@@ -19,7 +19,7 @@ from support.file_merges import merge_note
         ("晴れ。寒い。", "雨。寒い。", "晴れ。暑い。", "雨。暑い。"),
         ("Tea.", "Tea. Pie.", "Tea. Jam.", "Tea. Jam. Pie."),
         ("Tea.", "Pie. Tea.", "Jam. Tea.", "Jam. Pie. Tea."),
-        ("a: 1", "a: 2/b: 1", "a: 1/c: 1", "a: 2/b: 1/c: 1"),
+        ("Log/a: 1", "Log/a: 2/b: 1", "Log/a: 1/c: 1", "Log/a: 2/b: 1/c: 1"),
         ("Ann: a/Ann: b", "Ann: c/Ann: b", "Ann: a/Ann: d", "Ann: c/Ann: d"),
         ("Log", "Log/9:30 tea", "Log/9:45 pie", "Log/9:30 tea/9:45 pie"),
         ("Log", "Log/# May/tea", "Log/# May/team", "Log/# May/tea/team"),
@@ -81,6 +81,26 @@ def test_a_new_paragraph_may_follow_a_deleted_one() -> None:
     assert merge_note("A//B//C/", "A//C/", "A//B//New//C/") == "A//New//C/"
 
 
+@pytest.mark.parametrize("theirs", ["Soup//leeks/cream/", "Serves 4/Soup//leeks/"])
+@pytest.mark.parametrize("ours", ["Letter/Dear all/", "Letter//Dear all/"])
+def test_a_new_line_does_not_enter_a_rewritten_note(ours: str, theirs: str) -> None:
+    assert merge_note("Soup//leeks/", ours, theirs) is None
+
+
+def test_a_note_that_keeps_a_sentence_is_not_rewritten() -> None:
+    assert merge_note("Tea. Pie./", "Tea. Jam./", "Tea. Pie./Eggs/") == "Tea. Jam./Eggs/"
+
+
+@pytest.mark.parametrize("newline", ["\n", "\r\n"])
+@pytest.mark.parametrize("base", ["", "- tea/"])
+def test_no_line_goes_above_new_front_matter(base: str, newline: str) -> None:
+    assert merge_note(base, f"---/due: May/---/{base}", f"- jam/{base}", newline=newline) is None
+
+
+def test_new_front_matter_merges_with_an_edit_of_the_first_line() -> None:
+    assert merge_note("a/b/", "---/n: 1/---/a/b/", "A/b/") == "---/n: 1/---/A/b/"
+
+
 def test_entries_that_share_a_line_are_not_mixed() -> None:
     assert merge_note("Log/", "Log/# Mon/- gym/- read/", "Log/# Tue/- gym/- cook/") is None
 
@@ -102,7 +122,8 @@ def test_a_tick_with_a_remark_does_not_reach_another_task() -> None:
 def test_a_new_task_fits_between_changed_ones(
     driver: Driver, ours: str, theirs: str, expected: str
 ) -> None:
-    assert merge_note("[ ] a/[ ] b/", ours, theirs, driver=driver) == expected
+    notes = (f"Tasks/{tasks}" for tasks in ("[ ] a/[ ] b/", ours, theirs))
+    assert merge_note(*notes, driver=driver) == f"Tasks/{expected}"
 
 
 EDITS = ("- [ ] task {0}/", "- [x] task {0}/", "", "- [ ] task {0}/- [ ] new {0}/")
