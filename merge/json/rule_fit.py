@@ -55,7 +55,8 @@ def wrong_type(rule: ValueRule, versions: Sequence[Json]) -> str:
         # A program's function decides for itself, and expects only calls for real changes.
         if rule.merger and rule.name != "function" and rule.merger(value, value, value) is ABSENT:
             return f"it is not a valid value for {rule.name!r}"
-        if (rule.ordered or rule.together) and not isinstance(value, dict):
+        needs_object = rule.together or (rule.ordered and not isinstance(value, list))
+        if needs_object and not isinstance(value, dict):
             return "it is not an object"
         if not isinstance(value, list):
             if is_for_lists or not rule.has_positions:

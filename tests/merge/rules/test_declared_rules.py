@@ -35,7 +35,6 @@ RECORDS = [{"id": 1, "team": "x", "user": "Ann", "a": 10}, {"id": 2, "team": "x"
         (OBJECT, {"together": ["a", "typo"]}),
         (RECORDS, {"content": "typo"}),
         (RECORDS, {"order": "sorted", "sort-by": "typo"}),
-        (RECORDS, {"ordered": True}),
         ("50", "counter"),
     ],
 )
