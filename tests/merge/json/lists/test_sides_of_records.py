@@ -45,6 +45,13 @@ def test_records_with_a_declared_identity_are_never_renamed() -> None:
 
 
 @pytest.mark.slow
+def test_a_small_record_is_recognised_beside_a_deleted_one() -> None:
+    tea, milk = {"item": "tea", "n": 5}, {"item": "milk", "n": 1}
+    merged = merge_json(base=[tea, milk], ours=[milk | {"n": 2}], theirs=[tea, milk | {"n": 3}])
+    assert merged.take("ours") == [milk | {"n": 2}]
+    assert merged.take("theirs") == [milk | {"n": 3}]
+
+
 @pytest.mark.xfail(raises=AssertionError, strict=True, reason="too little of it is left to match")
 def test_a_small_record_without_an_identity_is_there_once() -> None:
     milk = {"text": "milk", "done": False}
