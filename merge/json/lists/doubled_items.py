@@ -50,8 +50,11 @@ def report_doubled(merge: ValueMerge, *, base: Json, ours: Json, theirs: Json) -
     by_ours = _by_name(merge, merge.changes.changed_by_ours)
     by_theirs = _by_name(merge, merge.changes.changed_by_theirs)
 
-    moved = [name for name in removed if name in by_ours or name in by_theirs]
-    added_by_both = (by_ours.keys() & by_theirs.keys()) - removed.keys()
+    # Rows share values by chance, so a cell only counts as moved if the result has it twice.
+    in_both = by_ours.keys() & by_theirs.keys()
+    arrived = {name for name, part in (by_ours | by_theirs).items() if not _is_cell(part)}
+    moved = [name for name in removed if name in in_both or name in arrived]
+    added_by_both = in_both - removed.keys()
     clashing_ids = _next_free_ids(added_by_both, versions, merge.keys)
     if not moved and not clashing_ids:
         return False
@@ -171,6 +174,10 @@ def _name_of(path: Path, value: Json, keys: ValueKeys) -> Hashable:
         return None
     identity = identity_of(value, keys) if is_list_item(path) else None
     return identity or keys.of(value)
+
+
+def _is_cell(part: ValueAt) -> bool:
+    return is_list_item(part.path[:-1]) and not isinstance(part.value, (dict, list))
 
 
 def _is_identity(name: Hashable) -> bool:

@@ -76,7 +76,6 @@ def test_a_side_keeps_a_new_record_if_a_value_went_to_another_name() -> None:
     assert merged.take("ours") == settings(WORKERS=2, THREADS=4, PORT=80)
 
 
-@pytest.mark.xfail(raises=AssertionError, strict=True, reason="the cell looks like a moved id")
 def test_a_row_keeps_a_cell_that_a_deleted_row_had_too() -> None:
     merged = merge_json(
         base=[[1, 2], [3, 4], [5, 6]], ours=[[3, 4], [5, 2]], theirs=[[3, 4], [5, 6], [7, 8]]
