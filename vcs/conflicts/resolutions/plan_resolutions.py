@@ -10,6 +10,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple, TypeAlias
 
+from pyvcs.conflicts.file_rules import rules_of_file
 from pyvcs.conflicts.ours.our_side import keys_of_our_sides, side_keys
 from pyvcs.conflicts.resolutions.planned_files import PlannedFiles
 from pyvcs.errors import Refused
@@ -20,6 +21,7 @@ from pyvcs.merge.conflicts.names import ConflictName, aside_path, parse_conflict
 from pyvcs.merge.conflicts.origins import last_change, stored_commit
 from pyvcs.merge.conflicts.take_sides import take_sides
 from pyvcs.merge.conflicts.value_hunks import decode_value, encode_value
+from pyvcs.merge.driver import is_valid_result
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.text.lines import LF, end_lines, line_ending
 from pyvcs.objects.clock import Clock
@@ -114,17 +116,23 @@ def missing_sides(
 
 
 def plan_resolutions(
-    files: PlannedFiles, chosen: Resolutions, *, overwrite: bool = False
+    files: PlannedFiles, chosen: Resolutions, *, overwrite: bool = False, validate: bool = True
 ) -> set[OpenConflict]:
     """Plan the resolutions in `files`, close their hunks, and return the resolved conflicts.
 
     The others stay open, because their file is gone or has changed there. With `overwrite`, values
-    of documents are set without a merge. Raises Refused for a conflict in an ignored file.
+    of documents are set without a merge. Raises Refused for a conflict in an ignored file, and
+    with `validate`, for lines that would make a valid document invalid.
     """
     resolved = {conflict for conflict, content in chosen.items() if content is None}
     sides = {conflict: content for conflict, content in chosen.items() if content is not None}
     for group in by_conflict_file(files.replica, sides):
+        path = group[0].path
+        is_checked = validate and group[0].form is ConflictForm.LINES
+        before = files.read(path) if is_checked else None
         resolved.update(_plan_group(files, group, sides, overwrite=overwrite))
+        if before is not None:
+            _check_stays_valid(files, path, before=before)
     about_paths = {
         conflict: content
         for conflict, content in chosen.items()
@@ -222,6 +230,16 @@ def _take_sides(
         return False
     files.write(path, result)
     return True
+
+
+def _check_stays_valid(files: PlannedFiles, path: bytes, *, before: bytes) -> None:
+    """Refuse lines that break a document, such as a key that it now has in another place."""
+    rules = rules_of_file(files.replica, files.commit, path)
+    if not is_valid_result(path, rules, files.read(path) or b"", ours=before, theirs=before):
+        raise Refused(
+            f"this resolution would make {in_quotes(path)} invalid",
+            hint="write the file yourself, then run `pyvcs resolve` without a side",
+        )
 
 
 def _versions_with(replica: Replica, chosen: Mapping[OpenConflict, bytes]) -> Iterator[bytes]:
