@@ -21,6 +21,9 @@ MAX_NAME_BYTES = 4096
 MAX_DEPTH = 256
 """Limit for nested folders. Projects use about 20. This makes recursive walks safe."""
 
+MAX_FOLDER_BYTES = 4096
+"""Limit for the path of a folder, as on Linux. A tiny tree could have gigabytes of paths."""
+
 # Unicode's Default_Ignorable_Code_Point: HFS+ and the case-insensitive folders of ext4 ignore some
 # or all of these characters, so there, `.py\u200cvcs` is the same name as `.pyvcs`.
 _IGNORED = re.compile(
@@ -170,18 +173,21 @@ def check_path(path: bytes) -> None:
 
 
 def is_too_deep(path: bytes) -> bool:
-    """Return whether the folder at `path` is nested deeper than MAX_DEPTH.
+    """Return whether the folder at `path` exceeds MAX_DEPTH or MAX_FOLDER_BYTES.
 
     Nobody can commit such a folder, but a faulty or hostile replica may send one. Readers skip it,
     so that everybody can still merge, and check out the rest.
     """
-    return path.count(b"/") >= MAX_DEPTH
+    return path.count(b"/") >= MAX_DEPTH or path.rfind(b"/") > MAX_FOLDER_BYTES
 
 
 def check_depth(path: bytes) -> None:
-    """Raise InvalidObject if the folder at `path` is nested deeper than MAX_DEPTH."""
+    """Raise InvalidObject if the folder at `path` exceeds MAX_DEPTH or MAX_FOLDER_BYTES."""
     if is_too_deep(path):
-        raise InvalidObject(f"{display(path[:60])} is nested more than {MAX_DEPTH} folders deep")
+        raise InvalidObject(
+            f"{display(path[:60])} is nested more than {MAX_DEPTH} folders deep,"
+            f" or the path of its folder has more than {MAX_FOLDER_BYTES} bytes"
+        )
 
 
 def display(path: bytes) -> str:
