@@ -79,7 +79,7 @@ def _faults_against_last_word(work: Sequence[Step], merged: View) -> Iterator[st
     )
     if len(latest) > 1 and not is_settled:
         return
-    is_offered = bool(merged.conflict_files) and wanted <= merged.held
+    is_offered = bool(merged.conflict_files) and wanted <= merged.held | merged.in_reviews
     if merged.shown != wanted and not is_offered:
         yield "undone"
     elif merged.sides and is_settled:

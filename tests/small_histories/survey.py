@@ -8,6 +8,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from random import Random
 
+from small_histories import bystanders
 from small_histories.dense import dense_history
 from small_histories.every_history import every_history
 from small_histories.faults import KINDS
@@ -45,8 +46,8 @@ def parse_options(words: Sequence[str]) -> argparse.Namespace:
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
     add = parser.add_argument
-    modes = "every small history; random syncs; or random work on the same open conflict"
-    add("mode", choices=["all", "machines", "dense"], help=modes)
+    modes = "every small history; random syncs; work on one conflict; or merges one by one"
+    add("mode", choices=["all", "machines", "dense", "bystanders"], help=modes)
     add("size", type=int, help="all: the most commits after the root; else the number of runs")
     add("--shapes", type=_shapes, default=list(NARROW_SHAPES), help=f"some of {','.join(SHAPES)}")
     add("--core", action="store_true", help="leave out earlier values and most deletions")
@@ -69,6 +70,8 @@ def survey(options: argparse.Namespace) -> Iterator[Row]:
             yield from _rows_by_size(shape, options)
         elif options.mode == "dense":
             yield _dense_row(shape, options)
+        elif options.mode == "bystanders":
+            yield _bystander_row(shape, options)
         else:
             yield from (_row_of_network(shape, network, options) for network in options.ways)
 
@@ -95,6 +98,15 @@ def _dense_row(shape: str, options: argparse.Namespace) -> Row:
     for seed in range(options.seed, options.seed + options.size):
         world = _random_world(shape, seed, options)
         row.add_history(*dense_history(world, Random(f"{shape}{seed}"), commits=options.commits))
+    return row
+
+
+def _bystander_row(shape: str, options: argparse.Namespace) -> Row:
+    row = Row(shape, bystanders.COMMITS)
+    for seed in range(options.seed, options.seed + options.size):
+        world = _random_world(shape, seed, options)
+        for verdict in bystanders.bystander_histories(world, Random(seed)):
+            row.add_history(verdict)
     return row
 
 

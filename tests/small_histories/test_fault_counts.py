@@ -62,6 +62,12 @@ def test_a_few_dense_histories_lose_nothing() -> None:
     checked_rows(f"dense 3 --seed {SEED} --shapes line,records,jsonfile,outline", forbidden=NEVER)
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("shape", ["prose", "essay", "nested"])
+def test_a_bystander_undoes_no_resolution(shape: str) -> None:
+    checked_rows(f"bystanders 150 --seed {SEED} --shapes {shape}", forbidden=NEVER)
+
+
 @exhaustive
 @pytest.mark.slow
 def test_five_commits_lose_nothing_and_rarely_overrule_a_resolution() -> None:

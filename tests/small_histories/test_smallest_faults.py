@@ -1,7 +1,7 @@
 """The smallest history for each grave fault, and the proof that the model would notice it.
 
-An earlier engine failed the stories with five commits. We know no small history in which an engine
-had the faults `lost` or `undone`, so their stories only show what those mean.
+An earlier engine failed the stories with five commits. The stories for `lost` and `undone` only
+show what those mean; `bystanders.py` has the histories in which an engine undid a resolution.
 """
 
 from __future__ import annotations
