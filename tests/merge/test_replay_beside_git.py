@@ -1,0 +1,41 @@
+"""`make replay` judges the merges of a git repository."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from support.generators.git_histories import GitHistory
+from support.replay import replay
+
+FILES = {
+    "a.toml": (b"a=1\nb=1\n", b"a=2\nb=1\n", b"a=1\nb=2\n", b"a = 2\nb = 2\n"),
+    "a.yml": (b"a: 1\n\nb: 1\n", b"a: 2\n\nb: 1\n", b"a: 1\n\nb: 2\n", b"edited: true\n"),
+    "a.json": (b"[\n1,\n2,\n3]", b"[7,\n1,\n2,\n3]", b"[\n1,\n2,\n3,7]", b"[]"),
+    "my notes/a.md": (b"a\nb\n", b"A\nb\n", b"a\nB\n", b"edited\n"),
+}
+"""Base, ours, theirs, and what people committed."""
+
+
+@pytest.mark.git
+@pytest.mark.slow
+def test_each_file_gets_its_verdict(tmp_path: Path) -> None:
+    base, ours, theirs, committed = (
+        {path: versions[index] for path, versions in FILES.items()} for index in range(4)
+    )
+    history = GitHistory(tmp_path / "repo")
+    start = history.commit(base)
+    history.commit(theirs)
+    history.git("switch", "--create", "topic", start)
+    history.commit(ours)
+    history.git("merge", "--strategy=ours", "--no-commit", "main")
+    history.commit(committed)
+    assert replay(history.folder, keep=tmp_path / "kept") == {
+        "TOML": {"files": 1, "git stops": 1, "as committed": 1},
+        "YAML": {"files": 1, "as git": 1},
+        "JSON": {"files": 1, "worse": 1},
+        "Markdown": {"files": 1, "git stops": 1, "both stop": 1},
+        "sentences": {"files": 1, "git stops": 1, "differs": 1},
+    }
+    assert [path.read_bytes() for path in tmp_path.glob("kept/differs-*/pyvcs")] == [b"A\nB\n"]
