@@ -11,14 +11,16 @@ import pytest
 from pyvcs import Repository
 from pyvcs.replica import Replica
 from support.people import files_in
+from support.replication.ports import reserved_ports
 from support.replication.servers import serving
+from support.replication.sshd import running_sshd
 from support.terminals.terminal import Terminal
 
 WAYS = [
     "path",
     pytest.param("folder", marks=pytest.mark.slow),
     pytest.param("http", marks=pytest.mark.slow),
-    pytest.param("ssh", marks=[pytest.mark.slow, pytest.mark.posix]),
+    pytest.param("ssh", marks=[pytest.mark.slow, pytest.mark.needs("ssh", "ssh-keygen")]),
 ]
 
 
@@ -48,8 +50,10 @@ def bob(ann: Terminal, tmp_path: Path, way: str) -> Iterator[Terminal]:
             bob.environ["PYVCS_TOKEN"] = ann.run("-C", address, "token", "add", "bob").out.strip()
             address = stack.enter_context(serving(Replica.open(address)))
         if way == "ssh":
-            bob.environ["PYVCS_SSH"] = """sh -c 'exec sh -c "$*"'"""
-            address = f"host:{address}"
+            [port] = stack.enter_context(reserved_ports(1))
+            sshd = stack.enter_context(running_sshd(tmp_path, port))
+            bob.environ["PYVCS_SSH"] = sshd.command()
+            address = sshd.url(tmp_path / "hub")
         bob.run("clone", address, ".")
         bob.commit("bob", {"a": "bob\n"})
         ann.commit("ann", {"a": "ann\n"})
