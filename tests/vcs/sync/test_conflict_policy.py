@@ -109,7 +109,7 @@ def test_a_branch_that_is_behind_is_pushed_only_with_continue(ann: Terminal, bob
 @pytest.mark.parametrize("way", WAYS)
 def test_a_push_of_one_branch_ignores_the_others(ann: Terminal, bob: Terminal) -> None:
     bob.run("branch", "topic")
-    assert bob.run("push", "origin", "topic").err == ""
+    assert bob.run("push", "-u", "origin", "topic").err == ""
     assert not receives_conflict(ann)
     assert ann.run("cat", "topic:a").out == "bob\n"
     assert bob.run("push", "origin", "main", check=False).code == 1
