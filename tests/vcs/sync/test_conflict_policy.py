@@ -175,3 +175,17 @@ def test_markers_go_when_a_resolution_arrives(ann: Terminal, bob: Terminal) -> N
     ann.run("commit", "-m", "decide")
     bob.run("sync", "../ann")
     assert files_in(bob.folder) == {"a": b"ann\n"}
+
+
+@pytest.mark.slow
+def test_a_conflict_pulled_from_another_branch_gets_markers(ann: Terminal, bob: Terminal) -> None:
+    bob.run("switch", "-c", "topic")
+    bob.run("pull", check=False)
+    bob.run("switch", "main", check=False)
+    bob.run("sync", check=False)
+    assert has_markers(bob)
+    bob.run("resolve", "a", "--ours")
+    bob.run("commit", "-m", "decide")
+    bob.run("sync")
+    ann.run("sync")
+    assert files_in(ann.folder) == {"a": b"bob\n"}
