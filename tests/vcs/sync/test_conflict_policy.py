@@ -189,3 +189,17 @@ def test_a_conflict_pulled_from_another_branch_gets_markers(ann: Terminal, bob: 
     bob.run("sync")
     ann.run("sync")
     assert files_in(ann.folder) == {"a": b"bob\n"}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("way", ["path", "folder"])
+def test_a_deletion_waits_for_a_deferred_branch(ann: Terminal, bob: Terminal) -> None:
+    bob.run("branch", "topic")
+    bob.run("push", "origin", "topic")
+    bob.run("branch", "-d", "topic")
+    for command in ("push", "sync"):
+        assert "its deletion waits" in bob.run(command, check=False).err
+        ann.run("sync")
+        assert ann.run("cat", "topic:a").out == "bob\n"
+    bob.commit("agree", {"a": "both\n"})
+    assert "topic: deleted" in bob.run("push").out

@@ -29,6 +29,11 @@ def deferred_branches(
             continue
         if stop := _reason_to_defer(replica, name, ref, theirs, options):
             deferred[name] = stop
+    if any(stop.reason is not StopReason.NOT_NAMED for stop in deferred.values()):
+        # After a merge or a rename, only a deferred branch may have the commits of a deleted one.
+        for name, ref in sorted(ours.branches.items()):
+            if ref.is_deleted and theirs.branch(name).heads:
+                deferred.setdefault(name, Stop(StopReason.DELETION, ()))
     return deferred
 
 
