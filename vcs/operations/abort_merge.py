@@ -70,8 +70,13 @@ def _commands_to_undo(replica: Replica, paths: set[bytes]) -> list[_Command]:
 
 def _abortable_commands(replica: Replica) -> Iterator[_Command]:
     """Yield the latest commands that only synced or resolved, and then at most one merge."""
+    branch = replica.refs.position.branch or ""
     for command in commands_in_effect(replica):
-        if not _only_syncs_or_resolves(command):
+        # A push logs only that it shares the branch. We may undo that unless it was sent.
+        steps = [step for step in command if step.command != f"branch --share {branch}"]
+        if len(steps) < len(command) and replica.shared.among(replica.refs.branch(branch).oids):
+            return
+        if not _only_syncs_or_resolves(steps):
             if _name(command[0]) == "merge":
                 yield command
             return
@@ -89,7 +94,7 @@ def _only_syncs_or_resolves(command: _Command) -> bool:
         # Besides, a sync only shares branches and writes markers. `sync --reset` drops edits.
         if is_sync and step.kind is OperationKind.OTHER:
             continue
-        if _name(step) not in ("resolve", "merge"):
+        if _name(step) not in ("resolve", "merge", "mark"):
             return False
     return True
 

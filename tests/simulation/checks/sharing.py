@@ -97,5 +97,6 @@ def note_dropped(world: World, before: State, after: State) -> None:
 
 
 def _undid_a_sync(done: Done) -> bool:
-    """Return whether an undo forgot what was received, and told the person how it comes back."""
-    return done.code == KILLED or "the next sync brings it back" in done.err
+    """Return whether an undo forgot what was received, and told the person so."""
+    is_aborted = ": sync" in done.out and ": merge" in done.out  # This has no hint.
+    return done.code == KILLED or is_aborted or "the next sync brings it back" in done.err

@@ -135,3 +135,39 @@ def test_nothing_is_undone_if_the_merge_is_shared(bob: Terminal) -> None:
     conflict(bob, "merge", "topic")
     conflict(bob, "sync", "--no-stop-on-conflict")
     assert_refuses(bob)
+
+
+@pytest.fixture
+def before_merge(bob: Terminal) -> object:
+    """Bob's state before he merged main into his private topic, with a conflict."""
+    change_on_topic(bob, "b")
+    change(bob, "b")
+    bob.run("switch", "topic")
+    before = state(bob)
+    conflict(bob, "merge", "main")
+    return before
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("command", ["push origin topic", "pull"])
+def test_a_merge_is_aborted_after_a_sync(bob: Terminal, before_merge: object, command: str) -> None:
+    conflict(bob, *command.split())
+    assert "brings it back" not in bob.run("merge", "--abort").err
+    assert state(bob) == before_merge
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("before_merge")
+def test_nothing_is_undone_if_a_push_has_sent_the_merge(bob: Terminal) -> None:
+    bob.run("push", "origin", "topic", "--no-stop-on-conflict")
+    assert_refuses(bob)
+
+
+@pytest.mark.slow
+def test_a_sync_that_only_wrote_markers_is_undone_too(bob: Terminal) -> None:
+    change(bob, "a")
+    before = state(bob)
+    conflict(bob, "pull", "--no-stop-on-conflict")
+    conflict(bob, "sync")
+    assert "brings it back" in bob.run("merge", "--abort").err
+    assert state(bob) == before
