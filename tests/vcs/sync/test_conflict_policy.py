@@ -203,3 +203,13 @@ def test_a_deletion_waits_for_a_deferred_branch(ann: Terminal, bob: Terminal) ->
         assert ann.run("cat", "topic:a").out == "bob\n"
     bob.commit("agree", {"a": "both\n"})
     assert "topic: deleted" in bob.run("push").out
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("has_unsent_commit", [False, True])
+def test_another_branch_fails_a_push_only_with_work(bob: Terminal, has_unsent_commit: bool) -> None:
+    if not has_unsent_commit:
+        bob.run("undo")
+    assert bob.run("push", check=False).code == 1
+    bob.run("switch", "-c", "topic")
+    assert bob.run("push", check=False).code == int(has_unsent_commit)
