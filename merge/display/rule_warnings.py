@@ -10,6 +10,9 @@ from pyvcs.merge.json.rule_fit import misfit, required_rule, wrong_type
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.json.value_rules import FileRules, PointerPattern, ValueRule, trie_of
 
+_MIN_SIMILARITY = 0.75
+"""One wrong letter in four still counts as a typo."""
+
 
 class RuledValue(NamedTuple):
     """The value of a document with all its rules, and the name of its file if that is needed."""
@@ -30,9 +33,50 @@ def rule_warnings(rules: FileRules, documents: Iterable[RuledValue]) -> Iterator
     return warnings_of(checks)
 
 
-def rule_checks(rules: FileRules) -> list[RuleCheck]:
+def likely_mistakes(rules: FileRules, versions: Sequence[Json]) -> Iterator[str]:
+    """Yield the warnings for a program's values, whose optional fields may be absent or None."""
+    checks = rule_checks(rules, allows_null=True)
+    for version in versions:
+        run_checks(checks, RuledValue(version, rules))
+    return warnings_of(
+        check
+        for check in checks
+        if check.first_misfit
+        or any(_is_near_miss(steps, versions) for steps in check.unmatched_pointers())
+    )
+
+
+def _is_near_miss(steps: tuple[str, ...], versions: Sequence[Json]) -> bool:
+    """Return whether the first step of a pointer that finds nothing looks mistyped."""
+    parents = versions
+    for depth, step in enumerate(steps, start=1):
+        trie = trie_of([PointerPattern(steps[:depth])])
+        found = [match.value for version in versions for match in trie.find(version)]
+        if not found:
+            return _looks_mistyped(step, parents)
+        parents = found
+    return False
+
+
+def _looks_mistyped(step: str, parents: Sequence[Json]) -> bool:
+    """Return whether a step resembles a key, or names a field where a list needs a `*`."""
+    from difflib import get_close_matches
+
+    if step.isdigit() or "*" in step:
+        return False
+    if all(isinstance(parent, list) for parent in parents):
+        return True
+    keys = {key.lower() for parent in parents if isinstance(parent, dict) for key in parent}
+    return bool(get_close_matches(step.lower(), keys, cutoff=_MIN_SIMILARITY))
+
+
+def rule_checks(rules: FileRules, *, allows_null: bool = False) -> list[RuleCheck]:
     """Return a new check for each declared rule."""
-    return [RuleCheck(pattern, rule) for pattern, rule in rules.value_rules if rule.is_declared]
+    return [
+        RuleCheck(pattern, rule, allows_null=allows_null)
+        for pattern, rule in rules.value_rules
+        if rule.is_declared
+    ]
 
 
 def run_checks(checks: Sequence[RuleCheck], document: RuledValue) -> None:
@@ -73,7 +117,8 @@ def _check_matches(checks: Sequence[RuleCheck], document: RuledValue) -> set[Rul
 class RuleCheck:
     """What the documents so far have shown about one rule."""
 
-    def __init__(self, pattern: PointerPattern, rule: ValueRule) -> None:
+    def __init__(self, pattern: PointerPattern, rule: ValueRule, *, allows_null: bool) -> None:
+        self._allows_null = allows_null
         self.pattern = pattern
         self.first_misfit = ""
         self._rule = rule
@@ -85,9 +130,17 @@ class RuleCheck:
         if self.pattern.is_open_ended and wrong_type(self._rule, [value]):
             return ""
         self._has_match = True
+        if value is None and self._allows_null:
+            return ""
         if isinstance(value, dict):
             self._unseen_members.difference_update(value)
         return misfit(self._rule, [value])
+
+    def unmatched_pointers(self) -> list[tuple[str, ...]]:
+        """Return the steps to each value that the rule names, and that no document has."""
+        if not self._has_match:
+            return [self.pattern.steps]
+        return [(*self.pattern.steps, member) for member in self._unseen_members]
 
     def problem(self) -> str:
         """Return what is wrong with the rule, or "" if nothing is."""

@@ -51,9 +51,10 @@ def test_a_change_of_one_side_needs_no_rule() -> None:
     assert (merged.value, merged.is_clean, len(merged.warnings)) == ("2", True, 1)
 
 
-def test_a_pointer_that_matches_nothing_gives_a_warning() -> None:
-    merged = merge_json(base={"n": 1}, ours={"n": 2}, theirs={"n": 2}, rules={"/m": "counter"})
-    assert "'/m' matches no value" in merged.warnings[0]
+def test_a_pointer_with_a_typo_gives_a_warning() -> None:
+    sold = {"sold": 2}
+    merged = merge_json(base={"sold": 1}, ours=sold, theirs=sold, rules={"/sodl": "counter"})
+    assert "'/sodl' matches no value" in merged.warnings[0]
 
 
 @pytest.mark.parametrize("rule", ["counter", {"identity": "id"}, "fixed"])
