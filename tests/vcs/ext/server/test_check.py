@@ -22,6 +22,7 @@ from pyvcs.ext.server import Update, add_token, create_app
 from pyvcs.merge.canonical import MAX_HEADS
 from pyvcs.merge.engine import ENGINE
 from pyvcs.objects.oid import Oid
+from pyvcs.objects.progress import BYTES
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.operations.heads import MAX_NAMED, publish_object, with_heads, with_ref
 from pyvcs.refs.ref import Ref, Refs
@@ -581,3 +582,24 @@ def test_requests_at_the_same_time_are_judged_each_as_its_own_clients(
         with ThreadPoolExecutor(len(names)) as threads:
             list(threads.map(write_own_file, names, devices))
     assert {f"{name}.json" for name in names} <= set(store.files())
+
+
+@pytest.mark.slow
+def test_a_refused_photo_is_uploaded_once_and_reaches_no_other_device(store: Repository) -> None:
+    traffic = []
+
+    def count(step: str, done: int, _total: int | None) -> None:
+        if step == BYTES:
+            traffic.append(done)
+
+    with served(store, lambda _: False) as device:
+        with pytest.raises(Refused):
+            large_push(device)
+        refused = Oid.from_hex(device.replica.lookup().id)
+        replica_of(device.replica).progress = count
+        with pytest.raises(Refused):
+            push(device)
+        assert max(traffic) < MAX_SPECULATIVE_BYTES
+        assert device.replica.has_unsent_commits(device.url)
+        other = new_device(store, device.url, "phone")
+        assert not replica_of(other.replica).store.has(refused)
