@@ -5,12 +5,14 @@ from __future__ import annotations
 import json
 from collections.abc import Callable, Iterator
 from contextlib import closing
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
 import pytest
 from playwright import sync_api
 
+from pyvcs import Identity, Repository
 from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.ext.server.tokens import TokenStore
 from pyvcs.objects.oid import Oid
@@ -282,3 +284,36 @@ def test_save_in_ui_asks_after_a_switch_and_is_one_step(browser: Any, replica: R
     assert b"240" in files_in(root)["a.json"]
     undo(replica)
     assert b"120" in read_file(replica, "topic", "a.json")
+
+
+def test_a_third_value_takes_one_step(ada: Person, replica: Replica) -> None:
+    [first] = commits(replica)
+    for timeout in (b"40", b"50"):
+        commit_changes(
+            replica, "edit", {"a.json": FILES["a.json"].replace(b"30", timeout)}, onto=first
+        )
+    start_draft(ada)
+    click(ada, "as it is now")
+    expect(ada.page.locator(".conflict")).to_have_count(0)
+    assert settings(replica)["timeout"] == 120
+
+
+def test_a_commit_shows_its_record_and_the_date_of_its_author(
+    ada: Person, replica: Replica
+) -> None:
+    shop, time = Repository(replica), datetime(2019, 6, 15, tzinfo=UTC)
+    for price in (600, 750):
+        menu = {"dishes": [{"id": "pie", "price": price}]}
+        shop.save({"menu.json": menu}, "butter", author=Identity("Ben", ""), time=time)
+    ada.go("#/commit/main")
+    expect(ada.page.locator(".values")).to_contain_text('In the record with id "pie"')
+    expect(ada.page.locator(".facts")).to_contain_text("2019")
+
+
+def test_ui_tells_you_of_your_other_window(browser: Any, replica: Replica) -> None:
+    with Ui(root_of(replica), "--no-browser") as ui:
+        one, other = (Person(browser, ui.url, ui.token) for _ in range(2))
+        with closing(one.context), closing(other.context):
+            one.go("#/edit/a.json")
+            start_draft(other)
+            expect(one.page.locator(".here")).to_have_text("You are editing this in another window")

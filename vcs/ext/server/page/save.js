@@ -3,26 +3,29 @@
 import {$, button, counted, link, session, span} from './common.js';
 import {element} from './form.js';
 
+// Commit a draft, or show why that fails. The arguments are those of `saveBar`.
+export async function saveDraft(draft, body, failure) {
+  const invalid = body.querySelector('input:invalid');
+  if (invalid) return invalid.reportValidity();
+  failure.textContent = '';
+  try {
+    await draft.commit();
+  } catch (error) {
+    const reason = error.status ? error.message : 'the server does not respond';
+    failure.textContent = `Not saved: ${reason}. Your changes are still here.`;
+    if (error.status === 401) session.dispatchEvent(new Event('login'));
+  }
+}
+
 // Return the bar for a draft whose fields are in `body`. Errors go into the element `failure`.
 export function saveBar(draft, body, failure) {
   const note = span('soft'),
     count = span('');
-  const save = button(
-    'Save',
-    async () => {
-      const invalid = body.querySelector('input:invalid');
-      if (invalid) return invalid.reportValidity();
-      failure.textContent = '';
-      try {
-        await draft.commit();
-      } catch (error) {
-        const reason = error.status ? error.message : 'the server does not respond';
-        failure.textContent = `Not saved: ${reason}. Your changes are still here.`;
-        if (error.status === 401) session.dispatchEvent(new Event('login'));
-      }
-    },
-    {id: 'save', className: 'primary', title: 'Ctrl-S or Cmd-S'},
-  );
+  const save = button('Save', () => saveDraft(draft, body, failure), {
+    id: 'save',
+    className: 'primary',
+    title: 'Ctrl-S or Cmd-S',
+  });
   const cancel = button('Cancel', () => {
     location.hash = link('tree', draft.path); // the page then asks, as it does for any link
   });
