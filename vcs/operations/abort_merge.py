@@ -32,8 +32,8 @@ def abort_merge(replica: Replica) -> list[UndoResult]:
     command came since, or if the merge commit is shared. Also raises the errors of `undo`.
     """
     with replica.transaction("merge --abort") as tx:
-        paths = _conflicted_paths(replica, tx.refs.position.commit)
-        paths |= {conflict.path for conflict in open_conflicts(replica, with_pointers=False)}
+        committed = _conflicted_paths(replica, tx.refs.position.commit)
+        paths = committed | {each.path for each in open_conflicts(replica, with_pointers=False)}
         if not paths:
             raise Refused("there is no merge to abort", hint="`pyvcs undo` undoes the last command")
         commands = _commands_to_undo(replica, paths)
@@ -43,7 +43,7 @@ def abort_merge(replica: Replica) -> list[UndoResult]:
                 hint="`pyvcs op log` lists your commands, and `pyvcs undo` undoes one at a time",
             )
         check_can_undo(replica, commands[-1])
-        return [undo_last_command(replica, tx, discard=paths) for _ in commands]
+        return [undo_last_command(replica, tx, discard=committed) for _ in commands]
 
 
 def _commands_to_undo(replica: Replica, paths: set[bytes]) -> list[_Command]:

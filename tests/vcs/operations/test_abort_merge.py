@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
@@ -171,3 +172,11 @@ def test_a_sync_that_only_wrote_markers_is_undone_too(bob: Terminal) -> None:
     conflict(bob, "sync")
     assert "brings it back" in bob.run("merge", "--abort").err
     assert state(bob) == before
+
+
+def test_a_later_edit_of_a_file_without_markers_is_saved_and_named(bob: Terminal) -> None:
+    bob.write("a", "bob\n")
+    conflict(bob, "pull")
+    bob.write("a", bob.read("a") + "hours of work\n")
+    [saved] = re.findall(r"pyvcs cat (\w+)", bob.run("merge", "--abort").err)
+    assert "hours of work" in bob.run("cat", saved).out
