@@ -213,3 +213,12 @@ def test_another_branch_fails_a_push_only_with_work(bob: Terminal, has_unsent_co
     assert bob.run("push", check=False).code == 1
     bob.run("switch", "-c", "topic")
     assert bob.run("push", check=False).code == int(has_unsent_commit)
+
+
+@pytest.mark.slow
+def test_a_new_branch_publishes_no_conflict_between_two_shared_ones(bob: Terminal) -> None:
+    bob.run("branch", "topic")
+    bob.run("sync", "-b", "topic", check=False)
+    bob.run("branch", "merged")
+    assert bob.run("push", "origin", "merged", check=False).code == 1
+    assert "merged" not in bob.run("-C", "../hub", "branch").out
