@@ -2,19 +2,23 @@
 
 The engine looks into each dict, and names its members by JSON pointers, which have only strings.
 So other keys are wrapped on their way in, and unwrapped wherever the caller gets to see a value.
-A dict in which two keys have the same text, such as 7 and "7", is wrapped as a whole.
+A dict is wrapped as a whole if one of its keys has the text of a different key, as with 7 and "7".
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections import ChainMap
+from collections.abc import Callable, MutableMapping
 from dataclasses import dataclass
 from enum import Enum
 from operator import is_
-from typing import Any
+from typing import Any, TypeAlias
 
 from pyvcs.merge.json.check_value import check_argument, is_json_value
 from pyvcs.merge.json.value import MAX_DEPTH
+
+_Done: TypeAlias = MutableMapping[int, tuple[Any, Any]]
+"""Each container and its replacement, by the identity of the container."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,28 +49,44 @@ class WholeDicts:
         """Most merges have no such dict, and need not search their results for one."""
         self._texts: dict[object, str] = {}
         """Equal keys need the same text, even if they print differently, like 1 and 1.0."""
+        self._keys_by_text: dict[str, object] = {}
+        self._wrappers: _Done = {}
 
     def wrap(self, name: str, value: Any) -> Any:
         """Return a caller's value as the engine takes it. Raises InvalidValue with its `name`."""
         if is_json_value(value, any_type=True):
             return value
         self._has_wrapped = True
-        return check_argument(name, _replaced(value, self._wrapped, {}), any_type=True)
+        done: _Done = {}
+        wrapped = _replaced(value, self._wrapped, done)
+        # What the merge leaves alone is unwrapped to the caller's own object, such as a Counter.
+        self._wrappers.update({id(new): (new, old) for old, new in done.values()})
+        return check_argument(name, wrapped, any_type=True)
 
     def unwrap(self, value: Any) -> Any:
         """Return a value of the engine as the caller knows it."""
-        return _replaced(value, _unwrapped, {}) if self._has_wrapped else value
+        return (
+            _replaced(value, _unwrapped, ChainMap({}, self._wrappers))
+            if self._has_wrapped
+            else value
+        )
 
     def _wrapped(self, item: Any) -> Any:
         if not isinstance(item, dict) or all(isinstance(key, str) for key in item):
             return item
         members = {self._wrapped_key(key): value for key, value in item.items()}
-        return members if len(members) == len(item) else _WholeDict(item)
+        is_ambiguous = len(members) < len(item) or any(
+            self._keys_by_text.setdefault(key, key.original) != key.original
+            for key in members
+            if isinstance(key, _Key)
+        )
+        return _WholeDict(item) if is_ambiguous else members
 
     def _wrapped_key(self, key: object) -> str:
         if isinstance(key, str):
             return key
-        text = str(key.value if isinstance(key, Enum) else key)
+        plain = key.value if isinstance(key, Enum) else key
+        text = str(int(plain) if isinstance(plain, bool) else plain)  # True equals 1.
         wrapped = _Key(self._texts.setdefault(key, text))
         wrapped.original = key
         return wrapped
@@ -78,21 +98,20 @@ def _unwrapped(item: Any) -> Any:
     return item.content if isinstance(item, _WholeDict) else item
 
 
-def _replaced(
-    value: Any, replace: Callable[[Any], Any], done: dict[int, Any], depth: int = 0
-) -> Any:
+def _replaced(value: Any, replace: Callable[[Any], Any], done: _Done, depth: int = 0) -> Any:
     """Return a value with each part replaced, from the top. What stays the same is not copied.
 
     `done` has the containers that were seen, by identity, since the value may have cycles.
     """
     if id(value) in done:
-        return done[id(value)]
+        return done[id(value)][1]
     new = replace(value)
     if not isinstance(new, (dict, list)) or depth > MAX_DEPTH:
         return new
-    done[id(value)] = new
+    done[id(value)] = value, new
     old_items = list(new.values()) if isinstance(new, dict) else new
     items = [_replaced(item, replace, done, depth + 1) for item in old_items]
     if not all(map(is_, items, old_items)):
-        done[id(value)] = dict(zip(new, items, strict=True)) if isinstance(new, dict) else items
-    return done[id(value)]
+        new = dict(zip(new, items, strict=True)) if isinstance(new, dict) else items
+        done[id(value)] = value, new
+    return new
