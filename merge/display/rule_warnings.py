@@ -38,36 +38,43 @@ def likely_mistakes(rules: FileRules, versions: Sequence[Json]) -> Iterator[str]
     checks = rule_checks(rules, allows_null=True)
     for version in versions:
         run_checks(checks, RuledValue(version, rules))
+    ruled = {step for check in checks for step in check.matched_steps()}
     return warnings_of(
         check
         for check in checks
         if check.first_misfit
-        or any(_is_near_miss(steps, versions) for steps in check.unmatched_pointers())
+        or any(_is_near_miss(steps, versions, ruled) for steps in check.unmatched_pointers())
     )
 
 
-def _is_near_miss(steps: tuple[str, ...], versions: Sequence[Json]) -> bool:
+def _is_near_miss(steps: tuple[str, ...], versions: Sequence[Json], ruled: set[str]) -> bool:
     """Return whether the first step of a pointer that finds nothing looks mistyped."""
     parents = versions
     for depth, step in enumerate(steps, start=1):
         trie = trie_of([PointerPattern(steps[:depth])])
         found = [match.value for version in versions for match in trie.find(version)]
         if not found:
-            return _looks_mistyped(step, parents)
+            return _looks_mistyped(step, parents, ruled)
         parents = found
     return False
 
 
-def _looks_mistyped(step: str, parents: Sequence[Json]) -> bool:
-    """Return whether a step resembles a key, or names a field where a list needs a `*`."""
+def _looks_mistyped(step: str, parents: Sequence[Json], ruled: set[str]) -> bool:
+    """Return whether a step lacks a `*` before it, or resembles a key that is not `ruled` yet."""
     from difflib import get_close_matches
 
-    if step.isdigit() or "*" in step:
+    if step.isdigit() or step in ("*", "**"):
         return False
-    if all(isinstance(parent, list) for parent in parents):
+    objects = [parent for parent in parents if isinstance(parent, dict)]
+    if not objects:
+        return any(parent is not None for parent in parents)
+    members = [member for parent in objects for member in parent.values()]
+    if members and all(isinstance(member, dict) and step in member for member in members):
         return True
-    keys = {key.lower() for parent in parents if isinstance(parent, dict) for key in parent}
-    return bool(get_close_matches(step.lower(), keys, cutoff=_MIN_SIMILARITY))
+    keys = {key.lower() for parent in objects for key in parent.keys() - ruled}
+    has_swapped_letters = sorted(step) in map(sorted, keys)
+    is_similar = bool(get_close_matches(step.lower(), keys, cutoff=_MIN_SIMILARITY))
+    return has_swapped_letters or is_similar
 
 
 def rule_checks(rules: FileRules, *, allows_null: bool = False) -> list[RuleCheck]:
@@ -135,6 +142,10 @@ class RuleCheck:
         if isinstance(value, dict):
             self._unseen_members.difference_update(value)
         return misfit(self._rule, [value])
+
+    def matched_steps(self) -> tuple[str, ...]:
+        """Return the last step of the rule's pointer, if a document has that value."""
+        return self.pattern.steps[-1:] if self._has_match else ()
 
     def unmatched_pointers(self) -> list[tuple[str, ...]]:
         """Return the steps to each value that the rule names, and that no document has."""
