@@ -23,6 +23,7 @@ from pyvcs.merge.text.line_edits import (
     CHECKBOX,
     LINE,
     align_insertions,
+    changed_tokens,
     merge_decoded,
     merge_edits,
     merge_line_edits,
@@ -43,6 +44,7 @@ _SENTENCE_BREAK = re.compile(
     re.ASCII,
 )
 _FRONT_MATTER = re.compile(rb"(?:\xef\xbb\xbf)?(?:---|\+\+\+)\r?\n")
+_ITEM_OR_HEADING = re.compile(r"(?:[-*+]|[0-9]++[.)]|\[ \]|#++)(?![^ \t])")
 _KEY = re.compile(
     r"""
     \| [^|]++ (?=\|)                  # the first cell of a row
@@ -70,21 +72,21 @@ def _merge_note(base: str, ours: str, theirs: str) -> str | None:
     merged = merge_line_edits(base=base, ours=ours, theirs=theirs, resolve=_merge_overlap)
     if merged is None or repeats(_tasks_and_keys, merged, ours=ours, theirs=theirs):
         return None
-    if any(_joins_new_paragraph(merged, base=base, side=side) for side in (ours, theirs)):
+    if any(_joined_paragraphs(merged, base=base, side=side) for side in (ours, theirs)):
         return None
     return merged
 
 
-def _joins_new_paragraph(merged: str, *, base: str, side: str) -> bool:
-    """Return whether a side began a paragraph below a blank line that the other side removed."""
+def _joined_paragraphs(merged: str, *, base: str, side: str) -> set[str]:
+    """Return the lines that a side wrote below a blank line, and that the merge puts below text."""
     old, new, result = map(_bare_lines, (base, side, merged))
     if "" not in old:
-        return False
+        return set()
     # We can't see the line above the conflict. Take it for text if a blank line followed it.
     if old[0]:
         result.insert(0, "")
     new_starts = _paragraph_starts(new).difference(old)
-    return not new_starts.intersection(result) <= _paragraph_starts(result)
+    return new_starts.intersection(result) - _paragraph_starts(result)
 
 
 def _paragraph_starts(lines: list[str]) -> set[str]:
@@ -114,12 +116,14 @@ def _merge_overlap(base: str, ours: str, theirs: str) -> str | None:
 
 
 def must_merge_by_lines(merged: Text, *, base: bytes, ours: bytes, theirs: bytes) -> bool:
-    """Return whether a merge by sentences mixes unrelated notes, or displaces new front matter.
+    """Return whether a merge by sentences mixes unrelated notes, or displaces what a side added.
 
     This takes whole notes, because a few lines often look rewritten when their note is not.
     """
     return _is_rewritten(base=base, ours=ours, theirs=theirs) or any(
-        _displaces_front_matter(merged, base=base, side=side) for side in (ours, theirs)
+        _displaces_front_matter(merged, base=base, side=side)
+        or _displaces_paragraph(merged, base=base, side=side)
+        for side in (ours, theirs)
     )
 
 
@@ -140,6 +144,15 @@ def _displaces_front_matter(merged: Text, *, base: bytes, side: bytes) -> bool:
     if _FRONT_MATTER.match(base) or not _FRONT_MATTER.match(side):
         return False
     return isinstance(merged[0], bytes) and not _FRONT_MATTER.match(merged[0])
+
+
+def _displaces_paragraph(merged: Text, *, base: bytes, side: bytes) -> bool:
+    """Return whether other lines came between an inserted paragraph and its blank line."""
+    clean = b"".join(part if isinstance(part, bytes) else b"\n" for part in merged)
+    old, new, result = (text.decode(errors="surrogateescape") for text in (base, side, clean))
+    inserted = "".join(text for start, end, text in changed_tokens(LINE, old, new) if start == end)
+    joined = _joined_paragraphs(result, base=old, side=new).intersection(_bare_lines(inserted))
+    return not all(map(_ITEM_OR_HEADING.match, joined))
 
 
 # -- new lines ---------------------------------------------------------------------------------

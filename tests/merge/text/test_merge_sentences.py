@@ -77,6 +77,23 @@ def test_a_new_paragraph_never_loses_its_blank_line(ours: str, newline: str) -> 
     assert merge_note("- tent//# Route/", ours, theirs, newline=newline) is None
 
 
+@pytest.mark.parametrize("newline", ["\n", "\r\n"])
+@pytest.mark.parametrize("rest", ["", "# Route/"])
+@pytest.mark.parametrize("line", ["- stove", "Go by bus."])
+def test_no_line_takes_the_blank_line_of_a_paragraph(line: str, rest: str, newline: str) -> None:
+    notes = (f"# Trip//{added}{rest}" for added in ("", f"{line}/", "Pack early./"))
+    assert merge_note(*notes, newline=newline) is None
+
+
+@pytest.mark.parametrize("mark", ["-", "*", "1.", "- [x]", "##"])
+def test_new_items_and_headings_need_no_blank_line(mark: str) -> None:
+    assert merge_note("A//", f"A//{mark} b/", f"A//{mark} c/") == f"A//{mark} b/{mark} c/"
+
+
+def test_an_edited_paragraph_may_get_a_new_first_line() -> None:
+    assert merge_note("A//c/", "A//C/", "A//b/c/") == "A//b/C/"
+
+
 def test_a_new_paragraph_may_follow_a_deleted_one() -> None:
     assert merge_note("A//B//C/", "A//C/", "A//B//New//C/") == "A//New//C/"
 
