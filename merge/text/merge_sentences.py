@@ -16,6 +16,7 @@ import re
 from bisect import bisect_left
 from collections.abc import Iterator
 from itertools import pairwise
+from string import punctuation
 
 from pyvcs.merge.text.conflict_markers import Text
 from pyvcs.merge.text.line_edits import (
@@ -136,7 +137,9 @@ def _is_rewritten(*, base: bytes, ours: bytes, theirs: bytes) -> bool:
 
 
 def _unticked_sentences(note: bytes) -> set[str]:
-    return set(map(without_tick, _bare_sentences(note.decode(errors="surrogateescape"))))
+    """Return the sentences that have words. Even unrelated notes share markup such as `---`."""
+    sentences = map(without_tick, _bare_sentences(note.decode(errors="surrogateescape")))
+    return {sentence for sentence in sentences if sentence.strip(punctuation + BLANKS)}
 
 
 def _displaces_front_matter(merged: Text, *, base: bytes, side: bytes) -> bool:

@@ -104,6 +104,12 @@ def test_a_new_line_does_not_enter_a_rewritten_note(ours: str, theirs: str) -> N
     assert merge_note("Soup//leeks/", ours, theirs) is None
 
 
+@pytest.mark.parametrize("fence", ["---", "+++", "```", "* * *"])
+def test_a_note_that_keeps_only_markup_is_rewritten(fence: str) -> None:
+    base = f"{fence}/d: 1/{fence}/Old one./"
+    assert merge_note(base, f"{fence}/d: 2/{fence}/New thing./", f"{base}More./") is None
+
+
 def test_a_note_that_keeps_a_sentence_is_not_rewritten() -> None:
     assert merge_note("Tea. Pie./", "Tea. Jam./", "Tea. Pie./Eggs/") == "Tea. Jam./Eggs/"
 
