@@ -113,13 +113,18 @@ def _half_deleted_tables(
 
 
 def _is_prefix(toml_keys: TomlKeys, keys: Keys, parts: _Parts) -> bool:
-    """Return whether a table only begins the names of other tables, as `tool` does."""
-    return all(
+    """Return whether a top-level name only begins the names of other tables, as `tool` does."""
+    is_top_level = not toml_keys.table and len(keys) == 1
+    return is_top_level and all(
         len(toml_keys.split(name)) > len(keys)
         and isinstance(part, dict)
-        and all(isinstance(value, dict) for value in part.values())
+        and all(map(_is_table_or_tables, part.values()))
         for name, part in parts.items()
     )
+
+
+def _is_table_or_tables(value: Json) -> bool:
+    return isinstance(value[0] if isinstance(value, list) and value else value, dict)
 
 
 def _has_lost_a_part(toml_keys: TomlKeys, *, base: _Members, side: _Members) -> bool:

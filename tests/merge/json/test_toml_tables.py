@@ -17,6 +17,8 @@ OTHER = "[other]\nx = 1\n\n"
     [
         ("[s.a]\nip = 1\n@", "@", "[s.a]\nip = 1\n[s.a.tls]\nn = 2\n@"),
         ("[a]\nip = 1\n@", "@", "[a]\nip = 1\n@[a.tls]\nn = 2\n"),
+        ("[s.a.net]\n[s.b.net]\n@", "[s.b.net]\n@", "[s.a.net]\n[s.b.net]\n@[s.a.tls]\n"),
+        ("a.x = [1]\nb = 1\n@", "b = 1\n@", "a.x = [1]\nb = 1\na.y = [2]\n@"),
         ("[a]\n@", "@", "[a]\n@[[a.ports]]\nn = 2\n"),
         ("[a.web]\nip = 1\n@", "@", "[a.web]\nip = 1\n@[a]\nn = 2\n"),
         ("a.ip = 1\nb = 1\n@", "b = 1\n@", "a.ip = 1\nb = 1\na.n = 2\n@"),
@@ -50,6 +52,7 @@ def test_an_unrelated_new_table_does_not_make_a_deletion_a_rename() -> None:
     [
         ("[s.a]\n[s.b]\n", "[s.b]\n", "[s.a]\n[s.b]\n[s.c]\n", "[s.b]\n[s.c]\n"),
         ("[t.a]\n[b]\n", "[b]\n", "[t.a]\n[b]\n[t.c]\n", "[b]\n[t.c]\n"),
+        ("[t.a]\n[b]\n", "[b]\n", "[t.a]\n[b]\n[[t.c]]\n", "[b]\n[[t.c]]\n"),
         ("[a]\nn = 1\n", "[a]\n", "[a]\nn = 1\n[a.b]\n", "[a]\n[a.b]\n"),
         ("[a]\n[a.b]\n[c]\n", "[c]\n", "[a]\n[c]\n", "[c]\n"),
         (
@@ -65,7 +68,7 @@ def test_an_unrelated_new_table_does_not_make_a_deletion_a_rename() -> None:
             "[c]\n[c.b]\nm = 1\nn = 2\n",
         ),
     ],
-    ids=["sibling", "only sibling", "emptied", "deleted part", "quoted dot", "renamed"],
+    ids=["sibling", "only sibling", "array", "emptied", "deleted part", "quoted dot", "renamed"],
 )
 def test_other_changes_of_nested_tables_merge(texts: tuple[str, str, str, str]) -> None:
     *versions, expected = texts
