@@ -13,7 +13,7 @@ Not handled. Values without an identity that were also edited. Similar values ar
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
 from typing import NamedTuple, TypeAlias, TypeGuard
 
@@ -50,10 +50,11 @@ def report_doubled(merge: ValueMerge, *, base: Json, ours: Json, theirs: Json) -
     by_ours = _by_name(merge, merge.changes.changed_by_ours)
     by_theirs = _by_name(merge, merge.changes.changed_by_theirs)
 
-    # Rows share values by chance, so a cell only counts as moved if the result has it twice.
     in_both = by_ours.keys() & by_theirs.keys()
-    arrived = {name for name, part in (by_ours | by_theirs).items() if not _is_cell(part)}
-    moved = [name for name in removed if name in in_both or name in arrived]
+    arrived = {name: part for name, part in (by_ours | by_theirs).items() if name in removed}
+    # Rows share values by chance, so a cell only counts as moved if the result has it twice.
+    by_chance = _cells(arrived, versions) - in_both
+    moved = [name for name in removed if name in arrived and name not in by_chance]
     added_by_both = in_both - removed.keys()
     clashing_ids = _next_free_ids(added_by_both, versions, merge.keys)
     if not moved and not clashing_ids:
@@ -176,8 +177,25 @@ def _name_of(path: Path, value: Json, keys: ValueKeys) -> Hashable:
     return identity or keys.of(value)
 
 
-def _is_cell(part: ValueAt) -> bool:
-    return is_list_item(part.path[:-1]) and not isinstance(part.value, (dict, list))
+def _cells(parts: _ByName, versions: Sequence[Json]) -> set[Hashable]:
+    """Return the names of the plain values in tables, whose rows have one length in any version."""
+    rows = {
+        name: _at_any_index(path[:-1])
+        for name, (path, value) in parts.items()
+        if is_list_item(path[:-1]) and not isinstance(value, (dict, list))
+    }
+    if not rows:
+        return set()
+    lengths: defaultdict[Path, set[int]] = defaultdict(set)
+    for path, value in _items_and_containers(ValueAt((), version) for version in versions):
+        if isinstance(value, list):
+            lengths[_at_any_index(path)].add(len(value))
+    return {name for name, row in rows.items() if len(lengths[row]) == 1}
+
+
+def _at_any_index(path: Path) -> Path:
+    """Return a path with 0 for each index, because an item has another one in each version."""
+    return tuple(0 if isinstance(step, int) else step for step in path)
 
 
 def _is_identity(name: Hashable) -> bool:

@@ -81,3 +81,10 @@ def test_a_row_keeps_a_cell_that_a_deleted_row_had_too() -> None:
         base=[[1, 2], [3, 4], [5, 6]], ours=[[3, 4], [5, 2]], theirs=[[3, 4], [5, 6], [7, 8]]
     )
     assert [len(row) for row in merged.take("theirs")] == [2, 2, 2]
+
+
+@pytest.mark.parametrize("rest", [["ann"], ["ann", "eve"]])
+def test_a_move_between_groups_conflicts_with_a_deletion(rest: list[str]) -> None:
+    ours, theirs = [rest, ["cy", "bob"]], [rest, ["cy"]]
+    merged = merge_json(base=[[*rest, "bob"], ["cy"]], ours=ours, theirs=theirs)
+    assert (merged.take("ours"), merged.take("theirs")) == (ours, theirs)
