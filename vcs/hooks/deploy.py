@@ -105,9 +105,9 @@ def _deploy_obstacle(replica: Replica, commit: Oid) -> str:
     if current.placeholders:
         names = some_paths(current.placeholders)
         return f"there is only a placeholder for {names}; commit a new version, or remove the file"
-    if vanished := vanished_content(replica, current.changes).paths:
-        names = some_paths(sorted(vanished))
-        return f"all or most of {names} has vanished; commit that, or run `pyvcs restore .`"
+    vanished = vanished_content(replica, current.changes)
+    if vanished.is_most_files:
+        return f"{vanished.sentence}; `pyvcs restore .` brings them back"
     return ""
 
 

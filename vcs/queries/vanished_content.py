@@ -1,11 +1,7 @@
 """Measure how much content has vanished from the working tree, as after a crash or a wrong `rm`.
 
-Commands that run unattended stop at different losses, because they risk different things:
-
-- The hook `deploy` waits if any file is missing from its path, since a service may need just that.
-- A watcher stops only if most files are lost, since people delete and rename files every day.
-
-All of them measure the changes that a commit would take.
+A watcher and the hook `deploy` stop only if most files are lost, since people delete and rename
+files every day. Both measure the changes that a commit would take.
 """
 
 from __future__ import annotations
@@ -27,9 +23,8 @@ from pyvcs.worktree.files import WorktreeEntry
 class VanishedContent:
     """The files that have lost most of their content, and the size of the whole commit."""
 
-    paths: frozenset[bytes] = frozenset()
     lost: frozenset[bytes] = frozenset()
-    """Those of the `paths` that were not just renamed."""
+    """A renamed file is not lost."""
     lost_bytes: int = 0
     total_files: int = 0
     total_bytes: int = 0
@@ -69,10 +64,9 @@ def vanished_content(replica: Replica, changes: Collection[ChangedFile]) -> Vani
         return VanishedContent()
     committed = replica.stat_cache(replica.refs.position.commit)
     sizes = [_blob_size(replica, file.oid) for _, file in committed.items()]
-    paths = frozenset(missing_bytes)
-    lost = paths.difference(uncommitted_renames(replica, changes).values())
+    lost = frozenset(missing_bytes).difference(uncommitted_renames(replica, changes).values())
     lost_bytes = sum(missing_bytes[path] for path in lost)
-    return VanishedContent(paths, lost, lost_bytes, len(sizes), sum(sizes))
+    return VanishedContent(lost, lost_bytes, len(sizes), sum(sizes))
 
 
 def _blob_size(replica: Replica, blob: Oid) -> int:

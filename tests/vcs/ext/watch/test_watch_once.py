@@ -197,11 +197,11 @@ def test_a_deletion_that_commits_skip_is_no_problem_for_a_host(
     assert loaded(host) == ["2"]
 
 
-def test_renamed_files_have_not_vanished_but_deploy_needs_their_paths(host: Terminal) -> None:
+def test_renamed_files_have_not_vanished(host: Terminal) -> None:
     host.type_line("mv blog blog.old && mv wiki wiki.old")
     report = mail(host, "--pull")
     assert "stopped" not in report
-    assert "the hook deploy waits, because all or most of blog, wiki has vanished" in report
+    assert "vanished" not in report
 
 
 @pytest.mark.slow
