@@ -21,7 +21,7 @@ from pyvcs.worktree.files import WorktreeEntry
 
 @dataclass(frozen=True, slots=True)
 class VanishedContent:
-    """The files that have lost most of their content, and the size of the whole commit."""
+    """The files that have lost most of their content. The totals stop at twice the loss."""
 
     lost: frozenset[bytes] = frozenset()
     """A renamed file is not lost."""
@@ -62,11 +62,15 @@ def vanished_content(replica: Replica, changes: Collection[ChangedFile]) -> Vani
             missing_bytes[change.path] = old_size - change.found.stat.size
     if not missing_bytes:
         return VanishedContent()
-    committed = replica.stat_cache(replica.refs.position.commit)
-    sizes = [_blob_size(replica, file.oid) for _, file in committed.items()]
     lost = frozenset(missing_bytes).difference(uncommitted_renames(replica, changes).values())
     lost_bytes = sum(missing_bytes[path] for path in lost)
-    return VanishedContent(lost, lost_bytes, len(sizes), sum(sizes))
+    total_files = total_bytes = 0
+    for _, file in replica.stat_cache(replica.refs.position.commit).items():  # noqa: PERF102
+        if total_files >= 2 * len(lost) and total_bytes >= 2 * lost_bytes:
+            break
+        total_files += 1
+        total_bytes += _blob_size(replica, file.oid)
+    return VanishedContent(lost, lost_bytes, total_files, total_bytes)
 
 
 def _blob_size(replica: Replica, blob: Oid) -> int:
