@@ -29,6 +29,7 @@ class WorktreeScan:
     ) -> None:
         self.store = replica.store
         self.worktree = replica.worktree
+        self.worktree.quiet = replica.quiet_folders
         self.cache = replica.stat_cache(commit)
         self.kept = KeptIgnored(self.worktree, named)
         self.forced = frozenset(forced)

@@ -20,6 +20,7 @@ from pyvcs.ext.watch.mounts import Mount, mounts_of
 from pyvcs.replica import Replica
 from pyvcs.state.location import RepositoryLocation
 from pyvcs.worktree.ignore.rules import local_excludes
+from pyvcs.worktree.stat_scan import QuietFolders
 
 MAX_SCAN_AGE_MS = 60 * 1000
 
@@ -37,6 +38,8 @@ _WRITES: list[type[events.FileSystemEvent]] = [
 ]
 """Linux also reports reads, so without this filter each scan would ask for the next one."""
 
+_LOSES_TRACK = (events.DirMovedEvent, events.DirDeletedEvent, events.EventsLostEvent)
+
 _log = logging.getLogger(__name__)
 
 
@@ -45,6 +48,7 @@ class FileEvents(events.FileSystemEventHandler):
 
     def __init__(self, root: str) -> None:
         self._root = os.path.realpath(root)
+        self._quiet = QuietFolders()
         self._own_folder = os.fsdecode(RepositoryLocation.of_worktree(self._root).folder) + os.sep
         self._observer = Observer()
         self._written = Event()
@@ -69,19 +73,22 @@ class FileEvents(events.FileSystemEventHandler):
             self._location = location
             self._folder_left.clear()
             self._listen(mounts)
-            self._scan_inputs = None  # Nobody listened for a moment.
+            self._scanned_ms = -MAX_SCAN_AGE_MS  # Nobody listened for a moment.
 
         refs = replica.refs
         inputs = (location, refs.position, refs.held, local_excludes(replica.worktree))
         now_ms = replica.now_ms()
         is_recent = 0 <= now_ms - self._scanned_ms < MAX_SCAN_AGE_MS
         is_listening = any(emitter.is_alive() for emitter in self._observer.emitters)
+        replica.quiet_folders = self._quiet
         self._was_written = self._written.is_set()
-        if is_listening and is_recent and not self._was_written and inputs == self._scan_inputs:
+        if not (is_listening and is_recent):
+            self._quiet.forget()
+            self._scanned_ms = now_ms
+        elif not self._was_written and inputs == self._scan_inputs:
             return False
         self._written.clear()
         self._scan_inputs = inputs
-        self._scanned_ms = now_ms
         return True
 
     def close(self) -> None:
@@ -92,8 +99,9 @@ class FileEvents(events.FileSystemEventHandler):
         """Note a write, in watchdog's thread. A checkout moves files out of our own folder."""
         paths = [os.fsdecode(path) for path in (event.src_path, event.dest_path) if path]
         if not all(path.startswith(self._own_folder) for path in paths):
-            if isinstance(event, events.DirMovedEvent | events.DirDeletedEvent):
+            if isinstance(event, _LOSES_TRACK):
                 self._folder_left.set()
+            self._quiet.written.update(map(os.path.dirname, paths))
             self._written.set()
 
     def _listen(self, mounts: list[Mount]) -> None:

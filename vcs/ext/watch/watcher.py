@@ -19,6 +19,7 @@ from pyvcs.ext.watch.reporter import Reporter
 from pyvcs.hooks.run import Hooks
 from pyvcs.replica import Replica
 from pyvcs.state.remote import Remote
+from pyvcs.worktree.stat_scan import QuietFolders
 
 _log = logging.getLogger(__name__)
 
@@ -60,7 +61,7 @@ class Watcher:
         replica: Replica,
         options: WatchOptions,
         reporter: Reporter,
-        log_syncs: Callable[[list[SyncAttempt]], list[str]],
+        log_syncs: Callable[[list[SyncAttempt], QuietFolders | None], list[str]],
         question: Question | None = None,
     ) -> None:
         self.deployer = Deployer(options.every)
@@ -104,7 +105,7 @@ class Watcher:
             attempts = self._gossip.step(with_all=self._options.once)
         except (PyvcsError, OSError) as error:  # The drive is away, or most files have vanished.
             attempts = [failed_attempt(HERE, error)]
-        sync_problems = self._log_syncs(attempts)
+        sync_problems = self._log_syncs(attempts, self._replica.quiet_folders)
 
         # Even a round that couldn't sync must deploy, as after a rollback to an old commit.
         with suppress(PyvcsError, OSError):  # This round or the next one reports it.
