@@ -106,3 +106,13 @@ def test_an_edit_without_an_event_survives_an_arrival(here: Terminal, tmp_path: 
     here.at(tmp_path / "there").commit("edit", {"keep/0/0": "theirs\n1\n2\n3\n4\n"})
     new_gossip(replica).step()
     assert (here.folder / "keep/0/0").read_text() == "theirs\n1\n2\n3\nours\n"
+
+
+def test_an_edit_rewrites_only_a_part_of_the_stat_cache(here: Terminal) -> None:
+    here.run("status")
+    recent = here.folder / ".pyvcs/stat-cache-recent"
+    for text in "12":  # One of them may be due for a full rewrite.
+        here.commit("edit", {"keep/0/0": text})
+    assert recent.stat().st_size < recent.with_name("stat-cache").stat().st_size / 2
+    recent.write_bytes(b"damaged")
+    assert here.run("status", "--short").out == ""
