@@ -19,6 +19,7 @@ from pyvcs.ext.watch.reporter import Reporter
 from pyvcs.hooks.run import Hooks
 from pyvcs.replica import Replica
 from pyvcs.state.remote import Remote
+from pyvcs.sync.transports.pipe import KeptPipes
 from pyvcs.worktree.stat_scan import QuietFolders
 
 _log = logging.getLogger(__name__)
@@ -75,6 +76,7 @@ class Watcher:
         """Why edits are not committed, or, on a host, which local work is never sent."""
         self._is_clean = False
         """Whether the last check for local work neither found any, nor failed."""
+        self._pipes = KeptPipes()
         self._gossip = new_gossip(
             replica,
             options.remote,
@@ -84,11 +86,12 @@ class Watcher:
             allow_unrelated=options.allow_unrelated,
             warn=reporter.warn,
             around_sync=self._around_sync,
+            pipes=None if options.once else self._pipes,
         )
 
     def run(self, stop: Event) -> None:
         """Run rounds until `stop`. Raises the error if no sync can ever work."""
-        with closing(self._events):
+        with closing(self._events), closing(self._pipes):
             while not stop.is_set():
                 self.run_round()
                 self._gossip.pause(stop, is_urgent=self._is_save_waiting)

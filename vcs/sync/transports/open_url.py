@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from contextlib import AbstractContextManager
+from functools import partial
 from shlex import quote
 
 from pyvcs.errors import InvalidConfig
@@ -28,7 +29,10 @@ def open_transport(
         command = SshUrl.parse(remote.url).command(replica.environ, pyvcs)
         seconds = _timeout_seconds(replica)
         hint = _missing_pyvcs_hint(replica, url)
-        return PipeTransport(command, url, environ=replica.environ, seconds=seconds, exit_hint=hint)
+        connect = partial(
+            PipeTransport, command, url, environ=replica.environ, seconds=seconds, exit_hint=hint
+        )
+        return connect() if replica.kept_pipes is None else replica.kept_pipes.use(url, connect)
     if isinstance(remote, Http):
         from pyvcs.sync.transports.http import HttpTransport
 
