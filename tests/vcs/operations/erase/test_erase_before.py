@@ -59,7 +59,7 @@ def test_the_advised_order_takes_no_room_on_other_machines(ann: Terminal, tmp_pa
     ann.run("sync", "../stick")
     ann.run("clone", "../stick", "../ben")
     ben = ann.at(tmp_path / "ben")
-    assert "sync here and then on all other machines" in ann.run(*ERASE).err
+    ann.run(*ERASE)
     ann.run("sync", "../stick")
     ben.run("sync")
     packs = set(ben.folder.rglob("*.pack"))
@@ -91,14 +91,11 @@ def test_a_version_stays_whose_replacement_arrived_late(ann: Terminal, tmp_path:
 
 
 @pytest.mark.slow
-def test_a_version_that_a_concurrent_commit_keeps_is_named(ann: Terminal, tmp_path: Path) -> None:
+def test_a_concurrent_commit_keeps_no_old_version(ann: Terminal, tmp_path: Path) -> None:
     ann.run("clone", ".", "../ben")
     ann.at(tmp_path / "ben").commit("offline", {"note": "1"})
     ann.commit("replace", {"film": FILMS[3]})
     ann.run("sync", "../ben")
-    assert "until the next commit" in ann.run(*ERASE).err
-    assert erased_films(ann) == [0, 1]
-    ann.commit("next", {"note": "2"})
     ann.run(*ERASE)
     assert erased_films(ann) == [0, 1, 2]
 
