@@ -71,7 +71,11 @@ class Watcher:
         self._reporter = reporter
         self._log_syncs = log_syncs
         self._events = FileEvents(reporter.folder)
-        self._committer = AutoCommitter(verify=options.verify, question=question)
+        self._committer = AutoCommitter(
+            verify=options.verify,
+            question=question,
+            empty_seconds=0 if options.once else options.every / 2,
+        )
         self._edit_warnings: list[str] = []
         """Why edits are not committed, or, on a host, which local work is never sent."""
         self._is_clean = False
