@@ -11,7 +11,13 @@ from pathlib import Path
 import pytest
 
 from pyvcs.replica import Replica
-from pyvcs.state.watcher import MAX_AGE_MS, WATCHER, WatcherState, WatcherWarning
+from pyvcs.state.watcher import (
+    MAX_AGE_MS,
+    MAX_WARNING_AGE_MS,
+    WATCHER,
+    WatcherState,
+    WatcherWarning,
+)
 from support.terminals.terminal import Terminal
 
 PROGRAM = """
@@ -66,18 +72,19 @@ def test_status_says_that_a_sync_skipped_commits(tmp_path: Path, has_commits: bo
 
 def test_only_the_failure_of_a_watcher_never_expires() -> None:
     state = WatcherState(("no stick",), (WatcherWarning(0, "took back"),), 0, "wrong key")
-    assert state.recent(MAX_AGE_MS) == state
+    assert state.recent(MAX_WARNING_AGE_MS) == state
+    assert not state.recent(MAX_WARNING_AGE_MS + 1).warnings
+    assert state.recent(MAX_AGE_MS).waiting
     assert state.recent(MAX_AGE_MS + 1) == WatcherState(stopped_ms=0, failure="wrong key")
 
 
-def test_status_shows_one_past_warning_and_counts_the_others(tmp_path: Path) -> None:
+def test_status_shows_each_stale_save(tmp_path: Path) -> None:
     here = Terminal.init(tmp_path)
     replica = Replica.open(tmp_path)
     past = tuple(WatcherWarning(replica.now_ms(), text) for text in ("oldest", "older", "newest"))
     WATCHER.update(replica.backend, lambda _: WatcherState(warnings=past))
     shown = here.run("status").out
-    assert re.search(r"last warning was at .*\d:\d\d.*--json` lists 2 more\):\n  newest\n", shown)
-    assert "older" not in shown
+    assert re.findall(r"At .*\d:\d\d.*, (\w+)\n", shown) == ["oldest", "older", "newest"]
     warnings = json.loads(here.run("status", "--json").out)["watcher"]["warnings"]
     assert [warning["text"] for warning in warnings] == ["oldest", "older", "newest"]
 
