@@ -9,9 +9,11 @@ is not measured. Two watchers go through a stick, and two Syncthings talk to eac
 
 from __future__ import annotations
 
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
 from measure import Row, Scale, check, daemon, run, wait_until
@@ -20,6 +22,9 @@ from syncthing import syncthing_pair
 
 FIRST_FILE = {"hello.txt": b"The machines know each other.\n"}
 FIRST_EDIT = {"hello.txt": b"The machines know each other, and notice edits.\n"}
+
+REST_MS = 3_000
+"""How long the daemons get to finish their work after an edit has arrived."""
 
 # Syncthing waits for a second after a change, too.
 WATCH = ["pyvcs", "watch", "--every=1", "../stick"]
@@ -82,6 +87,33 @@ def benchmark(folder: Path, scale: Scale) -> list[Row]:
     ]
 
 
+def watched_edit(folder: Path, scale: Scale) -> list[Row]:
+    """Measure single edits in a large folder, with the default settings of `watch`."""
+    files = text_files(scale.size(20_000))
+    cost = Row(f"a watched edit in 1 of {len(files):,} files")
+    delay = Row(f"{cost.work}, elapsed time")
+    watchers = partial(_watcher_pair, command=["pyvcs", "watch", "../stick"])
+    for program, pair in {
+        "pyvcs": watchers(folder / "pyvcs"),
+        "Syncthing": syncthing_pair(folder / "Syncthing"),
+    }.items():
+        machines = folder / program
+        write_files(machines / "laptop", files)
+        with pair as daemons:
+            _wait_for_arrival(machines, files)
+            for warm_up in (FIRST_FILE, FIRST_EDIT):
+                _change_and_wait(machines, warm_up)
+                time.sleep(scale.size(REST_MS) / 1000)
+            for number in scale.runs(5):
+                path = list(files)[number]
+                with cost.cpu_time(program, daemons=daemons):
+                    start = time.monotonic()
+                    _change_and_wait(machines, {path: files[path] + b"one more line\n"})
+                    delay.add(program, 1000 * (time.monotonic() - start))
+                    time.sleep(scale.size(REST_MS) / 1000)
+    return [cost, delay]
+
+
 def with_commands(folder: Path, files: Files, edits: list[Files]) -> list[Row]:
     """Run the commands of each program after each change."""
     first_sync, later_sync = _rows(files)
@@ -131,12 +163,12 @@ def _measure_commands(row: Row, folder: Path, changes: Files) -> None:
 
 
 @contextmanager
-def _watcher_pair(folder: Path) -> Iterator[list[int]]:
+def _watcher_pair(folder: Path, command: list[str] = WATCH) -> Iterator[list[int]]:
     """Keep `laptop` and `desktop` in `folder` in sync, and yield the ids of both processes."""
     run(folder, "sh", "-ec", SCRIPTS["pyvcs"].connect)
     with (
-        daemon(folder / "laptop", *WATCH) as laptop_process,
-        daemon(folder / "desktop", *WATCH) as desktop_process,
+        daemon(folder / "laptop", *command) as laptop_process,
+        daemon(folder / "desktop", *command) as desktop_process,
     ):
         yield [laptop_process, desktop_process]
 

@@ -39,6 +39,7 @@ BENCHMARKS = {
     "replication": replication.benchmark,
     "servers": servers.benchmark,
     "many_writers": many_writers.benchmark,
+    "watched_edit": replication.watched_edit,
     "idle_watch": idle_watch.benchmark,
 }
 
