@@ -89,12 +89,9 @@ def test_it_waits_while_a_sync_is_stopped_at_a_conflict(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("accident", ["rm wiki", "cp /dev/null wiki"])
-def test_it_waits_for_a_single_vanished_file(tmp_path: Path, accident: str) -> None:
+def test_it_runs_despite_a_single_vanished_file(tmp_path: Path, accident: str) -> None:
     host = new_host(new_admin(tmp_path))
     host.type_line(accident)
-    assert "wiki" in host.run("sync", check=False).err
-    assert loaded(host) == []
-    host.run("restore", ".")
     host.run("sync")
     assert loaded(host) == ["1"]
 
