@@ -29,11 +29,10 @@ class WorktreeScan:
     ) -> None:
         self.store = replica.store
         self.worktree = replica.worktree
-        self.worktree.quiet = replica.quiet_folders
         self.cache = replica.stat_cache(commit)
         self.kept = KeptIgnored(self.worktree, named)
         self.forced = frozenset(forced)
-        changed = changes(self.worktree, self.cache, self.kept, forced)
+        changed = changes(self.worktree, self.cache, self.kept, forced, quiet=replica.quiet_folders)
         self.changes = {change.path: change for change in changed}
         self.cache.save(replica.backend)
 
