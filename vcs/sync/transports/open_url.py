@@ -13,14 +13,14 @@ from pyvcs.state.address_secrets import unsupported_protocol
 from pyvcs.state.remote import Http, Remote, Ssh
 from pyvcs.sync.allowed_peers import allowed_addresses
 from pyvcs.sync.transports.base import SILENT_SECONDS, Transport
-from pyvcs.sync.transports.pipe import PipeTransport, SshUrl
+from pyvcs.sync.transports.pipe import KeptPipes, PipeTransport, SshUrl
 
 GROUP_SECRET_KEY = "gossip.token"
 _MAX_TIMEOUT_SECONDS = 24 * 60 * 60.0
 
 
 def open_transport(
-    replica: Replica, remote: Remote, *, token: str | None = None
+    replica: Replica, remote: Remote, *, token: str | None = None, pipes: KeptPipes | None = None
 ) -> AbstractContextManager[Transport]:
     """Return a context with the transport to a URL. A server receives the token of `token_for`."""
     url = remote.address
@@ -32,7 +32,7 @@ def open_transport(
         connect = partial(
             PipeTransport, command, url, environ=replica.environ, seconds=seconds, exit_hint=hint
         )
-        return connect() if replica.kept_pipes is None else replica.kept_pipes.use(url, connect)
+        return connect() if pipes is None else pipes.use(url, connect)
     if isinstance(remote, Http):
         from pyvcs.sync.transports.http import HttpTransport
 
