@@ -14,7 +14,7 @@ from pyvcs.operations.erase.erase import erase_before
 from pyvcs.replica import Replica
 from pyvcs.sync.sync import sync
 from support.replication.absent_blobs import make_absent, oid_of_blob
-from support.terminals.terminal import Terminal
+from support.terminals.terminal import IDENTITY, Terminal
 
 pytestmark = pytest.mark.usefixtures("also_with_copied_packs")
 
@@ -98,6 +98,35 @@ def test_a_concurrent_commit_keeps_no_old_version(ann: Terminal, tmp_path: Path)
     ann.run("sync", "../ben")
     ann.run(*ERASE)
     assert erased_films(ann) == [0, 1, 2]
+
+
+@pytest.mark.slow
+def test_a_concurrent_head_still_merges_without_its_version(ann: Terminal, tmp_path: Path) -> None:
+    ann.run("clone", ".", "../ben")
+    ben = ann.at(tmp_path / "ben")
+    ben.commit("offline", {"note": "1"})
+    ann.commit("replace", {"film": FILMS[3]})
+    ann.run("sync", "--pull", "../ben")
+    ann.run(*ERASE)
+    ann.run("clone", ".", "../new")
+    ben.run("mv", "film", "renamed")
+    ben.commit("still offline", {"note": "2"})
+    for terminal in (ann, ben, ann.at(tmp_path / "new")):
+        terminal.run("sync", "../ben" if terminal is ann else "../ann")
+        assert (terminal.folder / "renamed").read_bytes() == FILMS[3]
+        terminal.run("fsck")
+
+
+@pytest.mark.slow
+def test_a_bare_hub_needs_no_author(ann: Terminal, tmp_path: Path) -> None:
+    ann.run("clone", "--bare", ".", "../hub")
+    hub = Terminal(tmp_path / "hub")
+    for variable in IDENTITY:
+        del hub.environ[variable]
+    hub.run(*ERASE)
+    assert erased_films(hub) == [0, 1]
+    ann.run("sync", "../hub")
+    assert erased_films(ann) == []
 
 
 @pytest.mark.slow
