@@ -30,27 +30,27 @@ nav:
   - All pages: docs/README.md
   - Tutorial: docs/tutorial.md
   - Guides:
-      - For git users: docs/for-git-users.md
-      - Keep machines in sync: docs/watch.md
-      - Branches: docs/branches.md
-      - Merge driver for git: docs/git-driver.md
-      - Import from git: docs/git-project.md
-      - Python library: docs/library.md
-      - Live documents: docs/live.md
-      - Servers: docs/serving.md
-      - Hooks: docs/hooks.md
-      - Erase a secret: docs/erase.md
-      - Upgrade to 0.6.0: docs/upgrading.md
+      - For git users: docs/guides/for-git-users.md
+      - Keep machines in sync: docs/guides/watch.md
+      - Branches: docs/guides/branches.md
+      - Merge driver for git: docs/guides/git.md
+      - Import from git: docs/guides/git-project.md
+      - Python library: docs/guides/library.md
+      - Live documents: docs/guides/live.md
+      - Servers: docs/guides/serving.md
+      - Hooks: docs/reference/hooks.md
+      - Erase a secret: docs/guides/erase.md
+      - Upgrade to 0.6.0: docs/guides/upgrading.md
   - Reference:
-      - Commands: docs/cli.md
-      - Output for scripts: docs/scripting.md
-      - Python API: docs/api.md
-      - Documents: docs/formats/documents.md
-      - How JSON merges: docs/json-merges.md
-      - When a clean merge can be wrong: docs/wrong-merges.md
-      - Merge rules: docs/formats/rules.md
-      - Conflicts: docs/suggestions.md
-      - Glossary: docs/glossary.md
+      - Commands: docs/reference/cli.md
+      - Output for scripts: docs/reference/scripting.md
+      - Python API: docs/reference/api.md
+      - Documents: docs/reference/documents.md
+      - How JSON merges: docs/reference/merging.md
+      - When a clean merge can be wrong: docs/reference/wrong-merges.md
+      - Merge rules: docs/reference/rules.md
+      - Conflicts: docs/guides/conflicts.md
+      - Glossary: docs/reference/glossary.md
       - Formats:
           - Objects: docs/formats/objects.md
           - Conflict files: docs/formats/conflicts.md
@@ -60,12 +60,12 @@ nav:
           - Folders and buckets: docs/formats/storage.md
           - Git histories: docs/formats/git.md
   - Explanations:
-      - Laws: docs/laws.md
-      - Ideas: docs/ideas.md
-      - Architecture: docs/architecture.md
-      - Decisions: docs/decisions.md
-      - Reliability: docs/reliability.md
-      - Security: docs/security.md
+      - Laws: docs/reference/guarantees.md
+      - Ideas: docs/internals/ideas.md
+      - Architecture: docs/internals/architecture.md
+      - Decisions: docs/internals/decisions.md
+      - Reliability: docs/guides/repair.md
+      - Security: docs/reference/security.md
       - Performance: benchmarks/README.md
       - Benchmark results: benchmarks/RESULTS.md
   - Contributing: CONTRIBUTING.md

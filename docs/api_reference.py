@@ -1,4 +1,4 @@
-"""Write docs/api.md from the signatures and docstrings of the public names: `make docs`."""
+"""Write docs/reference/api.md from the docstrings of the public names: `make docs`."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from typing import Any
 import pyvcs
 from pyvcs.ext import git, live, server, watch  # noqa: TID253 - this is no command
 
-PAGE = Path(__file__).with_name("api.md")
+PAGE = Path(__file__).parent / "reference/api.md"
 MODULES = (pyvcs.merge, pyvcs, live, server, git, watch)
 MAX_LINE = 100
 
@@ -22,8 +22,9 @@ INTRODUCTION = """\
 
 <!-- `make docs` writes this page from the docstrings. -->
 
-These are all public names; every other module is private. The [recipes](library.md) show how they
-work together. Examples that use `repository` continue the one of [`Repository`](#repository)."""
+These are all public names; every other module is private. The [recipes](../guides/library.md) show
+how they work together. Examples that use `repository` continue the one of
+[`Repository`](#repository)."""
 
 WITHOUT_DOCSTRING = {
     "ABSENT": "Stands for a value or a file that isn't there, because None is JSON's null. Test for"
@@ -124,7 +125,7 @@ def _docstring(value: object) -> Iterator[str]:
         if paragraph.startswith(">>>"):
             yield _code(paragraph)
         else:
-            yield re.sub(r"\bdocs/([\w/-]+\.md)", r"[\1](\1)", paragraph)
+            yield re.sub(r"\bdocs/([\w/-]+\.md)", r"[\1](../\1)", paragraph)
 
 
 def _code(text: str) -> str:

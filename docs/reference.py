@@ -17,7 +17,7 @@ import click
 from pyvcs.cli.command_list import COMMANDS, SECTIONS
 from pyvcs.cli.root import root
 
-PAGE = Path(__file__).with_name("cli.md")
+PAGE = Path(__file__).parent / "reference/cli.md"
 
 HEAD = """\
 # All commands
@@ -142,7 +142,7 @@ def _prose(text: str) -> str:
     """Return a paragraph of help as Markdown. Only code spans and links are formatted."""
     parts = TEXT_OR_CODE.split(" ".join(text.split()))
     parts[::2] = [re.sub(r"([*<\[])", r"\\\1", part) for part in parts[::2]]
-    parts[::2] = [OUR_DOCUMENT.sub(r"[\1](\1)", part) for part in parts[::2]]
+    parts[::2] = [OUR_DOCUMENT.sub(r"[\1](../\1)", part) for part in parts[::2]]
     return "".join(parts)
 
 

@@ -8,7 +8,8 @@ Each line that you type appears in all windows. If you restart one, or disconnec
 receives what it missed. The state is a dict that only grows, so updates may arrive in any order,
 and more than once.
 
-This is for state without history. For documents with history and conflicts, see docs/live.md.
+This is for state without history. For documents with history and conflicts, see
+docs/guides/live.md.
 """
 
 from __future__ import annotations

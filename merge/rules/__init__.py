@@ -17,7 +17,7 @@ To add another kind of rule:
 - A driver is a name in Driver and DRIVERS, in merge/json/value_rules.py, and a case in
   merge/driver.py. List it in pinned_files.py, too.
 
-Describe each new rule in docs/formats/rules.md. It changes the results of merges, so raise ENGINE
+Describe each new rule in docs/reference/rules.md. It changes the results of merges, so raise ENGINE
 in merge/engine.py, and run `make pin`. What is only likely to be right, such as the higher of two
 versions, belongs in merge/suggestions/.
 """

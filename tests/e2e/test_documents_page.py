@@ -1,4 +1,4 @@
-"""docs/formats/documents.md, typed as it stands."""
+"""docs/reference/documents.md, typed as it stands."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from support.project_files import ROOT
 from support.terminals.terminal import Terminal
 from support.terminals.transcripts import check
 
-PAGE = (ROOT / "docs" / "formats" / "documents.md").read_text(encoding="utf-8")
+PAGE = (ROOT / "docs/reference/documents.md").read_text(encoding="utf-8")
 
 
 def test_the_page_runs_as_it_is_shown(tmp_path: Path) -> None:

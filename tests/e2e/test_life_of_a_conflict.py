@@ -1,4 +1,4 @@
-"""Each arrow of the diagram in docs/suggestions.md leads to the state that it points to."""
+"""Each arrow of the diagram in docs/guides/conflicts.md leads to the state that it points to."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import pytest
 from support.project_files import ROOT
 from support.terminals.terminal import Terminal
 
-PAGE = (ROOT / "docs" / "suggestions.md").read_text(encoding="utf-8")
+PAGE = (ROOT / "docs/guides/conflicts.md").read_text(encoding="utf-8")
 DIAGRAM = PAGE.split("```text\n")[1].partition("```")[0]
 
 EDIT = "edit the markers away"

@@ -1,4 +1,4 @@
-"""docs/security.md names each module that starts a program or loads marshal data, with a test."""
+"""The docs name each module that starts a program or loads marshal data, with a test."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def is_dangerous(module: Module) -> bool:
 
 def rows() -> list[str]:
     """Return the rows of the tables of inputs, without their headers."""
-    page = (ROOT / "docs/security.md").read_text(encoding="utf-8")
+    page = (ROOT / "docs/reference/security.md").read_text(encoding="utf-8")
     section = page.split("\n## Inputs and their guards\n")[1].partition("\n## ")[0]
     return re.findall(r"^\| .*\|$(?!\n\|-)", section, re.MULTILINE)
 

@@ -1,4 +1,4 @@
-"""`docs/cli.md` and `docs/api.md` agree with the help and the docstrings."""
+"""`docs/reference/cli.md` and `docs/reference/api.md` agree with the help and the docstrings."""
 
 from __future__ import annotations
 
@@ -11,13 +11,13 @@ import reference
 
 def test_the_page_of_all_commands_is_that_of_the_commands() -> None:
     assert reference.PAGE.read_text(encoding="utf-8") == reference.page(), (
-        "docs/cli.md is stale: run `make docs`"
+        "docs/reference/cli.md is stale: run `make docs`"
     )
 
 
 def test_the_api_reference_is_that_of_the_docstrings() -> None:
     written = api_reference.PAGE.read_text(encoding="utf-8")
-    assert written == api_reference.page(), "docs/api.md is stale: run `make docs`"
+    assert written == api_reference.page(), "docs/reference/api.md is stale: run `make docs`"
 
 
 def test_the_usage_on_the_page_is_what_click_says() -> None:
@@ -44,7 +44,7 @@ def test_help_of_any_shape_becomes_plain_markdown() -> None:
     @click.option("-s", "--speed", type=int, default=3, show_default=True, help="In [Hz], *2.")
     @click.option("--hard/--soft", help="`a*b` is <code>.")
     def stir(pots: tuple[str, ...], way: str, speed: int, hard: bool) -> None:
-        """Stir, see docs/api.md.
+        """Stir, see docs/reference/api.md.
 
         \b
         Example:

@@ -11,7 +11,7 @@ The first three types belong to `pyvcs.merge`. messages.py turns a conflict into
 counters.py finds the conflicts in which a suggestion could lose an increment, by the rules that
 file_rules.py reads.
 
-The other parts follow the life of a conflict, which docs/suggestions.md shows in a diagram:
+The other parts follow the life of a conflict, which docs/guides/conflicts.md shows in a diagram:
 
     stopped   stop.py        if you ask for that, `sync` stops before it reaches your files
     open      ours/          it arrives in a conflict file, and pyvcs notes which side is yours

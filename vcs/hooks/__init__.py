@@ -1,4 +1,4 @@
-"""Hooks: your programs, which run before and after commands. docs/hooks.md lists them.
+"""Hooks: your programs, which run before and after commands. docs/reference/hooks.md lists them.
 
     run.py      `Hooks` finds a hook, decides whether it may run, and runs it
     deploy.py   runs the hook `deploy` again until it has succeeded for the checked-out commit

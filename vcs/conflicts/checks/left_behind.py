@@ -1,6 +1,6 @@
 """Find the new files that a merge left in a folder whose other files have moved away.
 
-A merge never moves them along, since that would be a guess (docs/decisions.md).
+A merge never moves them along, since that would be a guess (docs/internals/decisions.md).
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Mercurial, merging with pyvcs as docs/git-driver.md says. Needs hg, which pip brings."""
+"""Mercurial, merging with pyvcs as docs/guides/git.md says. Needs hg, which pip brings."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-DOCUMENT = Path(__file__).parents[4] / "docs" / "git-driver.md"
+DOCUMENT = Path(__file__).parents[4] / "docs/guides/git.md"
 
 pytestmark = pytest.mark.needs("hg")
 

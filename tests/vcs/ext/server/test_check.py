@@ -419,7 +419,7 @@ def test_a_commit_on_top_gets_past_the_worse_merge_of_a_server_that_has_erased(
         store.save({"a.json": {"owner": None, "note": ""}}, "redact", author=ADA)
         store.erase("a.json", author=ADA)
         tablet.sync()
-        with suppress(Refused):  # See "Known bugs" in docs/laws.md.
+        with suppress(Refused):  # See "Known bugs" in docs/reference/guarantees.md.
             laptop.sync()
         laptop.replica.save({"laptop": b"more"}, "on top", author=ADA)
         laptop.sync()

@@ -183,7 +183,7 @@ def test_you_are_warned_of_a_ban_that_an_older_release_has_written(
 
 
 def test_a_folder_with_its_own_repository_stays_off_a_small_machine(tmp_path: Path) -> None:
-    """Follow the recipe in docs/watch.md."""
+    """Follow the recipe in docs/guides/watch.md."""
     desktop = Terminal.init(tmp_path / "desktop")
     desktop.write("videos/film", FILMS[0])
     desktop.write(".pyvcsignore", "/videos/\n")
