@@ -38,12 +38,13 @@ True
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from enum import Enum
 from types import MappingProxyType
 from typing import TypeAlias, TypeVar
 
 from pyvcs.errors import InvalidObject, LocalProtocolError, RemoteProtocolError, UnsupportedFormat
+from pyvcs.objects.clock import ReplicaId
 from pyvcs.sync.protocol.blocks import MAX_BLOCK
 from pyvcs.sync.protocol.frames import FrameReader, frame
 from pyvcs.sync.protocol.messages import (
@@ -64,6 +65,7 @@ from pyvcs.sync.protocol.messages import (
     encode_message,
 )
 from pyvcs.sync.protocol.peer_list import KnownPeers
+from pyvcs.sync.protocol.ref_digest import NamedRef
 
 _Error = TypeVar("_Error", bound=Exception)
 
@@ -177,6 +179,19 @@ class ReceivedBlock:
 
 Event: TypeAlias = Message | ReceivedBlock
 """What a session receives. The pieces in `Objects` arrive as whole blocks."""
+
+
+@dataclass
+class Response:
+    """The messages of one response."""
+
+    replica: ReplicaId | None = None
+    peers: KnownPeers | None = None
+    acks: Acknowledgments | None = None
+    resumed: tuple[bytes, ...] = ()
+    refs: list[NamedRef] = field(default_factory=list)
+    is_lacking: bool = False
+    """Whether its objects build on others that we lack."""
 
 
 class SyncSession:

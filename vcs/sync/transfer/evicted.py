@@ -3,7 +3,7 @@
 Idea.        A commit that adds an evicted blob travels with its content, even if an older commit
              has the same blob. A replica that has evicted the blob stores it again only if a new
              commit adds it, or if it is current. If a peer still lacks a current blob afterwards,
-             the client sends or fetches it in a request of its own.
+             the client sends or fetches it in a request of its own; see evicted_requests.py.
 Invariant.   A blob that anyone asks to erase is not evicted, so nothing here sends or fetches it.
 Cost.        Nothing until a replica makes room. Then a sync reads the trees of the tips.
 Not handled. A storage can't be asked for one blob. `repair` reads all of it into a temporary clone.
@@ -83,41 +83,3 @@ def blobs_to_fetch(replica: Replica, *, for_tags: bool = True) -> set[Oid]:
     on_disk = committed_placeholders(replica, stubs).values()
     refs = replica.refs if for_tags else replace(replica.refs, tags={})
     return current_among(replica.store, stubs, refs).union(on_disk)
-
-
-@dataclass(frozen=True, slots=True)
-class BlobRequest:
-    """What to tell a server that we have, so that it sends some `blobs` and little else."""
-
-    blobs: set[Oid]
-    haves: list[Oid]
-    resumed: set[Oid]
-
-
-def request_for(replica: Replica, blobs: Collection[Oid], heads: Collection[Oid]) -> BlobRequest:
-    """Plan to fetch those of `blobs` that are in the history of `heads`, which the server has too.
-
-    Idea.        The protocol can only say what we have. So claim to lack the commits that first
-                 added the blobs, and name all trees and files that don't lead to one as resumed.
-    Cost.        Compares each commit with its parents, until all blobs are found. Besides the
-                 blobs, the server sends the later commits again, but not their files.
-    """
-    store, graph = replica.store, replica.history.graph
-    unfound = set(blobs)
-    haves: list[Oid] = []
-    leading_to_blobs: set[Oid] = set()
-    for commit in replica.history.missing(wants=heads, haves=()):
-        if not unfound:
-            break
-        for file in added_files(store.canonical, commit):
-            if file.blob in unfound:
-                if not leading_to_blobs:
-                    haves = list(graph.parents(commit))
-                unfound.remove(file.blob)
-                leading_to_blobs.update(file.trees)
-    found = set(blobs) - unfound
-    later_commits = replica.history.missing(wants=heads, haves=haves)
-    others = {graph.tree(commit) for commit in later_commits}
-    for tree in leading_to_blobs:
-        others.update(Oid(oid) for _, _, oid in tree_entries(store.canonical(tree)))
-    return BlobRequest(found, haves, others - leading_to_blobs - found)
