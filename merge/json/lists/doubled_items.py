@@ -46,7 +46,7 @@ def report_doubled(merge: ValueMerge, *, base: Json, ours: Json, theirs: Json) -
     Returns whether there are any.
     """
     versions = (base, ours, theirs)
-    removed = _by_name(merge, merge.changes.removed_from_base)
+    removed = _by_name(merge, merge.changes.superseded_in_base)
     by_ours = _by_name(merge, merge.changes.changed_by_ours)
     by_theirs = _by_name(merge, merge.changes.changed_by_theirs)
 
