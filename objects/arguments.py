@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import sys
-from collections.abc import Collection, Iterable
+from collections.abc import Awaitable, Collection, Iterable
 from typing import TypeAlias, TypeVar
 
 Item = TypeVar("Item")
@@ -47,6 +47,13 @@ def check_choice(name: str, value: object, choices: Collection[object]) -> None:
     """
     if value not in choices:
         raise ValueError(f"{name} must be {' or '.join(map(repr, choices))}, not {value!r}")
+
+
+def is_refusal(answer: object) -> bool:
+    """Return whether a check has refused. Raises TypeError if it is async, and so hasn't run."""
+    if isinstance(answer, Awaitable):
+        raise TypeError("check can't be async, because nothing here could await it")
+    return answer is False
 
 
 def path_bytes(name: str, path: FilePath) -> bytes:

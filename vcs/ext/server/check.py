@@ -14,7 +14,6 @@ from __future__ import annotations
 import logging
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
-from inspect import isawaitable
 from typing import TypeAlias
 
 from pyvcs.api.repository import Repository
@@ -22,14 +21,12 @@ from pyvcs.api.results import Commit, public_commit
 from pyvcs.errors import BranchesRefused, Refused
 from pyvcs.history.remerge import Remerger
 from pyvcs.merge.canonical import MAX_HEADS
-from pyvcs.objects.arguments import path_str
+from pyvcs.objects.arguments import is_refusal, path_str
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import commit_differences
 from pyvcs.operations.heads import publish_merge
 from pyvcs.refs.ref import ERASED_BRANCH, BranchUpdate, Refs
 from pyvcs.replica import Replica
-
-CANT_BE_ASYNC = "check runs in a thread, so it can't be async"
 
 _NO_REASON = "the check of the server gave no reason"
 _TOO_MANY_HEADS = f"it would have more than {MAX_HEADS} concurrent commits, too many to check"
@@ -141,13 +138,11 @@ def _public_update(replica: Replica, client: str, move: BranchUpdate) -> Update:
 def _reason_to_refuse(check: Check, update: Update) -> str | None:
     """Return what to tell the client, or None if `check` accepts the update."""
     try:
-        answer = check(update)
-        if isawaitable(answer):  # Nothing would have been checked.
-            raise TypeError(CANT_BE_ASYNC)
+        is_refused = is_refusal(check(update))
     except (ValueError, Refused) as error:
         return str(error) or _NO_REASON
     except Exception:  # noqa: BLE001 - a bug must not end the client's pull
         # Its text may have secrets, so the client doesn't get it.
         _log.exception("the check failed for %s, from %s", update.branch, update.client)
         return "the check of the server failed; see its log"
-    return _NO_REASON if answer is False else None
+    return _NO_REASON if is_refused else None
