@@ -17,7 +17,7 @@ from pyvcs.operations.undo import undo
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
 from pyvcs.sync.protocol.permissions import ALL_RIGHTS, READ_ONLY, Rights
-from support.browsers import Person, open_browser
+from support.browsers import Person
 from support.people import commit, files_in, new_repository, root_of
 from support.replication.servers import Ui, new_token, serving
 from support.waiting import wait_until
@@ -26,12 +26,6 @@ pytestmark = pytest.mark.needs("chromium")
 expect = sync_api.expect
 
 Visit: TypeAlias = Callable[[Rights], Person]
-
-
-@pytest.fixture(scope="module")
-def browser() -> Iterator[Any]:
-    with open_browser() as browser:
-        yield browser
 
 
 @pytest.fixture

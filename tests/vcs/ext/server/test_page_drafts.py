@@ -22,7 +22,7 @@ from pyvcs.operations.undo import undo
 from pyvcs.queries.commit_files import read_file
 from pyvcs.queries.log import log
 from pyvcs.replica import Replica
-from support.browsers import Person, open_browser
+from support.browsers import Person
 from support.people import commit, files_in, new_repository, root_of
 from support.replication.servers import Ui, new_token, serving
 from support.waiting import wait_until
@@ -36,12 +36,6 @@ FILES = {
     "a.toml": b"timeout = 30\n",
     "a.md": b"[Home](/)\n",
 }
-
-
-@pytest.fixture(scope="module")
-def browser() -> Iterator[Any]:
-    with open_browser() as browser:
-        yield browser
 
 
 @pytest.fixture
