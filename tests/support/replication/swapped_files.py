@@ -115,7 +115,7 @@ class World:
         (self.top / "request").write_bytes(requests[start_of_last:])
 
     def reset(self) -> None:
-        """Make the peer honest again, and take back what a command did."""
+        """Make the peer honest again, and undo what a command did."""
         shutil.rmtree(self.terminal.folder)
         shutil.copytree(self.top / "honest", self.terminal.folder)
 
