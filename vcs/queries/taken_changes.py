@@ -4,7 +4,7 @@
 To add a guard, give it a `SkipReason` and its advice in skipped.py, and a line in that function.
 
 You release a skipped change by naming it in `pyvcs commit PATH`. What may be private needs its own
-path, so that `commit .` can't publish it: a secret, a database, or an uncovered file or folder. For
+path, so that `commit .` can't publish it: a secret, a database, or a formerly ignored path. For
 a large file or a deletion, a folder above it can be enough.
 """
 
@@ -37,27 +37,27 @@ class Selection(NamedTuple):
 def taken_changes(replica: Replica, scan: WorktreeScan, *, unattended: bool = False) -> Selection:
     """Divide the changes of a scan, and remember what is left out.
 
-    The scan has already skipped what is uncovered, unreadable, or another repository. This function
-    never skips a path that the user named.
+    The scan has already skipped what is formerly ignored, unreadable, or another repository.
+    This function never skips a path that the user named.
 
     Only the watcher (`unattended`) starts to skip large files, because a scripted backup must not
     omit them. The other callers skip those that it has recorded.
     """
-    worktree, kept = scan.worktree, scan.kept
+    worktree, skips = scan.worktree, scan.skips
     taken = dict(scan.changes)
     skipped = dict(worktree.skipped)
 
     def skip(reason: SkipReason, paths: Iterable[bytes]) -> None:
         for path in paths:
-            if kept.named.isdisjoint((path, subject_of(path))):
+            if skips.named.isdisjoint((path, subject_of(path))):
                 skipped[path] = reason
                 del taken[path]
 
-    kept.deletions = _local_deletions(replica, scan, unattended=unattended)
-    skip(SkipReason.DELETION, kept.deletions)
+    skips.deletions = _local_deletions(replica, scan, unattended=unattended)
+    skip(SkipReason.DELETION, skips.deletions)
     candidates = list(taken.values())
     for path, files in _large(replica, scan, candidates, unattended=unattended).items():
-        kept.large.add(path)
+        skips.large.add(path)
         skipped[path] = SkipReason.LARGE
         for file in files:
             taken.pop(file, None)  # A large file may also be in a large folder.
@@ -67,7 +67,7 @@ def taken_changes(replica: Replica, scan: WorktreeScan, *, unattended: bool = Fa
         skip(SkipReason.TIED, _tied_to(replica, candidates, others))
 
     with suppress(OSError):  # `status` must work on a full or read-only disk.
-        kept.save()
+        skips.save()
     return Selection(list(taken.values()), skipped)
 
 
@@ -80,17 +80,19 @@ def _local_deletions(replica: Replica, scan: WorktreeScan, *, unattended: bool) 
     edited_rules = {
         path: scan.worktree.read(path)
         for path in scan.changes
-        if base_name(path) in IGNORE_FILES and is_selected(path, scan.kept.named) and not unattended
+        if base_name(path) in IGNORE_FILES
+        and is_selected(path, scan.skips.named)
+        and not unattended
     }
     shared = committed_ignore(replica.store, scan.cache.commit, edited_rules)
-    return local_deletions(scan.worktree, shared, changes, scan.kept)
+    return local_deletions(scan.worktree, shared, changes, scan.skips)
 
 
 def _large(
     replica: Replica, scan: WorktreeScan, changes: list[ChangedFile], *, unattended: bool
 ) -> dict[bytes, list[bytes]]:
     """Return the `large_additions` to skip, without the files that are only renamed, or named."""
-    skipped_before, named = scan.kept.record.large - scan.forced, scan.kept.named
+    skipped_before, named = scan.skips.record.large - scan.forced, scan.skips.named
     is_first = scan.cache.commit is None
     if not (unattended or skipped_before) or not large_additions(changes, is_first=is_first):
         return {}

@@ -13,7 +13,7 @@ from pyvcs.queries.taken_changes import taken_changes
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import changes
-from pyvcs.worktree.ignore.kept_ignored import KeptIgnored
+from pyvcs.worktree.ignore.formerly_ignored import SkipTracker
 
 
 def diff(
@@ -48,8 +48,8 @@ def diff_worktree(
     skipped = scan.changes.keys() - {change.path for change in taken_changes(replica, scan).changes}
     changed = list(scan.changes.values())
     if before != current:
-        kept = KeptIgnored(scan.worktree, paths)
-        changed = changes(replica.worktree, replica.stat_cache(before), kept)
+        skips = SkipTracker(scan.worktree, paths)
+        changed = changes(replica.worktree, replica.stat_cache(before), skips)
     for change in changed:
         if is_selected(change.path, paths) and change.path not in skipped:
             yield diff_of_change(replica, change)

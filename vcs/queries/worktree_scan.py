@@ -10,13 +10,13 @@ from pyvcs.objects.paths import is_within
 from pyvcs.path_text import in_quotes
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import changes
-from pyvcs.worktree.ignore.kept_ignored import KeptIgnored
+from pyvcs.worktree.ignore.formerly_ignored import SkipTracker
 
 
 class WorktreeScan:
     """The files of the working tree, and their `changes` since the checked out commit, by path.
 
-    `taken_changes` says which of them a commit takes. For `named`, see `KeptIgnored`.
+    `taken_changes` says which of them a commit takes. For `named`, see `SkipTracker`.
     The `forced` paths don't stop a commit. Unlike a named path, they release nothing else.
     """
 
@@ -30,9 +30,11 @@ class WorktreeScan:
         self.store = replica.store
         self.worktree = replica.worktree
         self.cache = replica.stat_cache(commit)
-        self.kept = KeptIgnored(self.worktree, named)
+        self.skips = SkipTracker(self.worktree, named)
         self.forced = frozenset(forced)
-        changed = changes(self.worktree, self.cache, self.kept, forced, quiet=replica.quiet_folders)
+        changed = changes(
+            self.worktree, self.cache, self.skips, forced, quiet=replica.quiet_folders
+        )
         self.changes = {change.path: change for change in changed}
         self.cache.save(replica.backend)
 

@@ -12,18 +12,18 @@ from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.paths import is_within, path_prefixes
 from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.files import Worktree
-from pyvcs.worktree.ignore.kept_ignored import KeptIgnored
+from pyvcs.worktree.ignore.formerly_ignored import SkipTracker
 from pyvcs.worktree.ignore.rules import Ignore, worktree_ignore
 
 
-def is_ignored_only_here(path: bytes, kept: KeptIgnored, *, here: Ignore, shared: Ignore) -> bool:
+def is_ignored_only_here(path: bytes, skips: SkipTracker, *, here: Ignore, shared: Ignore) -> bool:
     """Return whether this machine ignores a deleted file, or did so, but no committed rule does."""
-    is_ignored = path in kept.record.deletions or here.is_ignored(path, is_dir=False)
+    is_ignored = path in skips.record.deletions or here.is_ignored(path, is_dir=False)
     return is_ignored and not shared.is_ignored(path, is_dir=False)
 
 
 def local_deletions(
-    worktree: Worktree, shared: Ignore, changes: Collection[ChangedFile], kept: KeptIgnored
+    worktree: Worktree, shared: Ignore, changes: Collection[ChangedFile], skips: SkipTracker
 ) -> set[bytes]:
     """Return the paths of the changes that delete files which are ignored here, but not `shared`.
 
@@ -40,12 +40,12 @@ def local_deletions(
         path
         for path in deleted
         if subject_of(path) in deleted
-        and is_ignored_only_here(subject_of(path), kept, here=here, shared=shared)
+        and is_ignored_only_here(subject_of(path), skips, here=here, shared=shared)
     }
     if not local:
         return local
     others = deleted - local
-    for name in filter(None, kept.named):
+    for name in filter(None, skips.named):
         is_gone = worktree.is_free(name) and not any(is_within(path, name) for path in others)
         if name in local or is_gone or here.is_ignored(name, is_dir=True):
             local = {path for path in local if not is_within(subject_of(path), name)}

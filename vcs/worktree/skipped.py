@@ -15,7 +15,7 @@ class SkipReason(Enum):
     """Why commits skip a file or folder. The value is what messages and `--json` say."""
 
     SECRET = "may contain passwords or private keys"
-    UNCOVERED = "was ignored until an update or a renamed folder uncovered it"
+    FORMERLY_IGNORED = "was ignored until an update or a renamed folder uncovered it"
     LARGE = "larger than 100 MiB, or a folder with 1,000 new files"
     DELETION = "deleted while only this machine ignored it"
     DATABASE = "a database is committed once it is closed, without its journal"
@@ -67,7 +67,7 @@ def _summary(reason: SkipReason, paths: Sequence[bytes]) -> str:
 
 def _advice(reason: SkipReason, paths: Sequence[bytes]) -> str:
     match reason:
-        case SkipReason.SECRET | SkipReason.BARE | SkipReason.LARGE | SkipReason.UNCOVERED:
+        case SkipReason.SECRET | SkipReason.BARE | SkipReason.LARGE | SkipReason.FORMERLY_IGNORED:
             return IGNORE_OR_NAME
         case SkipReason.DELETION:
             names = _arguments(paths)

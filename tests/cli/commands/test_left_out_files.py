@@ -44,7 +44,7 @@ def test_no_incoming_file_publishes_a_nested_repository(
     assert ann.read("news") == "arrived\n"
 
 
-def test_an_incoming_global_excludes_file_uncovers_nothing(ann: Terminal, ben: Terminal) -> None:
+def test_an_incoming_global_excludes_file_exposes_nothing(ann: Terminal, ben: Terminal) -> None:
     ann.environ["XDG_CONFIG_HOME"] = str(ann.folder)
     ann.write("tax.zip", "private")
     ben.commit("no rules", {"git/ignore": ""})
@@ -55,7 +55,7 @@ def test_an_incoming_global_excludes_file_uncovers_nothing(ann: Terminal, ben: T
 
 @pytest.mark.git
 @pytest.mark.parametrize("is_included", [False, True])
-def test_an_incoming_setting_of_git_uncovers_nothing(
+def test_an_incoming_setting_of_git_exposes_nothing(
     ann: Terminal, ben: Terminal, tmp_path: Path, is_included: bool
 ) -> None:
     ben.commit("dotfiles", {"git/mine": "[core]\nexcludesFile = git/ignore\n"})

@@ -34,7 +34,7 @@ def to_leave_out(world: World, name: str, state: State) -> set[str]:
 def note_left_out(
     world: World, name: str, words: Sequence[str], marks: set[str], after: State
 ) -> None:
-    """Note which of the `marks` that a command had to leave out it has seen, or has uncovered."""
+    """Note which of the `marks` that a command had to leave out it has seen, or has exposed."""
     unseen = set() if words in _FULL_SCANS else to_leave_out(world, name, after)
     world.model.left_out |= dict.fromkeys(marks - unseen, name)
     if words[0] == "undo":  # If you undo `rm --cached`, you track the file again, with its edits.
@@ -44,7 +44,7 @@ def note_left_out(
 
 @contextmanager
 def editing_rules(world: World, name: str) -> Iterator[None]:
-    """Release the files that a person uncovers in the block, by editing ignore rules."""
+    """Release the files that a person stops ignoring in the block, by editing ignore rules."""
     before = to_leave_out(world, name, world.state(name))
     yield
     release(world, before - to_leave_out(world, name, world.state(name)))

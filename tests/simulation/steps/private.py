@@ -182,18 +182,18 @@ def _folders_above(path: str) -> list[str]:
     return [str(folder) for folder in PurePosixPath(path).parents if FOLDER not in folder.parts]
 
 
-def uncover(world: World, name: str) -> None:
+def lose_rule(world: World, name: str) -> None:
     """Ignore a new file, and lose its rule without editing it. By chance alone, that is rare."""
     mark = world.editor.mark()
     file = mark.removeprefix("p") + OWN if world.chance(0.7) else world.random.choice(NAMES)
     path = world.random.choice(_FOLDERS) + file
     if is_free(name, path):
         world.shell.write(name, path, _private_file(path, mark))
-        ways = [_uncover_by_sync] * 3 + [_uncover_by_rename] * 2
-        world.random.choice([*ways, _uncover_by_switch, _uncover_by_stash])(world, name, path)
+        ways = [_lose_rule_by_sync] * 3 + [_lose_rule_by_rename] * 2
+        world.random.choice([*ways, _lose_rule_by_switch, _lose_rule_by_stash])(world, name, path)
 
 
-def _uncover_by_sync(world: World, name: str, path: str) -> None:
+def _lose_rule_by_sync(world: World, name: str, path: str) -> None:
     """Let a colleague remove the rule, or rename a folder. Your next update brings that."""
     file, colleague = _add_rule(world, name, path), world.other(name)
     commit(world, name)
@@ -206,13 +206,13 @@ def _uncover_by_sync(world: World, name: str, path: str) -> None:
     sync_with(world, colleague, name, f"../{name}")
 
 
-def _uncover_by_rename(world: World, name: str, path: str) -> None:
+def _lose_rule_by_rename(world: World, name: str, path: str) -> None:
     _add_rule(world, name, path)
     world.random.choice([commit, status])(world, name)
     _rename_one_of(world, name, _folders_above(path))
 
 
-def _uncover_by_switch(world: World, name: str, path: str) -> None:
+def _lose_rule_by_switch(world: World, name: str, path: str) -> None:
     if branch := world.state(name).refs.position.branch:
         checked(world, name, "switch", "-c", f"topic{world.random.getrandbits(32)}")
         _add_rule(world, name, path)
@@ -220,7 +220,7 @@ def _uncover_by_switch(world: World, name: str, path: str) -> None:
         checked(world, name, "switch", branch, leaves=True)
 
 
-def _uncover_by_stash(world: World, name: str, path: str) -> None:
+def _lose_rule_by_stash(world: World, name: str, path: str) -> None:
     _add_rule(world, name, path)
     checked(world, name, "stash")
 

@@ -22,7 +22,7 @@ from pyvcs.refs.ref import Held
 from pyvcs.worktree.changes import changes, version_of
 from pyvcs.worktree.files import Worktree, WorktreeEntry, file_mode
 from pyvcs.worktree.held_files import WorktreeBase, base_differences, tied_among
-from pyvcs.worktree.ignore.kept_ignored import KeptIgnored
+from pyvcs.worktree.ignore.formerly_ignored import SkipTracker
 from pyvcs.worktree.ignore.rules import committed_ignore, worktree_ignore
 from pyvcs.worktree.local_deletions import is_ignored_only_here
 from pyvcs.worktree.marked_files import file_has_markers
@@ -368,7 +368,7 @@ class _CheckoutPlanner:
         if parse_conflict_name(path):
             return False
         return is_ignored_only_here(
-            path, self._kept, here=self._ignore_here, shared=self._ignore_afterwards
+            path, self._skips, here=self._ignore_here, shared=self._ignore_afterwards
         )
 
     def _version_on_disk(self, entry: WorktreeEntry, *expected: File | None) -> File:
@@ -407,8 +407,8 @@ class _CheckoutPlanner:
         return {folded(path) for path, _, theirs in self._differences if theirs is not None}
 
     @functools.cached_property
-    def _kept(self) -> KeptIgnored:
-        return KeptIgnored(self._worktree)
+    def _skips(self) -> SkipTracker:
+        return SkipTracker(self._worktree)
 
     @functools.cached_property
     def _is_private(self) -> Callable[[bytes], bool]:

@@ -35,7 +35,7 @@ def roll_back(
     store: ObjectStore,
     worktree: Worktree,
     journal: Journal,
-    keep_ignored: Callable[[UpdatePlan], object],
+    record_ignored: Callable[[UpdatePlan], object],
 ) -> Leftovers:
     """Restore the old files of a journal, without losing an edit that was made since.
 
@@ -43,7 +43,7 @@ def roll_back(
     use or unwritable, if the store has lost the old file, or if something else took the place of a
     removed one. Other errors, such as a full disk, are raised, and you can call this again later.
 
-    Like any update, a rollback can remove ignore rules, so `keep_ignored` gets its plan first.
+    Like any update, a rollback can remove ignore rules, so `record_ignored` gets its plan first.
     """
     leftovers = Leftovers(merged={}, stayed={})
     versions = {path: (old, new) for path, old, new in journal.files}
@@ -53,7 +53,7 @@ def roll_back(
             replacements = _plan(store, worktree, versions, leftovers)
             # After a killed `mv d moved`, the folder's ignore file goes back to `d`. An ignored
             # password file stays in `moved`, where the next commit would add it.
-            keep_ignored(UpdatePlan.of_edits(replacements))
+            record_ignored(UpdatePlan.of_edits(replacements))
             with FileWriter(store, worktree, journal.permissions) as writer:
                 writer.stage(replacements)
                 writer.put_all(replacements)

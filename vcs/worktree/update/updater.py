@@ -30,8 +30,8 @@ from pyvcs.path_text import in_quotes, some_in_quotes, some_of
 from pyvcs.refs.operation_log import FileChanges
 from pyvcs.worktree.changes import changes
 from pyvcs.worktree.files import Worktree, file_mode
+from pyvcs.worktree.ignore.formerly_ignored import SkipTracker
 from pyvcs.worktree.ignore.git_excludes import settings_paths
-from pyvcs.worktree.ignore.kept_ignored import KeptIgnored
 from pyvcs.worktree.ignore.rules import IGNORE_FILES, local_excludes, worktree_ignore
 from pyvcs.worktree.obstacles import is_open_database
 from pyvcs.worktree.stat_cache import StatCache
@@ -83,7 +83,7 @@ class WorktreeUpdater:
         if plan.checkout is not None:
             plan.checkout.check_not_blocked(self._worktree)
             plan.checkout.save_merged_edits(self._store)
-        kept = self._keep_ignored(plan)
+        skips = self._record_ignored(plan)
         writer = FileWriter(self._store, self._worktree)
         try:
             self._write_files(plan, writer, last_operation())
@@ -92,9 +92,9 @@ class WorktreeUpdater:
             self.recover(last_operation(), log, writer.untouched)
             raise
         remove_journal(self._store)
-        if kept is not None:
+        if skips is not None:
             with suppress(OSError):  # The update is done, and the next commit releases them, too.
-                kept.release_after_update()
+                skips.release_after_update()
         self._warn_of_displaced_edits(plan)
         self._warn_of_disk_limits(plan)
         self._warn_of_placeholders(plan)
@@ -127,7 +127,7 @@ class WorktreeUpdater:
             # update fail. That file looks as if we had written it, but it must not go back.
             files = [file for file in journal.files if file.path not in untouched]
             journal = replace(journal, files=files)
-            leftovers = roll_back(self._store, self._worktree, journal, self._keep_ignored)
+            leftovers = roll_back(self._store, self._worktree, journal, self._record_ignored)
             if versions := leftovers.merged | leftovers.stayed:
                 log(versions)
             if leftovers.stayed:
@@ -147,13 +147,13 @@ class WorktreeUpdater:
                     hint="close its program (after a crash, open it once more), and try again",
                 )
 
-    def _keep_ignored(self, plan: UpdatePlan) -> KeptIgnored | None:
-        """Record the left-out paths that this update may uncover, so that commits skip them."""
+    def _record_ignored(self, plan: UpdatePlan) -> SkipTracker | None:
+        """Record the paths that this update may stop ignoring, so that commits skip them."""
         if not plan.replacements:
             return None
         backend = self._store.backend
         tracked = StatCache.load(backend) if plan.checkout is None else plan.checkout.cache
-        return _record_uncovered(self._worktree, tracked, plan)
+        return _record_paths_at_risk(self._worktree, tracked, plan)
 
     def _write_files(self, plan: UpdatePlan, writer: FileWriter, last_operation: int) -> None:
         """Write the journal, and then change the files."""
@@ -242,13 +242,13 @@ class WorktreeUpdater:
             )
 
 
-def _record_uncovered(
+def _record_paths_at_risk(
     worktree: Worktree, tracked: StatCache, plan: UpdatePlan
-) -> KeptIgnored | None:
-    """Record all that an update may uncover, before it changes a file.
+) -> SkipTracker | None:
+    """Record all that an update may stop ignoring, before it changes a file.
 
     If a colleague renames a folder, its ignore file moves, but your ignored password file stays.
-    A nested git repository is uncovered, too, when a committed file arrives in its top folder.
+    A nested git repository is at risk, too, when a committed file arrives in its top folder.
 
     Afterwards, call `release_after_update` on the result. It is None if nothing is at risk.
     If the update fails, the next commit releases what is still ignored.
@@ -257,17 +257,17 @@ def _record_uncovered(
     may_change_rules = bool(plan.moves) or _writes_ignore_file(worktree, plan)
     if not (at_risk or may_change_rules):
         return None
-    kept = KeptIgnored(worktree)
+    skips = SkipTracker(worktree)
     if may_change_rules:
-        found = changes(Worktree(worktree.root, worktree.repository_folder), tracked, kept)
+        found = changes(Worktree(worktree.root, worktree.repository_folder), tracked, skips)
         ignore = worktree_ignore(worktree)
         deleted = (change.path for change in found if change.found is None)
         # This records more than needed, since `local_deletions` asks the shared rules later.
-        kept.deletions = {path for path in deleted if ignore.is_ignored(path, is_dir=False)}
-        kept.save()
-        at_risk |= kept.noted | _moved(kept.noted, plan.moves)
-    kept.keep_out(at_risk)
-    return kept
+        skips.deletions = {path for path in deleted if ignore.is_ignored(path, is_dir=False)}
+        skips.save()
+        at_risk |= skips.noted | _moved(skips.noted, plan.moves)
+    skips.keep_out(at_risk)
+    return skips
 
 
 def _entered_repositories(worktree: Worktree, tracked: StatCache, plan: UpdatePlan) -> set[bytes]:

@@ -44,7 +44,7 @@ def opened(here: Terminal, quiet: QuietFolders | None) -> Replica:
 
 def scan(replica: Replica) -> object:
     found = WorktreeScan(replica, replica.refs.position.commit)
-    return found.changes, found.worktree.skipped, found.kept.noted
+    return found.changes, found.worktree.skipped, found.skips.noted
 
 
 def change_something(root: Path, random: Random, *, in_place: bool) -> None:

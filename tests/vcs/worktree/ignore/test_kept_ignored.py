@@ -51,7 +51,7 @@ def test_a_folder_stays_ignored_until_it_is_named_itself(here: Terminal) -> None
     assert new_files(here) == "?? app/cache/c\n"
 
 
-def test_you_can_name_one_file_of_an_uncovered_folder(here: Terminal) -> None:
+def test_you_can_name_one_file_of_a_formerly_ignored_folder(here: Terminal) -> None:
     receive(here, "rm", ".gitignore")
     assert "1 file added" in here.run("commit", "-m", "one file", "app/cache/a").out
     assert new_files(here) == ""
@@ -81,7 +81,9 @@ def test_what_you_name_but_then_decline_stays_out(here: Terminal, named: str) ->
     assert new_files(here) == ""
 
 
-def test_an_uncovered_file_follows_a_folder_that_was_away_during_a_commit(here: Terminal) -> None:
+def test_a_formerly_ignored_file_follows_a_folder_that_was_away_during_a_commit(
+    here: Terminal,
+) -> None:
     receive(here, "rm", "app/.gitignore")
     here.run("status")
     (here.folder / "app").rename(here.folder.parent / "away")
@@ -106,14 +108,14 @@ def test_a_rule_that_you_remove_yourself_is_gone_but_adds_no_secret(here: Termin
     assert "9 files added" in here.commit("no rule", {".pyvcs/exclude": ".env\n"}).out
 
 
-def test_an_update_keeps_out_only_what_it_uncovers(here: Terminal) -> None:
+def test_an_update_keeps_out_only_what_it_stops_ignoring(here: Terminal) -> None:
     here.write("../there/app/.gitignore", "local.json\n!local.json\n")
     receive(here, "status")
     here.write(".gitignore", "/app/cache/\n!cache/\n")
     assert "2 files added (app/cache/a, app/cache/b)" in here.run("commit", "-m", "cache").out
 
 
-def test_an_uncovered_file_stays_out_where_it_was_once_ignored(here: Terminal) -> None:
+def test_a_formerly_ignored_file_stays_out_where_it_was_once_ignored(here: Terminal) -> None:
     here.run("mv", "app", "shop")
     here.run("status")
     here.run("restore", "shop/.gitignore")
@@ -121,19 +123,21 @@ def test_an_uncovered_file_stays_out_where_it_was_once_ignored(here: Terminal) -
     assert "local.json" not in new_files(here)
 
 
-def test_a_renamed_folder_uncovers_nothing_and_keeps_its_namesakes(here: Terminal) -> None:
+def test_a_renamed_folder_exposes_nothing_and_keeps_its_namesakes(here: Terminal) -> None:
     here.commit("more", {"app/code/cache/lru.py": "2\n"})
     (here.folder / "app").rename(here.folder / "shop")
     assert "not committed: shop/cache (" in here.run("commit", "-m", "rename").err
     assert here.run("cat", "main:shop/code/cache/lru.py").out == "2\n"
 
 
-def test_a_rule_in_other_words_uncovers_nothing(here: Terminal) -> None:
+def test_a_rule_in_other_words_exposes_nothing(here: Terminal) -> None:
     here.write("../there/.gitignore", "/app/cache/*\n")
     assert "cache" not in receive(here, "status") + here.run("status").out
 
 
-def test_an_uncovered_file_stays_out_even_if_it_is_away_during_a_commit(here: Terminal) -> None:
+def test_a_formerly_ignored_file_stays_out_even_if_it_is_away_during_a_commit(
+    here: Terminal,
+) -> None:
     receive(here, "rm", "app/.gitignore")
     (here.folder / "app/local.json").unlink()
     here.commit("meanwhile", {"news": ""})
@@ -142,7 +146,7 @@ def test_an_uncovered_file_stays_out_even_if_it_is_away_during_a_commit(here: Te
 
 
 @pytest.mark.slow
-def test_an_uncovered_file_follows_its_folder(here: Terminal) -> None:
+def test_a_formerly_ignored_file_follows_its_folder(here: Terminal) -> None:
     receive(here, "rm", "app/.gitignore")
     for old, new in (("app", "shop"), ("shop", "store")):
         (here.folder / old).rename(here.folder / new)
@@ -150,7 +154,7 @@ def test_an_uncovered_file_follows_its_folder(here: Terminal) -> None:
     assert "secret" not in here.run("log", "-p").out
 
 
-def test_a_folder_that_comes_back_to_a_name_without_its_rule_uncovers_nothing(
+def test_a_folder_that_comes_back_to_a_name_without_its_rule_exposes_nothing(
     here: Terminal,
 ) -> None:
     here.write(".pyvcs/exclude", "/new/pay\n")

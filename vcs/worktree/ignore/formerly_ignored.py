@@ -1,17 +1,18 @@
 """Remember what commits have left out, so that it stays out until a person names it.
 
 If you edit an ignore rule away, you want its files. But a rule also stops matching if an update
-removes it, or if a folder gets another name. Its files are then *uncovered*, and stay out.
+removes it, or if a folder gets another name. Its files are then *formerly ignored*, and stay out.
 
-Idea.        An update first records all that is ignored as uncovered, and afterwards releases what
-             still is ignored. So if a path is no longer ignored, has not moved, and is not in the
-             record, you removed its rule.
+Idea.        An update first records all that is ignored as formerly ignored, and afterwards
+             releases what still is ignored. So if a path is no longer ignored, has not moved, and
+             is not in the record, you removed its rule.
              Each scan also notes the topmost ignored paths. If one turns up elsewhere, it has
              moved with a folder. We know it by its name, and the inode of the nearest folder. A
              file's own inode won't do, because editors replace it. Nor will the name alone: `.venv`
              has a `lib`, too.
-Invariant.   An uncovered path stays in the record until you commit it by name, or a rule ignores it
-             again. That holds even while its file is away, or if the disk changes its inodes.
+Invariant.   A formerly ignored path stays in the record until you commit it by name, or a rule
+             ignores it again. That holds even while its file is away, or if the disk changes its
+             inodes.
 Cost.        An ignored folder is one entry, and one `lstat`. A scan writes only if it learns more.
 """
 
@@ -42,10 +43,10 @@ _NO_INODE = 0
 class Record:
     """What is left out. Secrets and databases need no record, because the file shows them."""
 
-    uncovered: frozenset[bytes] = frozenset()
+    formerly_ignored: frozenset[bytes] = frozenset()
     """The files and folders that stay out, although no rule may ignore them."""
     inodes: Mapping[bytes, int] = field(default_factory=dict)
-    """For each ignored or uncovered path, the inode of that folder, or of the file's folder."""
+    """For each path that is or was ignored, the inode of that folder, or of the file's folder."""
     deletions: frozenset[bytes] = frozenset()
     """The files that were ignored here when they were found to be deleted."""
     large: frozenset[bytes] = frozenset()
@@ -54,7 +55,7 @@ class Record:
 
 def _to_json(record: Record) -> dict[str, Any]:
     return {
-        "paths": sorted(map(path_str, record.uncovered)),
+        "paths": sorted(map(path_str, record.formerly_ignored)),
         "inodes": {path_str(path): inode for path, inode in record.inodes.items()},
         "deletions": sorted(map(path_str, record.deletions)),
         "large": sorted(map(path_str, record.large)),
@@ -65,7 +66,7 @@ def _from_json(document: dict[str, Any]) -> Record:
     """Parse the record. Version 0.5.0 reads and writes only `paths`."""
     inodes = dict(document.get("inodes", {}))
     return Record(
-        uncovered=frozenset(map(_path_of, document["paths"])),
+        formerly_ignored=frozenset(map(_path_of, document["paths"])),
         inodes={_path_of(path): int(inode) for path, inode in inodes.items()},
         deletions=frozenset(map(_path_of, document.get("deletions", ()))),
         large=frozenset(map(_path_of, document.get("large", ()))),
@@ -86,11 +87,11 @@ _RECORD = StateFile[Record](
 )
 
 
-class KeptIgnored:
+class SkipTracker:
     """The `record` as one scan finds it, and what that scan learns, until it is saved.
 
-    A person wants to commit the `named` paths. To name a folder above an uncovered path, as in
-    `pyvcs commit .`, doesn't release it. Nor does naming a folder that has committed files.
+    A person wants to commit the `named` paths. To name a folder above a formerly ignored path, as
+    in `pyvcs commit .`, doesn't release it. Nor does naming a folder that has committed files.
     """
 
     def __init__(self, worktree: Worktree, named: Collection[bytes] = ()) -> None:
@@ -102,7 +103,7 @@ class KeptIgnored:
         """The deletions to record, with any new files in their place."""
         self.large: set[bytes] = set()
         """What this scan skips for its size."""
-        self._uncovered: set[bytes] = set()
+        self._formerly_ignored: set[bytes] = set()
         self._released: set[bytes] = set()
         self._inodes: dict[bytes, int] = {}
         self._folder_inodes: dict[bytes, int] = {}
@@ -115,16 +116,16 @@ class KeptIgnored:
 
     def hides(self, path: bytes, *, is_dir: bool) -> bool:
         """Return whether a new file or folder stays out without a rule, and note it if so."""
-        uncovered = self._nearest_uncovered(path, is_dir=is_dir)
-        if uncovered is None or self._is_released(path):
+        nearest = self._nearest_formerly_ignored(path, is_dir=is_dir)
+        if nearest is None or self._is_released(path):
             return False
         if path in self.named:
             self._released.add(path)
             return False
         # The two differ if the folder has committed files. People then name or rename it like any
         # other folder, so each of your own files in it needs an entry, too.
-        self._uncovered |= {uncovered, path}
-        self.note(uncovered, is_dir=is_dir or uncovered != path)
+        self._formerly_ignored |= {nearest, path}
+        self.note(nearest, is_dir=is_dir or nearest != path)
         self.note(path, is_dir=is_dir)
         leads_to_named = any(is_within(name, path) for name in self.named)
         return not leads_to_named
@@ -132,16 +133,18 @@ class KeptIgnored:
     def _is_released(self, path: bytes) -> bool:
         return not self._released.isdisjoint(path_prefixes(path))
 
-    def _nearest_uncovered(self, path: bytes, *, is_dir: bool) -> bytes | None:
-        if not (self.record.uncovered or self.record.inodes):
+    def _nearest_formerly_ignored(self, path: bytes, *, is_dir: bool) -> bytes | None:
+        if not (self.record.formerly_ignored or self.record.inodes):
             return None
-        if self._is_uncovered(path, is_dir=is_dir):
+        if self._is_formerly_ignored(path, is_dir=is_dir):
             return path
         folders = filter(None, folders_above(path))
-        return next((folder for folder in folders if self._is_uncovered(folder, is_dir=True)), None)
+        return next(
+            (folder for folder in folders if self._is_formerly_ignored(folder, is_dir=True)), None
+        )
 
-    def _is_uncovered(self, path: bytes, *, is_dir: bool) -> bool:
-        if path in self.record.uncovered:
+    def _is_formerly_ignored(self, path: bytes, *, is_dir: bool) -> bool:
+        if path in self.record.formerly_ignored:
             return True
         inode = self._nearest_inode(path, is_dir=is_dir)
         known_paths = self._paths_by_inode_and_name.get((inode, base_name(path)))
@@ -168,7 +171,7 @@ class KeptIgnored:
 
     @property
     def noted(self) -> set[bytes]:
-        """The topmost paths that the scan has found to be ignored or uncovered."""
+        """The topmost paths that the scan has found to be ignored or formerly ignored."""
         return set(self._inodes)
 
     def save(self) -> None:
@@ -182,7 +185,7 @@ class KeptIgnored:
 
         def updated(record: Record) -> Record:
             return Record(
-                uncovered=record.uncovered | self._uncovered,
+                formerly_ignored=record.formerly_ignored | self._formerly_ignored,
                 inodes={**_without(record.inodes, forgotten), **self._inodes},
                 deletions=(record.deletions - restored) | self.deletions,
                 large=record.large | self.large,
@@ -206,18 +209,19 @@ class KeptIgnored:
 
         `uncommitted` are the changes that the commit left behind. You may have named one of them,
         and then declined it in `commit --patch`, so it stays out.
-        The repository must be locked, or this could release what an update is about to uncover.
+        The repository must be locked, or this could release what an update has just recorded.
         """
         outdated = self.record.inodes.keys() - self._inodes.keys()
         declined = set(filter(self._is_released, uncommitted))
         ended_deletions = self.record.deletions.difference(self.deletions, uncommitted)
 
         def updated(record: Record) -> Record:
-            released = self.named.union(filter(self._is_released, record.uncovered))
-            uncovered = (record.uncovered - released - self._ignored(record.uncovered)) | declined
+            released = self.named.union(filter(self._is_released, record.formerly_ignored))
+            ignored = self._ignored(record.formerly_ignored)
+            formerly_ignored = (record.formerly_ignored - released - ignored) | declined
             return Record(
-                uncovered=uncovered,
-                inodes=_without(record.inodes, outdated - uncovered),
+                formerly_ignored=formerly_ignored,
+                inodes=_without(record.inodes, outdated - formerly_ignored),
                 deletions=record.deletions - ended_deletions,
                 large=record.large - (self.record.large - self.large),
             )
@@ -227,8 +231,10 @@ class KeptIgnored:
     # -- around an update ------------------------------------------------------------------------
 
     def keep_out(self, paths: Collection[bytes]) -> None:
-        """Before an update, record the paths that it may uncover."""
-        self._update(lambda record: replace(record, uncovered=record.uncovered.union(paths)))
+        """Before an update, record the paths that it may stop ignoring."""
+        self._update(
+            lambda record: replace(record, formerly_ignored=record.formerly_ignored.union(paths))
+        )
 
     def release_after_update(self) -> None:
         """Release what a rule ignores now, and what `keep_out` has added without need."""
@@ -236,12 +242,12 @@ class KeptIgnored:
         ignore = worktree_ignore(self._worktree)
 
         def updated(record: Record) -> Record:
-            uncovered = record.uncovered - self._ignored(record.uncovered)
-            added = uncovered - self.record.uncovered
+            formerly_ignored = record.formerly_ignored - self._ignored(record.formerly_ignored)
+            added = formerly_ignored - self.record.formerly_ignored
             needless = {
                 path for path in added if not has_unignored_file(self._worktree, ignore, path)
             }
-            return replace(record, uncovered=uncovered - needless)
+            return replace(record, formerly_ignored=formerly_ignored - needless)
 
         self._update(updated)
 
