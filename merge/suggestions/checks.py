@@ -1,4 +1,4 @@
-"""Check a clean merge of a file. docs/guides/conflicts.md lists the checks."""
+"""Check a clean merge of a file. docs/reference/merging.md lists the checks."""
 
 from __future__ import annotations
 

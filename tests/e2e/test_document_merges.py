@@ -1,4 +1,4 @@
-"""docs/reference/documents.md, typed as it stands."""
+"""Merges of YAML and lock files, as a person types them."""
 
 from __future__ import annotations
 
@@ -6,15 +6,47 @@ from pathlib import Path
 
 import pytest
 
-from support.project_files import ROOT
 from support.terminals.terminal import Terminal
 from support.terminals.transcripts import check
 
-PAGE = (ROOT / "docs/reference/documents.md").read_text(encoding="utf-8")
+TWO_NEW_SERVICES = """
+```console
+$ cat > compose.yaml
+services:
+  web:
+    image: nginx
+    ports: ["80:80"]   # public
+$ pyvcs commit -qm "a shop"
+$ pyvcs switch -qc cache
+$ cat > compose.yaml
+services:
+  web:
+    image: caddy
+    ports: ["80:80"]   # public
+  cache: {image: redis}
+$ pyvcs commit -qm "a cache"
+$ pyvcs switch -q main
+$ cat > compose.yaml
+services:
+  web:
+    image: nginx
+    ports: ["443:443"]   # public
+  db: {image: postgres}
+$ pyvcs commit -qm "a database"
+$ pyvcs merge -q cache
+$ cat compose.yaml
+services:
+  web:
+    image: caddy
+    ports: ["443:443"]   # public
+  cache: {image: redis}
+  db: {image: postgres}
+```
+"""
 
 
-def test_the_page_runs_as_it_is_shown(tmp_path: Path) -> None:
-    check(PAGE, Terminal.init(tmp_path))
+def test_neighbouring_edits_of_yaml_merge_and_keep_their_comment(tmp_path: Path) -> None:
+    check(TWO_NEW_SERVICES, Terminal.init(tmp_path))
 
 
 @pytest.mark.posix
