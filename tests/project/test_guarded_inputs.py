@@ -41,9 +41,8 @@ def is_dangerous(module: Module) -> bool:
 
 def rows() -> list[str]:
     """Return the rows of the tables of inputs, without their headers."""
-    page = (ROOT / "docs/reference/security.md").read_text(encoding="utf-8")
-    section = page.split("\n## Inputs and their guards\n")[1].partition("\n## ")[0]
-    return re.findall(r"^\| .*\|$(?!\n\|-)", section, re.MULTILINE)
+    page = (ROOT / "docs/internals/inputs.md").read_text(encoding="utf-8")
+    return re.findall(r"^\| .*\|$(?!\n\|-)", page, re.MULTILINE)
 
 
 def test_the_table_names_each_module_that_starts_a_program_or_loads_marshal_data() -> None:
