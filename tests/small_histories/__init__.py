@@ -10,5 +10,11 @@ Source.      The small scope hypothesis, in Jackson, "Software Abstractions" (20
              observed-remove set, from Shapiro and others, "A comprehensive study of Convergent and
              Commutative Replicated Data Types" (2011).
 
-Begin with `faults.py`, and with the examples in `test_smallest_faults.py`.
+Begin with `faults.py`, and with the examples in `test_smallest_faults.py`. When you fix a bug, add
+its history there.
+
+In `tests/`, `../.venv/bin/python -m small_histories all 5 --core --shapes line --show` prints the
+smallest history for each failure. With `dense 200` in place of `all 5`, it draws histories of eight
+commits in which people often act on the same conflict. With `bystanders 200`, one person resolves
+while another merges the same edits one by one.
 """
