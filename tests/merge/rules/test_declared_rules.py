@@ -46,13 +46,11 @@ def test_a_rule_that_cannot_apply_gives_a_conflict_and_a_warning(value: Any, rul
     assert "can't apply to /v" in merged.warnings[0]
 
 
-@pytest.mark.filterwarnings("ignore:the rule for")
 def test_a_change_of_one_side_needs_no_rule() -> None:
     merged = merge_json(base="1", ours="2", theirs="1", rules={"": "counter"})
     assert (merged.value, merged.is_clean, len(merged.warnings)) == ("2", True, 1)
 
 
-@pytest.mark.filterwarnings("ignore:the rule for")
 def test_a_pointer_with_a_typo_gives_a_warning() -> None:
     sold = {"sold": 2}
     merged = merge_json(base={"sold": 1}, ours=sold, theirs=sold, rules={"/sodl": "counter"})
