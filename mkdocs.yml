@@ -31,26 +31,34 @@ nav:
   - Tutorial: docs/tutorial.md
   - Guides:
       - For git users: docs/guides/for-git-users.md
-      - Keep machines in sync: docs/guides/watch.md
-      - Branches: docs/guides/branches.md
-      - Merge driver for git: docs/guides/git.md
-      - Import from git: docs/guides/git-project.md
-      - Python library: docs/guides/library.md
-      - Live documents: docs/guides/live.md
-      - Servers: docs/guides/serving.md
-      - Hooks: docs/reference/hooks.md
+      - Work with others: docs/guides/branches.md
+      - Resolve conflicts: docs/guides/conflicts.md
+      - Keep a folder in sync: docs/guides/watch.md
+      - Deploy configuration: docs/guides/deploy.md
+      - Use pyvcs with git: docs/guides/git.md
+      - Merge JSON from Python: docs/guides/merge-json.md
+      - Store documents from Python: docs/guides/library.md
+      - Edit live documents: docs/guides/live.md
+      - Run a server: docs/guides/serving.md
       - Erase a secret: docs/guides/erase.md
-      - Upgrade to 0.6.0: docs/guides/upgrading.md
+      - Back up and repair: docs/guides/repair.md
+      - Upgrade: docs/guides/upgrading.md
   - Reference:
       - Commands: docs/reference/cli.md
       - Output for scripts: docs/reference/scripting.md
+      - Hooks: docs/reference/hooks.md
       - Python API: docs/reference/api.md
-      - Documents: docs/reference/documents.md
-      - How JSON merges: docs/reference/merging.md
+      - How files merge: docs/reference/merging.md
       - When a clean merge can be wrong: docs/reference/wrong-merges.md
       - Merge rules: docs/reference/rules.md
-      - Conflicts: docs/guides/conflicts.md
+      - Guarantees: docs/reference/guarantees.md
+      - Security: docs/reference/security.md
       - Glossary: docs/reference/glossary.md
+  - Internals:
+      - Architecture: docs/internals/architecture.md
+      - Ideas: docs/internals/ideas.md
+      - Decisions: docs/internals/decisions.md
+      - Untrusted inputs: docs/internals/inputs.md
       - Formats:
           - Objects: docs/formats/objects.md
           - Conflict files: docs/formats/conflicts.md
@@ -59,13 +67,6 @@ nav:
           - Sync protocol: docs/formats/wire.md
           - Folders and buckets: docs/formats/storage.md
           - Git histories: docs/formats/git.md
-  - Explanations:
-      - Laws: docs/reference/guarantees.md
-      - Ideas: docs/internals/ideas.md
-      - Architecture: docs/internals/architecture.md
-      - Decisions: docs/internals/decisions.md
-      - Reliability: docs/guides/repair.md
-      - Security: docs/reference/security.md
       - Performance: benchmarks/README.md
       - Benchmark results: benchmarks/RESULTS.md
   - Contributing: CONTRIBUTING.md
