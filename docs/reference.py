@@ -30,7 +30,6 @@ if started in DIR. [Output for scripts](scripting.md) lists the exit codes and t
 """
 
 TEXT_OR_CODE = re.compile(r"(`[^`]*`)")
-OUR_DOCUMENT = re.compile(r"\bdocs/([\w./-]+\.md)")
 
 
 def every_command() -> dict[str, click.Command]:
@@ -139,10 +138,9 @@ def _help(command: click.Command) -> str:
 
 
 def _prose(text: str) -> str:
-    """Return a paragraph of help as Markdown. Only code spans and links are formatted."""
+    """Return a paragraph of help as Markdown. Only code spans are formatted."""
     parts = TEXT_OR_CODE.split(" ".join(text.split()))
     parts[::2] = [re.sub(r"([*<\[])", r"\\\1", part) for part in parts[::2]]
-    parts[::2] = [OUR_DOCUMENT.sub(r"[\1](../\1)", part) for part in parts[::2]]
     return "".join(parts)
 
 

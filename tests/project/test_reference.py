@@ -44,7 +44,7 @@ def test_help_of_any_shape_becomes_plain_markdown() -> None:
     @click.option("-s", "--speed", type=int, default=3, show_default=True, help="In [Hz], *2.")
     @click.option("--hard/--soft", help="`a*b` is <code>.")
     def stir(pots: tuple[str, ...], way: str, speed: int, hard: bool) -> None:
-        """Stir, see docs/reference/api.md.
+        """Stir the pots.
 
         \b
         Example:
@@ -54,7 +54,7 @@ def test_help_of_any_shape_becomes_plain_markdown() -> None:
 
     told = "\n".join(reference._command("stir", stir))
     assert "\npyvcs stir [OPTIONS] [POTS]... {left|right}\n" in told
-    assert "\nStir, see [api.md](api.md).\n" in told
+    assert "\nStir the pots.\n" in told
     assert "- `-s`, `--speed INTEGER`: In \\[Hz], \\*2. (default: 3)\n" in told
     assert "- `--hard`, `--soft`: `a*b` is \\<code>.\n" in told
     assert "```sh\npyvcs stir left\npyvcs stir right\n```\n" in told
