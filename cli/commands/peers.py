@@ -20,7 +20,7 @@ def peers_command(session: Session, as_json: bool) -> None:
     """List, add or remove the replicas to stay in sync with.
 
     The list is shared: every sync passes it on. `serve --peer` and `watch` sync with the
-    peers that you added here, and with those that the setting gossip.learn allows. For each
+    peers that you added here, and with those that the gossip.learn setting allows. For each
     peer, you see the last successful sync, how many commits it was missing then (behind), and how
     many new ones it had for you (ahead). Below, you see what is left to do: open conflicts, and
     files that could not be updated.

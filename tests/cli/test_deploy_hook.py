@@ -17,7 +17,7 @@ def test_it_runs_until_it_has_succeeded_for_the_commit(tmp_path: Path) -> None:
     host.write("../busy", "")
     for _ in range(2):
         assert host.run("sync", check=False).code == 1
-    assert "Not deployed: the hook deploy" in host.run("status").out
+    assert "Not deployed: the deploy hook" in host.run("status").out
     assert "exited with 1" in json.loads(host.run("status", "--json").out)["deploy_failure"]
     (tmp_path / "busy").unlink()
     for _ in range(2):

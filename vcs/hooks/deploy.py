@@ -25,7 +25,7 @@ def deploy(replica: Replica) -> str:
     if hook_file(replica, "deploy") is None:
         _record(replica, Deployed())  # Otherwise the failure of a removed hook would stay forever.
         return ""
-    with deploy_lock(replica, "the hook deploy"):
+    with deploy_lock(replica, "the deploy hook"):
         commit = head(replica).commit
         if commit is None:
             return ""
@@ -36,8 +36,8 @@ def deploy(replica: Replica) -> str:
                 _record(replica, replace(last, edited=edited))
                 return ""
         if obstacle := _deploy_obstacle(replica, commit):
-            return f"the hook deploy waits, because {obstacle}"
-        subject = f"the hook deploy for {commit.short()}"
+            return f"the deploy hook waits, because {obstacle}"
+        subject = f"the deploy hook for {commit.short()}"
         # If we are killed, this record stays, and the next sync tries again.
         _record(replica, Deployed(last.commit, f"{subject} has not finished"))
         if outcome := _run_deploy(replica, old=last.commit, new=commit):

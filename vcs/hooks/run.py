@@ -49,7 +49,7 @@ class Hooks:
         """Run a hook that can stop the command. Raises Refused if its exit code is not 0."""
         if self._verify and (code := self.run(name, *arguments)):
             raise Refused(
-                f"the hook {name} stopped the command: it exited with {code}",
+                f"the {name} hook stopped the command: it exited with {code}",
                 hint="`--no-verify` skips this hook",
             )
 
@@ -57,7 +57,7 @@ class Hooks:
         """Run a hook after a command. That is done by now, so a failure is only a warning."""
         try:
             if code := self.run(name, *arguments):
-                self._replica.warn(f"the hook {name} exited with {code}")
+                self._replica.warn(f"the {name} hook exited with {code}")
         except Refused as error:
             self._replica.warn(f"{error.message}; {error.hint}")
 
@@ -75,7 +75,7 @@ class Hooks:
             with open(path, encoding="utf-8", errors="surrogateescape") as file:
                 changed = file.read()
         if not changed.strip():
-            raise Refused("the hook commit-msg left an empty message: nothing was committed")
+            raise Refused("the commit-msg hook left an empty message: nothing was committed")
         return changed
 
     @contextmanager

@@ -140,7 +140,7 @@ def check_not_address(path: FilePath) -> None:
     """Raise Usage if the path for a new repository is a URL: that would become a folder `s3:`."""
     text = os.fsdecode(path_bytes("path", path))
     if isinstance(parse_remote(text), Bucket):
-        hint = "`pyvcs init --folder ADDRESS` creates a repository in a bucket"
+        hint = "`pyvcs init --folder URL` creates a repository in a bucket"
     elif "://" in text:
         hint = "create the repository in a folder, then sync it with the address"
     else:

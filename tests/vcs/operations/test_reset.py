@@ -81,7 +81,7 @@ def test_it_says_what_it_dropped_and_kept_and_blames_nobody(
     host.write("blog", "an edit\n")
     admin.commit("second", {"wiki": "2\n"})
     done = host.run("sync", "--reset")
-    assert "dropped 1 unsent commit (`pyvcs undo` takes that back)" in done.out
+    assert "dropped 1 unsent commit (`pyvcs undo` undoes that)" in done.out
     assert "kept, but no longer tracked: hot.conf" in done.out
     assert admin.run("rev-parse", "main").out[:12] in done.out
     [warning] = done.err.splitlines()

@@ -120,4 +120,4 @@ class FileEvents(events.FileSystemEventHandler):
 
 
 def _warn_of_polling(reason: str) -> None:
-    _log.warning("can't use file events, so each round scans all files: %s", reason)
+    _log.warning("can't use file events, so each sync scans all files: %s", reason)

@@ -25,7 +25,7 @@ def check_storage(
     """
     if not remote.is_storage_now():
         raise NotARepository(
-            f"{remote} is neither a plain folder nor a bucket",
+            f"{remote} is not a folder or bucket remote",
             hint="to check a repository, run `pyvcs fsck` in it",
         )
     files = open_files_for(replica, remote)
