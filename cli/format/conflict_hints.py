@@ -30,9 +30,9 @@ _EDIT_AND_RUN = "edit the file until it has what you want of each side, then run
 def conflict_hints(
     replica: Replica, conflicts: Collection[OpenConflict], *, then: Sequence[str] = ()
 ) -> list[str]:
-    """Return the hints for conflicts in the working tree: one or two ways, and any suggestion.
+    """Return the hints for conflicts in the working tree: one way out, and any suggestion.
 
-    `then` has the command's own hints, such as how to continue. They replace the second way.
+    `then` has the command's own hints, such as how to continue.
     """
     if not conflicts or not replica.has_worktree:
         return list(then)
@@ -41,18 +41,13 @@ def conflict_hints(
     returned = untrack_steps(replica)
     if all(conflict.path in returned for conflict in conflicts):
         return [*untrack_hints(replica), *then]
-    take_side = f"take one with {_command_to_take_a_side(replica, conflicts)}"
-    other_way = f"hint: or see all sides with `pyvcs conflicts`, and {take_side}"
     if _watcher_commits(replica):
         way = f"{_EDIT_AND_RUN} `pyvcs resolve FILE`"
-        then = then or [other_way]
-    elif (edit := _how_to_edit(replica, conflicts)) is None:
-        way = f"`pyvcs conflicts` shows all sides; {take_side}, and commit"
-    elif then:
-        way = f"{edit}; `pyvcs conflicts` shows other ways"
-    else:
+    elif edit := _how_to_edit(replica, conflicts):
         way = edit
-        then = [other_way]
+    else:
+        command = _command_to_take_a_side(replica, conflicts)
+        way = f"`pyvcs conflicts` shows all sides; take one with {command}, and commit"
     return [f"hint: {way}", *_suggestion_hints(replica, conflicts), *then]
 
 

@@ -52,7 +52,7 @@ def marked(folder: Path, command: str = "sync", name: str = "f", form: str = TEX
     assert "Fast-forward" not in done.out
     if command in ("sync", "merge"):
         assert f"Wrote markers into {name}" in done.out
-    assert done.err.count("hint:") == 2
+    assert done.err.count("hint:") == (2 if command == "rebase" else 1)
     return you
 
 
