@@ -12,6 +12,7 @@ exclude_docs: |
   !/SECURITY.md
   !/benchmarks/
   /benchmarks/**/*.py
+  !/examples/
   !/docs/
   /docs/*.py
 theme:
