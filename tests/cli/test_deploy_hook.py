@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 from pathlib import Path
 
 import pytest
@@ -35,6 +36,24 @@ def test_it_runs_again_after_a_kill(tmp_path: Path) -> None:
     set_deploy(host, LOAD)
     host.run("sync")
     assert loaded(host) == ["1"]
+
+
+@pytest.mark.slow
+@pytest.mark.xfail(
+    raises=AssertionError, strict=True, reason="the hook outlives pyvcs and its lock"
+)
+def test_it_waits_for_the_hook_of_a_killed_sync(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("pyvcs.hooks.run.MAX_OVERLAP_SECONDS", 0)
+    host = new_host(new_admin(tmp_path))
+    set_deploy(host, "exec < ../pipe > /dev/null 2>&1; kill -9 $PPID; exec cat")
+    os.mkfifo(tmp_path / "pipe")
+    with (tmp_path / "pipe").open("r+b", buffering=0):  # The hook runs until we close the pipe.
+        assert host.run_process("sync", check=False).code == -9
+        set_deploy(host, LOAD)
+        host.run("sync", check=False)
+    assert loaded(host) == []
 
 
 @pytest.mark.slow

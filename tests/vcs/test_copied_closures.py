@@ -17,8 +17,9 @@ from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import ERASED_KEY, pack_key
 from pyvcs.objects.store.repack import in_closures, merge_packs
 from pyvcs.objects.store.store_writer import StoreWriter
-from pyvcs.operations.branch import create_branch
+from pyvcs.operations.branch import create_branch, delete_branch, share_branch
 from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.operations.erase.erase import erase
 from pyvcs.operations.gc import collect
 from pyvcs.operations.tag import create_tag
 from pyvcs.queries.commit_files import read_file
@@ -86,6 +87,32 @@ def test_a_small_closure_is_sorted_again(
     for order in (PackOrder.BY_PATH, PackOrder.AS_WRITTEN):
         team.commit(0, {"text": TEXT + order.name.encode()})
         assert [pack.index.order for pack in there.store.packs.values()] == [order]
+
+
+@pytest.mark.xfail(
+    raises=AssertionError,
+    strict=True,
+    reason="the history is sorted again, so other writers can get Locked",
+)
+@pytest.mark.parametrize("removal", ["erasure", "deleted branch"])
+def test_an_automatic_repack_still_copies_the_history_after_a_removal(
+    request: pytest.FixtureRequest, removal: str
+) -> None:
+    team, there = with_secret()
+    create_branch(there, "topic")
+    share_branch(there, "topic")
+    commit_changes(there, "draft", {"draft": b"1"}, branch="topic", author=ADA)
+    team.commit(0, {"text": TEXT})
+    collect(there)
+    if removal == "erasure":
+        erase(there, ["key"], author=ADA)
+    else:
+        delete_branch(there, "topic", force=True)
+    team.commit(0, {"new": b"1"})
+    request.getfixturevalue("copied_packs")
+    with counted_calls() as calls:
+        there.repacker.auto_repack()
+    assert calls["add_closure"] > 0
 
 
 def test_a_version_that_arrives_again_keeps_no_closure_from_being_copied(

@@ -320,6 +320,19 @@ def test_rm_cached_ends_a_conflict_and_keeps_each_copy(
 
 
 @pytest.mark.slow
+@pytest.mark.xfail(
+    raises=AssertionError, strict=True, reason="the conflict ends, but its markers stay"
+)
+def test_rm_cached_leaves_no_markers(ann: Terminal, ben: Terminal) -> None:
+    ben.commit("ignore", {".pyvcsignore": "list\n", "list": "soup\n"})
+    ann.commit("tea", {"list": "tea\n"})
+    ann.run("sync", "--stop-on-conflict", check=False)
+    ann.run("merge", check=False)
+    ann.run("rm", "--cached", "list")
+    assert ann.read("list") == "tea\n"
+
+
+@pytest.mark.slow
 def test_undo_brings_back_the_conflict_that_rm_cached_ended(ann: Terminal, ben: Terminal) -> None:
     ben.commit("ignore", {".pyvcsignore": "list\n", "list": "soup\n"})
     ann.commit("tea", {"list": "tea\n"})

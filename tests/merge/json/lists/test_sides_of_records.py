@@ -63,6 +63,17 @@ def test_a_small_record_without_an_identity_is_there_once() -> None:
     assert [task["text"] for task in merged.take("ours")].count("milk") == 1
 
 
+@pytest.mark.xfail(
+    raises=AssertionError, strict=True, reason="the edited record is matched with the deleted one"
+)
+def test_a_side_keeps_a_small_record_that_both_sides_have() -> None:
+    tea, milk = {"item": "tea", "n": 3}, {"item": "milk", "n": 2}
+    merged = merge_json(
+        base=[tea, milk], ours=[tea], theirs=[{"item": "ham", "n": 2}, tea | {"n": 1}]
+    )
+    assert "tea" in [record["item"] for record in merged.take("ours")]
+
+
 @pytest.mark.xfail(raises=AssertionError, strict=True, reason="the names look renumbered")
 def test_a_side_keeps_a_new_record_if_a_value_went_to_another_name() -> None:
     def settings(**values: int) -> list[dict[str, Any]]:
@@ -81,6 +92,14 @@ def test_a_row_keeps_a_cell_that_a_deleted_row_had_too() -> None:
         base=[[1, 2], [3, 4], [5, 6]], ours=[[3, 4], [5, 2]], theirs=[[3, 4], [5, 6], [7, 8]]
     )
     assert [len(row) for row in merged.take("theirs")] == [2, 2, 2]
+
+
+@pytest.mark.xfail(raises=AssertionError, strict=True, reason="the number looks moved")
+def test_a_position_keeps_a_number_that_a_deleted_record_had_too() -> None:
+    door, desk = {"id": "door", "at": [40, 70]}, {"id": "desk", "at": [10, 20]}
+    lamp = {"id": "lamp", "at": [1, 2]}
+    merged = merge_json(base=[door, desk], ours=[desk | {"at": [10, 70]}], theirs=[desk, lamp])
+    assert [len(record["at"]) for record in merged.take("theirs")] == [2, 2]
 
 
 @pytest.mark.parametrize("rest", [["ann"], ["ann", "eve"]])

@@ -405,8 +405,20 @@ def test_nobody_is_blamed_for_what_only_an_offered_merge_had(store: Repository) 
 
 
 @pytest.mark.slow
-def test_a_commit_on_top_gets_past_the_worse_merge_of_a_server_that_has_erased(
-    store: Repository,
+@pytest.mark.parametrize(
+    "commits_again",
+    [
+        True,
+        pytest.param(
+            False,
+            marks=pytest.mark.xfail(
+                raises=Refused, strict=True, reason="the client is blamed for the server's conflict"
+            ),
+        ),
+    ],
+)
+def test_an_honest_client_gets_past_the_worse_merge_of_a_server_that_has_erased(
+    store: Repository, commits_again: bool
 ) -> None:
     def laptop_only_its_file(update: Update) -> bool:
         return update.client != "laptop" or {*update.changed, *update.removed} <= {"laptop"}
@@ -419,9 +431,10 @@ def test_a_commit_on_top_gets_past_the_worse_merge_of_a_server_that_has_erased(
         store.save({"a.json": {"owner": None, "note": ""}}, "redact", author=ADA)
         store.erase("a.json", author=ADA)
         tablet.sync()
-        with suppress(Refused):  # See "Known bugs" in docs/reference/guarantees.md.
-            laptop.sync()
-        laptop.replica.save({"laptop": b"more"}, "on top", author=ADA)
+        if commits_again:
+            with suppress(Refused):
+                laptop.sync()
+            laptop.replica.save({"laptop": b"more"}, "on top", author=ADA)
         laptop.sync()
     assert "laptop" in store.files()
     assert store.read_json("a.json") == {"owner": None, "note": "leak"}

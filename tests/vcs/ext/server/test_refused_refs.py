@@ -14,7 +14,9 @@ from pyvcs.api.repository import replica_of
 from pyvcs.errors import Refused
 from pyvcs.ext.live import open_document
 from pyvcs.ext.server import add_token
+from pyvcs.operations.branch import delete_branch, share_branch
 from pyvcs.operations.erase.erase import erase
+from pyvcs.operations.heads import MAX_NAMED
 from pyvcs.sync.client import MAX_SPECULATIVE_BYTES
 from support.people import ADA, new_repository
 from support.replication.servers import serving
@@ -167,6 +169,25 @@ def test_a_branch_that_others_have_merged_and_deleted_is_no_push(
     ada.run("branch", "-D", "kept")
     assert ada.run("sync", check=False).code == 5
     assert "kept" in store.branches()
+
+
+@pytest.mark.slow
+@pytest.mark.xfail(
+    raises=AssertionError, strict=True, reason="a deletion names only the newest commits"
+)
+def test_a_reader_that_is_far_behind_receives_the_deletion_of_a_branch(
+    store: Repository, ada: Terminal
+) -> None:
+    ada.environ["PYVCS_TOKEN"] = add_token(store, "reader", move=[])
+    store.create_branch("topic")
+    share_branch(replica_of(store), "topic")
+    store.save({"topic": b"first"}, "first", branch="topic")
+    ada.run("sync")
+    for number in range(MAX_NAMED + 2):
+        store.save({"topic": b"%d" % number}, "more", branch="topic")
+    delete_branch(replica_of(store), "topic", force=True)
+    done = ada.run("sync", check=False)
+    assert "topic: deleted" in done.out, done.err
 
 
 @pytest.mark.slow
