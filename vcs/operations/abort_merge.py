@@ -29,7 +29,8 @@ def abort_merge(replica: Replica) -> list[UndoResult]:
     A marked file loses the edits that you made since, as in git. `redo` gives them back.
 
     Returns the undone commands, newest first. Raises Refused if there is no conflict, if any other
-    command came since, or if the merge commit is shared. Also raises the errors of `undo`.
+    command or someone else's push came since, or if the merge commit is shared. Also raises the
+    errors of `undo`.
     """
     with replica.transaction("merge --abort") as tx:
         committed = _conflicted_paths(replica, tx.refs.position.commit)
@@ -72,7 +73,9 @@ def _abortable_commands(replica: Replica) -> Iterator[_Command]:
     """Yield the latest commands that only synced or resolved, and then at most one merge."""
     branch = replica.refs.position.branch or ""
     for command in commands_in_effect(replica):
-        # A push logs only that it shares the branch. We may undo that unless it was sent.
+        if any(step.is_push for step in command):
+            return  # You can repeat your own pull, but whoever pushed may not come back.
+        # Our own push logs only that it shares the branch. We may undo that unless it was sent.
         steps = [step for step in command if step.command != f"branch --share {branch}"]
         if len(steps) < len(command) and replica.shared.among(replica.refs.branch(branch).oids):
             return

@@ -56,13 +56,20 @@ def _stored(name: str, commits: Sequence[Oid]) -> set[Oid]:
         return set(filter(partial(has_object, replica), commits))
 
 
-def note_received(world: World, name: str, before: State, after: State) -> None:
+def note_received(
+    world: World, name: str, before: State, after: State, *, is_push: bool = False
+) -> None:
     """Note what a replica received, and check that it has lost only what a person removed."""
     had, has = (on_shared_branches(world, state) for state in (before, after))
     known = world.model.known.setdefault(name, set())
     if gone := had - has - world.model.dropped:
         world.fault("lost-commit", f"{name} lost {min(gone).short()}")
     known |= has - had
+    pushed = world.model.pushed_to.setdefault(name, set())
+    if is_push:
+        pushed |= has - had
+    else:
+        pushed -= has - had
     for branch in before.refs.tips:
         lost = on_branch(world, before, branch) - on_branch(world, after, branch)
         if lost and branch not in world.model.rewound:
@@ -86,6 +93,8 @@ def check_removals(
     is_allowed = "-D" in words or (is_undo and _undid_a_sync(done))
     for branch in after.refs.private - before.refs.private:  # the others keep what they got
         gone -= on_branch(world, before, branch)
+    if "--abort" in words and (pushed := gone & model.pushed_to.get(name, set())):
+        world.fault("lost-commit", f"merge --abort undid the push of {min(pushed).short()}")
     if not is_allowed and (shared := gone & model.known.get(name, set())):
         world.fault("unforced-removal", f"{' '.join(words)}: {min(shared).short()}")
 

@@ -110,6 +110,20 @@ def change_on_topic(person: Terminal, path: str) -> None:
 
 
 @pytest.mark.slow
+def test_a_push_from_someone_else_is_never_undone(bob: Terminal) -> None:
+    change_on_topic(bob, "b")
+    change(bob, "b")
+    bob.run("clone", ".", "../cy")
+    conflict(bob, "merge", "topic")
+    cy = bob.at(bob.folder.parent / "cy")
+    cy.run("switch", "-c", "feature")
+    change(cy, "a", "cy\n")
+    cy.run("push", "origin", "feature")
+    assert_refuses(bob)
+    assert bob.run("cat", "feature:a").out == "cy\n"
+
+
+@pytest.mark.slow
 def test_an_earlier_clean_merge_stays(bob: Terminal) -> None:
     change_on_topic(bob, "a")
     bob.run("merge", "--no-ff", "topic")
