@@ -44,16 +44,16 @@ def test_a_small_sample_is_symmetric_and_more_often_right_than_git() -> None:
 @pytest.mark.git
 @pytest.mark.slow
 def test_clean_merges_are_rarely_wrong_and_conflicts_are_no_way_out() -> None:
-    """About 80 % of the mergeable cases are right. Of git's right merges, we miss about 0.5 %.
+    """About 80 % of the mergeable cases are right. Of git's right merges, we miss about 0.2 %.
 
     Most of those would be wrong for other edits with the same three versions: both sides freed one
     seat and each booked another, or made two different jobs equal. We prefer the conflict.
-    We miss another 2 % in `merge_json`, whose values have no lines to overrule a conflict.
+    We miss another 4 % in JSON, where lines never overrule a conflict of the values.
     """
     total, report = judged(merges_per_family=120)
     assert total["asymmetric"] == 0, report
     assert total["wrong"] <= 0.007 * total["merges"], report  # about 0.2 %, and 0.9 % for git
-    assert total["only git right in a file"] <= 0.02 * total["git right"], report
+    assert total["only git right outside JSON"] <= 0.01 * total["git right"], report
     assert total["only git right"] <= 0.06 * total["git right"], report
     assert total["bad side"] <= 0.1 * total["conflict"], report  # about 5 %, and 15 % for git
     assert total["right"] >= 0.7 * total["mergeable"], report
