@@ -89,8 +89,7 @@ def check_removals(
             world.fault("silent-removal", f"{words[0]}: {unnamed[0].short()}")
         return
     note_dropped(world, before, after)
-    is_undo = words[0] == "undo" or "--abort" in words
-    is_allowed = "-D" in words or (is_undo and _undid_a_sync(done))
+    is_allowed = "-D" in words or _undid_a_sync(words, done)
     for branch in after.refs.private - before.refs.private:  # the others keep what they got
         gone -= on_branch(world, before, branch)
     if "--abort" in words and (pushed := gone & model.pushed_to.get(name, set())):
@@ -105,7 +104,9 @@ def note_dropped(world: World, before: State, after: State) -> None:
         world.model.dropped |= on_branch(world, before, branch) - on_branch(world, after, branch)
 
 
-def _undid_a_sync(done: Done) -> bool:
+def _undid_a_sync(words: Sequence[str], done: Done) -> bool:
     """Return whether an undo forgot what was received, and told the person so."""
-    is_aborted = ": sync" in done.out and ": merge" in done.out  # This has no hint.
-    return done.code == KILLED or is_aborted or "the next sync brings it back" in done.err
+    if "--abort" in words:  # It lists each command that it undoes.
+        return done.code == KILLED or ": sync" in done.out
+    is_told = done.code == KILLED or "the next sync brings it back" in done.err
+    return words[0] == "undo" and is_told
