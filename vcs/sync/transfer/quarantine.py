@@ -171,7 +171,10 @@ class ObjectReceiver:
         size = 0
         for oid in oids:
             if oid is None:
-                raise ObjectsLacking("the other side uses objects as bases that are missing here")
+                raise ObjectsLacking(
+                    "the other side uses objects as bases that are missing here",
+                    hint="one of the two repositories may be damaged: run `pyvcs fsck` in both",
+                )
             record, is_chunk_list = self._read(oid)
             is_stub = is_chunk_list and len(record) == STUB_BYTES
             if is_stub and oid not in self.stubs:
