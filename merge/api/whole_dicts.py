@@ -56,12 +56,16 @@ class WholeDicts:
         """Return a caller's value as the engine takes it. Raises InvalidValue with its `name`."""
         if is_json_value(value, any_type=True):
             return value
+        return check_argument(name, self.wrap_unchecked(value), any_type=True)
+
+    def wrap_unchecked(self, value: Any) -> Any:
+        """Wrap a value that came out of a merge, and so needs no check."""
         self._has_wrapped = True
         done: _Done = {}
         wrapped = _replaced(value, self._wrapped, done)
         # What the merge leaves alone is unwrapped to the caller's own object, such as a Counter.
         self._wrappers.update({id(new): (new, old) for old, new in done.values()})
-        return check_argument(name, wrapped, any_type=True)
+        return wrapped
 
     def unwrap(self, value: Any) -> Any:
         """Return a value of the engine as the caller knows it."""
