@@ -86,7 +86,7 @@ def merge_line_edits(*, base: str, ours: str, theirs: str, resolve: MergeStrings
     >>> merge_line_edits(base="a\nb\n", ours="A\nb\n", theirs="a\n", resolve=lambda *_: None)
     'A\n'
     """
-    newline = "\r\n" if "\r\n" in ours + theirs else "\n"
+    newline = "\r\n" if "\r\n" in ours or "\r\n" in theirs else "\n"
     is_ended = _merge_final_newline(base=base, ours=ours, theirs=theirs)
     base, ours, theirs = (_end_last_line(text, newline) for text in (base, ours, theirs))
     our_edits, their_edits = set(_line_edits(base, ours)), set(_line_edits(base, theirs))

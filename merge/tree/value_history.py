@@ -93,14 +93,23 @@ class ValueHistory:
 
         Then the commit only shows the value, as a cherry-pick does. Its author replaced nothing.
         """
+        sides = self._sides_by_address(commit).get(address, ())
+        return next((side for side in sides if side.content == content), None)
+
+    def resolved_in(self, commit: Oid) -> set[bytes]:
+        """Return the addresses that are in conflict in a parent of a commit, but not in itself."""
+        parents = self.objects.commit(commit).parents
+        before = {address for parent in parents for address in self._sides_by_address(parent)}
+        return before - self._sides_by_address(commit).keys()
+
+    def _sides_by_address(self, commit: Oid) -> dict[bytes, Sequence[ConflictSide]]:
         if commit not in self._sides_by_commit:
             path = ConflictName(self.file.path_in(commit)).path
             stored = file_at(self.objects, self.objects.commit(commit).tree, path)
             file = load_conflict_file(self.objects, path, stored.oid) if stored else None
             hunks = file.hunks if file else []
             self._sides_by_commit[commit] = {hunk.address: hunk.sides for hunk in hunks}
-        sides = self._sides_by_commit[commit].get(address, ())
-        return next((side for side in sides if side.content == content), None)
+        return self._sides_by_commit[commit]
 
     def first_with(self, address: bytes, value: SideValue, source: Source) -> Oid | None:
         """Go back while a commit has this value, up to the merge base, and return the last one."""

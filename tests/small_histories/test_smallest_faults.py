@@ -6,8 +6,11 @@ show what those mean; `bystanders.py` has the histories in which an engine undid
 
 from __future__ import annotations
 
+import json
+
 import pytest
 
+from small_histories.actions import Action, Kind
 from small_histories.model import faults_in
 from small_histories.shapes import SHAPES
 from small_histories.steps import Step, heads_of
@@ -128,3 +131,26 @@ def test_a_file_that_was_kept_against_a_deletion_stays_among_further_edits(story
     story.commit("elsewhere", story.commit("keep", ann, bob), cid)
     story.commit("elsewhere", story.commit("take gone", ann, bob), dan)
     assert story.holds(ann, cid, dan)
+
+
+@pytest.mark.parametrize("variant", range(4))
+def test_resolving_an_inner_conflict_keeps_your_own_side_of_the_outer_one(variant: int) -> None:
+    world = World(SHAPES["nested"], variant)
+
+    def write(writer: int, value: object, *seen: Step) -> Step:
+        files = world.tip(seen).view.files
+        content = json.dumps(json.loads(files[b"d.json"]) | {"v": value}).encode()
+        action = Action("write", Kind.EDIT, {**files, b"d.json": content})
+        return world.take(Turn(seen, writer, number=writer), action)
+
+    base = write(1, {"a": "T100", "b": "T200"}, world.root)
+    ann = write(2, {"a": "T101", "b": "T200"}, base)
+    bob = write(3, {"a": "T102", "b": "T200"}, base)
+    inner = write(4, {"a": "T102", "b": "T200"}, ann, bob)
+    cid = write(5, "T300", base)
+    dan = write(6, "T400", inner, cid)
+    cids_turn = Turn((inner, cid), writer=5, number=7)
+    [take] = (each for each in world.actions(cids_turn) if each.name == "take T101")
+    resolved = world.take(cids_turn, take)
+    assert "T300" in resolved.after.held & dan.after.held
+    assert "T300" in world.tip([resolved, dan]).view.held
