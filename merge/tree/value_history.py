@@ -55,6 +55,7 @@ class ValueHistory:
         self._last_parsed: Document | None = None
         self._items_by_list: dict[tuple[Oid | None, bytes], Counter[str]] = {}
         self._sides_by_commit: dict[Oid, dict[bytes, Sequence[ConflictSide]]] = {}
+        self._resolved_by_commit: dict[Oid, set[bytes]] = {}
 
     def origins(self, question: NewHunk, content: bytes, source: Source) -> tuple[Origin, ...]:
         """Return who last changed a value, or the items of an order."""
@@ -98,9 +99,11 @@ class ValueHistory:
 
     def resolved_in(self, commit: Oid) -> set[bytes]:
         """Return the addresses that are in conflict in a parent of a commit, but not in itself."""
-        parents = self.objects.commit(commit).parents
-        before = {address for parent in parents for address in self._sides_by_address(parent)}
-        return before - self._sides_by_address(commit).keys()
+        if commit not in self._resolved_by_commit:
+            parents = self.objects.commit(commit).parents
+            before = {address for parent in parents for address in self._sides_by_address(parent)}
+            self._resolved_by_commit[commit] = before - self._sides_by_address(commit).keys()
+        return self._resolved_by_commit[commit]
 
     def _sides_by_address(self, commit: Oid) -> dict[bytes, Sequence[ConflictSide]]:
         if commit not in self._sides_by_commit:
