@@ -15,6 +15,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import time
 from collections.abc import Generator
 from contextlib import contextmanager
 from pathlib import Path
@@ -46,6 +47,17 @@ def run(*words: str, at: Path) -> str:
     )
     print(done.stdout, end="", flush=True)
     return done.stdout
+
+
+def wait_for_conflicts(count: int, *, at: Path) -> None:
+    """Wait until a clone that syncs by itself has this many conflicts, for a minute at most."""
+    command = [*PYVCS, "conflicts", "--json"]
+    deadline = time.monotonic() + 60
+    while time.monotonic() < deadline:
+        listed = subprocess.run(command, cwd=at, stdout=subprocess.PIPE, check=False)
+        if len(json.loads(listed.stdout)) == count:
+            return
+    raise TimeoutError(f"the number of conflicts in {at} did not become {count}")
 
 
 @contextmanager
@@ -130,13 +142,14 @@ def edit(ada: Window, bob: Window, clone: Path) -> None:
 
 def settle(ada: Window, bob: Window, clone: Path) -> None:
     """Resolve the conflict with one click, and check that it is resolved everywhere."""
+    wait_for_conflicts(1, at=clone)
     tell("Ada resolves it with one click, for everyone.")
     ada.page.click('.sides > div:has-text("Regatta") button')
     for window in (ada, bob):
         expect(window.page.locator(".conflict")).to_have_count(0, timeout=60_000)
         window.sees("/title", "Regatta")
-    while "Regatta" not in (clone / "board.json").read_text():
-        ada.page.wait_for_timeout(100)
+    # The file can't tell: it shows "Regatta" while the conflict is still open, too.
+    wait_for_conflicts(0, at=clone)
     run("pyvcs", "conflicts", at=clone)
     run("pyvcs", "blame", "board.json", "--pointer", "/title", at=clone)
 
