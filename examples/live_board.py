@@ -16,7 +16,7 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Generator
+from collections.abc import Callable, Generator
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
@@ -49,15 +49,20 @@ def run(*words: str, at: Path) -> str:
     return done.stdout
 
 
-def wait_for_conflicts(count: int, *, at: Path) -> None:
-    """Wait until a clone that syncs by itself has this many conflicts, for a minute at most."""
+def count_conflicts(clone: Path) -> int:
+    """Return how many conflicts a clone has."""
     command = [*PYVCS, "conflicts", "--json"]
+    listed = subprocess.run(command, cwd=clone, stdout=subprocess.PIPE, check=False)
+    return len(json.loads(listed.stdout))
+
+
+def wait_until(has_arrived: Callable[[], bool]) -> None:
+    """Wait until the watcher has brought a change to Cleo's clone."""
     deadline = time.monotonic() + 60
-    while time.monotonic() < deadline:
-        listed = subprocess.run(command, cwd=at, stdout=subprocess.PIPE, check=False)
-        if len(json.loads(listed.stdout)) == count:
-            return
-    raise TimeoutError(f"the number of conflicts in {at} did not become {count}")
+    while not has_arrived():
+        if time.monotonic() > deadline:
+            raise TimeoutError("the change did not reach Cleo's clone within a minute")
+        time.sleep(0.1)
 
 
 @contextmanager
@@ -83,7 +88,6 @@ class Window:
         self.page: Page = self.context.new_page()
         self.page.goto(f"{url}#token={token}")
         self.page.get_by_text("board.json").click()
-        self.page.get_by_role("link", name="Edit", exact=True).click()
         self.sees("/title", "Harbour")
 
     def field(self, pointer: str) -> Locator:
@@ -130,6 +134,8 @@ def edit(ada: Window, bob: Window, clone: Path) -> None:
     bob.field("/title").fill("Regatta")
     bob.field("/cards/0/text").fill("Paint the hull red")
     ada.field("/title").fill("Old harbour")
+    # If the file changed while vim has it open, vim would ask before it writes.
+    wait_until(lambda: "Old harbour" in (clone / "board.json").read_text())
     tell("Cleo edits another card, in vim. Her clone commits and syncs by itself.")
     run("vim", "-es", "-c", "%s/Mend the sails/Buy new sails/", "-c", "wq", "board.json", at=clone)
     ada.sees("/cards/1/text", "Buy new sails")
@@ -142,14 +148,14 @@ def edit(ada: Window, bob: Window, clone: Path) -> None:
 
 def settle(ada: Window, bob: Window, clone: Path) -> None:
     """Resolve the conflict with one click, and check that it is resolved everywhere."""
-    wait_for_conflicts(1, at=clone)
+    wait_until(lambda: count_conflicts(clone) == 1)
     tell("Ada resolves it with one click, for everyone.")
     ada.page.click('.sides > div:has-text("Regatta") button')
     for window in (ada, bob):
         expect(window.page.locator(".conflict")).to_have_count(0, timeout=60_000)
         window.sees("/title", "Regatta")
     # The file can't tell: it shows "Regatta" while the conflict is still open, too.
-    wait_for_conflicts(0, at=clone)
+    wait_until(lambda: count_conflicts(clone) == 0)
     run("pyvcs", "conflicts", at=clone)
     run("pyvcs", "blame", "board.json", "--pointer", "/title", at=clone)
 
