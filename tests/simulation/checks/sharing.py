@@ -108,5 +108,5 @@ def _undid_a_sync(words: Sequence[str], done: Done) -> bool:
     """Return whether an undo forgot what was received, and told the person so."""
     if "--abort" in words:  # It lists each command that it undoes.
         return done.code == KILLED or ": sync" in done.out
-    is_told = done.code == KILLED or "the next sync brings it back" in done.err
+    is_told = done.code == KILLED or "brings it back; to get it back now" in done.err
     return words[0] == "undo" and is_told

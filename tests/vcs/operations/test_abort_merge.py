@@ -121,6 +121,8 @@ def test_a_push_from_someone_else_is_never_undone(bob: Terminal) -> None:
     cy.run("push", "origin", "feature")
     assert_refuses(bob)
     assert bob.run("cat", "feature:a").out == "cy\n"
+    # The refusal points to `undo`, and Bob's next sync doesn't reach Cy.
+    assert "only a sync with the replica that pushed it" in bob.run("undo").err
 
 
 @pytest.mark.slow
