@@ -10,7 +10,7 @@ Cost.        A diff of each side with the base and with the result, if a conflic
 Result.      The same chunks if ours and theirs are swapped, except that their sides swap.
 Not handled. A heading that comes or goes further above a new line, as in git. Headings that are
              underlined or indented, and lists in quotes. A line that both sides moved can be there
-             twice.
+             twice. A new line that the merge by words takes for the new text of its neighbour.
 """
 
 from __future__ import annotations
@@ -31,6 +31,9 @@ _TOP = -1
 
 _FENCE = re.compile(r"`{3,}+(?!.*`)|~{3,}")
 """Opens a block of code. With further backticks in its line, it would be inline code."""
+
+_WORD = re.compile(r"[0-9A-Za-z\x80-\U0010ffff]+")
+"""Leaves out bullets and boxes, and doesn't depend on the version of Unicode."""
 
 
 class _Line(NamedTuple):
@@ -95,6 +98,8 @@ class _Side:
         self.lines = lines
         self.in_base = _match(lines, base)
         self._base = base
+        self.kept_lines = set(self.in_base.values())
+        """The lines of the base that are still there, perhaps with a new text."""
         self.kept_parents = set(self._find_kept_parents())
         """The lines of the base that still have one of their unchanged lines under them."""
 
@@ -124,7 +129,7 @@ class _Placement:
         self._other = other
         self._result = result
         self._edited_parent_is_same = edited_parent_is_same
-        self._in_result = _match(side.lines, result)
+        self._in_result = _with_moved_lines(_match(side.lines, result), side.lines, result)
         begins_with_heading = bool(result) and result[0].depth < 0
         self._has_new_title = begins_with_heading and 0 not in self._in_result.values()
 
@@ -142,8 +147,14 @@ class _Placement:
             return merged == _TOP or (merged == 0 and self._has_new_title)
         if self._in_result.get(written) != merged:
             return False
-        is_edited = self._side.lines[written].text != self._result[merged].text
-        return not is_edited or self._edited_parent_is_same or self._is_kept_by_other(written)
+        old_text, new_text = self._side.lines[written].text, self._result[merged].text
+        if old_text == new_text:
+            return True
+        if not self._edited_parent_is_same:
+            return self._is_kept_by_other(written)
+        # If the other side put several lines in its place, only the words tell which one it is.
+        is_matched = self._side.in_base.get(written) in self._other.kept_lines
+        return is_matched or not set(_WORD.findall(old_text)).isdisjoint(_WORD.findall(new_text))
 
     def _may_follow_parent(self, line: _Line) -> bool:
         """Return whether the outer parents of a line are the same, or were only split.
@@ -175,6 +186,17 @@ def _match(old: _Outline, new: _Outline) -> _Matching:
             for old_start, new_start, length in runs:
                 matching |= {old_gap[old_start + i]: new_gap[new_start + i] for i in range(length)}
     return matching | dict(_edited_lines(_gaps(matching, old, new), old, new))
+
+
+def _with_moved_lines(matching: _Matching, old: _Outline, new: _Outline) -> _Matching:
+    """Also match the equal lines that are left, because they are in another order."""
+    matched = set(matching.values())
+    left = {line.written: index for index, line in enumerate(new) if index not in matched}
+    return matching | {
+        index: left.pop(line.written)
+        for index, line in enumerate(old)
+        if index not in matching and line.written in left
+    }
 
 
 def _gaps(matching: _Matching, old: _Outline, new: _Outline) -> list[tuple[range, range]]:

@@ -60,8 +60,8 @@ def _is_own_work(history: ValueHistory, hunk: NewHunk, origin: Oid) -> bool:
     before = [history.value(oid, hunk.address) for oid in objects.commit(origin).parents]
     if not before or ABSENT in before:
         return False  # the value may have been at another address
-    if any(address != hunk.address for address in history.resolved_in(origin)):
-        return False  # it may only have taken someone else's side inside the value
+    if history.resolves_overlapping(origin, hunk.address):
+        return False  # it may only have taken someone else's side
     in_base = leaves_of(decode_value(hunk.base))
     waiting = [(origin, leaves_of(history.value(origin, hunk.address)) - in_base)]
     while waiting:

@@ -7,9 +7,9 @@ Cost.        One parse for each version of the document since the side was writt
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Sequence
-from typing import NamedTuple
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from typing import NamedTuple, TypeAlias
 
 from pyvcs.merge.conflicts.conflict import ConflictSide, Origin
 from pyvcs.merge.conflicts.conflict_file import load_conflict_file
@@ -26,6 +26,9 @@ from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.tree.file_history import FileHistory
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import file_at
+
+_Keys: TypeAlias = tuple[str | None, ...]
+"""The steps of an address, with None for any item of a list: two steps may describe one item."""
 
 
 class NewHunk(NamedTuple):
@@ -55,7 +58,7 @@ class ValueHistory:
         self._last_parsed: Document | None = None
         self._items_by_list: dict[tuple[Oid | None, bytes], Counter[str]] = {}
         self._sides_by_commit: dict[Oid, dict[bytes, Sequence[ConflictSide]]] = {}
-        self._resolved_by_commit: dict[Oid, set[bytes]] = {}
+        self._resolved_by_commit: dict[Oid, _AddressIndex] = {}
 
     def origins(self, question: NewHunk, content: bytes, source: Source) -> tuple[Origin, ...]:
         """Return who last changed a value, or the items of an order."""
@@ -97,13 +100,16 @@ class ValueHistory:
         sides = self._sides_by_address(commit).get(address, ())
         return next((side for side in sides if side.content == content), None)
 
-    def resolved_in(self, commit: Oid) -> set[bytes]:
-        """Return the addresses that are in conflict in a parent of a commit, but not in itself."""
+    def resolves_overlapping(self, commit: Oid, address: bytes) -> bool:
+        """Return whether a commit resolved another conflict inside a value, or around it."""
         if commit not in self._resolved_by_commit:
             parents = self.objects.commit(commit).parents
-            before = {address for parent in parents for address in self._sides_by_address(parent)}
-            self._resolved_by_commit[commit] = before - self._sides_by_address(commit).keys()
-        return self._resolved_by_commit[commit]
+            before = {each for parent in parents for each in self._sides_by_address(parent)}
+            resolved = before - self._sides_by_address(commit).keys()
+            self._resolved_by_commit[commit] = _AddressIndex(resolved)
+        return any(
+            each != address for each in self._resolved_by_commit[commit].overlapping(address)
+        )
 
     def _sides_by_address(self, commit: Oid) -> dict[bytes, Sequence[ConflictSide]]:
         if commit not in self._sides_by_commit:
@@ -154,6 +160,32 @@ class ValueHistory:
             return ABSENT
         self._last_parsed = document
         return document.value
+
+
+class _AddressIndex:
+    """Finds overlapping addresses without comparing all pairs."""
+
+    def __init__(self, addresses: Iterable[bytes]) -> None:
+        self._at: dict[_Keys, list[bytes]] = defaultdict(list)
+        self._below: dict[_Keys, list[bytes]] = defaultdict(list)
+        for address in addresses:
+            keys = _keys_of(address)
+            self._at[keys].append(address)
+            for depth in range(len(keys)):
+                self._below[keys[:depth]].append(address)
+
+    def overlapping(self, address: bytes) -> Iterator[bytes]:
+        """Yield the addresses that may lead to this value, into it, or to a value around it."""
+        keys = _keys_of(address)
+        yield from self._below[keys]
+        for depth in range(len(keys) + 1):
+            yield from self._at[keys[:depth]]
+
+
+def _keys_of(address: bytes) -> _Keys:
+    """Return the keys of an address. A hunk of lines has none, so it overlaps every value."""
+    steps = decode_value(address) if address else []
+    return tuple(step if isinstance(step, str) else None for step in steps)
 
 
 def _list_around(address: bytes) -> bytes | None:

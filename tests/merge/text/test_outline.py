@@ -94,6 +94,14 @@ def test_what_continues_a_part_comes_before_a_new_part(
             ("# A/a/b/# B/c/d/", "# B/a/b/# A/c/d/", "# A/a/x/b/# B/c/d/"), id="swapped headings"
         ),
         pytest.param(("## A/a/b/", "### A/a/b/", "## A/a/b/### B/"), id="lowered heading"),
+        pytest.param(
+            ("# A/# B/", "# A/# C/# B/## b/", "# A now/## a/# B now/# D/"),
+            id="a new heading where the reworded one was",
+        ),
+        pytest.param(
+            ("# A/- [ ] b/", "# A/  - c/- [ ] b now/- [ ] d/", "# A/  - e/- [ ] b now/"),
+            id="a new line that would pass an item",
+        ),
     ],
 )
 def test_a_note_merges_by_lines_if_a_line_would_get_another_parent(
@@ -310,3 +318,18 @@ def test_a_new_line_is_under_the_parents_that_its_writer_gave_it(
                 found = parents_of(result.index(line.text), result)
                 assert [result[at] for at in found[:1]] == [texts[at] for at in written[:1]]
                 assert deleted.isdisjoint(side[at].number for at in written)
+
+
+def test_words_follow_an_item_that_was_reworded_beside_a_new_one() -> None:
+    notes = "- buy milk/", "- buy milk today/", "- jam/- get milk/  - low fat/"
+    assert merge_note(*notes, driver="words") == "- jam/- get milk today/  - low fat/"
+
+
+@pytest.mark.xfail(
+    raises=AssertionError,
+    strict=True,
+    reason="the diff by words takes `## d` for the new text of `## b`",
+)
+def test_words_keep_a_new_heading_apart_from_the_one_that_both_sides_extended() -> None:
+    notes = "# A/## b/", "# A now/# C/## b now/## d/", "# A now/# E/## f/## b now/"
+    assert merge_note(*notes, driver="words") is None
