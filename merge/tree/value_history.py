@@ -102,14 +102,16 @@ class ValueHistory:
 
     def resolves_overlapping(self, commit: Oid, address: bytes) -> bool:
         """Return whether a commit resolved another conflict inside a value, or around it."""
+        return any(other != address for other in self._resolved_in(commit).overlapping(address))
+
+    def _resolved_in(self, commit: Oid) -> _AddressIndex:
+        """Return the addresses that are in conflict in a parent of a commit, but not in itself."""
         if commit not in self._resolved_by_commit:
             parents = self.objects.commit(commit).parents
-            before = {each for parent in parents for each in self._sides_by_address(parent)}
+            before = {address for parent in parents for address in self._sides_by_address(parent)}
             resolved = before - self._sides_by_address(commit).keys()
             self._resolved_by_commit[commit] = _AddressIndex(resolved)
-        return any(
-            each != address for each in self._resolved_by_commit[commit].overlapping(address)
-        )
+        return self._resolved_by_commit[commit]
 
     def _sides_by_address(self, commit: Oid) -> dict[bytes, Sequence[ConflictSide]]:
         if commit not in self._sides_by_commit:
