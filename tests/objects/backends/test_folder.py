@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import sys
 from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
@@ -13,6 +12,7 @@ import pytest
 from pyvcs.errors import UnsafeFile
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.backends.folder import Folder, ForeignFolder
+from support.tracing import tracing
 
 pytestmark = pytest.mark.posix
 
@@ -61,13 +61,15 @@ def read_with_swap(folder: Folder, swap: Callable[[], None], *, moment: int) -> 
                 swap()
             calls.append(function)
 
-    sys.setprofile(before_call)
     try:
-        with suppress(OSError, UnsafeFile), open("d/file", "rb", opener=folder.open) as file:
+        with (
+            tracing(profile=before_call),
+            suppress(OSError, UnsafeFile),
+            open("d/file", "rb", opener=folder.open) as file,
+        ):
             return file.read()
         return None
     finally:
-        sys.setprofile(None)
         assert len(calls) > moment
 
 

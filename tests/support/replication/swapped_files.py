@@ -27,6 +27,7 @@ from pyvcs.cli.main import run
 from pyvcs.objects.backends.folder import Folder
 from pyvcs.state.location import FILES
 from support.terminals.terminal import Terminal
+from support.tracing import tracing
 
 COMMANDS = {
     "sync": "-C mine sync",
@@ -182,11 +183,10 @@ def names_used(world: World, command: str) -> set[str]:
 
     world.reset()
     sys.addaudithook(note_path)
-    threading.setprofile(note_name)
-    sys.setprofile(note_name)
-    code = world.run(command)
-    sys.setprofile(None)
-    threading.setprofile(None)
+    with tracing(profile=note_name):
+        threading.setprofile(note_name)
+        code = world.run(command)
+        threading.setprofile(None)
     assert code == 0, (world.top / "said").read_bytes()
     inside = [Path(path) for path in set(paths) if world.store in Path(path).parents]
     return {path.relative_to(world.store).as_posix() for path in inside}
