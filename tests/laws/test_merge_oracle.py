@@ -48,11 +48,11 @@ def test_clean_merges_are_rarely_wrong_and_conflicts_are_no_way_out() -> None:
 
     Most of those would be wrong for other edits with the same three versions: both sides freed one
     seat and each booked another, or made two different jobs equal. We prefer the conflict.
-    We miss another 4 % in JSON, where lines never overrule a conflict of the values.
+    We miss another 4.5 % in JSON, where lines never overrule a conflict of the values.
     """
-    total, report = judged(merges_per_family=120)
+    total, report = judged(merges_per_family=360)
     assert total["asymmetric"] == 0, report
-    assert total["wrong"] <= 0.007 * total["merges"], report  # about 0.2 %, and 0.9 % for git
+    assert total["wrong"] <= 0.007 * total["merges"], report  # about 0.3 %, and 0.9 % for git
     assert total["only git right outside JSON"] <= 0.01 * total["git right"], report
     assert total["only git right"] <= 0.06 * total["git right"], report
     assert total["bad side"] <= 0.1 * total["conflict"], report  # about 5 %, and 15 % for git
