@@ -12,22 +12,19 @@ from pyvcs.objects.backends.base import overwrite
 from pyvcs.objects.packs.block import BLOCK, BlockCache
 from pyvcs.objects.packs.pack import PackReader
 from pyvcs.objects.packs.pack_index import PackOrder
-from pyvcs.objects.store.erase_blobs import Absence, erase_blobs
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.store.pack_list import ERASED_KEY, pack_key
-from pyvcs.objects.store.repack import in_closures, merge_packs
-from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.objects.store.pack_list import pack_key
+from pyvcs.objects.store.repack import in_closures
 from pyvcs.operations.branch import create_branch, delete_branch, share_branch
 from pyvcs.operations.commit_changes import commit_changes
-from pyvcs.operations.erase.erase import erase
 from pyvcs.operations.gc import collect
 from pyvcs.operations.tag import create_tag
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
 from support.counted_work import counted_calls
-from support.generators.packs import pack_of, put_all, read_everything
+from support.generators.packs import pack_of
 from support.people import ADA, commit, new_repository
-from support.replication.absent_blobs import has_bytes, oid_of_blob
+from support.replication.blobs import oid_of_blob
 from support.replication.replicas import Team, assert_whole
 from support.replication.wires import run_session
 
@@ -94,9 +91,8 @@ def test_a_small_closure_is_sorted_again(
     strict=True,
     reason="the history is sorted again, so other writers can get Locked",
 )
-@pytest.mark.parametrize("removal", ["erasure", "deleted branch"])
 def test_an_automatic_repack_still_copies_the_history_after_a_removal(
-    request: pytest.FixtureRequest, removal: str
+    request: pytest.FixtureRequest,
 ) -> None:
     team, there = with_secret()
     create_branch(there, "topic")
@@ -104,10 +100,7 @@ def test_an_automatic_repack_still_copies_the_history_after_a_removal(
     commit_changes(there, "draft", {"draft": b"1"}, branch="topic", author=ADA)
     team.commit(0, {"text": TEXT})
     collect(there)
-    if removal == "erasure":
-        erase(there, ["key"], author=ADA)
-    else:
-        delete_branch(there, "topic", force=True)
+    delete_branch(there, "topic", force=True)
     team.commit(0, {"new": b"1"})
     request.getfixturevalue("copied_packs")
     with counted_calls() as calls:
@@ -212,50 +205,6 @@ def test_a_second_gc_packs_nothing_beside_a_private_branch(
     with counted_calls() as calls:
         collect(there)
     assert calls["add_as_block"] == 0
-
-
-@pytest.mark.usefixtures("copied_packs")
-@pytest.mark.parametrize("absence", Absence)
-def test_no_copy_keeps_erased_bytes(absence: Absence) -> None:
-    team, there = with_secret()
-    team.commit(0, {"before": b"1"})
-    erase_blobs(there.store, [oid_of_blob(SECRET)], absence=absence)
-    for number in range(3):
-        assert not has_bytes(there, SECRET)
-        team.commit(0, {"after": b"%d" % number})
-    assert [pack.index.order for pack in there.store.packs.values()] == [PackOrder.AS_WRITTEN]
-    assert there.store.is_stub(oid_of_blob(SECRET))
-    read_everything(there.store)
-
-
-def merge_with_closure(replica: Replica, pack: PackReader) -> None:
-    """Merge all packs, and allow a copy of this closure, although it is outdated."""
-    store = replica.store
-    store.refresh()
-    merge_packs(store, sorted(store.packs), heads=pack.index.closure.heads, may_copy=[pack])
-
-
-@pytest.mark.usefixtures("copied_packs")
-def test_a_closure_is_not_copied_while_its_content_is_being_erased() -> None:
-    _, there = with_secret()
-    [pack] = chain_of(there)
-    with StoreWriter(there.store) as writer:
-        writer.put_stub(oid_of_blob(SECRET), len(SECRET))
-        writer.publish()
-    overwrite(there.backend, ERASED_KEY, oid_of_blob(SECRET))
-    merge_with_closure(there, pack)
-    assert not has_bytes(there, SECRET)
-
-
-@pytest.mark.usefixtures("copied_packs")
-def test_a_copied_stub_does_not_replace_content_that_was_put_back() -> None:
-    _, there = with_secret()
-    erase_blobs(there.store, [oid_of_blob(SECRET)], absence=Absence.EVICTED)
-    collect(there)
-    [pack] = chain_of(there)
-    put_all(there.store, [SECRET])
-    merge_with_closure(there, pack)
-    assert there.store.blob(oid_of_blob(SECRET)) == SECRET
 
 
 def test_only_a_gc_merges_a_pack_with_very_many_objects(

@@ -24,7 +24,7 @@ from pyvcs.sync.repair import copy_missing
 from pyvcs.sync.sync import sync
 from support.memory_storage import MemoryStorage
 from support.people import commit, new_repository, root_of
-from support.replication.absent_blobs import oid_of_blob
+from support.replication.blobs import oid_of_blob
 from support.replication.liars import packed, points_to, with_tree
 from support.replication.storage_remotes import sync_with
 from support.replication.wires import run_session

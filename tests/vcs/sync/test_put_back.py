@@ -30,7 +30,7 @@ from pyvcs.sync.storage.connect import init_folder
 from pyvcs.sync.storage.files import new_key
 from pyvcs.sync.storage.remote import COMPACT_AT
 from support.people import ADA
-from support.replication.absent_blobs import has_bytes, oid_of_blob
+from support.replication.blobs import has_bytes, oid_of_blob
 from support.replication.servers import new_token, serving
 from support.replication.wires import Wire
 from support.terminals.terminal import Done, Terminal

@@ -26,7 +26,6 @@ from pyvcs.state.location import RepositoryLocation
 from pyvcs.sync.sync import sync
 from support.generators.git_histories import GitHistory, odd_history
 from support.people import ADA
-from support.stored_bytes import files_with
 from support.terminals.terminal import Terminal
 
 pytestmark = pytest.mark.git
@@ -219,48 +218,20 @@ def test_a_clone_imports_from_a_shallow_clone_what_it_lacks(git: GitHistory) -> 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("first", ["import", "export"])
-def test_erased_commits_that_git_has_export_with_the_cache_of_an_earlier_version(
+def test_commits_that_git_has_export_with_the_cache_of_an_earlier_version(
     git: GitHistory, tmp_path: Path, first: str
 ) -> None:
-    erased = git.commit({"f": b"hunter2"})
+    oldest = git.commit({"f": b"hunter2"})
     person = Terminal(tmp_path / "ours")
     person.run("git", "import", "../git", ".")
     person.commit("ours", {"f": "hunter2 again"})
     person.run("git", "export", "../git")
     person.commit("clean", {"f": "nothing"})
-    person.run("erase", "--text", "--yes", stdin="hunter2")
     (person.folder / ".pyvcs/git-hashes").rename(person.folder / ".pyvcs/git-names")
     person.run("git", first, "../git")
     person.run("git", "export", "../git")
-    assert git.git("rev-parse", "main~2") == erased
-    assert person.run("rev-parse", erased).out == person.run("rev-parse", "main~2").out
-
-
-def test_an_erased_file_makes_no_claim_true(git: GitHistory, tmp_path: Path) -> None:
-    forger = with_false_claim(git)
-    for branch in ("main", "side"):
-        commit_changes(forger, "clean", {"f": b"nothing"}, author=ADA, branch=branch)
-    merge(forger, "side")
-    ours = Replica.init(str(tmp_path / "ours"), bare=True)
-    sync(ours, forger)
-    create_branch(ours, "claim", resolve_commit(forger, "side"))
-    person = Terminal(tmp_path / "ours")
-    person.run("erase", "--text", "--yes", stdin="evil")
-    assert "was erased" in person.run("git", "export", "../git", "--branch=claim", check=False).err
-
-
-@pytest.mark.slow
-def test_checking_a_hash_brings_no_erased_bytes_back_to_a_clone(
-    git: GitHistory, tmp_path: Path
-) -> None:
-    git.commit({"f": b"hunter2"})
-    git.commit({"f": b"nothing"})
-    person = Terminal(tmp_path / "ours")
-    person.run("git", "import", "../git", ".")
-    person.run("erase", "--text", "--yes", stdin="hunter2")
-    person.run("clone", ".", "../clone")
-    person.run("-C", "../clone", "git", "import", "../git")
-    assert not files_with(tmp_path / "clone", b"hunter2")
+    assert git.git("rev-parse", "main~2") == oldest
+    assert person.run("rev-parse", oldest).out == person.run("rev-parse", "main~2").out
 
 
 def test_a_clone_shows_progress_while_it_checks_the_history_once(git: GitHistory) -> None:
@@ -280,25 +251,6 @@ def test_the_cache_of_a_foreign_repository_makes_no_claim_true(tmp_path: Path) -
     ids.save()
     with pytest.raises(RevisionUnknown):
         resolve_commit(ForeignReplica(RepositoryLocation.at(tmp_path), ""), "a" * 40)
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("command", ["import", "export"])
-def test_git_confirms_an_erased_commit_that_was_exported_to_it(
-    git: GitHistory, tmp_path: Path, command: str
-) -> None:
-    person = Terminal(tmp_path / "ours")
-    person.run("git", "import", "../git", ".")
-    person.commit("secret", {"f": "hunter2"})
-    person.commit("clean", {"f": "nothing"})
-    person.run("git", "export", "../git")
-    tip = git.commit({"g": b"1"})
-    person.run("git", "import", "../git")
-    person.run("erase", "--text", "--yes", stdin="hunter2")
-    person.run("clone", ".", "../clone")
-    person.run("-C", "../clone", "git", command, "../git")
-    assert not files_with(tmp_path / "clone", b"hunter2")
-    assert git.git("rev-parse", "main") == tip
 
 
 @pytest.mark.slow

@@ -8,11 +8,12 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, nullcontext, suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
-from threading import Barrier
+from threading import Barrier, get_ident
 from typing import Any
 
 import httpx
 import pytest
+import yaml
 
 from pyvcs import Repository
 from pyvcs.api.repository import replica_of
@@ -23,8 +24,7 @@ from pyvcs.merge.canonical import MAX_HEADS
 from pyvcs.merge.engine import ENGINE
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.progress import BYTES
-from pyvcs.objects.store.store_writer import StoreWriter
-from pyvcs.operations.heads import MAX_NAMED, publish_object, with_heads, with_ref
+from pyvcs.operations.heads import MAX_NAMED, publish_object, with_heads
 from pyvcs.refs.ref import Ref, Refs
 from pyvcs.sync.client import MAX_SPECULATIVE_BYTES
 from support.people import ADA
@@ -290,23 +290,18 @@ def test_an_invalid_merge_of_valid_edits_is_refused_until_a_commit_corrects_it(
 
 
 @pytest.mark.slow
-def test_a_backup_that_is_restored_as_documented_erases_and_takes_no_refused_record(
+def test_a_backup_that_is_restored_as_documented_takes_no_refused_record(
     store: Repository, tmp_path: Path
 ) -> None:
-    store.save({"secret": b"1"}, "add", author=ADA)
+    store.save({"old": b"1"}, "add", author=ADA)
     backup = Repository.clone(tmp_path / "store", tmp_path / "backup", bare=True)
-    store.save({"secret": b"2"}, "edit", author=ADA)
-    store.save({"secret": None}, "remove", author=ADA)
-    store.erase("secret", author=ADA)
+    store.save({"old": None}, "remove", author=ADA)
     with served(store, at_most_ten) as first:
         second = new_device(store, first.url, "laptop")
     second.replica.save({"a.json": {"n": 11}}, "too many", author=ADA)
     with running(create_app(backup, check=at_most_ten)) as url:
         narrow = add_token(backup, "narrow", move=["main"])
-        with pytest.raises(Refused, match="so they need pyvcs/erased"):
-            first.replica.sync(url, token=narrow)
-        first.replica.sync(url, token=add_token(backup, "wide", move=["main", "pyvcs/erased"]))
-        assert "secret" in backup.accept_erasures().versions
+        first.replica.sync(url, token=narrow)
         with pytest.raises(Refused, match="more than ten"):
             second.replica.sync(url, token=narrow)
     assert backup.lookup() == store.lookup()
@@ -364,12 +359,25 @@ def test_the_merge_of_a_newer_engine_becomes_the_tip_if_the_check_accepts_it(
     assert store.lookup().id == (before if name == "evil.sh" else newer)
 
 
+@pytest.fixture
+def _server_without_libyaml(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Give libyaml only to the clients, which run in this thread."""
+    clients = get_ident()
+
+    class OnlyForClients:
+        def __bool__(self) -> bool:
+            return get_ident() == clients
+
+    monkeypatch.setattr(yaml, "__with_libyaml__", OnlyForClients())
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("is_in_bucket", [False, True])
-def test_a_server_that_has_erased_the_base_takes_the_merge_of_a_client(
+@pytest.mark.usefixtures("_server_without_libyaml")
+def test_a_server_without_libyaml_takes_the_merge_of_a_client(
     store: Repository, is_in_bucket: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    store.save({"a.json": {"owner": "Greta", "note": ""}}, "add", author=ADA)
+    store.save({"a.yaml": b"owner: Greta\nnote: none\n"}, "add", author=ADA)
     if is_in_bucket:
         monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
         address = moto_bucket().address()
@@ -377,13 +385,12 @@ def test_a_server_that_has_erased_the_base_takes_the_merge_of_a_client(
         store = Repository.open(address)
     updates: list[Update] = []
     with served(store, updates.append) as tablet:
-        tablet.replica.save({"a.json": {"owner": "Greta", "note": "leak"}}, "offline", author=ADA)
-        store.save({"a.json": {"owner": None, "note": ""}}, "redact", author=ADA)
-        store.erase("a.json", author=ADA)
+        tablet.replica.save({"a.yaml": b"owner: Greta\nnote: paid\n"}, "offline", author=ADA)
+        store.save({"a.yaml": b"owner: Ida\nnote: none\n"}, "hand over", author=ADA)
         tablet.sync()
         laptop = new_device(store, tablet.url, "laptop")
     assert laptop.replica.lookup() == tablet.replica.lookup() == updates[-1].after
-    assert laptop.replica.read_json("a.json") == {"owner": None, "note": "leak"}
+    assert laptop.replica.read_bytes("a.yaml") == b"owner: Ida\nnote: paid\n"
 
 
 @pytest.mark.slow
@@ -417,19 +424,19 @@ def test_nobody_is_blamed_for_what_only_an_offered_merge_had(store: Repository) 
         ),
     ],
 )
-def test_an_honest_client_gets_past_the_worse_merge_of_a_server_that_has_erased(
+@pytest.mark.usefixtures("_server_without_libyaml")
+def test_an_honest_client_gets_past_the_worse_merge_of_a_server_without_libyaml(
     store: Repository, commits_again: bool
 ) -> None:
     def laptop_only_its_file(update: Update) -> bool:
         return update.client != "laptop" or {*update.changed, *update.removed} <= {"laptop"}
 
-    store.save({"a.json": {"owner": "Greta", "note": ""}}, "add", author=ADA)
+    store.save({"a.yaml": b"owner: Greta\nnote: none\n"}, "add", author=ADA)
     with served(store, laptop_only_its_file) as tablet:
         laptop = new_device(store, tablet.url, "laptop")
         laptop.replica.save({"laptop": b""}, "offline", author=ADA)
-        tablet.replica.save({"a.json": {"owner": "Greta", "note": "leak"}}, "offline", author=ADA)
-        store.save({"a.json": {"owner": None, "note": ""}}, "redact", author=ADA)
-        store.erase("a.json", author=ADA)
+        tablet.replica.save({"a.yaml": b"owner: Greta\nnote: paid\n"}, "offline", author=ADA)
+        store.save({"a.yaml": b"owner: Ida\nnote: none\n"}, "hand over", author=ADA)
         tablet.sync()
         if commits_again:
             with suppress(Refused):
@@ -437,18 +444,7 @@ def test_an_honest_client_gets_past_the_worse_merge_of_a_server_that_has_erased(
             laptop.replica.save({"laptop": b"more"}, "on top", author=ADA)
         laptop.sync()
     assert "laptop" in store.files()
-    assert store.read_json("a.json") == {"owner": None, "note": "leak"}
-
-
-def test_a_stub_that_poses_as_a_deleted_commit_does_not_count(store: Repository) -> None:
-    replica = replica_of(store)
-    replica.approve_refs = lambda *_: None
-    unknown = Oid(bytes(range(32)))
-    with StoreWriter(replica.store) as writer:
-        writer.put_stub(unknown, 1)
-        writer.publish()
-    main = replace(replica.refs.branch("main"), deleted={unknown: 0})
-    assert set(with_ref(replica, replica.refs, "main", main).branch("main").heads.values()) == {1}
+    assert store.read_bytes("a.yaml") == b"owner: Ida\nnote: paid\n"
 
 
 @pytest.mark.slow

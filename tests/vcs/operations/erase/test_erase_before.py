@@ -13,7 +13,8 @@ from pyvcs.operations.commit import commit_worktree
 from pyvcs.operations.erase.erase import erase_before
 from pyvcs.replica import Replica
 from pyvcs.sync.sync import sync
-from support.replication.absent_blobs import make_absent, oid_of_blob
+from support.replication.absent_blobs import make_absent
+from support.replication.blobs import oid_of_blob
 from support.terminals.terminal import IDENTITY, Terminal
 
 pytestmark = pytest.mark.usefixtures("also_with_copied_packs")

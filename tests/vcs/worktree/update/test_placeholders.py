@@ -25,7 +25,8 @@ from pyvcs.queries.branches import tip
 from pyvcs.queries.commit_files import find_entry, read_file
 from pyvcs.replica import Replica
 from pyvcs.worktree.stat_cache import StatCache
-from support.replication.absent_blobs import has_bytes, make_absent, oid_of_blob
+from support.replication.absent_blobs import make_absent
+from support.replication.blobs import has_bytes, oid_of_blob
 from support.terminals.terminal import Terminal
 
 OLD = '{\n"key": "hunter2",\n"port": 1\n}\n'
