@@ -41,7 +41,6 @@ nav:
       - Store documents from Python: docs/guides/library.md
       - Edit live documents: docs/guides/live.md
       - Run a server: docs/guides/serving.md
-      - Erase a secret: docs/guides/erase.md
       - Back up and repair: docs/guides/repair.md
       - Upgrade: docs/guides/upgrading.md
   - Reference:

@@ -9,9 +9,6 @@ Most callers take an ObjectReader or an ObjectWriter, so they also work on an ov
     tree_files.py          reads, compares and changes the files of trees, by path
     untrusted_objects.py   validates received objects; verify_objects.py checks stored ones
     repack.py              merges packs, in the order that path_order.py plans
-    erase_blobs.py         replaces blobs by stubs
-
-A *stub* is a blob whose content is absent. Read placeholder.py before you compute with blobs.
 
 Why not one file for each object? Each would need its own flush, and a crash could leave a commit
 without its trees. A pack appears completely or not at all. The price is many small packs, which

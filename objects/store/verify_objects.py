@@ -18,7 +18,7 @@ def verify(store: ObjectStore, oid: Oid) -> tuple[Links, CommitFacts | None]:
 
     Raises Corrupt or InvalidObject if it is damaged.
     """
-    return _verified(store, oid, *store.record(oid))
+    return _verified(store, *store.record(oid))
 
 
 def verify_copy(
@@ -29,21 +29,15 @@ def verify_copy(
         record = pack.record(oid, entry, store.block_cache)
     except ObjectMissing:  # another process has just merged this pack
         return verify(store, oid)
-    return _verified(store, oid, entry, record)
+    return _verified(store, entry, record)
 
 
 def _verified(
-    store: ObjectStore, oid: Oid, entry: PackEntry, record: bytes
+    store: ObjectStore, entry: PackEntry, record: bytes
 ) -> tuple[Links, CommitFacts | None]:
     if entry.chunked:
-        _verify_chunks(store, oid, entry, record)
+        for _ in store.chunk_contents(record):
+            pass  # reading checks the hashes
     else:
         codec.split(record)  # checks the header
     return ({}, None) if entry.kind is Kind.BLOB else decode_untrusted(entry.kind, record)
-
-
-def _verify_chunks(store: ObjectStore, oid: Oid, entry: PackEntry, chunk_list: bytes) -> None:
-    if entry.is_stub or oid in store.erased:
-        return  # an erasure that was killed may have left a list without its chunks
-    for _ in store.chunk_contents(chunk_list):
-        pass  # reading checks the hashes

@@ -153,20 +153,3 @@ def test_a_hook_that_touches_a_file_does_not_start_itself(tmp_path: Path) -> Non
     for _ in range(2):
         host.run("sync")
     assert loaded(host) == ["1"]
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("command", ["sync", "watch --once --pull"])
-def test_it_waits_while_a_file_is_a_placeholder(tmp_path: Path, command: str) -> None:
-    admin = new_admin(tmp_path)
-    host = new_host(admin)
-    admin.commit("secret", {"blog": "hunter2\n"})
-    admin.commit("no secret", {"blog": "blog\n"})
-    admin.run("erase", "--yes", "blog")
-    host.run(*command.split())
-    host.run("switch", "--detach", "HEAD~1", check=False)
-    for _ in range(2):
-        done = host.run(*command.split(), check=False)
-        assert done.code == 1
-        assert "only a placeholder for blog" in done.err
-    assert loaded(host) == ["1"]

@@ -93,15 +93,6 @@ def test_you_can_resolve_a_conflict(ada: Terminal) -> None:
 
 @pytest.mark.slow
 @pytest.mark.posix
-def test_you_can_list_the_versions_of_an_erased_file(ada: Terminal) -> None:
-    ada.commit("second", {NAME: '{"salt": 2}\n'})
-    ada.run("erase", "--yes", PATH)
-    done = ada.run("restore", "--source", "HEAD^1", PATH, check=False)
-    assert "second" in follow_hint(ada, done, "pyvcs log")
-
-
-@pytest.mark.slow
-@pytest.mark.posix
 def test_you_can_commit_with_a_saved_message(ada: Terminal) -> None:
     ada.environ["EDITOR"] = ada.environ["VISUAL"] = "sh -c 'echo saved > \"$0\"'"
     ada.write("../.pyvcs.toml", "invalid")

@@ -15,7 +15,7 @@ pytestmark = pytest.mark.posix
 
 COMMANDS_BY_KIND = {
     "tree": ["sync", "clone", "repair-from", "own-merge"],
-    "bare": ["watch", "own-serve", "own-repair", "own-erase", "own-gc"],
+    "bare": ["watch", "own-serve", "own-repair", "own-gc"],
     "storage": ["watch", "clone", "repack", "check"],
 }
 ALL = [(kind, command, 1) for kind, commands in COMMANDS_BY_KIND.items() for command in commands]

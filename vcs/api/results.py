@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta, timezone
@@ -19,7 +18,6 @@ from pyvcs.objects.arguments import check_type, path_str
 from pyvcs.objects.commit import Identity, Timestamp
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.tree import display
-from pyvcs.operations.erase.erase import Erasure, StoredVersion
 from pyvcs.queries.diff import FileDiff
 from pyvcs.replica import Replica
 from pyvcs.sync.report import SyncReport
@@ -98,39 +96,6 @@ class Synced:
     warnings: tuple[str, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class Erased:
-    """The number of `versions` that an erasure destroys, and of those that are `kept`, by path.
-
-    A version is kept if the tip of a branch, a stash or the working tree has it. Files with the
-    same bytes share one version, so you may also see paths that you didn't name. The path is "" if
-    no commit has the version any more.
-
-    `requests` are the commits in which others asked for this erasure. Their `author` and `message`
-    are only what they claim. `notes` tell a person which copies pyvcs can't reach.
-    """
-
-    versions: Mapping[str, int]
-    kept: Mapping[str, int]
-    requests: tuple[Commit, ...]
-    notes: tuple[str, ...]
-
-
-def public_erasure(replica: Replica, erasure: Erasure) -> Erased:
-    """Return a planned or finished erasure as programs see it."""
-    return Erased(
-        versions=_count_by_path(erasure.erased),
-        kept=_count_by_path(erasure.kept),
-        requests=tuple(public_commit(replica, request.commit) for request in erasure.requests),
-        notes=erasure.notes,
-    )
-
-
-def _count_by_path(versions: Iterable[StoredVersion]) -> dict[str, int]:
-    paths = [path_str(path) for version in versions for path in version.paths or [b""]]
-    return dict(Counter(sorted(paths)))
-
-
 def public_commit(replica: Replica, oid: Oid) -> Commit:
     """Return a stored commit as programs see it."""
     stored = replica.store.commit(oid)
@@ -206,8 +171,3 @@ def sync_warnings(report: SyncReport) -> Iterator[str]:
         conflicted = {conflict.path for conflict in report.conflicts}
         for path in sorted(conflicted.intersection(merged_edits)):
             yield f"{display(path)} has uncommitted changes, and a conflict"
-    if report.erasures:
-        yield (
-            "somebody asks you to erase content; `pyvcs erase --accept` shows it and asks you,"
-            " and a program can call `accept_erasures`"
-        )

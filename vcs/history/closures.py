@@ -60,11 +60,11 @@ def closures_within(
 def _is_within(
     store: ObjectStore, history: CommitHistory, pack: PackReader, wants: Collection[Oid]
 ) -> bool:
-    """Return whether `wants` reach the heads of a pack's closure, and its blobs are up to date."""
+    """Return whether `wants` reach the heads of a pack's closure, and it can be sent."""
     if not _are_reached(store, history, pack.index.closure.heads, wants):
         return False
-    # A flipped bit must not move the end of the closure.
-    return pack.index.is_intact and _agrees_on_stubs(store, pack)
+    # A flipped bit must not move the end of the closure, and no receiver accepts a stub.
+    return pack.index.is_intact and not pack.index.stubs
 
 
 def _are_reached(
@@ -92,10 +92,3 @@ def _commits_and_tags(pack: PackReader) -> list[Oid]:
         for oid, (block, _, _, code) in zip(oids, rows, strict=True)
         if code in codes and block < end
     ]
-
-
-def _agrees_on_stubs(store: ObjectStore, pack: PackReader) -> bool:
-    """Return whether a closure has no erased content, and no stub whose content has come since."""
-    stubs = pack.index.stubs
-    outdated = (store.erased - stubs) | {oid for oid in stubs if not store.is_stub(oid)}
-    return not any(map(pack.index.closure_has, outdated))

@@ -8,7 +8,6 @@ from pyvcs.conflicts.open_conflicts import count_conflicts
 from pyvcs.errors import Refused
 from pyvcs.hooks.run import Hooks, deploy_lock, hook_file, may_run_hooks
 from pyvcs.objects.oid import Oid
-from pyvcs.path_text import some_paths
 from pyvcs.queries.branches import head
 from pyvcs.replica import Replica
 from pyvcs.state.deployed import DEPLOYED, Deployed
@@ -30,7 +29,7 @@ def deploy(replica: Replica) -> str:
         if commit is None:
             return ""
         last = DEPLOYED.read(replica.backend)
-        if _has_succeeded(replica, commit, last):
+        if _has_succeeded(commit, last):
             edited = _edited_files(replica, commit)
             if not _dropped_edits(replica, commit, last, edited):
                 _record(replica, replace(last, edited=edited))
@@ -51,11 +50,9 @@ def deploy(replica: Replica) -> str:
         return ""
 
 
-def _has_succeeded(replica: Replica, commit: Oid, last: Deployed) -> bool:
-    """Return whether the last run succeeded for `commit`, and none of its files is erased."""
-    from pyvcs.queries.placeholders import find_placeholders  # Most syncs never need it.
-
-    return not last.failure and last.commit == str(commit) and not find_placeholders(replica)
+def _has_succeeded(commit: Oid, last: Deployed) -> bool:
+    """Return whether the last run succeeded for `commit`."""
+    return not last.failure and last.commit == str(commit)
 
 
 def _dropped_edits(
@@ -102,9 +99,6 @@ def _deploy_obstacle(replica: Replica, commit: Oid) -> str:
         return "the sync has stopped at a conflict; `pyvcs status` says who can resolve it"
     if current.held:
         return "some files still have an old version; `pyvcs status` lists them"
-    if current.placeholders:
-        names = some_paths(current.placeholders)
-        return f"there is only a placeholder for {names}; commit a new version, or remove the file"
     vanished = vanished_content(replica, current.changes)
     if vanished.is_most_files:
         return f"{vanished.sentence}; `pyvcs restore .` brings them back"

@@ -12,7 +12,6 @@ from functools import partial
 from pyvcs.objects.oid import Oid
 from pyvcs.queries.commit_files import has_object
 from pyvcs.replica import Replica
-from simulation.checks.erased import check_erased
 from simulation.checks.left_out import check_left_out
 from simulation.shell import KILLED, Done
 from simulation.versions import State, ancestors
@@ -40,12 +39,10 @@ def exchanging(world: World, *names: str, new: str | None = None) -> Iterator[No
     for name in names:
         state = world.state(name)
         model.offered |= on_shared_branches(world, state)
-        model.offered |= ancestors(world.versions, filter(None, [state.erasures]))
     private = [oid for oid in commits.keys() - model.offered if not commits[oid].is_automatic]
     before = {name: _stored(name, private) for name in names}
     yield
     for name in (*names, *filter(None, [new])):
-        check_erased(world, name)
         check_left_out(world, name)
         if leaked := _stored(name, private) - before.get(name, set()):
             world.fault("leak", f"{name} got {min(leaked).short()}")

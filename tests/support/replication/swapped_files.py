@@ -39,7 +39,6 @@ COMMANDS = {
     # For the following commands, the peer counts as yours.
     "own-serve": "serve --stdio peer",
     "own-repair": "-C peer fsck --repair",
-    "own-erase": "-C peer erase --yes old",
     "own-gc": "-C peer gc",
     "own-merge": "-C peer merge",
 }

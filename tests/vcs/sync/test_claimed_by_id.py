@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from pyvcs.errors import InvalidObject
+from pyvcs.errors import ErasedContent, InvalidObject
 from pyvcs.objects import codec
 from pyvcs.objects.commit import Tag
 from pyvcs.objects.kind import Kind, Mode
@@ -45,7 +45,6 @@ from pyvcs.sync.transfer.reachable_objects import reachable_objects
 from pyvcs.sync.transfer.send import hello, in_pieces
 from support.memory_storage import MemoryStorage
 from support.people import commit, new_repository, root_of
-from support.replication.absent_blobs import list_as_erased
 from support.replication.storage_remotes import clone_of, sync_with
 from support.replication.wires import run_session
 
@@ -154,8 +153,6 @@ CLAIMS: dict[str, Callable[[Replica, Oid], Claim | None]] = {
 
 def claims_of(ann: Replica, how: str) -> list[Claim]:
     private = private_objects(ann)
-    if how == "stub":  # Every writer can add to this list.
-        list_as_erased(ann, *(oid for oid in private if ann.store.kind(oid) is Kind.BLOB))
     claims = [claim for oid in private if (claim := CLAIMS[how](ann, oid))]
     assert claims
     return claims
@@ -195,7 +192,7 @@ def test_a_peer_gets_nothing_that_it_claims(ann: Replica, how: str) -> None:
     eve = Replica.in_memory()
     sync(ann, eve)
     for claim in claims_of(ann, how):
-        with suppress(InvalidObject):
+        with suppress(InvalidObject, ErasedContent):
             Client(ann, LyingPeer(eve, claim), SyncOptions()).run()
     assert_still_private(ann, eve, private_objects(ann))
 
@@ -226,6 +223,7 @@ def test_a_client_gets_nothing_of_a_deleted_private_branch(ann: Replica, how: st
 def test_a_storage_gets_nothing_that_it_claims(ann: Replica, how: str) -> None:
     storage = MemoryStorage()
     sync_with(ann, storage)
+    honest_files = dict(storage.files)
     for claim in claims_of(ann, how):
         named = tuple(heads_of(claim.refs))
         as_heads = Header(2, claim.refs, heads=named, needs=(), packs={}, replaces=())
@@ -233,6 +231,10 @@ def test_a_storage_gets_nothing_that_it_claims(ann: Replica, how: str) -> None:
         for header in (as_heads, as_needs, replace(as_heads, refs=Refs(Position(None)))):
             content = encode_header(header) + b"\n" + b"".join(claim.blocks)
             StorageFiles(storage).put(f"{SEGMENTS}/{2:012}-", content)
+    if how == "stub":
+        with pytest.raises(ErasedContent):
+            sync_with(ann, storage, repack=True)
+        storage.files = honest_files
     sync_with(ann, storage)
     sync_with(ann, storage, repack=True)
     assert_still_private(ann, clone_of(storage), private_objects(ann))
@@ -270,23 +272,3 @@ def test_commits_that_no_ref_reaches_are_downloaded_only_once(ann: Replica) -> N
     for name, (content, modified) in storage.files.items():
         storage.files[name] = (bytes(len(content)), modified)
     assert not sync_with(bob, storage).notes
-
-
-def test_a_file_of_an_outdated_automatic_merge_is_not_private(tmp_path: Path) -> None:
-    ann, bob = new_repository(tmp_path / "ann"), new_repository(tmp_path / "bob")
-    commit(ann, {"a": "1\n2\n3\n"})
-    sync(bob, ann)
-    commit(ann, {"a": "one\n2\n3\n"})
-    commit(bob, {"a": "1\n2\nthree\n"})
-    sync(ann, bob, push=False)
-    [merged] = ann.store.tree(ann.store.commit(resolve_commit(ann, "main")).tree)
-    commit(bob, {"a": "1\n2\nTHREE\n"})
-    sync(ann, bob, push=False)
-    commit(ann, {"b": "1\n"})
-    # Someone else has committed the same merged file, and has erased it since.
-    list_as_erased(ann, merged.oid)
-    claim = as_a_stub(ann, merged.oid)
-    assert claim is not None
-    request = map(SyncSession(Role.CLIENT).send, [hello(bob), *messages_of(claim)])
-    list(Server(ann, can_read_folder=False).respond(request))
-    assert claim.refs.branches.keys() <= ann.refs.branches.keys()

@@ -13,7 +13,6 @@ import pytest
 
 from pyvcs import Repository
 from pyvcs.errors import ConnectionLost, LocationTaken, NotARepository, PyvcsError, Refused
-from pyvcs.operations.erase.erase import erase
 from pyvcs.operations.status import status
 from pyvcs.queries.branches import tip
 from pyvcs.replica import Replica
@@ -200,15 +199,3 @@ def test_a_clone_takes_no_packs_of_another_user(link: DyingLink, tmp_path: Path)
     os.chown(tmp_path / "clone" / ".pyvcs", 12345, 12345)
     with pytest.raises(LocationTaken, match="belongs to another user"):
         clone(link.url, tmp_path / "clone", bare=True)
-
-
-@pytest.mark.slow
-def test_a_clone_keeps_no_piece_of_a_file_that_was_erased_between_its_attempts(
-    there: Replica, link: DyingLink, tmp_path: Path
-) -> None:
-    cut_clone(link, tmp_path / "clone")
-    assert has_piece_of_photo(tmp_path / "clone")
-    commit(there, {"photo": "harmless"})
-    erase(there, ["photo"])
-    assert_whole([clone(link.url, tmp_path / "clone")])
-    assert not has_piece_of_photo(tmp_path / "clone")

@@ -15,7 +15,6 @@ from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
 from pyvcs.merge.conflicts.names import has_markers
 from pyvcs.merge.display.editable_markers import Marked, with_markers
 from pyvcs.merge.display.side_in_file import Match, sides_in_file
-from pyvcs.objects.store.placeholder import parse_placeholder
 from pyvcs.path_text import in_quotes
 from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction
@@ -82,7 +81,6 @@ def plan_markers(files: PlannedFiles, conflicts: Iterable[OpenConflict]) -> list
     """Plan markers for conflicts in lines and values, with our side on top, and note these files.
 
     If no side is ours, the shown one is on top. A file that has markers already is skipped.
-    So is a placeholder: with markers, it would no longer stand for the version that others have.
     A notebook is skipped with a warning.
     """
     notes = []
@@ -129,7 +127,7 @@ def _with_markers(
     files: PlannedFiles, path: bytes, content: bytes | None, ours: Mapping[OpenConflict, int | None]
 ) -> Marked | None:
     """Return the content of a file with markers, or None if it gets no new ones."""
-    if content is None or has_markers(content) or parse_placeholder(content):
+    if content is None or has_markers(content):
         return None
     groups = by_conflict_file(files.replica, ours)
     conflict_files = [conflict_file_of(files, group[0]) for group in groups]

@@ -93,7 +93,7 @@ def last_marked(replica: Replica, paths: Collection[bytes]) -> list[MarkedFile]:
 def _is_finished(replica: Replica, note: MarkedFile) -> bool:
     """Return whether a file is there, is not empty, and has no line of its markers left."""
     content = replica.worktree.read(note.path)
-    if not content or not replica.store.has(note.before) or replica.store.is_stub(note.before):
+    if not content or not replica.store.has(note.before):
         return False
     # A text can have such lines of its own, as `=======` under a heading.
     own_lines = _MARKER_LINE.findall(replica.store.blob(note.before))

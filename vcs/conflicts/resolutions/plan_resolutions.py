@@ -27,11 +27,9 @@ from pyvcs.merge.text.lines import LF, end_lines, line_ending
 from pyvcs.objects.clock import Clock
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.paths import folder_of, folders_above
-from pyvcs.objects.store.placeholder import parse_placeholder
 from pyvcs.objects.store.tree_files import File, content_at, file_at
 from pyvcs.objects.tree import check_path, folded
 from pyvcs.path_text import in_quotes
-from pyvcs.queries.placeholders import check_no_new_placeholder
 from pyvcs.queries.side_commits import commits_of_side
 from pyvcs.refs.operation_log import OperationKind
 from pyvcs.replica import Replica
@@ -217,11 +215,6 @@ def _take_sides(
     content = files.read(path)
     if content is None:
         return False
-    if erased := parse_placeholder(content):
-        raise Refused(
-            f"{in_quotes(path)} can't be changed: its version {erased.short()} was erased",
-            hint="write the file yourself, then run `pyvcs resolve` without a side",
-        )
     by_id = {conflict.hunk.id: sides[conflict] for conflict in group}
     file = conflict_file_of(files, group[0])
     like = _versions_with(files.replica, {conflict: sides[conflict] for conflict in group})
@@ -273,11 +266,6 @@ def _take_version(files: PlannedFiles, conflict: OpenConflict, source: bytes) ->
     is_folder = any(path != conflict.path for path in files.below(conflict.path))
     if copy is None or is_folder or _is_edited_since(files, conflict):
         return False
-    check_no_new_placeholder(
-        files.replica,
-        [(conflict.path, files.file(conflict.path), copy)],
-        hint="take the other side, or run `pyvcs resolve` without a side",
-    )
     files.changes[conflict.path] = copy
     return True
 

@@ -14,7 +14,6 @@ from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.paths import is_within
 from pyvcs.objects.store.damage import reading_file
-from pyvcs.objects.store.placeholder import put_file
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import File, entry_at, file_at
 from pyvcs.path_text import in_quotes
@@ -69,7 +68,7 @@ class PlannedFiles:
         """Plan new content for a file, and return its blob."""
         mode = file_mode(self.file(path)) or Mode.FILE
         with StoreWriter(self.replica.store) as writer:
-            blob = put_file(writer.store, writer, content)
+            blob = writer.put(content)
             writer.publish()
         self.changes[path] = File(mode, blob)
         return blob

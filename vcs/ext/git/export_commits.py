@@ -7,7 +7,6 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from tempfile import TemporaryFile
 
-from pyvcs.errors import ContentAbsent
 from pyvcs.ext.git.export_trees import TreeExport
 from pyvcs.ext.git.git_hashes import GitHashes
 from pyvcs.ext.git.git_objects import Sha
@@ -17,8 +16,6 @@ from pyvcs.ext.git.git_trees import TreePair
 from pyvcs.ext.git.run_git import GitRepository
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.store.tree_files import files_of
-from pyvcs.path_text import in_quotes
 from pyvcs.replica import Replica
 
 
@@ -60,13 +57,7 @@ class CommitExport:
 
     def commit(self, oid: Oid) -> None:
         """Export a commit, unless git has it. Its parents must be exported already."""
-        try:
-            self.shas[oid] = self.hashes.sha_among(oid, self.in_git) or self._write_commit(oid)
-        except ContentAbsent:
-            sha = self.hashes.sha(oid)  # Another replica may have exported it before the erasure.
-            if sha is None or sha not in self.in_git:
-                raise
-            self.shas[oid] = sha
+        self.shas[oid] = self.hashes.sha_among(oid, self.in_git) or self._write_commit(oid)
 
     def _write_commit(self, oid: Oid) -> Sha:
         """Add a commit to the pack, after its new trees and files, and return its hash."""
@@ -91,23 +82,9 @@ class CommitExport:
         wants = {oid for oid in commits.values() if oid is not None}
         missing = self.replica.history.missing(wants=wants, haves=())
         for number, oid in enumerate(missing, 1):
-            try:
-                self.commit(oid)
-            except ContentAbsent:
-                raise self._erased_error(oid) from None
+            self.commit(oid)
             self.replica.progress("exporting commits", number, len(missing))
         return {name: self.tag(oid) for name, oid in refs.items() if commits[name] is not None}
-
-    def _erased_error(self, oid: Oid) -> ContentAbsent:
-        store = self.replica.store
-        files = files_of(store, store.commit(oid).tree)
-        erased = (in_quotes(path) for path, (_, blob) in files if store.is_stub(blob))
-        return ContentAbsent(
-            f"git can't get the commit {oid.short()} or any after it, because"
-            f" {next(erased, 'a side of a conflict')} was erased, and git needs every file",
-            hint="export from a replica that has not accepted the erasure, or start a new history"
-            " in git from `pyvcs archive`",
-        )
 
     def tag(self, oid: Oid) -> Sha:
         """Export a tag object and return its hash. For a commit, only return its hash."""

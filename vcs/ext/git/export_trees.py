@@ -26,7 +26,6 @@ from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.partial_decode import MAX_PIECES, entries_from, entry_of, tree_pieces
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.store.placeholder import check_has_content, real_content
 from pyvcs.objects.tree import TreeEntry
 from pyvcs.path_text import in_quotes
 
@@ -141,7 +140,6 @@ class TreeExport:
         """Export a file, unless that is done; return the 20 bytes of its hash."""
         if oid not in self._blobs:
             store = self._store
-            check_has_content(store, oid)
             sha = self._add("blob", store.blob_size(oid), store.blob_stream(oid), name)
             self._blobs[oid] = bytes.fromhex(sha)
         return self._blobs[oid]
@@ -154,7 +152,7 @@ class TreeExport:
 
 def names_submodule(store: ObjectStore, entry: TreeEntry) -> bool:
     """Return whether an entry is a file that names the commit of a submodule."""
-    return entry.mode is Mode.FILE and is_submodule_text(real_content(store, entry.oid))
+    return entry.mode is Mode.FILE and is_submodule_text(store.blob(entry.oid))
 
 
 def _join_rows(rows_by_name: Mapping[bytes, Row], overrides: Sequence[TreeOverride]) -> bytes:

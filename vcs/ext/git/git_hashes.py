@@ -4,7 +4,7 @@ Idea.        Any peer can write git fields into a commit. They *fit* only if imp
              commit that they describe gives this very commit. Any other commit is converted like
              one that was created here.
 Invariant.   The hash depends only on the commit and its ancestors. Caches, and the objects that
-             git has, save work or stand in for erased files, but don't change the result.
+             git has, save work, but don't change the result.
 Cost.        An import notes its hashes. Commits from a sync are converted once, with all their
              ancestors, when their hashes are first needed.
 """
@@ -13,24 +13,21 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
-from functools import cached_property
 
-from pyvcs.errors import Ambiguous, ContentAbsent, InvalidObject, ObjectMissing, UnfitOverrides
+from pyvcs.errors import Ambiguous, InvalidObject, UnfitOverrides
 from pyvcs.ext.git.export_trees import TreeExport, names_submodule
 from pyvcs.ext.git.git_commits import (
-    HEADER,
     MergedParent,
     claimed_commit,
     claimed_overrides,
     claimed_sha,
     is_canonical,
-    our_header,
     to_git,
     to_ours,
 )
 from pyvcs.ext.git.git_ids import GitIds
-from pyvcs.ext.git.git_objects import GITLINK, Sha, object_hash, read_commit, read_sha
-from pyvcs.ext.git.git_trees import OidsOnly, TreeImport, TreeOverride, TreePair
+from pyvcs.ext.git.git_objects import GITLINK, Sha, object_hash, read_commit
+from pyvcs.ext.git.git_trees import TreeOverride, TreePair
 from pyvcs.ext.git.run_git import GitReader, GitRepository
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
@@ -42,10 +39,7 @@ from pyvcs.replica import Replica
 
 
 class GitHashes:
-    """The git hashes of the commits in a store, including commits that no ref reaches.
-
-    `git` reads a git repository, which can confirm the hash of a commit with erased files.
-    """
+    """The git hashes of the commits in a store, including commits that no ref reaches."""
 
     def __init__(
         self, store: ObjectStore, git: GitReader | None = None, *, progress: Progress = quiet
@@ -55,7 +49,6 @@ class GitHashes:
         self._progress = progress
         self._ids = GitIds(store)
         self._trees = TreeExport(store, git)
-        self._trees_of_git = None if git is None else TreeImport(git, store, OidsOnly())
         self._tried: set[Oid] = set()
         self._submodules_by_commit: dict[Oid, tuple[TreeOverride, ...]] = {}
 
@@ -65,7 +58,7 @@ class GitHashes:
         return {sha: oid for sha, oid in commits.items() if sha and sha.startswith(digits)}
 
     def sha(self, oid: Oid) -> Sha | None:
-        """Return the hash of a commit, or None if it can't be computed, as after an erasure."""
+        """Return the hash of a commit, or None if it can't be computed."""
         for ancestor in self._parents_first(oid, self._is_settled):
             self._compute(ancestor)
             self._tried.add(ancestor)
@@ -91,8 +84,8 @@ class GitHashes:
     def convert(self, oid: Oid, trees: TreeExport, before: TreePair | None) -> bytes:
         """Return the bytes of the git commit for one of ours, whose parents have their hashes.
 
-        `trees` converts its files, except for those in the tree `before`. Raises ContentAbsent if
-        one of them was erased, and InvalidObject if its folders are nested too deeply.
+        `trees` converts its files, except for those in the tree `before`. Raises InvalidObject if
+        its folders are nested too deeply.
         """
         commit = self._store.commit(oid)
         try:
@@ -115,7 +108,7 @@ class GitHashes:
         """
         try:
             return self._original(commit, self._trees, None) is not None
-        except (ContentAbsent, RecursionError):
+        except RecursionError:
             return False
 
     def tree_in_both(self, oid: Oid, sha: Sha) -> TreePair:
@@ -164,38 +157,8 @@ class GitHashes:
             return
         try:
             self.add(oid, _commit_hash(self.convert(oid, self._trees, None)))
-        except ContentAbsent:
-            self._check_in_git(oid)
         except InvalidObject:
             return  # An export of this commit says why.
-
-    def _check_in_git(self, oid: Oid) -> None:
-        """Note the hash of a commit with erased files, if git has a commit that imports as it."""
-        if self._git is None or self._trees_of_git is None:
-            return
-        commit = self._store.commit(oid)
-        claim = self._claim(oid)
-        for candidate in [claim] if claim else self._exports_in_git.get(our_header(commit), []):
-            try:
-                sha = read_sha(candidate.encode())
-                raw = self._git.read(sha, "commit")
-            except (InvalidObject, ObjectMissing):
-                continue  # Git has no such commit.
-            tree = self._trees_of_git.tree(bytes.fromhex(read_commit(raw).tree))
-            if self._imports_as(raw, tree, commit):
-                self.add(oid, sha)
-                return
-
-    @cached_property
-    def _exports_in_git(self) -> dict[bytes, list[Sha]]:
-        """The commits in git that have our header, by its value. This reads all of them."""
-        assert self._git is not None
-        exports: dict[bytes, list[Sha]] = {}
-        for sha in self._git.repository.commits((), "--all"):
-            header = read_commit(self._git.read(sha, "commit")).first(HEADER)
-            if header is not None:
-                exports.setdefault(header, []).append(sha)
-        return exports
 
     def _claim(self, oid: Oid) -> Sha | None:
         return claimed_sha(self._store.commit(oid)) or self._ids.from_old_cache(oid)

@@ -25,7 +25,7 @@ from pyvcs.objects.arguments import is_refusal, path_str
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import commit_differences
 from pyvcs.operations.heads import publish_merge
-from pyvcs.refs.ref import ERASED_BRANCH, BranchUpdate, Refs
+from pyvcs.refs.ref import BranchUpdate, Refs
 from pyvcs.replica import Replica
 
 _NO_REASON = "the check of the server gave no reason"
@@ -73,8 +73,8 @@ def check_branches(check: Check, client: str, replica: Replica, old: Refs, new: 
 
 
 def _moves(old: Refs, new: Refs) -> Iterator[BranchUpdate]:
-    """Yield the shared branches that get other heads or another tip, except that of erasures."""
-    for name in sorted({*old.branches, *new.branches} - {ERASED_BRANCH}):
+    """Yield the shared branches that get other heads or another tip."""
+    for name in sorted({*old.branches, *new.branches}):
         before, after = _shared_tip(old, name), _shared_tip(new, name)
         heads = new.shared(name).oids
         if before != after or heads != old.shared(name).oids:
@@ -91,7 +91,7 @@ def _refusal_of_move(
 
     If the old one is, a change may also start from our own merge of the old heads. What only that
     offer had is gone with the next merge, and the client who pushes then is not to blame for it.
-    That doesn't hold if our merge has missed erased content: then the offer is worth keeping.
+    That doesn't hold if our merge has missed a file: then the offer is worth keeping.
     """
 
     def reason(*, before: Oid | None, after: Oid | None) -> str | None:

@@ -5,9 +5,7 @@ sends a long request in parts, which are named by their hash. Its next attempt s
 here. Partial packs can't do this job, because the next push of any client takes them away.
 
 Parts are unchecked bytes. They are never sent to anyone, and the rights of their client are checked
-when they are read as a request. They lie beside the partial packs, so `gc` and `erase` delete them.
-We can't tell whether they have content that someone erases later, so they don't outlast any change
-of the branch of erasures.
+when they are read as a request. They lie beside the partial packs, so `gc` deletes them.
 """
 
 from __future__ import annotations
@@ -23,7 +21,6 @@ from pyvcs.ext.server.request import too_long
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.store.pack_list import PARTIAL_PREFIX
 from pyvcs.replica import Replica
-from pyvcs.sync.transfer.stubs import erasure_heads
 from pyvcs.sync.transports.parts import part_name
 
 MAX_AGE_SECONDS = 7 * 24 * 60 * 60
@@ -38,7 +35,7 @@ class Upload:
     def __init__(self, replica: Replica, *, token_name: str, replica_id: str) -> None:
         self._backend = replica.backend
         owner = blake3(ascii((token_name, replica_id)).encode()).hexdigest(16)
-        self._prefix = f"{_current_prefix(replica)}{owner}-"
+        self._prefix = f"{_PREFIX}{owner}-"
 
     def names(self) -> list[str]:
         """Return the names of the parts that are here."""
@@ -77,25 +74,17 @@ class Upload:
 
 
 def remove_abandoned_parts(replica: Replica) -> None:
-    """Delete the parts of all uploads that are too old, or older than the latest erasure."""
+    """Delete the parts of all uploads that are too old."""
     backend = replica.backend
     assert isinstance(backend, DirectoryBackend)
     keys = list(backend.keys(_PREFIX))
     if not keys:
         return
-    current_prefix = _current_prefix(replica)
     oldest_time = time.time() - MAX_AGE_SECONDS
     for key in keys:
         with suppress(OSError):  # Another request may be faster, or the disk read-only.
-            is_too_old = backend.folder.status(key).st_mtime < oldest_time
-            if is_too_old or not key.startswith(current_prefix):
+            if backend.folder.status(key).st_mtime < oldest_time:
                 backend.delete(key)
-
-
-def _current_prefix(replica: Replica) -> str:
-    """Return how the keys of parts begin until the branch of erasures changes."""
-    erasures = blake3(b"".join(sorted(erasure_heads(replica.refs)))).hexdigest(8)
-    return f"{_PREFIX}{erasures}-"
 
 
 def _missing_part() -> HTTPException:

@@ -134,7 +134,7 @@ def hold_old_copies(replica: Replica, tx: Transaction, tip: Oid) -> None:
             if file is None:
                 continue
             _, blob = file
-            if blob == unmatched.get(path) and not store.is_stub(blob):
+            if blob == unmatched.get(path):
                 del unmatched[path]
                 held[path] = commit
                 unchanged[path] = file, file

@@ -18,7 +18,7 @@ from pyvcs.conflicts.open_conflicts import (
 )
 from pyvcs.conflicts.ours.uncommitted_side import uncommitted_origin
 from pyvcs.conflicts.stop import Stop, StopReason, stop_at_edits, stop_at_tip, unfinished_paths
-from pyvcs.errors import ChangedWhileRead, PyvcsError
+from pyvcs.errors import PyvcsError
 from pyvcs.merge.canonical import MAX_HEADS
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.conflicts.names import parse_conflict_name
@@ -27,7 +27,6 @@ from pyvcs.objects.paths import is_selected
 from pyvcs.objects.store.tree_files import apply_changes
 from pyvcs.operations.follow.behind import Behind, BehindReason
 from pyvcs.operations.retry import retry_if_file_changes
-from pyvcs.refs.erasures import evicted_blobs
 from pyvcs.refs.operation_log import FileChanges, LoggedCommand, OperationKind
 from pyvcs.refs.ref import Held, Position, Refs
 from pyvcs.replica import Replica
@@ -86,14 +85,11 @@ def update_worktree(
 
     With `hold`, a file that is in use, unwritable or private delays no other file. Files that
     were held before are released if they are free, with or without `hold`.
-
-    The placeholder of an evicted version gets its content if that is here again.
     """
     if not replica.has_worktree:
         return UP_TO_DATE
     if not replica.is_trusted:
         return UP_TO_DATE  # Only its owner updates the files, and sees that they are behind.
-    _fill_evicted(replica)
     if not _has_old_files(replica.refs):
         return UP_TO_DATE
     if stop_on_conflict is None:
@@ -102,15 +98,6 @@ def update_worktree(
         return retry_if_file_changes(
             lambda: _follow(replica, tx, stop_on_conflict=stop_on_conflict, hold=hold)
         )
-
-
-def _fill_evicted(replica: Replica) -> None:
-    if evicted := evicted_blobs(replica.store, replica.refs):
-        from pyvcs.operations.fill_placeholders import fill_placeholders
-
-        # One file must not delay the others. `status` names it, and the next sync tries again.
-        with suppress(ChangedWhileRead, OSError):
-            fill_placeholders(replica, evicted)
 
 
 def check_out_tip(replica: Replica) -> None:

@@ -28,7 +28,6 @@ from pyvcs.sync.transfer.merge_refs import (
 from pyvcs.sync.transfer.reachable_objects import leaving_out_lost
 from pyvcs.sync.transfer.receive import object_receiver, publish
 from pyvcs.sync.transfer.send import largest_file_advice
-from pyvcs.sync.transfer.stubs import dropped_files, paths_with_content
 from pyvcs.worktree.disk import is_out_of_space
 
 _REPACK = "run `pyvcs sync --repack` in a repository that has all commits"
@@ -128,13 +127,7 @@ def _push(
         why = _explain_write_error(replica, error, stored=stored)
         raise OSError(error.errno, why, remote.files.name) from error
     moved = () if count is None else moved_branches(replica, stored, refs)
-    dropped: tuple[bytes, ...] = ()
-    if stubs := remote.inventory.stubs():
-        stubs -= remote.put_back(refs)
-        store = replica.store
-        commits = _new_commits(replica, refs, stored=stored)
-        dropped = paths_with_content(store, dropped_files(store, commits, stubs.__contains__))
-    return FetchResult(count or 0, moved, lost_refs(refs), dropped=dropped, deferred=deferred), refs
+    return FetchResult(count or 0, moved, lost_refs(refs), deferred=deferred), refs
 
 
 def _explain_write_error(replica: Replica, error: OSError, *, stored: Refs) -> str:

@@ -7,24 +7,22 @@ received    We have its commits, whether they came from this segment or from els
             commits count only if they came from this storage: a header can name any id.
 replaced    A whole segment has all its commits and refs, so it can be deleted.
 live        It is received and not replaced. A pull returns the refs of the live segments.
-usable      It is live and whole, and so is what it builds on. Its writer knew of the content
-            that lower levels have dropped. A new clone could read it, so a push may build on it.
+usable      It is live and whole, and so is what it builds on. A new clone could read it, so
+            a push may build on it.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from contextlib import suppress
 from dataclasses import dataclass
 from itertools import groupby
 
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
-from pyvcs.refs.erasures import listed_blobs
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
 from pyvcs.sync.storage.backends.base import FileInfo
-from pyvcs.sync.storage.contents import BAD_OBJECTS, lacking
+from pyvcs.sync.storage.contents import lacking
 from pyvcs.sync.storage.segment import Segment, by_level
 from pyvcs.sync.transfer.merge_refs import (
     branch_heads,
@@ -32,7 +30,6 @@ from pyvcs.sync.transfer.merge_refs import (
     merge_known,
     with_valid_tips,
 )
-from pyvcs.sync.transfer.stubs import erasure_heads
 from pyvcs.sync.transfer.visible_store import VisibleStore
 
 
@@ -134,27 +131,10 @@ class Inventory:
         whole = [segment for segment in self.live() if self.is_whole(segment.name)]
         for _, same_level in groupby(whole, lambda segment: segment.header.level):
             lower_heads = segment_heads(usable)
-            with_stubs = [segment for segment in usable if segment.header.stubs]
             usable += [
-                segment
-                for segment in same_level
-                if self._builds_only_on(segment, lower_heads)
-                and self._knows_stubs(segment, with_stubs)
+                segment for segment in same_level if self._builds_only_on(segment, lower_heads)
             ]
         return usable
-
-    def _knows_stubs(self, segment: Segment, lower: Iterable[Segment]) -> bool:
-        """Return whether a segment lists the stubs of `lower`. If not, it may need their bytes."""
-        store = self._replica.store
-        heads = erasure_heads(segment.header.refs)
-        for other in lower:
-            other_heads = erasure_heads(other.header.refs)
-            with suppress(*BAD_OBJECTS):  # A damaged list must not stop a repair.
-                if lacking(self._replica, other_heads, heads):  # Usually, no list has to be read.
-                    unknown = listed_blobs(store, other_heads) - listed_blobs(store, heads)
-                    if not unknown.isdisjoint(other.header.stubs):
-                        return False
-        return True
 
     def _builds_only_on(self, segment: Segment, heads: set[Oid]) -> bool:
         """Return whether these heads, which we have, reach everything that a segment needs."""
@@ -175,10 +155,6 @@ class Inventory:
         not_whole = {file.name for file in needed if not file.is_whole}
         return sorted(not_whole.union(self.skipped()))
 
-    def stubs(self) -> set[Oid]:
-        """Return the blobs for which a segment that is not replaced has only a stub."""
-        return {oid for segment in self.not_replaced() for oid in segment.header.stubs}
-
     def refs_of(self, segments: Iterable[Segment]) -> Refs:
         """Return the join of the refs of some received segments."""
         return join_refs(self._replica, [segment.header.refs for segment in segments])
@@ -193,9 +169,8 @@ class Inventory:
         return all(store.kind(oid) is Kind.COMMIT for oid in branch_heads(header.refs))
 
     def has_all(self, oids: Iterable[Oid]) -> bool:
-        """Return whether we have all these objects. Stubs and private objects don't count."""
-        store = self._replica.store
-        return all(self.visible.has(oid) and not store.is_stub(oid) for oid in oids)
+        """Return whether we have all these objects. Private objects don't count."""
+        return all(map(self.visible.has, oids))
 
     def received_heads(self) -> set[Oid]:
         """Return the heads of the live segments and of their refs."""

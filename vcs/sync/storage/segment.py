@@ -38,7 +38,7 @@ class Header:
     The segment has all objects that `heads` reach, except those that `needs` reach. These are in
     segments below its `level`. `refs` are the branches and tags that changed. `packs` are the files
     with its blocks, in order and with their sizes. It has all commits and refs of the segments that
-    it `replaces`. `stubs` are the blobs whose content it lacks.
+    it `replaces`.
     """
 
     level: int
@@ -47,7 +47,6 @@ class Header:
     needs: tuple[Oid, ...]
     packs: Mapping[str, int]
     replaces: tuple[str, ...]
-    stubs: tuple[Oid, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -107,8 +106,6 @@ def encode_header(header: Header) -> bytes:
         "packs": list(header.packs.items()),
         "replaces": header.replaces,
     }
-    if header.stubs:
-        document["stubs"] = [str(oid) for oid in header.stubs]
     return json.dumps(document, separators=(",", ":")).encode()
 
 
@@ -131,7 +128,6 @@ def _decode_header(line: bytes) -> Header:
             _checked_name(PACK_NAME, pack): decode_count(size) for pack, size in document["packs"]
         },
         replaces=tuple(_checked_name(SEGMENT_NAME, old) for old in document["replaces"]),
-        stubs=tuple(map(Oid.from_hex, document.get("stubs", ()))),
     )
     check_refs(header.refs)
     return header

@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from pyvcs.conflicts.stop import Stop, StopReason, stop_at_unpublished
 from pyvcs.operations.follow.update_worktree import find_stop
-from pyvcs.refs.ref import ERASED_BRANCH, Ref, Refs
+from pyvcs.refs.ref import Ref, Refs
 from pyvcs.replica import Replica
 from pyvcs.state.config import ConflictPolicy
 from pyvcs.sync.report import SyncOptions
@@ -25,7 +25,7 @@ def deferred_branches(
         return {}
     deferred = {}
     for name, ref in sorted(ours.branches.items()):
-        if name == ERASED_BRANCH or ref == theirs.branch(name):  # Stubs need their list.
+        if ref == theirs.branch(name):
             continue
         if stop := _reason_to_defer(replica, name, ref, theirs, options):
             deferred[name] = stop

@@ -1,24 +1,21 @@
 """IncomingPack: the pack that a sync writes while it receives. `quarantine` checks what goes in.
 
-The pack has no name until it is published, so no reader of the store sees it. Content that was
-erased here may arrive, because other blocks may be compressed against it, but is never published.
-The same holds for evicted content, unless it is wanted again.
+The pack has no name until it is published, so no reader of the store sees it.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Mapping
 from contextlib import ExitStack
 
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import AFTER, StoredBlock, encode_block
 from pyvcs.objects.packs.pack import PackWriter, Record
-from pyvcs.objects.packs.pack_index import NO_CLOSURE, STUB_BYTES, Closure, PackOrder
+from pyvcs.objects.packs.pack_index import NO_CLOSURE, Closure, PackOrder
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import PARTIAL_PREFIX, PartialPacks, pack_key
 from pyvcs.sync.protocol.blocks import Bases
-from pyvcs.sync.transfer.stubs import without_content
 
 
 class IncomingPack:
@@ -29,8 +26,6 @@ class IncomingPack:
         self._open_files = ExitStack()
         self._pack: PackWriter | None = None
         self._inflation = 0  # Bytes by which blocks grew, because they couldn't keep their bases.
-        self.stubs: dict[Oid, bytes] = {}
-        """The records of the received stubs. They are written last, as content may still come."""
 
     def close(self) -> None:
         """Delete the file, unless it was published or saved."""
@@ -41,8 +36,6 @@ class IncomingPack:
         if self._pack is not None and oid in self._pack.entries:
             entry = self._pack.entries[oid]
             return self._pack.read_back(entry), entry.chunked
-        if oid in self.stubs:
-            return self.stubs[oid], True
         return None
 
     def add_block(
@@ -61,13 +54,7 @@ class IncomingPack:
         `numbered` are the objects of this stream in order, to which the numbers in `bases` refer.
         """
         writer = self._writer()
-        new = {}
-        for oid, record in objects.items():
-            start, length, _, is_chunk_list = record
-            if is_chunk_list and length == STUB_BYTES:
-                self.stubs[oid] = content[start : start + length]
-            elif not writer.has(oid):
-                new[oid] = record
+        new = {oid: record for oid, record in objects.items() if not writer.has(oid)}
         if not new:
             return
         if stored.encoding != AFTER:
@@ -102,24 +89,13 @@ class IncomingPack:
         if self._pack is None:
             return NO_CLOSURE
         if len(self._pack.entries) < object_count:
-            return NO_CLOSURE  # The blocks have duplicates or stubs that the index doesn't list.
+            return NO_CLOSURE  # The blocks have duplicates that the index doesn't list.
         return self._pack.closure(map(Oid, heads))
 
-    def with_content(self, blobs: Iterable[Oid]) -> set[Oid]:
-        """Return those of `blobs` that the pack has."""
-        return set() if self._pack is None else set(filter(self._pack.has, blobs))
-
-    def publish(self, closure: Closure, *, unwanted: Collection[Oid]) -> None:
-        """Add the pack to the store, unless it is empty. The caller must hold the lock.
-
-        The `unwanted` blobs, and those that were erased here, are stored only as stubs.
-        """
+    def publish(self, closure: Closure) -> None:
+        """Add the pack to the store, unless it is empty. The caller must hold the lock."""
         if self._pack is None:
             return
-        if left_out := self.with_content(self._store.erased.union(unwanted)):
-            self._copy_without_content(left_out)
-            closure = NO_CLOSURE
-        self._write_stubs()
         if not self._pack.is_empty:
             size_as_sent = self._pack.size - self._inflation
             has_doubled = self._pack.size > 2 * size_as_sent
@@ -129,10 +105,9 @@ class IncomingPack:
         self._store.refresh()
 
     def save_as_partial(self) -> None:
-        """Keep the blocks for the next attempt, unless they are incomplete or must not be kept."""
-        if self._pack is None or not self._pack.is_open or self.with_content(self._store.erased):
+        """Keep the blocks for the next attempt, unless they are incomplete."""
+        if self._pack is None or not self._pack.is_open:
             return
-        self._write_stubs()
         self._pack.out.publish(pack_key(self._pack.finish(), PARTIAL_PREFIX))
 
     def _writer(self) -> PackWriter:
@@ -141,17 +116,3 @@ class IncomingPack:
             out = self._open_files.enter_context(self._store.backend.writer())
             self._pack = PackWriter(out)
         return self._pack
-
-    def _copy_without_content(self, blobs: Collection[Oid]) -> None:
-        """Continue with a new pack, which has stubs for these blobs."""
-        old = self._writer()
-        self._pack = None
-        for oid, entry, record in without_content(old.entries, old.read_back, blobs):
-            self._writer().add(oid, entry.kind, record, chunked=entry.chunked)
-
-    def _write_stubs(self) -> None:
-        """Write the stubs of the blobs that neither this pack nor the store has."""
-        writer = self._writer()
-        for oid, record in self.stubs.items():
-            if not writer.has(oid) and not self._store.has(oid):
-                writer.add(oid, Kind.BLOB, record, chunked=True)

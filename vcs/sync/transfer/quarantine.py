@@ -6,7 +6,6 @@ Idea.        Objects come after everything that they refer to. So each block can
 Invariant.   Accepted objects are complete: everything that they reach exists here or was accepted
              too, and is of the right kind. So if the connection is lost, the accepted blocks are
              saved as a partial pack, and the next sync continues from there.
-             A stub is published only if the branch of erasures lists its blob.
 Cost.        Each object is hashed and decoded once. Memory: the oids, and one block.
 Result.      `publish` makes one pack of the accepted blocks and those of earlier attempts.
 Source.      git's quarantine in `receive-pack`, which checks a complete pack after it arrived.
@@ -25,6 +24,7 @@ from typing import Self
 from pyvcs.errors import (
     ConnectionLost,
     Corrupt,
+    ErasedContent,
     InvalidObject,
     ObjectsLacking,
     PyvcsError,
@@ -36,22 +36,19 @@ from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import open_block
 from pyvcs.objects.packs.pack import Record, decode_chunk_list
-from pyvcs.objects.packs.pack_index import NO_CLOSURE, STUB_BYTES
+from pyvcs.objects.packs.pack_index import NO_CLOSURE
 from pyvcs.objects.progress import Progress
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import PartialPacks
 from pyvcs.objects.store.store_writer import MAX_OBJECT_BYTES
 from pyvcs.objects.store.untrusted_objects import Links, decode_untrusted, join_chunks, missing
-from pyvcs.refs.ref import ERASED_BRANCH, Refs
 from pyvcs.sync.protocol.blocks import (
     MAX_BASES_BYTES,
     Bases,
     records,
     split_block,
 )
-from pyvcs.sync.transfer.evicted import added_files, current_among
 from pyvcs.sync.transfer.incoming_pack import IncomingPack
-from pyvcs.sync.transfer.stubs import unlisted, unrequested
 from pyvcs.sync.transfer.visible_store import VisibleStore
 
 _FSCK_HINT = "run `pyvcs fsck` there; nothing from this sync was saved"
@@ -97,8 +94,6 @@ class ObjectReceiver:
         """The objects that the stream needs, and that we already had."""
         self._heads: set[bytes] = set()
         """The accepted objects that no other refers to. Valid while there are no prerequisites."""
-        self._wants: Collection[Oid] = ()
-        self._erasures: Collection[Oid] = ()
 
     def __enter__(self) -> Self:
         return self
@@ -122,15 +117,6 @@ class ObjectReceiver:
     def count(self) -> int:
         """The number of accepted objects."""
         return len(self._numbered)
-
-    @property
-    def stubs(self) -> Collection[Oid]:
-        """The blobs for which the sender has sent only a stub."""
-        return self._pack.stubs.keys()
-
-    def with_content(self, blobs: Collection[Oid]) -> set[Oid]:
-        """Return those of `blobs` whose content has arrived."""
-        return self._pack.with_content(blobs)
 
     # -- step 1: accept blocks -------------------------------------------------------------------
 
@@ -175,13 +161,7 @@ class ObjectReceiver:
                     "the other side uses objects as bases that are missing here",
                     hint="one of the two repositories may be damaged: run `pyvcs fsck` in both",
                 )
-            record, is_chunk_list = self._read(oid)
-            is_stub = is_chunk_list and len(record) == STUB_BYTES
-            if is_stub and oid not in self.stubs:
-                raise ObjectsLacking(
-                    f"the other side compressed objects against {oid.short()}, which was erased"
-                    " here"
-                )
+            record, _ = self._read(oid)
             parts.append(record)
             size += len(record)
             if size > MAX_BASES_BYTES:
@@ -218,9 +198,8 @@ class ObjectReceiver:
         """Check the hash of a chunked blob, add its links to `block`, and return its oid."""
         with _blame_sender():
             chunk_list = decode_chunk_list(record)
-        if chunk_list.parts:  # A stub has no content that we could hash.
-            _, chunks = join_chunks(record, lambda chunk: self._read_chunk(chunk, block))
-            block.links[chunk_list.oid] = {Kind.BLOB: chunks}
+        _, chunks = join_chunks(record, lambda chunk: self._read_chunk(chunk, block))
+        block.links[chunk_list.oid] = {Kind.BLOB: chunks}
         return chunk_list.oid
 
     def _read_chunk(self, oid: Oid, block: _DecodedBlock) -> bytes | None:
@@ -269,24 +248,18 @@ class ObjectReceiver:
 
     # -- step 2: check the stream as a whole -----------------------------------------------------
 
-    def check_connectivity(
-        self, wants: Collection[Oid], *, commits: Collection[Oid], erasures: Collection[Oid] = ()
-    ) -> None:
+    def check_connectivity(self, wants: Collection[Oid], *, commits: Collection[Oid]) -> None:
         """Raise ObjectsLacking or InvalidObject unless everything that `wants` need is here.
 
-        `commits` are the wants that must be commits. `erasures` are the heads of the branch of
-        erasures, ours and theirs: they must list each new stub. The caller must hold the lock.
+        `commits` are the wants that must be commits. The caller must hold the lock.
         """
         self._check_prerequisites()
-        self._wants = wants
-        self._erasures = erasures
         for oid in wants:
             kind = self._kind_of(oid)
             if kind is None:
                 raise missing(oid)
             if oid in commits and kind is not Kind.COMMIT:
                 raise InvalidObject(f"the other side has a branch whose head is a {kind.value}")
-        self._check_stubs(erasures)
 
     def _check_prerequisites(self) -> None:
         """Look for the prerequisites again: a gc may have run while we didn't hold the lock."""
@@ -296,65 +269,11 @@ class ObjectReceiver:
             if not self._store.has(oid) and not self.partial.has(oid):
                 raise missing(oid)
 
-    def _check_stubs(self, erasures: Collection[Oid]) -> None:
-        """Raise InvalidObject if this attempt or an earlier one got a stub that is not allowed."""
-        stubs = set(self.stubs)
-        stubs.update(oid for oid, _ in self.partial.oids() if self.partial.is_stub(oid))
-        # A new list of erasures is read even without stubs, because reading it validates it.
-        has_new_list = any(head in self.commits for head in erasures)
-        if not stubs and not has_new_list:
-            return
-        invalid = {oid for oid in stubs if not self._may_be_stub(oid)}
-        if not invalid:
-            invalid = self._unlisted(stubs, erasures)
-        if invalid:
-            self.partial.remove()  # Otherwise, each later attempt would fail, too.
-            raise InvalidObject(
-                f"the other side omitted the content of {min(invalid)}, which is not a blob that"
-                f" the branch {ERASED_BRANCH} lists",
-                hint=_FSCK_HINT,
-            )
-        self._check_no_stub_is_private(stubs)
-
-    def _check_no_stub_is_private(self, stubs: Collection[Oid]) -> None:
-        """Raise InvalidObject if a stub would put content that we never shared on a branch."""
-        evicted = self._store.evicted  # These have content again as soon as you put them back.
-        for oid in sorted(stubs):
-            copies = self._store.copies(oid)
-            is_here = any(not entry.is_stub or oid in evicted for _, entry in copies)
-            if is_here and not self._visible.has(oid):
-                self.partial.remove()
-                # A server sends this error to its client, so it must not name our private path.
-                raise InvalidObject(
-                    f"the other side has erased a file ({oid.short()}) that you have but never"
-                    " shared, so its commits would publish your copy. It may be on a private"
-                    " branch, in a stash, or only in the undo log. To go on, share a commit that"
-                    " has the file, or remove it where it is in use and run `pyvcs erase PATH`",
-                    hint="whoever erased the file knows its path",
-                )
-
-    def _may_be_stub(self, oid: Oid) -> bool:
-        """Return False if an object is not a blob."""
-        for packs in (self._store, self.partial):
-            for _, entry in packs.copies(oid):
-                if entry.kind is not Kind.BLOB:
-                    return False
-        return not any(oid in self._known[kind] for kind in Kind if kind is not Kind.BLOB)
-
-    def _unlisted(self, stubs: Collection[Oid], erasures: Collection[Oid]) -> set[Oid]:
-        """Return the stubs that are new here, and that no head of the branch of erasures lists."""
-        heads = [oid for oid in erasures if self._kind_of(oid) is Kind.COMMIT]
-        new = [oid for oid in stubs if not self._visible.has(oid)]
-        return unlisted(new, heads, lambda oid: self._read(oid)[0])
-
     # -- step 3: publish -------------------------------------------------------------------------
 
-    def publish(self, ours: Refs | None = None) -> list[Oid]:
+    def publish(self) -> list[Oid]:
         """Make the accepted objects visible in one pack, and return the new commits.
 
-        Content that was evicted here is stored only if it is among the wants. If you pass `ours`,
-        which are our refs, it is also stored if a new commit adds it, or if one of our tips has it.
-        It is never stored if the `erasures` of `check_connectivity` ask to erase it.
         The caller must hold the lock.
         """
         if self._prerequisites:
@@ -362,27 +281,9 @@ class ObjectReceiver:
         else:
             closure = self._pack.closure(self._heads, object_count=self.count)
         commits = [*self._pack.add_partial_packs(self.partial), *self.commits]
-        self._pack.publish(closure, unwanted=self._unwanted(commits, ours))
+        self._pack.publish(closure)
         self.partial.remove()
         return commits
-
-    def _unwanted(self, new_commits: Collection[Oid], ours: Refs | None) -> set[Oid]:
-        """Return the evicted blobs that came with old history, or that someone asks to erase."""
-        store = self._store
-        arrived = set(filter(store.is_stub, self._pack.with_content(store.evicted)))
-        if not arrived:
-            return arrived
-
-        def read(oid: Oid) -> bytes:
-            received = self._pack.read(oid)
-            return store.canonical(oid) if received is None else received[0]
-
-        put_back = arrived.intersection(self._wants)
-        if ours is not None:
-            added = {file.blob for commit in new_commits for file in added_files(read, commit)}
-            put_back |= (added & arrived) | current_among(store, arrived, ours)
-        # A request that arrives with the content has not banned it yet.
-        return arrived - unrequested(put_back, self._erasures, read)
 
     # -- lookups in this stream, the partial packs and the store ---------------------------------
 
@@ -423,6 +324,8 @@ def _blame_sender() -> Iterator[None]:
     """Say that damage is in what the other side sent, not in this repository."""
     try:
         yield
+    except ErasedContent:
+        raise  # Its hint is right for both sides.
     except Corrupt as error:
         message = f"the other side sent damaged data: {error.message}"
         raise RemoteProtocolError(message, hint=_FSCK_HINT) from None

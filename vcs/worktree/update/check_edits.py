@@ -15,10 +15,10 @@ from pyvcs.worktree.update.plan_update import EditMerge
 
 
 def failed_check_warnings(objects: ObjectReader, merges: Iterable[EditMerge]) -> Iterator[str]:
-    """Yield a warning for each merge that fails checks. Skips those with an erased side."""
+    """Yield a warning for each merge that fails checks."""
 
     def content(file: File | None) -> bytes | None:
-        return None if file is None or objects.is_stub(file.oid) else objects.blob(file.oid)
+        return None if file is None else objects.blob(file.oid)
 
     for merge in merges:
         if not has_checks(merge.path):

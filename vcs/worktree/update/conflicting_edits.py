@@ -18,7 +18,6 @@ from pyvcs.merge.virtual_bases import side_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.paths import is_within
 from pyvcs.objects.store.overlay import OverlayStore
-from pyvcs.objects.store.placeholder import put_file
 from pyvcs.objects.store.tree_files import File, apply_changes, differences, file_at
 from pyvcs.refs.operation_log import FileChanges
 from pyvcs.refs.ref import Held
@@ -43,8 +42,8 @@ def merge_conflicting_edits(
     """Merge the edits at some paths with the commit `to`. `origin` says who made them.
 
     Returns each file that is edited before or afterwards, with both versions. A file that is too
-    large or unreadable is left out, so it may still block the checkout. Returns None if a version
-    was erased, if a person is editing between markers, or if the merge would change a path that
+    large or unreadable is left out, so it may still block the checkout. Returns None if the merge
+    needs libyaml, if a person is editing between markers, or if the merge would change a path that
     stays `held`.
     """
     on_disk: dict[bytes, File | None] = {}
@@ -63,10 +62,8 @@ def merge_conflicting_edits(
             unmarked = unmarked_content(overlay, worktree, change.path, content)
             if unmarked is None:
                 return None
-            on_disk[change.path] = File(change.found.mode, put_file(overlay, overlay, content))
-            without_markers[change.path] = File(
-                change.found.mode, put_file(overlay, overlay, unmarked)
-            )
+            on_disk[change.path] = File(change.found.mode, overlay.put(content))
+            without_markers[change.path] = File(change.found.mode, overlay.put(unmarked))
 
     # Our side is the unedited working tree, with only these edits applied.
     base = side_of(overlay, cache.commit) if cache.commit else EMPTY_SIDE

@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING
 from pyvcs.objects.paths import base_name
 from pyvcs.objects.store.object_store import ObjectReader, ObjectStore
 from pyvcs.objects.store.overlay import OverlayStore
-from pyvcs.objects.store.placeholder import put_file
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import Difference, File
 from pyvcs.objects.tree import TreeEntry
@@ -50,8 +49,8 @@ def merge_edit(
     unmarked = unmarked_content(overlay, worktree, edited.path, content)
     if unmarked is None:
         return None
-    on_disk = File(edited.mode, put_file(overlay, overlay, content))
-    ours = File(edited.mode, put_file(overlay, overlay, unmarked))
+    on_disk = File(edited.mode, overlay.put(content))
+    ours = File(edited.mode, overlay.put(unmarked))
     name = base_name(edited.path)
     base_entry = None if base is None else TreeEntry(name, *base)
     rules = rules or rules_for_path(BUILTIN, edited.path)
@@ -94,6 +93,5 @@ def save_files(store: ObjectStore, overlay: ObjectReader, files: Iterable[File |
     """Copy the content of some files from an overlay into the store."""
     with StoreWriter(store) as writer:
         for oid in blobs_of(files):
-            if not overlay.is_stub(oid):
-                writer.put(overlay.blob(oid))
+            writer.put(overlay.blob(oid))
         writer.publish()

@@ -23,7 +23,7 @@ from pyvcs.errors import WouldOverwrite
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.paths import base_name, folder_of, is_within
-from pyvcs.objects.progress import PlaceholderWarning, Progress, Warn
+from pyvcs.objects.progress import Progress, Warn
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.tree import check_name
 from pyvcs.path_text import in_quotes, some_in_quotes, some_of
@@ -97,7 +97,6 @@ class WorktreeUpdater:
                 skips.release_after_update()
         self._warn_of_displaced_edits(plan)
         self._warn_of_disk_limits(plan)
-        self._warn_of_placeholders(plan)
         self._warn_of_failed_checks(plan)
         if plan.checkout is not None:
             self._warn_of_removed_markers(plan.checkout)
@@ -207,24 +206,6 @@ class WorktreeUpdater:
         if links and not self._worktree.has_symlinks:
             names = some_in_quotes(links)
             self._warn(f"this disk has no symlinks: wrote the target of {names} into a plain file")
-
-    def _warn_of_placeholders(self, plan: UpdatePlan) -> None:
-        """Name the erased files. To refuse instead would put a whole commit out of reach."""
-        if plan.moves:
-            return  # A rename writes nothing.
-        stubs: dict[bytes, Oid] = {}
-        for path, _, before, after in plan.replacements:
-            if after is None or after == before:
-                continue
-            _, blob = after
-            if self._store.is_stub(blob):
-                stubs[path] = blob
-        if not stubs:
-            return
-        warning = f"the content of {some_in_quotes(stubs)} was erased: wrote a placeholder"
-        if self._store.evicted.issuperset(stubs.values()):
-            warning += ", until a sync finds the content"
-        self._warn(PlaceholderWarning(warning))
 
     def _warn_of_failed_checks(self, plan: UpdatePlan) -> None:
         if plan.merges:  # Most updates needn't load the checks.

@@ -12,7 +12,6 @@ from playwright import sync_api
 
 from pyvcs.objects.commit import Identity
 from pyvcs.operations.commit_changes import commit_changes
-from pyvcs.operations.erase.erase import erase
 from pyvcs.operations.undo import undo
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
@@ -256,16 +255,6 @@ def test_the_history_marks_a_deletion_and_links_to_versions(replica: Replica, vi
     assert "deleted" in reader.page.locator(".graph li", has_text="tidy up").inner_text()
     follow(reader, "View")
     expect(reader.page.locator(".source")).to_have_text("old")
-
-
-def test_an_erased_version_is_not_offered_for_restoring(replica: Replica, visit: Visit) -> None:
-    commit(replica, {"key": b"secret"})
-    commit(replica, {"key": None})
-    erase(replica, ["key"])
-    writer = visit(ALL_RIGHTS)
-    writer.go("#/tree/key?rev=main~1")
-    assert "This version was erased." in writer.page.locator("main .card").inner_text()
-    expect(writer.page.get_by_role("button", name="Restore")).to_have_count(0)
 
 
 LARGE = "1234567890123456789"

@@ -15,7 +15,6 @@ from pyvcs.errors import Refused
 from pyvcs.ext.live import open_document
 from pyvcs.ext.server import add_token
 from pyvcs.operations.branch import delete_branch, share_branch
-from pyvcs.operations.erase.erase import erase
 from pyvcs.operations.heads import MAX_NAMED
 from pyvcs.sync.client import MAX_SPECULATIVE_BYTES
 from support.people import ADA, new_repository
@@ -218,27 +217,3 @@ def test_a_follower_warns_once_of_a_tag_but_fails_for_its_own_branch(
         document["n"] = 4
         with pytest.raises(Refused, match="may not move the branch 'main'"):
             document.poll()
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("has_the_content", [True, False])
-def test_main_waits_for_the_list_of_erasures_only_if_the_server_needs_it(
-    store: Repository, url: str, tmp_path: Path, has_the_content: bool
-) -> None:
-    """The server was restored from a backup that is older than an erasure."""
-    tablet = Repository.clone(tmp_path / "store", tmp_path / "tablet", bare=True)
-    if not has_the_content:
-        tablet.save({"a.json": {"n": 2}}, "after the backup", author=ADA)
-    tablet.save({"a.json": {"n": 3}}, "forget", author=ADA)
-    tablet.config.set("user.name", "Ada")
-    tablet.config.set("user.email", "ada@example.org")
-    erase(replica_of(tablet), ["a.json"])
-    store.save({"news": b"1"}, "news")
-    with pytest.raises(Refused, match="may not move the branch 'pyvcs/erased'") as refused:
-        tablet.sync(url, token=add_token(store, "tablet", move=["main"]))
-    assert refused.value.hint.endswith("a token that also has `--write pyvcs/erased`")
-    assert "news" in tablet.files()
-    assert store.read_json("a.json") == {"n": 3 if has_the_content else 1}
-    assert ("have erased files" in refused.value.message) != has_the_content
-    tablet.sync(url, token=add_token(store, "wider", move=["main", "pyvcs/erased"]))
-    assert store.lookup() == tablet.lookup()

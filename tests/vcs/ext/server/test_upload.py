@@ -16,7 +16,6 @@ from pyvcs import Repository
 from pyvcs.errors import ConnectionLost, Refused
 from pyvcs.ext.server.limits import Limits
 from pyvcs.ext.server.upload import MAX_AGE_SECONDS
-from pyvcs.operations.erase.erase import erase
 from pyvcs.operations.gc import collect
 from pyvcs.queries.branches import tip
 from pyvcs.replica import Replica
@@ -216,18 +215,3 @@ def test_a_push_finishes_after_gc_has_deleted_its_parts(
     assert parts_in(there) == []
     sync(here, url, token=token)
     assert tip(there) == tip(here)
-
-
-@pytest.mark.slow
-def test_no_part_keeps_what_its_sender_has_erased_since(
-    here: Replica, there: Replica, url: str
-) -> None:
-    """The server gets only a stub, so its owner would have nothing to accept."""
-    token = new_token(there)
-    commit(here, {"secret.jpg": random.Random(1).randbytes(2 * MB)})
-    cut_push(here, url, token)
-    assert parts_in(there)
-    commit(here, {"secret.jpg": "harmless"})
-    erase(here, ["secret.jpg"])
-    sync(here, url, token=token)
-    assert parts_in(there) == []

@@ -13,7 +13,7 @@ from pyvcs.ext.server.documents import Documents
 from pyvcs.ext.server.page_files import HEADERS
 from pyvcs.ext.server.request import file_path
 from pyvcs.merge.json.value import Json
-from pyvcs.queries.commit_files import readable_file_in
+from pyvcs.queries.commit_files import file_in
 
 _DOWNLOAD = {
     **HEADERS,
@@ -56,7 +56,7 @@ def _file_or_folder(documents: Documents, request: Request) -> Json:
 
 def _raw(documents: Documents, request: Request) -> Response:
     replica, commit = documents.replica, documents.commit(_query(request, "rev"))
-    oid = readable_file_in(replica, commit, file_path(request))
+    oid = file_in(replica, commit, file_path(request))
     headers = {**_DOWNLOAD, "content-length": str(replica.store.blob_size(oid))}
     pieces = replica.store.blob_stream(oid)
     return StreamingResponse(pieces, headers=headers, media_type="application/octet-stream")

@@ -72,8 +72,7 @@ export async function treeView(path, query) {
       head(anchor('History', link('history', path, {rev}), 'button')),
       ...(await folder(found, path, query)),
     ];
-  const canRestore =
-    session.repository.editable && rev && found.rev !== session.status.rev && !found.erased;
+  const canRestore = session.repository.editable && rev && found.rev !== session.status.rev;
   return [
     head(fileTabs('View', path, rev, {hasText: isText(found)})),
     ...(canRestore ? restoreOffer(path, found.rev) : []),
@@ -198,7 +197,6 @@ function fileCard(file, path, rev) {
 // Return the content of a file, or say why it is not shown. Links in Markdown start at `path` in
 // the revision `rev`.
 export function content(file, path = '', rev = '') {
-  if (file.erased) return empty('This version was erased.');
   if (file.image) {
     const image = element('img', {
       src: file.image,
