@@ -29,6 +29,10 @@ class MemoryStorage:
         """Write a file."""
         self.files[check_key(name)] = content, time.time()
 
+    def overwrite(self, name: str, content: bytes) -> None:
+        self.delete([name])
+        self.put(name, content)
+
     def list(self, folder: str) -> dict[str, FileInfo]:
         """Return the files in a folder."""
         return {
