@@ -41,6 +41,7 @@ nav:
       - Store documents from Python: docs/guides/library.md
       - Edit live documents: docs/guides/live.md
       - Run a server: docs/guides/serving.md
+      - Remove a secret: docs/guides/filter.md
       - Back up and repair: docs/guides/repair.md
       - Upgrade: docs/guides/upgrading.md
   - Reference:
@@ -66,6 +67,7 @@ nav:
           - Refs: docs/formats/refs.md
           - Sync protocol: docs/formats/wire.md
           - Folders and buckets: docs/formats/storage.md
+          - Filters: docs/formats/filters.md
           - Git histories: docs/formats/git.md
       - Performance: benchmarks/README.md
       - Benchmark results: benchmarks/RESULTS.md

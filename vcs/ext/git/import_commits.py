@@ -7,7 +7,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from functools import cached_property
 
-from pyvcs.errors import InvalidObject, ObjectMissing, Refused, Usage
+from pyvcs.errors import FilterMismatch, InvalidObject, ObjectMissing, Refused, Usage
 from pyvcs.ext.git.git_commits import MergedParent, is_canonical, to_ours
 from pyvcs.ext.git.git_hashes import GitHashes
 from pyvcs.ext.git.git_objects import GitCommit, Sha, read_commit, read_sha
@@ -41,6 +41,12 @@ def importing(replica: Replica, source: GitRepository) -> Iterator[CommitImport]
         importer = CommitImport(replica, source, git, writer, trees, hashes)
         try:
             yield importer
+        except FilterMismatch as error:  # The files of that commit must not be published.
+            error.set_hint(
+                "git's history and this one are two forms of the same; export the filtered one to"
+                " a new git repository, and use that from now on"
+            )
+            raise
         except BaseException:
             if writer.is_open:
                 with suppress(OSError):  # disk full: the next import continues after the last pack
@@ -146,6 +152,8 @@ class CommitImport:
         self.renamed |= {each.path: each.name for each in imported.overrides if each.name}
         clocks = {oid: self._clock(oid) for oid in parents}
         commit = to_ours(sha, raw, imported, clocks, self._merged_parents(git), self._fits)
+        if not commit.parents:
+            self.replica.notice_guard.accept([commit])
         oid = self.writer.put(commit)
         self.known[sha] = oid
         self.hashes.add(oid, sha)

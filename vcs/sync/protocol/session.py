@@ -57,6 +57,7 @@ from pyvcs.sync.protocol.messages import (
     Haves,
     Hello,
     Message,
+    NoticeList,
     Objects,
     RefStates,
     Report,
@@ -95,6 +96,7 @@ class State(Enum):
     RESPONSE = "response"
     RESPONSE_PEERS = "response: peers"
     RESPONSE_REPORT = "response: report"
+    RESPONSE_NOTICES = "response: notices"
     RESPONSE_ACKS = "response: acks"
     RESPONSE_RESUME = "response: resume"
     RESPONSE_OBJECTS = "response: objects"
@@ -133,10 +135,20 @@ TRANSITIONS: Mapping[State, Mapping[type, State]] = MappingProxyType(
         S.RESPONSE: {
             KnownPeers: S.RESPONSE_PEERS,
             Report: S.RESPONSE_REPORT,
+            NoticeList: S.RESPONSE_NOTICES,
             Acknowledgments: S.RESPONSE_ACKS,
         },
-        S.RESPONSE_PEERS: {Report: S.RESPONSE_REPORT, Acknowledgments: S.RESPONSE_ACKS},
-        S.RESPONSE_REPORT: {Acknowledgments: S.RESPONSE_ACKS, EndOfMessage: S.IDLE},
+        S.RESPONSE_PEERS: {
+            Report: S.RESPONSE_REPORT,
+            NoticeList: S.RESPONSE_NOTICES,
+            Acknowledgments: S.RESPONSE_ACKS,
+        },
+        S.RESPONSE_REPORT: {
+            NoticeList: S.RESPONSE_NOTICES,
+            Acknowledgments: S.RESPONSE_ACKS,
+            EndOfMessage: S.IDLE,
+        },
+        S.RESPONSE_NOTICES: {NoticeList: S.RESPONSE_NOTICES, Acknowledgments: S.RESPONSE_ACKS},
         S.RESPONSE_ACKS: {
             ResumeFrom: S.RESPONSE_RESUME,
             Objects: S.RESPONSE_OBJECTS,

@@ -30,8 +30,9 @@ from pyvcs.errors import (
     PyvcsError,
     RemoteProtocolError,
 )
+from pyvcs.history.notices import Notice, NoticeGuard
 from pyvcs.objects import codec
-from pyvcs.objects.commit import CommitFacts
+from pyvcs.objects.commit import Commit, CommitFacts
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import open_block
@@ -55,7 +56,7 @@ _FSCK_HINT = "run `pyvcs fsck` there; nothing from this sync was saved"
 
 
 @dataclass(slots=True)
-class _DecodedBlock:
+class DecodedBlock:
     """The decompressed content of a block, where its objects are, and what they refer to."""
 
     content: bytes
@@ -75,17 +76,21 @@ class ObjectReceiver:
         self,
         store: ObjectStore,
         *,
+        guard: NoticeGuard,
         progress: Progress,
         partial: PartialPacks | None = None,
         visible: VisibleStore | None = None,
     ) -> None:
         self._store = store
         self._visible = store if visible is None else visible
+        self._guard = guard
         self._progress = progress
         self._pack = IncomingPack(store)
         self.partial = PartialPacks(store.backend) if partial is None else partial
         self.commits: dict[Oid, CommitFacts] = {}
         """New commits, parents first, with their facts for the commit graph."""
+        self._roots: list[Commit] = []
+        """The commits without parents, which say how their histories were filtered."""
         self._numbered: list[Oid] = []
         """The accepted objects in order. A block names its bases by their index in this list."""
         self._known: dict[Kind, set[bytes]] = {kind: set() for kind in Kind}
@@ -168,9 +173,9 @@ class ObjectReceiver:
                 raise RemoteProtocolError("the other side sent a block whose bases are too large")
         return b"".join(parts)
 
-    def _decode(self, content: bytes) -> _DecodedBlock:
+    def _decode(self, content: bytes) -> DecodedBlock:
         """Hash and validate each object in the content of a block."""
-        block = _DecodedBlock(content)
+        block = DecodedBlock(content)
         for start, end, kind, is_chunk_list in records(content):
             record = content[start:end]
             if is_chunk_list:
@@ -182,7 +187,7 @@ class ObjectReceiver:
             block.records[oid] = (start, end - start, kind, is_chunk_list)
         return block
 
-    def _decode_object(self, kind: Kind, record: bytes, block: _DecodedBlock) -> Oid:
+    def _decode_object(self, kind: Kind, record: bytes, block: DecodedBlock) -> Oid:
         """Validate an object, add its links to `block`, and return its oid."""
         if len(record) > MAX_OBJECT_BYTES:
             raise InvalidObject(f"a {kind.value} of {len(record)} bytes; the limit is 64 MiB")
@@ -192,9 +197,19 @@ class ObjectReceiver:
             block.links[oid] = links
             if commit_facts is not None and not self._store.has(oid):
                 self.commits[oid] = commit_facts
+            if commit_facts is not None and not commit_facts.parents:
+                self._add_root(record)
         return oid
 
-    def _decode_chunk_list(self, record: bytes, block: _DecodedBlock) -> Oid:
+    def _add_root(self, record: bytes) -> None:
+        """Check a first commit now, so that we don't download a history only to refuse it."""
+        root = codec.decode(record)
+        assert isinstance(root, Commit)
+        if not self._roots:  # Each check walks the commit graph, and `publish` checks them all.
+            self._guard.check([Notice.of(root)])
+        self._roots.append(root)
+
+    def _decode_chunk_list(self, record: bytes, block: DecodedBlock) -> Oid:
         """Check the hash of a chunked blob, add its links to `block`, and return its oid."""
         with _blame_sender():
             chunk_list = decode_chunk_list(record)
@@ -202,7 +217,7 @@ class ObjectReceiver:
         block.links[chunk_list.oid] = {Kind.BLOB: chunks}
         return chunk_list.oid
 
-    def _read_chunk(self, oid: Oid, block: _DecodedBlock) -> bytes | None:
+    def _read_chunk(self, oid: Oid, block: DecodedBlock) -> bytes | None:
         """Return the content of a chunk, or None if no blob is stored whole under this oid."""
         if oid in block.records:
             start, length, _, is_chunk_list = block.records[oid]
@@ -214,7 +229,7 @@ class ObjectReceiver:
         kind, content = codec.split(record)
         return content if kind is Kind.BLOB else None
 
-    def _check_links(self, block: _DecodedBlock) -> None:
+    def _check_links(self, block: DecodedBlock) -> None:
         """Raise an error if an object refers to one that is missing, or of the wrong kind."""
         # Within a block, objects may come in any order.
         for oid, (_, _, kind, _) in block.records.items():
@@ -239,7 +254,7 @@ class ObjectReceiver:
         self._known[kind].add(oid)
         self._prerequisites.add(oid)
 
-    def _update_heads(self, block: _DecodedBlock) -> None:
+    def _update_heads(self, block: DecodedBlock) -> None:
         if self._prerequisites:
             return  # The pack can't be a closure, so `publish` won't need its heads.
         self._heads.update(block.records)
@@ -274,8 +289,9 @@ class ObjectReceiver:
     def publish(self) -> list[Oid]:
         """Make the accepted objects visible in one pack, and return the new commits.
 
-        The caller must hold the lock.
+        Raises the errors of `NoticeGuard.accept`. The caller must hold the lock.
         """
+        self._guard.accept([*self._roots, *self.partial.roots()])
         if self._prerequisites:
             closure = NO_CLOSURE
         else:

@@ -1,0 +1,233 @@
+"""`pyvcs filter`."""
+
+from __future__ import annotations
+
+import getpass
+import os
+import sys
+from collections.abc import Iterable, Iterator
+from functools import partial
+
+import click
+
+from pyvcs.cli.commands.sync import sync_command
+from pyvcs.cli.exit_codes import DONE
+from pyvcs.cli.format.text import counted
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.session import Session
+from pyvcs.cli.terminal.output import info, prompt, write
+from pyvcs.errors import Refused, Usage
+from pyvcs.filter.choose_filters import Apply, DropLost, DropOld, Follow, Request
+from pyvcs.filter.filter_history import Preview, filter_bucket, filter_history
+from pyvcs.filter.local_files import folder_aside
+from pyvcs.filter.rewrite import Changes, notices_below
+from pyvcs.filter.texts import Texts
+from pyvcs.history.notices import DropPath, ReplaceText, decode_notices, encode_notices
+from pyvcs.operations.heads import reachable_heads
+from pyvcs.path_text import path_text, some_paths
+from pyvcs.queries.dates import parse_time
+from pyvcs.replica import Replica
+from pyvcs.state.remote import Bucket
+from pyvcs.sync.bucket_repository import BucketReplica
+from pyvcs.sync.exchange import notices_at
+from pyvcs.sync.storage.connect import open_files_for
+from pyvcs.sync.storage.files import StorageFiles
+
+
+@click.command("filter")
+@click.argument("paths", nargs=-1, metavar="[PATH]...", shell_complete=complete("paths"))
+@click.option("--text", is_flag=True, help="Ask for a text, or read it from stdin; replace it.")
+@click.option("--before", metavar="TIME", help="Drop large binary versions replaced before TIME.")
+@click.option("--lost", is_flag=True, help="Drop old versions that can't be read.")
+@click.option(
+    "--like",
+    metavar="REMOTE",
+    shell_complete=complete("remotes", "folders"),
+    help="Filter as REMOTE has; with -, as stdin says.",
+)
+@click.option(
+    "--replace",
+    metavar="REMOTE",
+    shell_complete=complete("remotes", "folders"),
+    help="Also filter this folder or bucket, and sync.",
+)
+@click.option("--show", is_flag=True, help="Print the filters so far as JSON, for `--like -`.")
+@click.option("-y", "--yes", is_flag=True, help="Don't ask for confirmation.")
+@click.pass_context
+def filter_command(
+    context: click.Context,
+    paths: tuple[str, ...],
+    text: bool,
+    before: str | None,
+    lost: bool,
+    like: str | None,
+    replace: str | None,
+    show: bool,
+    yes: bool,
+) -> int:
+    """Remove a secret or large files from the history.
+
+    Drops all versions at each PATH, which may be a folder or a pattern. Shows what will go, and
+    asks. You can't undo this.
+
+    All commits get new ids. Other repositories can't sync with this one until they run
+    `pyvcs filter --like REMOTE`, which keeps their unsent work.
+
+    \b
+    Example:
+      pyvcs filter .env '*.pem'
+      pyvcs filter --before '90 days ago' --replace origin
+    """
+    session: Session = context.obj
+    ways = [bool(paths) or before is not None, text, lost, like is not None, show]
+    if ways.count(True) > 1 or not (any(ways) or replace):
+        raise Usage("give either a PATH, --before TIME [PATH], --text, --lost, --like or --show")
+    if replace is not None and (show or session.is_in_bucket):
+        raise Usage("--replace can't be used with --show, or in a bucket")
+    if show:
+        replica = session.replica
+        write(encode_notices(notices_below(replica, reachable_heads(replica.refs))).decode())
+        return DONE
+
+    # After a crash, a bucket has both histories, and can't be opened in the usual way.
+    bucket = BucketReplica(Bucket(session.folder)) if session.is_in_bucket else None
+    replica = session.replica if bucket is None else session.use(bucket.cache)
+    storage = None if replace is None else _storage(session, replace)
+    texts = Texts(_read_text)
+    if text:
+        request: Request = Apply([ReplaceText(texts.ask_for_new().hash)])
+        _check_one_line(yes=yes)
+    else:
+        request = _request(session, paths, before=before, lost=lost, like=like)
+    confirm = partial(_confirm, replica, texts=texts, storage=replace, yes=yes)
+    if bucket is None:
+        done = filter_history(replica, request, texts=texts, confirm=confirm, storage=storage)
+    else:
+        done = filter_bucket(replica, bucket.files, request, texts=texts, confirm=confirm)
+        bucket.ref_store.read()  # This empties our own cache.
+    _print_result(replica, done, storage=replace, is_new=not isinstance(request, Follow))
+    return DONE if replace is None else int(context.invoke(sync_command, remote=replace))
+
+
+def _storage(session: Session, name: str) -> StorageFiles:
+    remote = session.remote(name)
+    if not remote.is_storage_now():
+        raise Usage(
+            f"{remote} is not a folder or bucket remote",
+            hint="a repository follows by itself: run `pyvcs filter --like ADDRESS` in it",
+        )
+    return open_files_for(session.replica, remote)
+
+
+def _request(
+    session: Session, paths: tuple[str, ...], *, before: str | None, lost: bool, like: str | None
+) -> Request:
+    replica = session.replica
+    if like == "-":
+        return Follow(decode_notices(sys.stdin.buffer.readline(), source="the standard input"))
+    if like is not None:
+        return Follow(notices_at(replica, session.remote(like), token=session.token))
+    if before is not None:
+        time = parse_time(before, now=replica.timestamp(), option="--before", whole_days=True)
+        return DropOld(time.seconds, session.paths(paths))
+    if lost:
+        return DropLost()
+    return Apply(set(map(DropPath, session.paths(paths)))) if paths else Follow(())
+
+
+def _read_text() -> bytes:
+    """Ask for a text without showing it. An argument would stay in the history of the shell."""
+    if not sys.stdin.isatty():
+        return sys.stdin.buffer.readline().rstrip(b"\r\n")
+    try:
+        return os.fsencode(getpass.getpass("Text to remove (not shown): "))
+    except EOFError:
+        return b""
+
+
+def _check_one_line(*, yes: bool) -> None:
+    """Raise Usage if more was piped in, which would stay. Without --yes, it counts as a no."""
+    if yes and not sys.stdin.isatty() and sys.stdin.buffer.read().strip():
+        raise Usage(
+            "the text has several lines, but a filter replaces only one",
+            hint="run `pyvcs filter --text` for each line, or drop the file: `pyvcs filter PATH`",
+        )
+
+
+def _confirm(
+    replica: Replica, preview: Preview, *, texts: Texts, storage: str | None, yes: bool
+) -> None:
+    for line in _preview_lines(replica, preview, storage):
+        # The name of a file may have the text, too.
+        write(os.fsdecode(texts.removed_from(os.fsencode(line))))
+    for line in _warnings(preview):
+        info(os.fsdecode(texts.removed_from(os.fsencode(f"warning: {line}"))))
+    if not yes and prompt("You can't undo this. Go on? [y/N] ").lower() not in ("y", "yes"):
+        if not sys.stdin.isatty():
+            info("")  # No terminal has shown the end of the answer.
+        raise Refused("nothing was changed", hint="answer y, or use --yes")
+
+
+def _preview_lines(replica: Replica, preview: Preview, storage: str | None) -> Iterator[str]:
+    if preview.here is not None:
+        yield from _change_lines("To remove:", preview.here)
+    if preview.in_storage is not None:
+        yield from _change_lines(f"To remove from {storage}:", preview.in_storage)
+    yield "Afterwards:"
+    if preview.here is not None:
+        yield "  all commits have new ids, and `undo` has forgotten all that came before"
+    if ignored := preview.worktree.ignored:
+        yield f"  these stay on your disk, and .pyvcs/exclude ignores them: {some_paths(ignored)}"
+    if replaced := preview.worktree.replaced:
+        yield f"  the text is gone from these files on your disk: {some_paths(replaced)}"
+    if preview.set_aside:
+        paths = some_paths(preview.set_aside)
+        yield f"  {folder_aside(replica)} has the versions that may exist only here: {paths}"
+    if preview.in_storage is not None:
+        yield f"  {storage} has only the filtered history, and this repository syncs with it"
+
+
+def _change_lines(heading: str, changes: Changes) -> Iterator[str]:
+    yield heading
+    if changes.is_empty:
+        yield "  nothing matches"
+    for path, versions in sorted(changes.dropped.items()):
+        yield f"  {counted(len(versions), 'version')} of {path_text(path)}"
+    for path, versions in sorted(changes.replaced.items()):
+        yield f"  the text in {counted(len(versions), 'version')} of {path_text(path)}"
+    if changes.messages:
+        yield f"  the text in {counted(changes.messages, 'message')}"
+
+
+def _warnings(preview: Preview) -> Iterator[str]:
+    """Yield a sentence for each place in which something stays that you want to remove."""
+    changes = [each for each in (preview.here, preview.in_storage) if each is not None]
+    if copies := _all(each.copies_of_dropped for each in changes):
+        yield f"the same content stays as {some_paths(copies)}"
+    if names := _all(each.names_with_text for each in changes):
+        yield f"the text stays in the name of {some_paths(names)}"
+    if new := preview.worktree.new_with_text:
+        yield f"the text stays in new files, which a commit would take: {some_paths(new)}"
+
+
+def _all(groups: Iterable[set[bytes]]) -> list[bytes]:
+    return sorted(set[bytes]().union(*groups))
+
+
+def _print_result(
+    replica: Replica, done: Preview | None, *, storage: str | None, is_new: bool
+) -> None:
+    if done is None:
+        write("Nothing to filter")
+        return
+    if done.here is not None:
+        write("Filtered the history")
+    if done.in_storage is not None:
+        write(f"Filtered {storage}")
+    if done.set_aside:
+        info(f"note: look through {folder_aside(replica)}, and then delete it")
+    if is_new and done.here is not None:
+        info(
+            "hint: in every other repository, run `pyvcs filter --like ADDRESS` with a filtered one"
+        )
+        info("hint: backups and copies in git still have the content, so change any secret")

@@ -1,0 +1,108 @@
+"""Programs that run while someone filters forget the content, and go on."""
+
+from __future__ import annotations
+
+import subprocess
+from pathlib import Path
+
+import httpx
+import pytest
+
+from pyvcs import PyvcsError, Repository
+from pyvcs.ext.live import open_document
+from support.leaks import SECRET, Team, leaking_team, own_files_with, run_filter
+from support.people import ADA
+from support.processes import STOPPABLE_PYVCS, ask_to_stop
+from support.replication.servers import Server
+from support.waiting import wait_until
+
+
+@pytest.fixture
+def team(tmp_path: Path) -> Team:
+    return leaking_team(tmp_path)
+
+
+def test_an_open_repository_stops_returning_the_content(team: Team) -> None:
+    app = Repository.open(team.hub.folder)
+    old = app.save({"d.json": {"key": SECRET}}, f"it is {SECRET}", author=ADA)
+    assert app.read_json("d.json", at=old.rev) == {"key": SECRET}
+    assert SECRET in app.lookup(old.rev).message
+    run_filter(team.hub, "--text", texts=SECRET)
+    for revision in (old, old.rev):
+        with pytest.raises(PyvcsError):
+            app.read_json("d.json", at=revision)
+        with pytest.raises(PyvcsError):
+            app.save({"d.json": {"key": SECRET, "more": 1}}, "stale", onto=revision, author=ADA)
+    with pytest.raises(PyvcsError):
+        app.lookup(old.rev)
+    assert app.read_json("d.json") == {"key": "REMOVED"}
+    assert SECRET not in str([commit.message for commit in app.log()])
+    app.save({"d.json": {"key": "new"}}, "later", author=ADA)
+    assert own_files_with(team.hub) == []
+    team.hub.run("fsck")
+
+
+def test_an_open_document_does_not_write_the_text_again(team: Team) -> None:
+    app = Repository.open(team.hub.folder)
+    app.save({"d.json": {"key": SECRET, "count": 0}}, "document", author=ADA)
+    stale = open_document(app, "d.json", author=ADA)
+    with open_document(app, "d.json", author=ADA) as polled:
+        run_filter(team.hub, "--text", texts=SECRET)
+        polled.poll()
+        polled["count"] = 2
+    stale["count"] = 3
+    with pytest.raises(PyvcsError):
+        stale.close()
+    assert app.read_json("d.json") == {"key": "REMOVED", "count": 2}
+    assert own_files_with(team.hub) == []
+
+
+@pytest.mark.slow
+def test_a_running_server_stops_returning_the_content(team: Team) -> None:
+    hub = team.hub
+    old = hub.run("rev-parse", "main").out.strip()
+    with Server(hub.folder, "--public-read") as server, httpx.Client(base_url=server.url) as web:
+        paths = ["api/raw/login", f"api/raw/login?rev={old}", f"api/commits/{old}"]
+        assert all(SECRET in web.get(path).text for path in paths)
+        run_filter(hub, "--text", texts=SECRET)
+        assert web.get(paths[0]).text == "password REMOVED\n"
+        assert [web.get(path).status_code for path in paths[1:]] == [404, 404]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("hub_kind", ["--bare", "--folder"])
+def test_a_watcher_pauses_and_goes_on_by_itself(tmp_path: Path, hub_kind: str) -> None:
+    ann, ben, hub = leaking_team(tmp_path, hub_kind)
+
+    def has_arrived(name: str) -> bool:
+        ann.run("sync")
+        return (ann.folder / name).exists()
+
+    command = [*STOPPABLE_PYVCS, "watch", "--every", "0.2"]
+    with subprocess.Popen(
+        command, cwd=ben.folder, env=ben.environ, stdin=subprocess.PIPE
+    ) as watcher:
+        try:
+            ben.write("before", "1")
+            wait_until(lambda: has_arrived("before"), "the watcher syncs")
+            if hub_kind == "--folder":
+                run_filter(ann, "login", "--replace", "origin")
+            else:
+                run_filter(ann, "login")
+                run_filter(hub, "--like", "../ann")
+            ben.write("during", "2")
+
+            def status() -> str:
+                done = ben.run("status")
+                return done.out + done.err
+
+            wait_until(lambda: "run `pyvcs filter --like " in status(), "status says why")
+            run_filter(ben, "--like", "origin")
+            wait_until(lambda: has_arrived("during"), "the watcher goes on")
+            wait_until(
+                lambda: "filter" not in status().replace(str(tmp_path), ""), "status is calm"
+            )
+        finally:
+            ask_to_stop(watcher)
+    assert watcher.returncode == 0
+    assert own_files_with(hub) == own_files_with(ben) == []

@@ -1,0 +1,265 @@
+"""A filter in one repository: what goes, what stays, and what it says."""
+
+from __future__ import annotations
+
+import json
+import os
+import random
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from pyvcs.cli.exit_codes import CORRUPT, REFUSED, USAGE
+from pyvcs.filter.targets import OUTDATED
+from pyvcs.filter.texts import Text
+from pyvcs.history.notices import DropPath, Notice, ReplaceText, decode_notices, encode_notices
+from pyvcs.objects import codec
+from pyvcs.objects.commit import Commit
+from pyvcs.state.location import FILES
+from support.erased_fixture import ERASED, copy_erased_fixture
+from support.format_pages import format_example
+from support.leaks import (
+    NOTES,
+    SECRET,
+    leaking_team,
+    own_files_with,
+    paths_in,
+    run_filter,
+    subjects,
+    tip,
+)
+from support.peak_memory import PEAK_KIB, need_peak_memory
+from support.project_files import ROOT
+from support.stored_bytes import files_with
+from support.terminals.pseudo_terminal import on_a_terminal
+from support.terminals.terminal import Terminal
+from support.terminals.transcripts import check
+
+LATER = "2100-01-01"
+
+
+def photo(number: int) -> bytes:
+    return b"\0" + random.Random(number).randbytes(600_000)
+
+
+@pytest.fixture
+def ann(tmp_path: Path) -> Terminal:
+    ann = Terminal.init(tmp_path / "ann")
+    ann.commit("first", {"notes": NOTES, "keys/login": f"password {SECRET}\n"})
+    return ann
+
+
+def test_the_guide_is_true(tmp_path: Path) -> None:
+    guide = (ROOT / "docs/guides/filter.md").read_text(encoding="utf-8")
+    check(guide, Terminal.init(tmp_path / "ann"))
+
+
+def test_the_examples_of_the_format_are_what_pyvcs_writes() -> None:
+    def commit_in(example: str) -> Commit:
+        commit = codec.decode(b"commit %d\0%s" % (len(example), example.encode()))
+        assert isinstance(commit, Commit)
+        return commit
+
+    root = commit_in(format_example("filters.md", "notice-commit"))
+    notice = Notice.of(root)
+    assert notice.filters == {DropPath(b".env"), ReplaceText(Text(b"hunter2").hash)}
+    line = format_example("filters.md", "notice-list").rstrip("\n").encode()
+    assert encode_notices([notice]) == line
+    assert decode_notices(line, source="the page") == [notice]
+
+
+@pytest.mark.parametrize("path", ["keys/login", "keys", "*/log?n", "k*"])
+def test_a_path_can_be_a_file_a_folder_or_a_pattern(ann: Terminal, path: str) -> None:
+    assert "1 version of keys/login" in run_filter(ann, path).out
+    assert paths_in(ann) == ["notes"]
+    assert own_files_with(ann) == []
+    assert subjects(ann) == ["first"]
+    ann.run("fsck")
+
+
+def test_no_file_of_the_repository_has_a_removed_text(tmp_path: Path) -> None:
+    ann, ben, _ = leaking_team(tmp_path)
+    ann.commit(f"it is {SECRET}", {"d.json": json.dumps({"key": SECRET}), "b": f"\0{SECRET}"})
+    ann.run("tag", "-m", f"with {SECRET}", "v1")
+    ben.commit("other", {"d.json": '{"key": "other"}'})
+    ben.run("sync")
+    ann.run("sync", "--no-stop-on-conflict", check=False)
+    assert SECRET in ann.run("conflicts", check=False).out
+    ann.write("notes", f"{SECRET} once more\n")
+    ann.run("stash")
+    ann.write("notes", f"{SECRET} and again\n")
+    ann.run("restore", "notes")
+    done = run_filter(ann, "--text", texts=SECRET)
+    assert SECRET not in done.out + done.err
+    assert files_with(ann.folder, SECRET.encode()) == []
+    assert ann.run("cat", "v1:b").out == "\0XXXXXXX"
+    assert ann.run("cat", "stash/1:notes").out == "REMOVED once more\n"
+    assert "it is REMOVED" in subjects(ann)
+    ann.run("fsck")
+
+
+def test_a_text_goes_from_a_conflict_file_that_escapes_it(tmp_path: Path) -> None:
+    ann, ben, _ = leaking_team(tmp_path)
+    ann.commit("settings", {"s.yaml": "pw: none\n"})
+    for person in (ann, ben):
+        person.run("sync")
+    ann.commit("one", {"s.yaml": "pw: Tr0ub\\4dor\n"})
+    ben.commit("other", {"s.yaml": "pw: other\n"})
+    ann.run("sync")
+    ben.run("sync", "--no-stop-on-conflict", check=False)
+    run_filter(ben, "--text", texts="Tr0ub\\4dor")
+    assert files_with(ben.folder, b"4dor") == []
+    (conflict,) = json.loads(ben.run("conflicts", "--json", check=False).out)
+    assert sorted(side["text"] for side in conflict["sides"]) == ['"REMOVED"', '"other"']
+
+
+def test_each_file_of_a_repository_is_deleted_or_known_to_be_harmless() -> None:
+    rewritten = {"objects", "refs", "operations", "shared", "commit-graph", "conflict-notes"}
+    refused_or_own = {"bisect", "replaced-files", "filtering", "storage-copy", "set-aside"}
+    without_content = {
+        *("format", "replica", "config", "exclude", "hooks", "tokens", ".gitignore", "lock"),
+        *("watcher-alive", "deploy-lock", "once-lock", "peers", "peer-records", "watcher"),
+        *("deployed", "disk", "kept-ignored"),
+    }
+    assert set(FILES) == {*OUTDATED, *rewritten, *refused_or_own, *without_content}
+
+
+def test_without_a_yes_nothing_changes(ann: Terminal) -> None:
+    before = tip(ann)
+    declined = ann.run("filter", "--text", stdin=f"{SECRET}\nn\n", check=False)
+    assert declined.code == REFUSED
+    assert "the text in 1 version of keys/login" in declined.out
+    assert (tip(ann), ann.read("keys/login")) == (before, f"password {SECRET}\n")
+    assert "first" in ann.run("op", "log").out
+    ann.run("filter", "--text", stdin=f"{SECRET}\ny\n")
+    assert tip(ann) != before
+
+
+def test_it_says_where_the_content_stays(ann: Terminal) -> None:
+    ann.commit("copy", {"old-login": ann.read("keys/login"), f"{SECRET}.txt": "a name"})
+    assert "the same content stays as old-login" in run_filter(ann, "keys").err
+    ann.write("draft", SECRET)
+    warnings = run_filter(ann, "--text", texts=SECRET).err
+    assert "the text stays in the name of REMOVED.txt" in warnings
+    assert "a commit would take: draft" in warnings
+
+
+def test_repeating_a_command_changes_nothing_unless_the_secret_is_back(ann: Terminal) -> None:
+    run_filter(ann, "--text", texts=SECRET)
+    ann.commit("later", {"notes": "later"})
+    filtered = tip(ann)
+    assert run_filter(ann, "--text", texts=SECRET).out == "Nothing to filter\n"
+    assert tip(ann) == filtered
+    assert "later" in ann.run("op", "log").out
+    ann.commit("again", {"notes": SECRET})
+    run_filter(ann, "--text", texts=SECRET)
+    assert own_files_with(ann) == []
+
+
+def test_before_drops_only_large_binary_versions_that_are_not_in_use(ann: Terminal) -> None:
+    ann.commit("one", {"tagged": photo(1), "text": "a" * 600_000, "small": b"\0"})
+    ann.run("tag", "v1")
+    ann.commit("two", {"tagged": photo(2), "other": photo(3), "text": "b", "small": b"\1"})
+    ann.commit("three", {"tagged": photo(4), "other": photo(5)})
+    assert run_filter(ann, "--before", "2001-01-01").out == "Nothing to filter\n"
+    assert "  1 version of other\nAfter" in run_filter(ann, "--before", LATER, "other").out
+    assert "To remove:\n  1 version of tagged\nAfter" in run_filter(ann, "--before", LATER).out
+    assert paths_in(ann, "main~1") == ["keys/login", "notes", "small", "text"]
+    assert "clean" in ann.run("status").out
+    ann.run("fsck")
+
+
+def test_lost_goes_on_without_what_0_7_0_has_erased(tmp_path: Path) -> None:
+    Terminal.init(tmp_path / "other")
+    ada = Terminal(copy_erased_fixture(tmp_path / "old"))
+    before, messages = tip(ada), subjects(ada)
+    refused = run_filter(ada, "notes.txt", check=False)
+    assert (refused.code, tip(ada)) == (CORRUPT, before)
+    assert "`pyvcs filter --lost`" in refused.err
+    shown = run_filter(ada, "--lost").out
+    assert all(f"1 version of {path}" in shown for path in ERASED)
+    assert subjects(ada) == messages
+    assert paths_in(ada, "v1~1") == ["notes.txt"]
+    ada.run("fsck")
+    ada.run("gc", "--prune=now")
+    ada.run("clone", ".", "../new")
+    new = ada.at(ada.folder.parent / "new")
+    assert (tip(new), new.run("cat", "topic:idea.txt").out) == (tip(ada), "idea\n")
+
+
+def test_lost_goes_on_without_a_damaged_version(ann: Terminal) -> None:
+    packs = ann.folder / ".pyvcs/objects"
+    known = set(packs.glob("*.pack"))
+    ann.commit("photo", {"photo": photo(1)})
+    (pack,) = set(packs.glob("*.pack")) - known
+    content = bytearray(pack.read_bytes())
+    content[100_000] ^= 1
+    pack.unlink()
+    pack.write_bytes(content)
+    assert "a branch still has" in run_filter(ann, "--lost", check=False).err
+    ann.commit("another", {"photo": photo(2)})
+    ann.run("fsck", "--repair", check=False)
+    assert "1 version of photo" in run_filter(ann, "--lost").out
+    ann.run("fsck")
+    ann.run("clone", ".", "../new")
+
+
+@pytest.mark.parametrize(
+    "words", ["", "a --text", "--lost --like b", "--show a", "--show --replace b", "--replace ."]
+)
+def test_options_that_do_not_go_together_are_refused(ann: Terminal, words: str) -> None:
+    assert run_filter(ann, *words.split(), check=False).code == USAGE
+
+
+def test_a_text_of_several_lines_is_refused_and_not_cut(ann: Terminal) -> None:
+    assert "several lines" in run_filter(ann, "--text", texts="first\nsecond\n", check=False).err
+
+
+def test_it_refuses_during_a_bisection(ann: Terminal) -> None:
+    ann.run("bisect", "start")
+    assert "bisect reset" in run_filter(ann, "keys", check=False).err
+
+
+@pytest.mark.posix
+def test_a_terminal_shows_the_progress(ann: Terminal, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("pyvcs.cli.terminal.progress.QUIET_SECONDS", 0)
+    code, shown = on_a_terminal(ann, "filter", "keys", typed="y\n")
+    assert code == 0
+    assert "filtering commits" in shown
+    assert "Go on? [y/N]" in shown
+
+
+@pytest.mark.git
+def test_git_gets_the_new_history_and_cannot_bring_the_old_one(ann: Terminal) -> None:
+    ann.run("git", "export", "../old.git")
+    run_filter(ann, "keys")
+    for options in ((), ("--allow-unrelated-histories",)):
+        refused = ann.run("git", "import", "../old.git", *options, check=False)
+        assert "pyvcs filter" in refused.err
+    assert own_files_with(ann) == []
+    ann.run("git", "export", "../new.git")
+    ann.run("git", "import", "../new.git", "../again")
+    assert tip(ann.at(ann.folder.parent / "again")) == tip(ann)
+
+
+@pytest.mark.slow
+def test_a_large_file_is_never_in_memory(ann: Terminal) -> None:
+    need_peak_memory()
+    run = "from pyvcs.cli.main import run; import sys; run(sys.argv[1:])"
+    script = f"{PEAK_KIB}\n{run}; print(peak_kib())"
+    line = os.urandom(1024).hex().encode()
+    ann.commit("log", {"log": b"".join(b"%d %s hunter2\n" % (n, line) for n in range(100_000))})
+    done = subprocess.run(
+        [sys.executable, "-c", script, "filter", "--yes", "--text"],
+        cwd=ann.folder,
+        env=ann.environ,
+        input=SECRET,
+        capture_output=True,
+        text=True,
+        check=True,
+    )
+    assert "the text in 1 version of log" in done.stdout
+    assert int(done.stdout.split()[-1]) * 1024 < (ann.folder / "log").stat().st_size
+    assert "clean" in ann.run("status").out

@@ -1,0 +1,236 @@
+"""Replicas are refused until they follow a filter, and then they sync as before."""
+
+from __future__ import annotations
+
+import json
+import shlex
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from pyvcs.cli.exit_codes import REFUSED
+from pyvcs.errors import FilterMismatch
+from pyvcs.operations.heads import publish_object, with_heads
+from pyvcs.replica import Replica
+from pyvcs.sync.client import Client
+from pyvcs.sync.sync import sync
+from support.leaks import (
+    NOTES,
+    SECRET,
+    Team,
+    leaking_team,
+    own_files_with,
+    paths_in,
+    run_filter,
+    subjects,
+    tip,
+)
+from support.replication.servers import Server
+from support.terminals.terminal import Terminal
+
+URL = f"db://ann:{SECRET}@vault.example"
+
+
+@pytest.fixture
+def team(tmp_path: Path) -> Team:
+    return leaking_team(tmp_path)
+
+
+def follow_hint(person: Terminal, *words: str) -> None:
+    """Run a sync that is refused, and then the command in its hint."""
+    refused = person.run("sync", *words, check=False)
+    assert refused.code == REFUSED
+    person.run(*shlex.split(refused.err.split("`")[1])[1:], "--yes")
+
+
+def test_a_follower_keeps_its_branches_stash_tags_and_edits(team: Team) -> None:
+    ann, ben, hub = team
+    ben.commit("unsent", {"notes": NOTES + "by Ben\n"})
+    ben.run("tag", "-m", "a release", "v1")
+    ben.run("switch", "-c", "draft")
+    ben.commit("private", {"idea": "an idea"})
+    ben.run("switch", "main")
+    ben.write("stashed", "for later")
+    ben.run("stash")
+    ben.write("edit", "not committed")
+    run_filter(ann, "login")
+    follow_hint(ann)
+    ann.commit("later", {"notes": "by Ann\n" + NOTES})
+    ann.run("sync")
+    follow_hint(ben)
+    for person in (ben, ann):
+        person.run("sync")
+    assert tip(ann) == tip(ben) == tip(hub)
+    assert ann.read("notes") == f"by Ann\n{NOTES}by Ben\n"
+    assert subjects(hub) == ["first", "later", "second", "unsent"]
+    assert "a release" in ann.run("show", "v1").out
+    assert ben.run("cat", "draft:idea").out == "an idea"
+    ben.run("stash", "pop")
+    assert (ben.read("stashed"), ben.read("edit")) == ("for later", "not committed")
+    assert [own_files_with(person) for person in team] == [[], [], []]
+
+
+def test_a_shared_commit_stays_shared_and_a_deleted_branch_deleted(team: Team) -> None:
+    ann, ben, hub = team
+    ann.run("switch", "-c", "topic")
+    ann.commit("topic", {"topic": "1"})
+    ann.run("sync", "-b", "topic")
+    ben.run("sync")
+    ann.run("switch", "main")
+    ann.run("branch", "-D", "topic")
+    for person in team:
+        run_filter(person, "login")
+    assert "shared" in ann.run("commit", "--amend", "-m", "other", check=False).err
+    for person in (ann, ben):
+        person.run("sync")
+    assert "topic" not in ben.run("branch").out + hub.run("branch").out
+
+
+@pytest.mark.parametrize("options", ["", "--pull", "--push", "--reset", "--no-stop-on-conflict"])
+def test_no_option_joins_the_two_forms(team: Team, options: str) -> None:
+    ann, ben, _ = team
+    ben.run("sync", "../ann")
+    run_filter(ann, "login")
+    tips = tip(ann), tip(ben)
+    for unrelated in ([], ["--allow-unrelated-histories"]):
+        behind = ben.run("sync", "../ann", *options.split(), *unrelated, check=False)
+        assert "run `pyvcs filter --like ../ann` here" in behind.err
+        ahead = ann.run("sync", "../ben", *options.split(), *unrelated, check=False)
+        assert "its owner has to run `pyvcs -C" in ahead.err
+    assert (tip(ann), tip(ben)) == tips
+    assert own_files_with(ann) == []
+
+
+def test_a_client_that_ignores_the_notices_is_refused_by_the_server(
+    team: Team, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    run_filter(team.hub, "login")
+    monkeypatch.setattr(Client, "_decode_notices", lambda *_: [])
+    ben = Replica.open(team.ben.folder)
+    report = sync(ben, "origin", pull=False, allow_unrelated=True, stop_on_conflict=False)
+    assert report.pushed.refusal is not None
+    assert "the sending repository still has" in report.pushed.refusal.message
+    with pytest.raises(FilterMismatch):
+        sync(ben, "origin", allow_unrelated=True)
+    assert own_files_with(team.hub) == []
+
+
+@pytest.mark.slow
+def test_a_hub_behind_a_server_follows_what_is_piped_to_it(team: Team) -> None:
+    ann, ben, hub = team
+    token = hub.run("token", "add", "team").out.strip()
+    ann.environ["PYVCS_TOKEN"] = token
+    with Server(hub.folder) as server:
+        run_filter(ann, "--text", texts=SECRET)
+        assert "`pyvcs filter --yes --like -` there" in ann.run("sync", server.url, check=False).err
+        run_filter(hub, "--like", "-", texts=ann.run("filter", "--show").out + SECRET)
+        ann.run("sync", server.url)
+        run_filter(ben, "--like", server.url, texts=SECRET)
+        ben.run("sync", server.url)
+    assert tip(ann) == tip(ben) == tip(hub)
+
+
+def test_a_mistyped_text_changes_nothing(team: Team) -> None:
+    run_filter(team.ann, "--text", texts=SECRET)
+    before = tip(team.ben)
+    assert run_filter(team.ben, "--like", "../ann", texts="hunter3", check=False).code == REFUSED
+    assert tip(team.ben) == before
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("order", [(URL, SECRET), (SECRET, URL)])
+def test_overlapping_texts_are_removed_in_their_order(team: Team, order: tuple[str, str]) -> None:
+    ann, ben, _ = team
+    ann.commit("address", {"address": URL})
+    ben.run("sync", "../ann")
+    for text in order:
+        run_filter(ann, "--text", texts=text)
+    run_filter(ben, "--like", "../ann", texts="\n".join(sorted(order)))
+    assert tip(ben) == tip(ann)
+    assert ben.read("address") == ann.read("address")
+
+
+def test_two_people_who_filter_at_the_same_time_follow_each_other(team: Team) -> None:
+    ann, ben, hub = team
+    run_filter(ann, "--text", texts=SECRET)
+    run_filter(ben, "--text", texts="line 11")
+    run_filter(ben, "notes")
+    run_filter(ben, "--like", "../ann", texts=f"{SECRET}\nline 11")
+    run_filter(ann, "--like", "../ben", texts="line 11")
+    run_filter(hub, "--like", "../ann", texts=f"{SECRET}\nline 11")
+    assert tip(ann) == tip(ben) == tip(hub)
+
+
+def test_overlapping_texts_of_two_people_are_refused(team: Team) -> None:
+    ann, ben, _ = team
+    run_filter(ann, "--text", texts=SECRET)
+    run_filter(ben, "--text", texts=f"password {SECRET}")
+    refused = run_filter(ben, "--like", "../ann", texts=f"{SECRET}\npassword {SECRET}", check=False)
+    assert "overlap" in refused.err
+    assert SECRET not in refused.err
+
+
+def test_a_notice_counts_only_for_the_history_above_it(team: Team) -> None:
+    ann, ben, hub = team
+    eve = Terminal.init(ann.folder.parent / "eve")
+    eve.run("switch", "-c", "eve/x")
+    eve.commit("planted", {"x": "x"})
+    run_filter(eve, "*")
+    eve.run("sync", "--push", "--allow-unrelated-histories", "-b", "eve/x", "../hub")
+    ann.run("sync")
+    assert run_filter(ben, "--like", "origin").out == "Nothing to filter\n"
+    run_filter(hub, "login")
+    for person in (ann, ben):
+        run_filter(person, "--like", "origin")
+        person.run("sync")
+        assert paths_in(person) == ["notes"]
+    cid = Terminal(ann.folder.parent / "cid")
+    cid.write("new", "mine")
+    cid.run("watch", "--once", "--every", "0.1", "../hub")
+    assert hub.run("cat", "main:new").out == "mine"
+
+
+def test_a_history_that_is_merged_with_a_filtered_one_converges(team: Team) -> None:
+    ann, ben, hub = team
+    other = Terminal.init(ann.folder.parent / "other")
+    other.commit("other", {"other": "1"})
+    ben.run("sync", "--pull", "--allow-unrelated-histories", "../other")
+    ben.commit("above both", {"notes": "2"})
+    ann.run("sync", "../ben")
+    run_filter(hub, "login")
+    for person in (ann, ben):
+        run_filter(person, "--like", "origin")
+    assert tip(ann) == tip(ben)
+    ben.run("sync")
+    assert own_files_with(hub) == []
+
+
+@pytest.mark.parametrize(
+    "filters",
+    [
+        None,
+        ["login"],
+        [{"path": "login"}],
+        [{"number": -1, "path": "login"}],
+        [{"number": 0, "path": ["login"]}],
+        [{"number": 0, "versions": ["12"]}],
+        [{"number": 0, "text": 7}],
+        [{"number": 0, "unknown": "login"}],
+        [{"number": 0, "path": "login", "text": "00000000"}],
+    ],
+)
+def test_a_malformed_notice_changes_nothing(team: Team, filters: object) -> None:
+    ann, ben, _ = team
+    before = tip(ben)
+    (notice,) = json.loads(ben.run("filter", "--show").out)
+    line = json.dumps([{**notice, "filters": filters}])
+    assert "malformed" in run_filter(ben, "--like", "-", texts=line, check=False).err
+    with Replica.open(ann.folder) as replica, replica.transaction("forge") as tx:
+        root = replica.store.commit(next(replica.history.graph.roots()))
+        fields = (("history", notice["history"].encode()), ("filter", line.encode()))
+        forged = publish_object(replica, replace(root, extra=fields))
+        tx.commit(with_heads(replica, tx.refs, "forged", [forged]), "forge")
+    assert "malformed" in ben.run("sync", "../ann", check=False).err
+    assert tip(ben) == before
+    assert "forged" not in ben.run("branch").out

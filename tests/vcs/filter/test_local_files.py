@@ -1,0 +1,130 @@
+"""A filter loses no file of this machine, and no commit brings a removed one back."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+import pytest
+
+from pyvcs.replica import Replica
+from support.leaks import (
+    SECRET,
+    Team,
+    leaking_team,
+    own_files_with,
+    paths_in,
+    run_filter,
+    set_aside,
+)
+from support.terminals.terminal import Terminal
+
+OLD, NEW = (b"\0" + bytes([number]) * 600_000 for number in (1, 2))
+
+
+@pytest.fixture
+def team(tmp_path: Path) -> Team:
+    return leaking_team(tmp_path)
+
+
+def filter_hub(team: Team, *words: str) -> None:
+    run_filter(team.ann, *words)
+    run_filter(team.hub, "--like", "../ann")
+
+
+def test_your_file_stays_on_disk_and_out_of_the_next_commit(team: Team) -> None:
+    ann = team.ann
+    ann.commit("odd", {"a [1].csv": "key", "a 1.txt": "text"})
+    ann.write("login", "an edit")
+    run_filter(ann, "login", "*.csv")
+    assert (ann.read("login"), ann.read("a [1].csv")) == ("an edit", "key")
+    ann.commit("next", {"b.csv": "another file"})
+    assert paths_in(ann) == ["a 1.txt", "b.csv", "notes"]
+
+
+def test_a_file_that_an_ignore_rule_would_let_in_again_is_moved(team: Team) -> None:
+    team.ann.commit("rules", {".gitignore": "!login\n"})
+    assert "set-aside" in run_filter(team.ann, "login").out
+    assert set_aside(team.ann) == [f"password {SECRET}\n".encode()]
+    assert "clean" in team.ann.run("status").out
+
+
+def test_a_dropped_file_that_only_you_have_is_set_aside(team: Team) -> None:
+    ben = team.ben
+    ben.commit("unsent", {"login": "in a commit"})
+    ben.commit("unsent, too", {"login": "on the disk"})
+    ben.write("login", "in a stash")
+    ben.run("stash")
+    filter_hub(team, "login")
+    done = run_filter(ben, "--like", "origin")
+    assert set_aside(ben) == [b"in a commit", b"in a stash"]
+    assert ben.read("login") == "on the disk"
+    assert os.fspath(ben.folder / ".pyvcs/set-aside") in done.err
+    assert set_aside(team.ann) == set_aside(team.hub) == []
+
+
+def test_a_commit_that_the_remote_has_refused_counts_as_unsent(team: Team) -> None:
+    ben = team.ben
+    ben.run("sync")
+    ben.commit("unsent", {"login": "in a commit"})
+    ben.commit("unsent, too", {"login": "on the disk"})
+    filter_hub(team, "login")
+    ben.run("sync", "--no-stop-on-conflict", check=False)  # It sends before it asks.
+    with Replica.open(ben.folder) as replica:
+        assert replica.refs.tips["main"] in replica.shared.heads()
+    run_filter(ben, "--like", "origin")
+    assert set_aside(ben) == [b"in a commit"]
+
+
+def test_a_version_that_is_still_current_here_is_set_aside(team: Team) -> None:
+    ann, ben, _ = team
+    ann.commit("photo", {"photo": OLD})
+    for person in (ann, ben):
+        person.run("sync")
+    ben.run("branch", "release")
+    ann.commit("better", {"photo": NEW})
+    ann.run("sync")
+    filter_hub(team, "--before", "2100-01-01")
+    run_filter(ben, "--like", "origin")
+    assert set_aside(ben) == [OLD]
+    assert set_aside(ann) == []
+    ben.run("sync")
+    assert (ben.folder / "photo").read_bytes() == NEW
+
+
+def test_an_old_version_that_you_have_renamed_stays_on_disk(team: Team) -> None:
+    ann, ben, _ = team
+    ann.commit("photo", {"photo": OLD})
+    for person in (ann, ben):
+        person.run("sync")
+    ben.run("mv", "photo", "favourite")
+    ben.run("commit", "-m", "rename")
+    ann.commit("better", {"photo": NEW})
+    ann.run("sync")
+    filter_hub(team, "--before", "2100-01-01")
+    run_filter(ben, "--like", "origin")
+    assert (ben.folder / "favourite").read_bytes() == OLD
+
+
+@pytest.mark.posix
+def test_a_text_goes_from_edits_and_symlinks_and_modes_stay(team: Team) -> None:
+    ann = team.ann
+    (ann.folder / "link").symlink_to(f"to/{SECRET}")
+    (ann.folder / "login").chmod(0o700)
+    ann.run("commit", "-m", "link")
+    ann.write("notes", f"an edit with {SECRET}")
+    run_filter(ann, "--text", texts=SECRET)
+    assert os.readlink(ann.folder / "link") == "to/REMOVED"
+    assert (ann.folder / "login").stat().st_mode & 0o777 == 0o700
+    assert ann.read("notes") == "an edit with REMOVED"
+    assert ann.run("status", "--porcelain").out.split() == ["M", "notes"]
+
+
+def test_an_old_folder_that_joins_does_not_publish_a_dropped_file(team: Team) -> None:
+    filter_hub(team, "login")
+    cid = Terminal(team.ann.folder.parent / "cid")
+    cid.write("login", f"password {SECRET}\n")
+    cid.write("new", "mine")
+    cid.run("watch", "--once", "--every", "0.1", "../hub")
+    assert team.hub.run("cat", "main:new").out == "mine"
+    assert own_files_with(team.hub) == []

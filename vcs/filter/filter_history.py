@@ -1,0 +1,143 @@
+"""Run a filter: plan the new history, ask, and apply it.
+
+The repository is locked from the plan to the end, so a filter takes only what it has shown.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from contextlib import ExitStack
+from dataclasses import dataclass
+
+from pyvcs.errors import Refused
+from pyvcs.filter.choose_filters import (
+    Request,
+    applied_filters,
+    has_been_through,
+    new_filters,
+    with_new_filters,
+)
+from pyvcs.filter.local_files import DroppedFile, WorktreePlan, set_aside
+from pyvcs.filter.rewrite import Changes
+from pyvcs.filter.storage_copy import copy_of_storage, remove_copy
+from pyvcs.filter.targets import RepositoryTarget, StorageTarget, Target
+from pyvcs.filter.texts import Texts
+from pyvcs.operations.status import BISECT_KEY
+from pyvcs.replica import Replica
+from pyvcs.sync.storage.files import StorageFiles
+
+
+@dataclass(frozen=True, slots=True)
+class Preview:
+    """What a filter does. `here` and `in_storage` are None if that history stays as it is."""
+
+    here: Changes | None
+    in_storage: Changes | None
+    worktree: WorktreePlan
+    dropped: Sequence[DroppedFile]
+    """The files that may exist nowhere else."""
+
+    @property
+    def set_aside(self) -> list[bytes]:
+        """The paths of all files that go to the folder `set-aside`, sorted."""
+        return sorted({*self.worktree.moved, *(file.path for file in self.dropped)})
+
+
+def filter_history(
+    replica: Replica,
+    request: Request,
+    *,
+    texts: Texts,
+    confirm: Callable[[Preview], None],
+    storage: StorageFiles | None = None,
+) -> Preview | None:
+    """Filter a repository, and a `storage` alike. Return what was done, or None if nothing was.
+
+    `confirm` may raise an error, and then nothing has changed. This also finishes an earlier run
+    that was interrupted. Raises Refused if a text is mistyped or another command is in progress,
+    and Corrupt or ObjectMissing for damage in what stays.
+    """
+    if storage is not None:
+        replica.check_may_send()
+    replica.recover_checkout()
+    with replica.transaction("filter", maintenance=True) as tx, ExitStack() as stack:
+        _check_nothing_in_progress(replica)
+        remove_copy(replica)
+        ours = RepositoryTarget(replica, tx)
+        theirs = None
+        if storage is not None:
+            theirs = StorageTarget(stack.enter_context(copy_of_storage(replica, storage)))
+        _plan(request, ours, theirs, texts, stack)
+        preview = _preview(ours, theirs)
+        _confirm_and_set_aside(replica, preview, confirm)
+        ours.apply()
+        if theirs is not None:
+            theirs.apply()
+        return preview
+
+
+def filter_bucket(
+    cache: Replica,
+    bucket: StorageFiles,
+    request: Request,
+    *,
+    texts: Texts,
+    confirm: Callable[[Preview], None],
+) -> Preview | None:
+    """Filter a repository that lives in a bucket, as `filter_history` does.
+
+    Its `cache` only lends its folder and its objects. Each machine empties its own when it reads.
+    """
+    with cache.transaction("filter", maintenance=True), ExitStack() as stack:
+        target = StorageTarget(stack.enter_context(copy_of_storage(cache, bucket)))
+        _plan(request, target, None, texts, stack)
+        preview = None
+        if target.is_needed:
+            dropped = target.current_but_dropped(target.current)
+            preview = Preview(target.rewrite.changes, None, WorktreePlan(), dropped)
+        _confirm_and_set_aside(cache, preview, confirm)
+        target.apply()
+        return preview
+
+
+def _check_nothing_in_progress(replica: Replica) -> None:
+    if replica.backend.size(BISECT_KEY) is not None:
+        raise Refused(
+            "you are bisecting, and a filter changes all ids", hint="`pyvcs bisect reset` ends it"
+        )
+
+
+def _plan(
+    request: Request, ours: Target, theirs: StorageTarget | None, texts: Texts, stack: ExitStack
+) -> None:
+    """Plan the same filters for both targets."""
+    targets = [ours] if theirs is None else [ours, theirs]
+    applied = applied_filters(request, ours, theirs, texts)
+    new = new_filters(request, ours, theirs)
+    for target in targets:
+        target.plan(with_new_filters(applied, new), texts, stack)
+    # If you repeat a command, as after a crash, that is no new filter for others to follow.
+    repeating = [target for target in targets if has_been_through(target.notices, new)]
+    is_back = any(not target.rewrite.changes.is_empty for target in repeating)
+    if new and ours.notices and ours in repeating and not is_back:
+        for target in targets:
+            target.plan(applied, texts, stack)
+
+
+def _preview(ours: RepositoryTarget, theirs: StorageTarget | None) -> Preview | None:
+    here = ours.rewrite.changes if ours.is_needed else None
+    if theirs is None or not theirs.is_needed:
+        return None if here is None else Preview(here, None, ours.worktree, ours.only_here)
+    has = ours.replica.store.has
+    unseen = [oid for oid in theirs.current if not has(oid) and not has(theirs.rewrite.head(oid))]
+    dropped = [*ours.only_here, *theirs.current_but_dropped(unseen)]
+    return Preview(here, theirs.rewrite.changes, ours.worktree, dropped)
+
+
+def _confirm_and_set_aside(
+    replica: Replica, preview: Preview | None, confirm: Callable[[Preview], None]
+) -> None:
+    if preview is not None:
+        confirm(preview)
+        for file in preview.dropped:
+            set_aside(replica, file)

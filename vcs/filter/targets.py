@@ -1,0 +1,236 @@
+"""The two places in which a filter rewrites a history: a repository, and a storage.
+
+Each is first planned: its new objects are written to a pack that nobody sees. So the preview is
+exact, and nothing has changed if you decline it.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable
+from contextlib import ExitStack
+from dataclasses import replace
+
+from pyvcs.errors import Refused
+from pyvcs.filter.local_files import DroppedFile, WorktreePlan, apply_to_worktree, plan_worktree
+from pyvcs.filter.rewrite import (
+    Filters,
+    FiltersByHistory,
+    Rewrite,
+    commits_of,
+    notices_below,
+    versions_in,
+)
+from pyvcs.filter.storage_copy import StorageCopy
+from pyvcs.filter.texts import Texts
+from pyvcs.history.notices import Notice
+from pyvcs.objects.backends.base import overwrite
+from pyvcs.objects.kind import Kind
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.repack import merge_packs
+from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.operations.gc import reached_from
+from pyvcs.operations.heads import reachable_heads
+from pyvcs.refs.operation_log import LoggedCommand
+from pyvcs.replica import Replica
+from pyvcs.state.location import FILTERING_KEY, mark_as_filtered
+from pyvcs.state.remote_state import recorded_heads
+from pyvcs.transaction import Transaction
+from pyvcs.worktree.conflict_notes import CONFLICT_NOTES
+
+OUTDATED = (
+    "remotes", "message.txt", "partial", "damaged", "virtual-bases", "checked-merges",
+    "conflict-listing", "stat-cache", "stat-cache-recent", "storages", "git-ids", "git-hashes",
+    "git-names",
+)  # fmt: skip
+"""The files and folders of a repository that a filter deletes: they have old ids or content."""
+
+_END_OF_TIME_MS = 2**62
+
+
+class Target:
+    """All that some `heads` reach in a replica. The `current` commits are its tips and tags.
+
+    `plan` sets `rewrite` and `is_needed`, which says whether any id changes.
+    """
+
+    rewrite: Rewrite
+    is_needed: bool
+    _writer: StoreWriter
+
+    def __init__(self, replica: Replica, *, heads: list[Oid], current: list[Oid]) -> None:
+        self.replica = replica
+        self.heads = heads
+        self.current = current
+        self.notices = notices_below(replica, heads)
+
+    def plan(self, wanted: FiltersByHistory, texts: Texts, stack: ExitStack) -> None:
+        """Filter all objects. The `stack` discards their pack, unless `apply` comes first."""
+        self._writer = stack.enter_context(StoreWriter(self.replica.store))
+        self.rewrite = Rewrite(self.replica, self._writer, wanted, texts)
+        self.is_needed = _differ(self.notices, wanted)
+
+    def current_but_dropped(self, commits: Iterable[Oid]) -> list[DroppedFile]:
+        """Return the files of these commits that another machine has taken for old versions."""
+        store = self.replica.store
+        by_filters: dict[Filters, list[Oid]] = defaultdict(list)
+        for commit in commits:
+            by_filters[self.rewrite.filters_for(commit)].append(commit)
+        return [
+            DroppedFile(store, path, oid, filters)
+            for filters, alike in by_filters.items()
+            if filters.versions
+            for oid, path in versions_in(store, alike).items()
+            if oid in filters.versions
+        ]
+
+
+def _differ(notices: Iterable[Notice], wanted: FiltersByHistory) -> bool:
+    return any(wanted.get(notice.history, notice.filters) != notice.filters for notice in notices)
+
+
+class StorageTarget(Target):
+    """The history in a folder or bucket."""
+
+    def __init__(self, copy: StorageCopy) -> None:
+        super().__init__(copy.replica, heads=copy.heads, current=copy.current_commits)
+        self.name = copy.name
+        self._copy = copy
+
+    def plan(self, wanted: FiltersByHistory, texts: Texts, stack: ExitStack) -> None:
+        """Filter the commits and the refs of all segments."""
+        super().plan(wanted, texts, stack)
+        if self.is_needed:
+            rewrite = self.rewrite
+            rewrite.add(self.heads)
+            self._new_refs = [rewrite.refs(refs) for refs in self._copy.refs]
+            self._new_heads = {rewrite.head(oid) for oid in self.heads if rewrite.has(oid)}
+
+    def apply(self) -> None:
+        """Replace all files of the storage, or else clean up after an interrupted run."""
+        if self.is_needed:
+            self._writer.publish()
+            self._copy.replace(self._new_refs, self._new_heads)
+        else:
+            self._copy.clean_up()
+
+
+class RepositoryTarget(Target):
+    """The history of a repository, and its working tree.
+
+    `plan` also sets `worktree`, and `only_here`: the dropped files that may exist nowhere else.
+
+    The swap of the refs is the point of no return: before it you have the old history, and after it
+    the new one. The file `filtering` exists while the store has both. Until the next run has
+    removed it, the repository receives nothing.
+    """
+
+    worktree: WorktreePlan
+    only_here: list[DroppedFile]
+
+    def __init__(self, replica: Replica, tx: Transaction) -> None:
+        heads = _kept_heads(replica)
+        current = replica.store.commits_of(reachable_heads(replace(tx.refs, branches={})))
+        super().__init__(replica, heads=heads, current=current)
+        self._tx = tx
+
+    def plan(self, wanted: FiltersByHistory, texts: Texts, stack: ExitStack) -> None:
+        """Filter the commits and the refs, and find the files that must be kept."""
+        super().plan(wanted, texts, stack)
+        replica, refs = self.replica, self._tx.refs
+        self.worktree, self.only_here = WorktreePlan(), []
+        # An old form that no ref reaches makes others refuse us, too.
+        self.is_needed |= _differ(replica.notice_guard.stored().values(), wanted)
+        if not self.is_needed:
+            return
+        dropped = [*self._rewrite_and_find_unsent(), *self.current_but_dropped(self.current)]
+        self._new_refs = self.rewrite.refs(refs)
+        if replica.has_worktree and refs.position.commit is not None:
+            filters = self.rewrite.filters_for(refs.position.commit)
+            self.worktree = plan_worktree(replica, refs.position.commit, filters)
+        self.only_here = [file for file in dropped if file.oid not in self.worktree.dropped_on_disk]
+
+    def _rewrite_and_find_unsent(self) -> list[DroppedFile]:
+        """Filter all commits. Return the files at dropped paths that only unsent commits have."""
+        rewrite, changes = self.rewrite, self.rewrite.changes
+        commits = commits_of(self.replica, self.heads)
+        rewrite.add(_sent(self.replica).intersection(commits))
+        seen = set[Oid]().union(*changes.dropped.values())
+        rewrite.add(self.heads)
+        filters = rewrite.all_filters()
+        return [
+            DroppedFile(self.replica.store, path, oid, filters)
+            for path, versions in changes.dropped.items()
+            for oid in versions - seen - filters.versions
+            if oid not in changes.kept
+        ]
+
+    def apply(self) -> None:
+        """Change the working tree and the refs, and destroy all that they no longer reach."""
+        if self.is_needed:
+            apply_to_worktree(self.replica, self.worktree)
+            self._publish()
+            mark_as_filtered(self.replica.backend)
+            self._tx.record(self._new_refs, LoggedCommand("filter"))
+        if self.replica.backend.size(FILTERING_KEY) is not None:
+            _destroy_the_rest(self.replica)
+            self.replica.backend.delete(FILTERING_KEY)
+
+    def _publish(self) -> None:
+        replica, new_ids = self.replica, self.rewrite.commits
+        shared = commits_of(replica, replica.shared.heads())
+        overwrite(replica.backend, FILTERING_KEY, b"")
+        self._writer.publish()
+        replica.shared.add(new_ids[oid] for oid in shared if oid in new_ids)
+
+
+def _kept_heads(replica: Replica) -> list[Oid]:
+    """Return the commits and tags that survive a filter, with all that they reach.
+
+    Deleted ones stay, too. Without them, the next filter couldn't give their deletions new ids.
+    """
+    refs, store = replica.refs, replica.store
+    deleted = (oid for name in refs.names() for oid in refs.shared(name).deleted)
+    removed = (oid for heads in refs.removed.values() for oid in heads)
+    return [
+        *reachable_heads(refs),
+        *(oid for oid in (*deleted, *removed) if store.commits_of([oid])),
+    ]
+
+
+def _sent(replica: Replica) -> set[Oid]:
+    """Return commits that another replica has for sure, as far as we can tell.
+
+    A commit counts as shared from the moment that we try to send it. But a replica that has
+    filtered refuses it, and that is how you learn of the filter. So our own commits need a
+    confirmation.
+    """
+    shared = commits_of(replica, replica.shared.heads())
+    confirmed = commits_of(replica, recorded_heads(replica.backend))
+    if not confirmed:  # Others sync with this repository, as with a hub, and confirm nothing.
+        return set(shared)
+    ours = (replica.id, None)  # An automatic merge has no replica, and may be above our commits.
+    return {*confirmed, *(oid for oid in shared if replica.store.commit(oid).replica not in ours)}
+
+
+def _destroy_the_rest(replica: Replica) -> None:
+    """Remove the operation log, the caches, and all objects that the refs don't reach."""
+    store, backend = replica.store, replica.backend
+    replica.ref_store.expire(_END_OF_TIME_MS)
+    backend.sweep()
+    for key in list(backend.keys()):
+        if key.partition("/")[0] in OUTDATED:
+            backend.delete(key)
+    # Without these notes, pyvcs reads the markers themselves.
+    CONFLICT_NOTES.update(backend, lambda notes: replace(notes, marked_files=()))
+    used = reached_from(store, _kept_heads(replica))
+    heads = replica.refs.shared_heads()
+    merge_packs(
+        store, [*store.packs], heads=heads, keep=used.__contains__, progress=replica.progress
+    )
+    replica.history.graph.rebuild([oid for oid in used if store.kind(oid) is Kind.COMMIT])
+    if store.damaged or any(oid not in used for oid, _ in store.oids()):
+        raise Refused(
+            "the history is filtered, but a pack that is damaged or in use still has old content",
+            hint="close programs that use it, or run `pyvcs fsck --repair`; then filter again",
+        )

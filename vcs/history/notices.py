@@ -1,0 +1,279 @@
+"""Notices say what `pyvcs filter` has removed from a history, and keep its old form out.
+
+Idea.        A filter puts a *notice* below each first commit: an empty commit that lists the
+             filters, and names the history by the author and the times of that first commit. No
+             commit can travel without its ancestors. So two forms of one history meet exactly when
+             a commit without parents arrives that has the name of one of ours, but other filters.
+Invariant.   A store has each history in one form only, except while a filter is unfinished.
+Cost.        Nothing in a usual sync. When a commit without parents arrives, and at the first sync
+             with a remote, one pass over the commit graph.
+Format.      docs/formats/filters.md. The folder vcs/filter/ has the code that rewrites a history.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Callable, Collection, Iterable
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import Any, TypeAlias
+
+from blake3 import blake3
+
+from pyvcs.errors import (
+    DECODE_ERRORS,
+    Corrupt,
+    FilterMismatch,
+    InvalidObject,
+    ObjectMissing,
+    Refused,
+)
+from pyvcs.objects import codec
+from pyvcs.objects.clock import ZERO
+from pyvcs.objects.commit import Commit, Identity
+from pyvcs.objects.graph.commit_graph import CommitGraph
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.tree import Tree
+from pyvcs.path_text import quoted_path, some_of
+from pyvcs.state.location import FILTERING_KEY, mark_as_filtered
+
+_NAME_FIELD = "history"
+_FILTER_FIELD = "filter"
+_AUTHOR = Identity("pyvcs filter", "filter@pyvcs.invalid")
+_HEX = re.compile("[0-9a-f]{8,64}")
+
+
+@dataclass(frozen=True, slots=True)
+class DropPath:
+    """A filter that drops all files at a path, below it, or matching it as a pattern."""
+
+    path: bytes
+    number: int = 0
+
+
+@dataclass(frozen=True, slots=True)
+class DropVersions:
+    """A filter that drops the files with these ids, wherever they are."""
+
+    oids: frozenset[Oid]
+    number: int = 0
+
+
+@dataclass(frozen=True, slots=True)
+class ReplaceText:
+    """A filter that replaces a text. It only has a short, slow hash, which detects a typo."""
+
+    text_hash: str
+    number: int = 0
+
+
+Filter: TypeAlias = DropPath | DropVersions | ReplaceText
+"""Its `number` is higher than that of each earlier filter that must be applied before it."""
+
+
+@dataclass(frozen=True, slots=True)
+class Notice:
+    """The name of a history, and the filters that it has been through, which may be none."""
+
+    history: str
+    filters: frozenset[Filter] = frozenset()
+
+    @classmethod
+    def of(cls, root: Commit) -> Notice:
+        """Return what a commit without parents says. Raises InvalidObject for a malformed one."""
+        fields = dict(root.extra)
+        if _FILTER_FIELD not in fields:
+            facts = f"{root.author} {root.authored.seconds} {root.clock} {root.replica}"
+            return cls(blake3(facts.encode()).hexdigest(length=16))
+        with suppress(*DECODE_ERRORS):
+            filters = (json.loads(value) for key, value in root.extra if key == _FILTER_FIELD)
+            notice = _decode_notice(fields[_NAME_FIELD].decode(), filters)
+            if notice.commit(replacing=root) == root:
+                return notice
+        oid = codec.oid_of(codec.encode(root))
+        raise InvalidObject(
+            f"the commit {oid.short()} has a notice of `pyvcs filter` that is malformed",
+            hint="if a newer pyvcs has written it, use that; else delete the branches that have it",
+        )
+
+    def commit(self, *, replacing: Commit) -> Commit:
+        """Return this notice as a commit, with the times of the root that it is `replacing`."""
+        filters = (json.dumps(_encode_filter(each)).encode() for each in in_order(self.filters))
+        return Commit(
+            tree=codec.oid_of(codec.encode(Tree.of(()))),
+            parents=(),
+            message="This history was filtered\n",
+            authored=replacing.authored,
+            committed=replacing.committed,
+            clock=ZERO,
+            author=_AUTHOR,
+            committer=_AUTHOR,
+            extra=(
+                (_NAME_FIELD, self.history.encode()),
+                *((_FILTER_FIELD, encoded) for encoded in filters),
+            ),
+        )
+
+
+def by_history(notices: Iterable[Notice]) -> dict[str, frozenset[Filter]]:
+    """Return all filters that some notices list for each history."""
+    filters: dict[str, frozenset[Filter]] = {}
+    for notice in notices:
+        filters[notice.history] = filters.get(notice.history, frozenset()) | notice.filters
+    return filters
+
+
+def in_order(filters: Iterable[Filter]) -> list[Filter]:
+    """Sort filters into the order in which every replica applies them."""
+    return sorted(filters, key=lambda each: (each.number, json.dumps(_encode_filter(each))))
+
+
+def _describe(filters: Iterable[Filter]) -> str:
+    """Say what some filters have removed.
+
+    >>> _describe([DropPath(b".env"), ReplaceText("0a1b2c3d", number=1)])
+    '.env, a removed text'
+    """
+    return some_of(list(dict.fromkeys(map(_describe_one, in_order(filters)))))
+
+
+def _describe_one(applied: Filter) -> str:
+    if isinstance(applied, DropPath):
+        return quoted_path(applied.path) or "all files"
+    return "a removed text" if isinstance(applied, ReplaceText) else "old versions of files"
+
+
+# -- as JSON -------------------------------------------------------------------------------------
+
+
+def encode_notices(notices: Iterable[Notice]) -> bytes:
+    """Return notices as one line of JSON, without a line break."""
+    document = [
+        {"history": notice.history, "filters": list(map(_encode_filter, in_order(notice.filters)))}
+        for notice in sorted(notices, key=lambda notice: notice.history)
+    ]
+    return json.dumps(document).encode()
+
+
+def decode_notices(line: bytes, *, source: str) -> list[Notice]:
+    """Return the notices in such a line. Raises InvalidObject, which names their `source`."""
+    try:
+        return [
+            _decode_notice(each["history"], each["filters"]) for each in _list(json.loads(line))
+        ]
+    except DECODE_ERRORS:
+        raise InvalidObject(
+            f"the filters from {source} are malformed",
+            hint="`pyvcs filter --show` prints a valid line; a newer pyvcs may have other filters",
+        ) from None
+
+
+def _decode_notice(history: Any, filters: Iterable[Any]) -> Notice:
+    return Notice(_hex(history), frozenset(map(_decode_filter, filters)))
+
+
+def _encode_filter(applied: Filter) -> dict[str, Any]:
+    if isinstance(applied, DropPath):
+        return {"number": applied.number, "path": applied.path.decode("utf-8", "surrogateescape")}
+    if isinstance(applied, DropVersions):
+        return {"number": applied.number, "versions": sorted(map(str, applied.oids))}
+    return {"number": applied.number, "text": applied.text_hash}
+
+
+def _decode_filter(document: Any) -> Filter:
+    number = document["number"]
+    if type(number) is not int or number < 0:
+        raise ValueError("the number of a filter is not valid")
+    (kind,) = document.keys() - {"number"}
+    value = document[kind]
+    if kind == "path":
+        return DropPath(value.encode("utf-8", "surrogateescape"), number)
+    if kind == "versions":
+        return DropVersions(frozenset(map(Oid.from_hex, _list(value))), number)
+    if kind == "text":
+        return ReplaceText(_hex(value), number)
+    raise ValueError("the kind of a filter is unknown")
+
+
+def _list(value: Any) -> list[Any]:
+    if not isinstance(value, list):
+        raise TypeError("a list is missing")
+    return value
+
+
+def _hex(text: Any) -> str:
+    if not _HEX.fullmatch(text):
+        raise ValueError("a hash is not valid")
+    return str(text)
+
+
+# -- the refusal ---------------------------------------------------------------------------------
+
+
+def _mismatch(*, ours: Notice, theirs: Notice) -> FilterMismatch:
+    """Return the error for two forms. A server sends it on, so it is worded for both sides."""
+    we_lack = _describe(theirs.filters - ours.filters)
+    they_lack = _describe(ours.filters - theirs.filters)
+    behind, ahead = ("receiving", "sending") if we_lack else ("sending", "receiving")
+    error = FilterMismatch(
+        f"the {behind} repository still has what `pyvcs filter` has removed from the {ahead} one:"
+        f" {we_lack or they_lack}",
+        hint=f"run `pyvcs filter --like ADDRESS` in the {behind} one, with the other's address",
+    )
+    error.we_lack, error.they_lack = we_lack, they_lack
+    return error
+
+
+class NoticeGuard:
+    """Keeps a store from getting a second form of a history that it has.
+
+    `heads` returns the commits and tags that the refs of the store name.
+    """
+
+    def __init__(
+        self, store: ObjectStore, graph: CommitGraph, heads: Callable[[], Iterable[Oid]]
+    ) -> None:
+        self._store = store
+        self._graph = graph
+        self._heads = heads
+
+    def check(self, theirs: Collection[Notice]) -> None:
+        """Raise FilterMismatch if one of these histories is here, or among them, in two forms."""
+        if not theirs:
+            return
+        known = {notice.history: notice for notice in self.stored().values()}
+        for notice in theirs:
+            ours = known.setdefault(notice.history, notice)
+            if ours != notice:
+                raise _mismatch(ours=ours, theirs=notice)
+
+    def accept(self, roots: Iterable[Commit]) -> None:
+        """Check the commits without parents among arriving objects, before these are published.
+
+        Raises FilterMismatch, InvalidObject, or Refused if our own filter is unfinished. The
+        caller must hold the lock.
+        """
+        backend = self._store.backend
+        if backend.size(FILTERING_KEY) is not None:
+            raise Refused(
+                "`pyvcs filter` was interrupted, so this repository receives nothing",
+                hint="run that command again there, to finish it",
+            )
+        notices = [Notice.of(root) for root in roots]
+        self.check(notices)
+        if any(notice.filters for notice in notices):
+            mark_as_filtered(backend)
+
+    def stored(self) -> dict[Oid, Notice]:
+        """Return the notice of each readable commit without parents, by its id."""
+        store, graph = self._store, self._graph
+        for head in self._heads():  # The graph is a cache, and may lack them.
+            with suppress(ObjectMissing, Corrupt):  # A sync must be able to repair damage.
+                graph.extend(store.commits_of([head]))
+        notices = {}
+        for oid in graph.roots():
+            with suppress(ObjectMissing, Corrupt, InvalidObject):
+                notices[oid] = Notice.of(store.commit(oid))
+        return notices
