@@ -24,6 +24,7 @@ from pyvcs.errors import Refused
 from pyvcs.filter.texts import Text, Texts
 from pyvcs.history.notices import DropPath, DropVersions, Filter, Notice, ReplaceText, in_order
 from pyvcs.merge.conflicts.names import path_before_aside, subject_of
+from pyvcs.merge.engine import NO_ENGINE
 from pyvcs.objects.commit import SERVER_MERGE, Commit
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
@@ -173,7 +174,7 @@ class Rewrite:
             tree=trees.new_tree(old.tree),
             parents=tuple(sorted(parents) if old.is_automatic else parents),
             message=self._new_message(old.message, trees.filters),
-            engine=0 if old.is_canonical else None,
+            engine=NO_ENGINE if old.is_canonical else None,
             extra=_new_fields(old.extra, trees.filters),
             signature=b"",
         )
@@ -250,7 +251,7 @@ class Rewrite:
 def _new_fields(old: _Fields, filters: Filters) -> _Fields:
     """Return extra fields without the texts, and without those that describe git's old object."""
     return tuple(
-        (key, b"0" if key == SERVER_MERGE else filters.bytes_without_texts(value))
+        (key, b"%d" % NO_ENGINE if key == SERVER_MERGE else filters.bytes_without_texts(value))
         for key, value in old
         if key.partition("-")[0] != "git"
     )

@@ -131,6 +131,18 @@ def test_a_hub_behind_a_server_follows_what_is_piped_to_it(team: Team) -> None:
     assert tip(ann) == tip(ben) == tip(hub)
 
 
+def test_a_filtered_merge_is_not_blamed_on_another_version(team: Team) -> None:
+    ann, ben, hub = team
+    hub.run("clone", ".", "../cid")
+    for person, name in ((ann, "one"), (ben, "two"), (ben, "three")):
+        person.commit(name, {name: "1"})
+        person.run("sync")
+    cid = ann.at(ann.folder.parent / "cid")
+    for person in (hub, cid):
+        run_filter(person, "login")
+    assert cid.run("sync").err == ""
+
+
 def test_a_mistyped_text_changes_nothing(team: Team) -> None:
     run_filter(team.ann, "--text", texts=SECRET)
     before = tip(team.ben)
