@@ -22,7 +22,7 @@ from support.people import ADA
 from support.replication.blobs import oid_of_blob
 from support.terminals.terminal import Terminal
 
-HINT = "`pyvcs filter --lost`"
+HINT = "`pyvcs filter --lost"
 
 
 @pytest.fixture

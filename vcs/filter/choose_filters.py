@@ -137,7 +137,7 @@ def new_filters(request: Request, ours: Target, storage: Target | None) -> Colle
     if isinstance(request, DropLost):
         versions = _lost_versions(ours)
         if storage is not None:
-            versions |= _lost_versions(storage)
+            versions |= _lost_versions(storage) - _dropped_versions(ours.notices)
     else:
         versions = _old_versions(ours, request)
         if storage is not None:
@@ -207,6 +207,11 @@ def _lost_versions(target: Target) -> set[Oid]:
             f" `pyvcs filter -- {path_argument(paths[0])}` drops all its versions",
         )
     return lost
+
+
+def _dropped_versions(notices: Iterable[Notice]) -> set[Oid]:
+    filters = (each for notice in notices for each in notice.filters)
+    return {oid for each in filters if isinstance(each, DropVersions) for oid in each.oids}
 
 
 def _is_readable(store: ObjectStore, oid: Oid) -> bool:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import shlex
 import shutil
 from pathlib import Path
 
@@ -205,7 +206,10 @@ def test_a_folder_with_erased_files_can_be_cloned_again(tmp_path: Path, start: s
     messages = subjects(ada)
     if start == "after --lost":
         run_filter(ada, "--lost")
-        run_filter(ada, "--replace", "../storage")
+        filtered = tip(ada)
+        hinted = ada.run("sync", check=False).err.split("`")[1]
+        ada.run(*shlex.split(hinted)[1:], "--yes")
+        assert tip(ada) == filtered
     elif start == "in one command":
         run_filter(ada, "--lost", "--replace", "../storage")
     else:
