@@ -99,13 +99,13 @@ def filter_command(
         _check_one_line(yes=yes)
     else:
         request = _request(session, paths, before=before, lost=lost, like=like)
-    confirm = partial(_confirm, replica, texts=texts, storage=replace, yes=yes)
+    confirm = partial(_confirm, replica, request, texts=texts, storage=replace, yes=yes)
     if bucket is None:
         done = filter_history(replica, request, texts=texts, confirm=confirm, storage=storage)
     else:
         done = filter_bucket(replica, bucket.files, request, texts=texts, confirm=confirm)
         bucket.ref_store.read()  # This empties our own cache.
-    _print_result(replica, done, storage=replace, is_new=not isinstance(request, Follow))
+    _print_result(replica, request, done, storage=replace)
     return DONE if replace is None else int(context.invoke(sync_command, remote=replace))
 
 
@@ -155,12 +155,18 @@ def _check_one_line(*, yes: bool) -> None:
 
 
 def _confirm(
-    replica: Replica, preview: Preview, *, texts: Texts, storage: str | None, yes: bool
+    replica: Replica,
+    request: Request,
+    preview: Preview,
+    *,
+    texts: Texts,
+    storage: str | None,
+    yes: bool,
 ) -> None:
     for line in _preview_lines(replica, preview, storage):
         # The name of a file may have the text, too.
         write(os.fsdecode(texts.removed_from(os.fsencode(line))))
-    for line in _warnings(preview):
+    for line in _warnings(preview, is_new=isinstance(request, Apply)):
         info(os.fsdecode(texts.removed_from(os.fsencode(f"warning: {line}"))))
     if not yes and prompt("You can't undo this. Go on? [y/N] ").lower() not in ("y", "yes"):
         if not sys.stdin.isatty():
@@ -180,9 +186,11 @@ def _preview_lines(replica: Replica, preview: Preview, storage: str | None) -> I
         yield f"  these stay on your disk, and .pyvcs/exclude ignores them: {some_paths(ignored)}"
     if replaced := preview.worktree.replaced:
         yield f"  the text is gone from these files on your disk: {some_paths(replaced)}"
-    if preview.set_aside:
-        paths = some_paths(preview.set_aside)
-        yield f"  {folder_aside(replica)} has the versions that may exist only here: {paths}"
+    aside = folder_aside(replica)
+    if moved := preview.worktree.moved:
+        yield f"  these have moved from your working tree to {aside}: {some_paths(moved)}"
+    if paths := sorted({file.path for file in preview.dropped}):
+        yield f"  {aside} has the versions that may exist only here: {some_paths(paths)}"
     if preview.in_storage is not None:
         yield f"  {storage} has only the filtered history, and this repository syncs with it"
 
@@ -192,16 +200,20 @@ def _change_lines(heading: str, changes: Changes) -> Iterator[str]:
     if changes.is_empty:
         yield "  nothing matches"
     for path, versions in sorted(changes.dropped.items()):
-        yield f"  {counted(len(versions), 'version')} of {path_text(path)}"
+        size = sum(changes.sizes.get(oid, 0) for oid in versions)
+        line = f"  {counted(len(versions), 'version')} of {path_text(path)}"
+        yield f"{line} ({counted(size, 'byte')})" if size else line
     for path, versions in sorted(changes.replaced.items()):
         yield f"  the text in {counted(len(versions), 'version')} of {path_text(path)}"
     if changes.messages:
         yield f"  the text in {counted(changes.messages, 'message')}"
 
 
-def _warnings(preview: Preview) -> Iterator[str]:
+def _warnings(preview: Preview, *, is_new: bool) -> Iterator[str]:
     """Yield a sentence for each place in which something stays that you want to remove."""
     changes = [each for each in (preview.here, preview.in_storage) if each is not None]
+    if all(each.is_empty for each in changes) and is_new:
+        yield "nothing matches, so check what you typed; go on only to do what others have done"
     if copies := _all(each.copies_of_dropped for each in changes):
         yield f"the same content stays as {some_paths(copies)}"
     if names := _all(each.names_with_text for each in changes):
@@ -215,7 +227,7 @@ def _all(groups: Iterable[set[bytes]]) -> list[bytes]:
 
 
 def _print_result(
-    replica: Replica, done: Preview | None, *, storage: str | None, is_new: bool
+    replica: Replica, request: Request, done: Preview | None, *, storage: str | None
 ) -> None:
     if done is None:
         write("Nothing to filter")
@@ -224,10 +236,9 @@ def _print_result(
         write("Filtered the history")
     if done.in_storage is not None:
         write(f"Filtered {storage}")
-    if done.set_aside:
+    if done.worktree.moved or done.dropped:
         info(f"note: look through {folder_aside(replica)}, and then delete it")
-    if is_new and done.here is not None:
-        info(
-            "hint: in every other repository, run `pyvcs filter --like ADDRESS` with a filtered one"
-        )
+    if not isinstance(request, Follow) and done.here is not None:
+        info("hint: others follow with `pyvcs filter --like REMOTE`; a sync says who has to")
+    if isinstance(request, Apply):
         info("hint: backups and copies in git still have the content, so change any secret")

@@ -37,11 +37,6 @@ class Preview:
     dropped: Sequence[DroppedFile]
     """The files that may exist nowhere else."""
 
-    @property
-    def set_aside(self) -> list[bytes]:
-        """The paths of all files that go to the folder `set-aside`, sorted."""
-        return sorted({*self.worktree.moved, *(file.path for file in self.dropped)})
-
 
 def filter_history(
     replica: Replica,

@@ -4,7 +4,7 @@ Idea.        A new commit is a function of the old one, its new parents, and the
              history lacks. It depends on nothing else that a replica has, and no merge is computed.
              An automatic merge keeps its filtered tree, and names engine 0, as if another pyvcs had
              made it. So all replicas get the same ids, whichever commits and engine they have.
-Invariant.   A dropped file is never read, so it may be damaged.
+Invariant.   The content of a dropped file is never needed, so it may be damaged.
 Cost.        Each tree is read once for each path that it has had. For a text, each file is read
              once, or a few times if it has the text. Memory: the ids of all objects.
 Source.      git filter-repo.
@@ -15,12 +15,13 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from fnmatch import fnmatchcase
 from functools import partial
 from typing import TypeAlias
 
-from pyvcs.errors import Refused
+from pyvcs.errors import Corrupt, ObjectMissing, Refused
 from pyvcs.filter.texts import Text, Texts
 from pyvcs.history.notices import DropPath, DropVersions, Filter, Notice, ReplaceText, in_order
 from pyvcs.merge.conflicts.names import path_before_aside, subject_of
@@ -47,6 +48,8 @@ class Changes:
     """What a rewrite does. Versions are the ids of old files, by path."""
 
     dropped: dict[bytes, set[Oid]] = field(default_factory=partial(defaultdict, set))
+    sizes: dict[Oid, int] = field(default_factory=dict)
+    """The bytes of each dropped version that is still there."""
     replaced: dict[bytes, set[Oid]] = field(default_factory=partial(defaultdict, set))
     """The versions that had a text."""
     messages: int = 0
@@ -301,6 +304,8 @@ class _TreeRewrite:
             new = self._blobs[old]
         if new is None:
             self._changes.dropped[path].add(old)
+            with suppress(Corrupt, ObjectMissing):
+                self._changes.sizes[old] = self._store.blob_size(old)
             return None
         if new == old:
             self._changes.kept[old] = path

@@ -137,6 +137,10 @@ def test_without_a_yes_nothing_changes(ann: Terminal) -> None:
     assert tip(ann) != before
 
 
+def test_a_typo_gets_a_warning(ann: Terminal) -> None:
+    assert "warning: nothing matches" in ann.run("filter", "kyes", check=False).err
+
+
 def test_it_says_where_the_content_stays(ann: Terminal) -> None:
     ann.commit("copy", {"old-login": ann.read("keys/login"), f"{SECRET}.txt": "a name"})
     assert "the same content stays as old-login" in run_filter(ann, "keys").err
@@ -164,8 +168,14 @@ def test_before_drops_only_large_binary_versions_that_are_not_in_use(ann: Termin
     ann.commit("two", {"tagged": photo(2), "other": photo(3), "text": "b", "small": b"\1"})
     ann.commit("three", {"tagged": photo(4), "other": photo(5)})
     assert run_filter(ann, "--before", "2001-01-01").out == "Nothing to filter\n"
-    assert "  1 version of other\nAfter" in run_filter(ann, "--before", LATER, "other").out
-    assert "To remove:\n  1 version of tagged\nAfter" in run_filter(ann, "--before", LATER).out
+    assert (
+        "  1 version of other (600,001 bytes)\nAfter"
+        in run_filter(ann, "--before", LATER, "other").out
+    )
+    assert (
+        "To remove:\n  1 version of tagged (600,001 bytes)\nAfter"
+        in run_filter(ann, "--before", LATER).out
+    )
     assert paths_in(ann, "main~1") == ["keys/login", "notes", "small", "text"]
     assert "clean" in ann.run("status").out
     ann.run("fsck")
