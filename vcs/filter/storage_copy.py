@@ -72,12 +72,17 @@ class StorageCopy:
     def heads(self) -> list[Oid]:
         """The commits and tags that reach all others, also those of deleted branches."""
         wanted = segment_heads(self._segments).union(*map(wants_of, self.refs))
-        return sorted(filter(self.replica.store.has, wanted))
+        return self._only_received(wanted)
 
     @property
     def current_commits(self) -> list[Oid]:
         """The commits that its branches and tags have now."""
-        return self.replica.store.commits_of(wants_of(self._inventory.refs_of(self._segments)))
+        wanted = wants_of(self._inventory.refs_of(self._segments))
+        return self.replica.store.commits_of(self._only_received(wanted))
+
+    def _only_received(self, oids: Iterable[Oid]) -> list[Oid]:
+        """Leave out our private commits. The copy has them, and a header can name any id."""
+        return sorted(filter(self._inventory.visible.has, oids))
 
     def replace(self, refs: list[Refs], heads: Collection[Oid]) -> None:
         """Write these refs and what `heads` reach, and then delete all that was there before."""

@@ -16,10 +16,13 @@ from pyvcs.filter.choose_filters import Apply
 from pyvcs.filter.filter_history import filter_history
 from pyvcs.filter.texts import Texts
 from pyvcs.history.notices import DropPath
+from pyvcs.objects.oid import Oid
+from pyvcs.refs.ref import Position, Ref, Refs
 from pyvcs.replica import Replica
 from pyvcs.state.remote import LocalPath
 from pyvcs.sync.storage.connect import init_folder, open_files_for
 from pyvcs.sync.storage.files import new_key
+from pyvcs.sync.storage.segment import Header, encode_header
 from support.erased_fixture import copy_erased_fixture
 from support.leaks import (
     SECRET,
@@ -218,3 +221,16 @@ def test_a_folder_with_erased_files_can_be_cloned_again(tmp_path: Path, start: s
     new = new_clone(ada, "../storage")
     assert (tip(new), subjects(new)) == (tip(ada), messages)
     new.run("fsck")
+
+
+def test_a_header_that_names_a_private_commit_gets_nothing_of_it(team: Team) -> None:
+    ann, _, hub = team
+    shared = Oid.from_hex(tip(ann))
+    ann.run("switch", "-c", "diary")
+    ann.commit("private", {"diary": "dear diary"})
+    claimed = Ref({shared: 0}, tip=Oid.from_hex(tip(ann, "diary")))
+    header = Header(9, Refs(Position(None), {"bait": claimed}), (), (shared,), {}, ())
+    files = open_files_for(None, LocalPath(os.fspath(hub.folder)))
+    files.put(f"segments/{9:012}-", encode_header(header) + b"\n")
+    run_filter(ann, "login", "--replace", "origin")
+    assert own_files_with(hub, "dear diary") == []
