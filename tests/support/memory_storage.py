@@ -41,6 +41,9 @@ class MemoryStorage:
             if folder_of(name) == folder
         }
 
+    def sweep(self, folder: str) -> None:
+        """Do nothing, because each write is complete at once."""
+
     def delete(self, names: Collection[str]) -> None:
         """Remove the files that exist."""
         for name in names:

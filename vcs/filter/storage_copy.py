@@ -102,7 +102,7 @@ class StorageCopy:
         files.storage.delete(self._inventory.replacements())
         for segment in reversed(old):
             files.storage.delete([segment.name])
-        files.storage.delete(self._packs)
+        self._delete_packs(self._packs)
 
     def clean_up(self) -> None:
         """Finish a storage that has the right history, in case a run was killed at its end."""
@@ -111,7 +111,14 @@ class StorageCopy:
             return
         self._files.add_notices(notices)
         used = {name for segment in self._inventory.segments() for name in segment.packs}
-        self._files.storage.delete(set(self._packs) - used)
+        self._delete_packs(set(self._packs) - used)
+
+    def _delete_packs(self, names: Collection[str]) -> None:
+        """Delete packs, and what killed pushes have left."""
+        storage = self._files.storage
+        storage.delete(names)
+        for folder in (SEGMENTS, PACKS):
+            storage.sweep(folder)
 
 
 @contextmanager

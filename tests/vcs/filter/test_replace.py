@@ -234,3 +234,9 @@ def test_a_header_that_names_a_private_commit_gets_nothing_of_it(team: Team) -> 
     files.put(f"segments/{9:012}-", encode_header(header) + b"\n")
     run_filter(ann, "login", "--replace", "origin")
     assert own_files_with(hub, "dear diary") == []
+
+
+def test_the_file_of_a_killed_push_goes_too(team: Team) -> None:
+    team.hub.write("segments/.~pyvcs-0123456789abcdef.tmp", SECRET)
+    run_filter(team.ann, "login", "--replace", "origin")
+    assert own_files_with(team.hub) == []
