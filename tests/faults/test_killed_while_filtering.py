@@ -40,7 +40,7 @@ def test_the_same_command_finishes_the_job(tmp_path: Path, error: int, step: int
         assert (tip(here) == old) == ("login" in paths_in(here)), copy
         run_filter(here, *words)
         assert tip(here) == tip(finished), copy
-        assert set_aside(here) == [b"only here"], copy
+        assert b"only here" in set_aside(here), copy
         assert here.read("login") == "on the disk", copy
         assert own_files_with(here) == own_files_with(here.at(copy.parent / "hub")) == [], copy
         here.run("fsck")

@@ -33,7 +33,7 @@ from pyvcs.operations.gc import reached_from
 from pyvcs.operations.heads import reachable_heads
 from pyvcs.refs.operation_log import LoggedCommand
 from pyvcs.replica import Replica
-from pyvcs.state.location import FILTERING_KEY, mark_as_filtered
+from pyvcs.state.location import mark_as_filtered
 from pyvcs.state.remote_state import recorded_heads
 from pyvcs.transaction import Transaction
 from pyvcs.worktree.conflict_notes import CONFLICT_NOTES
@@ -44,6 +44,9 @@ OUTDATED = (
     "git-names",
 )  # fmt: skip
 """The files and folders of a repository that a filter deletes: they have old ids or content."""
+
+FILTERING_KEY = "filtering"
+"""An empty file that exists while the store has both the old and the filtered history."""
 
 _END_OF_TIME_MS = 2**62
 
@@ -121,8 +124,7 @@ class RepositoryTarget(Target):
     `plan` also sets `worktree`, and `only_here`: the dropped files that may exist nowhere else.
 
     The swap of the refs is the point of no return: before it you have the old history, and after it
-    the new one. The file `filtering` exists while the store has both. Until the next run has
-    removed it, the repository receives nothing.
+    the new one. The file `filtering` tells the next run that old objects are left to destroy.
     """
 
     worktree: WorktreePlan
@@ -170,7 +172,6 @@ class RepositoryTarget(Target):
         if self.is_needed:
             apply_to_worktree(self.replica, self.worktree)
             self._publish()
-            mark_as_filtered(self.replica.backend)
             self._tx.record(self._new_refs, LoggedCommand("filter"))
         if self.replica.backend.size(FILTERING_KEY) is not None:
             _destroy_the_rest(self.replica)
@@ -180,6 +181,7 @@ class RepositoryTarget(Target):
         replica, new_ids = self.replica, self.rewrite.commits
         shared = commits_of(replica, replica.shared.heads())
         overwrite(replica.backend, FILTERING_KEY, b"")
+        mark_as_filtered(replica.backend)
         self._writer.publish()
         replica.shared.add(new_ids[oid] for oid in shared if oid in new_ids)
 

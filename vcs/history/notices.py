@@ -4,9 +4,9 @@ Idea.        A filter puts a *notice* below each first commit: an empty commit t
              filters, and names the history by the author and the times of that first commit. No
              commit can travel without its ancestors. So two forms of one history meet exactly when
              a commit without parents arrives that has the name of one of ours, but other filters.
-Invariant.   A store has each history in one form only, except while a filter is unfinished.
-Cost.        Nothing in a usual sync. When a commit without parents arrives, and at the first sync
-             with a remote, one pass over the commit graph.
+Invariant.   A store accepts each history in one form only. If it has two, it joins no refs.
+Cost.        Usually nothing. One pass over the commit graph at the first sync with a
+             remote, when a commit without parents arrives, or when a filtered replica receives.
 Format.      docs/formats/filters.md. The folder vcs/filter/ has the code that rewrites a history.
 """
 
@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import json
 import re
+from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable
 from contextlib import suppress
 from dataclasses import dataclass
@@ -37,7 +38,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.tree import Tree
 from pyvcs.path_text import quoted_path, some_of
-from pyvcs.state.location import FILTERING_KEY, mark_as_filtered
+from pyvcs.state.location import is_filtered, mark_as_filtered
 
 _NAME_FIELD = "history"
 _FILTER_FIELD = "filter"
@@ -243,37 +244,52 @@ class NoticeGuard:
         """Raise FilterMismatch if one of these histories is here, or among them, in two forms."""
         if not theirs:
             return
-        known = {notice.history: notice for notice in self.stored().values()}
+        forms: dict[str, set[Notice]] = defaultdict(set)
+        for notice in self.stored().values():
+            forms[notice.history].add(notice)
         for notice in theirs:
-            ours = known.setdefault(notice.history, notice)
-            if ours != notice:
-                raise _mismatch(ours=ours, theirs=notice)
+            if others := forms[notice.history] - {notice}:
+                raise _mismatch(ours=others.pop(), theirs=notice)
+            forms[notice.history].add(notice)
 
     def accept(self, roots: Iterable[Commit]) -> None:
         """Check the commits without parents among arriving objects, before these are published.
 
-        Raises FilterMismatch, InvalidObject, or Refused if our own filter is unfinished. The
-        caller must hold the lock.
+        Raises FilterMismatch or InvalidObject. The caller must hold the lock.
         """
-        backend = self._store.backend
-        if backend.size(FILTERING_KEY) is not None:
-            raise Refused(
-                "`pyvcs filter` was interrupted, so this repository receives nothing",
-                hint="run that command again there, to finish it",
-            )
         notices = [Notice.of(root) for root in roots]
         self.check(notices)
         if any(notice.filters for notice in notices):
-            mark_as_filtered(backend)
+            mark_as_filtered(self._store.backend)
+
+    def check_joining(self, heads: Iterable[Oid]) -> None:
+        """Raise Refused if the store has a history in two forms, before it joins these heads.
+
+        That is so after a crash, or if a backup has kept the old packs beside the new ones. An old
+        first commit then doesn't have to arrive, so `accept` would never see it.
+        """
+        if not is_filtered(self._store.backend):
+            return
+        self._add_to_graph(heads)
+        notices = set(self.stored().values())
+        if len(notices) > len({notice.history for notice in notices}):
+            raise Refused(
+                "the repository has both the old and the filtered history, so it receives nothing",
+                hint="if `pyvcs filter` was interrupted there, run it again;"
+                " otherwise run `pyvcs filter --show | pyvcs filter --yes --like -` there",
+            )
 
     def stored(self) -> dict[Oid, Notice]:
         """Return the notice of each readable commit without parents, by its id."""
-        store, graph = self._store, self._graph
-        for head in self._heads():  # The graph is a cache, and may lack them.
-            with suppress(ObjectMissing, Corrupt):  # A sync must be able to repair damage.
-                graph.extend(store.commits_of([head]))
+        self._add_to_graph(self._heads())
         notices = {}
-        for oid in graph.roots():
+        for oid in self._graph.roots():
             with suppress(ObjectMissing, Corrupt, InvalidObject):
-                notices[oid] = Notice.of(store.commit(oid))
+                notices[oid] = Notice.of(self._store.commit(oid))
         return notices
+
+    def _add_to_graph(self, heads: Iterable[Oid]) -> None:
+        """Make sure that the graph, which is only a cache, has the roots of these heads."""
+        for head in heads:
+            with suppress(ObjectMissing, Corrupt):  # A sync must be able to repair damage.
+                self._graph.extend(self._store.commits_of([head]))

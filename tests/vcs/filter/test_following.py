@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import shlex
+import shutil
 from dataclasses import replace
 from pathlib import Path
 
@@ -246,3 +247,22 @@ def test_a_malformed_notice_changes_nothing(team: Team, filters: object) -> None
     assert "malformed" in ben.run("sync", "../ann", check=False).err
     assert tip(ben) == before
     assert "forged" not in ben.run("branch").out
+
+
+def test_a_backup_that_has_kept_the_old_packs_does_not_join_the_old_history(team: Team) -> None:
+    ann, ben, _ = team
+    backup = ann.at(shutil.copytree(ann.folder, ann.folder.parent / "backup"))
+    ben.run("sync", "../backup")  # Next time, he builds on what it had, and asks nothing.
+    run_filter(ann, "login")
+    shutil.copytree(ann.folder, backup.folder, dirs_exist_ok=True, copy_function=replace_by_copy)
+    ben.commit("later", {"later": "1"})
+    pushed = ben.run("sync", "--no-stop-on-conflict", "../backup", check=False)
+    assert "filter" in pushed.err
+    assert tip(backup) == tip(ann)
+    run_filter(backup, "--like", "-", texts=backup.run("filter", "--show").out)
+    assert own_files_with(backup) == []
+
+
+def replace_by_copy(source: str, target: str) -> None:
+    Path(target).unlink(missing_ok=True)  # It may be read-only.
+    shutil.copy2(source, target)
