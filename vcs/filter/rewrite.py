@@ -207,6 +207,10 @@ class Rewrite:
         new = replace(old, target=target, message=message, extra=extra, signature=b"")
         return self._writer.put(new)
 
+    def new_ids(self, heads: Iterable[Oid]) -> tuple[Oid, ...]:
+        """Return the sorted new ids of those heads that were added."""
+        return tuple(sorted({self.head(oid) for oid in heads if self.has(oid)}))
+
     def refs(self, old: Refs) -> Refs:
         """Return refs with the new ids, and the same epochs. All their commits must be added.
 
@@ -222,7 +226,7 @@ class Rewrite:
             tags=self._new_refs(old.tags),
             tips={name: self.head(tip) for name, tip in old.tips.items()},
             removed={
-                name: tuple(sorted(map(self.head, filter(self.has, heads))))
+                name: self.new_ids(heads)
                 for name, heads in old.removed.items()
                 if any(map(self.has, heads))
             },

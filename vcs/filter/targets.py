@@ -7,7 +7,7 @@ exact, and nothing has changed if you decline it.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from contextlib import ExitStack
 from dataclasses import replace
 
@@ -29,17 +29,18 @@ from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.repack import merge_packs
 from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.objects.store.tree_files import commit_differences
 from pyvcs.operations.gc import reached_from
 from pyvcs.operations.heads import reachable_heads
 from pyvcs.refs.operation_log import LoggedCommand
 from pyvcs.replica import Replica
 from pyvcs.state.location import mark_as_filtered
-from pyvcs.state.remote_state import recorded_heads
+from pyvcs.state.remote_state import RemoteState, recorded_heads, recorded_states, update_states
 from pyvcs.transaction import Transaction
 from pyvcs.worktree.conflict_notes import CONFLICT_NOTES
 
 OUTDATED = (
-    "remotes", "message.txt", "partial", "damaged", "virtual-bases", "checked-merges",
+    "message.txt", "partial", "damaged", "virtual-bases", "checked-merges",
     "conflict-listing", "stat-cache", "stat-cache-recent", "storages", "git-ids", "git-hashes",
     "git-names",
 )  # fmt: skip
@@ -107,7 +108,7 @@ class StorageTarget(Target):
             rewrite = self.rewrite
             rewrite.add(self.heads)
             self._new_refs = [rewrite.refs(refs) for refs in self._copy.refs]
-            self._new_heads = {rewrite.head(oid) for oid in self.heads if rewrite.has(oid)}
+            self._new_heads = rewrite.new_ids(self.heads)
 
     def apply(self) -> None:
         """Replace all files of the storage, or else clean up after an interrupted run."""
@@ -145,25 +146,33 @@ class RepositoryTarget(Target):
         self.is_needed |= _differ(replica.notice_guard.stored().values(), wanted)
         if not self.is_needed:
             return
-        dropped = [*self._rewrite_and_find_unsent(), *self.current_but_dropped(self.current)]
+        dropped = [*self._rewrite_and_find_ours(), *self.current_but_dropped(self.current)]
         self._new_refs = self.rewrite.refs(refs)
         if replica.has_worktree and refs.position.commit is not None:
             filters = self.rewrite.filters_for(refs.position.commit)
             self.worktree = plan_worktree(replica, refs.position.commit, filters)
         self.only_here = [file for file in dropped if file.oid not in self.worktree.dropped_on_disk]
 
-    def _rewrite_and_find_unsent(self) -> list[DroppedFile]:
-        """Filter all commits. Return the files at dropped paths that only unsent commits have."""
-        rewrite, changes = self.rewrite, self.rewrite.changes
-        commits = commits_of(self.replica, self.heads)
-        rewrite.add(_sent(self.replica).intersection(commits))
-        seen = set[Oid]().union(*changes.dropped.values())
+    def _rewrite_and_find_ours(self) -> list[DroppedFile]:
+        """Filter all commits. Return the files at dropped paths that may exist nowhere else.
+
+        These are the unsent ones, and your own that are still current. You may have sent such a
+        file after the filter was made, to a hub that now drops it because it takes it for yours.
+        """
+        replica, rewrite, changes = self.replica, self.rewrite, self.rewrite.changes
+        commits = commits_of(replica, self.heads)
+        sent = _sent(replica).intersection(commits)
+        rewrite.add(sent)
+        dropped_and_sent = set[Oid]().union(*changes.dropped.values())
         rewrite.add(self.heads)
         filters = rewrite.all_filters()
+        if not filters.paths:
+            return []
+        elsewhere = dropped_and_sent - _written_here_and_current(replica, commits, self.current)
         return [
-            DroppedFile(self.replica.store, path, oid, filters)
+            DroppedFile(replica.store, path, oid, filters)
             for path, versions in changes.dropped.items()
-            for oid in versions - seen - filters.versions
+            for oid in versions - elsewhere - filters.versions
             if oid not in changes.kept
         ]
 
@@ -184,6 +193,19 @@ class RepositoryTarget(Target):
         mark_as_filtered(replica.backend)
         self._writer.publish()
         replica.shared.add(new_ids[oid] for oid in shared if oid in new_ids)
+        update_states(replica.backend, self._with_new_ids)
+
+    def _with_new_ids(self, state: RemoteState) -> RemoteState:
+        """Return what a remote has once it follows. The next filter must know what was sent."""
+        rewrite = self.rewrite
+
+        def new_ids(refs: Mapping[str, tuple[Oid, ...]]) -> dict[str, tuple[Oid, ...]]:
+            known = {name: heads for name, heads in refs.items() if all(map(rewrite.has, heads))}
+            return {name: rewrite.new_ids(heads) for name, heads in known.items()}
+
+        return replace(
+            state, branches=new_ids(state.branches), tags=new_ids(state.tags), negotiation=None
+        )
 
 
 def _kept_heads(replica: Replica) -> list[Oid]:
@@ -209,10 +231,24 @@ def _sent(replica: Replica) -> set[Oid]:
     """
     shared = commits_of(replica, replica.shared.heads())
     confirmed = commits_of(replica, recorded_heads(replica.backend))
-    if not confirmed:  # Others sync with this repository, as with a hub, and confirm nothing.
+    if not recorded_states(replica.backend):  # It is a hub, whose clients confirm nothing.
         return set(shared)
     ours = (replica.id, None)  # An automatic merge has no replica, and may be above our commits.
     return {*confirmed, *(oid for oid in shared if replica.store.commit(oid).replica not in ours)}
+
+
+def _written_here_and_current(
+    replica: Replica, commits: Iterable[Oid], current: Iterable[Oid]
+) -> set[Oid]:
+    """Return the versions that the `current` commits have, and that one of our own has added."""
+    store = replica.store
+    added: set[Oid] = set()
+    for oid in commits:
+        commit = store.commit(oid)
+        if commit.replica == replica.id and len(commit.parents) < 2:
+            parent = commit.parents[0] if commit.parents else None
+            added.update(new.oid for _, _, new in commit_differences(store, parent, oid) if new)
+    return added.intersection(versions_in(store, current))
 
 
 def _destroy_the_rest(replica: Replica) -> None:

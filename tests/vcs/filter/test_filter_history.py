@@ -116,7 +116,15 @@ def test_a_text_goes_from_a_conflict_file_that_escapes_it(tmp_path: Path) -> Non
 
 
 def test_each_file_of_a_repository_is_deleted_or_known_to_be_harmless() -> None:
-    rewritten = {"objects", "refs", "operations", "shared", "commit-graph", "conflict-notes"}
+    rewritten = {
+        "objects",
+        "refs",
+        "operations",
+        "shared",
+        "commit-graph",
+        "conflict-notes",
+        "remotes",
+    }
     refused_or_own = {"bisect", "replaced-files", "filtering", "storage-copy", "set-aside"}
     without_content = {
         *("format", "replica", "config", "exclude", "hooks", "tokens", ".gitignore", "lock"),

@@ -72,8 +72,22 @@ def test_a_commit_that_the_remote_has_refused_counts_as_unsent(team: Team) -> No
     ben.run("sync", "--no-stop-on-conflict", check=False)  # It sends before it asks.
     with Replica.open(ben.folder) as replica:
         assert replica.refs.tips["main"] in replica.shared.heads()
+    run_filter(team.hub, "notes")
+    run_filter(ben, "notes")  # An earlier filter must not make us forget what was sent.
     run_filter(ben, "--like", "origin")
     assert set_aside(ben) == [b"in a commit"]
+
+
+def test_a_file_that_you_sent_after_the_filter_was_made_is_set_aside(team: Team) -> None:
+    ann, ben, hub = team
+    run_filter(ann, "data")
+    ben.run("switch", "-c", "thesis")
+    ben.commit("thesis", {"data/thesis": "three years"})
+    ben.run("sync", "-b", "thesis")
+    ben.run("switch", "main")
+    for person in (hub, ben):
+        run_filter(person, "--like", "../ann")
+    assert set_aside(ben) == [b"three years"]
 
 
 def test_a_version_that_is_still_current_here_is_set_aside(team: Team) -> None:
