@@ -5,7 +5,7 @@ from __future__ import annotations
 import getpass
 import os
 import sys
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from functools import partial
 
 import click
@@ -214,16 +214,13 @@ def _warnings(preview: Preview, *, is_new: bool) -> Iterator[str]:
     changes = [each for each in (preview.here, preview.in_storage) if each is not None]
     if all(each.is_empty for each in changes) and is_new:
         yield "nothing matches, so check what you typed; go on only to do what others have done"
-    if copies := _all(each.copies_of_dropped for each in changes):
-        yield f"the same content stays as {some_paths(copies)}"
-    if names := _all(each.names_with_text for each in changes):
+    if names := sorted(set[bytes]().union(*(each.names_with_text for each in changes))):
         yield f"the text stays in the name of {some_paths(names)}"
-    if new := preview.worktree.new_with_text:
-        yield f"the text stays in new files, which a commit would take: {some_paths(new)}"
-
-
-def _all(groups: Iterable[set[bytes]]) -> list[bytes]:
-    return sorted(set[bytes]().union(*groups))
+    if preview.leftovers:
+        yield (
+            f"what is removed stays in {some_paths(sorted(preview.leftovers))};"
+            " before you sync, correct new files, and filter committed ones, too"
+        )
 
 
 def _print_result(

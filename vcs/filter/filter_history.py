@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from contextlib import ExitStack
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from pyvcs.errors import Refused
 from pyvcs.filter.choose_filters import (
@@ -36,6 +36,8 @@ class Preview:
     worktree: WorktreePlan
     dropped: Sequence[DroppedFile]
     """The files that may exist nowhere else."""
+    leftovers: set[bytes]
+    """The paths at which something stays that the filter removes elsewhere."""
 
 
 def filter_history(
@@ -63,7 +65,7 @@ def filter_history(
         if storage is not None:
             theirs = StorageTarget(stack.enter_context(copy_of_storage(replica, storage)))
         _plan(request, ours, theirs, texts, stack)
-        preview = _preview(ours, theirs)
+        preview = _preview(ours, theirs, texts)
         _confirm_and_set_aside(replica, preview, confirm)
         ours.apply()
         if theirs is not None:
@@ -89,7 +91,9 @@ def filter_bucket(
         preview = None
         if target.is_needed:
             dropped = target.current_but_dropped(target.current)
-            preview = Preview(target.rewrite.changes, None, WorktreePlan(), dropped)
+            preview = Preview(
+                target.rewrite.changes, None, WorktreePlan(), dropped, target.leftovers(texts)
+            )
         _confirm_and_set_aside(cache, preview, confirm)
         target.apply()
         return preview
@@ -119,14 +123,20 @@ def _plan(
             target.plan(applied, texts, stack)
 
 
-def _preview(ours: RepositoryTarget, theirs: StorageTarget | None) -> Preview | None:
+def _preview(ours: RepositoryTarget, theirs: StorageTarget | None, texts: Texts) -> Preview | None:
     here = ours.rewrite.changes if ours.is_needed else None
+    leftovers = ours.leftovers(texts) | ours.worktree.leftovers
+    preview = Preview(here, None, ours.worktree, ours.only_here, leftovers)
     if theirs is None or not theirs.is_needed:
-        return None if here is None else Preview(here, None, ours.worktree, ours.only_here)
+        return None if here is None else preview
     has = ours.replica.store.has
     unseen = [oid for oid in theirs.current if not has(oid) and not has(theirs.rewrite.head(oid))]
-    dropped = [*ours.only_here, *theirs.current_but_dropped(unseen)]
-    return Preview(here, theirs.rewrite.changes, ours.worktree, dropped)
+    return replace(
+        preview,
+        in_storage=theirs.rewrite.changes,
+        dropped=[*ours.only_here, *theirs.current_but_dropped(unseen)],
+        leftovers=leftovers | theirs.leftovers(texts),
+    )
 
 
 def _confirm_and_set_aside(

@@ -24,6 +24,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.paths import base_name, is_within
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import file_at
+from pyvcs.queries.renames import uncommitted_renames
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
 from pyvcs.state.atomic_write import replacing_file
@@ -52,8 +53,8 @@ class WorktreePlan:
     """Files, and whole folders."""
     replaced: tuple[bytes, ...] = ()
     moved: tuple[bytes, ...] = ()
-    new_with_text: tuple[bytes, ...] = ()
-    """New files that have a text. They were never committed, so they stay as they are."""
+    leftovers: frozenset[bytes] = frozenset()
+    """New files that have a text, or are a dropped file under another name. They stay."""
     dropped_on_disk: frozenset[Oid] = frozenset()
     """The contents of the ignored and the moved files, which need no further copy."""
     filters: Filters | None = None
@@ -78,11 +79,18 @@ def plan_worktree(replica: Replica, commit: Oid, filters: Filters) -> WorktreePl
         for entry in others
         if entry.path not in outdated and filters.has_text(_content(worktree, entry))
     ]
+    renames = uncommitted_renames(replica, scan.changes.values())
+    dropped_names = {
+        path for path in (*renames, *renames.values()) if is_at_paths(path, filters.paths)
+    }
+    renamed = [
+        new for new, old in renames.items() if old in dropped_names and new not in dropped_names
+    ]
     return WorktreePlan(
         ignored=ignored,
         replaced=tuple(path for path in with_text if scan.is_committed(path)),
         moved=tuple(entry.path for entry in moved),
-        new_with_text=tuple(path for path in with_text if not scan.is_committed(path)),
+        leftovers=frozenset(path for path in (*with_text, *renamed) if not scan.is_committed(path)),
         dropped_on_disk=frozenset(oid_of_file(worktree, entry) for entry in (*dropped, *moved)),
         filters=filters,
     )

@@ -60,9 +60,8 @@ class Changes:
     @property
     def copies_of_dropped(self) -> set[bytes]:
         """The paths at which the content of a dropped version stays, as after a rename."""
-        return {
-            self.kept[oid] for oids in self.dropped.values() for oid in oids if oid in self.kept
-        }
+        dropped = (oid for versions in self.dropped.values() for oid in versions)
+        return {self.kept[oid] for oid in dropped if oid in self.kept}
 
     @property
     def is_empty(self) -> bool:
@@ -136,6 +135,11 @@ class Rewrite:
     def filters_for(self, commit: Oid) -> Filters:
         """Return the filters that are applied to an added commit."""
         return self._tree_rewrite(self._notices[commit]).filters
+
+    def added_filters(self) -> frozenset[Filter]:
+        """Return the filters that any history of the added commits has lacked."""
+        notices = frozenset[Notice]().union(*self._trees)
+        return frozenset(each for notice in notices for each in self._lacking(notice))
 
     def all_filters(self) -> Filters:
         """Return the filters that are applied to any added commit."""

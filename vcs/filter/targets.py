@@ -12,6 +12,7 @@ from contextlib import ExitStack
 from dataclasses import replace
 
 from pyvcs.errors import Refused
+from pyvcs.filter.leftovers import in_other_histories, renamed_from
 from pyvcs.filter.local_files import DroppedFile, WorktreePlan, apply_to_worktree, plan_worktree
 from pyvcs.filter.rewrite import (
     Filters,
@@ -73,6 +74,12 @@ class Target:
         self._writer = stack.enter_context(StoreWriter(self.replica.store))
         self.rewrite = Rewrite(self.replica, self._writer, wanted, texts)
         self.is_needed = _differ(self.notices, wanted)
+        self._renamed: set[bytes] = set()
+
+    def leftovers(self, texts: Texts) -> set[bytes]:
+        """Return the paths that keep the content of a dropped file, or a removed text."""
+        elsewhere = in_other_histories(self.replica, self.rewrite, self.notices, texts)
+        return self.rewrite.changes.copies_of_dropped | self._renamed | elsewhere
 
     def current_but_dropped(self, commits: Iterable[Oid]) -> list[DroppedFile]:
         """Return the files of these commits that another machine has taken for old versions."""
@@ -168,6 +175,8 @@ class RepositoryTarget(Target):
         filters = rewrite.all_filters()
         if not filters.paths:
             return []
+        unsent = set(commits) - sent  # Whoever has made the filter couldn't know these renames.
+        self._renamed = renamed_from(replica.store, unsent, filters.paths)
         elsewhere = dropped_and_sent - _written_here_and_current(replica, commits, self.current)
         return [
             DroppedFile(replica.store, path, oid, filters)

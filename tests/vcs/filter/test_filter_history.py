@@ -151,11 +151,11 @@ def test_a_typo_gets_a_warning(ann: Terminal) -> None:
 
 def test_it_says_where_the_content_stays(ann: Terminal) -> None:
     ann.commit("copy", {"old-login": ann.read("keys/login"), f"{SECRET}.txt": "a name"})
-    assert "the same content stays as old-login" in run_filter(ann, "keys").err
+    assert "what is removed stays in old-login;" in run_filter(ann, "keys").err
     ann.write("draft", SECRET)
     warnings = run_filter(ann, "--text", texts=SECRET).err
     assert "the text stays in the name of REMOVED.txt" in warnings
-    assert "a commit would take: draft" in warnings
+    assert "what is removed stays in draft;" in warnings
 
 
 def test_repeating_a_command_changes_nothing_unless_the_secret_is_back(ann: Terminal) -> None:

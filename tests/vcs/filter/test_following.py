@@ -266,3 +266,24 @@ def test_a_backup_that_has_kept_the_old_packs_does_not_join_the_old_history(team
 def replace_by_copy(source: str, target: str) -> None:
     Path(target).unlink(missing_ok=True)  # It may be read-only.
     shutil.copy2(source, target)
+
+
+def test_a_follower_is_told_of_its_own_history_that_has_the_content(team: Team) -> None:
+    cid = Terminal.init(team.ann.folder.parent / "cid")
+    cid.commit("a copy", {"copy": SECRET})
+    cid.run("sync", "--pull", "--allow-unrelated-histories", "../hub")
+    run_filter(team.hub, "--text", texts=SECRET)
+    assert "what is removed stays in copy;" in run_filter(cid, "--like", "../hub", texts=SECRET).err
+    run_filter(cid, "--text", texts=SECRET)
+    assert own_files_with(cid) == []
+
+
+@pytest.mark.parametrize("is_committed", [True, False])
+def test_a_follower_is_told_of_its_own_rename(team: Team, is_committed: bool) -> None:
+    ann, ben, _ = team
+    (ben.folder / "notes").unlink()
+    ben.write("renamed", NOTES + "and more\n")
+    if is_committed:
+        ben.run("commit", "-m", "rename")
+    run_filter(ann, "notes")
+    assert "what is removed stays in renamed;" in run_filter(ben, "--like", "../ann").err
