@@ -19,7 +19,7 @@ from pyvcs.errors import Corrupt, ObjectMissing, Refused
 from pyvcs.filter.rewrite import FiltersByHistory, commits_of, is_at_paths, versions_in
 from pyvcs.filter.targets import StorageTarget, Target
 from pyvcs.filter.texts import Texts
-from pyvcs.history.notices import DropVersions, Filter, Notice, ReplaceText, by_history
+from pyvcs.history.notices import MAX_NUMBER, DropVersions, Filter, Notice, ReplaceText, by_history
 from pyvcs.merge.file_format import is_binary
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
@@ -166,7 +166,7 @@ def _numbered(new: Filter, *, after: Collection[Filter]) -> Filter:
         return are_texts or replace(earlier, number=new.number) == new
 
     numbers = (earlier.number + 1 for earlier in after if must_come_first(earlier))
-    return replace(new, number=max(numbers, default=0))
+    return replace(new, number=min(max(numbers, default=0), MAX_NUMBER))
 
 
 def has_been_through(notices: Iterable[Notice], new: Collection[Filter]) -> bool:

@@ -21,9 +21,17 @@ from fnmatch import fnmatchcase
 from functools import partial
 from typing import TypeAlias
 
-from pyvcs.errors import Corrupt, ObjectMissing, Refused
+from pyvcs.errors import Corrupt, InvalidObject, ObjectMissing, Refused
 from pyvcs.filter.texts import Text, Texts
-from pyvcs.history.notices import DropPath, DropVersions, Filter, Notice, ReplaceText, in_order
+from pyvcs.history.notices import (
+    GET_RID_OF_IT,
+    DropPath,
+    DropVersions,
+    Filter,
+    Notice,
+    ReplaceText,
+    in_order,
+)
 from pyvcs.merge.conflicts.names import path_before_aside, subject_of
 from pyvcs.merge.engine import NO_ENGINE
 from pyvcs.objects.commit import SERVER_MERGE, Commit
@@ -176,9 +184,14 @@ class Rewrite:
         if old.is_canonical and len(parents) == 1:  # They differed only in what is gone now.
             return parents[0]
         trees = self._tree_rewrite(self._notices[oid])
+        try:
+            tree = trees.new_tree(old.tree)
+        except (Refused, InvalidObject) as error:  # It has too many folders, or too deep ones.
+            message = f"the commit {oid.short()} can't be filtered: {error.message}"
+            raise Refused(message, hint=GET_RID_OF_IT) from None
         new = replace(
             old,
-            tree=trees.new_tree(old.tree),
+            tree=tree,
             parents=tuple(sorted(parents) if old.is_automatic else parents),
             message=self._new_message(old.message, trees.filters),
             engine=NO_ENGINE if old.is_canonical else None,

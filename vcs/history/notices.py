@@ -40,6 +40,11 @@ from pyvcs.objects.tree import Tree
 from pyvcs.path_text import quoted_path, some_of
 from pyvcs.state.location import is_filtered, mark_as_filtered
 
+MAX_NUMBER = 2**32 - 1
+
+GET_RID_OF_IT = "delete the branches that have it, and run `pyvcs gc --prune=now`"
+"""The advice for a commit that no filter can handle."""
+
 _NAME_FIELD = "history"
 _FILTER_FIELD = "filter"
 _AUTHOR = Identity("pyvcs filter", "filter@pyvcs.invalid")
@@ -96,7 +101,7 @@ class Notice:
         oid = codec.oid_of(codec.encode(root))
         raise InvalidObject(
             f"the commit {oid.short()} has a notice of `pyvcs filter` that is malformed",
-            hint="if a newer pyvcs has written it, use that; else delete the branches that have it",
+            hint=f"if a newer pyvcs has written it, use that; otherwise {GET_RID_OF_IT}",
         )
 
     def commit(self, *, replacing: Commit) -> Commit:
@@ -185,17 +190,17 @@ def _encode_filter(applied: Filter) -> dict[str, Any]:
 
 def _decode_filter(document: Any) -> Filter:
     number = document["number"]
-    if type(number) is not int or number < 0:
+    if type(number) is not int or not 0 <= number <= MAX_NUMBER:
         raise ValueError("the number of a filter is not valid")
     (kind,) = document.keys() - {"number"}
     value = document[kind]
-    if kind == "path":
+    if kind == "path" and "\0" not in value:
         return DropPath(value.encode("utf-8", "surrogateescape"), number)
     if kind == "versions":
         return DropVersions(frozenset(map(Oid.from_hex, _list(value))), number)
     if kind == "text":
         return ReplaceText(_hex(value), number)
-    raise ValueError("the kind of a filter is unknown")
+    raise ValueError("a filter is not valid")
 
 
 def _list(value: Any) -> list[Any]:

@@ -12,6 +12,8 @@ import pytest
 
 from pyvcs.cli.exit_codes import REFUSED
 from pyvcs.errors import FilterMismatch
+from pyvcs.objects.kind import Mode
+from pyvcs.objects.tree import Tree, TreeEntry
 from pyvcs.operations.heads import publish_object, with_heads
 from pyvcs.replica import Replica
 from pyvcs.sync.client import Client
@@ -227,6 +229,8 @@ def test_a_history_that_is_merged_with_a_filtered_one_converges(team: Team) -> N
         [{"path": "login"}],
         [{"number": -1, "path": "login"}],
         [{"number": 0, "path": ["login"]}],
+        [{"number": 10**4000, "path": "login"}],
+        [{"number": 0, "path": "a\0b"}],
         [{"number": 0, "versions": ["12"]}],
         [{"number": 0, "text": 7}],
         [{"number": 0, "unknown": "login"}],
@@ -287,3 +291,21 @@ def test_a_follower_is_told_of_its_own_rename(team: Team, is_committed: bool) ->
         ben.run("commit", "-m", "rename")
     run_filter(ann, "notes")
     assert "what is removed stays in renamed;" in run_filter(ben, "--like", "../ann").err
+
+
+@pytest.mark.slow
+def test_a_commit_with_endless_folders_is_named_and_the_advice_helps(team: Team) -> None:
+    ann = team.ann
+    with Replica.open(ann.folder) as replica, replica.transaction("forge") as tx:
+        commit = replica.store.commit(tx.refs.tips["main"])
+        tree = commit.tree
+        for _ in range(8):
+            names = (b"%d" % number for number in range(100))
+            tree = publish_object(replica, Tree.of(TreeEntry(n, Mode.TREE, tree) for n in names))
+        bomb = publish_object(replica, replace(commit, tree=tree))
+        tx.commit(with_heads(replica, tx.refs, "bomb", [bomb]), "forge")
+    refused = run_filter(ann, "login", check=False)
+    assert bomb.short() in refused.err
+    ann.run("branch", "-D", "bomb")
+    ann.run(*shlex.split(refused.err.split("`")[1])[1:])
+    run_filter(ann, "login")
