@@ -16,7 +16,7 @@ the call raises OSError, and no key changes.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from contextlib import AbstractContextManager
 from mmap import mmap
 from typing import Protocol, TypeAlias
@@ -102,6 +102,13 @@ class Backend(Protocol):
 
     def delete(self, key: str) -> None:
         """Remove `key`, if it exists. On Windows, raises EBUSY if another program has it open."""
+
+    def delete_together(self, folder: str, keys: Collection[str]) -> None:
+        """Remove some keys of a folder in one step.
+
+        After an error or a crash, either all are gone, or all are still listed below the folder,
+        but perhaps under other keys. The caller must hold the lock of the repository.
+        """
 
 
 def overwrite(backend: Backend, key: str, new: bytes) -> None:

@@ -11,7 +11,7 @@ from __future__ import annotations
 import math
 import os
 import stat
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from io import FileIO
 from mmap import ACCESS_READ, mmap
@@ -161,6 +161,19 @@ class DirectoryBackend:
             self.folder.remove(key)
         with suppress(*_ABSENT):
             self.flush_folder(os.path.dirname(path))
+
+    def delete_together(self, folder: str, keys: Collection[str]) -> None:
+        """Move the files into a subfolder, which is listed, too, and then rename that away."""
+        leaving = join(folder, "leaving")
+        self._make_folder(leaving)
+        for key in set(self.keys(f"{leaving}/")).difference(keys):  # A crash has left them here.
+            self.folder.replace(key, join(folder, basename(key)))
+        for key in keys:
+            self.folder.replace(check_key(key), join(leaving, basename(key)))
+        gone = f"tmp-{os.urandom(8).hex()}"  # If we are killed now, `sweep` removes it.
+        self.folder.replace(leaving, gone)
+        self.flush_folder(self.folder.path(folder))
+        self.folder.remove_folder(gone)
 
     def sweep(self) -> int:
         """Remove temporary files of killed processes, and return their number.

@@ -38,6 +38,7 @@ def test_the_same_command_finishes_the_job(tmp_path: Path, error: int, step: int
         here = ann.at(copy)
         assert {"first", "second", "unsent", "unsent, too"} <= set(subjects(here)), copy
         assert (tip(here) == old) == ("login" in paths_in(here)), copy
+        here.run("fsck")
         run_filter(here, *words)
         assert tip(here) == tip(finished), copy
         assert b"only here" in set_aside(here), copy

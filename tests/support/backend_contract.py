@@ -87,6 +87,13 @@ class BackendContract(SwapContract):
         assert list(backend.keys()) == []
         assert backend.swap("refs", expected=None, new=b"2")
 
+    def test_keys_that_are_deleted_together_leave_the_others(self, backend: Backend) -> None:
+        for key in ("objects/a", "objects/b", "objects/leaving/c", "objects/leaving/d"):
+            assert backend.swap(key, expected=None, new=key.encode())
+        backend.delete_together("objects", ["objects/a", "objects/leaving/c"])
+        left = set(map(backend.read, backend.keys()))
+        assert left == {b"objects/b", b"objects/leaving/d"}
+
     def test_an_absent_key_has_nothing(self, backend: Backend) -> None:
         assert backend.read("refs") is None
         assert backend.view("refs") is None

@@ -22,7 +22,6 @@ from pyvcs.history.notices import Notice, NoticeGuard
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.pack import CHUNK_ENTRY
-from pyvcs.objects.store.pack_list import PACK_PREFIX
 from pyvcs.objects.store.untrusted_objects import missing
 from pyvcs.path_text import some_of
 from pyvcs.refs.ref import Position, Refs
@@ -154,13 +153,13 @@ def _link_packs(replica: Replica, *, to: Replica) -> None:
     """Give the copy our objects, so that it need not download those that we have shared."""
     assert replica.directory is not None
     assert to.directory is not None
-    os.makedirs(os.path.join(to.directory, PACK_PREFIX))
     for key in replica.store.packs:
-        paths = os.path.join(replica.directory, key), os.path.join(to.directory, key)
+        source, target = (os.path.join(folder, key) for folder in (replica.directory, to.directory))
+        os.makedirs(os.path.dirname(target), exist_ok=True)
         try:
-            os.link(*paths)
+            os.link(source, target)
         except OSError:  # The disk has no hard links.
-            shutil.copyfile(*paths)
+            shutil.copyfile(source, target)
     to.store.refresh()
     to.shared.add(replica.shared.heads())
     to.ref_store.create(Refs(Position(None), tags=offered_refs(replica).tags))
