@@ -29,6 +29,10 @@ class Editor:
         """Return a new mark for a private file."""
         return self.token().replace("t", "p")
 
+    def secret(self) -> str:
+        """Return a new secret, for a filter to remove."""
+        return self.token().replace("t", "s").replace("q", "z")
+
     def new_file(self, path: str) -> File:
         """Return a file of the kind that its name says."""
         if path.endswith(".link"):

@@ -19,7 +19,7 @@ def reset(world: World, name: str) -> None:
     refs = world.state(name).refs
     branch, commit = refs.position.branch, refs.position.commit
     parents = () if commit is None else world.versions.commits[commit].parents
-    if branch is None or world.start not in ancestors(world.versions, parents[:1]):
+    if branch is None or world.start.isdisjoint(ancestors(world.versions, parents[:1])):
         return
     checked(world, name, "switch", "-C", branch, "HEAD^1", leaves=True)
 
