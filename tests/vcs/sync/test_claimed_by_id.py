@@ -25,6 +25,7 @@ from pyvcs.queries.revision import resolve_commit
 from pyvcs.refs.ref import Position, Ref, Refs
 from pyvcs.replica import Replica
 from pyvcs.sync.client import Client
+from pyvcs.sync.clone import clone
 from pyvcs.sync.protocol.blocks import Bases, short, thin_block
 from pyvcs.sync.protocol.messages import (
     Acknowledgments,
@@ -45,6 +46,7 @@ from pyvcs.sync.transfer.reachable_objects import reachable_objects
 from pyvcs.sync.transfer.send import hello, in_pieces
 from support.memory_storage import MemoryStorage
 from support.people import commit, new_repository, root_of
+from support.replication.servers import new_token, serving
 from support.replication.storage_remotes import clone_of, sync_with
 from support.replication.wires import run_session
 
@@ -272,3 +274,25 @@ def test_commits_that_no_ref_reaches_are_downloaded_only_once(ann: Replica) -> N
     for name, (content, modified) in storage.files.items():
         storage.files[name] = (bytes(len(content)), modified)
     assert not sync_with(bob, storage).notes
+
+
+def test_a_server_confirms_no_merge_whose_files_the_client_may_not_build_on(tmp_path: Path) -> None:
+    lines = [f"line {number} of a file that is worth a base\n" for number in range(200)]
+    hub = new_repository(tmp_path / "hub")
+    commit(hub, {"notes": "".join(lines)})
+    ann, ben = (clone(os.fspath(root_of(hub)), os.fspath(tmp_path / name)) for name in "ab")
+    commit(ann, {"notes": "".join(["by Ann\n", *lines])})
+    commit(ben, {"notes": "".join([*lines, "by Ben\n"])})
+    for person in (ann, ben):
+        sync(hub, person, push=False)  # The hub merges both, but has sent that merge to nobody.
+    sync(ann, ben, push=False)
+    # With the large file, the notes come in an earlier block than their commit.
+    notes = "".join(["by Ann\n", *lines, "by Ben\n", "more\n"])
+    last = commit(ann, {"notes": notes, "z": random.Random(0).randbytes(3_000_000)})
+    commit(ben, {"other": "1\n"})
+    sync(hub, ben, push=False)  # Now no ref of the hub reaches its merge.
+
+    with serving(hub) as url:
+        sync(ann, url, token=new_token(hub))
+
+    assert hub.history.is_ancestor(last, hub.refs.tips["main"])
