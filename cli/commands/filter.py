@@ -96,7 +96,6 @@ def filter_command(
     texts = Texts(_read_text)
     if text:
         request: Request = Apply([ReplaceText(texts.ask_for_new().hash)])
-        _check_one_line(yes=yes)
     else:
         request = _request(session, paths, before=before, lost=lost, like=like)
     confirm = partial(_confirm, replica, request, texts=texts, storage=replace, yes=yes)
@@ -145,9 +144,11 @@ def _read_text() -> bytes:
         return b""
 
 
-def _check_one_line(*, yes: bool) -> None:
-    """Raise Usage if more was piped in, which would stay. Without --yes, it counts as a no."""
-    if yes and not sys.stdin.isatty() and sys.stdin.buffer.read().strip():
+def _check_one_line(request: Request) -> None:
+    """Raise Usage if more of a new text was piped in, because that would stay."""
+    filters = request.filters if isinstance(request, Apply) else ()
+    is_new_text = any(isinstance(each, ReplaceText) for each in filters)
+    if is_new_text and not sys.stdin.isatty() and sys.stdin.buffer.read().strip():
         raise Usage(
             "the text has several lines, but a filter replaces only one",
             hint="run `pyvcs filter --text` for each line, or drop the file: `pyvcs filter PATH`",
@@ -163,6 +164,8 @@ def _confirm(
     storage: str | None,
     yes: bool,
 ) -> None:
+    if yes:  # Otherwise, a further line is the answer, and counts as a no.
+        _check_one_line(request)
     for line in _preview_lines(replica, preview, storage):
         # The name of a file may have the text, too.
         write(os.fsdecode(texts.removed_from(os.fsencode(line))))

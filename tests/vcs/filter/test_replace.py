@@ -240,3 +240,9 @@ def test_the_file_of_a_killed_push_goes_too(team: Team) -> None:
     team.hub.write("segments/.~pyvcs-0123456789abcdef.tmp", SECRET)
     run_filter(team.ann, "login", "--replace", "origin")
     assert own_files_with(team.hub) == []
+
+
+def test_a_new_text_and_an_earlier_one_can_both_be_piped_in(team: Team) -> None:
+    run_filter(team.ann, "--text", texts=SECRET)
+    run_filter(team.ann, "--text", "--replace", "origin", texts=f"line 11\n{SECRET}\n")
+    assert own_files_with(team.hub) == own_files_with(team.hub, "line 11") == []
