@@ -9,7 +9,11 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 
 from pyvcs.cli.format.text import FIX_UPSTREAM, is_host
-from pyvcs.conflicts.markers.removed_markers import edited_conflicts, last_marked
+from pyvcs.conflicts.markers.removed_markers import (
+    deletion_conflicts,
+    edited_conflicts,
+    last_marked,
+)
 from pyvcs.conflicts.open_conflicts import command_to_resolve
 from pyvcs.conflicts.ours.our_side import our_sides
 from pyvcs.conflicts.returned_files import returned_files
@@ -23,6 +27,7 @@ _MERGE = "run `pyvcs merge` to get markers, edit until they are gone, and commit
 _EDIT = "edit the file until its markers are gone, and commit"
 _ACCEPT = "or accept what pyvcs suggests with `pyvcs resolve --suggested`"
 _COMMIT = "the markers are gone, so `pyvcs commit` resolves it"
+_KEEP_OR_DELETE = "keep the file or delete it, and commit"
 # A watcher commits your edit before you can, and its commits resolve nothing.
 _EDIT_AND_RUN = "edit the file until it has what you want of each side, then run"
 
@@ -52,6 +57,8 @@ def conflict_hints(
 
 
 def _watcher_commits(replica: Replica) -> bool:
+    if replica.refs.merging is not None:  # It waits for you.
+        return False
     return read_watcher(replica.backend, replica.directory).is_committing
 
 
@@ -64,19 +71,20 @@ def _suggestion_hints(replica: Replica, conflicts: Collection[OpenConflict]) -> 
 def untrack_hints(replica: Replica) -> list[str]:
     """Return the hint for ignored files that came back from another machine, if there are any."""
     paths = untrack_steps(replica).keys()
-    return [f"hint: {_how_to_untrack(paths)}"] if paths else []
+    return [f"hint: {_how_to_untrack(replica, paths)}"] if paths else []
 
 
 def untrack_steps(replica: Replica) -> dict[bytes, str]:
     """Return the next step for each ignored file that came back from another machine."""
     if is_host(replica):
         return {}
-    return {path: _how_to_untrack([path]) for path in returned_files(replica)}
+    return {path: _how_to_untrack(replica, [path]) for path in returned_files(replica)}
 
 
-def _how_to_untrack(paths: Collection[bytes]) -> str:
+def _how_to_untrack(replica: Replica, paths: Collection[bytes]) -> str:
     command = f"pyvcs rm --cached {' '.join(map(path_argument, paths))}"
-    return f"to stop syncing what you ignore, run `{command}`; each machine keeps its own copy"
+    run = "run" if replica.refs.merging is None else "commit, and then run"
+    return f"to stop syncing what you ignore, {run} `{command}`; each machine keeps its own copy"
 
 
 def hint_for_waiting(replica: Replica) -> str:
@@ -126,6 +134,7 @@ def _steps_in_editor(
         if file_has_markers(replica.worktree, note.path)
     }
     markable = _markable_paths(replica, conflicts)
+    deletions = {conflict.file for conflict in deletion_conflicts(replica, paths)}
     steps = {}
     for conflict in conflicts:
         if (conflict.path, conflict.hunk.id) in finished:
@@ -134,6 +143,8 @@ def _steps_in_editor(
             steps[conflict] = _EDIT
         elif conflict.path in markable:
             steps[conflict] = _MERGE
+        elif conflict.file in deletions:
+            steps[conflict] = _KEEP_OR_DELETE
     return steps
 
 
@@ -142,7 +153,7 @@ def _markable_paths(replica: Replica, conflicts: Collection[OpenConflict]) -> se
     # This import loads the merge engine.
     from pyvcs.conflicts.markers.local_markers import markable_paths, paths_to_mark
 
-    if replica.refs.position.branch is None:
+    if replica.refs.position.branch is None or replica.refs.merging is not None:
         return set()
     to_mark = paths_to_mark(replica, conflicts)
     return markable_paths(replica, [conflict for conflict in conflicts if conflict.path in to_mark])
@@ -153,6 +164,8 @@ def _how_to_edit(replica: Replica, conflicts: Collection[OpenConflict]) -> str |
     paths = {conflict.path for conflict in conflicts}
     if any(file_has_markers(replica.worktree, path) for path in paths):
         return "edit each file until its markers are gone, and commit"
+    if deletion_conflicts(replica, paths):
+        return _KEEP_OR_DELETE
     return _MERGE if _markable_paths(replica, conflicts) else None
 
 
@@ -162,4 +175,7 @@ def _command_to_take_a_side(replica: Replica, conflicts: Collection[OpenConflict
     ours = dict(zip(conflicts, our_sides(replica, conflicts), strict=True))
     if missing_sides(ours, "theirs"):
         return "`pyvcs resolve FILE --side N`"
+    merging = replica.refs.merging
+    if merging is not None and merging.command == "rebase":  # git swaps the two words there.
+        return "`pyvcs resolve FILE --ours` (your commit, unlike in git) or `--theirs`"
     return "`pyvcs resolve FILE --ours` or `--theirs`"

@@ -85,6 +85,7 @@ def test_you_can_resolve_a_conflict(ada: Terminal) -> None:
     ada.commit("more", {NAME: '{"salt": 2}\n'})
     ada.run("switch", "main")
     ada.commit("less", {NAME: '{"salt": 0}\n'})
+    ada.run("config", "sync.conflicts", "continue")
     ada.run("merge", "topic", check=False)
     ada.write(NAME, '{"salt": 3}\n')
     follow_hint(ada, ada.run("stash", check=False), "pyvcs resolve")
@@ -125,8 +126,7 @@ NEED_NO_QUOTES = {
     "commit.py: names",
     "commit_message.py: command",
     "help.py: arguments[0]",
-    "rewrite.py: name",
-    "rewrite.py: remaining",
+    "ref.py: self.command",
     "skipped.py: names",
     "undo.py: command.restores",
     "usage_errors.py: group",

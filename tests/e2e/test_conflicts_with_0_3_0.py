@@ -125,7 +125,7 @@ def test_old_conflicts_merge_and_their_resolution_syncs(upgraded: Terminal) -> N
     for person, line in ((upgraded, "top"), (other, "end")):
         edit(person, line, line.upper())
         person.run("commit", "-m", "edit elsewhere", check=False)
-    other.run("sync", "--pull", check=False)
+    other.run("sync", "--pull", "--no-stop-on-conflict", check=False)
     assert sides(listed(other)) == before
     assert [len(each["sides"]) for each in listed(other, "lines.txt")] == [3]
     other.run("resolve", ".")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from pathlib import Path
 
 import pytest
@@ -50,10 +51,9 @@ def state_of(person: Terminal) -> str:
     def is_committed_in(revision: str) -> bool:
         return ".conflict" in person.run("cat", f"{revision}:").out
 
-    if not is_committed_in("main"):
-        return "resolved"
-    if not is_committed_in("HEAD"):
-        return "stopped"
+    status = json.loads(person.run("status", "--json").out)
+    if not is_committed_in(status["commit"]):  # In a merge in progress, this is the draft.
+        return "stopped" if is_committed_in("main") else "resolved"
     if "<<<<<<<" in person.read("dish.txt"):
         return "marked"
     return "decided" if person.run("diff", "--exit-code", check=False).code else "open"

@@ -197,6 +197,7 @@ def test_removing_the_markers_leaves_the_review_open(
     terminal.commit("approve", {layout.path: layout.write(theirs)})
     terminal.run("switch", "main")
     terminal.commit("raise", {layout.path: layout.write(ours)})
+    terminal.run("config", "sync.conflicts", "continue")
     terminal.run("merge", "topic", check=False)
 
     their_lines = re.sub(r"(?s)<{7}.*?={7}\n|>{7}.*?\n", "", terminal.read(layout.path))

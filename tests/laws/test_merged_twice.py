@@ -42,6 +42,8 @@ def assert_one_sync_converges(ada: Terminal, ben: Terminal) -> None:
 
 def merge_and_take(person: Terminal, name: str, side: str | None) -> None:
     """Merge topic, and resolve the conflict with a side, or leave it open."""
+    if side is None:
+        person.run("config", "sync.conflicts", "continue")
     assert person.run("merge", "topic", check=False).code == 1
     if side is None:
         person.run("restore", name)

@@ -75,14 +75,14 @@ def by_merge(replica: Replica, ours: Files) -> None:
 
 
 def by_rebase(replica: Replica, ours: Files) -> None:
-    for path, content in ours.items():
-        commit(replica, {path: content})
-    rebase(replica, "topic", markers=True)
+    commit(replica, {"earlier": "This commit is picked without a conflict.\n"})
+    commit(replica, {**ours, "earlier": None})
+    rebase(replica, "topic")
 
 
 def by_pick(replica: Replica, ours: Files) -> None:
     commit(replica, ours)
-    cherry_pick(replica, "topic", markers=True)
+    cherry_pick(replica, "topic")
 
 
 def by_stash(replica: Replica, ours: Files) -> None:

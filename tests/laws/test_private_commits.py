@@ -11,9 +11,9 @@ import pytest
 from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.operations.branch import switch
 from pyvcs.operations.commit import commit_worktree
-from pyvcs.operations.rewrite.cherry_pick import cherry_pick
-from pyvcs.operations.rewrite.rebase import rebase
+from pyvcs.operations.rewrite.cherry_pick import revert_on_tip
 from pyvcs.queries.branches import tip
+from pyvcs.queries.revision import resolve_commit
 from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
 from pyvcs.sync.sync import sync
@@ -50,19 +50,18 @@ def bob(ann: Replica, tmp_path: Path) -> Iterator[Replica]:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("command", ["cherry-pick", "rebase"])
 @pytest.mark.parametrize(("on_draft", "on_main"), [("water", "cider"), ("cider", "water")])
 def test_replicas_agree_without_the_original_of_a_copied_commit(
-    ann: Replica, bob: Replica, command: str, on_draft: str, on_main: str
+    ann: Replica, bob: Replica, on_draft: str, on_main: str
 ) -> None:
+    """A program reverts a private commit. The conflict names its parent, which Bob never gets."""
     switch(ann, "draft", create=True)
     save(ann, on_draft)
+    save(ann, "beer")
+    reverted = resolve_commit(ann, "draft")
     switch(ann, "main")
     save(ann, on_main)
-    if command == "rebase":
-        rebase(ann, "draft")
-    else:
-        cherry_pick(ann, "draft")
+    revert_on_tip(ann, reverted, parent=None, author=None)
     save(bob, "soup")
 
     sync(bob, ann)

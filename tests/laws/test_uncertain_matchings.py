@@ -114,6 +114,7 @@ def test_the_review_outlasts_the_markers_of_another_record(tmp_path: Path, doubt
     terminal.commit("theirs", {"a.json": contents["theirs"]})
     terminal.run("switch", "main")
     terminal.commit("ours", {"a.json": contents["ours"]})
+    terminal.run("config", "sync.conflicts", "continue")
     terminal.run("merge", "topic", check=False)
 
     terminal.write("a.json", re.sub(r"(?s)<{7}.*?={7}\n|>{7}.*?\n", "", terminal.read("a.json")))

@@ -19,8 +19,9 @@ The other parts follow the life of a conflict, which docs/guides/conflicts.md sh
     decided   resolutions/   `resolve` takes its hunk out of the conflict file, which may then go
     resolved                 `commit` records that, and the commit syncs like any other
 
-stop.py also says which syncs send an open conflict.
+stop.py also says which syncs send an open conflict, and which conflicts are new. A command by hand
+keeps those in a draft (operations/merging.py), so they never sync.
 
-checks/ warns of merges that have no conflict, but look wrong. returned_files.py finds the conflicts
-that mean that an ignored file came back.
+checks/ warns of merges that have no conflict, but look wrong, and refuses a resolution that breaks
+a document. returned_files.py finds the conflicts that mean that an ignored file came back.
 """

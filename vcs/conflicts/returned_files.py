@@ -17,10 +17,11 @@ from pyvcs.worktree.ignore.rules import committed_ignore
 def returned_files(replica: Replica) -> list[bytes]:
     """Return the files that the tip has but ignores, if they are held or one side deleted them."""
     store = replica.store
-    tip = replica.refs.current_tip
+    refs = replica.refs
+    tip = refs.position.commit if refs.merging else refs.current_tip
     if tip is None or not replica.has_worktree:
         return []
-    paths = {subject_of(path) for path in replica.refs.held}  # Conflict files are held, too.
+    paths = {subject_of(path) for path in refs.held}  # Conflict files are held, too.
     for conflict in conflicts_without_pointers(replica, tip):
         if conflict.kind is ConflictKind.MODIFY_DELETE:
             paths.add(conflict.path)

@@ -100,6 +100,7 @@ def filter_bucket(
 
 
 def _check_nothing_in_progress(replica: Replica) -> None:
+    replica.refs.check_not_merging()
     if replica.backend.size(BISECT_KEY) is not None:
         raise Refused(
             "you are bisecting, and a filter changes all ids", hint="`pyvcs bisect reset` ends it"

@@ -95,6 +95,8 @@ def _deploy_obstacle(replica: Replica, commit: Oid) -> str:
         return "there are conflicts; `pyvcs conflicts` lists them"
     if count_conflicts(replica, commit):
         return "the resolution of a conflict is not committed"
+    if current.merging is not None:
+        return f"a {current.merging.command} is in progress"
     if current.stop is not None:
         return "the sync has stopped at a conflict; `pyvcs status` says who can resolve it"
     if current.held:

@@ -38,6 +38,9 @@ _RUNNING_HOOK = "PYVCS_HOOK"
 """Environment variable with the name of the running hook. Its own commands run no hooks."""
 
 
+_AFTER_COMMAND = {"merge": "post-merge", "rebase": "post-rewrite"}
+
+
 class Hooks:
     """The hooks of a repository. Without `verify`, those that can stop a command are skipped."""
 
@@ -83,15 +86,23 @@ class Hooks:
         """Run a hook after the block if the working tree is at another commit than before.
 
         Its arguments are the oids of both commits; an oid is empty if there was no commit.
+        A merge in progress counts as one move, when it is finished.
         """
         if self.find(name) is None:
             yield
             return
-        before = head(self._replica).commit
+        refs = self._replica.refs
+        before = refs.merging.before if refs.merging else refs.position.commit
         yield
         after = head(self._replica).commit
-        if before != after:
+        if before != after and self._replica.refs.merging is None:
             self.after(name, str(before or ""), str(after or ""))
+
+    def after_merging(self) -> AbstractContextManager[None]:
+        """Run the hook of a merge or rebase in progress after the block, if that finishes it."""
+        merging = self._replica.refs.merging
+        name = _AFTER_COMMAND.get(merging.command) if merging else None
+        return nullcontext() if name is None else self.after_move(name)
 
     @contextmanager
     def around_sync(self, remote: Remote) -> Iterator[None]:

@@ -69,7 +69,7 @@ def reset_to(replica: Replica, theirs: Refs, *, stop_on_conflict: bool) -> Reset
                 f"nothing was reset, because the remote has a conflict in {names}",
                 hint="resolve it upstream, and try again",
             )
-        refs = replace(refs, position=Position(branch, tip))
+        refs = replace(refs, position=Position(branch, tip), merging=None)
         return retry_if_file_changes(lambda: _apply(replica, tx, refs, tip, theirs.shared_heads()))
 
 

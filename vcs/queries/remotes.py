@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from pyvcs.errors import InvalidConfig
-from pyvcs.objects.oid import Oid
 from pyvcs.replica import Replica
 from pyvcs.state.address_secrets import has_secret
 from pyvcs.state.remote import LocalPath, Remote, parse_remote
@@ -32,12 +31,6 @@ def remotes(replica: Replica) -> list[Remote]:
             remote = LocalPath(replica.location.resolve(url), name)
         configured.append(remote)
     return configured
-
-
-def remote_heads(replica: Replica, branch: str) -> list[tuple[Oid, ...]]:
-    """Return the heads of a branch at each remote that had it at the last sync."""
-    states = known_states(replica).values()
-    return [heads for state in states if (heads := state.branches.get(branch))]
 
 
 def known_states(replica: Replica) -> dict[str, RemoteState]:

@@ -18,6 +18,8 @@ from support.terminals.terminal import Done, Terminal
 TEXT = "top\n1\n2\n3\nroom %s\n4\n5\n6\nend\n"
 JSON = '{\n "room": "%s",\n "guests": 12\n}\n'
 COMMANDS = ["sync", "merge", "rebase", "cherry-pick", "stash"]
+WITHOUT_DRAFT = ["sync", "stash"]
+"""After these, no merge is in progress, so you can commit while the conflict is open."""
 
 
 def apart(folder: Path, name: str = "f", form: str = TEXT) -> Terminal:
@@ -52,7 +54,7 @@ def marked(folder: Path, command: str = "sync", name: str = "f", form: str = TEX
     assert "Fast-forward" not in done.out
     if command in ("sync", "merge"):
         assert f"Wrote markers into {name}" in done.out
-    assert done.err.count("hint:") == (2 if command == "rebase" else 1)
+    assert done.err.count("hint:") == 1
     return you
 
 
@@ -71,6 +73,7 @@ def you(tmp_path: Path, request: pytest.FixtureRequest) -> Terminal:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("room", [None, "garden", "both"], ids=["markers", "own side", "edited"])
+@pytest.mark.parametrize("you", WITHOUT_DRAFT, indirect=True)
 def test_status_advises_a_commit_only_if_it_works(you: Terminal, room: str | None) -> None:
     you.write("other", "new\n")
     if room is not None:
@@ -84,7 +87,7 @@ def test_status_advises_a_commit_only_if_it_works(you: Terminal, room: str | Non
 @pytest.mark.parametrize("you", COMMANDS, indirect=True)
 def test_a_commit_resolves_what_you_have_edited(you: Terminal, room: str) -> None:
     done = you.commit("decide", {"f": TEXT % room})
-    assert "Resolved by your edit" in done.err
+    assert "Resolved by your edit" in done.err or "it changes nothing" in done.err
     assert count_open(you) == 0
     assert you.run("cat", "HEAD:f").out == TEXT % room
     assert you.run("status", "--short").out == ""
@@ -118,7 +121,16 @@ TRAPS: dict[str, Callable[[Terminal], None]] = {
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("trap", ["deleted", "emptied", "divider left"])
+@pytest.mark.parametrize("you", ["merge", "rebase"], indirect=True)
+def test_a_merge_in_progress_is_not_finished_without_a_decision(you: Terminal, trap: str) -> None:
+    TRAPS[trap](you)
+    assert "still has a conflict in 'f'" in you.run("commit", "--no-edit", check=False).err
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize("trap", TRAPS)
+@pytest.mark.parametrize("you", WITHOUT_DRAFT, indirect=True)
 def test_a_conflict_stays_open_without_a_decision(you: Terminal, trap: str) -> None:
     TRAPS[trap](you)
     you.write("other", "text\n")
@@ -173,6 +185,11 @@ def test_a_conflict_that_the_markers_did_not_show_stays_open(tmp_path: Path) -> 
     you.run("switch", "main")
     you.commit("garden", party("garden", "bcdefa"))
     you.run("merge", "topic", check=False)
+    done = you.commit("decide", party("both", "bcdefa"), check=False)
+    assert "still has a conflict in 'f.json'" in done.err
+    you.run("merge", "--abort")
+    you.run("config", "sync.conflicts", "continue")
+    you.run("merge", "topic", check=False)
     you.commit("decide", party("both", "bcdefa"))
     [left] = json.loads(you.run("conflicts", "--json", check=False).out)
     assert left["kind"] == "order"
@@ -194,6 +211,7 @@ def test_a_third_side_stays_listed(tmp_path: Path, edits_first: bool) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("you", WITHOUT_DRAFT, indirect=True)
 def test_your_edit_outlasts_another_commit_and_another_merge(you: Terminal) -> None:
     you.write("f", TEXT % "both")
     you.write("other", "text\n")
@@ -235,7 +253,9 @@ def test_a_bystander_gets_neither_markers_nor_a_hint_at_ours(tmp_path: Path) -> 
 def test_no_markers_are_promised_for_a_binary_file(tmp_path: Path) -> None:
     you = apart(tmp_path, "f.png", "\0%s")
     you.commit("garden", {})
-    for done in (sync(you), you.run("merge", check=False)):
+    stopped = sync(you)
+    you.run("merge", "--abort")
+    for done in (stopped, sync(you, "--no-stop-on-conflict"), you.run("merge", check=False)):
         assert "--ours" in done.err
         assert "markers" not in done.err
 
@@ -270,7 +290,7 @@ def test_resolve_says_how_to_get_the_waiting_conflict_of_an_edit(tmp_path: Path)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("command", ["stash", "rebase"])
+@pytest.mark.parametrize("command", WITHOUT_DRAFT)
 def test_a_stash_does_not_reopen_what_you_have_resolved(tmp_path: Path, command: str) -> None:
     you = marked(tmp_path, command)
     you.write("f", TEXT % "attic")
@@ -283,7 +303,7 @@ def test_a_stash_does_not_reopen_what_you_have_resolved(tmp_path: Path, command:
 
 
 def test_a_stash_does_not_reopen_a_document_that_you_have_half_edited(tmp_path: Path) -> None:
-    you = marked(tmp_path, "merge", "f.json", JSON)
+    you = marked(tmp_path, "sync", "f.json", JSON)
     you.write("f.json", '{"room": "attic",')
     assert "not marked as resolved" in you.run("stash", check=False).err
     you.commit("attic", {"f.json": JSON % "attic"})

@@ -272,6 +272,19 @@ def test_rm_cached_leaves_no_conflict_file_after_a_resolution(ann: Terminal, ben
     assert ann.read("list") == "tea\n"
 
 
+def test_the_hint_to_untrack_works_in_a_merge_in_progress(ann: Terminal, ben: Terminal) -> None:
+    ben.commit("ignore", {".pyvcsignore": "list\n"})
+    ben.run("rm", "--cached", "list")
+    ann.commit("tea", {"list": "tea\n"})
+    assert "commit, and then run `pyvcs rm --cached list`" in ann.run("sync", check=False).err
+    assert "in progress" in ann.run("rm", "--cached", "list", check=False).err
+    ann.run("commit", "--no-edit")
+    ann.run("rm", "--cached", "list")
+    ann.run("sync")
+    ben.run("merge")
+    assert (ann.read("list"), ben.read("list")) == ("tea\n", "milk\n")
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("content", ["%s\n", "\0%s"], ids=["text", "binary"])
 def test_rm_cached_sends_no_conflict_that_you_have_just_resolved(
@@ -279,7 +292,7 @@ def test_rm_cached_sends_no_conflict_that_you_have_just_resolved(
 ) -> None:
     ben.commit("ignore", {".pyvcsignore": "list\n", "list": content % "soup"})
     ann.commit("tea", {"list": content % "tea"})
-    ann.run("sync", check=False)
+    ann.run("pull", "--no-stop-on-conflict", check=False)
     ann.run("resolve", "--ours", "list")
     ann.run("rm", "--cached", "list")
     assert ann.run("status", "--porcelain").out == ""
@@ -293,7 +306,9 @@ def test_rm_cached_sends_no_conflict_that_you_have_just_resolved(
 @pytest.mark.slow
 @pytest.mark.parametrize("content", ["%s\n", "\0%s"], ids=["text", "binary"])
 @pytest.mark.parametrize("is_committed", [True, False], ids=["committed", "edited"])
-@pytest.mark.parametrize("command", ["sync", "sync --stop-on-conflict", "markers"])
+@pytest.mark.parametrize(
+    "command", ["sync --no-stop-on-conflict", "sync --stop-on-conflict", "markers"]
+)
 def test_rm_cached_ends_a_conflict_and_keeps_each_copy(
     ann: Terminal, ben: Terminal, command: str, is_committed: bool, content: str
 ) -> None:

@@ -235,6 +235,15 @@ def test_a_text_of_several_lines_is_refused_and_not_cut(ann: Terminal) -> None:
     assert "several lines" in run_filter(ann, "--text", texts="first\nsecond\n", check=False).err
 
 
+def test_it_refuses_during_a_merge_in_progress(ann: Terminal) -> None:
+    ann.run("switch", "-c", "topic")
+    ann.commit("theirs", {"dish": "tea\n"})
+    ann.run("switch", "main")
+    ann.commit("ours", {"dish": "rice\n"})
+    ann.run("merge", "topic", check=False)
+    assert "a merge is in progress" in run_filter(ann, "keys", check=False).err
+
+
 def test_it_refuses_during_a_bisection(ann: Terminal) -> None:
     ann.run("bisect", "start")
     assert "bisect reset" in run_filter(ann, "keys", check=False).err

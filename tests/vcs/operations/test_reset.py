@@ -161,7 +161,7 @@ def test_a_conflict_upstream_is_not_checked_out(admin: Terminal, host: Terminal)
     admin.run("clone", ".", "../colleague")
     admin.at(admin.folder.parent / "colleague").commit("theirs", {"shop": "3\n"})
     admin.commit("ours", {"shop": "2\n"})
-    admin.run("sync", "../colleague", check=False)
+    admin.run("sync", "../colleague", "--no-stop-on-conflict", check=False)
     before = files_in(host.folder)
     assert "the remote has a conflict in 'shop'" in host.run("sync", "--reset", check=False).err
     assert files_in(host.folder) == before

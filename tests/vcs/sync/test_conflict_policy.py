@@ -150,8 +150,12 @@ def test_a_published_conflict_does_not_stop_a_backup(bob: Terminal) -> None:
     assert bob.run("-C", "../backup", "cat", "main:thesis").out == "text"
 
 
-def test_uncommitted_edits_get_no_markers(bob: Terminal) -> None:
+@pytest.mark.parametrize("way", WAYS)
+def test_an_uncommitted_edit_gets_a_conflict_only_with_continue(bob: Terminal) -> None:
     bob.run("undo")
+    assert bob.run("sync", check=False).code == 5
+    assert files_in(bob.folder) == {"a": b"bob\n"}
+    bob.run("config", "sync.conflicts", "continue")
     assert receives_conflict(bob)
     assert not has_markers(bob)
 
@@ -169,7 +173,9 @@ def test_a_watched_folder_continues_by_default(ann: Terminal, bob: Terminal, is_
 
 @pytest.mark.slow
 def test_markers_go_when_a_resolution_arrives(ann: Terminal, bob: Terminal) -> None:
-    bob.run("sync", check=False)
+    bob.run("pull", "--no-stop-on-conflict", check=False)
+    bob.run("merge", check=False)
+    assert has_markers(bob)
     ann.run("pull", "../bob", check=False)
     ann.run("resolve", "a", "--ours")
     ann.run("commit", "-m", "decide")
@@ -220,5 +226,5 @@ def test_a_new_branch_publishes_no_conflict_between_two_shared_ones(bob: Termina
     bob.run("branch", "topic")
     bob.run("sync", "-b", "topic", check=False)
     bob.run("branch", "merged")
-    assert bob.run("push", "origin", "merged", check=False).code == 1
-    assert "merged" not in bob.run("-C", "../hub", "branch").out
+    bob.run("push", "origin", "merged")
+    assert bob.run("-C", "../hub", "cat", "merged:").out == "a\n"

@@ -48,14 +48,6 @@ def write_markers(
     return [file.path for file in marked]
 
 
-def mark_our_conflicts(replica: Replica, paths: Collection[bytes]) -> None:
-    """Write markers into those of some files in which a conflict has a side of ours."""
-    with replica.transaction("sync") as tx:
-        conflicts = open_conflicts(replica, paths=paths)
-        ours = paths_to_mark(replica, conflicts)
-        write_markers(replica, tx, [each for each in conflicts if each.path in ours])
-
-
 def paths_to_mark(replica: Replica, conflicts: Collection[OpenConflict]) -> set[bytes]:
     """Return the files in which a conflict has a side of ours, unless we are resolving it already.
 

@@ -3,7 +3,8 @@
 Idea.        The operation log tells what pyvcs last did to a file. If it wrote markers, and they
              are gone, then somebody else removed them.
 Invariant.   Only conflicts that these markers showed count. If pyvcs has touched the file since
-             (`restore`, `stash`, a sync, a commit of the watcher), none does.
+             (`restore`, `stash`, a sync, a commit of the watcher), none does. During a merge in
+             progress, only you change the files, so any version of your own counts.
 Not handled. An editor that never loaded the markers removes them, too, as in git.
 """
 
@@ -14,10 +15,13 @@ from collections.abc import Collection
 from itertools import islice
 
 from pyvcs.conflicts.open_conflicts import open_conflicts
+from pyvcs.conflicts.stop import new_conflicts
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
 from pyvcs.merge.conflicts.names import subject_of
+from pyvcs.merge.result import ConflictKind
+from pyvcs.objects.codec import encode, oid_of
 from pyvcs.objects.paths import is_selected
-from pyvcs.objects.store.tree_files import commit_differences
+from pyvcs.objects.store.tree_files import commit_differences, file_at
 from pyvcs.refs.ref_codec import decode_position
 from pyvcs.replica import Replica
 from pyvcs.worktree.conflict_notes import CONFLICT_NOTES, MarkedFile
@@ -27,6 +31,30 @@ MAX_OPERATIONS = 200
 """How far back a commit reads the operation log. Older markers need `pyvcs resolve`."""
 
 _MARKER_LINE = re.compile(rb"(?m)^[ \t]*[<|=>]{7}")
+
+
+def decided_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenConflict]:
+    """Return the conflicts at or below `paths` that a commit by hand resolves."""
+    return edited_conflicts(replica, paths) + deletion_conflicts(replica, paths)
+
+
+def deletion_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenConflict]:
+    """Return the open conflicts of a draft about a file that one side has deleted.
+
+    They have no markers. You decide by keeping or deleting the file, as in `git commit -a`.
+    """
+    merging = replica.refs.merging
+    if merging is None or merging.draft is None:
+        return []
+    new_files = {conflict.file for conflict in new_conflicts(replica, merging.draft)}
+    return [
+        conflict
+        for conflict in open_conflicts(replica, with_pointers=False)
+        if conflict.kind in (ConflictKind.MODIFY_DELETE, ConflictKind.RENAME_DELETE)
+        and conflict.form is ConflictForm.PATHS
+        and conflict.file in new_files
+        and is_selected(conflict.path, paths)
+    ]
 
 
 def edited_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenConflict]:
@@ -41,6 +69,7 @@ def edited_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenCon
 
 def unmarked_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenConflict]:
     """Return the open conflicts at or below `paths` whose markers were edited away."""
+    replica.recover_checkout()  # A commit that was killed may have removed their conflict files.
     worktree = replica.worktree
     once_marked = {note.path for note in CONFLICT_NOTES.read(replica.backend).marked_files}
     # Notes outlive their conflicts. That must not cost each later commit a scan of all files.
@@ -51,11 +80,8 @@ def unmarked_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenC
         and worktree.look(path)
         and conflict_files_beside(worktree, path)
     }
-    shown = {
-        note.path: note.conflict_ids
-        for note in last_marked(replica, in_conflict)
-        if _is_finished(replica, note)
-    }
+    notes = _edited_in_draft(replica, in_conflict) + last_marked(replica, in_conflict)
+    shown = {note.path: note.conflict_ids for note in notes if _is_finished(replica, note)}
     if not shown:
         return []
     return [
@@ -63,6 +89,30 @@ def unmarked_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenC
         for conflict in open_conflicts(replica)
         if conflict.hunk.id in shown.get(conflict.path, ())
     ]
+
+
+def _edited_in_draft(replica: Replica, paths: Collection[bytes]) -> list[MarkedFile]:
+    """Return the notes of the files that a merge in progress has marked, if not restored since.
+
+    This needs no log, so it still works after `gc --prune`, or after you undo an abort.
+    """
+    merging = replica.refs.merging
+    if merging is None or merging.draft is None:
+        return []
+    worktree = replica.worktree
+    tree = replica.store.commit(merging.draft).tree
+    # `resolve` changes a file, too, but it closes a conflict. And a note can be of an older merge.
+    files = [file for path in paths for file in conflict_files_beside(worktree, path)]
+    ids = {hunk.id for file in files for hunk in file.hunks}
+    ids &= {conflict.hunk.id for conflict in new_conflicts(replica, merging.draft)}
+    found = []
+    for note in CONFLICT_NOTES.read(replica.backend).marked_files:
+        if note.path in paths and note.conflict_ids <= ids:
+            in_draft = file_at(replica.store, tree, note.path)
+            is_edited = oid_of(encode(worktree.read(note.path) or b"")) != note.before
+            if in_draft and in_draft.oid == note.before and is_edited:
+                found.append(note)
+    return found
 
 
 def last_marked(replica: Replica, paths: Collection[bytes]) -> list[MarkedFile]:

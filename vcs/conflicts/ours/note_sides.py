@@ -53,7 +53,7 @@ def note_update(
     with suppress(*_ERRORS):
         if files.new_conflict_files:
             verdicts = _Judge(replica, files, theirs).verdicts(_old_keys(files))
-            _store_notes(replica, verdicts, replica.refs.position.branch)
+            _store_notes(replica, verdicts)
 
 
 def note_merge(
@@ -82,11 +82,6 @@ def note_stash_pop(replica: Replica, *, stash: Oid, before: Oid, after: Oid) -> 
     _note_commit(replica, ours=stash, theirs=[before], before=before, after=after)
 
 
-def note_other_branch(replica: Replica, branch: str, *, before: Oid, after: Oid) -> None:
-    """Note our sides after a sync has moved a branch that is not checked out."""
-    _note_commit(replica, ours=before, theirs=(), before=before, after=after, branch=branch)
-
-
 def _note_commit(
     replica: Replica,
     *,
@@ -95,7 +90,6 @@ def _note_commit(
     before: Oid | None,
     after: Oid,
     edits: FileChanges = NO_FILES,
-    branch: str | None = None,
 ) -> None:
     """Judge the sides that are in conflict in `after`, but neither in `ours` nor in `before`."""
     with suppress(*_ERRORS):
@@ -107,7 +101,7 @@ def _note_commit(
             if before is not None and before != ours:
                 known |= _keys_in(replica, before)
             verdicts = _Judge(replica, files, theirs).verdicts(known)
-            _store_notes(replica, verdicts, branch or replica.refs.position.branch)
+            _store_notes(replica, verdicts)
 
 
 def _our_files(
@@ -136,7 +130,8 @@ def _old_keys(files: OurFiles) -> set[str]:
     return keys
 
 
-def _store_notes(replica: Replica, verdicts: Mapping[str, bool], branch: str | None) -> None:
+def _store_notes(replica: Replica, verdicts: Mapping[str, bool]) -> None:
+    branch = replica.refs.position.branch
     new = [SideNote(branch, key, is_ours) for key, is_ours in verdicts.items()]
 
     def with_new(notes: ConflictNotes) -> ConflictNotes:

@@ -11,7 +11,6 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple, TypeAlias
 
 from pyvcs.conflicts.file_rules import rules_of_file
-from pyvcs.conflicts.ours.our_side import keys_of_our_sides, side_keys
 from pyvcs.conflicts.resolutions.planned_files import PlannedFiles
 from pyvcs.errors import Refused
 from pyvcs.history.path_history import name_before
@@ -31,7 +30,6 @@ from pyvcs.objects.store.tree_files import File, content_at, file_at
 from pyvcs.objects.tree import check_path, folded
 from pyvcs.path_text import in_quotes
 from pyvcs.queries.side_commits import commits_of_side
-from pyvcs.refs.operation_log import OperationKind
 from pyvcs.replica import Replica
 
 SideChoice: TypeAlias = Literal["base", "ours", "theirs", "both"]
@@ -114,19 +112,19 @@ def missing_sides(
 
 
 def plan_resolutions(
-    files: PlannedFiles, chosen: Resolutions, *, overwrite: bool = False, validate: bool = True
+    files: PlannedFiles, chosen: Resolutions, *, overwrite: bool = False
 ) -> set[OpenConflict]:
     """Plan the resolutions in `files`, close their hunks, and return the resolved conflicts.
 
     The others stay open, because their file is gone or has changed there. With `overwrite`, values
     of documents are set without a merge. Raises Refused for a conflict in an ignored file, and
-    with `validate`, for lines that would make a valid document invalid.
+    for lines that would make a valid document invalid.
     """
     resolved = {conflict for conflict, content in chosen.items() if content is None}
     sides = {conflict: content for conflict, content in chosen.items() if content is not None}
     for group in by_conflict_file(files.replica, sides):
         path = group[0].path
-        is_checked = validate and group[0].form is ConflictForm.LINES
+        is_checked = group[0].form is ConflictForm.LINES
         before = files.read(path) if is_checked else None
         resolved.update(_plan_group(files, group, sides, overwrite=overwrite))
         if before is not None:
@@ -286,32 +284,8 @@ def _is_edited_since(files: PlannedFiles, conflict: OpenConflict) -> bool:
         return False  # The conflict is not committed, so there is no history to compare with.
     if not is_planned and now != _version(replica, files.commit, conflict.path):
         return True  # The edit is uncommitted.
-    if is_copy:
-        shown_key, _ = side_keys(conflict.hunk, now)
-        if shown_key in keys_of_our_sides(replica):
-            return False  # We had it before the conflict, even if a rebase put its commit later.
     name = parse_conflict_name(conflict.file)
-    if name is None or not _has_later_edit(replica, files.commit, name):
-        return False
-    # After a rebase, an edit may only seem to be later. For a copy, we have ruled that out above.
-    return is_copy or not _had_before_conflict(replica, conflict, now)
-
-
-def _had_before_conflict(replica: Replica, conflict: OpenConflict, version: File) -> bool:
-    """Return whether this version was checked out when our own command brought the conflict.
-
-    A rebase puts the conflict into the first commit that edits the file, so the history shows the
-    other edits as later ones. The sides are only paths, so the notes of our sides can't tell.
-    """
-    for operation in replica.ref_store.operations():
-        commits = operation.checkout() if operation.kind is OperationKind.OTHER else None
-        if commits is None or not all(map(replica.store.has, commits)):
-            continue
-        had_conflict, has_conflict = (_version(replica, oid, conflict.file) for oid in commits)
-        had_version = _version(replica, commits[0], conflict.path) == version
-        if had_version and has_conflict and not had_conflict:
-            return True
-    return False
+    return name is not None and _has_later_edit(replica, files.commit, name)
 
 
 def _has_later_edit(replica: Replica, commit: Oid, name: ConflictName) -> bool:

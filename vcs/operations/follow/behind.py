@@ -75,11 +75,6 @@ class Behind:
                     f"{opening}, because of edits in {names};"
                     " commit or move them, then `pyvcs merge`"
                 )
-            case StopReason.UNFINISHED_MERGE:
-                return (
-                    f"{opening}, because an update would remove their markers;"
-                    " sync again after your commit"
-                )
             case StopReason():
                 return (
                     f"{opening}; `pyvcs merge` brings the conflict into them,"

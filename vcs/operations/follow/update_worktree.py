@@ -17,7 +17,7 @@ from pyvcs.conflicts.open_conflicts import (
     open_conflicts,
 )
 from pyvcs.conflicts.ours.uncommitted_side import uncommitted_origin
-from pyvcs.conflicts.stop import Stop, StopReason, stop_at_edits, stop_at_tip, unfinished_paths
+from pyvcs.conflicts.stop import Stop, stop_at_edits, stop_at_tip
 from pyvcs.errors import PyvcsError
 from pyvcs.merge.canonical import MAX_HEADS
 from pyvcs.merge.conflicts.conflict import OpenConflict
@@ -33,7 +33,6 @@ from pyvcs.replica import Replica
 from pyvcs.state.config import stops_on_conflict
 from pyvcs.transaction import Transaction
 from pyvcs.worktree.held_files import TiedPaths
-from pyvcs.worktree.marked_files import file_has_markers
 from pyvcs.worktree.obstacles import private_file_test
 
 if TYPE_CHECKING:
@@ -52,6 +51,7 @@ class FollowResult:
     `edit_conflict_files` are the conflict files that they got.
     `behind` says why the files were not updated, if they were not.
     `changed` has the old and new version of each file that was written or removed.
+    `marked` are the files that got markers, because a sync by hand has begun a merge.
     """
 
     commit: Oid | None = None
@@ -59,6 +59,7 @@ class FollowResult:
     edit_conflict_files: tuple[bytes, ...] = ()
     behind: Behind | None = None
     changed: FileChanges = field(default_factory=dict)
+    marked: tuple[bytes, ...] = ()
 
     @property
     def stop(self) -> Stop | None:
@@ -71,17 +72,21 @@ UP_TO_DATE = FollowResult()
 
 
 def update_worktree(
-    replica: Replica, *, stop_on_conflict: bool | None = None, hold: bool = False
+    replica: Replica,
+    *,
+    stop_on_conflict: bool | None = None,
+    spare_edits: bool = False,
+    hold: bool = False,
 ) -> FollowResult:
     """Update the working tree to the tip of its branch, under the lock, and keep edits.
 
     Edited files that the tip changed, too, are merged, and stay uncommitted. If they conflict,
     they get uncommitted conflict files. If a file can't be merged at all, such as an ignored one,
     nothing changes: the working tree stays on its commit, and the next commit there becomes another
-    head of the branch. It also stays if it would lose the markers of an unfinished merge.
+    head of the branch. It also stays while a merge is in progress.
 
     With `stop_on_conflict`, it stays if the tip has a conflict, or if an edit would get one. By
-    default, the setting sync.conflicts decides.
+    default, the setting sync.conflicts decides. With `spare_edits`, it stays only for an edit.
 
     With `hold`, a file that is in use, unwritable or private delays no other file. Files that
     were held before are released if they are free, with or without `hold`.
@@ -96,7 +101,9 @@ def update_worktree(
         stop_on_conflict = stops_on_conflict(replica.config)
     with replica.transaction("follow") as tx:
         return retry_if_file_changes(
-            lambda: _follow(replica, tx, stop_on_conflict=stop_on_conflict, hold=hold)
+            lambda: _follow(
+                replica, tx, stop_on_conflict=stop_on_conflict, spare_edits=spare_edits, hold=hold
+            )
         )
 
 
@@ -174,6 +181,11 @@ def find_stop(replica: Replica, branch: str, tip: Oid) -> Stop | None:
     """Return why a sync that stops at conflicts must not send this tip. This changes no files."""
     if stop := stop_at_tip(replica, tip):
         return stop
+    return stop_at_update(replica, branch, tip)
+
+
+def stop_at_update(replica: Replica, branch: str, tip: Oid) -> Stop | None:
+    """Return the stop if an edit would conflict with this tip of a branch. No file changes."""
     position = replica.refs.position
     if not replica.has_worktree or position.branch != branch or position.commit == tip:
         return None
@@ -182,7 +194,7 @@ def find_stop(replica: Replica, branch: str, tip: Oid) -> Stop | None:
 
 
 def _follow(
-    replica: Replica, tx: Transaction, *, stop_on_conflict: bool, hold: bool
+    replica: Replica, tx: Transaction, *, stop_on_conflict: bool, spare_edits: bool, hold: bool
 ) -> FollowResult:
     """Do the work of `update_worktree`. A file that fails is held, and the rest tried again."""
     refs = tx.refs
@@ -204,7 +216,9 @@ def _follow(
     planner = HeldPathPlanner(replica, tip, may_start=hold)
     while True:
         try:
-            return _check_out(replica, tx, tip, planner, stop_on_conflict=stop_on_conflict)
+            return _check_out(
+                replica, tx, tip, planner, stop_on_conflict=stop_on_conflict or spare_edits
+            )
         except OSError as error:  # the transaction has restored the files
             if not planner.add_for_error(error):
                 raise
@@ -248,18 +262,7 @@ def _reason_to_stay(
         return Behind(BehindReason.IN_THE_WAY, paths, private=tuple(filter(is_private, paths)))
     if stop_on_conflict and (stop := stop_at_edits(update.edit_conflict_files)):
         return Behind(stop.reason, stop.paths)
-    return _stop_at_markers(replica, update)
-
-
-def _stop_at_markers(replica: Replica, update: UpdatePlan) -> Behind | None:
-    """Keep the markers of an unfinished merge, unless the tip has resolved their conflicts."""
-    marked = {path for path in update.merged_paths if file_has_markers(replica.worktree, path)}
-    tip = replica.refs.current_tip
-    if not marked or tip is None:
-        return None
-    still_open = marked & {conflict.path for conflict in conflicts_without_pointers(replica, tip)}
-    paths = unfinished_paths(replica)
-    return None if still_open.isdisjoint(paths) else Behind(StopReason.UNFINISHED_MERGE, paths)
+    return None
 
 
 def _follow_command(branch: str | None) -> LoggedCommand:
@@ -267,4 +270,4 @@ def _follow_command(branch: str | None) -> LoggedCommand:
 
 
 def _has_old_files(refs: Refs) -> bool:
-    return refs.is_behind or bool(refs.held)
+    return refs.is_behind or (bool(refs.held) and refs.merging is None)

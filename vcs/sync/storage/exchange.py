@@ -73,8 +73,8 @@ def join_pulled(
         return FetchResult()
     # The pull has already stored the objects, so only the refs are left to publish.
     with object_receiver(replica) as empty_receiver:
-        result = publish(replica, empty_receiver, theirs)
-    accepted_heads = heads_of(theirs) & heads_of(replica.refs)
+        result = publish(replica, empty_receiver, theirs, options.conflicts)
+    accepted_heads = (heads_of(theirs) & heads_of(replica.refs)).union(result.unmerged.values())
     new = lacking(replica, accepted_heads, replica.store.commits_of(heads_of(before)))
     return replace(result, commits=count_commits(replica, new))
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from dataclasses import replace
 
-from pyvcs.conflicts.stop import Stop, StopReason, stop_at_unpublished
+from pyvcs.conflicts.stop import Stop, StopReason, stop_at_unsent
 from pyvcs.operations.follow.update_worktree import find_stop
 from pyvcs.refs.ref import Ref, Refs
 from pyvcs.replica import Replica
@@ -45,25 +45,22 @@ def _reason_to_defer(
     if ref.is_deleted:
         return None
     tip = ref.tip or ref.oids[0]
-    unpublished = stop_at_unpublished(replica, branch, tip, theirs=theirs)
-    if unpublished and not set(unpublished.paths).isdisjoint(options.unfinished):
-        return Stop(StopReason.UNFINISHED_MERGE, options.unfinished)
     match options.conflicts:
         case ConflictPolicy.CONTINUE:
             return None
         case ConflictPolicy.STOP:
             return find_stop(replica, branch, tip)
         case ConflictPolicy.RESOLVE:
-            if not options.pull and _is_behind(replica, ours=ref, theirs=theirs.branch(branch)):
+            if _is_behind(replica, ours=ref, theirs=theirs.branch(branch), has_pulled=options.pull):
                 return Stop(StopReason.BEHIND, ())
-            return unpublished
+            return stop_at_unsent(replica, tip)
 
 
-def _is_behind(replica: Replica, *, ours: Ref, theirs: Ref) -> bool:
+def _is_behind(replica: Replica, *, ours: Ref, theirs: Ref, has_pulled: bool) -> bool:
     """Return whether their branch has commits that ours lacks, and has not deleted."""
     heads = theirs.heads.keys() - ours.deleted.keys()
     if not all(map(replica.store.has, heads)):
-        return True
+        return not has_pulled  # What a pull could not get must not hold back our commits.
     return bool(replica.shared.compare.only_in(heads, ours.oids))
 
 

@@ -40,8 +40,12 @@ def text(**lines: str) -> str:
 
 
 def diverged(folder: Path, name: str = "f", *, base: str, ours: str, theirs: str) -> Replica:
-    """Return a repository on main, where the branch topic has their version."""
+    """Return a repository on main, where the branch topic has their version.
+
+    A merge there commits its conflicts, so that all commands can meet their markers.
+    """
     replica = new_repository(folder)
+    replica.config.set("sync.conflicts", "continue")
     commit(replica, {name: base.encode()})
     switch(replica, "topic", create=True)
     commit(replica, {name: theirs.encode()})
@@ -79,11 +83,12 @@ def test_a_git_user_edits_resolves_and_commits(tmp_path: Path, command: str, min
     replica = diverged(tmp_path, base="meal\n", ours="milk\n", theirs="middle\n")
     write(tmp_path, {"f": f"{mine}\n"})
     terminal = Terminal(tmp_path)
+    terminal.run("config", "sync.conflicts", "resolve")
     if command == "stash pop":
         stash(replica)
         switch(replica, "topic")
     else:
-        commit_worktree(replica, "mine")
+        commit_worktree(replica, "mine", amend=command == "rebase topic")  # It picks each commit.
     before = files_in(tmp_path)
     assert terminal.run(*command.split(), check=False).code == 1
     assert [block.ours for block in blocks(tmp_path / "f")] == [f"{mine}\n".encode()]
@@ -92,14 +97,16 @@ def test_a_git_user_edits_resolves_and_commits(tmp_path: Path, command: str, min
     assert files_in(tmp_path) == before
     redo(replica)
     assert files_in(tmp_path) == marked
-    for refused in ("commit -m done", "resolve f", "stash"):
+    for refused in ("commit -m done", "resolve f"):
         assert "still has conflict markers" in terminal.run(*refused.split(), check=False).err
+    why = "still has conflict markers" if command == "stash pop" else "is in progress"
+    assert why in terminal.run("stash", check=False).err
     terminal.run("resolve", "f", "--ours")
     assert files_in(tmp_path) == {"f": f"{mine}\n".encode()}
     undo(replica)
     terminal.write("f", "both\n")
     terminal.run("resolve", "f")
-    assert list_files(replica, commit_worktree(replica, "done")) == ["f"]
+    assert list_files(replica, commit_worktree(replica, "done", finish=True)) == ["f"]
 
 
 @either_side_shown
@@ -257,13 +264,12 @@ def test_the_hints_of_a_rebase_leave_no_conflict_in_any_commit(tmp_path: Path, m
     terminal.run("switch", "topic")
     terminal.commit("one", files(mine, "old"))
     terminal.commit("two", files(mine, mine))
-    said = terminal.run("rebase", "main", check=False).err
-    assert [block.ours.decode() for block in blocks(tmp_path / "f")] == [f"{mine}\n", f"{mine}!\n"]
-    write(tmp_path, {**files("both", "both")})
-    terminal.run("resolve", ".")
-    terminal.run("commit", "-m", "resolve")
-    [hint] = re.findall(r"`pyvcs (squash[^`]*)`", said)
-    terminal.run(*hint.split())
+    done = terminal.run("rebase", "main", check=False)
+    for ours, second in ((f"{mine}\n", "middle"), (f"{mine}!\n", "both")):
+        assert "until its markers are gone, and commit" in done.err
+        assert [block.ours.decode() for block in blocks(tmp_path / "f")] == [ours]
+        done = terminal.commit("resolved", files("both", second), check=False)
+    assert done.code == 0
     for expected in (files("both", "both"), files("both", "middle"), files("middle", "middle")):
         assert {name: terminal.read(name) for name in files_in(tmp_path)} == expected
         terminal.run("switch", "--detach", "HEAD~1")

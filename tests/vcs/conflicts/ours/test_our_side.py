@@ -13,6 +13,7 @@ from pyvcs import Repository
 from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.conflicts.ours.our_side import our_sides
 from pyvcs.operations.branch import switch
+from pyvcs.operations.commit import commit_worktree
 from pyvcs.operations.merge import merge
 from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.operations.rewrite.cherry_pick import cherry_pick, revert
@@ -21,6 +22,7 @@ from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
 from pyvcs.sync.sync import sync
 from support.people import commit, files_in, merged_branches, new_repository, root_of
+from support.terminals.terminal import Terminal
 
 
 def document(value: str) -> str:
@@ -124,7 +126,7 @@ def test_our_rebased_value_stays_ours_if_its_rival_is_reverted(
     commit(replica, {"c.json": document(ours)})
     rebase(replica, "topic")
     take_ours(replica, "c.json")
-    commit(replica, {})
+    commit_worktree(replica, "", finish=True)
 
     revert(replica, "topic")
     assert take_ours(replica, "c.json") == document(ours)
@@ -186,8 +188,10 @@ def test_theirs_replaces_all_our_rebased_versions(
     switch(replica, "main")
     for value in ("first", "second", "third", ours):
         commit(replica, {path: version(value)})
-    rebase(replica, "topic", markers=True)
-    assert not resolve(replica, take="theirs").left
+    rebase(replica, "topic")
+    while replica.refs.merging is not None:
+        assert not resolve(replica, take="theirs").left
+        Terminal(tmp_path).run("rebase", "--continue", check=False)
     assert files_in(tmp_path) == {path: version(theirs).encode()}
 
 

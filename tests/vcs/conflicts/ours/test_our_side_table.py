@@ -17,6 +17,7 @@ import pytest
 from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.operations.branch import switch
 from pyvcs.operations.merge import merge
+from pyvcs.operations.merging import abort
 from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.operations.rewrite.cherry_pick import cherry_pick
 from pyvcs.operations.rewrite.rebase import rebase
@@ -226,6 +227,7 @@ def rebase_on_colleague(team: Team) -> None:
 
 def rebase_twice(team: Team) -> None:
     rebase_on_colleague(team)
+    abort(team.me)
     receive(team.me, team.bob, {"other": "1"})
     rebase(team.me, "main")
 

@@ -65,7 +65,7 @@ def commit_side_by_side(admin: Terminal, *, ours: dict[str, str], theirs: dict[s
     colleague = Terminal(admin.folder.parent / "colleague")
     colleague.commit("theirs", {**theirs})
     admin.commit("ours", {**ours})
-    admin.run("sync", "../colleague", check=False)
+    admin.run("sync", "../colleague", "--no-stop-on-conflict", check=False)
 
 
 def test_it_sends_edits_but_no_secret(admin: Terminal, host: Terminal) -> None:

@@ -269,6 +269,7 @@ def test_a_moved_file_keeps_its_conflict(
     tmp_path: Path, command: str, resolution: str | None
 ) -> None:
     here = Terminal.init(tmp_path)
+    here.run("config", "sync.conflicts", "continue")
     here.commit("base", {"a": "0\n"})
     here.run("switch", "-c", "later")
     here.commit("theirs", {"a": "2\n"})

@@ -27,7 +27,7 @@ def ann_and_bob(folder: Path, path: str, template: str) -> tuple[Terminal, Termi
 )
 def test_a_conflict_with_an_edit_is_listed(tmp_path: Path, path: str, template: str) -> None:
     _, bob = ann_and_bob(tmp_path, path, template)
-    bob.run("sync", check=False)
+    bob.run("sync", "--no-stop-on-conflict", check=False)
     assert path in bob.run("conflicts", check=False).out
     bob.run("resolve", "--ours", path)
     assert bob.read(path) == template % "bob"

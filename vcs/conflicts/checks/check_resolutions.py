@@ -1,0 +1,60 @@
+"""Refuse a resolution by hand that breaks a document, such as one that keeps a key twice."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from pyvcs.conflicts.markers.removed_markers import unmarked_conflicts
+from pyvcs.conflicts.stop import new_conflicts
+from pyvcs.errors import InvalidDocument, Refused
+from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
+from pyvcs.merge.conflicts.names import has_markers
+from pyvcs.objects.paths import is_selected
+from pyvcs.path_text import in_quotes
+from pyvcs.replica import Replica
+
+
+def check_resolutions(replica: Replica, paths: Collection[bytes]) -> None:
+    """Raise Refused if your resolution leaves a document at or below `paths` invalid.
+
+    This judges the files whose markers you have removed, and all that had a conflict in a draft.
+    """
+    conflicts = unmarked_conflicts(replica, paths)
+    merging = replica.refs.merging
+    if merging and merging.draft:
+        in_draft = new_conflicts(replica, merging.draft)
+        conflicts += [conflict for conflict in in_draft if is_selected(conflict.path, paths)]
+    for conflict in {conflict.path: conflict for conflict in conflicts}.values():
+        content = replica.worktree.read(conflict.path)
+        if content is not None and not has_markers(content):  # Markers have an error of their own.
+            _check_document(replica, conflict, content)
+
+
+def _check_document(replica: Replica, conflict: OpenConflict, content: bytes) -> None:
+    from pyvcs.merge.documents.read_document import parse_document  # Most commits resolve nothing.
+
+    try:
+        if conflict.form is ConflictForm.VALUES or _has_valid_sides(replica, conflict):
+            parse_document(conflict.path, content, conflict.hunk.format)
+    except InvalidDocument as error:
+        raise Refused(
+            f"your resolution leaves {in_quotes(conflict.path)} invalid: {error.message}",
+            hint="correct the file, and try again",
+        ) from None
+
+
+def _has_valid_sides(replica: Replica, conflict: OpenConflict) -> bool:
+    """Return whether a conflict is between the lines of valid documents, unlike a template's."""
+    from pyvcs.conflicts.resolutions.plan_resolutions import conflict_file_of
+    from pyvcs.conflicts.resolutions.planned_files import CommittedFiles
+    from pyvcs.merge.documents.read_document import parse_if_valid
+    from pyvcs.merge.file_format import format_of
+
+    commit = replica.refs.position.commit
+    if conflict.form is not ConflictForm.LINES or commit is None:
+        return False
+    file = conflict_file_of(CommittedFiles(replica, commit), conflict)
+    sides = [file.text_with_side(index) for index in range(len(conflict.hunk.sides))]
+    if not file.hunks or format_of(conflict.path, *sides) in (None, "union"):
+        return False
+    return all(parse_if_valid(conflict.path, side) for side in sides)

@@ -1,0 +1,196 @@
+"""A merge in progress: a merge, cherry-pick, revert or rebase by hand that has met a conflict.
+
+Idea.        The result is stored as a *draft*: a commit with conflict files that no branch has. The
+             working tree is on it, so `status`, `diff`, `resolve` and `restore` see only your
+             resolution. Your commit replaces the draft, as `--amend` would.
+             `Refs.merging` is the only record. As a part of the refs, it changes atomically with
+             the files, and `undo` restores it.
+Invariant.   Your branch moves only at the end, to a commit without new conflicts. Until then,
+             `Transaction` refuses to move HEAD for any other command.
+
+    begin            checks out a draft
+    replace_draft    takes your commit instead; that is the end, unless picks are left
+    skip             drops the draft of a pick
+    finished         moves the branch, after the last pick
+    abort            goes back to before the first draft
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+from dataclasses import replace
+
+from pyvcs.conflicts.open_conflicts import command_to_resolve, conflicts_without_pointers
+from pyvcs.conflicts.stop import new_conflicts
+from pyvcs.errors import Refused, WouldOverwrite
+from pyvcs.merge.conflicts.names import parse_conflict_name
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import commit_differences
+from pyvcs.operations.heads import rewritten, with_heads
+from pyvcs.path_text import some_in_quotes
+from pyvcs.queries.taken_changes import taken_changes
+from pyvcs.queries.worktree_scan import WorktreeScan
+from pyvcs.refs.operation_log import OperationKind
+from pyvcs.refs.ref import Merging, Position, Refs
+from pyvcs.refs.ref_codec import decode_merging
+from pyvcs.replica import Replica
+from pyvcs.transaction import Transaction
+from pyvcs.worktree.held_files import base_file
+
+
+def begin(
+    replica: Replica,
+    tx: Transaction,
+    merging: Merging,
+    command: str,
+    *,
+    ours: Oid,
+    theirs: Collection[Oid],
+) -> None:
+    """Check out the draft of `merging`, in which `ours` and `theirs` conflict, and log `command`.
+
+    Raises WouldOverwrite if the draft or a later pick touches an edited file. You could not tell
+    that edit from your resolution, and an abort would drop it. Raises Refused if there is no
+    working tree to resolve it in.
+    """
+    from pyvcs.conflicts.ours.note_sides import note_merge  # Most commits needn't load the engine.
+
+    assert merging.draft is not None
+    if not replica.has_worktree:
+        paths = sorted({conflict.path for conflict in new_conflicts(replica, merging.draft)})
+        raise Refused(
+            f"the {merging.command} has a conflict in {some_in_quotes(paths)}",
+            hint="this repository has no working tree, so do that in a clone",
+        )
+    position = tx.refs.position
+    scan = WorktreeScan(replica, position.commit)
+    touched = _changed_paths(replica, position.commit, merging.draft)
+    touched |= _paths_in_conflict(replica, merging.draft)
+    touched.update(filter(parse_conflict_name, scan.changes))
+    if scan.changes:
+        touched.update(_paths_of_picks(replica, merging.todo))
+    if in_the_way := sorted(touched.intersection(scan.changes)):
+        raise WouldOverwrite(
+            f"uncommitted changes would be overwritten: {some_in_quotes(in_the_way)}",
+            hint="commit or stash them, and try again",
+        )
+    changes, skipped = taken_changes(replica, scan)
+    edited = frozenset(change.path for change in changes).union(skipped)
+    refs = replace(tx.refs, merging=replace(merging, edited=edited))
+    tx.move_head(refs, Position(position.branch, merging.draft), command)
+    note_merge(replica, ours=ours, theirs=theirs, before=ours, after=merging.draft)
+
+
+def replace_draft(replica: Replica, refs: Refs, commit: Oid) -> Refs:
+    """Return the refs with a commit in place of the draft. A pick that is empty now is dropped.
+
+    Raises Refused if the commit still has a new conflict.
+    """
+    merging = in_progress(refs)
+    if paths := sorted({conflict.path for conflict in new_conflicts(replica, commit)}):
+        raise Refused(
+            f"the {merging.command} still has a conflict in {some_in_quotes(paths)}",
+            hint=f"`pyvcs conflicts` shows the sides, and `{command_to_resolve(paths[0])}`"
+            " keeps the file as it is",
+        )
+    store = replica.store
+    first, *others = store.commit(commit).parents
+    is_empty = not others and store.commit(commit).tree == store.commit(first).tree
+    return _after_draft(replica, refs, first if is_empty else commit)
+
+
+def skip(replica: Replica) -> Oid:
+    """Drop the draft of a pick, and return the commit that it applied. Other picks may be left.
+
+    Raises Refused if no pick has stopped, or if it is a merge: that would drop a whole side.
+    """
+    with replica.transaction("skip") as tx:
+        merging = in_progress(tx.refs)
+        parents = replica.store.commit(merging.draft).parents if merging.draft else ()
+        if len(parents) != 1:
+            raise Refused(f"the {merging.command} has no commit to skip here", hint=merging.hint)
+        refs = _after_draft(replica, tx.refs, parents[0])
+        _discard_draft(replica, tx, refs, f"{merging.command} --skip")
+        return merging.todo[0]
+
+
+def abort(replica: Replica) -> Merging:
+    """Go back to before the merge, and return its record. Raises Refused if there is none."""
+    with replica.transaction("abort") as tx:
+        merging = in_progress(tx.refs)
+        position = Position(tx.refs.position.branch, merging.before)
+        refs = replace(tx.refs, position=position, merging=None)
+        _discard_draft(replica, tx, refs, f"{merging.command} --abort")
+        return merging
+
+
+def finished(replica: Replica, refs: Refs, commit: Oid, *, replaces: Oid | None = None) -> Refs:
+    """Return the refs with `commit` on the current branch, checked out, and nothing in progress.
+
+    A rebase `replaces` the old tip. Heads that have arrived since then stay.
+    Raises Refused if that takes shared commits off the branch.
+    """
+    branch = refs.position.branch
+    refs = replace(refs, position=Position(branch, commit), merging=None)
+    if branch is None:
+        return refs
+    heads = refs.branch(branch).oids
+    if replaces is None:
+        return with_heads(replica, refs, branch, {commit, *heads})
+    arrived = [head for head in heads if not replica.history.is_ancestor(head, replaces)]
+    return rewritten(replica, refs, branch, {commit, *arrived})
+
+
+def in_progress(refs: Refs) -> Merging:
+    """Return the record of the merge in progress. Raises Refused if there is none."""
+    if refs.merging is None:
+        raise Refused("no merge is in progress", hint="`pyvcs undo` undoes the last command")
+    return refs.merging
+
+
+def just_finished(replica: Replica) -> str | None:
+    """Return the command, such as `rebase`, that the last operation has finished, if any."""
+    refs = replica.refs
+    last = next(replica.ref_store.operations(), None)
+    if last is None or refs.merging is not None:
+        return None
+    ended = decode_merging(last.before.get("head", {}))
+    if ended is None:
+        return None
+    is_aborted = refs.position.commit == ended.before and last.kind is not OperationKind.COMMIT
+    return None if is_aborted else ended.command
+
+
+def _after_draft(replica: Replica, refs: Refs, result: Oid) -> Refs:
+    """Return the refs at the commit that the draft has become."""
+    merging = in_progress(refs)
+    if len(merging.todo) <= 1:
+        old_tip = merging.todo[0] if merging.command == "rebase" else None
+        return finished(replica, refs, result, replaces=old_tip)
+    source, *todo = merging.todo
+    replaced = {**merging.replaced, source: result}
+    merging = replace(merging, draft=None, todo=tuple(todo), replaced=replaced)
+    return replace(refs, position=Position(refs.position.branch, result), merging=merging)
+
+
+def _discard_draft(replica: Replica, tx: Transaction, refs: Refs, command: str) -> None:
+    """Check out new refs. The files in conflict lose your edits; `undo` gives them back."""
+    draft = in_progress(tx.refs).draft
+    paths = _paths_in_conflict(replica, draft) if draft else set()
+    wanted = {path: base_file(replica.store, refs.position.commit, {}, path) for path in paths}
+    known = replica.planner.plan_overwrite(tx.refs.position.commit, wanted).logged
+    tx.check_out(refs, command, merge=True, known=known, displace=True)
+
+
+def _paths_in_conflict(replica: Replica, commit: Oid) -> set[bytes]:
+    return {path for each in conflicts_without_pointers(replica, commit) for path in each.paths}
+
+
+def _paths_of_picks(replica: Replica, sources: Iterable[Oid]) -> Iterable[bytes]:
+    for source in sources:
+        for parent in replica.store.commit(source).parents:
+            yield from _changed_paths(replica, parent, source)
+
+
+def _changed_paths(replica: Replica, before: Oid | None, after: Oid) -> set[bytes]:
+    return {change.path for change in commit_differences(replica.store, before, after)}

@@ -1,0 +1,30 @@
+"""Go on with a cherry-pick, revert or rebase, once you have committed or skipped its draft."""
+
+from __future__ import annotations
+
+from pyvcs.errors import WouldOverwrite
+from pyvcs.operations.merging import in_progress
+from pyvcs.operations.rewrite.cherry_pick import pick_todo
+from pyvcs.operations.rewrite.pick import Picks
+from pyvcs.operations.rewrite.rebase import rebase_todo
+from pyvcs.replica import Replica
+
+
+def resume(replica: Replica) -> Picks:
+    """Pick the remaining commits, up to the next conflict.
+
+    Raises Refused unless the command is between two picks, and WouldOverwrite if an edit is in the
+    way; then you can call this again.
+    """
+    with replica.ref_store.one_command(), replica.transaction("continue") as tx:
+        merging = in_progress(tx.refs)
+        if merging.draft is not None:
+            tx.refs.check_not_merging()
+        try:
+            if merging.command == "rebase":
+                return rebase_todo(replica, tx, merging, "rebase --continue")
+            assert tx.refs.position.commit is not None
+            return pick_todo(replica, tx, merging, onto=tx.refs.position.commit)
+        except WouldOverwrite as error:  # The usual advice is to commit or stash, but both refuse.
+            error.set_hint(f"set them aside with `pyvcs restore PATH`; then {merging.hint}")
+            raise

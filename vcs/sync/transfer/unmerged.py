@@ -1,0 +1,53 @@
+"""Find the branches that a sync by hand must not join, because they would get a conflict.
+
+Such a branch stays as it is. If it is the current one, `sync.py` then merges their tip as `merge`
+would: that begins a merge in progress, or refuses because of an edit.
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+
+from pyvcs.conflicts.open_conflicts import count_conflicts
+from pyvcs.conflicts.stop import new_conflicts
+from pyvcs.errors import PyvcsError
+from pyvcs.merge.canonical import flatten
+from pyvcs.objects.oid import Oid
+from pyvcs.operations.follow.update_worktree import stop_at_update
+from pyvcs.operations.heads import publish_merge
+from pyvcs.refs.ref import BranchUpdate, Refs, branch_updates
+from pyvcs.replica import Replica
+
+
+def unmerged_tips(replica: Replica, *, ours: Refs, theirs: Refs, merged: Refs) -> dict[str, Oid]:
+    """Return their tip of each branch whose `merged` tip conflicts with our commits or edits."""
+    tips = {}
+    for move in branch_updates(ours, merged):
+        their_heads = theirs.branch(move.branch).oids
+        if move.after is None or not their_heads or not all(map(replica.store.has, their_heads)):
+            continue
+        meets_edit = ours.merging is None and _meets_edit(replica, move.branch, move.after)
+        if not (meets_edit or _joins_with_conflict(replica, move, their_heads)):
+            continue
+        their_tip = publish_merge(replica, flatten(replica.store, replica.history, their_heads))
+        # A conflict that either side has already is not ours to resolve: it has travelled.
+        sides = [their_tip] if move.before is None else [move.before, their_tip]
+        if meets_edit or new_conflicts(replica, move.after, since=sides):
+            tips[move.branch] = their_tip
+    return tips
+
+
+def _meets_edit(replica: Replica, branch: str, tip: Oid) -> bool:
+    with suppress(PyvcsError, OSError):  # The update of the files reports this, after the sync.
+        return stop_at_update(replica, branch, tip) is not None
+    return False
+
+
+def _joins_with_conflict(
+    replica: Replica, move: BranchUpdate, their_heads: tuple[Oid, ...]
+) -> bool:
+    """Return whether the new tip merges commits of ours with theirs, and has any conflict."""
+    if move.after is None or len(move.heads) < 2 or set(move.heads).issubset(their_heads):
+        return False
+    # A replica that can read more of the files can replace only an automatic merge.
+    return not replica.store.commit(move.after).missed and count_conflicts(replica, move.after) > 0
