@@ -14,7 +14,7 @@ from small_histories.every_history import every_history
 from small_histories.faults import KINDS
 from small_histories.machines import Network, Way, random_history
 from small_histories.shapes import NARROW_SHAPES, SHAPES
-from small_histories.world import Verdict, World
+from small_histories.world import ResolveIn, Verdict, World
 
 
 @dataclass
@@ -51,6 +51,8 @@ def parse_options(words: Sequence[str]) -> argparse.Namespace:
     add("size", type=int, help="all: the most commits after the root; else the number of runs")
     add("--shapes", type=_shapes, default=list(NARROW_SHAPES), help=f"some of {','.join(SHAPES)}")
     add("--core", action="store_true", help="leave out earlier values and most deletions")
+    where = "where people resolve a conflict between heads: after their merge, or in it"
+    add("--resolve-in", type=ResolveIn, choices=ResolveIn, default=ResolveIn.COMMITS, help=where)
     add("--show", action="store_true", help="print the smallest history for each fault of a row")
     add("--seed", type=int, default=0, help="the first variant or run")
     add("--variants", type=int, default=2, help="all: how many orders of tokens and commit ids")
@@ -79,7 +81,7 @@ def survey(options: argparse.Namespace) -> Iterator[Row]:
 def _rows_by_size(shape: str, options: argparse.Namespace) -> list[Row]:
     rows = {commits: Row(shape, commits) for commits in range(2, options.size + 1)}
     for variant in range(options.seed, options.seed + options.variants):
-        world = World(SHAPES[shape], variant, core=options.core)
+        world = _world(shape, variant, options)
         for verdict in every_history(world, options.size):
             rows[len(verdict.steps) - 1].add_history(verdict)
     return list(rows.values())
@@ -112,7 +114,11 @@ def _bystander_row(shape: str, options: argparse.Namespace) -> Row:
 
 def _random_world(shape: str, seed: int, options: argparse.Namespace) -> World:
     variant = seed + 2  # the first two variants have their tokens in order
-    return World(SHAPES[shape], variant, core=options.core)
+    return _world(shape, variant, options)
+
+
+def _world(shape: str, variant: int, options: argparse.Namespace) -> World:
+    return World(SHAPES[shape], variant, core=options.core, resolve_in=options.resolve_in)
 
 
 def _shapes(text: str) -> list[str]:

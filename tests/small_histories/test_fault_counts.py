@@ -54,12 +54,22 @@ def test_four_commits_lose_nothing_and_bring_nothing_back(shape: str) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("shape", ["line", "value", "binary", "textfile"])
+def test_four_commits_with_resolving_merges_lose_nothing_either(shape: str) -> None:
+    checked_rows(
+        f"all 4 --variants 1 --seed {VARIANT} --shapes {shape} --resolve-in merges",
+        forbidden=NEVER_IN_FOUR_COMMITS,
+    )
+
+
+@pytest.mark.slow
 def test_a_few_runs_of_machines_lose_nothing() -> None:
     checked_rows(f"machines 1 --seed {SEED} --shapes line,prose,nested", forbidden=NEVER)
 
 
 def test_a_few_dense_histories_lose_nothing() -> None:
-    checked_rows(f"dense 3 --seed {SEED} --shapes line,records,jsonfile,outline", forbidden=NEVER)
+    shapes = "line,records,jsonfile,outline"
+    checked_rows(f"dense 3 --seed {SEED} --shapes {shapes} --resolve-in both", forbidden=NEVER)
 
 
 @pytest.mark.slow
@@ -70,13 +80,14 @@ def test_a_bystander_undoes_no_resolution(shape: str) -> None:
 
 @exhaustive
 @pytest.mark.slow
-def test_five_commits_lose_nothing_and_rarely_overrule_a_resolution() -> None:
+@pytest.mark.parametrize("resolve_in", ["commits", "merges"])
+def test_five_commits_lose_nothing_and_rarely_overrule_a_resolution(resolve_in: str) -> None:
     faults: Counter[str] = Counter()
     for command in (
         "all 5 --variants 1 --seed 2 --shapes value,line,binary,textfile",
         "all 5 --core --variants 1 --seed 2 --shapes lines,records",
     ):
-        for row in checked_rows(command, forbidden=NEVER):
+        for row in checked_rows(f"{command} --resolve-in {resolve_in}", forbidden=NEVER):
             faults += row.faults
     assert faults["opposed"] == 0
     assert faults["back"] <= MAX_BACK
@@ -95,6 +106,7 @@ def test_five_commits_lose_nothing_and_rarely_overrule_a_resolution() -> None:
         ),
         f"machines 200 --seed {SEED} --commits 30 --ways 4folder --shapes prose,records,nested",
         f"dense 200 --seed {SEED} --shapes {','.join(SHAPES)}",
+        f"dense 200 --seed {SEED} --shapes {','.join(SHAPES)} --resolve-in both",
     ],
 )
 def test_longer_histories_lose_nothing(command: str) -> None:

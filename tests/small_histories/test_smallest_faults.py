@@ -15,14 +15,14 @@ from small_histories.model import faults_in
 from small_histories.shapes import SHAPES
 from small_histories.steps import Step, heads_of
 from small_histories.view import View
-from small_histories.world import Turn, World
+from small_histories.world import ResolveIn, Turn, World
 
 
 class Story:
     """A history in which each commit has another writer."""
 
-    def __init__(self, shape: str, variant: int) -> None:
-        self.world = World(SHAPES[shape], variant)
+    def __init__(self, shape: str, variant: int, resolve_in: ResolveIn = ResolveIn.COMMITS) -> None:
+        self.world = World(SHAPES[shape], variant, resolve_in=resolve_in)
         self.steps = [self.world.root]
 
     def commit(self, verb: str, *seen: Step) -> Step:
@@ -60,8 +60,11 @@ def shape(request: pytest.FixtureRequest) -> str:
 
 @pytest.fixture(params=range(6))
 def story(request: pytest.FixtureRequest, shape: str) -> Story:
-    """Tell each story in several variants, since the ids of the heads decide their order."""
-    return Story(shape, variant=request.param)
+    """Tell each story in several variants, since the ids of the heads decide their order.
+
+    Each place for resolutions gets two variants.
+    """
+    return Story(shape, variant=request.param, resolve_in=list(ResolveIn)[request.param // 2])
 
 
 def test_no_edit_is_lost(story: Story) -> None:
