@@ -96,7 +96,7 @@ def _note_for_all_forms(world: World) -> None:
         if not commit.is_automatic:
             by_origin[origin_of(commit)].add(oid)
     sets = [world.start, model.offered, model.dropped]
-    sets += [*model.known.values(), *model.pushed_to.values()]
+    sets += model.known.values()
     for forms in by_origin.values():
         for commits in sets:
             if commits & forms:

@@ -53,20 +53,13 @@ def _stored(name: str, commits: Sequence[Oid]) -> set[Oid]:
         return set(filter(partial(has_object, replica), commits))
 
 
-def note_received(
-    world: World, name: str, before: State, after: State, *, is_push: bool = False
-) -> None:
+def note_received(world: World, name: str, before: State, after: State) -> None:
     """Note what a replica received, and check that it has lost only what a person removed."""
     had, has = (on_shared_branches(world, state) for state in (before, after))
     known = world.model.known.setdefault(name, set())
     if gone := had - has - world.model.dropped:
         world.fault("lost-commit", f"{name} lost {min(gone).short()}")
     known |= has - had
-    pushed = world.model.pushed_to.setdefault(name, set())
-    if is_push:
-        pushed |= has - had
-    else:
-        pushed -= has - had
     for branch in before.refs.tips:
         lost = on_branch(world, before, branch) - on_branch(world, after, branch)
         if lost and branch not in world.model.rewound:
@@ -89,8 +82,8 @@ def check_removals(
     is_allowed = "-D" in words or _undid_a_sync(words, done)
     for branch in after.refs.private - before.refs.private:  # the others keep what they got
         gone -= on_branch(world, before, branch)
-    if "--abort" in words and (pushed := gone & model.pushed_to.get(name, set())):
-        world.fault("lost-commit", f"merge --abort undid the push of {min(pushed).short()}")
+    if words[0] == "undo" and (merging := after.refs.merging) and merging.draft:
+        gone -= ancestors(world.versions, [merging.draft])  # They are being merged again.
     if not is_allowed and (shared := gone & model.known.get(name, set())):
         world.fault("unforced-removal", f"{' '.join(words)}: {min(shared).short()}")
 
@@ -103,7 +96,5 @@ def note_dropped(world: World, before: State, after: State) -> None:
 
 def _undid_a_sync(words: Sequence[str], done: Done) -> bool:
     """Return whether an undo forgot what was received, and told the person so."""
-    if "--abort" in words:  # It lists each command that it undoes.
-        return done.code == KILLED or ": sync" in done.out
     is_told = done.code == KILLED or "brings it back; to get it back now" in done.err
     return words[0] == "undo" and is_told

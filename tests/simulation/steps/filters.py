@@ -23,6 +23,7 @@ from simulation.private_files import OWN
 from simulation.server import HUB
 from simulation.shell import KILLED, Done
 from simulation.steps.files import commit, editable_tokens, replace_token
+from simulation.steps.merging import end_merge
 from simulation.steps.sync import FOLDER, sync
 from simulation.versions import State
 from simulation.world import World
@@ -73,6 +74,7 @@ def leak_file(world: World, name: str) -> None:
 
 def filter_leak(world: World, name: str) -> None:
     """Filter a leak that our history has, and that nobody has filtered yet."""
+    end_merge(world, name)
     versions = [world.versions[oid] for oid in commits_in(world, world.state(name))]
     texts = {file.text for each in versions for file in (each.files | each.private).values()}
     seen = [leak for leak in world.model.leaks if any(leak.secret in text for text in texts)]
@@ -113,6 +115,7 @@ def _follow(world: World, name: str, other: str) -> None:
     ours, theirs = world.model.filtered[name], world.model.filtered[other]
     if not theirs - ours:
         return
+    end_merge(world, name)
     address = world.server.url if world.server is not None and other == HUB else f"../{other}"
     # If both have removed texts, it asks for ours as well, to see whether they overlap.
     typed = pasted(ours ^ theirs) if pasted(theirs - ours) else []
@@ -172,6 +175,7 @@ def replace_folder(world: World, name: str) -> None:
     _follow(world, name, FOLDER)
     if not (leaks := model.filtered[name] - model.filtered[FOLDER]):
         return
+    end_merge(world, name)
     before, in_folder = world.state(name), _clone_folder(world, frozenset())
     with exchanging(world, name):
         done = _run_to_the_end(world, name, ["--replace", f"../{FOLDER}"], pasted(leaks))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from simulation.checks.command import checked
-from simulation.checks.sharing import exchanging
+from simulation.checks.sharing import exchanging, on_branch
 from simulation.steps.resolve import resolve
 from simulation.world import World
 
@@ -50,14 +50,38 @@ def _sync_and_resolve(world: World) -> bool:
     first, *others = world.names
     has_found = False
     for name, peer in [*((other, first) for other in others), (first, others[0])]:
-        with exchanging(world, name, peer):
-            refs = checked(world, name, "sync", f"../{peer}").after.refs
+        _sync(world, name, peer)
+        for branch in _unmerged_branches(world, name, peer):
+            has_found = True
+            checked(world, name, "switch", branch, leaves=True)
+            _sync(world, name, peer)
+        refs = world.state(name).refs
         for branch in sorted(refs.tips.keys() - refs.private):
             if world.versions[refs.tips[branch]].questions:
                 has_found = True
                 checked(world, name, "switch", branch, leaves=True)
                 _keep_files(world, name)
     return has_found
+
+
+def _sync(world: World, name: str, peer: str) -> None:
+    """Sync, and finish the merge that this may begin."""
+    with exchanging(world, name, peer):
+        outcome = checked(world, name, "sync", f"../{peer}")
+    if outcome.after.refs.merging:
+        _keep_files(world, name)
+
+
+def _unmerged_branches(world: World, name: str, peer: str) -> list[str]:
+    """Return the branches in which two replicas still differ after a sync by hand."""
+    ours, theirs = world.state(name), world.state(peer)
+    shared = ours.refs.tips.keys() - ours.refs.private - theirs.refs.private
+    return [
+        branch
+        for branch in sorted(shared)
+        if on_branch(world, ours, branch) != on_branch(world, theirs, branch)
+        and name in world.resolving
+    ]
 
 
 def _keep_files(world: World, name: str) -> None:
