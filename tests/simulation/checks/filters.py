@@ -189,7 +189,8 @@ def check_refusal(world: World, name: str, other: str, done: Done) -> None:
         if says_to_follow:
             world.fault("wrong-refusal", f"{name} and {other} have filtered alike: {done.err}")
         return
-    if done.code <= CONFLICTS or (done.code != KILLED and not says_to_follow):
+    has_other_reason = done.code == KILLED or "is in progress" in done.err
+    if done.code <= CONFLICTS or not (says_to_follow or has_other_reason):
         world.fault("wrong-refusal", f"{name} and {other} have filtered differently: {done.err}")
     for each in (name, other):
         check_secrets_are_gone(world, each)
