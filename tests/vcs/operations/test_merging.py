@@ -10,6 +10,9 @@ import pytest
 
 from pyvcs import Repository
 from pyvcs.errors import Refused
+from pyvcs.objects.oid import Oid
+from pyvcs.operations.merge import merge_pulled
+from pyvcs.replica import Replica
 from support.people import files_in
 from support.terminals.terminal import Terminal
 
@@ -485,6 +488,18 @@ def behind(ann: Terminal, tmp_path: Path) -> Terminal:
     cy.run("push")
     ann.commit("ann", {"a": "ann\n"})
     return ann
+
+
+def test_a_pull_whose_merge_turns_out_clean_can_be_undone(ann: Terminal, bob: Terminal) -> None:
+    """Rarely, all heads together have a conflict, but your tip and theirs have none."""
+    stop(bob, "pull")
+    bob.run("merge", "--abort")
+    bob.commit("agree", {"a": "ann\n"})
+    before = state(bob)
+    with Replica.open(bob.folder) as replica:
+        assert merge_pulled(replica, Oid.from_hex(oid(ann, "main").strip())).is_clean
+    bob.run("undo")
+    assert state(bob) == before
 
 
 def test_a_sync_merges_your_commit_with_one_that_was_pushed_before(behind: Terminal) -> None:
