@@ -11,7 +11,7 @@ import click
 _TYPED = "pyvcs.typed"
 """The key in `Context.meta` for the command that was typed, such as `pyvcs remote add`."""
 
-ALIASES = {"pull": "sync --pull", "push": "sync --push", "reflog": "op log", "remote rm": "remove"}
+ALIASES = {"reflog": "op log", "remote rm": "remove"}
 """Commands of git, and the words that replace their last one. The user's aliases come first."""
 
 

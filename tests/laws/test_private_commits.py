@@ -16,7 +16,7 @@ from pyvcs.queries.branches import tip
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
-from pyvcs.sync.sync import sync
+from pyvcs.sync.sync import SyncPolicy, sync
 
 
 def sign_in(replica: Replica, name: str) -> None:
@@ -45,7 +45,7 @@ def bob(ann: Replica, tmp_path: Path) -> Iterator[Replica]:
         sign_in(bob, "Bob")
         save(ann, "beer")
         save(bob, "juice")
-        sync(bob, ann, push=False)
+        sync(bob, ann, SyncPolicy(push=False))
         yield bob
 
 

@@ -33,6 +33,7 @@ from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import commit_differences
 from pyvcs.operations.gc import reached_from
 from pyvcs.operations.heads import reachable_heads
+from pyvcs.queries.remotes import remote_branches
 from pyvcs.refs.operation_log import LoggedCommand
 from pyvcs.replica import Replica
 from pyvcs.state.location import mark_as_filtered
@@ -141,7 +142,8 @@ class RepositoryTarget(Target):
     def __init__(self, replica: Replica, tx: Transaction) -> None:
         heads = _kept_heads(replica)
         current = replica.store.commits_of(reachable_heads(replace(tx.refs, branches={})))
-        super().__init__(replica, heads=heads, current=current)
+        fetched = remote_branches(replica).values()
+        super().__init__(replica, heads=heads, current=[*current, *fetched])
         self._tx = tx
 
     def plan(self, wanted: FiltersByHistory, texts: Texts, stack: ExitStack) -> None:
@@ -212,8 +214,13 @@ class RepositoryTarget(Target):
             known = {name: heads for name, heads in refs.items() if all(map(rewrite.has, heads))}
             return {name: rewrite.new_ids(heads) for name, heads in known.items()}
 
+        tips = new_ids({name: (tip,) for name, tip in state.tips.items()})
         return replace(
-            state, branches=new_ids(state.branches), tags=new_ids(state.tags), negotiation=None
+            state,
+            branches=new_ids(state.branches),
+            tags=new_ids(state.tags),
+            tips={name: tip for name, ids in tips.items() for tip in ids},
+            negotiation=None,
         )
 
 
@@ -227,6 +234,7 @@ def _kept_heads(replica: Replica) -> list[Oid]:
     removed = (oid for heads in refs.removed.values() for oid in heads)
     return [
         *reachable_heads(refs),
+        *remote_branches(replica).values(),
         *(oid for oid in (*deleted, *removed) if store.commits_of([oid])),
     ]
 

@@ -26,6 +26,7 @@ HOOKS = (
     "pre-rebase",
     "post-rewrite",
     "pre-sync",
+    "pre-push",
     "post-sync",
     "deploy",
 )
@@ -111,6 +112,10 @@ class Hooks:
         with self.after_move("post-merge"), deploy_lock(self._replica, "sync"):
             yield
         self.after("post-sync", remote.name_or_address, remote.address)
+
+    def before_push(self, remote: Remote) -> None:
+        """Run the hook pre-push. Raises Refused if it fails."""
+        self.before("pre-push", remote.name_or_address, remote.address)
 
     def find(self, name: str) -> str | None:
         """Return the path of a hook, or None if there is none or it must not run."""

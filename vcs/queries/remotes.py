@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from pyvcs.errors import InvalidConfig
+from pyvcs.objects.oid import Oid
 from pyvcs.replica import Replica
 from pyvcs.state.address_secrets import has_secret
 from pyvcs.state.remote import LocalPath, Remote, parse_remote
@@ -31,6 +32,25 @@ def remotes(replica: Replica) -> list[Remote]:
             remote = LocalPath(replica.location.resolve(url), name)
         configured.append(remote)
     return configured
+
+
+def fetched_tips(replica: Replica, remote: Remote) -> dict[str, Oid]:
+    """Return the tip of each branch of a remote, as of the last fetch, sorted by name."""
+    state = RemoteState.load(replica.backend, remote.state_key)
+    return {} if state is None else _stored_tips(replica, state)
+
+
+def remote_branches(replica: Replica) -> dict[str, Oid]:
+    """Return the tips for all remotes with a name, as in `{"origin/main": tip}`."""
+    return {
+        f"{remote}/{name}": tip
+        for remote, state in known_states(replica).items()
+        for name, tip in _stored_tips(replica, state).items()
+    }
+
+
+def _stored_tips(replica: Replica, state: RemoteState) -> dict[str, Oid]:
+    return {name: tip for name, tip in sorted(state.tips.items()) if replica.store.has(tip)}
 
 
 def known_states(replica: Replica) -> dict[str, RemoteState]:

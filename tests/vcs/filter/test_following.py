@@ -17,7 +17,7 @@ from pyvcs.objects.tree import Tree, TreeEntry
 from pyvcs.operations.heads import publish_object, with_heads
 from pyvcs.replica import Replica
 from pyvcs.sync.client import Client
-from pyvcs.sync.sync import sync
+from pyvcs.sync.sync import SyncPolicy, sync
 from support.leaks import (
     NOTES,
     SECRET,
@@ -111,11 +111,13 @@ def test_a_client_that_ignores_the_notices_is_refused_by_the_server(
     run_filter(team.hub, "login")
     monkeypatch.setattr(Client, "_decode_notices", lambda *_: [])
     ben = Replica.open(team.ben.folder)
-    report = sync(ben, "origin", pull=False, allow_unrelated=True, stop_on_conflict=False)
+    report = sync(
+        ben, "origin", SyncPolicy(pull=False, allow_unrelated=True, stop_on_conflict=False)
+    )
     assert report.pushed.refusal is not None
     assert "the sending repository still has" in report.pushed.refusal.message
     with pytest.raises(FilterMismatch):
-        sync(ben, "origin", allow_unrelated=True)
+        sync(ben, "origin", SyncPolicy(allow_unrelated=True))
     assert own_files_with(team.hub) == []
 
 

@@ -40,7 +40,7 @@ from pyvcs.sync.report import SyncOptions
 from pyvcs.sync.server import Server
 from pyvcs.sync.storage.files import StorageFiles
 from pyvcs.sync.storage.segment import SEGMENTS, Header, encode_header
-from pyvcs.sync.sync import sync
+from pyvcs.sync.sync import SyncPolicy, sync
 from pyvcs.sync.transfer.merge_refs import heads_of
 from pyvcs.sync.transfer.reachable_objects import reachable_objects
 from pyvcs.sync.transfer.send import hello, in_pieces
@@ -284,13 +284,15 @@ def test_a_server_confirms_no_merge_whose_files_the_client_may_not_build_on(tmp_
     commit(ann, {"notes": "".join(["by Ann\n", *lines])})
     commit(ben, {"notes": "".join([*lines, "by Ben\n"])})
     for person in (ann, ben):
-        sync(hub, person, push=False)  # The hub merges both, but has sent that merge to nobody.
-    sync(ann, ben, push=False)
+        sync(
+            hub, person, SyncPolicy(push=False)
+        )  # The hub merges both, but has sent that merge to nobody.
+    sync(ann, ben, SyncPolicy(push=False))
     # With the large file, the notes come in an earlier block than their commit.
     notes = "".join(["by Ann\n", *lines, "by Ben\n", "more\n"])
     last = commit(ann, {"notes": notes, "z": random.Random(0).randbytes(3_000_000)})
     commit(ben, {"other": "1\n"})
-    sync(hub, ben, push=False)  # Now no ref of the hub reaches its merge.
+    sync(hub, ben, SyncPolicy(push=False))  # Now no ref of the hub reaches its merge.
 
     with serving(hub) as url:
         sync(ann, url, token=new_token(hub))

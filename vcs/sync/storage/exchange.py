@@ -65,7 +65,9 @@ def join_pulled(
     """Join refs whose objects are here. `before` are our refs before these objects came."""
     ours = replica.refs
     has_updates = would_update_refs(replica, theirs, to=ours)
-    if not has_updates and not offers_better_tip(replica, theirs, to=ours):
+    if not (has_updates or options.to_integrate) and not offers_better_tip(
+        replica, theirs, to=ours
+    ):
         return FetchResult(disputed=disputed_tips(replica, theirs))
     if not options.allow_unrelated and not are_related(replica, heads_of(theirs)):
         raise unrelated()
@@ -73,7 +75,7 @@ def join_pulled(
         return FetchResult()
     # The pull has already stored the objects, so only the refs are left to publish.
     with object_receiver(replica) as empty_receiver:
-        result = publish(replica, empty_receiver, theirs, options.conflicts)
+        result = publish(replica, empty_receiver, theirs, options)
     accepted_heads = (heads_of(theirs) & heads_of(replica.refs)).union(result.unmerged.values())
     new = lacking(replica, accepted_heads, replica.store.commits_of(heads_of(before)))
     return replace(result, commits=count_commits(replica, new))
@@ -116,9 +118,12 @@ def _push(
 ) -> tuple[FetchResult, Refs]:
     """Push what we offer, and return the result and these refs."""
     stored = remote.stored_refs()
-    ours = offered_refs(replica)
-    deferred = deferred_branches(replica, ours=ours, theirs=stored, options=options)
-    sendable = sendable_refs(replica, ours=ours, theirs=stored, deferred=deferred)
+    if options.to_send is None:
+        ours = offered_refs(replica)
+        deferred = deferred_branches(replica, ours=ours, theirs=stored, options=options)
+        sendable = sendable_refs(replica, ours=ours, theirs=stored, deferred=deferred)
+    else:
+        deferred, sendable = {}, options.to_send(stored)
     try:
         count, refs = leaving_out_lost(
             replica.store, sendable, lambda refs: remote.push(refs, repack=options.repack)

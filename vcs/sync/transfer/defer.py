@@ -29,7 +29,7 @@ def deferred_branches(
             continue
         if stop := _reason_to_defer(replica, name, ref, theirs, options):
             deferred[name] = stop
-    if any(stop.reason is not StopReason.NOT_NAMED for stop in deferred.values()):
+    if deferred:
         # After a merge or a rename, only a deferred branch may have the commits of a deleted one.
         for name, ref in sorted(ours.branches.items()):
             if ref.is_deleted and theirs.branch(name).heads:
@@ -40,8 +40,6 @@ def deferred_branches(
 def _reason_to_defer(
     replica: Replica, branch: str, ref: Ref, theirs: Refs, options: SyncOptions
 ) -> Stop | None:
-    if options.only_branch not in (None, branch):
-        return Stop(StopReason.NOT_NAMED, ())
     if ref.is_deleted:
         return None
     tip = ref.tip or ref.oids[0]
@@ -51,12 +49,12 @@ def _reason_to_defer(
         case ConflictPolicy.STOP:
             return find_stop(replica, branch, tip)
         case ConflictPolicy.RESOLVE:
-            if _is_behind(replica, ours=ref, theirs=theirs.branch(branch), has_pulled=options.pull):
+            if is_behind(replica, ours=ref, theirs=theirs.branch(branch), has_pulled=options.pull):
                 return Stop(StopReason.BEHIND, ())
             return stop_at_unsent(replica, tip)
 
 
-def _is_behind(replica: Replica, *, ours: Ref, theirs: Ref, has_pulled: bool) -> bool:
+def is_behind(replica: Replica, *, ours: Ref, theirs: Ref, has_pulled: bool) -> bool:
     """Return whether their branch has commits that ours lacks, and has not deleted."""
     heads = theirs.heads.keys() - ours.deleted.keys()
     if not all(map(replica.store.has, heads)):

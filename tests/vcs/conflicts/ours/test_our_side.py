@@ -20,7 +20,7 @@ from pyvcs.operations.rewrite.cherry_pick import cherry_pick, revert
 from pyvcs.operations.rewrite.rebase import rebase
 from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
-from pyvcs.sync.sync import sync
+from pyvcs.sync.sync import SyncPolicy, sync
 from support.people import commit, files_in, merged_branches, new_repository, root_of
 from support.terminals.terminal import Terminal
 
@@ -90,7 +90,7 @@ def test_a_merged_branch_is_theirs_if_our_files_were_behind(
     commit(ann, {"c.txt": "main\n"})
     bob = clone(os.fspath(tmp_path / "ann"), os.fspath(tmp_path / "bob"))
     commit(bob, {"unrelated.txt": "bob\n"})
-    sync(bob, ann, pull=False)
+    sync(bob, ann, SyncPolicy(pull=False))
     assert "unrelated.txt" not in files_in(root_of(ann))
 
     merge(ann, "topic", message=message)
@@ -108,7 +108,7 @@ def test_a_binary_file_that_was_pushed_to_our_branch_is_ours_in_a_merge(
     commit(ann, {"c.bin": theirs})
     switch(ann, "main")
     commit(bob, {"c.bin": ours})
-    sync(bob, ann, pull=False)
+    sync(bob, ann, SyncPolicy(pull=False))
 
     merge(ann, "topic")
     assert take_ours(ann, "c.bin") == ours
@@ -143,14 +143,14 @@ def test_an_unrelated_commit_that_we_had_does_not_make_a_side_ours(
         name: clone(os.fspath(tmp_path / "ann"), os.fspath(tmp_path / name)) for name in order
     }
     commit(ann, {"c.txt": "ann\n"})
-    sync(people["bob"], ann, push=False)
+    sync(people["bob"], ann, SyncPolicy(push=False))
     paths = {"bob": "bob.txt", "cy": "cy.txt", "dan": "c.txt"}
     for name in order:
         commit(people[name], {paths[name]: f"{name}\n"})
-    sync(ann, people["cy"], push=False)
-    sync(people["dan"], people["bob"], push=False)
+    sync(ann, people["cy"], SyncPolicy(push=False))
+    sync(people["dan"], people["bob"], SyncPolicy(push=False))
 
-    sync(ann, people["dan"], push=False)
+    sync(ann, people["dan"], SyncPolicy(push=False))
     assert take_ours(ann, "c.txt") == "ann\n"
 
 
@@ -202,12 +202,12 @@ def test_our_hidden_side_stays_ours_if_colleagues_overwrite_the_shown_one(tmp_pa
     bob, cy = (clone(tmp_path / "ann", tmp_path / name) for name in ("bob", "cy"))
     commit(ann, {"c.json": document("ann")})
     commit(bob, {"c.json": document("bob")})
-    sync(ann, bob, push=False)
+    sync(ann, bob, SyncPolicy(push=False))
     for colleague in (bob, cy):
-        sync(colleague, ann, push=False)
+        sync(colleague, ann, SyncPolicy(push=False))
     for colleague, value in ((bob, "bob again"), (cy, "cy")):
         commit(colleague, {"c.json": document(value)})
-        sync(ann, colleague, push=False)
+        sync(ann, colleague, SyncPolicy(push=False))
     assert take_ours(ann, "c.json") == document("ann")
 
 
@@ -219,7 +219,7 @@ def test_our_hidden_item_is_ours_among_other_edits(tmp_path: Path, ours: list[ob
     commit(bob, {"c.json": json.dumps({"v": [1, "bob", 2]})})
     commit(ann, {"c.json": json.dumps({"v": ours})})
     commit(ann, {"c.json": json.dumps({"v": ours, "other": 1})})
-    sync(ann, bob, push=False)
+    sync(ann, bob, SyncPolicy(push=False))
     assert json.loads(take_ours(ann, "c.json")) == {"v": ours, "other": 1}
 
 
@@ -233,7 +233,7 @@ def test_ours_is_known_after_a_switch_catches_up_with_the_current_branch(
     bob = clone(os.fspath(tmp_path / "ann"), os.fspath(tmp_path / "bob"))
     commit(ann, {path: document(ours)})
     commit(bob, {path: document(theirs)})
-    sync(bob, ann, pull=False)
+    sync(bob, ann, SyncPolicy(pull=False))
 
     switch(ann, "main")
     assert take_ours(ann, path) == document(ours)
@@ -250,7 +250,7 @@ def test_ours_is_known_in_a_file_that_others_moved(tmp_path: Path, new_lines: in
     commit(bob, {})
     added = "".join(f"dish {number}\n" for number in range(new_lines))
     commit(bob, {"card.txt": f"water\nsoup\ncake\n{added}"})
-    sync(ann, bob, push=False)
+    sync(ann, bob, SyncPolicy(push=False))
 
     assert our_sides(ann, open_conflicts(ann)) != [None]
     assert take_ours(ann, "card.txt") == f"coffee\nsoup\ncake\n{added}"

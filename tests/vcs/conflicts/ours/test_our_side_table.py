@@ -25,7 +25,7 @@ from pyvcs.operations.rewrite.stash import pop_stash, stash
 from pyvcs.operations.undo import undo
 from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
-from pyvcs.sync.sync import sync
+from pyvcs.sync.sync import SyncPolicy, sync
 from support.people import Files, commit, files_in, new_repository, root_of, write
 
 TOKENS = ("OLD", "AAA", "ZZZ", "MMM")
@@ -98,7 +98,7 @@ Way = Callable[[Team], None]
 
 
 def pull(replica: Replica, other: Replica) -> None:
-    sync(replica, other, push=False)
+    sync(replica, other, SyncPolicy(push=False))
 
 
 def receive(replica: Replica, other: Replica, files: Files) -> None:
@@ -119,7 +119,7 @@ def plain_sync(team: Team) -> None:
 
 def commit_after_push(team: Team) -> None:
     commit(team.bob, HIS)
-    sync(team.bob, team.me, pull=False)
+    sync(team.bob, team.me, SyncPolicy(pull=False))
     commit(team.me, MINE)
     merge(team.me)
 
@@ -166,7 +166,7 @@ def receive_conflict_by_push(team: Team) -> None:
     commit_on_topic(team.me, {"other": "1"})
     commit(team.me, MINE)
     commit(team.bob, HIS)
-    sync(team.bob, team.me, pull=False)
+    sync(team.bob, team.me, SyncPolicy(pull=False))
 
 
 def merge_while_behind(team: Team) -> None:
@@ -254,7 +254,7 @@ def bystander(team: Team) -> None:
 def bystander_who_merges(team: Team) -> None:
     commit(team.bob, MINE)
     receive(team.bob, team.cy, HIS)
-    sync(team.bob, team.me, pull=False)
+    sync(team.bob, team.me, SyncPolicy(pull=False))
     merge(team.me)
 
 

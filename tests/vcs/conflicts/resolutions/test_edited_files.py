@@ -9,7 +9,7 @@ import pytest
 from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.replica import Replica
-from pyvcs.sync.sync import sync
+from pyvcs.sync.sync import SyncPolicy, sync
 from support.counted_work import at_most_steps
 
 
@@ -21,7 +21,7 @@ def test_a_commit_matches_a_list_once_for_all_conflicts_in_it() -> None:
 
     ada, bo = Replica.in_memory(), Replica.in_memory()
     commit_changes(ada, "start", lots(1))
-    sync(bo, ada, allow_unrelated=True)
+    sync(bo, ada, SyncPolicy(allow_unrelated=True))
     commit_changes(ada, "two", lots(2))
     commit_changes(bo, "three", lots(3))
     sync(ada, bo)

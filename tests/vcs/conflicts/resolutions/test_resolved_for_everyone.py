@@ -10,7 +10,7 @@ from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
-from pyvcs.sync.sync import sync
+from pyvcs.sync.sync import SyncPolicy, sync
 
 
 def berths(gull: int, *new: str) -> dict[str, bytes]:
@@ -21,7 +21,7 @@ def berths(gull: int, *new: str) -> dict[str, bytes]:
 def test_a_conflict_stays_resolved_when_another_person_moves_its_item() -> None:
     ada, bo = Replica.in_memory(), Replica.in_memory()
     commit_changes(ada, "start", berths(1))
-    sync(bo, ada, allow_unrelated=True)
+    sync(bo, ada, SyncPolicy(allow_unrelated=True))
     commit_changes(ada, "two", berths(2))
     commit_changes(bo, "three", berths(3))
     sync(bo, ada)
@@ -42,7 +42,7 @@ def test_a_conflict_stays_resolved_when_another_person_has_a_merge_with_more_hea
         ada, bo, cy = (Replica.in_memory() for _ in range(3))
         commit_changes(ada, "start", berths(1))
         for other in (bo, cy):
-            sync(other, ada, allow_unrelated=True)
+            sync(other, ada, SyncPolicy(allow_unrelated=True))
         commit_changes(ada, "two", berths(2))
         commit_changes(bo, "three", berths(3))
         commit_changes(cy, "a new boat", berths(1, f"Skua {number}"))

@@ -21,7 +21,7 @@ from pyvcs.queries.branches import tip
 from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
 from pyvcs.sync.protocol.permissions import READ_ONLY, Rights
-from pyvcs.sync.sync import sync
+from pyvcs.sync.sync import SyncPolicy, sync
 from pyvcs.sync.transports.base import MEDIA_TYPE
 from pyvcs.sync.transports.parts import MAX_PART_BYTES, MIN_PART_BYTES, part_name
 from support.people import commit, new_repository, root_of
@@ -199,7 +199,7 @@ def test_any_sync_deletes_the_parts_that_are_a_week_old(
     expiry = time.time() - MAX_AGE_SECONDS
     os.utime(old, (expiry - 3600, expiry - 3600))
     os.utime(recent, (expiry + 3600, expiry + 3600))
-    sync(here, url, push=False)
+    sync(here, url, SyncPolicy(push=False))
     assert parts_in(there) == [recent]
 
 

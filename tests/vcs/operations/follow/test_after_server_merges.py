@@ -22,7 +22,7 @@ from pyvcs.queries.branches import heads, tip
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
-from pyvcs.sync.sync import sync
+from pyvcs.sync.sync import SyncPolicy, sync
 from support.people import commit, new_repository
 from support.terminals.terminal import Terminal
 
@@ -36,7 +36,7 @@ def server(tmp_path: Path) -> Replica:
     commit(server, {"b": "2"}, "theirs")
     commit(ada, {"c": "3"}, "ours")
     server.makes_server_merges = True
-    sync(server, ada, push=False)
+    sync(server, ada, SyncPolicy(push=False))
     return server
 
 

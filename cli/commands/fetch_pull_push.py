@@ -1,0 +1,368 @@
+"""`pyvcs fetch`, `pyvcs pull` and `pyvcs push`. They do what they do in git."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass, replace
+from shlex import quote
+from typing import Any
+
+import click
+
+from pyvcs.cli.commands.sync import default_remote, print_refusals, print_transfer, received_shape
+from pyvcs.cli.exit_codes import CONFLICTS, DONE, NEEDS_ATTENTION, REFUSED
+from pyvcs.cli.format.json import JsonObject, conflict_shape, oid_shape
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.parser.parameters import git_defaults, quiet_option, unrelated_option
+from pyvcs.cli.session import Session
+from pyvcs.cli.terminal.output import info, write, write_json, write_notes
+from pyvcs.errors import NotFound, Refused, Usage
+from pyvcs.hooks.deploy import deploy
+from pyvcs.hooks.run import Hooks
+from pyvcs.merge.conflicts.conflict import OpenConflict
+from pyvcs.merge.suggestions.names import SETTING, accepted_names
+from pyvcs.objects.oid import Oid
+from pyvcs.operations.remotes import DEFAULT_REMOTE, set_upstream, upstream
+from pyvcs.path_text import some_of
+from pyvcs.queries.remotes import fetched_tips, remotes
+from pyvcs.refs.names import HEADS, REMOTES, TAGS, full_name
+from pyvcs.refs.ref import TAG_PREFIX, Refs
+from pyvcs.replica import Replica
+from pyvcs.state.remote import Remote
+from pyvcs.sync.fetch import fetch
+from pyvcs.sync.peers import PeerStore
+from pyvcs.sync.push import delete_at, push
+from pyvcs.sync.report import FetchResult, lost_here
+
+_remote_argument = click.argument(
+    "remote", required=False, shell_complete=complete("remotes", "folders")
+)
+_json_option = click.option("--json", "as_json", is_flag=True, help="Print the changes as JSON.")
+
+
+def _remote(session: Session, name: str | None, command: str) -> Remote:
+    """Return the remote that you have named, or else that of the current branch."""
+    name = name or upstream(session.replica, session.replica.refs.position.branch)
+    return session.remote(name or default_remote(session, command))
+
+
+def _current_branch(refs: Refs, *, hint: str) -> str:
+    if refs.position.branch is None:
+        raise Refused("you are not on a branch", hint=hint)
+    return refs.position.branch
+
+
+def _shape(peer: Remote, key: str, result: FetchResult, notes: Sequence[str]) -> JsonObject:
+    return {
+        "remote": peer.name_or_address,
+        key: received_shape(result),
+        "complete": not (result.lost or result.skipped or result.refusal),
+        "notes": list(notes),
+    }
+
+
+# -- fetch ---------------------------------------------------------------------------------------
+
+
+@click.command("fetch")
+@_remote_argument
+@click.argument("branches", nargs=-1, metavar="[BRANCH]...", shell_complete=complete("branches"))
+@click.option("--all", "from_all", is_flag=True, help="Fetch from all remotes.")
+@unrelated_option("Fetch")
+@quiet_option
+@_json_option
+@git_defaults("--prune", "--tags", "-p", "-t")
+@click.pass_obj
+def fetch_command(
+    session: Session,
+    remote: str | None,
+    branches: tuple[str, ...],
+    from_all: bool,
+    allow_unrelated: bool,
+    as_json: bool,
+) -> int:
+    """Get new commits as origin/BRANCH, without merging them.
+
+    REMOTE is the name of a remote (default: origin). New tags arrive, too. Each BRANCH must exist
+    there, but all are fetched. Exits with 1 if some commits could not be read.
+
+    \b
+    Example:
+      pyvcs fetch && pyvcs log main..origin/main
+    """
+    if from_all and remote:
+        raise Usage("--all takes no REMOTE")
+    code = DONE
+    for peer in remotes(session.replica) if from_all else [_remote(session, remote, "fetch")]:
+        if not peer.name:
+            hint = f"`pyvcs remote add NAME {quote(remote or '')}` gives it one"
+            raise Usage(f"{remote!r} is not the name of a remote", hint=hint)
+        fetched, notes = _fetch(session, peer, allow_unrelated=allow_unrelated, as_json=as_json)
+        for branch in branches:
+            _fetched_tip(session.replica, peer, branch)
+        if as_json:
+            write_json(_shape(peer, "fetched", fetched, notes), line=from_all)
+        if fetched.lost or fetched.skipped:
+            code = CONFLICTS
+    return code
+
+
+def _fetch(
+    session: Session, peer: Remote, *, allow_unrelated: bool, as_json: bool
+) -> tuple[FetchResult, list[str]]:
+    notes: list[str] = []
+    fetched = fetch(
+        session.replica, peer, notes, allow_unrelated=allow_unrelated, token=session.token
+    )
+    if fetched.has_changes and not as_json:
+        prefix = f"{peer.name}/" if peer.name else ""
+        moved = tuple(replace(move, branch=prefix + move.branch) for move in fetched.moved)
+        where = f"from {peer.name_or_address}"
+        print_transfer(replace(fetched, moved=moved), verb="fetched", where=where)
+    write_notes(notes)
+    return fetched, notes
+
+
+def _fetched_tip(replica: Replica, peer: Remote, branch: str) -> Oid:
+    tip = fetched_tips(replica, peer).get(branch)
+    if tip is None:
+        message = f"{peer.name_or_address} has no branch {branch!r}"
+        raise NotFound(message, hint="`pyvcs branch -r` lists the branches of remotes")
+    return tip
+
+
+# -- pull ----------------------------------------------------------------------------------------
+
+
+@click.command("pull")
+@_remote_argument
+@click.argument("branch", required=False, shell_complete=complete("branches"))
+@click.option("--ff-only", is_flag=True, help="Only fast-forward, or fail.")
+@click.option("-r", "--rebase/--no-rebase", help="Put your unsent commits on top of theirs.")
+@click.option("--no-verify", is_flag=True, help="Skip the pre-sync and pre-rebase hooks.")
+@unrelated_option("Pull")
+@quiet_option
+@_json_option
+@git_defaults("--ff", "--no-edit", "--prune", "--tags")
+@click.pass_obj
+def pull_command(
+    session: Session,
+    remote: str | None,
+    branch: str | None,
+    ff_only: bool,
+    rebase: bool,
+    no_verify: bool,
+    allow_unrelated: bool,
+    as_json: bool,
+) -> int:
+    """Fetch, and merge origin/BRANCH into the current branch.
+
+    REMOTE is a remote's name (default: origin), a path, HOST:PATH or a URL. BRANCH is by default
+    the one of the same name. No other branch changes. At a conflict, it stops with exit code 1, as
+    `pyvcs merge` does.
+
+    \b
+    Example:
+      pyvcs pull --rebase
+    """
+    replica = session.replica
+    before = replica.refs
+    before.check_not_merging()
+    peer = _remote(session, remote, "pull")
+    branch = branch or _branch_to_pull(before)
+    hooks = Hooks(replica, verify=not no_verify)
+    with hooks.around_sync(peer), replica.ref_store.one_command():
+        fetched, notes = _fetch(session, peer, allow_unrelated=allow_unrelated, as_json=as_json)
+        tip = _fetched_tip(replica, peer, branch)
+        name = f"{peer.name}/{branch}" if peer.name else f"{branch} of {peer.address}"
+        revision = REMOTES + name if peer.name else str(tip)
+        if rebase and not ff_only and before.position.commit is not None:
+            conflicts = _rebase(replica, hooks, revision, as_json=as_json)
+        else:
+            conflicts = _merge(replica, revision, name, ff_only=ff_only, as_json=as_json)
+    if as_json:
+        merged = {
+            "before": oid_shape(before.position.commit),
+            "after": oid_shape(replica.refs.position.commit),
+            "conflicts": [conflict_shape(conflict) for conflict in conflicts],
+        }
+        write_json({**_shape(peer, "fetched", fetched, notes), **merged})
+    if problem := deploy(replica):
+        info(f"warning: not deployed: {problem}")
+        return NEEDS_ATTENTION
+    return CONFLICTS if conflicts or fetched.lost or fetched.skipped else DONE
+
+
+def _branch_to_pull(refs: Refs) -> str:
+    hint = f"name the branch to pull, as in `pyvcs pull {DEFAULT_REMOTE} main`"
+    branch = _current_branch(refs, hint=hint)
+    if branch in refs.private:  # Their branch of this name may be other work.
+        raise Refused(f"{branch} is private, so no remote has it", hint=hint)
+    return branch
+
+
+def _merge(
+    replica: Replica, revision: str, name: str, *, ff_only: bool, as_json: bool
+) -> Sequence[OpenConflict]:
+    from pyvcs.cli.commands.merge import report_merge  # A fetch or push needn't load the engine.
+    from pyvcs.operations.merge import merge
+
+    outcome = merge(
+        replica,
+        revision,
+        message=f"Merge {name} into {replica.refs.position.branch or 'HEAD'}",
+        accept=accepted_names(replica.config.get(SETTING)),
+        markers=True,
+        fast_forward="only" if ff_only else "if-possible",
+    )
+    if not as_json:
+        report_merge(replica, outcome, [name])
+    return outcome.conflicts
+
+
+def _rebase(replica: Replica, hooks: Hooks, onto: str, *, as_json: bool) -> Sequence[OpenConflict]:
+    from pyvcs.cli.pick_report import report_picks  # A fetch or push needn't load the engine.
+    from pyvcs.operations.rewrite.rebase import rebase
+
+    hooks.before("pre-rebase", onto)
+    with hooks.after_move("post-rewrite"):
+        picks = rebase(replica, onto)
+    if not as_json:
+        report_picks(replica, picks)
+        if not picks.created:
+            is_same = picks.tip == picks.before
+            write("Already up to date" if is_same else f"Fast-forward to {picks.tip.short()}")
+    return picks.conflicts
+
+
+# -- push ----------------------------------------------------------------------------------------
+
+
+@dataclass(frozen=True, kw_only=True)
+class _PushOptions:
+    """The options of `pyvcs push`."""
+
+    set_upstream: bool
+    tags: bool
+    follow_tags: bool
+    delete: bool
+    no_verify: bool
+    allow_unrelated: bool
+    as_json: bool
+
+
+@click.command("push")
+@_remote_argument
+@click.argument("names", nargs=-1, metavar="[NAME]...", shell_complete=complete("revisions"))
+@click.option("-u", "--set-upstream", is_flag=True, help="Pull and push there from now on.")
+@click.option("--tags", is_flag=True, help="Send all tags, and only the branches that you name.")
+@click.option("--follow-tags", is_flag=True, help="Also send the annotated tags of these commits.")
+@click.option("-d", "--delete", is_flag=True, help="Delete each NAME there, for everybody.")
+@click.option("--no-verify", is_flag=True, help="Skip the pre-sync and pre-push hooks.")
+@unrelated_option("Push")
+@quiet_option
+@_json_option
+@click.pass_obj
+def push_command(
+    session: Session, /, remote: str | None, names: tuple[str, ...], **typed: Any
+) -> int:
+    """Send the current branch, or the branches and tags that you name.
+
+    REMOTE is a remote's name (default: origin), a path, HOST:PATH or a URL. It fails if the remote
+    has commits that you lack. A private branch has to be named, and is shared from then on: a sync
+    gives it to every remote.
+
+    \b
+    Example:
+      pyvcs push -u origin topic
+      pyvcs push --delete origin topic
+    """
+    replica = session.replica
+    options = _PushOptions(**typed)
+    before = replica.refs
+    peer = _remote(session, remote, "push")
+    chosen = _names_to_push(before, peer, names, options)
+    hooks = Hooks(replica, verify=not options.no_verify)
+    notes: list[str] = []
+    replica.check_may_send()
+    with hooks.around_sync(peer):
+        hooks.before_push(peer)
+        if options.delete:
+            pushed = delete_at(replica, peer, chosen, notes, token=session.token)
+        else:
+            pushed = push(
+                replica,
+                peer,
+                chosen,
+                notes,
+                follow_tags=options.follow_tags,
+                allow_unrelated=options.allow_unrelated,
+                token=session.token,
+            )
+    newly_shared = sorted(before.private.intersection(chosen) - replica.refs.private)
+    # Without the setting, the next bare `push` would give a backed-up branch to origin.
+    is_asked = options.set_upstream and not pushed.refusal
+    for branch in before.tips.keys() & chosen if is_asked else newly_shared:
+        set_upstream(replica, branch, peer.name_or_address)
+    if newly_shared and _knows_others(replica, peer):
+        them = "it" if len(newly_shared) == 1 else "them"
+        notes.append(
+            f"shared {some_of(newly_shared)}: a sync gives {them} to your other remotes and peers"
+        )
+    return _report_push(session, peer, pushed, notes, as_json=options.as_json)
+
+
+def _names_to_push(
+    refs: Refs, peer: Remote, names: Collection[str], options: _PushOptions
+) -> list[str]:
+    """Return the branches and `tag:NAME` to send, or the typed names to delete."""
+    if options.delete:
+        if not names or options.tags or options.follow_tags or options.set_upstream:
+            hint = f"for example, `pyvcs push --delete {DEFAULT_REMOTE} topic`"
+            raise Usage("--delete takes a REMOTE and names, and nothing else", hint=hint)
+        return list(names)
+    if names or options.tags:
+        tags = [TAG_PREFIX + name for name in refs.tags] if options.tags else []
+        return [*(_ref_name(refs, name) for name in names), *tags]
+    branch = _ref_name(refs, "HEAD")
+    if branch in refs.private:
+        command = f"pyvcs push -u {quote(peer.name_or_address)} {quote(branch)}"
+        raise Refused(f"nothing was sent: {branch} is private", hint=f"`{command}` shares it")
+    return [branch]
+
+
+def _ref_name(refs: Refs, name: str) -> str:
+    """Return the branch or `tag:NAME` that a typed name means."""
+    if name in ("HEAD", "@"):
+        name = HEADS + _current_branch(refs, hint="`pyvcs switch -c NAME` creates one here")
+    found = full_name(refs, name)
+    if found is None:
+        raise NotFound(
+            f"there is no branch or tag {name.removeprefix(HEADS)!r} with a commit",
+            hint="a branch has the same name everywhere; `pyvcs branch` lists them",
+        )
+    is_tag = found.startswith(TAGS)
+    return TAG_PREFIX + found.removeprefix(TAGS) if is_tag else found.removeprefix(HEADS)
+
+
+def _knows_others(replica: Replica, peer: Remote) -> bool:
+    has_other_remote = any(each.state_key != peer.state_key for each in remotes(replica))
+    return has_other_remote or bool(PeerStore(replica.backend).addresses())
+
+
+def _report_push(
+    session: Session, peer: Remote, pushed: FetchResult, notes: list[str], *, as_json: bool
+) -> int:
+    if pushed.lost:
+        notes.append(lost_here(pushed.lost))
+    if as_json:
+        write_json(_shape(peer, "pushed", pushed, notes))
+    elif pushed.has_changes:
+        print_transfer(pushed, verb="pushed", where=f"to {peer.name_or_address}")
+    elif not (pushed.refusal or pushed.lost):
+        write(f"Up to date with {peer.name_or_address}")
+    write_notes(notes)
+    print_refusals(session, pushed)
+    if pushed.refusal:
+        return REFUSED
+    return CONFLICTS if pushed.lost else DONE

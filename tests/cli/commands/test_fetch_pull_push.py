@@ -1,0 +1,405 @@
+"""`fetch`, `pull` and `push` do what they do in git, and work with `sync`, by every way."""
+
+from __future__ import annotations
+
+import json
+import random
+from collections.abc import Iterator
+from contextlib import ExitStack
+from dataclasses import dataclass
+from pathlib import Path
+
+import pytest
+
+from support.replication.moto_service import moto_bucket
+from support.replication.ports import reserved_ports
+from support.replication.servers import Server
+from support.replication.sshd import running_sshd
+from support.terminals.terminal import Terminal
+
+WAYS = [
+    "path",
+    "folder",
+    "http",
+    pytest.param("bucket", marks=pytest.mark.slow),
+    pytest.param("ssh", marks=pytest.mark.slow),
+]
+
+
+@dataclass
+class Team:
+    """Two people, whose origin at `url` has one commit."""
+
+    ann: Terminal
+    ben: Terminal
+    url: str
+
+    def at_hub(self, *command: str) -> str:
+        """Return what a command prints in a new clone."""
+        folder = self.ann.folder.parent
+        clone = folder / f"clone{len(list(folder.iterdir()))}"
+        self.ann.run("clone", self.url, str(clone))
+        return self.ann.at(clone).run(*command).out
+
+    def diverge(self) -> None:
+        self.ann.commit("theirs", {"a": "1\n"})
+        self.ann.run("push")
+        self.ben.commit("ours", {"b": "2\n"})
+
+    def stranger(self) -> Terminal:
+        """Return an empty repository with the same origin."""
+        folder = self.ann.folder.parent / "stranger"
+        self.ann.run("init", str(folder))
+        stranger = self.ann.at(folder)
+        stranger.run("remote", "add", "origin", self.url)
+        return stranger
+
+
+def new_team(tmp_path: Path, way: str, stack: ExitStack) -> Team:
+    ann, hub = Terminal.init(tmp_path / "ann"), tmp_path / "hub"
+    ann.run("init", "--folder" if way == "folder" else "--bare", str(hub))
+    url = str(hub)
+    if way == "http":
+        ann.environ["PYVCS_TOKEN"] = ann.run("-C", url, "token", "add", "ann").out.strip()
+        url = stack.enter_context(Server(hub)).url
+    elif way == "ssh":
+        [port] = stack.enter_context(reserved_ports(1))
+        sshd = stack.enter_context(running_sshd(tmp_path, port))
+        ann.environ["PYVCS_SSH"] = sshd.command()
+        url = sshd.url(hub)
+    elif way == "bucket":
+        url = moto_bucket().address()
+    ann.run("remote", "add", "origin", url)
+    ann.commit("base", {"menu": "soup\n"})
+    ann.run("push")
+    ann.run("clone", url, "../ben")
+    return Team(ann, ann.at(tmp_path / "ben"), url)
+
+
+@pytest.fixture
+def way() -> str:
+    return "path"
+
+
+@pytest.fixture
+def team(tmp_path: Path, way: str) -> Iterator[Team]:
+    with ExitStack() as stack:
+        yield new_team(tmp_path, way, stack)
+
+
+def oid(terminal: Terminal, revision: str = "HEAD") -> str:
+    return terminal.run("rev-parse", revision).out.strip()
+
+
+def fails(terminal: Terminal, *command: str, code: int = 5) -> str:
+    done = terminal.run(*command, check=False)
+    assert done.code == code, done
+    return done.err
+
+
+def is_private(terminal: Terminal, branch: str) -> bool:
+    return "(private)" in terminal.run("branch", "--list", branch).out
+
+
+def add_pre_push(terminal: Terminal, script: str) -> None:
+    terminal.write(".pyvcs/hooks/pre-push", f"#!/bin/sh\n{script}\n")
+    (terminal.folder / ".pyvcs/hooks/pre-push").chmod(0o755)
+
+
+@pytest.mark.parametrize("way", WAYS)
+class TestEveryWay:
+    def test_you_look_at_their_commits_before_you_merge_and_push(self, team: Team) -> None:
+        team.diverge()
+        ben = team.ben
+        before = oid(ben)
+        assert "pull first" in fails(ben, "push")
+        assert oid(ben, "origin/main") == oid(ben, "HEAD~1")
+        assert "fetched 1 commit" in ben.run("fetch").out
+        assert ben.run("fetch").out == ""
+        ben.run("gc", "--prune=now")
+        assert oid(ben) == before
+        assert "(origin/main) theirs" in ben.run("log", "--oneline", "main..origin/main").out
+        assert "by 1 commit, behind by 1; `pyvcs pull`" in ben.run("status").out
+        assert ben.run("branch", "-r").out.split()[0] == "origin/main"
+        fails(ben, "pull", "--ff-only")
+        ben.run("pull")
+        assert (oid(ben, "HEAD~1"), oid(ben, "HEAD^2")) == (before, oid(team.ann))
+        assert "`pyvcs push` sends them" in ben.run("status").out
+        ben.run("push")
+        team.ann.run("pull", "--ff-only")
+        assert oid(team.ann) == oid(ben, "origin/main") == oid(ben)
+        assert "Up to date" in ben.run("sync").out
+        ben.run("fsck")
+
+    def test_pull_rebase_gives_a_line(self, team: Team) -> None:
+        team.diverge()
+        team.ben.run("pull", "--rebase")
+        team.ben.run("push")
+        assert team.at_hub("log", "--format", "%s").split() == ["ours", "theirs", "base"]
+
+    def test_the_merge_of_a_sync_is_pushed_and_pulled(self, team: Team) -> None:
+        team.diverge()
+        ann, ben = team.ann, team.ben
+        ben.run("sync", "--pull")
+        ben.run("push")
+        ann.run("pull", "--ff-only")
+        assert (ann.read("b"), oid(ann)) == ("2\n", oid(ben, "origin/main"))
+        ben.commit("more", {"c": "3\n"})
+        ben.run("push")
+        ann.run("sync")
+        assert ann.read("c") == "3\n"
+
+    def test_a_branch_is_pushed_reviewed_deleted_and_pushed_anew(self, team: Team) -> None:
+        ann, ben = team.ann, team.ben
+        ann.commit("draft", {"d": "1\n"})
+        ann.run("switch", "-c", "topic", "origin/main")
+        ann.commit("work", {"t": "1\n"})
+        ann.run("tag", "v1")
+        assert "push -u origin topic" in fails(ann, "push")
+        assert ann.run("push", "-u", "origin", "topic").err == ""
+        assert "draft" not in team.at_hub("log", "--all")
+        assert team.at_hub("tag") == ""
+        ben.run("pull")
+        assert "topic" not in ben.run("branch").out
+        ben.run("switch", "topic")
+        ben.commit("review", {"t": "2\n"})
+        ben.run("push")
+        ben.run("switch", "main")
+        assert "origin still has topic" in ben.run("branch", "-d", "topic").err
+        ben.run("sync")
+        assert "topic" in ben.run("branch").out
+        assert "not fetched" in fails(ann, "push", "--delete", "origin", "topic")
+        ann.run("pull")
+        fails(ann, "push", "--delete", "origin", "main")
+        ann.run("push", "--delete", "origin", "topic")
+        ben.run("sync")
+        assert "topic" not in ben.run("branch", "-a").out
+        assert is_private(ann, "topic")
+        ann.run("sync", "-b", "topic")
+        ben.run("sync")
+        assert oid(ben, "topic") == oid(ann, "topic")
+
+    def test_tags_travel_only_if_you_ask(self, team: Team) -> None:
+        ann, ben = team.ann, team.ben
+        ann.run("tag", "light")
+        ann.run("tag", "-m", "first", "v1")
+        ann.run("push", "--follow-tags")
+        assert team.at_hub("tag").split()[::2] == ["v1"]
+        ann.commit("draft", {"d": "1\n"})
+        assert "new tag: light" in ann.run("push", "--tags").out
+        assert "draft" not in team.at_hub("log", "--all")
+        ben.run("fetch")
+        assert ben.run("tag").out.split()[::2] == ["light", "v1"]
+        ann.run("tag", "-f", "light")
+        fails(ann, "push", "origin", "light")
+        ann.run("tag", "-d", "light")
+        ann.run("sync")
+        ann.run("push", "--delete", "origin", "v1")
+        assert team.at_hub("tag").split()[::2] == ["light"]
+
+    def test_the_hook_sees_the_merged_files(self, team: Team) -> None:
+        team.diverge()
+        ben = team.ben
+        add_pre_push(ben, "! test -f a -a -f b")
+        assert "pre-push" in fails(ben, "sync")
+        assert ben.read("a") == "1\n"
+        assert "pre-push" in fails(ben, "push")
+        assert "ours" not in team.at_hub("log")
+        ben.run("mv", "b", "c")
+        ben.run("commit", "-m", "mend")
+        assert "pushed 2 commits" in ben.run("sync").out
+        add_pre_push(ben, "false")
+        assert "Up to date" in ben.run("sync").out
+
+    def test_a_fetch_does_not_make_projects_related(self, team: Team) -> None:
+        team.ann.run("tag", "v1")
+        team.ann.run("push", "--tags")
+        stranger = team.stranger()
+        stranger.run("fetch")
+        stranger.commit("foreign", {"f": "1\n"})
+        for command in (["sync"], ["pull"], ["push"], ["merge", "origin/main"]):
+            assert "in common" in fails(stranger, *command)
+        assert "in common" in fails(team.ann, "sync", str(stranger.folder))
+        assert "foreign" not in team.at_hub("log", "--all")
+        stranger.run("pull", "--allow-unrelated-histories")
+        stranger.run("push")
+
+    def test_a_fetch_does_not_bring_back_what_was_filtered(self, team: Team) -> None:
+        ann, ben = team.ann, team.ben
+        ann.commit("leak", {"key": "secret\n"})
+        ann.run("push")
+        ben.run("fetch")
+        ben.run("filter", "--yes", "key")
+        assert "leak" in ben.run("log", "origin/main").out
+        fails(ben, "cat", "origin/main:key", code=4)
+        for command in ("fetch", "pull", "push", "sync"):
+            assert "was filtered" in fails(ben, command)
+
+
+def test_who_has_only_fetched_has_to_follow_a_filter(team: Team) -> None:
+    team.ann.commit("leak", {"key": "secret\n"})
+    team.ann.run("push")
+    stranger = team.stranger()
+    stranger.run("fetch")
+    team.ann.run("-C", team.url, "filter", "--yes", "key")
+    assert "filter --like origin" in fails(stranger, "pull")
+    stranger.run("filter", "--yes", "--like", "origin")
+    stranger.run("pull")
+    assert not (stranger.folder / "key").exists()
+
+
+def test_a_fetched_branch_is_current_for_a_filter(team: Team) -> None:
+    ann, ben = team.ann, team.ben
+    for seed in (1, 2):
+        (ann.folder / "logo").write_bytes(random.Random(seed).randbytes(1_000_000))
+        ann.run("commit", "-m", "logo")
+        ann.run("push")
+    ann.run("branch", "release", "HEAD~1")
+    ann.run("push", "origin", "release")
+    ben.run("pull")
+    assert "Nothing to filter" in ben.run("filter", "--yes", "--before", "2100-01-01").out
+
+
+def test_a_push_during_the_hook_is_not_merged_unseen(team: Team) -> None:
+    team.ann.commit("theirs", {"a": "1\n"})
+    team.ben.commit("ours", {"b": "2\n"})
+    add_pre_push(team.ben, "pyvcs -C ../ann push")
+    assert "pull first" in fails(team.ben, "sync", code=1)
+    assert "ours" not in team.at_hub("log")
+
+
+def test_a_pushed_branch_stays_with_its_remote_until_a_sync(team: Team) -> None:
+    ann = team.ann
+    ann.run("init", "--bare", "../backup")
+    ann.run("remote", "add", "backup", "../backup")
+    ann.run("switch", "-c", "my/diary.v1")
+    ann.commit("secret", {"s": "1\n"})
+    assert "a sync gives it to your other remotes" in ann.run("push", "backup", "HEAD").err
+    ann.commit("more", {"s": "2\n"})
+    done = ann.run("push")
+    assert ("to backup" in done.out, done.err) == (True, "")
+    assert "secret" not in team.at_hub("log", "--all")
+    ann.run("sync")
+    assert "secret" in team.at_hub("log", "--all")
+
+
+def test_a_push_that_is_behind_shares_nothing(team: Team) -> None:
+    ann, ben = team.ann, team.ben
+    for person in (ann, ben):
+        person.run("switch", "-c", "fix")
+        person.commit("fix", {person.folder.name: "1\n"})
+    ann.run("push", "-u", "origin", "fix")
+    fails(ben, "push", "-u", "origin", "fix")
+    fails(ben, "pull")
+    assert is_private(ben, "fix")
+    ben.run("pull", "origin", "fix")
+    ben.run("push", "-u", "origin", "fix")
+    ben.run("switch", "--detach", "main")
+    assert "not on a branch" in fails(ben, "push")
+
+
+@pytest.mark.parametrize("way", ["http"])
+@pytest.mark.parametrize("rights", [["--read-only"], ["--branch", "other"]])
+def test_a_push_that_is_refused_shares_nothing(team: Team, rights: list[str]) -> None:
+    ann = team.ann
+    token = ann.run("-C", "../hub", "token", "add", "guest", *rights).out.strip()
+    full_token, ann.environ["PYVCS_TOKEN"] = ann.environ["PYVCS_TOKEN"], token
+    ann.commit("typo", {"t": "1\n"})
+    fails(ann, "push")
+    ann.run("commit", "--amend", "-m", "better")
+    ann.run("switch", "-c", "diary")
+    ann.commit("secret", {"s": "1\n"})
+    ann.run("tag", "monday")
+    fails(ann, "push", "-u", "origin", "diary")
+    assert is_private(ann, "diary")
+    ann.environ["PYVCS_TOKEN"] = full_token
+    ann.run("sync")
+    assert team.at_hub("log", "--all", "--format", "%s").split() == ["better", "base"]
+
+
+def test_tidying_up_is_local(team: Team) -> None:
+    ben = team.ben
+    ben.commit("stray", {"s": "1\n"})
+    ben.run("switch", "-c", "other", "HEAD~1")
+    assert "neither merged nor on a remote" in fails(ben, "branch", "-d", "main")
+    ben.run("branch", "-D", "main")
+    ben.run("switch", "main")
+    assert (oid(ben), is_private(ben, "main")) == (oid(team.ann), False)
+    assert "origin still has main" in ben.run("branch", "-m", "trunk").err
+    ben.run("sync")
+    assert team.at_hub("branch").split()[1::3] == ["main"]
+
+
+def test_branch_d_keeps_work_that_the_remote_has_deleted(team: Team) -> None:
+    ann = team.ann
+    ann.run("switch", "-c", "topic")
+    ann.commit("work", {"t": "1\n"})
+    ann.run("push", "-u", "origin", "topic")
+    ann.run("switch", "main")
+    ann.run("push", "--delete", "origin", "topic")
+    fails(ann, "branch", "-d", "topic")
+
+
+@pytest.mark.parametrize("command", [["pull"], ["pull", "--rebase"]])
+def test_a_pull_with_a_conflict_can_be_aborted(team: Team, command: list[str]) -> None:
+    team.ann.commit("theirs", {"menu": "tea\n"})
+    team.ann.run("push")
+    ben = team.ben
+    ben.commit("ours", {"menu": "cake\n"})
+    before = oid(ben)
+    fails(ben, *command, code=1)
+    assert "<<<<<<<" in ben.read("menu")
+    assert "in progress" in fails(ben, "pull")
+    ben.run("fetch")
+    ben.run("merge", "--abort")
+    assert (oid(ben), ben.read("menu")) == (before, "cake\n")
+
+
+def test_a_pull_that_meets_an_edit_moves_no_branch(team: Team) -> None:
+    ann, ben = team.ann, team.ben
+    ann.commit("theirs", {"menu": "tea\n"})
+    ann.run("push")
+    before = oid(ben, "main")
+    ben.write("menu", "rice\n")
+    fails(ben, "pull")
+    assert (oid(ben, "main"), ben.read("menu")) == (before, "rice\n")
+    assert oid(ben, "origin/main") == oid(ann)
+
+
+def test_pull_origin_main_moves_only_the_current_branch(team: Team) -> None:
+    team.diverge()
+    ben = team.ben
+    main = oid(ben)
+    ben.run("switch", "-c", "topic")
+    assert "Merged origin/main into topic" in ben.run("pull", "origin", "main").out
+    assert (ben.read("a"), oid(ben, "main"), is_private(ben, "topic")) == ("1\n", main, True)
+    fails(ben, "pull", "origin", "typo", code=4)
+
+
+def test_a_conflict_that_you_have_committed_is_not_pushed(team: Team) -> None:
+    ben = team.ben
+    ben.run("rm", "menu")
+    ben.run("stash")
+    ben.commit("tea", {"menu": "tea\n"})
+    fails(ben, "stash", "pop", code=1)
+    ben.commit("other work", {"a": "1\n"})
+    assert "only you can resolve" in fails(ben, "push")
+
+
+def test_a_branch_can_not_hide_that_of_a_remote(team: Team) -> None:
+    team.ben.commit("ours", {"b": "2\n"})
+    team.ben.run("branch", "origin/main")
+    assert "refs/remotes/origin/main" in team.ben.run("show", "origin/main", check=False).err
+    assert oid(team.ben, "refs/remotes/origin/main") == oid(team.ann)
+
+
+def test_json(team: Team) -> None:
+    team.diverge()
+    ben = team.ben
+    before = oid(ben)
+    [move] = json.loads(ben.run("fetch", "--json").out)["fetched"]["moved"]
+    assert (move["branch"], move["after"]) == ("main", oid(team.ann))
+    pulled = json.loads(ben.run("pull", "--json").out)
+    assert (pulled["before"], pulled["after"], pulled["conflicts"]) == (before, oid(ben), [])
+    pushed = json.loads(ben.run("push", "--json").out)
+    assert (pushed["pushed"]["commits"], pushed["complete"]) == (2, True)
