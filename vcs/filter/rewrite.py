@@ -255,7 +255,7 @@ class Rewrite:
             if self._store.kind(self._store.peeled(head)) is not Kind.COMMIT:
                 raise Refused(
                     f"the tag {name!r} names a file or a folder, which no filter can follow",
-                    hint="delete it with `pyvcs tag --delete --force NAME`, and sync",
+                    hint="run `pyvcs tag -d NAME`, and `pyvcs push -d REMOTE NAME` if it is there",
                 )
 
     def _new_refs(self, old: Mapping[str, Ref]) -> dict[str, Ref]:

@@ -403,3 +403,8 @@ def test_json(team: Team) -> None:
     assert (pulled["before"], pulled["after"], pulled["conflicts"]) == (before, oid(ben), [])
     pushed = json.loads(ben.run("push", "--json").out)
     assert (pushed["pushed"]["commits"], pushed["complete"]) == (2, True)
+
+
+def test_a_bare_clone_keeps_no_commit_for_its_origin(team: Team) -> None:
+    team.ann.run("clone", "--bare", ".", "../mirror")
+    assert team.ann.run("-C", "../mirror", "branch", "-r").out == ""
