@@ -56,9 +56,10 @@ class Team:
 
 
 def new_team(tmp_path: Path, way: str, stack: ExitStack) -> Team:
-    ann, hub = Terminal.init(tmp_path / "ann"), tmp_path / "hub"
+    hub = tmp_path / "hub"
+    url = moto_bucket().address() if way == "bucket" else str(hub)  # It sets the credentials.
+    ann = Terminal.init(tmp_path / "ann")
     ann.run("init", "--folder" if way == "folder" else "--bare", str(hub))
-    url = str(hub)
     if way == "http":
         ann.environ["PYVCS_TOKEN"] = ann.run("-C", url, "token", "add", "ann").out.strip()
         url = stack.enter_context(Server(hub)).url
@@ -67,8 +68,6 @@ def new_team(tmp_path: Path, way: str, stack: ExitStack) -> Team:
         sshd = stack.enter_context(running_sshd(tmp_path, port))
         ann.environ["PYVCS_SSH"] = sshd.command()
         url = sshd.url(hub)
-    elif way == "bucket":
-        url = moto_bucket().address()
     ann.run("remote", "add", "origin", url)
     ann.commit("base", {"menu": "soup\n"})
     ann.run("push")
@@ -299,7 +298,7 @@ def test_a_push_that_is_behind_shares_nothing(team: Team) -> None:
 
 
 @pytest.mark.parametrize("way", ["http"])
-@pytest.mark.parametrize("rights", [["--read-only"], ["--branch", "other"]])
+@pytest.mark.parametrize("rights", [["--read-only"], ["--write", "other"]])
 def test_a_push_that_is_refused_shares_nothing(team: Team, rights: list[str]) -> None:
     ann = team.ann
     token = ann.run("-C", "../hub", "token", "add", "guest", *rights).out.strip()
