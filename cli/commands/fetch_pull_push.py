@@ -266,7 +266,7 @@ class _PushOptions:
 def push_command(
     session: Session, /, remote: str | None, names: tuple[str, ...], **typed: Any
 ) -> int:
-    """Send the current branch, or the branches and tags that you name.
+    """Send the current branch, or named branches and tags.
 
     REMOTE is a remote's name (default: origin), a path, HOST:PATH or a URL. It fails if the remote
     has commits that you lack. A private branch has to be named, and is shared from then on: a sync

@@ -75,6 +75,5 @@ def test_commands_have_the_names_of_git_too(terminal: Terminal, tmp_path: Path) 
     copy.run("pull")
     assert copy.read("c") == "new\n"
     assert copy.run("reflog") == copy.run("op", "log")
-    assert copy.run("help", "pull") == copy.run("sync", "--help")
     copy.run("remote", "rm", "origin")
     assert copy.run("remote").out == ""

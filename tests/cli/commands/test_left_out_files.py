@@ -292,7 +292,7 @@ def test_rm_cached_sends_no_conflict_that_you_have_just_resolved(
 ) -> None:
     ben.commit("ignore", {".pyvcsignore": "list\n", "list": content % "soup"})
     ann.commit("tea", {"list": content % "tea"})
-    ann.run("pull", "--no-stop-on-conflict", check=False)
+    ann.run("sync", "--pull", "--no-stop-on-conflict", check=False)
     ann.run("resolve", "--ours", "list")
     ann.run("rm", "--cached", "list")
     assert ann.run("status", "--porcelain").out == ""

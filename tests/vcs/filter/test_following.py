@@ -30,6 +30,7 @@ from support.leaks import (
     tip,
 )
 from support.replication.servers import Server
+from support.terminals.deletions import delete_for_everybody
 from support.terminals.terminal import Terminal
 
 URL = f"db://ann:{SECRET}@vault.example"
@@ -81,7 +82,7 @@ def test_a_shared_commit_stays_shared_and_a_deleted_branch_deleted(team: Team) -
     ann.run("sync", "-b", "topic")
     ben.run("sync")
     ann.run("switch", "main")
-    ann.run("branch", "-D", "topic")
+    delete_for_everybody(ann, "topic")
     for person in team:
         run_filter(person, "login")
     assert "shared" in ann.run("commit", "--amend", "-m", "other", check=False).err

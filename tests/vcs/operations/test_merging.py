@@ -16,7 +16,7 @@ from pyvcs.replica import Replica
 from support.people import files_in
 from support.terminals.terminal import Terminal
 
-COMMANDS = ["pull", "merge theirs", "cherry-pick theirs", "rebase theirs"]
+COMMANDS = ["sync --pull", "merge theirs", "pull", "cherry-pick theirs", "rebase theirs"]
 
 
 @pytest.fixture
@@ -67,7 +67,7 @@ def history(person: Terminal) -> list[str]:
     return [commit["message"].splitlines()[0] for commit in commits]
 
 
-@pytest.mark.parametrize("command", COMMANDS[:2])
+@pytest.mark.parametrize("command", COMMANDS[:3])
 def test_a_resolved_merge_is_one_commit(bob: Terminal, command: str) -> None:
     mine = oid(bob, "main")
     bob.write("notes", "unrelated\n")
@@ -172,7 +172,7 @@ def test_no_merge_begins_in_an_edited_file(bob: Terminal, command: str) -> None:
     assert "in progress" not in bob.run("status").out
 
 
-@pytest.mark.parametrize("command", ["pull", "sync"])
+@pytest.mark.parametrize("command", ["sync --pull", "sync"])
 def test_a_sync_that_meets_an_edit_moves_no_branch_and_no_file(
     ann: Terminal, bob: Terminal, command: str
 ) -> None:
@@ -237,7 +237,7 @@ def test_two_resolutions_conflict_only_if_they_differ(
     ann.commit("ann", version(1))
     bob.commit("bob", version(2))
     ann.run("clone", ".", "../cy")
-    cy.run("pull", "../bob", *["--no-stop-on-conflict"] * travels, check=False)
+    cy.run("sync", "--pull", "../bob", *["--no-stop-on-conflict"] * travels, check=False)
     if travels:
         cy.run("merge", check=False)
     cy.commit("cy decides", version(second))
@@ -276,7 +276,7 @@ def test_status_says_what_is_in_progress(bob: Terminal, command: str) -> None:
     assert json.loads(bob.run("status", "--json").out)["merging"] is None
     before = oid(bob, "HEAD").strip()
     stop(bob, command)
-    name = command.split()[0].replace("pull", "merge")
+    name = command.split()[0].replace("pull", "merge").replace("sync", "merge")
     merging = json.loads(bob.run("status", "--json").out)["merging"]
     assert (merging["command"], merging["before"]) == (name, before)
     assert f"`pyvcs {name} --abort`" in bob.run("status").out
@@ -674,7 +674,7 @@ def test_the_markers_of_an_aborted_merge_resolve_nothing_in_the_next(
     bob.commit("main", {"b": "main\n"})
     stop(bob, "pull")
     bob.run("merge", "--abort")
-    bob.run("pull", "--no-stop-on-conflict", check=False)
+    bob.run("sync", "--pull", "--no-stop-on-conflict", check=False)
     if not is_edited:
         bob.commit("more", {"a": bob.read("a") + "more\n"})
     stop(bob, "merge topic")

@@ -14,6 +14,7 @@ from support.people import files_in
 from support.replication.ports import reserved_ports
 from support.replication.servers import serving
 from support.replication.sshd import running_sshd
+from support.terminals.deletions import delete_for_everybody
 from support.terminals.terminal import Terminal
 
 WAYS = [
@@ -97,12 +98,13 @@ def test_the_setting_decides_where_a_conflict_goes(
 
 @pytest.mark.parametrize("way", WAYS)
 def test_a_branch_that_is_behind_is_pushed_only_with_continue(ann: Terminal, bob: Terminal) -> None:
-    done = bob.run("push", check=False)
+    done = bob.run("sync", "--push", check=False)
     assert done.code == 1
     assert "pull first" in done.err
     assert not receives_conflict(ann)
     bob.run("config", "sync.conflicts", "continue")
-    bob.run("push", check=False)
+    assert bob.run("push", check=False).code == 5
+    bob.run("sync", "--push", check=False)
     assert receives_conflict(ann)
 
 
@@ -112,9 +114,8 @@ def test_a_push_of_one_branch_ignores_the_others(ann: Terminal, bob: Terminal) -
     assert bob.run("push", "-u", "origin", "topic").err == ""
     assert not receives_conflict(ann)
     assert ann.run("cat", "topic:a").out == "bob\n"
-    assert bob.run("push", "origin", "main", check=False).code == 1
+    assert bob.run("push", "origin", "main", check=False).code == 5
     assert bob.run("push", "origin", "typo", check=False).code == 4
-    assert bob.run("pull", "origin", "topic", check=False).code == 2
     bob.run("pull", "origin", "main", check=False)
     bob.commit("agree", {"a": "both\n"})
     assert "Up to date" in bob.run("push", "origin", "topic").out
@@ -173,10 +174,10 @@ def test_a_watched_folder_continues_by_default(ann: Terminal, bob: Terminal, is_
 
 @pytest.mark.slow
 def test_markers_go_when_a_resolution_arrives(ann: Terminal, bob: Terminal) -> None:
-    bob.run("pull", "--no-stop-on-conflict", check=False)
+    bob.run("sync", "--pull", "--no-stop-on-conflict", check=False)
     bob.run("merge", check=False)
     assert has_markers(bob)
-    ann.run("pull", "../bob", check=False)
+    ann.run("sync", "--pull", "../bob", check=False)
     ann.run("resolve", "a", "--ours")
     ann.run("commit", "-m", "decide")
     bob.run("sync", "../ann")
@@ -186,7 +187,7 @@ def test_markers_go_when_a_resolution_arrives(ann: Terminal, bob: Terminal) -> N
 @pytest.mark.slow
 def test_a_conflict_pulled_from_another_branch_gets_markers(ann: Terminal, bob: Terminal) -> None:
     bob.run("switch", "-c", "topic")
-    bob.run("pull", check=False)
+    bob.run("sync", "--pull", check=False)
     bob.run("switch", "main", check=False)
     bob.run("sync", check=False)
     assert has_markers(bob)
@@ -202,13 +203,13 @@ def test_a_conflict_pulled_from_another_branch_gets_markers(ann: Terminal, bob: 
 def test_a_deletion_waits_for_a_deferred_branch(ann: Terminal, bob: Terminal) -> None:
     bob.run("branch", "topic")
     bob.run("push", "origin", "topic")
-    bob.run("branch", "-d", "topic")
-    for command in ("push", "sync"):
-        assert "its deletion waits" in bob.run(command, check=False).err
+    delete_for_everybody(bob, "topic")
+    for options in (["--push"], []):
+        assert "its deletion waits" in bob.run("sync", *options, check=False).err
         ann.run("sync")
         assert ann.run("cat", "topic:a").out == "bob\n"
     bob.commit("agree", {"a": "both\n"})
-    assert "topic: deleted" in bob.run("push").out
+    assert "topic: deleted" in bob.run("sync", "--push").out
 
 
 @pytest.mark.slow
@@ -216,9 +217,9 @@ def test_a_deletion_waits_for_a_deferred_branch(ann: Terminal, bob: Terminal) ->
 def test_another_branch_fails_a_push_only_with_work(bob: Terminal, has_unsent_commit: bool) -> None:
     if not has_unsent_commit:
         bob.run("undo")
-    assert bob.run("push", check=False).code == 1
+    assert bob.run("sync", "--push", check=False).code == 1
     bob.run("switch", "-c", "topic")
-    assert bob.run("push", check=False).code == int(has_unsent_commit)
+    assert bob.run("sync", "--push", check=False).code == int(has_unsent_commit)
 
 
 @pytest.mark.slow
@@ -226,5 +227,5 @@ def test_a_new_branch_publishes_no_conflict_between_two_shared_ones(bob: Termina
     bob.run("branch", "topic")
     bob.run("sync", "-b", "topic", check=False)
     bob.run("branch", "merged")
-    bob.run("push", "origin", "merged")
+    bob.run("sync", "--push", "-b", "merged", check=False)
     assert bob.run("-C", "../hub", "cat", "merged:").out == "a\n"

@@ -14,11 +14,13 @@ from pyvcs.api.repository import replica_of
 from pyvcs.errors import Refused
 from pyvcs.ext.live import open_document
 from pyvcs.ext.server import add_token
-from pyvcs.operations.branch import delete_branch, share_branch
+from pyvcs.operations.branch import delete_branch, rename_branch, share_branch
 from pyvcs.operations.heads import MAX_NAMED
+from pyvcs.replica import Replica
 from pyvcs.sync.client import MAX_SPECULATIVE_BYTES
 from support.people import ADA, new_repository
 from support.replication.servers import serving
+from support.terminals.deletions import delete_for_everybody
 from support.terminals.terminal import Terminal
 
 ONLY_PULL = "`pyvcs sync --pull` only receives"
@@ -72,7 +74,8 @@ def test_a_sync_pushes_the_rest_and_updates_the_files(
 @pytest.mark.slow
 def test_a_refused_rename_deletes_no_branch(store: Repository, ada: Terminal) -> None:
     before = store.branches()
-    ada.run("branch", "-m", "main", "trunk")
+    with Replica.open(ada.folder) as replica:
+        rename_branch(replica, "main", "trunk")
     for _ in range(2):  # Only the first sync pushes before it has fetched.
         done = ada.run("sync", check=False)
         assert (done.code, store.branches()) == (5, before)
@@ -93,8 +96,8 @@ def test_a_merged_branch_and_its_tag_stay_while_the_merge_is_refused(
     ada.run("sync", "-b", "topic")
     ada.run("switch", "main")
     ada.run("merge", "topic")
-    ada.run("branch", "-d", "topic")
-    ada.run("tag", "-d", "v1")
+    delete_for_everybody(ada, "topic")
+    delete_for_everybody(ada, "tag:v1")
     assert "also keeps tag:v1, topic unchanged" in ada.run("sync", check=False).err
     assert store.files(at="topic") == store.files(at="v1") == ["a.json", "work"]
 
@@ -155,7 +158,7 @@ def test_a_branch_that_others_have_merged_and_deleted_is_no_push(
     bob.run("sync")  # Now only Ada has the first commit as a head.
     bob.run("switch", "main")
     bob.run("merge", "topic")
-    bob.run("branch", "-d", "topic")
+    delete_for_everybody(bob, "topic")
     bob.run("sync")
     deleted = replica_of(store).refs.branch("topic").deleted
     assert "topic: deleted" in ada.run("sync").out
@@ -165,7 +168,7 @@ def test_a_branch_that_others_have_merged_and_deleted_is_no_push(
     # A branch remembers only so many deleted commits, so nobody may add to them without the right.
     assert replica_of(store).refs.branch("topic").deleted == deleted
 
-    ada.run("branch", "-D", "kept")
+    delete_for_everybody(ada, "kept")
     assert ada.run("sync", check=False).code == 5
     assert "kept" in store.branches()
 

@@ -16,6 +16,7 @@ from pyvcs.state.state_file import StateFile
 from support.people import files_in
 from support.replication.moto_service import moto_bucket
 from support.replication.servers import serving
+from support.terminals.deletions import delete_for_everybody
 from support.terminals.hosts import LOAD, loaded, new_admin, new_host, set_deploy
 from support.terminals.terminal import IDENTITY, Done, Terminal
 
@@ -236,7 +237,7 @@ def test_a_deleted_branch_is_not_reported_forever(admin: Terminal, host: Termina
     admin.run("branch", "--share", "topic")
     admin.run("switch", "main")
     assert once(host, "--pull") == SILENT
-    admin.run("branch", "-D", "topic")
+    delete_for_everybody(admin, "topic")
     once(host, "--pull")
     assert once(host, "--pull") == SILENT
 
