@@ -24,6 +24,7 @@ WAYS = [
     pytest.param("bucket", marks=pytest.mark.slow),
     pytest.param("ssh", marks=pytest.mark.slow),
 ]
+every_way = pytest.mark.parametrize("way", WAYS)
 
 
 @dataclass
@@ -105,134 +106,147 @@ def add_pre_push(terminal: Terminal, script: str) -> None:
     (terminal.folder / ".pyvcs/hooks/pre-push").chmod(0o755)
 
 
-@pytest.mark.parametrize("way", WAYS)
-class TestEveryWay:
-    def test_you_look_at_their_commits_before_you_merge_and_push(self, team: Team) -> None:
-        team.diverge()
-        ben = team.ben
-        before = oid(ben)
-        assert "pull first" in fails(ben, "push")
-        assert oid(ben, "origin/main") == oid(ben, "HEAD~1")
-        assert "fetched 1 commit" in ben.run("fetch").out
-        assert ben.run("fetch").out == ""
-        ben.run("gc", "--prune=now")
-        assert oid(ben) == before
-        assert "(origin/main) theirs" in ben.run("log", "--oneline", "main..origin/main").out
-        assert "by 1 commit, behind by 1; `pyvcs pull`" in ben.run("status").out
-        assert ben.run("branch", "-r").out.split()[0] == "origin/main"
-        fails(ben, "pull", "--ff-only")
-        ben.run("pull")
-        assert (oid(ben, "HEAD~1"), oid(ben, "HEAD^2")) == (before, oid(team.ann))
-        assert "`pyvcs push` sends them" in ben.run("status").out
-        ben.run("push")
-        team.ann.run("pull", "--ff-only")
-        assert oid(team.ann) == oid(ben, "origin/main") == oid(ben)
-        assert "Up to date" in ben.run("sync").out
-        ben.run("fsck")
+@every_way
+def test_you_look_at_their_commits_before_you_merge_and_push(team: Team) -> None:
+    team.diverge()
+    ben = team.ben
+    before = oid(ben)
+    assert "pull first" in fails(ben, "push")
+    assert oid(ben, "origin/main") == oid(ben, "HEAD~1")
+    assert "fetched 1 commit" in ben.run("fetch").out
+    assert ben.run("fetch").out == ""
+    ben.run("gc", "--prune=now")
+    assert oid(ben) == before
+    assert "(origin/main) theirs" in ben.run("log", "--oneline", "main..origin/main").out
+    assert "by 1 commit, behind by 1; `pyvcs pull`" in ben.run("status").out
+    assert ben.run("branch", "-r").out.split()[0] == "origin/main"
+    fails(ben, "pull", "--ff-only")
+    ben.run("pull")
+    assert (oid(ben, "HEAD~1"), oid(ben, "HEAD^2")) == (before, oid(team.ann))
+    assert "`pyvcs push` sends them" in ben.run("status").out
+    ben.run("push")
+    team.ann.run("pull", "--ff-only")
+    assert oid(team.ann) == oid(ben, "origin/main") == oid(ben)
+    assert "Up to date" in ben.run("sync").out
+    ben.run("fsck")
 
-    def test_pull_rebase_gives_a_line(self, team: Team) -> None:
-        team.diverge()
-        team.ben.run("pull", "--rebase")
-        team.ben.run("push")
-        assert team.at_hub("log", "--format", "%s").split() == ["ours", "theirs", "base"]
 
-    def test_the_merge_of_a_sync_is_pushed_and_pulled(self, team: Team) -> None:
-        team.diverge()
-        ann, ben = team.ann, team.ben
-        ben.run("sync", "--pull")
-        ben.run("push")
-        ann.run("pull", "--ff-only")
-        assert (ann.read("b"), oid(ann)) == ("2\n", oid(ben, "origin/main"))
-        ben.commit("more", {"c": "3\n"})
-        ben.run("push")
-        ann.run("sync")
-        assert ann.read("c") == "3\n"
+@every_way
+def test_pull_rebase_gives_a_line(team: Team) -> None:
+    team.diverge()
+    team.ben.run("pull", "--rebase")
+    team.ben.run("push")
+    assert team.at_hub("log", "--format", "%s").split() == ["ours", "theirs", "base"]
 
-    def test_a_branch_is_pushed_reviewed_deleted_and_pushed_anew(self, team: Team) -> None:
-        ann, ben = team.ann, team.ben
-        ann.commit("draft", {"d": "1\n"})
-        ann.run("switch", "-c", "topic", "origin/main")
-        ann.commit("work", {"t": "1\n"})
-        ann.run("tag", "v1")
-        assert "push -u origin topic" in fails(ann, "push")
-        assert ann.run("push", "-u", "origin", "topic").err == ""
-        assert "draft" not in team.at_hub("log", "--all")
-        assert team.at_hub("tag") == ""
-        ben.run("pull")
-        assert "topic" not in ben.run("branch").out
-        ben.run("switch", "topic")
-        ben.commit("review", {"t": "2\n"})
-        ben.run("push")
-        ben.run("switch", "main")
-        assert "origin still has topic" in ben.run("branch", "-d", "topic").err
-        ben.run("sync")
-        assert "topic" in ben.run("branch").out
-        assert "not fetched" in fails(ann, "push", "--delete", "origin", "topic")
-        ann.run("pull")
-        fails(ann, "push", "--delete", "origin", "main")
-        ann.run("push", "--delete", "origin", "topic")
-        ben.run("sync")
-        assert "topic" not in ben.run("branch", "-a").out
-        assert is_private(ann, "topic")
-        ann.run("sync", "-b", "topic")
-        ben.run("sync")
-        assert oid(ben, "topic") == oid(ann, "topic")
 
-    def test_tags_travel_only_if_you_ask(self, team: Team) -> None:
-        ann, ben = team.ann, team.ben
-        ann.run("tag", "light")
-        ann.run("tag", "-m", "first", "v1")
-        ann.run("push", "--follow-tags")
-        assert team.at_hub("tag").split()[::2] == ["v1"]
-        ann.commit("draft", {"d": "1\n"})
-        assert "new tag: light" in ann.run("push", "--tags").out
-        assert "draft" not in team.at_hub("log", "--all")
-        ben.run("fetch")
-        assert ben.run("tag").out.split()[::2] == ["light", "v1"]
-        ann.run("tag", "-f", "light")
-        fails(ann, "push", "origin", "light")
-        ann.run("tag", "-d", "light")
-        ann.run("sync")
-        ann.run("push", "--delete", "origin", "v1")
-        assert team.at_hub("tag").split()[::2] == ["light"]
+@every_way
+def test_the_merge_of_a_sync_is_pushed_and_pulled(team: Team) -> None:
+    team.diverge()
+    ann, ben = team.ann, team.ben
+    ben.run("sync", "--pull")
+    ben.run("push")
+    ann.run("pull", "--ff-only")
+    assert (ann.read("b"), oid(ann)) == ("2\n", oid(ben, "origin/main"))
+    ben.commit("more", {"c": "3\n"})
+    ben.run("push")
+    ann.run("sync")
+    assert ann.read("c") == "3\n"
 
-    def test_the_hook_sees_the_merged_files(self, team: Team) -> None:
-        team.diverge()
-        ben = team.ben
-        add_pre_push(ben, "! test -f a -a -f b")
-        assert "pre-push" in fails(ben, "sync")
-        assert ben.read("a") == "1\n"
-        assert "pre-push" in fails(ben, "push")
-        assert "ours" not in team.at_hub("log")
-        ben.run("mv", "b", "c")
-        ben.run("commit", "-m", "mend")
-        assert "pushed 2 commits" in ben.run("sync").out
-        add_pre_push(ben, "false")
-        assert "Up to date" in ben.run("sync").out
 
-    def test_a_fetch_does_not_make_projects_related(self, team: Team) -> None:
-        team.ann.run("tag", "v1")
-        team.ann.run("push", "--tags")
-        stranger = team.stranger()
-        stranger.run("fetch")
-        stranger.commit("foreign", {"f": "1\n"})
-        for command in (["sync"], ["pull"], ["push"], ["merge", "origin/main"]):
-            assert "in common" in fails(stranger, *command)
-        assert "in common" in fails(team.ann, "sync", str(stranger.folder))
-        assert "foreign" not in team.at_hub("log", "--all")
-        stranger.run("pull", "--allow-unrelated-histories")
-        stranger.run("push")
+@every_way
+def test_a_branch_is_pushed_reviewed_deleted_and_pushed_anew(team: Team) -> None:
+    ann, ben = team.ann, team.ben
+    ann.commit("draft", {"d": "1\n"})
+    ann.run("switch", "-c", "topic", "origin/main")
+    ann.commit("work", {"t": "1\n"})
+    ann.run("tag", "v1")
+    assert "push -u origin topic" in fails(ann, "push")
+    assert ann.run("push", "-u", "origin", "topic").err == ""
+    assert "draft" not in team.at_hub("log", "--all")
+    assert team.at_hub("tag") == ""
+    ben.run("pull")
+    assert "topic" not in ben.run("branch").out
+    ben.run("switch", "topic")
+    ben.commit("review", {"t": "2\n"})
+    ben.run("push")
+    ben.run("switch", "main")
+    assert "origin still has topic" in ben.run("branch", "-d", "topic").err
+    ben.run("sync")
+    assert "topic" in ben.run("branch").out
+    assert "not fetched" in fails(ann, "push", "--delete", "origin", "topic")
+    ann.run("pull")
+    fails(ann, "push", "--delete", "origin", "main")
+    ann.run("push", "--delete", "origin", "topic")
+    ben.run("sync")
+    assert "topic" not in ben.run("branch", "-a").out
+    assert is_private(ann, "topic")
+    ann.run("sync", "-b", "topic")
+    ben.run("sync")
+    assert oid(ben, "topic") == oid(ann, "topic")
 
-    def test_a_fetch_does_not_bring_back_what_was_filtered(self, team: Team) -> None:
-        ann, ben = team.ann, team.ben
-        ann.commit("leak", {"key": "secret\n"})
-        ann.run("push")
-        ben.run("fetch")
-        ben.run("filter", "--yes", "key")
-        assert "leak" in ben.run("log", "origin/main").out
-        fails(ben, "cat", "origin/main:key", code=4)
-        for command in ("fetch", "pull", "push", "sync"):
-            assert "was filtered" in fails(ben, command)
+
+@every_way
+def test_tags_travel_only_if_you_ask(team: Team) -> None:
+    ann, ben = team.ann, team.ben
+    ann.run("tag", "light")
+    ann.run("tag", "-m", "first", "v1")
+    ann.run("push", "--follow-tags")
+    assert team.at_hub("tag").split()[::2] == ["v1"]
+    ann.commit("draft", {"d": "1\n"})
+    assert "new tag: light" in ann.run("push", "--tags").out
+    assert "draft" not in team.at_hub("log", "--all")
+    ben.run("fetch")
+    assert ben.run("tag").out.split()[::2] == ["light", "v1"]
+    ann.run("tag", "-f", "light")
+    fails(ann, "push", "origin", "light")
+    ann.run("tag", "-d", "light")
+    ann.run("sync")
+    ann.run("push", "--delete", "origin", "v1")
+    assert team.at_hub("tag").split()[::2] == ["light"]
+
+
+@every_way
+def test_the_hook_sees_the_merged_files(team: Team) -> None:
+    team.diverge()
+    ben = team.ben
+    add_pre_push(ben, "! test -f a -a -f b")
+    assert "pre-push" in fails(ben, "sync")
+    assert ben.read("a") == "1\n"
+    assert "pre-push" in fails(ben, "push")
+    assert "ours" not in team.at_hub("log")
+    ben.run("mv", "b", "c")
+    ben.run("commit", "-m", "mend")
+    assert "pushed 2 commits" in ben.run("sync").out
+    add_pre_push(ben, "false")
+    assert "Up to date" in ben.run("sync").out
+
+
+@every_way
+def test_a_fetch_does_not_make_projects_related(team: Team) -> None:
+    team.ann.run("tag", "v1")
+    team.ann.run("push", "--tags")
+    stranger = team.stranger()
+    stranger.run("fetch")
+    stranger.commit("foreign", {"f": "1\n"})
+    for command in (["sync"], ["pull"], ["push"], ["merge", "origin/main"]):
+        assert "in common" in fails(stranger, *command)
+    assert "in common" in fails(team.ann, "sync", str(stranger.folder))
+    assert "foreign" not in team.at_hub("log", "--all")
+    stranger.run("pull", "--allow-unrelated-histories")
+    stranger.run("push")
+
+
+@every_way
+def test_a_fetch_does_not_bring_back_what_was_filtered(team: Team) -> None:
+    ann, ben = team.ann, team.ben
+    ann.commit("leak", {"key": "secret\n"})
+    ann.run("push")
+    ben.run("fetch")
+    ben.run("filter", "--yes", "key")
+    assert "leak" in ben.run("log", "origin/main").out
+    fails(ben, "cat", "origin/main:key", code=4)
+    for command in ("fetch", "pull", "push", "sync"):
+        assert "was filtered" in fails(ben, command)
 
 
 def test_who_has_only_fetched_has_to_follow_a_filter(team: Team) -> None:

@@ -151,8 +151,9 @@ def test_what_an_earlier_filter_takes_from_a_branch_in_the_folder_is_set_aside(t
         person.run("sync")
     ben.run("switch", "-c", "release")
     ben.commit("release", {"version": "1"})
-    ben.run("sync", "-b", "release")
     ann.commit("better", {"logo": NEW})
+    ann.run("sync")
+    ben.run("sync", "-b", "release")
     run_filter(ann, "--before", "2100-01-01")
     run_filter(ann, "--replace", "origin")
     assert set_aside(ann) == [OLD]
