@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import random
+import shutil
 from collections.abc import Iterator
 from contextlib import ExitStack
 from dataclasses import dataclass
@@ -421,3 +422,17 @@ def test_json(team: Team) -> None:
 def test_a_bare_clone_keeps_no_commit_for_its_origin(team: Team) -> None:
     team.ann.run("clone", "--bare", ".", "../mirror")
     assert team.ann.run("-C", "../mirror", "branch", "-r").out == ""
+
+
+@pytest.mark.slow
+def test_a_copy_of_a_folder_fetches_the_branches_that_are_equal(tmp_path: Path) -> None:
+    ann = Terminal.init(tmp_path / "ann")
+    ann.run("config", "branch.share", "true")
+    for number in range(40):  # so many that a peer leaves out those that don't differ
+        ann.run("switch", "-c", f"b{number}", *(["b0"] if number else []))
+        ann.commit("work", {"n": str(number)})
+    copy = ann.at(shutil.copytree(ann.folder, tmp_path / "copy"))
+    ann.commit("more", {"n": "more"})
+    copy.run("remote", "add", "origin", "../ann")
+    copy.run("fetch")
+    assert len(copy.run("branch", "-r").out.splitlines()) == 40
