@@ -28,6 +28,10 @@ def commit_by_name(person: Terminal, name: str, content: str) -> None:
     ("name", "content"),
     [
         ("deep/.env.local", "A=1\n"),
+        (".env~", "A=1\n"),
+        ("#.env#", "A=1\n"),
+        (".env-live", "A=1\n"),
+        (".env_2", "A=1\n"),
         ("ID_RSA", "in any format\n"),
         ("host.bak", KEY),
         ("old", f"-----BEGIN RSA PRIVATE KEY-----\r\nProc-Type: 4,ENCRYPTED\r\n\r\n{BODY}"),
@@ -60,6 +64,9 @@ def test_a_secret_needs_to_be_named(ann: Terminal, name: str, content: str) -> N
     ("name", "content"),
     [
         (".env.example", "A=\n"),
+        (".env-example", "A=\n"),
+        (".env_sample", "A=\n"),
+        (".envrc", "use nix\n"),
         (".env/lib/x.py", "pass\n"),
         ("id_rsa.pub", f"ssh-rsa {BODY}\n"),
         ("Talk.key", "PK\3\4slides"),
