@@ -44,6 +44,7 @@ from pyvcs.sync.sync import SyncPolicy, sync
 from pyvcs.sync.transfer.merge_refs import heads_of
 from pyvcs.sync.transfer.reachable_objects import reachable_objects
 from pyvcs.sync.transfer.send import hello, in_pieces
+from pyvcs.sync.transports.pipe import serve_pipe
 from support.memory_storage import MemoryStorage
 from support.people import commit, new_repository, root_of
 from support.replication.servers import new_token, serving
@@ -218,6 +219,20 @@ def test_a_client_gets_nothing_of_a_deleted_private_branch(ann: Replica, how: st
         request = map(SyncSession(Role.CLIENT).send, [hello(eve), *messages_of(claim)])
         list(Server(ann, can_read_folder=False).respond(request))
     assert_still_private(ann, eve, private)
+
+
+@pytest.mark.parametrize("how", CLAIMS)
+def test_a_writer_over_ssh_gets_nothing_that_it_claims(
+    ann: Replica, tmp_path: Path, how: str
+) -> None:
+    eve = Replica.in_memory()
+    request, response = tmp_path / "request", tmp_path / "response"
+    for claim in claims_of(ann, how):
+        messages = [hello(eve), *messages_of(claim)]
+        request.write_bytes(b"".join(map(SyncSession(Role.CLIENT).send, messages)))
+        with request.open("rb") as incoming, response.open("wb") as outgoing:
+            serve_pipe(ann, incoming.fileno(), outgoing.fileno())
+    assert_still_private(ann, eve, private_objects(ann))
 
 
 @pytest.mark.slow
