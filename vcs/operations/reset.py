@@ -1,8 +1,7 @@
-"""Drop the local work on the current branch, so that the branch and its files equal a remote's.
+"""Set the current branch to a commit, as `git reset` does, or to what a remote has.
 
-A new file that the remote lacks belongs to this machine, as a key does. It stays, even if a dropped
-commit took it. Like a restored backup, a reset deletes nothing for others: if a dropped commit has
-reached another replica, a sync with that one brings it back.
+Like a restored backup, a reset deletes nothing for others: if a dropped commit has reached another
+replica, a sync with that one brings it back.
 """
 
 from __future__ import annotations
@@ -17,16 +16,17 @@ from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.paths import in_the_way_of
 from pyvcs.objects.store.tree_files import File, commit_differences
+from pyvcs.operations.branch import warn_of_private_commits
 from pyvcs.operations.follow.update_worktree import FollowResult
-from pyvcs.operations.heads import with_heads
+from pyvcs.operations.heads import rewritten, with_heads
 from pyvcs.operations.retry import retry_if_file_changes
 from pyvcs.path_text import some_in_quotes
 from pyvcs.queries.log import last_commit_with
-from pyvcs.queries.revision import previous_branch
+from pyvcs.queries.revision import Revision, previous_branch, resolve_revision, revision_text
 from pyvcs.queries.taken_changes import taken_changes
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.refs.operation_log import LoggedCommand, OperationKind
-from pyvcs.refs.ref import Position, Refs
+from pyvcs.refs.ref import Merging, Position, Refs
 from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction
 from pyvcs.worktree.held_files import base_file
@@ -45,8 +45,56 @@ class Reset:
     """The files that these commits added. They are still there, but no longer tracked."""
 
 
+def reset_branch(replica: Replica, revision: Revision, *, hard: bool) -> Oid:
+    """Move HEAD and the current branch to a revision, and return its commit.
+
+    The files stay as they are, unless the reset is `hard`. That drops all edits except new files,
+    and gives up a merge in progress; `undo` brings both back. Raises Refused if the branch would
+    lose commits that another replica has had on it, or if something is in progress that the reset
+    can't end. Then nothing has changed.
+    """
+    name = revision_text("revision", revision)
+    with replica.transaction("reset") as tx:
+        refs = tx.refs
+        if not replica.has_worktree:
+            raise Refused("a reset needs a working tree", hint="`pyvcs switch -C` moves a branch")
+        if not (hard and _is_one_step(refs.merging)):
+            refs.check_not_merging()
+        branch = refs.position.branch
+        commit = resolve_revision(replica, refs, name)
+        # `reset --hard` alone must not drop the commits that your files are still behind of.
+        if branch is not None and commit != resolve_revision(replica, refs, "HEAD"):
+            refs = rewritten(replica, refs, branch, [commit])
+            commit = refs.tips[branch]
+            warn_of_private_commits(replica, branch, before=tx.refs, after=refs, named=[name])
+        refs = replace(refs, position=Position(branch, commit), merging=None)
+        if hard:
+            retry_if_file_changes(lambda: _drop_edits(replica, tx, refs, f"reset --hard {name}"))
+        else:
+            tx.commit(refs, LoggedCommand(f"reset {name}", OperationKind.COMMIT))
+        return commit
+
+
+def _is_one_step(merging: Merging | None) -> bool:
+    """Return whether HEAD is where a merge or a single pick began. git's reset ends only these."""
+    if merging is None or merging.draft is None or merging.command == "rebase":
+        return False
+    return merging.command == "merge" or (len(merging.todo) == 1 and not merging.replaced)
+
+
+def _drop_edits(replica: Replica, tx: Transaction, refs: Refs, command: str) -> None:
+    """Commit new refs, and make the files equal to their position, except new ones."""
+    assert refs.position.commit is not None
+    current = tx.refs.position.commit
+    update = _plan_update(replica, current=current, tip=refs.position.commit, own_files={})
+    tx.commit(refs, command, update)
+
+
 def reset_to(replica: Replica, theirs: Refs, *, stop_on_conflict: bool) -> Reset:
     """Give the current branch the heads that it has in `theirs`, and drop all edits.
+
+    A new file that they lack belongs to this machine, as a key does. It stays, even if a dropped
+    commit took it.
 
     If you are on no branch, this goes back to the last one. Their commits must be here already.
     `undo` brings back what was dropped. Raises Refused if they lack the branch, or, with

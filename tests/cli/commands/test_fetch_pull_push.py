@@ -407,6 +407,16 @@ def test_a_branch_can_not_hide_that_of_a_remote(team: Team) -> None:
     assert oid(team.ben, "refs/remotes/origin/main") == oid(team.ann)
 
 
+def test_checkout_takes_a_branch_of_origin_unless_a_path_has_its_name(team: Team) -> None:
+    team.ann.run("checkout", "-b", "menu")
+    team.ann.run("push", "-u", "origin", "menu")
+    team.ben.run("fetch")
+    team.ben.write("menu", "edited\n")
+    assert "both a branch" in team.ben.run("checkout", "menu", check=False).err
+    assert "On branch menu" in team.ben.run("checkout", "menu", "--").out
+    assert team.ben.read("menu") == "edited\n"
+
+
 def test_json(team: Team) -> None:
     team.diverge()
     ben = team.ben

@@ -1,0 +1,274 @@
+"""`checkout`, `reset` and `add` do what they do in git, or are refused and change nothing."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+
+from support.people import files_in
+from support.terminals.terminal import Terminal
+
+MIDDLE = "1\n2\n3\n4\n"
+
+
+@pytest.fixture
+def ann(tmp_path: Path) -> Terminal:
+    """She is on main. It conflicts with topic in the first line of `menu`, but not in the last."""
+    ann = Terminal.init(tmp_path / "ann")
+    ann.commit("base", {"menu": f"base\n{MIDDLE}end\n", "notes": "old\n"})
+    ann.run("checkout", "-b", "topic")
+    ann.commit("on topic", {"menu": f"topic\n{MIDDLE}end of topic\n", "of topic": "1\n"})
+    ann.run("checkout", "main")
+    ann.commit("on main", {"menu": f"main\n{MIDDLE}end\n", "of main": "1\n"})
+    return ann
+
+
+def oid(person: Terminal, revision: str = "HEAD") -> str:
+    return person.run("rev-parse", revision).out.strip()
+
+
+def branch(person: Terminal) -> str:
+    return person.run("branch", "--show-current").out.strip()
+
+
+def changes(person: Terminal) -> list[str]:
+    return person.run("status", "--short").out.split()
+
+
+def state(person: Terminal) -> tuple[object, ...]:
+    status = json.loads(person.run("status", "--json", check=False).out)
+    return files_in(person.folder), status, person.run("log", "--all", "--format=%H %D").out
+
+
+def refused(person: Terminal, *words: str) -> str:
+    """Run a command that must fail and change nothing, and return its message."""
+    before = state(person)
+    done = person.run(*words, check=False)
+    assert done.code in (2, 4, 5), done
+    assert state(person) == before
+    return done.err
+
+
+def stop_at(person: Terminal, *words: str) -> None:
+    assert person.run(*words, check=False).code == 1
+
+
+# -- checkout ------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("words", "on", "at"),
+    [
+        ("topic", "topic", "topic"),
+        ("-", "topic", "topic"),
+        ("HEAD", "main", "main"),
+        ("HEAD~1", "", "main~1"),
+        ("--detach topic", "", "topic"),
+        ("-b new topic", "new", "topic"),
+        ("-B topic", "topic", "main"),
+    ],
+)
+def test_checkout_switches(ann: Terminal, words: str, on: str, at: str) -> None:
+    ann.write("topic", "A file of that name doesn't matter.\n")
+    ann.run("checkout", *words.split())
+    assert (branch(ann), oid(ann)) == (on, oid(ann, at))
+
+
+@pytest.mark.parametrize("words", ["notes", "-- notes", ".", "HEAD notes"])
+def test_checkout_restores_a_file_and_keeps_new_ones(ann: Terminal, words: str) -> None:
+    ann.write("notes", "edited\n")
+    ann.write("new", "1\n")
+    ann.run("checkout", *words.split())
+    assert (ann.read("notes"), ann.read("new"), branch(ann)) == ("old\n", "1\n", "main")
+
+
+def test_checkout_can_take_your_edits_along(ann: Terminal) -> None:
+    ann.write("menu", "main\n1\nedited\n3\n4\nend\n")
+    assert "--merge" in ann.run("checkout", "topic", check=False).err
+    refused(ann, "checkout", "--merge", "menu")
+    ann.run("checkout", "--merge", "topic")
+    assert ann.read("menu") == "topic\n1\nedited\n3\n4\nend of topic\n"
+
+
+def test_checkout_removes_no_file(ann: Terminal) -> None:
+    ann.write("new", "1\n")
+    refused(ann, "checkout", "--", "new")
+    refused(ann, "checkout", "topic", "--", "of main")
+    ann.run("checkout", "topic", "--", ".")
+    assert files_in(ann.folder).keys() == {"menu", "notes", "new", "of main", "of topic"}
+
+
+@pytest.mark.parametrize("words", ["", "nothing", "-b topic", "-b new main notes", "--ours menu"])
+def test_a_checkout_that_makes_no_sense_is_refused(ann: Terminal, words: str) -> None:
+    refused(ann, "checkout", *words.split())
+
+
+@pytest.mark.parametrize("side", ["--ours", "--theirs"])
+@pytest.mark.parametrize(
+    ("command", "ours", "theirs"),
+    [
+        ("merge topic", "main", "topic"),
+        ("cherry-pick topic", "main", "topic"),
+        ("rebase topic", "topic", "main"),
+        ("revert HEAD~1", "main", "main~2"),
+    ],
+)
+def test_ours_and_theirs_are_the_whole_files_that_git_calls_so(
+    ann: Terminal, command: str, ours: str, theirs: str, side: str
+) -> None:
+    if command.startswith("revert"):
+        ann.commit("again", {"menu": f"again\n{MIDDLE}end\n"})
+    wanted = ann.run("cat", f"{ours if side == '--ours' else theirs}:menu").out
+    stop_at(ann, *command.split())
+    refused(ann, "checkout", "menu")
+    ann.run("checkout", side, "menu")
+    ann.run("add", "menu")
+    ann.run(command.split()[0], "--continue")
+    assert ann.run("cat", "main:menu").out == wanted
+    assert changes(ann) == []
+
+
+def test_a_stash_has_no_side_that_a_git_user_could_mistake(ann: Terminal) -> None:
+    ann.write("notes", "stashed\n")
+    ann.run("stash")
+    ann.commit("notes", {"notes": "committed\n"})
+    stop_at(ann, "stash", "pop")
+    assert "resolve" not in refused(ann, "checkout", "--theirs", "notes")
+    ann.run("reset", "--hard")
+    assert (ann.read("notes"), changes(ann)) == ("committed\n", [])
+
+
+# -- reset ---------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("options", [["--soft"], []])
+def test_a_soft_reset_changes_no_file_and_neither_does_its_undo(
+    ann: Terminal, options: list[str]
+) -> None:
+    ann.write("notes", "edited\n")
+    files, tip, parent = files_in(ann.folder), oid(ann), oid(ann, "HEAD~1")
+    ann.run("reset", *options, "HEAD~1")
+    assert (files_in(ann.folder), oid(ann), oid(ann, "main")) == (files, parent, parent)
+    assert {"menu", "notes"} < set(changes(ann))
+    ann.run("undo")
+    assert (files_in(ann.folder), oid(ann, "main"), changes(ann)) == (files, tip, ["M", "notes"])
+
+
+def test_a_hard_reset_keeps_only_new_files_and_undo_brings_all_back(ann: Terminal) -> None:
+    for name in ("menu", "notes", "of main", "of topic", "new"):
+        ann.write(name, "edited\n")
+    before = state(ann)
+    ann.run("reset", "--hard", "topic")
+    assert (branch(ann), oid(ann), changes(ann)[1:]) == ("main", oid(ann, "topic"), ["new"])
+    ann.run("undo")
+    assert state(ann) == before
+
+
+@pytest.mark.parametrize("command", ["merge", "cherry-pick"])
+def test_a_hard_reset_gives_up_a_merge(ann: Terminal, command: str) -> None:
+    before = state(ann)
+    ann.write("notes", "edited\n")
+    stop_at(ann, command, "topic")
+    refused(ann, "reset", "--soft", "HEAD~1")
+    ann.run("reset", "--hard")
+    assert state(ann) == before
+
+
+def test_a_reset_does_not_end_a_rebase(ann: Terminal) -> None:
+    stop_at(ann, "rebase", "topic")
+    assert "rebase --abort" in refused(ann, "reset", "--hard")
+
+
+def test_a_hard_reset_drops_no_commit_that_the_files_are_behind_of(ann: Terminal) -> None:
+    ann.run("clone", ".", "../ben")
+    ben = ann.at(ann.folder.parent / "ben")
+    ben.commit("more", {"more": "1\n"})
+    ben.run("sync")
+    ann.write("notes", "edited\n")
+    ann.run("reset", "--hard")
+    assert (ann.read("notes"), oid(ann, "main")) == ("old\n", oid(ben))
+
+
+@pytest.mark.parametrize("words", ["notes", "HEAD notes", "--hard -- notes", "--hard nothing"])
+def test_a_reset_takes_no_paths(ann: Terminal, words: str) -> None:
+    ann.write("notes", "edited\n")
+    refused(ann, "reset", *words.split())
+
+
+# -- add -----------------------------------------------------------------------------------------
+
+
+def test_add_succeeds_only_if_the_next_commit_is_that_of_git(ann: Terminal) -> None:
+    ann.write(".gitignore", "*.log\n")
+    ann.write("a.log", "ignored\n")
+    ann.write("notes", "edited\n")
+    assert ".gitignore" in refused(ann, "add", "notes")
+    refused(ann, "add", ".", "a.log")
+    refused(ann, "add", ".", "nothing")
+    for words in (["-A"], ["."], ["notes", ".gitignore"]):
+        ann.run("add", *words)
+
+
+@pytest.mark.parametrize("word", ["menu", "-A"])
+def test_add_resolves_a_file_once_its_markers_are_gone(ann: Terminal, word: str) -> None:
+    stop_at(ann, "merge", "topic")
+    assert "markers" in refused(ann, "add", word)
+    ann.write("menu", "both\n")
+    assert "Resolved menu" in ann.run("add", word).out
+    ann.run("add", word)
+    ann.run("conflicts")
+
+
+@pytest.mark.parametrize(("word", "left"), [("menu", ["M", "notes"]), ("-A", [])])
+def test_a_merge_takes_an_earlier_edit_if_you_add_it(
+    ann: Terminal, word: str, left: list[str]
+) -> None:
+    ann.write("notes", "edited\n")
+    stop_at(ann, "merge", "topic")
+    ann.write("menu", "both\n")
+    ann.run("add", word)
+    ann.run("commit", "--no-edit")
+    assert changes(ann) == left
+
+
+def test_add_resolves_the_conflict_of_a_stash_so_that_you_can_stash_again(ann: Terminal) -> None:
+    ann.write("notes", "stashed\n")
+    ann.run("stash")
+    ann.commit("notes", {"notes": "committed\n"})
+    stop_at(ann, "stash", "pop")
+    ann.write("notes", "both\n")
+    ann.run("add", "-A")
+    ann.run("stash")
+
+
+def test_a_conflict_that_has_travelled_is_resolved_only_by_name(ann: Terminal) -> None:
+    ann.run("config", "sync.conflicts", "continue")
+    stop_at(ann, "merge", "topic")
+    ann.run("reset", "--hard")
+    ann.run("add", "-A")
+    stop_at(ann, "conflicts")
+    ann.run("add", "menu")
+    ann.run("conflicts")
+
+
+# -- without a branch ----------------------------------------------------------------------------
+
+
+def test_a_detached_head_can_merge_and_reset(ann: Terminal) -> None:
+    branches = oid(ann, "main"), oid(ann, "topic")
+    ann.run("checkout", "HEAD~1")
+    assert "Fast-forward" in ann.run("merge", "main").out
+    assert "Already up to date" in ann.run("merge", "main").out
+    refused(ann, "merge")
+    refused(ann, "merge", "--ff-only", "topic")
+    stop_at(ann, "merge", "topic")
+    ann.run("merge", "--abort")
+    stop_at(ann, "merge", "topic")
+    ann.commit("both", {"menu": "both\n"})
+    assert (oid(ann, "HEAD^1"), oid(ann, "HEAD^2")) == branches
+    ann.run("reset", "--hard", "main~1")
+    assert "Merged topic into HEAD" in ann.run("merge", "--no-ff", "topic").out
+    assert oid(ann, "HEAD^2") == oid(ann, "topic")
+    assert (branch(ann), oid(ann, "main"), oid(ann, "topic")) == ("", *branches)

@@ -1,0 +1,132 @@
+"""What `git add` and `git checkout PATH` do with git's index, as far as that works without one.
+
+A commit records all changes, so `add` has nothing to do, and refuses to promise a smaller commit.
+During a merge, git's index also holds the sides of each conflict. Here, the draft knows them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from dataclasses import replace
+
+from pyvcs.conflicts.markers.removed_markers import edited_conflicts
+from pyvcs.conflicts.open_conflicts import open_conflicts
+from pyvcs.conflicts.stop import new_conflicts
+from pyvcs.errors import PathUnknown, Refused
+from pyvcs.merge.conflicts.conflict import OpenConflict
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.paths import is_selected, is_within
+from pyvcs.operations.files import Restored, restore
+from pyvcs.operations.resolve.in_worktree import resolve
+from pyvcs.path_text import in_quotes, path_argument, some_in_quotes
+from pyvcs.queries.taken_changes import taken_changes
+from pyvcs.queries.worktree_scan import WorktreeScan
+from pyvcs.refs.operation_log import command_text
+from pyvcs.refs.ref import Merging
+from pyvcs.replica import Replica
+
+
+def add(replica: Replica, paths: Sequence[bytes]) -> Sequence[OpenConflict]:
+    """Resolve conflicts by keeping their files as they are, and return these conflicts.
+
+    A folder stands for the conflicts of a merge in progress, and those whose markers you have
+    removed. Any other conflict may be news to you, so you have to name its file. The merge also
+    takes your earlier edits of `paths`.
+
+    Raises PathUnknown for a path that no commit would have, and the errors of `resolve`. Raises
+    Refused if there is no merge or conflict, and the next commit would take other changes, too.
+    """
+    merging = replica.refs.merging
+    in_merge = _conflicts_of_merge(replica, paths)
+    edited = [conflict.path for conflict in edited_conflicts(replica, paths)]
+    files = {conflict.path for conflict in open_conflicts(replica, paths=paths)}
+    files &= {*in_merge, *edited, *paths}
+    scan = WorktreeScan(replica, replica.refs.position.commit)
+    for path in paths:
+        is_known = scan.is_committed(path) or any(is_within(each, path) for each in scan.changes)
+        if path and not is_known and path not in files:
+            raise PathUnknown(
+                f"{in_quotes(path)} has no file that a commit would record",
+                hint="`pyvcs status --ignored` lists what commits leave out",
+            )
+    if merging is None and not files:
+        _check_nothing_else_changed(replica, scan, paths)
+    with replica.ref_store.one_command(command_text("add", paths)):
+        resolved = resolve(replica, *sorted(files)).done if files else ()
+        if merging is not None:
+            _include_earlier_edits(replica, paths)
+    return resolved
+
+
+def _check_nothing_else_changed(
+    replica: Replica, scan: WorktreeScan, paths: Collection[bytes]
+) -> None:
+    changed = (change.path for change in taken_changes(replica, scan).changes)
+    if others := sorted(path for path in changed if not is_selected(path, paths)):
+        raise Refused(
+            f"there is no staging area, so a commit would also record {some_in_quotes(others)}",
+            hint="`pyvcs commit PATH...` records only the paths that you name",
+        )
+
+
+def _include_earlier_edits(replica: Replica, paths: Collection[bytes]) -> None:
+    with replica.transaction("add") as tx:
+        if merging := tx.refs.merging:
+            left_out = frozenset(path for path in merging.edited if not is_selected(path, paths))
+            tx.commit(replace(tx.refs, merging=replace(merging, edited=left_out)), "add")
+
+
+def check_out_files(
+    replica: Replica, paths: Sequence[bytes], *, source: Oid | None = None
+) -> list[Restored]:
+    """Restore files from a commit, by default the checked out one, without removing any.
+
+    Raises the errors of `restore`, and Refused if you name no commit for a file in which the merge
+    in progress has a conflict: it would get one side, and you couldn't tell which.
+    """
+    if source is None and (unmerged := _conflicts_of_merge(replica, paths)):
+        raise Refused(
+            f"the merge has a conflict in {some_in_quotes(unmerged)}",
+            hint=f"name a side: `pyvcs checkout --ours {path_argument(unmerged[0])}`, or --theirs",
+        )
+    return restore(replica, paths, revision=source, overlay=True)
+
+
+def check_out_side(replica: Replica, paths: Sequence[bytes], *, theirs: bool) -> list[Restored]:
+    """Replace the files in conflict by their whole version on one side of the merge in progress.
+
+    The sides are git's: ours is HEAD, so in a rebase, your own commit is theirs. Raises Refused
+    for any other conflict, which has no such commits, and PathUnknown if that side lacks a file.
+    """
+    merging = replica.refs.merging
+    files = _conflicts_of_merge(replica, paths)
+    sides = _sides(replica, merging) if merging and files else ()
+    has_all_paths = all(any(is_within(file, path) for file in files) for path in paths)
+    if len(sides) != 2 or not has_all_paths:
+        raise Refused(
+            "--ours and --theirs need a merge of two commits that has stopped at these files",
+            hint="`pyvcs conflicts` shows the sides of any conflict, and how to take each",
+        )
+    return restore(replica, files, revision=sides[1] if theirs else sides[0], overlay=True)
+
+
+def _sides(replica: Replica, merging: Merging) -> tuple[Oid, ...]:
+    """Return the commits that the draft combines, with HEAD first."""
+    assert merging.draft is not None
+    parents = replica.store.commit(merging.draft).parents
+    if len(parents) > 1:  # A merge, or a rebase that repeats one.
+        return parents
+    picked = merging.todo[0]
+    if merging.command != "revert":
+        return (*parents, picked)
+    number = merging.parent or 1
+    return (*parents, *replica.store.commit(picked).parents[number - 1 : number])
+
+
+def _conflicts_of_merge(replica: Replica, paths: Collection[bytes]) -> list[bytes]:
+    """Return the files at or below `paths` at which the merge in progress has stopped."""
+    merging = replica.refs.merging
+    if merging is None or merging.draft is None:
+        return []
+    files = {conflict.path for conflict in new_conflicts(replica, merging.draft)}
+    return sorted(file for file in files if is_selected(file, paths))
