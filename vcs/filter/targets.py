@@ -198,12 +198,11 @@ class RepositoryTarget(Target):
             self.replica.backend.delete(FILTERING_KEY)
 
     def _publish(self) -> None:
-        replica, new_ids = self.replica, self.rewrite.commits
-        shared = commits_of(replica, replica.shared.heads())
+        replica = self.replica
         overwrite(replica.backend, FILTERING_KEY, b"")
         mark_as_filtered(replica.backend)
-        self._writer.publish()
-        replica.shared.add(new_ids[oid] for oid in shared if oid in new_ids)
+        with replica.shared.replacing(self.rewrite.commits.get):
+            self._writer.publish()
         update_states(replica.backend, self._with_new_ids)
 
     def _with_new_ids(self, state: RemoteState) -> RemoteState:
