@@ -1,0 +1,218 @@
+"""The same story of work gives the same results in git and in pyvcs.
+
+Ann and Ben share a bare hub. A seed picks each step from the `habits` that make sense in git at
+that moment. After each step, both programs must agree on success or failure, on the person's files,
+branch and commits, and on the hub's branches and tags. Commits are compared by their subjects.
+
+The stories stay clear of the deliberate differences: git stages everything before a commit, nobody
+rewrites a commit that the hub has, and nobody deletes a branch without having fetched it.
+"""
+
+from __future__ import annotations
+
+import random
+import re
+import subprocess
+from collections.abc import Mapping
+from dataclasses import dataclass
+from pathlib import Path
+
+import pytest
+
+from support.terminals.terminal import Done, Terminal
+
+pytestmark = [pytest.mark.slow, pytest.mark.git]
+
+STEPS = 50
+FILES = ("a", "b")
+PEOPLE = ("ann", "ben")
+STOPS = {"merge": "MERGE_HEAD", "rebase": "rebase-merge"}
+"""The commands that stop at a conflict, and the file in .git that shows it."""
+
+
+@dataclass(frozen=True)
+class View:
+    """What a person sees. A file with markers is None, because their wording differs."""
+
+    files: Mapping[str, str | None]
+    branch: str
+    commits: set[str]
+    hub: Mapping[str, set[str]]
+
+
+@dataclass(frozen=True)
+class Habit:
+    """How often people do something, and its variants. `&&` joins the commands of one step."""
+
+    weight: int
+    variants: list[str]
+
+
+class World:
+    """A hub and two clones, in which people use pyvcs."""
+
+    def __init__(self, root: Path) -> None:
+        self.root = root
+        self.terminal = Terminal(root)
+        self.ask(".", "init --bare -b main hub")
+        self.ask(".", "clone hub ann")
+        for name in FILES:
+            (root / "ann" / name).write_text(f"the first {name}\n")
+        for command in ("add -A", "commit -m c0", "push -u origin main"):
+            self.ask("ann", command)
+        self.ask(".", "clone hub ben")
+
+    def run(self, folder: str, command: str) -> Done:
+        return self.terminal.run("-C", folder, *command.split(), check=False)
+
+    def ask(self, folder: str, command: str) -> list[str]:
+        """Return the lines that a command prints. It must succeed."""
+        done = self.run(folder, command)
+        assert done.code == 0, (command, done)
+        return done.out.splitlines()
+
+    def play(self, who: str, command: str, *, number: int) -> Done:
+        """Run a command. `write FILE...` gives files a new text instead."""
+        verb, *names = command.split()
+        if verb != "write":
+            return self.run(who, command)
+        for name in names:
+            (self.root / who / name).write_text(f"written in step {number}\n")
+        return Done(0, "", "")
+
+    def files(self, who: str) -> dict[str, str | None]:
+        texts = {name: (self.root / who / name).read_text() for name in FILES}
+        return {name: None if "<<<<<<<" in text else text for name, text in texts.items()}
+
+    def subjects(self, folder: str, revision: str) -> set[str]:
+        """Return the subjects that a story has chosen. The others are each program's wording."""
+        lines = self.ask(folder, f"log --no-merges --format=%s {revision}")
+        return {line for line in lines if re.fullmatch(r"c\d+", line)}
+
+    def view(self, who: str, *, is_rebasing: bool) -> View:
+        """Return what a person sees. git is on no branch during a rebase."""
+        decorations = " ".join(self.ask("hub", "log --all --format=%D"))
+        names = re.findall(r"main|topic\d+|v\d+", decorations)
+        return View(
+            self.files(who),
+            "" if is_rebasing else "".join(self.ask(who, "branch --show-current")),
+            self.subjects(who, "HEAD"),
+            {name: self.subjects("hub", name) for name in names},
+        )
+
+
+class GitWorld(World):
+    """The same, with git."""
+
+    def run(self, folder: str, command: str) -> Done:
+        settings = ["user.name=Ada", "user.email=ada@example.org", "pull.rebase=false"]
+        done = subprocess.run(
+            ["git", *(word for each in settings for word in ("-c", each)), *command.split()],
+            cwd=self.root / folder,
+            env={**self.terminal.environ, "GIT_EDITOR": "true", "GIT_CONFIG_NOSYSTEM": "1"},
+            capture_output=True,
+            encoding="utf-8",
+            check=False,
+        )
+        return Done(done.returncode, done.stdout, done.stderr)
+
+    def stopped(self, who: str) -> str | None:
+        """Return the command that is in progress, if any."""
+        folder = self.root / who / ".git"
+        return next((verb for verb, sign in STOPS.items() if (folder / sign).exists()), None)
+
+
+class Situation:
+    """What one person could know in git, to choose a step that makes sense."""
+
+    def __init__(self, git: GitWorld, who: str) -> None:
+        self._git, self._who = git, who
+        self.stopped = git.stopped(who)
+        self.marked = [name for name, text in git.files(who).items() if text is None]
+        self.branch = "".join(git.ask(who, "branch --show-current"))
+        refs = git.ask(who, "for-each-ref --format=%(refname:short) refs/heads refs/remotes")
+        self.others = [name for name in refs if name not in (self.branch, "origin", "origin/HEAD")]
+        self.at_hub = git.ask("hub", "for-each-ref --format=%(refname:short) refs/heads")
+        self._sent = set(git.ask("hub", "rev-list --all"))
+
+    def commits(self, revisions: str) -> list[str]:
+        return self._git.ask(self._who, f"rev-list {revisions}")
+
+    def are_unsent(self, revisions: str) -> bool:
+        return self._sent.isdisjoint(self.commits(revisions))
+
+    def can_rebase_onto(self, base: str) -> bool:
+        """Return whether the commits are unsent, and have no merge, which only git would drop."""
+        return self.are_unsent(f"{base}..") and not self.commits(f"--merges {base}..")
+
+    def deletable_at_hub(self) -> list[str]:
+        """Return the topics of the hub that are fetched, and that nobody has any more."""
+        in_use = {line[2:] for who in PEOPLE for line in self._git.ask(who, "branch")}
+        fetched = set(self.commits("--remotes"))
+        unused = [name for name in self.at_hub if name not in in_use]
+        return [name for name in unused if self._git.ask("hub", f"rev-parse {name}")[0] in fetched]
+
+
+def habits(now: Situation, step: int) -> list[Habit]:
+    """Return what a person may do next."""
+    if now.stopped:
+        return [Habit(1, ways_out(now.stopped, " ".join(now.marked)))]
+    commit = f"add -A && commit -m c{step}"
+    rewrites = [
+        "reset --hard HEAD~1",
+        f"reset --soft HEAD~1 && write a && {commit}",
+        f"write b && add b && commit --amend -m c{step}",
+    ]
+    unmerged = [name for name in now.others if now.commits(f"..{name}")]
+    topics = [name for name in now.others if name.startswith("topic")]
+    push = f"push -u origin {now.branch}" if now.branch else "push"
+    edits = [f"write {name} && {commit}" for name in FILES]
+    return [
+        Habit(8, [*edits, *(f"{edit} && {push}" for edit in edits)]),
+        Habit(1, ["write a && checkout -- a", "write a && reset --hard"]),
+        Habit(3, rewrites if now.are_unsent("-1 HEAD") else []),
+        Habit(2, [f"checkout -b topic{step} origin/main && {edit}" for edit in edits]),
+        Habit(4, [f"checkout {name.removeprefix('origin/')}" for name in now.others]),
+        Habit(1, [f"checkout {name}" for name in now.others if "/" in name]),
+        Habit(8, [f"merge --no-edit {name}" for name in unmerged]),
+        Habit(8, [f"rebase {name}" for name in unmerged if now.can_rebase_onto(name)]),
+        Habit(2, [f"branch -D {name}" for name in topics]),
+        Habit(4, ["fetch", "pull origin main"]),
+        Habit(6, ["pull", "pull --ff-only"] if now.branch in now.at_hub else []),
+        Habit(2, [push]),
+        Habit(3, [f"push origin --delete {name}" for name in now.deletable_at_hub()]),
+        Habit(1, [f"tag v{step}", f"tag v{step} && tag -d v{step}"]),
+    ]
+
+
+def ways_out(command: str, files: str) -> list[str]:
+    """Return the ways to go on after a command has stopped at conflicts in some files."""
+    finish = f"add {files} && {command} --continue"
+    ways = [f"write {files} && {finish}", f"checkout --theirs {files} && {finish}"]
+    if command == "merge":
+        ways += [f"checkout --ours {files} && {finish}", "reset --hard"]
+    return [*ways, f"{command} --abort"]
+
+
+def next_commands(now: Situation, step: int, dice: random.Random) -> list[str]:
+    possible = [habit for habit in habits(now, step) if habit.variants]
+    [habit] = dice.choices(possible, [habit.weight for habit in possible])
+    return dice.choice(habit.variants).split(" && ")
+
+
+@pytest.mark.parametrize("seed", range(3))
+def test_a_story_goes_as_in_git(tmp_path: Path, seed: int) -> None:
+    dice = random.Random(seed)
+    git, pyvcs = GitWorld(tmp_path / "git"), World(tmp_path / "pyvcs")
+    who = PEOPLE[0]
+    story = []
+    for step in range(1, STEPS + 1):
+        who = dice.choice([who, *PEOPLE])
+        for command in next_commands(Situation(git, who), step, dice):
+            story.append(f"{who}: {command}")
+            wanted, done = (world.play(who, command, number=step) for world in (git, pyvcs))
+            assert (done.code == 0) == (wanted.code == 0), "\n".join([*story, wanted.err, done.err])
+            assert done.code != 70, done.err
+        is_rebasing = git.stopped(who) == "rebase"
+        seen, expected = (world.view(who, is_rebasing=is_rebasing) for world in (pyvcs, git))
+        assert seen == expected, "\n".join(story)
