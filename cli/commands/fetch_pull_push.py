@@ -169,10 +169,10 @@ def pull_command(
     before = replica.refs
     before.check_not_merging()
     peer = _remote(session, remote, "pull")
-    branch = branch or _branch_to_pull(before)
     hooks = Hooks(replica, verify=not no_verify)
     with hooks.around_sync(peer), replica.ref_store.one_command():
         fetched, notes = _fetch(session, peer, allow_unrelated=allow_unrelated, as_json=as_json)
+        branch = branch or _branch_to_pull(before)  # As in git, a failure keeps what is fetched.
         tip = _fetched_tip(replica, peer, branch)
         name = f"{peer.name}/{branch}" if peer.name else f"{branch} of {peer.address}"
         revision = REMOTES + name if peer.name else str(tip)

@@ -429,6 +429,13 @@ def test_json(team: Team) -> None:
     assert (pushed["pushed"]["commits"], pushed["complete"]) == (2, True)
 
 
+def test_a_pull_without_a_branch_to_merge_still_fetches(team: Team) -> None:
+    team.diverge()
+    team.ben.run("switch", "-c", "draft")
+    assert "private" in fails(team.ben, "pull")
+    assert oid(team.ben, "origin/main") == oid(team.ann)
+
+
 def test_a_bare_clone_keeps_no_commit_for_its_origin(team: Team) -> None:
     team.ann.run("clone", "--bare", ".", "../mirror")
     assert team.ann.run("-C", "../mirror", "branch", "-r").out == ""
