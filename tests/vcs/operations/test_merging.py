@@ -309,11 +309,11 @@ def test_an_aborted_pull_can_be_repeated(ann: Terminal, bob: Terminal, kind: str
     assert ann.read("a") == "both\n"
 
 
-def test_abort_works_after_you_have_discarded_the_markers(bob: Terminal) -> None:
+def test_abort_works_after_you_have_restored_all_files(bob: Terminal) -> None:
     before = state(bob)
     stop(bob, "pull")
     bob.run("restore", ".")
-    assert "still has a conflict" in refuses(bob, "merge --continue")
+    assert "still has conflict markers" in refuses(bob, "merge --continue")
     bob.run("merge", "--abort")
     assert state(bob) == before
 
@@ -629,7 +629,7 @@ def test_a_side_that_you_take_after_a_restore_resolves_no_other_conflict(ann: Te
     stop(ann, "merge topic")
     ann.run("restore", "d.json")
     ann.run("resolve", "d.json", "--pointer", "/a", "--value", "3")
-    assert "still has a conflict" in refuses(ann, "merge --continue")
+    assert "still has conflict markers" in refuses(ann, "merge --continue")
 
 
 def test_a_repack_keeps_the_commits_that_you_have_not_merged(ann: Terminal, bob: Terminal) -> None:
@@ -683,3 +683,23 @@ def test_the_markers_of_an_aborted_merge_resolve_nothing_in_the_next(
     bob.commit("merged", {"b": "both\n"})
     [left] = json.loads(bob.run("conflicts", "--json", check=False).out)
     assert left["path"] == "a"
+
+
+@pytest.mark.parametrize("command", COMMANDS)
+@pytest.mark.parametrize("is_resolved", [False, True])
+def test_restore_gives_the_markers_back_and_never_just_their_side(
+    bob: Terminal, command: str, is_resolved: bool
+) -> None:
+    stop(bob, command)
+    marked = bob.read("a")
+    bob.write("a", "botched\n")
+    if is_resolved:
+        bob.run("resolve", "a")
+    assert "Conflict: " in bob.run("restore", "a").out
+    assert bob.read("a") == marked
+    assert "markers" in refuses(bob, "resolve a")
+    bob.run("undo")
+    assert bob.read("a") == "botched\n"
+    bob.run("restore", ".")
+    bob.commit("resolved", {"a": "both\n"})
+    history(bob)

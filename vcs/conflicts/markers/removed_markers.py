@@ -15,7 +15,7 @@ from collections.abc import Collection
 from itertools import islice
 
 from pyvcs.conflicts.open_conflicts import open_conflicts
-from pyvcs.conflicts.stop import new_conflicts
+from pyvcs.conflicts.stop import draft_conflicts
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.merge.result import ConflictKind
@@ -43,10 +43,9 @@ def deletion_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenC
 
     They have no markers. You decide by keeping or deleting the file, as in `git commit -a`.
     """
-    merging = replica.refs.merging
-    if merging is None or merging.draft is None:
+    new_files = {conflict.file for conflict in draft_conflicts(replica)}
+    if not new_files:
         return []
-    new_files = {conflict.file for conflict in new_conflicts(replica, merging.draft)}
     return [
         conflict
         for conflict in open_conflicts(replica, with_pointers=False)
@@ -104,7 +103,7 @@ def _edited_in_draft(replica: Replica, paths: Collection[bytes]) -> list[MarkedF
     # `resolve` changes a file, too, but it closes a conflict. And a note can be of an older merge.
     files = [file for path in paths for file in conflict_files_beside(worktree, path)]
     ids = {hunk.id for file in files for hunk in file.hunks}
-    ids &= {conflict.hunk.id for conflict in new_conflicts(replica, merging.draft)}
+    ids &= {conflict.hunk.id for conflict in draft_conflicts(replica)}
     found = []
     for note in CONFLICT_NOTES.read(replica.backend).marked_files:
         if note.path in paths and note.conflict_ids <= ids:
