@@ -15,7 +15,7 @@ from pyvcs.conflicts.markers.removed_markers import (
     last_marked,
 )
 from pyvcs.conflicts.open_conflicts import command_to_resolve
-from pyvcs.conflicts.ours.our_side import our_sides
+from pyvcs.conflicts.ours.our_side import our_sides, whose_versions
 from pyvcs.conflicts.returned_files import returned_files
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.path_text import path_argument
@@ -53,7 +53,20 @@ def conflict_hints(
     else:
         command = _command_to_take_a_side(replica, conflicts)
         way = f"`pyvcs conflicts` shows all sides; take one with {command}, and commit"
-    return [f"hint: {way}", *_suggestion_hints(replica, conflicts), *then]
+    ways = [way, *_steps_for_copies(replica, conflicts).values()]
+    return [*(f"hint: {way}" for way in ways), *_suggestion_hints(replica, conflicts), *then]
+
+
+def _steps_for_copies(
+    replica: Replica, conflicts: Collection[OpenConflict]
+) -> dict[OpenConflict, str]:
+    """Say whose version a merge in progress has put at a path. Unlike in git, it may be theirs."""
+    if replica.refs.merging is None:
+        return {}
+    return {
+        copy: f"{sentence}; `{command_to_resolve(copy.path)} --ours` takes yours"
+        for copy, sentence in whose_versions(replica, conflicts).items()
+    }
 
 
 def _watcher_commits(replica: Replica) -> bool:
@@ -135,7 +148,7 @@ def _steps_in_editor(
     }
     markable = _markable_paths(replica, conflicts)
     deletions = {conflict.file for conflict in deletion_conflicts(replica, paths)}
-    steps = {}
+    steps = _steps_for_copies(replica, conflicts)
     for conflict in conflicts:
         if (conflict.path, conflict.hunk.id) in finished:
             steps[conflict] = _COMMIT

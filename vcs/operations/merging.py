@@ -23,6 +23,7 @@ from dataclasses import replace
 from pyvcs.conflicts.open_conflicts import command_to_resolve, conflicts_without_pointers
 from pyvcs.conflicts.stop import new_conflicts
 from pyvcs.errors import Refused, WouldOverwrite
+from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import commit_differences
@@ -87,12 +88,8 @@ def replace_draft(replica: Replica, refs: Refs, commit: Oid) -> Refs:
     Raises Refused if the commit still has a new conflict.
     """
     merging = in_progress(refs)
-    if paths := sorted({conflict.path for conflict in new_conflicts(replica, commit)}):
-        raise Refused(
-            f"the {merging.command} still has a conflict in {some_in_quotes(paths)}",
-            hint=f"`pyvcs conflicts` shows the sides, and `{command_to_resolve(paths[0])}`"
-            " keeps the file as it is",
-        )
+    if conflicts := new_conflicts(replica, commit):
+        raise _still_in_conflict(replica, merging, conflicts)
     store = replica.store
     first, *others = store.commit(commit).parents
     is_empty = not others and store.commit(commit).tree == store.commit(first).tree
@@ -159,6 +156,21 @@ def just_finished(replica: Replica) -> str | None:
         return None
     is_aborted = refs.position.commit == ended.before and last.kind is not OperationKind.COMMIT
     return None if is_aborted else ended.command
+
+
+def _still_in_conflict(
+    replica: Replica, merging: Merging, conflicts: Collection[OpenConflict]
+) -> Refused:
+    from pyvcs.conflicts.ours.our_side import whose_versions  # Most commits have no conflict.
+
+    paths = sorted({conflict.path for conflict in conflicts})
+    versions = whose_versions(replica, [each for each in conflicts if each.path == paths[0]])
+    sides = "; ".join(versions.values()) or "`pyvcs conflicts` shows the sides"
+    command = command_to_resolve(paths[0])
+    return Refused(
+        f"the {merging.command} still has a conflict in {some_in_quotes(paths)}",
+        hint=f"{sides}; `{command} --ours` takes yours, and `{command}` keeps the file as it is",
+    )
 
 
 def _after_draft(replica: Replica, refs: Refs, result: Oid) -> Refs:

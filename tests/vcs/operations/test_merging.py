@@ -703,3 +703,22 @@ def test_restore_gives_the_markers_back_and_never_just_their_side(
     bob.run("restore", ".")
     bob.commit("resolved", {"a": "both\n"})
     history(bob)
+
+
+@pytest.mark.parametrize("command", ["merge", "rebase"])
+@pytest.mark.parametrize(("mine", "other"), [(b"\0one", b"\0two"), (b"\0two", b"\0one")])
+def test_you_are_told_whose_version_of_a_binary_file_is_at_its_path(
+    ann: Terminal, command: str, mine: bytes, other: bytes
+) -> None:
+    ann.run("switch", "-c", "topic")
+    ann.commit("topic", {"a": "topic\n", "b": other})
+    ann.run("switch", "main")
+    ann.commit("main", {"a": "main\n", "b": mine})
+    report = ann.run(command, "topic", check=False).err
+    whose = "your" if (ann.folder / "b").read_bytes() == mine else "their"
+    ann.write("a", "both\n")
+    for text in (report, ann.run("status").out, refuses(ann, "commit --no-edit")):
+        assert f"b got {whose} version" in text
+        assert "`pyvcs resolve b --ours` takes yours" in text
+    ann.run("resolve", "b", "--ours")
+    assert (ann.folder / "b").read_bytes() == mine

@@ -7,6 +7,7 @@ from collections.abc import Collection
 from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, OpenConflict
 from pyvcs.merge.conflicts.names import short_id
 from pyvcs.objects.store.tree_files import File
+from pyvcs.path_text import path_text
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import version_of
 from pyvcs.worktree.conflict_notes import CONFLICT_NOTES
@@ -25,6 +26,20 @@ def our_sides(replica: Replica, conflicts: Collection[OpenConflict]) -> list[int
         noted = our_keys.intersection(keys)
         indices.append(keys.index(noted.pop()) if len(noted) == 1 else None)
     return indices
+
+
+def whose_versions(
+    replica: Replica, conflicts: Collection[OpenConflict]
+) -> dict[OpenConflict, str]:
+    """Return for each file with a copy which of the two is ours, in words, if that is known."""
+    copies = [conflict for conflict in conflicts if conflict.form is ConflictForm.COPY]
+    sentences = {}
+    for copy, ours in zip(copies, our_sides(replica, copies), strict=True):
+        if ours is not None:
+            shown, other = ("your", "theirs") if ours == 0 else ("their", "yours")
+            path, file = path_text(copy.path), path_text(copy.file)
+            sentences[copy] = f"{path} got {shown} version, and {file} has {other}"
+    return sentences
 
 
 def keys_of_our_sides(replica: Replica) -> set[str]:
