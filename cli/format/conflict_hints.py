@@ -27,7 +27,7 @@ _MERGE = "run `pyvcs merge` to get markers, edit until they are gone, and commit
 _EDIT = "edit the file until its markers are gone, and commit"
 _ACCEPT = "or accept what pyvcs suggests with `pyvcs resolve --suggested`"
 _COMMIT = "the markers are gone, so `pyvcs commit` resolves it"
-_KEEP_OR_DELETE = "keep the file or delete it, and commit"
+_KEEP_OR_DELETE = "keep the file with `pyvcs resolve FILE`, or delete it; then commit"
 # A watcher commits your edit before you can, and its commits resolve nothing.
 _EDIT_AND_RUN = "edit the file until it has what you want of each side, then run"
 
@@ -54,6 +54,8 @@ def conflict_hints(
         command = _command_to_take_a_side(replica, conflicts)
         way = f"`pyvcs conflicts` shows all sides; take one with {command}, and commit"
     ways = [way, *_steps_for_copies(replica, conflicts).values()]
+    if way != _KEEP_OR_DELETE and deletion_conflicts(replica, {each.path for each in conflicts}):
+        ways.append(f"where one side deleted a file, {_KEEP_OR_DELETE}")
     return [*(f"hint: {way}" for way in ways), *_suggestion_hints(replica, conflicts), *then]
 
 

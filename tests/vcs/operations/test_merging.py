@@ -353,7 +353,7 @@ def test_you_can_commit_a_file_that_one_side_deleted_or_its_deletion(
     bob.run("rm", "a")
     bob.run("commit", "--amend", "--no-edit")
     stop(bob, f"{command} theirs")
-    assert "keep the file or delete it" in bob.run("status").out
+    assert "keep the file with `pyvcs resolve FILE`, or delete it" in bob.run("status").out
     if not keeps:
         (bob.folder / "a").unlink()
     bob.run("commit", "--no-edit")
@@ -722,3 +722,25 @@ def test_you_are_told_whose_version_of_a_binary_file_is_at_its_path(
         assert "`pyvcs resolve b --ours` takes yours" in text
     ann.run("resolve", "b", "--ours")
     assert (ann.folder / "b").read_bytes() == mine
+
+
+@pytest.mark.parametrize("decision", ["resolve b", "rm b"])
+def test_continue_does_not_pass_over_a_file_that_one_side_deleted(
+    bob: Terminal, decision: str
+) -> None:
+    bob.commit("second", {"a": "bob again\n", "b": "bob\n"})
+    bob.run("switch", "theirs")
+    bob.run("rm", "b")
+    bob.run("commit", "-m", "delete")
+    bob.run("switch", "main")
+    stop(bob, "rebase theirs")
+    bob.write("a", "both\n")
+    report = bob.run("commit", "--no-edit", check=False).err
+    assert "markers" in report
+    assert "keep the file with `pyvcs resolve FILE`, or delete it" in report
+    bob.write("a", "both again\n")
+    assert "`pyvcs resolve b`, or delete it" in refuses(bob, "rebase --continue")
+    bob.run(*decision.split())
+    bob.run("rebase", "--continue")
+    assert history(bob)[0] == "second"
+    assert ("b" in bob.run("cat", "main:").out.split()) == (decision == "resolve b")
