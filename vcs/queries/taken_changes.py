@@ -14,8 +14,9 @@ from collections.abc import Iterable
 from contextlib import suppress
 from typing import NamedTuple
 
-from pyvcs.merge.conflicts.names import subject_of
+from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.objects.paths import base_name, is_selected, path_prefixes
+from pyvcs.objects.store.tree_files import file_at
 from pyvcs.queries.renames import uncommitted_renames
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
@@ -69,6 +70,22 @@ def taken_changes(replica: Replica, scan: WorktreeScan, *, unattended: bool = Fa
     with suppress(OSError):  # `status` must work on a full or read-only disk.
         skips.save()
     return Selection(list(taken.values()), skipped)
+
+
+def without_draft_files(replica: Replica, changes: Iterable[ChangedFile]) -> list[ChangedFile]:
+    """Return the changes to show: all but the conflict files that a merge in progress has added.
+
+    You never had these files, so a resolution must not look like their deletion.
+    """
+    merging, store = replica.refs.merging, replica.store
+    if merging is None or merging.draft is None:
+        return list(changes)
+    head_tree = store.commit(store.commit(merging.draft).parents[0]).tree
+    return [
+        change
+        for change in changes
+        if not parse_conflict_name(change.path) or file_at(store, head_tree, change.path)
+    ]
 
 
 def _local_deletions(replica: Replica, scan: WorktreeScan, *, unattended: bool) -> set[bytes]:

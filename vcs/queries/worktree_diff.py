@@ -9,7 +9,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.paths import is_selected
 from pyvcs.queries.diff import FileDiff, diff_commits, diff_of_change, with_renames
 from pyvcs.queries.revision import Revision, resolve_commit
-from pyvcs.queries.taken_changes import taken_changes
+from pyvcs.queries.taken_changes import taken_changes, without_draft_files
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import changes
@@ -50,6 +50,6 @@ def diff_worktree(
     if before != current:
         skips = SkipTracker(scan.worktree, paths)
         changed = changes(replica.worktree, replica.stat_cache(before), skips)
-    for change in changed:
+    for change in without_draft_files(replica, changed):
         if is_selected(change.path, paths) and change.path not in skipped:
             yield diff_of_change(replica, change)

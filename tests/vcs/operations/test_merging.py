@@ -744,3 +744,16 @@ def test_continue_does_not_pass_over_a_file_that_one_side_deleted(
     bob.run("rebase", "--continue")
     assert history(bob)[0] == "second"
     assert ("b" in bob.run("cat", "main:").out.split()) == (decision == "resolve b")
+
+
+@pytest.mark.parametrize("command", ["merge theirs", "rebase theirs"])
+def test_a_resolution_is_not_shown_as_the_deletion_of_a_conflict_file(
+    bob: Terminal, command: str
+) -> None:
+    stop(bob, command)
+    assert ".conflict" not in bob.run("diff", "--stat", "HEAD").out
+    bob.write("a", "both\n")
+    bob.run("resolve", "a")
+    assert bob.run("status", "--short").out == " M a\n"
+    for words in ("status", "diff", "diff --stat"):
+        assert ".conflict" not in bob.run(*words.split()).out
