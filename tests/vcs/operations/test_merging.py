@@ -757,3 +757,12 @@ def test_a_resolution_is_not_shown_as_the_deletion_of_a_conflict_file(
     assert bob.run("status", "--short").out == " M a\n"
     for words in ("status", "diff", "diff --stat"):
         assert ".conflict" not in bob.run(*words.split()).out
+
+
+def test_resolve_says_whose_side_it_takes_in_a_rebase(bob: Terminal) -> None:
+    stop(bob, "rebase theirs")
+    assert "dropped that of your commit" in bob.run("resolve", "a", "--theirs").err
+    assert bob.read("a") == "ann\n"
+    bob.run("undo")
+    assert "took the side of your commit" in bob.run("resolve", "a", "--ours").err
+    assert bob.read("a") == "bob\n"
