@@ -203,7 +203,10 @@ def _after_draft(replica: Replica, refs: Refs, result: Oid) -> Refs:
 def _discard_draft(replica: Replica, tx: Transaction, refs: Refs, command: str) -> None:
     """Check out new refs. The files in conflict lose your edits; `undo` gives them back."""
     draft = in_progress(tx.refs).draft
-    paths = _paths_in_conflict(replica, draft) if draft else set()
+    in_conflict = _paths_in_conflict(replica, draft) if draft else set()
+    # An ignored file is no change, so it stays. No conflict file was changed before `begin`.
+    changes = WorktreeScan(replica, tx.refs.position.commit).changes
+    paths = [path for path in changes if path in in_conflict or parse_conflict_name(path)]
     wanted = {path: base_file(replica.store, refs.position.commit, {}, path) for path in paths}
     known = replica.planner.plan_overwrite(tx.refs.position.commit, wanted).logged
     tx.check_out(refs, command, merge=True, known=known, displace=True)

@@ -766,3 +766,25 @@ def test_resolve_says_whose_side_it_takes_in_a_rebase(bob: Terminal) -> None:
     bob.run("undo")
     assert "took the side of your commit" in bob.run("resolve", "a", "--ours").err
     assert bob.read("a") == "bob\n"
+
+
+def test_abort_keeps_an_ignored_file_at_the_old_path_of_a_rename(ann: Terminal) -> None:
+    ann.run("switch", "-c", "topic")
+    ann.run("mv", "notes", "theirs")
+    ann.run("commit", "-m", "topic")
+    ann.run("switch", "main")
+    ann.run("mv", "notes", "ours")
+    ann.commit("main", {".gitignore": "notes\n"})
+    ann.write("notes", "precious\n")
+    before = state(ann)
+    stop(ann, "merge topic")
+    ann.run("merge", "--abort")
+    assert state(ann) == before
+
+
+def test_abort_removes_a_conflict_file_that_you_have_moved(bob: Terminal) -> None:
+    stop(bob, "merge theirs")
+    bob.run("mv", "a", "moved")
+    bob.write("moved", "both\n")
+    bob.run("merge", "--abort")
+    assert bob.run("status", "--short").out == "?? moved\n"
