@@ -37,7 +37,10 @@ from pyvcs.refs.ref import Merging, Position, Refs
 from pyvcs.refs.ref_codec import decode_merging
 from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction
+from pyvcs.worktree.conflict_notes import CONFLICT_NOTES
 from pyvcs.worktree.held_files import base_file
+
+_UNDO = "`pyvcs undo` brings them back"
 
 
 def begin(
@@ -133,6 +136,8 @@ def abort(replica: Replica) -> Merging:
         position = Position(tx.refs.position.branch, merging.before)
         refs = replace(tx.refs, position=position, merging=None)
         _discard_draft(replica, tx, refs, f"{merging.command} --abort")
+        if merging.replaced.keys() - merging.todo:
+            replica.warn(f"dropped the commits that the {merging.command} had made; {_UNDO}")
         return merging
 
 
@@ -209,7 +214,15 @@ def _discard_draft(replica: Replica, tx: Transaction, refs: Refs, command: str) 
     paths = [path for path in changes if path in in_conflict or parse_conflict_name(path)]
     wanted = {path: base_file(replica.store, refs.position.commit, {}, path) for path in paths}
     known = replica.planner.plan_overwrite(tx.refs.position.commit, wanted).logged
+    marked = {note.after for note in CONFLICT_NOTES.read(replica.backend).marked_files}
     tx.check_out(refs, command, merge=True, known=known, displace=True)
+    edited = [
+        path
+        for path, (old, new) in known.items()
+        if old and old != new and old.oid not in marked and not parse_conflict_name(path)
+    ]
+    if edited:
+        replica.warn(f"dropped your edits of {some_in_quotes(edited)}; {_UNDO}")
 
 
 def _paths_in_conflict(replica: Replica, commit: Oid) -> set[bytes]:

@@ -788,3 +788,16 @@ def test_abort_removes_a_conflict_file_that_you_have_moved(bob: Terminal) -> Non
     bob.write("moved", "both\n")
     bob.run("merge", "--abort")
     assert bob.run("status", "--short").out == "?? moved\n"
+
+
+def test_abort_says_what_it_drops_of_your_work(bob: Terminal) -> None:
+    bob.commit("again", {"a": "bob again\n"})
+    stop(bob, "rebase theirs")
+    assert bob.run("rebase", "--abort").err == ""
+    stop(bob, "rebase theirs")
+    bob.write("a", "both\n")
+    stop(bob, "rebase --continue")
+    bob.write("a", "half done\n")
+    edits, commits = bob.run("rebase", "--abort").err.splitlines()
+    assert "dropped your edits of 'a'; `pyvcs undo`" in edits
+    assert "dropped the commits that the rebase had made; `pyvcs undo`" in commits
