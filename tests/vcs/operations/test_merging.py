@@ -801,3 +801,11 @@ def test_abort_says_what_it_drops_of_your_work(bob: Terminal) -> None:
     edits, commits = bob.run("rebase", "--abort").err.splitlines()
     assert "dropped your edits of 'a'; `pyvcs undo`" in edits
     assert "dropped the commits that the rebase had made; `pyvcs undo`" in commits
+
+
+def test_the_commit_names_an_earlier_edit_that_it_leaves_out(bob: Terminal) -> None:
+    bob.write("notes", "earlier\n")
+    stop(bob, "merge theirs")
+    bob.write("a", "both\n")
+    bob.write("notes", "needed by the resolution\n")
+    assert "changed it before the merge: notes" in bob.run("merge", "--continue").err
