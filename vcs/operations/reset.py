@@ -98,10 +98,11 @@ def reset_to(replica: Replica, theirs: Refs, *, stop_on_conflict: bool) -> Reset
 
     If you are on no branch, this goes back to the last one. Their commits must be here already.
     `undo` brings back what was dropped. Raises Refused if they lack the branch, or, with
-    `stop_on_conflict`, have a conflict on it. Raises WouldOverwrite if a file that commits leave
-    out, such as an ignored one, is in the way.
+    `stop_on_conflict`, have a conflict on it, and during a merge in progress. Raises WouldOverwrite
+    if a file that commits leave out, such as an ignored one, is in the way.
     """
     with replica.transaction("sync") as tx:
+        tx.refs.check_not_merging()  # The files of the draft would stay, even private ones.
         branch = tx.refs.position.branch or previous_branch(replica)
         heads = theirs.branch(branch).oids
         if not heads:
@@ -117,7 +118,7 @@ def reset_to(replica: Replica, theirs: Refs, *, stop_on_conflict: bool) -> Reset
                 f"nothing was reset, because the remote has a conflict in {names}",
                 hint="resolve it upstream, and try again",
             )
-        refs = replace(refs, position=Position(branch, tip), merging=None)
+        refs = replace(refs, position=Position(branch, tip))
         return retry_if_file_changes(lambda: _apply(replica, tx, refs, tip, theirs.shared_heads()))
 
 

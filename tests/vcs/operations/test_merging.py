@@ -640,11 +640,12 @@ def test_a_repack_keeps_the_commits_that_you_have_not_merged(ann: Terminal, bob:
     assert history(ann.at(ann.folder.parent / "cy")) == ["ann", "first"]
 
 
-def test_a_reset_ends_a_merge(ann: Terminal, bob: Terminal) -> None:
-    stop(bob, "pull")
+def test_a_reset_waits_until_you_abort(ann: Terminal, bob: Terminal) -> None:
+    stop(bob, "merge theirs")
+    assert "a merge is in progress" in refuses(bob, "sync --reset")
+    bob.run("merge", "--abort")
     bob.run("sync", "--reset")
     assert state(bob) == state(ann)
-    assert "in progress" not in bob.run("status").out
 
 
 def test_revert_stops_and_goes_on_as_cherry_pick_does(ann: Terminal) -> None:
