@@ -810,3 +810,9 @@ def test_the_commit_names_an_earlier_edit_that_it_leaves_out(bob: Terminal) -> N
     bob.write("a", "both\n")
     bob.write("notes", "needed by the resolution\n")
     assert "changed it before the merge: notes" in bob.run("merge", "--continue").err
+
+
+@pytest.mark.parametrize("words", ["pull --abort", "sync --continue"])
+def test_a_sync_points_to_the_options_of_merge(ann: Terminal, words: str) -> None:
+    command, option = words.split()
+    assert f"`pyvcs merge {option}`" in ann.run(command, option, check=False).err
