@@ -59,6 +59,14 @@ def refuses(person: Terminal, command: str) -> str:
     return done.err
 
 
+def push_to(person: Terminal, files: dict[str, str]) -> None:
+    """Let Cy push a commit, which moves the person's branch, but not their files."""
+    person.run("clone", ".", "../cy")
+    cy = person.at(person.folder.parent / "cy")
+    cy.commit("cy", files)
+    cy.run("push")
+
+
 def history(person: Terminal) -> list[str]:
     """Return the subjects, after checking that no commit has a conflict."""
     commits = list(map(json.loads, person.run("log", "--json").out.splitlines()))
@@ -816,3 +824,13 @@ def test_the_commit_names_an_earlier_edit_that_it_leaves_out(bob: Terminal) -> N
 def test_a_sync_points_to_the_options_of_merge(ann: Terminal, words: str) -> None:
     command, option = words.split()
     assert f"`pyvcs merge {option}`" in ann.run(command, option, check=False).err
+
+
+def test_a_pick_that_conflicts_with_a_push_that_your_files_lack_is_refused(bob: Terminal) -> None:
+    bob.run("switch", "-c", "topic")
+    bob.commit("topic", {"b": "topic\n"})
+    bob.run("switch", "main")
+    push_to(bob, {"b": "cy\n"})
+    assert "`pyvcs merge`, and try again" in refuses(bob, "cherry-pick topic")
+    bob.run("merge")
+    stop(bob, "cherry-pick topic")
