@@ -834,3 +834,10 @@ def test_a_pick_that_conflicts_with_a_push_that_your_files_lack_is_refused(bob: 
     assert "`pyvcs merge`, and try again" in refuses(bob, "cherry-pick topic")
     bob.run("merge")
     stop(bob, "cherry-pick topic")
+
+
+@pytest.mark.parametrize("words", ["branch x", "tag x", "tag -m note x"])
+def test_no_branch_and_no_tag_gets_the_draft(bob: Terminal, words: str) -> None:
+    stop(bob, "merge theirs")
+    assert "unfinished merge" in refuses(bob, f"{words} HEAD@{{0}}")
+    bob.run(*words.split(), "HEAD")
