@@ -28,7 +28,7 @@ from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import commit_differences
-from pyvcs.operations.heads import rewritten, with_heads
+from pyvcs.operations.heads import with_heads
 from pyvcs.path_text import some_in_quotes
 from pyvcs.queries.taken_changes import taken_changes
 from pyvcs.queries.worktree_scan import WorktreeScan
@@ -148,14 +148,33 @@ def finished(replica: Replica, refs: Refs, commit: Oid, *, replaces: Oid | None 
     Raises Refused if that takes shared commits off the branch.
     """
     branch = refs.position.branch
-    refs = replace(refs, position=Position(branch, commit), merging=None)
+    ended = replace(refs, position=Position(branch, commit), merging=None)
     if branch is None:
-        return refs
+        return ended
     heads = refs.branch(branch).oids
     if replaces is None:
-        return with_heads(replica, refs, branch, {commit, *heads})
+        return with_heads(replica, ended, branch, {commit, *heads})
     arrived = [head for head in heads if not replica.history.is_ancestor(head, replaces)]
-    return rewritten(replica, refs, branch, {commit, *arrived})
+    check_rewrite(replica, refs, branch, {commit, *arrived})
+    if arrived and refs.merging:
+        replica.warn(
+            f"{branch} got new commits during the rebase; it keeps them,"
+            " and also the old commits that they build on"
+        )
+    return with_heads(replica, ended, branch, {commit, *arrived})
+
+
+def check_rewrite(replica: Replica, refs: Refs, branch: str, heads: Collection[Oid]) -> None:
+    """Raise Refused if new `heads` take shared commits off a branch, with a hint that works now."""
+    try:
+        replica.shared.check_rewrite(branch, old=refs.shared(branch), new_heads=heads)
+    except Refused as error:
+        if refs.merging:
+            error.set_hint(
+                "they were shared during the rebase, so give it up with `pyvcs rebase --abort`;"
+                " before that, `pyvcs branch NAME` keeps the commits that are done"
+            )
+        raise
 
 
 def in_progress(refs: Refs) -> Merging:

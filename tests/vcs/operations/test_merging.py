@@ -841,3 +841,27 @@ def test_no_branch_and_no_tag_gets_the_draft(bob: Terminal, words: str) -> None:
     stop(bob, "merge theirs")
     assert "unfinished merge" in refuses(bob, f"{words} HEAD@{{0}}")
     bob.run(*words.split(), "HEAD")
+
+
+@pytest.mark.parametrize("more", [0, 1])
+def test_the_hint_works_if_a_peer_gets_the_commits_of_a_rebase(bob: Terminal, more: int) -> None:
+    for _ in range(more):
+        bob.commit("again", {"a": "bob again\n"})
+    bob.run("init", "--bare", "../empty")
+    before = state(bob)
+    stop(bob, "rebase theirs")
+    bob.run("-C", "../empty", "pull", "../bob")
+    bob.write("a", "both\n")
+    done = bob.run("rebase", "--continue", check=False)
+    assert (done.code, "give it up with `pyvcs rebase --abort`" in done.err) == (5, True)
+    bob.run("branch", "done")
+    bob.run("rebase", "--abort")
+    assert state(bob) == before
+    assert bob.run("cat", "done:a").out == ("both\n" if more else "ann\n")
+
+
+def test_a_rebase_says_that_a_commit_from_meanwhile_keeps_the_old_ones(bob: Terminal) -> None:
+    stop(bob, "rebase theirs")
+    with Repository.open(bob.folder) as repository:
+        repository.save({"b": b"program\n"}, "saved")
+    assert "got new commits during the rebase" in bob.run("rebase", "--skip", check=False).err
