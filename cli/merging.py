@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 import click
 
-from pyvcs.cli.commands.commit import commit_command, pick_the_rest
+from pyvcs.cli.commands.commit import commit_command, go_on
 from pyvcs.cli.exit_codes import DONE
 from pyvcs.cli.parser.parameters import F
 from pyvcs.cli.pick_report import report_dropped
@@ -52,7 +52,7 @@ def run_action(replica: Replica, action: str, *, has_arguments: bool) -> int:
     if action == "skip":
         with Hooks(replica).after_merging():
             report_dropped(replica, skip(replica), "you have skipped it")
-            return pick_the_rest(replica)
+            return go_on(replica)
     if command := just_finished(replica):  # In git, you commit first, and then continue.
         write(f"The {command} is finished already")
         return DONE

@@ -865,3 +865,17 @@ def test_a_rebase_says_that_a_commit_from_meanwhile_keeps_the_old_ones(bob: Term
     with Repository.open(bob.folder) as repository:
         repository.save({"b": b"program\n"}, "saved")
     assert "got new commits during the rebase" in bob.run("rebase", "--skip", check=False).err
+
+
+@pytest.mark.parametrize("command", ["merge theirs", "cherry-pick theirs"])
+def test_finishing_reports_a_conflict_with_a_push_from_meanwhile(
+    bob: Terminal, command: str
+) -> None:
+    stop(bob, command)
+    push_to(bob, {"a": "cy\n"})
+    bob.write("a", "both\n")
+    done = bob.run("commit", "--no-edit", check=False)
+    assert (done.code, "Conflict: " in done.err) == (1, True)
+    bob.run("merge", check=False)
+    bob.commit("all three", {"a": "all\n"})
+    assert bob.run("conflicts").code == 0
