@@ -53,7 +53,7 @@ def push(
     _, pushed, theirs = exchange(replica, remote, options, notes, token=token)
     refs = replica.refs
     if pushed.refusal and not pushed.has_changes:
-        take_back(heads_of(refs))  # Or a sync would send the tags of these commits.
+        take_back(heads_of(refs))  # So that you can amend what they have refused.
     taken = [
         name
         for name in sorted(refs.private.intersection(names))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import json
 import random
 import shutil
@@ -329,6 +330,35 @@ def test_a_push_that_is_refused_shares_nothing(team: Team, rights: list[str]) ->
     ann.environ["PYVCS_TOKEN"] = full_token
     ann.run("sync")
     assert team.at_hub("log", "--all", "--format", "%s").split() == ["better", "base"]
+
+
+@pytest.mark.parametrize("name", ["diary", "monday"])
+@pytest.mark.parametrize("way", ["path", "folder"])
+def test_a_push_that_breaks_off_shares_nothing(
+    team: Team, name: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def full_disk(*_: object, **__: object) -> None:
+        raise OSError(errno.ENOSPC, "No space left on device")
+
+    ann = team.ann
+    ann.run("switch", "-c", "diary")
+    ann.commit("secret", {"s": "1\n"})
+    ann.run("tag", "monday")
+    with monkeypatch.context() as patch:
+        patch.setattr("pyvcs.sync.transfer.send.blocks_to_send", full_disk)
+        patch.setattr("pyvcs.sync.storage.contents.blocks_to_send", full_disk)
+        assert "space" in ann.run("push", "origin", name, check=False).err
+    ann.run("sync")
+    assert team.at_hub("log", "--all", "--format", "%s").split() == ["base"]
+
+
+@pytest.mark.parametrize("way", ["path", "folder"])
+def test_the_first_push_of_a_branch_protects_its_commits(team: Team) -> None:
+    team.ann.run("switch", "-c", "topic")
+    team.ann.commit("work", {"t": "1\n"})
+    team.ann.run("push", "-u", "origin", "topic")
+    assert oid(team.ann, "origin/topic") == oid(team.ann)
+    fails(team.ann, "commit", "--amend", "-m", "better")
 
 
 def test_tidying_up_is_local(team: Team) -> None:
