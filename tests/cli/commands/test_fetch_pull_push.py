@@ -361,6 +361,19 @@ def test_the_first_push_of_a_branch_protects_its_commits(team: Team) -> None:
     fails(team.ann, "commit", "--amend", "-m", "better")
 
 
+def test_a_private_branch_stays_private_after_it_has_pulled_one_of_its_name(team: Team) -> None:
+    ann, ben = team.ann, team.ben
+    for person in (ann, ben):
+        person.run("switch", "-c", "topic")
+    ann.commit("work", {"t": "1\n"})
+    ann.run("push", "-u", "origin", "topic")
+    ben.run("pull", "origin", "topic")
+    ben.run("sync")
+    ben.commit("secret", {"s": "1\n"})
+    ben.run("sync")
+    assert "secret" not in team.at_hub("log", "--all")
+
+
 def test_tidying_up_is_local(team: Team) -> None:
     ben = team.ben
     ben.commit("stray", {"s": "1\n"})
