@@ -29,6 +29,7 @@ from pyvcs.refs.operation_log import LoggedCommand, OperationKind
 from pyvcs.refs.ref import Merging, Position, Refs
 from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction
+from pyvcs.worktree.changes import version_of
 from pyvcs.worktree.held_files import base_file
 from pyvcs.worktree.ignore.rules import committed_ignore
 from pyvcs.worktree.update.plan_update import UpdatePlan
@@ -50,8 +51,8 @@ def reset_branch(replica: Replica, revision: Revision, *, hard: bool) -> Oid:
 
     The files stay as they are, unless the reset is `hard`. That drops all edits except new files,
     and gives up a merge in progress; `undo` brings both back. Raises Refused if the branch would
-    lose commits that another replica has had on it, or if something is in progress that the reset
-    can't end. Then nothing has changed.
+    lose commits that another replica has had on it, if something is in progress that the reset
+    can't end, or if it would make an ignored file a change. Then nothing has changed.
     """
     name = revision_text("revision", revision)
     with replica.transaction("reset") as tx:
@@ -71,8 +72,27 @@ def reset_branch(replica: Replica, revision: Revision, *, hard: bool) -> Oid:
         if hard:
             retry_if_file_changes(lambda: _drop_edits(replica, tx, refs, f"reset --hard {name}"))
         else:
+            _check_tracks_nothing_private(replica, current=tx.refs.position.commit, target=commit)
             tx.commit(refs, LoggedCommand(f"reset {name}", OperationKind.COMMIT))
         return commit
+
+
+def _check_tracks_nothing_private(replica: Replica, *, current: Oid | None, target: Oid) -> None:
+    """Raise Refused if a file that commits leave out would become an edit of a tracked one."""
+    differences = commit_differences(replica.store, current, target)
+    added = {path: after for path, before, after in differences if before is None}
+    changes = taken_changes(replica, WorktreeScan(replica, current)).changes
+    edited = []
+    for path in sorted(added.keys() - {change.path for change in changes}):
+        entry = replica.worktree.look(path)
+        if entry and version_of(replica.worktree, entry, added[path]) != added[path]:
+            edited.append(path)
+    if edited:
+        raise Refused(
+            f"{target.short()} has {some_in_quotes(edited)}, which commits now leave out,"
+            " so your next commit would record your version",
+            hint="move yours out of the working tree first",
+        )
 
 
 def _is_one_step(merging: Merging | None) -> bool:

@@ -272,3 +272,12 @@ def test_a_detached_head_can_merge_and_reset(ann: Terminal) -> None:
     assert "Merged topic into HEAD" in ann.run("merge", "--no-ff", "topic").out
     assert oid(ann, "HEAD^2") == oid(ann, "topic")
     assert (branch(ann), oid(ann, "main"), oid(ann, "topic")) == ("", *branches)
+
+
+def test_a_soft_reset_makes_no_ignored_file_a_change(ann: Terminal) -> None:
+    ann.run("rm", "notes")
+    ann.commit("stop tracking", {".gitignore": "notes\n"})
+    ann.write("notes", "password\n")
+    assert "'notes'" in refused(ann, "reset", "--soft", "HEAD~1")
+    ann.write("notes", "old\n")
+    ann.run("reset", "--soft", "HEAD~1")
