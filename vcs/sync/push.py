@@ -17,6 +17,7 @@ from pyvcs.objects.kind import Kind
 from pyvcs.operations.branch import share_branch
 from pyvcs.operations.heads import without_branch
 from pyvcs.path_text import some_of
+from pyvcs.queries.remotes import fetched_tips
 from pyvcs.refs.names import HEADS, TAGS
 from pyvcs.refs.ref import TAG_PREFIX, Position, Ref, Refs
 from pyvcs.replica import DEFAULT_BRANCH, Replica
@@ -129,9 +130,16 @@ def delete_at(
     """
     replica.check_may_send()
     options = SyncOptions(pull=False, to_send=partial(_deletions, replica, typed_names))
+    fetched = fetched_tips(replica, remote)
     _, pushed, theirs = exchange(replica, remote, options, notes, token=token)
+    deleted = [move.branch for move in pushed.moved if not move.heads]
     if replica.has_worktree:
-        _keep_as_private(replica, [move.branch for move in pushed.moved if not move.heads], theirs)
+        _keep_as_private(replica, deleted, theirs)
+    notes.extend(
+        f"`pyvcs branch {quote(name)} {fetched[name].short()}` brings it back here"
+        for name in deleted
+        if name in fetched and name not in replica.refs.tips
+    )
     return pushed
 
 

@@ -374,6 +374,19 @@ def test_a_private_branch_stays_private_after_it_has_pulled_one_of_its_name(team
     assert "secret" not in team.at_hub("log", "--all")
 
 
+@pytest.mark.parametrize("way", ["path", "folder"])
+def test_a_deleted_branch_that_you_had_only_fetched_can_be_brought_back(team: Team) -> None:
+    ann, ben = team.ann, team.ben
+    ann.run("switch", "-c", "topic")
+    ann.commit("work", {"t": "1\n"})
+    ann.run("push", "-u", "origin", "topic")
+    ben.run("fetch")
+    note = ben.run("push", "--delete", "origin", "topic").err
+    ben.run(*note.split("`")[1].split()[1:])
+    ben.run("push", "origin", "topic")
+    assert team.at_hub("log", "--format", "%s", "topic").split() == ["work", "base"]
+
+
 def test_tidying_up_is_local(team: Team) -> None:
     ben = team.ben
     ben.commit("stray", {"s": "1\n"})
