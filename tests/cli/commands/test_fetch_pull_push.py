@@ -163,6 +163,7 @@ def test_a_branch_is_pushed_reviewed_deleted_and_pushed_anew(team: Team) -> None
     ann.commit("work", {"t": "1\n"})
     ann.run("tag", "v1")
     assert "push -u origin topic" in fails(ann, "push")
+    assert "push -u origin topic" in ann.run("status").out
     assert ann.run("push", "-u", "origin", "topic").err == ""
     assert "draft" not in team.at_hub("log", "--all")
     assert team.at_hub("tag") == ""
