@@ -401,6 +401,33 @@ def test_tidying_up_is_local(team: Team) -> None:
     assert team.at_hub("branch").split()[1::3] == ["main"]
 
 
+@pytest.mark.parametrize("tidy", [["-d", "topic"], ["-m", "topic", "other"]])
+def test_tidying_up_can_be_undone_and_redone(team: Team, tidy: list[str]) -> None:
+    ann = team.ann
+    ann.run("switch", "-c", "topic")
+    ann.commit("work", {"t": "1\n"})
+    ann.run("push", "-u", "origin", "topic")
+    ann.run("switch", "main")
+    ann.run("branch", *tidy)
+    ann.run("undo")
+    ann.run("redo")
+    assert not ann.run("branch", "--list", "topic").out
+    ann.run("sync")
+    assert "topic" in team.at_hub("branch")
+
+
+def test_a_moved_tag_is_as_before_once_you_undo_its_deletion(team: Team) -> None:
+    ann = team.ann
+    ann.run("tag", "v1")
+    ann.run("sync")
+    ann.commit("work", {"t": "1\n"})
+    ann.run("tag", "-f", "v1")
+    ann.run("tag", "-d", "v1")
+    ann.run("undo")
+    ann.run("sync")
+    assert oid(ann, "v1") == oid(ann)
+
+
 def test_branch_d_keeps_work_that_the_remote_has_deleted(team: Team) -> None:
     ann = team.ann
     ann.run("switch", "-c", "topic")
