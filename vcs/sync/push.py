@@ -19,6 +19,7 @@ from pyvcs.operations.heads import without_branch
 from pyvcs.path_text import some_of
 from pyvcs.queries.remotes import fetched_tips
 from pyvcs.refs.names import HEADS, TAGS
+from pyvcs.refs.operation_log import LoggedCommand, OperationKind
 from pyvcs.refs.ref import TAG_PREFIX, Position, Ref, Refs
 from pyvcs.replica import DEFAULT_BRANCH, Replica
 from pyvcs.state.remote import Remote
@@ -152,7 +153,8 @@ def _keep_as_private(replica: Replica, deleted: Collection[str], theirs: Refs) -
             ref = replace(refs.branch(name), deleted=theirs.branch(name).deleted)
             refs = refs.with_branch(name, ref, refs.tips[name])
         refs = replace(refs, private=refs.private.union(names))
-        tx.commit(refs, f"push --delete {some_of(names)}", force=True)
+        command = LoggedCommand(f"push --delete {some_of(names)}", OperationKind.ADOPT)
+        tx.commit(refs, command, force=True)
 
 
 def _deletions(replica: Replica, typed_names: Collection[str], theirs: Refs) -> Refs:

@@ -416,6 +416,17 @@ def test_tidying_up_can_be_undone_and_redone(team: Team, tidy: list[str]) -> Non
     assert "topic" in team.at_hub("branch")
 
 
+def test_what_push_delete_did_here_can_be_undone_and_redone(team: Team) -> None:
+    ann = team.ann
+    ann.run("switch", "-c", "topic")
+    ann.commit("work", {"t": "1\n"})
+    ann.run("push", "-u", "origin", "topic")
+    ann.run("push", "--delete", "origin", "topic")
+    ann.run("undo")
+    ann.run("redo")
+    assert is_private(ann, "topic")
+
+
 def test_a_moved_tag_is_as_before_once_you_undo_its_deletion(team: Team) -> None:
     ann = team.ann
     ann.run("tag", "v1")
