@@ -24,6 +24,7 @@ from simulation.leaks import (
     with_secrets_replaced,
     without_secrets,
 )
+from simulation.model import on_any
 from simulation.shell import KILLED, Done
 from simulation.versions import State, Versions, ancestors
 from simulation.world import World
@@ -95,8 +96,8 @@ def _note_for_all_forms(world: World) -> None:
     for oid, commit in world.versions.commits.items():
         if not commit.is_automatic:
             by_origin[origin_of(commit)].add(oid)
-    sets = [world.start, model.offered, model.dropped]
-    sets += model.known.values()
+    records = [model.offered, model.deleted, *model.known.values(), *model.fetched.values()]
+    sets = [world.start, *(commits for record in records for commits in record.values())]
     for forms in by_origin.values():
         for commits in sets:
             if commits & forms:
@@ -141,10 +142,10 @@ def commits_in(world: World, state: State) -> set[Oid]:
 
 
 def check_folder_keeps_commits(world: World, *, before: State, after: State) -> None:
-    """Check that two clones of a folder remote differ only by commits that a person removed."""
+    """Check that two clones of a folder remote differ only by commits that a person deleted."""
     commits = world.versions.commits
     kept = {origin_of(commits[oid]) for oid in on_shared_branches(world, after)}
-    for oid in sorted(on_shared_branches(world, before) - world.model.dropped):
+    for oid in sorted(on_shared_branches(world, before) - on_any(world.model.deleted)):
         if origin_of(commits[oid]) not in kept:
             world.fault("lost-commit", f"the folder lost {oid.short()}")
 
@@ -164,7 +165,7 @@ def check_set_aside(world: World, name: str, before: State, leaks: Leaks) -> Non
         files = (file for oid in by_people for file in world.versions[oid].private.items())
         return {file.text for path, file in files if any(path == leak.path for leak in leaks)}
 
-    only_here = dropped_from(commits_in(world, before)) - dropped_from(world.model.offered)
+    only_here = dropped_from(commits_in(world, before)) - dropped_from(on_any(world.model.offered))
     aside = {file.read_text() for file in Path(name, _SET_ASIDE).glob("*/*")}
     if lost := only_here - aside - {file.text for file in before.private.values()}:
         world.fault("lost-edit", f"filter did not set aside {min(lost)}")

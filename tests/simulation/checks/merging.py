@@ -9,7 +9,7 @@ from simulation.conflict_files import Question
 from simulation.versions import State, ancestors
 from simulation.world import World
 
-_ENDING_WORDS = {"commit", "--continue", "--skip", "--abort", "undo"}
+_ENDING_WORDS = {"commit", "--continue", "--skip", "--abort", "--hard", "undo"}
 
 
 def is_between_picks(state: State) -> bool:

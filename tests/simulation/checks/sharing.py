@@ -1,11 +1,11 @@
-"""Check that private commits stay at home, and that shared ones leave only with their branch.
+"""Check that private commits stay at home, and that only `push --delete` removes shared ones.
 
 The model learns what is shared from the steps, not from the record of pyvcs.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import partial
 
@@ -13,6 +13,8 @@ from pyvcs.objects.oid import Oid
 from pyvcs.queries.commit_files import has_object
 from pyvcs.replica import Replica
 from simulation.checks.left_out import check_left_out
+from simulation.leaks import is_notice
+from simulation.model import ByBranch, on_any
 from simulation.shell import KILLED, Done
 from simulation.versions import State, ancestors
 from simulation.world import World
@@ -21,15 +23,31 @@ _MAX_NAMED = 20
 """A warning names so many commits."""
 
 
+def by_people(world: World, heads: Iterable[Oid]) -> set[Oid]:
+    """Return commits and their ancestors, without automatic merges."""
+    versions = world.versions
+    return {oid for oid in ancestors(versions, heads) if not versions.commits[oid].is_automatic}
+
+
 def on_branch(world: World, state: State, branch: str) -> set[Oid]:
     """Return the commits of people on a branch; none if it is private."""
-    refs, versions = state.refs, world.versions
-    heads = () if branch in refs.private else refs.branch(branch).oids
-    return {oid for oid in ancestors(versions, heads) if not versions.commits[oid].is_automatic}
+    return by_people(world, () if branch in state.refs.private else state.refs.branch(branch).oids)
 
 
 def on_shared_branches(world: World, state: State) -> set[Oid]:
     return set().union(*(on_branch(world, state, branch) for branch in state.refs.tips))
+
+
+def note_branches(world: World, record: ByBranch, state: State) -> None:
+    """Add the commits of all shared branches to a record of the model."""
+    for branch in state.refs.tips:
+        record[branch] |= on_branch(world, state, branch)
+
+
+def note_cloned(world: World, source: str, clone: str) -> None:
+    model, state = world.model, world.state(source)
+    for record in (model.offered, model.known[source], model.known[clone]):
+        note_branches(world, record, state)
 
 
 @contextmanager
@@ -37,64 +55,88 @@ def exchanging(world: World, *names: str, new: str | None = None) -> Iterator[No
     """Check that these replicas, and a `new` one, get only what was on a shared branch."""
     model, commits = world.model, world.versions.commits
     for name in names:
-        state = world.state(name)
-        model.offered |= on_shared_branches(world, state)
-    private = [oid for oid in commits.keys() - model.offered if not commits[oid].is_automatic]
-    before = {name: _stored(name, private) for name in names}
+        note_branches(world, model.offered, world.state(name))
+    offered = on_any(model.offered)
+    private = [oid for oid in commits.keys() - offered if not commits[oid].is_automatic]
+    before = {name: stored(name, private) for name in names}
     yield
     for name in (*names, *filter(None, [new])):
         check_left_out(world, name)
-        if leaked := _stored(name, private) - before.get(name, set()):
+        if leaked := stored(name, private) - before.get(name, set()):
             world.fault("leak", f"{name} got {min(leaked).short()}")
 
 
-def _stored(name: str, commits: Sequence[Oid]) -> set[Oid]:
+def stored(name: str, commits: Iterable[Oid]) -> set[Oid]:
+    """Return those of the commits that are in the store of a replica."""
     with Replica.open(name, search=False) as replica:
         return set(filter(partial(has_object, replica), commits))
 
 
 def note_received(world: World, name: str, before: State, after: State) -> None:
-    """Note what a replica received, and check that it has lost only what a person removed."""
-    had, has = (on_shared_branches(world, state) for state in (before, after))
-    known = world.model.known.setdefault(name, set())
-    if gone := had - has - world.model.dropped:
-        world.fault("lost-commit", f"{name} lost {min(gone).short()}")
-    known |= has - had
-    for branch in before.refs.tips:
-        lost = on_branch(world, before, branch) - on_branch(world, after, branch)
-        if lost and branch not in world.model.rewound:
+    """Note what a replica received, and check that it has lost only what a person deleted."""
+    for branch in sorted({*before.refs.tips, *after.refs.tips}):
+        had, has = (on_branch(world, state, branch) for state in (before, after))
+        gone = had - has - world.model.deleted[branch]
+        # A filter may have put its notice below the branch after the deletion.
+        if lost := {oid for oid in gone if not is_notice(world.versions.commits[oid])}:
             world.fault("lost-commit", f"{name} lost {min(lost).short()} of {branch}")
+        world.model.known[name][branch] |= has - had
 
 
 def check_removals(
     world: World, name: str, words: Sequence[str], done: Done, before: State, after: State
 ) -> None:
     """Check what a command took from the shared branches of its own replica."""
-    model = world.model
-    gone = on_shared_branches(world, before) - on_shared_branches(world, after)
     if words[0] == "sync":
         note_received(world, name, before, after)
+        gone = on_shared_branches(world, before) - on_shared_branches(world, after)
         unnamed = [oid for oid in gone if oid.short() not in done.err]
         if unnamed and len(gone) <= _MAX_NAMED and done.code != KILLED and " more" not in done.err:
             world.fault("silent-removal", f"{words[0]}: {unnamed[0].short()}")
         return
-    note_dropped(world, before, after)
-    is_allowed = "-D" in words or _undid_a_sync(words, done)
-    for branch in after.refs.private - before.refs.private:  # the others keep what they got
-        gone -= on_branch(world, before, branch)
-    if words[0] == "undo" and (merging := after.refs.merging) and merging.draft:
+    for branch in sorted(before.refs.tips.keys() - before.refs.private):
+        if branch not in after.refs.tips or branch in after.refs.private:
+            world.model.note_going_back(name, branch)  # The others keep what they got.
+        elif words[0] == "undo":
+            gone = _undone(world, branch, before, after)
+            if (lost := gone & world.model.known[name][branch]) and not _undid_a_sync(done):
+                world.fault("rewritten", f"undo: {min(lost).short()} of {branch}")
+            world.model.known[name][branch] -= gone
+        elif lost := _rewritten(world, name, branch, before, after):
+            world.fault("rewritten", f"{' '.join(words)}: {min(lost).short()} of {branch}")
+
+
+def _undone(world: World, branch: str, before: State, after: State) -> set[Oid]:
+    """Return the commits of a branch that an undo has taken from all shared branches."""
+    gone = on_branch(world, before, branch) - on_shared_branches(world, after)
+    if (merging := after.refs.merging) and merging.draft:
         gone -= ancestors(world.versions, [merging.draft])  # They are being merged again.
-    if not is_allowed and (shared := gone & model.known.get(name, set())):
-        world.fault("unforced-removal", f"{' '.join(words)}: {min(shared).short()}")
+    return gone
 
 
-def note_dropped(world: World, before: State, after: State) -> None:
-    """Note the commits that a person took from a shared branch. They may leave it everywhere."""
-    for branch in before.refs.tips:
-        world.model.dropped |= on_branch(world, before, branch) - on_branch(world, after, branch)
+def _rewritten(world: World, name: str, branch: str, before: State, after: State) -> set[Oid]:
+    """Return the commits that a branch has lost, although others are known to have had them there.
+
+    Going back to before an unsent merge of them doesn't count. That only leaves you behind.
+    """
+    had, has = (on_branch(world, state, branch) for state in (before, after))
+    lost = (had - has) & (world.model.known[name][branch] | world.model.fetched[name][branch])
+    if lost and has <= had:
+        return lost & _own_line(world, before.refs.branch(branch).oids)
+    return lost
 
 
-def _undid_a_sync(words: Sequence[str], done: Done) -> bool:
+def _own_line(world: World, heads: Iterable[Oid]) -> set[Oid]:
+    """Return the commits that heads reach without the side that a person has merged in."""
+    found, waiting = set(), list(heads)
+    while waiting:
+        if (oid := waiting.pop()) not in found:
+            found.add(oid)
+            commit = world.versions.commits[oid]
+            waiting += commit.parents if commit.is_automatic else commit.parents[:1]
+    return found
+
+
+def _undid_a_sync(done: Done) -> bool:
     """Return whether an undo forgot what was received, and told the person so."""
-    is_told = done.code == KILLED or "brings it back; to get it back now" in done.err
-    return words[0] == "undo" and is_told
+    return done.code == KILLED or "brings it back; to get it back now" in done.err

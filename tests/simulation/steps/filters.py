@@ -24,12 +24,9 @@ from simulation.server import HUB
 from simulation.shell import KILLED, Done
 from simulation.steps.files import commit, editable_tokens, replace_token
 from simulation.steps.merging import end_merge
-from simulation.steps.sync import FOLDER, sync
+from simulation.steps.sync import FOLDER, clone_folder, sync
 from simulation.versions import State
 from simulation.world import World
-
-_CLONE = f"{FOLDER}.clone"
-"""A clone of the folder remote, which shows what that has."""
 
 _KILLED = 0.25
 """The share of filters that are killed, and then run again."""
@@ -176,23 +173,13 @@ def replace_folder(world: World, name: str) -> None:
     if not (leaks := model.filtered[name] - model.filtered[FOLDER]):
         return
     end_merge(world, name)
-    before, in_folder = world.state(name), _clone_folder(world, frozenset())
+    before, in_folder = world.state(name), clone_folder(world)
     with exchanging(world, name):
         done = _run_to_the_end(world, name, ["--replace", f"../{FOLDER}"], pasted(leaks))
         model.filtered[FOLDER] |= leaks
         check_secrets_are_gone(world, FOLDER)
-        kept = _clone_folder(world, leaks)
+        kept = clone_folder(world, leaks)
     check_folder_keeps_commits(world, before=in_folder, after=kept)
     outcome = Outcome(("sync",), done, before, world.state(name))  # It ends with one.
     note_received(world, name, before, outcome.after)
     check_outcome(world, name, outcome)
-
-
-def _clone_folder(world: World, leaks: Leaks) -> State:
-    """Return what the folder remote has, after `leaks` were filtered from it."""
-    world.shell.remove(_CLONE)
-    world.shell.pyvcs(".", "clone", FOLDER, _CLONE)
-    read_new_forms(world, _CLONE, leaks)
-    state = world.state(_CLONE)
-    check_new_commits(world)
-    return state

@@ -16,7 +16,7 @@ _MAX_TRIES = 5
 """After each step, a person works at most so often on their merge."""
 
 _KILLED_SHARE = 0.1
-"""The share of the commands that end a merge, and get a moment to be killed at."""
+"""The share of the commands that `may_be_killed` gives a moment to be killed at."""
 
 
 def go_on_with_merge(world: World, name: str) -> None:
@@ -41,7 +41,7 @@ def end_merge(world: World, name: str) -> None:
 def _finish(world: World, name: str) -> None:
     merging = world.state(name).refs.merging
     assert merging is not None
-    _may_be_killed(world)
+    may_be_killed(world)
     words = world.random.choice([[merging.command, "--continue"], ["commit", "--no-edit"]])
     checked(world, name, *words)
 
@@ -53,7 +53,7 @@ def _skip(world: World, name: str) -> None:
     assert merging is not None
     if not (merging.todo and merging.draft):
         return
-    _may_be_killed(world)
+    may_be_killed(world)
     outcome = run(world, name, merging.command, "--skip")
     if outcome.is_logged:
         for oid in (merging.draft, merging.todo[0]):
@@ -65,7 +65,7 @@ def _skip(world: World, name: str) -> None:
 
 
 def abort(world: World, name: str) -> None:
-    _may_be_killed(world)
+    may_be_killed(world)
     _abort(world, name)
 
 
@@ -94,7 +94,7 @@ def _note_discarded(world: World, outcome: Outcome) -> None:
             world.model.removed |= tokens(before.text(path)) & before.uncommitted
 
 
-def _may_be_killed(world: World) -> None:
+def may_be_killed(world: World) -> None:
     if world.chance(_KILLED_SHARE):
         world.kill_at = world.random.randint(1, world.random.choice([12, 30, 70]))
 

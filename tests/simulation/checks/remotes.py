@@ -1,0 +1,89 @@
+"""Check that fetch, pull and push do what they were asked to, and nothing else."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from pyvcs.cli.exit_codes import DONE
+from pyvcs.objects.oid import Oid
+from pyvcs.refs.ref import TAG_PREFIX
+from simulation.checks.command import Outcome
+from simulation.checks.sharing import by_people, on_branch, stored
+from simulation.shell import KILLED
+from simulation.versions import State
+from simulation.world import World
+
+
+def commits_of(world: World, state: State, ref: str) -> set[Oid]:
+    """Return the commits of people that a branch or `tag:NAME` reaches, also a private one."""
+    if ref.startswith(TAG_PREFIX):
+        return by_people(world, (world.versions.tagged[oid] for oid in state.refs.shared(ref).oids))
+    return by_people(world, state.refs.branch(ref).oids)
+
+
+def check_fetched(world: World, name: str, remote: str, theirs: State) -> None:
+    """Check that REMOTE/NAME exists for exactly their shared branches, and has their commits."""
+    found = {
+        ref: by_people(world, [tip])
+        for ref, tip in world.remote_branches(name).items()
+        if ref.startswith(f"{remote}/")
+    }
+    shared = theirs.refs.tips.keys() - theirs.refs.private
+    expected = {f"{remote}/{branch}": on_branch(world, theirs, branch) for branch in shared}
+    if wrong := sorted(ref for ref in {*found, *expected} if found.get(ref) != expected.get(ref)):
+        world.fault("wrong-fetch", wrong)
+
+
+def check_pulled(world: World, outcome: Outcome, theirs: State, branch: str | None) -> None:
+    """Check that a pull has brought their `branch` into the current one, and moved no other."""
+    before, after = outcome.before.refs, outcome.after.refs
+    moved = {name for name, _ in before.tips.items() ^ after.tips.items()}
+    if moved - {before.position.branch} or before.private != after.private:
+        world.fault("wrong-fetch", f"pull changed {sorted(moved)}, or what is private")
+    if outcome.done.code != DONE:
+        return
+    had, has = (by_people(world, filter(None, [each.current_tip])) for each in (before, after))
+    incoming = on_branch(world, theirs, branch or "")
+    if not incoming or not incoming <= has:
+        world.fault("wrong-pull", f"commits of {branch} are missing")
+    if "--ff-only" in outcome.words and has != had | incoming:
+        world.fault("wrong-pull", "--ff-only has made or dropped a commit")
+
+
+def check_only_named_change(
+    world: World, outcome: Outcome, named: Collection[str], *, before: State, after: State
+) -> None:
+    """Check that a push has changed only the named refs of a remote, and none if it has failed."""
+    may_change = named if outcome.has_run or outcome.done.code == KILLED else ()
+    for ref in sorted({*before.refs.names(), *after.refs.names()}.difference(may_change)):
+        if before.refs.shared(ref).oids != after.refs.shared(ref).oids:
+            world.fault("wrong-push", f"{' '.join(outcome.words)} changed {ref}")
+    if shared := outcome.before.refs.private - outcome.after.refs.private - set(may_change):
+        world.fault("leak", f"{' '.join(outcome.words)} shared {sorted(shared)}")
+
+
+def check_pushed(
+    world: World,
+    name: str,
+    outcome: Outcome,
+    named: Collection[str],
+    *,
+    before: State,
+    after: State,
+) -> None:
+    """Check that a push fails if it is behind, and that the remote has the named refs otherwise."""
+    ours = {ref: commits_of(world, outcome.before, ref) for ref in named}
+    behind = [ref for ref in named if on_branch(world, before, ref) - ours[ref]]
+    # A merge of the server has no work of its own, but only a fetch can tell us that.
+    heads = {oid for ref in named for oid in before.refs.branch(ref).oids}
+    if not behind and "so pull first" in outcome.done.err and stored(name, heads) == heads:
+        world.fault("wrong-push", f"it is not behind: {outcome.done.err}")
+    if not outcome.has_run:
+        return
+    if behind:
+        world.fault("wrong-push", f"it is behind on {behind}")
+    for ref in named:
+        is_private = ref in after.refs.private | outcome.after.refs.private
+        if is_private or commits_of(world, after, ref) != ours[ref]:
+            world.fault("wrong-push", f"{ref} has not arrived, or is private: {outcome.done.err}")
+        world.model.note_sent(name, ref, ours[ref])
