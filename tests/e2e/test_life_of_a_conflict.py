@@ -22,7 +22,7 @@ WALKS = [
     [("sync --stop-on-conflict", "stopped"), ("merge", "marked"), (EDIT, "decided")],
     [("merge topic", "marked"), (EDIT, "decided"), ("commit -m Stew", "resolved")],
     [("cherry-pick topic", "marked"), ("resolve dish.txt --theirs", "decided")],
-    [("rebase topic", "marked"), (EDIT, "decided"), ("restore dish.txt", "open")],
+    [("rebase topic", "marked"), (EDIT, "decided"), ("restore dish.txt", "marked")],
     [
         (CONTINUE, "open"),
         ("resolve dish.txt --ours", "decided"),
@@ -56,7 +56,8 @@ def state_of(person: Terminal) -> str:
         return "stopped" if is_committed_in("main") else "resolved"
     if "<<<<<<<" in person.read("dish.txt"):
         return "marked"
-    return "decided" if person.run("diff", "--exit-code", check=False).code else "open"
+    is_edited = person.run("diff", "--exit-code", check=False).code != 0
+    return "open" if status["conflicts"] and not is_edited else "decided"
 
 
 @pytest.mark.slow
