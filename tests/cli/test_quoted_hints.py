@@ -128,6 +128,8 @@ NEED_NO_QUOTES = {
     "help.py: arguments[0]",
     "ref.py: self.command",
     "skipped.py: names",
+    "status.py: where",
+    "sync.py: command",
     "undo.py: command.restores",
     "usage_errors.py: group",
 }
