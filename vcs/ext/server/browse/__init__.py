@@ -1,6 +1,6 @@
 """What the page shows of a repository: functions from `Documents` to JSON, and their routes.
 
-Start with routes.py, which calls files.py, history.py and conflicts.py. render.py turns Markdown
-and code into safe HTML. It also runs as a process, because a thread that is stuck in a regular
-expression can't be stopped.
+Start with routes.py, which calls files.py, history.py and conflicts.py, and these merging.py.
+render.py turns Markdown and code into safe HTML. It also runs as a process, because a thread that
+is stuck in a regular expression can't be stopped.
 """
