@@ -13,13 +13,7 @@ from pyvcs.cli.pick_report import report_dropped
 from pyvcs.cli.terminal.output import write
 from pyvcs.errors import Usage
 from pyvcs.hooks.run import Hooks
-from pyvcs.operations.merging import (
-    abort,
-    check_deletions_decided,
-    in_progress,
-    just_finished,
-    skip,
-)
+from pyvcs.operations.merging import abort, in_progress, just_finished, skip
 from pyvcs.replica import Replica
 
 _HELP = {
@@ -57,5 +51,4 @@ def run_action(replica: Replica, action: str, *, has_arguments: bool) -> int:
         write(f"The {command} is finished already")
         return DONE
     in_progress(replica.refs)
-    check_deletions_decided(replica)
     return int(click.get_current_context().invoke(commit_command, no_edit=True))

@@ -27,7 +27,7 @@ _MERGE = "run `pyvcs merge` to get markers, edit until they are gone, and commit
 _EDIT = "edit the file until its markers are gone, and commit"
 _ACCEPT = "or accept what pyvcs suggests with `pyvcs resolve --suggested`"
 _COMMIT = "the markers are gone, so `pyvcs commit` resolves it"
-_KEEP_OR_DELETE = "keep the file with `pyvcs resolve FILE`, or delete it; then commit"
+_KEEP_OR_DELETE = "keep the file or delete it, and commit"
 # A watcher commits your edit before you can, and its commits resolve nothing.
 _EDIT_AND_RUN = "edit the file until it has what you want of each side, then run"
 

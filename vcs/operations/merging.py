@@ -20,7 +20,6 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from dataclasses import replace
 
-from pyvcs.conflicts.markers.removed_markers import deletion_conflicts
 from pyvcs.conflicts.open_conflicts import command_to_resolve, conflicts_without_pointers
 from pyvcs.conflicts.stop import new_conflicts
 from pyvcs.errors import Refused, WouldOverwrite
@@ -98,20 +97,6 @@ def replace_draft(replica: Replica, refs: Refs, commit: Oid) -> Refs:
     first, *others = store.commit(commit).parents
     is_empty = not others and store.commit(commit).tree == store.commit(first).tree
     return _after_draft(replica, refs, first if is_empty else commit)
-
-
-def check_deletions_decided(replica: Replica) -> None:
-    """Raise Refused if a file that one side has deleted is still there, and not resolved.
-
-    A commit would keep it. `--continue` must not, since you may not have seen that conflict yet.
-    """
-    paths = {conflict.path for conflict in deletion_conflicts(replica, ())}
-    if undecided := sorted(filter(replica.worktree.look, paths)):
-        raise Refused(
-            f"one side has deleted {some_in_quotes(undecided)}, and the other has changed it",
-            hint=f"keep the file with `{command_to_resolve(undecided[0])}`, or delete it;"
-            " then continue",
-        )
 
 
 def skip(replica: Replica) -> Oid:

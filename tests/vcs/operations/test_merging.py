@@ -361,7 +361,7 @@ def test_you_can_commit_a_file_that_one_side_deleted_or_its_deletion(
     bob.run("rm", "a")
     bob.run("commit", "--amend", "--no-edit")
     stop(bob, f"{command} theirs")
-    assert "keep the file with `pyvcs resolve FILE`, or delete it" in bob.run("status").out
+    assert "keep the file or delete it" in bob.run("status").out
     if not keeps:
         (bob.folder / "a").unlink()
     bob.run("commit", "--no-edit")
@@ -733,10 +733,8 @@ def test_you_are_told_whose_version_of_a_binary_file_is_at_its_path(
     assert (ann.folder / "b").read_bytes() == mine
 
 
-@pytest.mark.parametrize("decision", ["resolve b", "rm b"])
-def test_continue_does_not_pass_over_a_file_that_one_side_deleted(
-    bob: Terminal, decision: str
-) -> None:
+@pytest.mark.parametrize("keeps", [True, False])
+def test_continue_takes_a_file_that_one_side_deleted_as_it_is(bob: Terminal, keeps: bool) -> None:
     bob.commit("second", {"a": "bob again\n", "b": "bob\n"})
     bob.run("switch", "theirs")
     bob.run("rm", "b")
@@ -746,13 +744,13 @@ def test_continue_does_not_pass_over_a_file_that_one_side_deleted(
     bob.write("a", "both\n")
     report = bob.run("commit", "--no-edit", check=False).err
     assert "markers" in report
-    assert "keep the file with `pyvcs resolve FILE`, or delete it" in report
+    assert "keep the file or delete it" in report
     bob.write("a", "both again\n")
-    assert "`pyvcs resolve b`, or delete it" in refuses(bob, "rebase --continue")
-    bob.run(*decision.split())
+    if not keeps:
+        bob.run("rm", "b")
     bob.run("rebase", "--continue")
     assert history(bob)[0] == "second"
-    assert ("b" in bob.run("cat", "main:").out.split()) == (decision == "resolve b")
+    assert ("b" in bob.run("cat", "main:").out.split()) == keeps
 
 
 @pytest.mark.parametrize("command", ["merge theirs", "rebase theirs"])
