@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from pyvcs.conflicts.markers.removed_markers import edited_conflicts
 from pyvcs.conflicts.open_conflicts import open_conflicts
-from pyvcs.conflicts.stop import new_conflicts
+from pyvcs.conflicts.stop import draft_conflicts
 from pyvcs.errors import PathUnknown, Refused
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.objects.oid import Oid
@@ -125,8 +125,5 @@ def _sides(replica: Replica, merging: Merging) -> tuple[Oid, ...]:
 
 def _conflicts_of_merge(replica: Replica, paths: Collection[bytes]) -> list[bytes]:
     """Return the files at or below `paths` at which the merge in progress has stopped."""
-    merging = replica.refs.merging
-    if merging is None or merging.draft is None:
-        return []
-    files = {conflict.path for conflict in new_conflicts(replica, merging.draft)}
+    files = {conflict.path for conflict in draft_conflicts(replica)}
     return sorted(file for file in files if is_selected(file, paths))

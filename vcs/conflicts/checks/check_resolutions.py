@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from pyvcs.conflicts.markers.removed_markers import unmarked_conflicts
-from pyvcs.conflicts.stop import new_conflicts
+from pyvcs.conflicts.stop import draft_conflicts
 from pyvcs.errors import InvalidDocument, Refused
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
 from pyvcs.merge.conflicts.names import has_markers
@@ -20,10 +20,7 @@ def check_resolutions(replica: Replica, paths: Collection[bytes]) -> None:
     This judges the files whose markers you have removed, and all that had a conflict in a draft.
     """
     conflicts = unmarked_conflicts(replica, paths)
-    merging = replica.refs.merging
-    if merging and merging.draft:
-        in_draft = new_conflicts(replica, merging.draft)
-        conflicts += [conflict for conflict in in_draft if is_selected(conflict.path, paths)]
+    conflicts += [each for each in draft_conflicts(replica) if is_selected(each.path, paths)]
     for conflict in {conflict.path: conflict for conflict in conflicts}.values():
         content = replica.worktree.read(conflict.path)
         if content is not None and not has_markers(content):  # Markers have an error of their own.
