@@ -1,0 +1,43 @@
+"""Merge commits in memory, and store the result as a merge by a person."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from pyvcs.history.virtual_base_cache import VirtualBaseCache
+from pyvcs.merge.virtual_bases import merge_commits
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.overlay import OverlayStore
+from pyvcs.operations.heads import publish
+from pyvcs.operations.new_commit import CommitInfo, new_commit
+from pyvcs.replica import Replica
+
+
+@dataclass(frozen=True, slots=True)
+class TrialMerge:
+    """The merged `tree` of some parents. Until it is committed, only `objects` has it.
+
+    `lacks_versions` is true if the merge has missed YAML files, because libyaml is missing.
+    """
+
+    parents: tuple[Oid, ...]
+    tree: Oid
+    objects: OverlayStore
+    lacks_versions: bool
+
+
+def trial_merge(replica: Replica, parents: tuple[Oid, ...]) -> TrialMerge:
+    """Merge commits in memory. The tree doesn't depend on their order, or on who merges them."""
+    objects = OverlayStore(replica.store)
+    cache = VirtualBaseCache(replica.backend, objects)
+    merged = merge_commits(objects, replica.history, sorted(parents), virtual_bases=cache)
+    cache.save(replica.store.has)
+    parent_lacks_versions = any(objects.commit(parent).missed for parent in parents)
+    return TrialMerge(parents, merged.tree, objects, bool(merged.missed) or parent_lacks_versions)
+
+
+def commit_trial(replica: Replica, trial: TrialMerge, info: CommitInfo) -> Oid:
+    """Store a trial merge as a commit, and return it. No branch moves."""
+    oid = trial.objects.put(new_commit(replica, info, trial.tree))
+    publish(replica, trial.objects, oid)
+    return oid
