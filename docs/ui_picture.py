@@ -23,14 +23,21 @@ def take_history(folder: Path, browser: Browser) -> None:
     with pyvcs.Repository.init(folder) as notes:
         files = {"README.md": b"# Harbour\n", "docs/plan.md": b"", "board.json": b'{"boats": 0}'}
         notes.save(files, "Start the notes of the club", author=ada)
-        notes.create_tag("v1.0", at=notes.save({"fees.csv": b""}, "List the fees", author=bob))
+        fees = notes.save({"fees.csv": b""}, "List the fees", author=bob)
+        notes.create_tag("v1.0", at=fees.merged)
         for number in range(12):
             board = open_document(notes, "board.json", author=(ada, bob)[number % 2])
             board["boats"] += 1
-            base = board.flush()
-        for author, plan in ((ada, "Paint the hull first"), (bob, "Book the crane")):
-            last = notes.save({"docs/plan.md": plan.encode()}, plan, onto=base, author=author)
-        notes.create_branch("regatta", at=last)
+            board.flush()
+        laptop = pyvcs.Repository.in_memory()
+        laptop.sync(notes)
+        for store, author, plan in (
+            (notes, ada, "Paint the hull first"),
+            (laptop, bob, "Book the crane"),
+        ):
+            last = store.save({"docs/plan.md": plan.encode()}, plan, author=author)
+        laptop.sync(notes)
+        notes.create_branch("regatta", at=last.merged)
         notes.merge()
     command = [*PYVCS, "-C", str(folder), "ui", "--no-browser"]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as server:

@@ -12,10 +12,10 @@ import pytest
 
 from pyvcs.errors import Corrupt, NotARepository, Refused
 from pyvcs.objects.commit import Identity
-from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
 from pyvcs.sync.sync import sync
+from support.heads import commit_changes
 
 ROOT = Path(__file__).parents[2]
 ARGUMENT = re.compile(r"`(?!Repository)[\w.]+[(=]")  # only programs get errors that name the class

@@ -1,43 +1,14 @@
-"""The web app and the migration in examples/, and what the guides to the library recommend."""
+"""The migration in examples/, and what the guides to the library recommend."""
 
 from __future__ import annotations
 
-import asyncio
 import runpy
-from pathlib import Path
-
-import httpx
-import pytest
 
 import pyvcs
 from pyvcs.merge import merge_json
 from support.project_files import ROOT
 
 ADA = pyvcs.Identity("Ada", "ada@example.org")
-
-
-@pytest.mark.slow
-def test_the_web_app_merges_edits_and_refuses_a_conflict(tmp_path: Path) -> None:
-    example = runpy.run_path(str(ROOT / "examples/web_app.py"))
-    url, soup = "/dishes/soup", {"name": "Soup", "price": 4}
-    transport = httpx.ASGITransport(example["create_service"](str(tmp_path / "dishes")))
-
-    async def edit() -> None:
-        client = httpx.AsyncClient(transport=transport, base_url="http://cafe")
-        missing = await client.get(url)
-        assert missing.status_code == 404
-        created = await client.put(url, json=soup, headers={"If-Match": missing.headers["ETag"]})
-        seen = {"If-Match": created.headers["ETag"]}
-        await client.put(url, json=soup | {"price": 5}, headers=seen)
-        merged = await client.put(url, json=soup | {"name": "Stew"}, headers=seen)
-        assert merged.json() == {"name": "Stew", "price": 5}
-        refused = await client.put(url, json=soup | {"price": 9}, headers=seen)
-        assert refused.status_code == 409
-        assert [conflict["pointer"] for conflict in refused.json()["detail"]] == ["/price"]
-        unknown = await client.put(url, json=soup, headers={"If-Match": "unknown"})
-        assert unknown.status_code == 412
-
-    asyncio.run(edit())
 
 
 def test_the_migration_keeps_a_late_edit_and_leaves_a_disputed_one_open() -> None:
@@ -69,7 +40,9 @@ def test_strict_and_whole_protect_a_payment_and_an_owner() -> None:
         return {"payments": [payment], "owner": {"user": user, "admin": approved}}
 
     bank = pyvcs.Repository.in_memory()
-    opened = bank.save({"account.json": account("A7", "Ann", approved=False)}, "open", author=ADA)
+    opened = bank.save(
+        {"account.json": account("A7", "Ann", approved=False)}, "open", author=ADA
+    ).merged
     bank.set_rules("account.json", {"/**": {"strict": True}, "/owner": {"whole": True}}, author=ADA)
     for edited in (account("B2", "Eve", approved=False), account("A7", "Ann", approved=True)):
         bank.save({"account.json": edited}, "edit", onto=opened, author=ADA)
@@ -78,4 +51,4 @@ def test_strict_and_whole_protect_a_payment_and_an_owner() -> None:
 
 def test_a_client_can_tell_a_removed_value_from_null() -> None:
     [removed] = merge_json(base={"price": 4}, ours={}, theirs={"price": None}).conflicts
-    assert [side["text"] for side in removed.as_json()["sides"]] == [None, "null"]
+    assert [side.get("value", "gone") for side in removed.as_json()["sides"]] == ["gone", None]

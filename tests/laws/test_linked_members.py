@@ -19,6 +19,7 @@ import yaml
 
 from pyvcs import Identity, Repository
 from pyvcs.merge import merge_file, merge_json
+from support.heads import add_head
 from support.terminals.terminal import Terminal
 
 Record = dict[str, int]
@@ -167,13 +168,15 @@ def test_you_can_take_a_side_in_either_order(
     for ours, theirs in list(mixing_edits())[::step]:
         repository = Repository.in_memory()
         files = {".pyvcs.toml": rules_file(layout), layout.path: layout.write(BASE)}
-        base = repository.save(files, "base", author=CID)
+        base = repository.save(files, "base", author=CID).merged
         for author, record in ((ANN, ours), (BOB, theirs)):
-            repository.save({layout.path: layout.write(record)}, "edit", onto=base, author=author)
+            add_head(
+                repository, {layout.path: layout.write(record)}, "edit", onto=base, author=author
+            )
         if later:
             repository.save({"unrelated": b""}, "build on the open conflicts", author=CID)
-            repository.save(
-                {layout.path: layout.write(BASE | later)}, "late", onto=base, author=CID
+            add_head(
+                repository, {layout.path: layout.write(BASE | later)}, "late", onto=base, author=CID
             )
         assert repository.conflicts()[-1].kind == "review"
         for author, record in ((ANN, ours), (BOB, theirs)):

@@ -15,13 +15,13 @@ from pyvcs.errors import Refused, RevisionUnknown
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import create_branch, delete_branch, share_branch
 from pyvcs.operations.commit import commit_worktree
-from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.gc import collect, reached_from
 from pyvcs.operations.tag import create_tag, delete_tag
 from pyvcs.queries.branches import tip
 from pyvcs.replica import Replica
 from pyvcs.sync.sync import sync
 from pyvcs.sync.transfer.merge_refs import wants_of
+from support.heads import commit_changes
 from support.people import ADA, commit, new_repository, write
 from support.project_files import ROOT
 from support.replication.replicas import assert_whole

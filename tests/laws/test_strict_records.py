@@ -19,6 +19,7 @@ import yaml
 
 from pyvcs import Identity, Repository
 from pyvcs.merge import Merged, merge_file, merge_json
+from support.heads import add_head
 from support.pins.pinned_writers import write_json, write_toml, write_yaml
 from support.seeds import seed_range
 
@@ -80,17 +81,21 @@ def as_files(
         yield parse(content.decode())
 
 
-def as_saves(versions: Sequence[Any], rule: Rule) -> Iterator[Any]:
+def in_repository(
+    save: Callable[..., object], versions: Sequence[Any], rule: Rule
+) -> Iterator[Any]:
     rules = 'version = 1\n[[file]]\npath = "a.json"\n[[file.place]]\npointer = "/accounts"\n'
     for key, value in (rule | {"strict": True}).items():
         rules += f"{key} = {json.dumps(value)}\n"
     base, *sides = versions
     with TemporaryDirectory() as folder, Repository.init(folder, bare=True) as store:
         author = Identity("Ada", "ada@example.org")
-        first = store.save({".pyvcs.toml": rules.encode(), "a.json": base}, "base", author=author)
+        first = store.save(
+            {".pyvcs.toml": rules.encode(), "a.json": base}, "base", author=author
+        ).merged
         for number, side in enumerate(sides):
             author = Identity(f"Writer {number}", f"{number}@example.org")
-            store.save({"a.json": side}, "edit", onto=first, author=author)
+            save(store, {"a.json": side}, "edit", onto=first, author=author)
             yield store.read_json("a.json")
 
 
@@ -99,7 +104,8 @@ MERGES: dict[str, Merge] = {
     "json": partial(as_files, "a.json", write_json, json.loads),
     "yaml": partial(as_files, "a.yaml", write_yaml, yaml.safe_load),
     "toml": partial(as_files, "a.toml", write_toml, tomllib.loads),
-    "save": as_saves,
+    "save": partial(in_repository, Repository.save),
+    "heads": partial(in_repository, add_head),
 }
 
 

@@ -12,6 +12,7 @@ import yaml
 
 from pyvcs import Identity, Repository
 from pyvcs.merge import merge_file, merge_json
+from support.heads import add_head
 from support.terminals.terminal import Terminal
 
 Versions = dict[str, list[Any]]
@@ -93,9 +94,9 @@ def test_you_can_resolve_in_either_order(
     contents = files("a.json", *parts)
     for author, name in ((ANN, "ours"), (BOB, "theirs")):
         repository = Repository.in_memory()
-        base = repository.save({"a.json": contents["base"]}, "base", author=CID)
-        repository.save({"a.json": contents["ours"]}, "edit", onto=base, author=ANN)
-        repository.save({"a.json": contents["theirs"]}, "edit", onto=base, author=BOB)
+        base = repository.save({"a.json": contents["base"]}, "base", author=CID).merged
+        add_head(repository, {"a.json": contents["ours"]}, "edit", onto=base, author=ANN)
+        add_head(repository, {"a.json": contents["theirs"]}, "edit", onto=base, author=BOB)
         for is_review in (review_first, not review_first):
             [conflict] = [c for c in repository.conflicts() if (c.kind == "review") == is_review]
             [side] = [side for side in conflict.sides if side.author == author]

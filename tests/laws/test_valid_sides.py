@@ -10,6 +10,7 @@ import pyvcs
 from pyvcs.errors import InvalidValue, Refused
 from pyvcs.merge import merge_file
 from pyvcs.operations.resolve.in_worktree import resolve
+from support.heads import add_head
 from support.people import files_in, merged_branches
 
 BASE = b'[deps]\nserde = "1"\nlog = "1"\nrand = "1"\n'
@@ -38,9 +39,9 @@ def test_take_refuses_an_invalid_side() -> None:
 
 def test_a_repository_refuses_an_invalid_side() -> None:
     repository = pyvcs.Repository.in_memory()
-    start = repository.save({"a.toml": BASE}, "start")
+    start = repository.save({"a.toml": BASE}, "start").merged
     for text in (AS_TABLE, UPGRADED):
-        repository.save({"a.toml": text}, "edit", onto=start)
+        add_head(repository, {"a.toml": text}, "edit", onto=start)
     [conflict] = repository.conflicts()
     [upgrade] = [side for side in conflict.sides if side.value]
     with pytest.raises(Refused, match="invalid"):

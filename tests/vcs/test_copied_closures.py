@@ -16,13 +16,13 @@ from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import pack_key
 from pyvcs.objects.store.repack import in_closures
 from pyvcs.operations.branch import create_branch, delete_branch, share_branch
-from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.gc import collect
 from pyvcs.operations.tag import create_tag
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
 from support.counted_work import counted_calls
 from support.generators.packs import pack_of
+from support.heads import commit_changes
 from support.people import ADA, commit, new_repository
 from support.replication.blobs import oid_of_blob
 from support.replication.replicas import Team, assert_whole

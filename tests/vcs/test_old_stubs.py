@@ -12,12 +12,12 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import encode_block
 from pyvcs.objects.packs.pack import chunk_list_head, encode_chunk_list
 from pyvcs.operations.branch import create_branch
-from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.replica import Replica
 from pyvcs.sync.protocol.messages import Report, decode_message, encode_message
 from pyvcs.sync.transfer.receive import object_receiver
 from support.erased_fixture import ERASED, copy_erased_fixture
+from support.heads import commit_changes
 from support.people import ADA
 from support.replication.blobs import oid_of_blob
 from support.terminals.terminal import Terminal

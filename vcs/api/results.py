@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, fields
 from datetime import UTC, datetime, timedelta, timezone
 from typing import Any
 
-from pyvcs.errors import InvalidDocument
-from pyvcs.merge.api.result import Conflict
+from pyvcs.errors import InvalidDocument, Refused
+from pyvcs.merge.api.result import Conflict, plain_json
 from pyvcs.merge.documents.json_file import plain_value
 from pyvcs.merge.documents.read_document import read_document
 from pyvcs.merge.file_format import BY_VALUE, format_of
@@ -49,6 +49,32 @@ class Commit:
 
 
 @dataclass(frozen=True, slots=True)
+class Saved:
+    """The result of `save`: two commits, which are the same if no other save came in between.
+
+    `merged` is the version that readers see, with the changes of others. `ours` has only yours.
+    As the next `onto`, pass `merged` if you read the files again at it, and `ours` if you go on
+    editing the copy that you sent. The wrong one would repeat or revert the changes of others.
+    """
+
+    merged: Commit
+    _ours: Commit | None = field(repr=False)
+
+    @property
+    def ours(self) -> Commit:
+        """The commit that has the files as you passed them.
+
+        Raises Refused after a retry with another `onto`, because its files were never saved.
+        """
+        if self._ours is None:
+            raise Refused(
+                "no commit has these files, because an earlier attempt of this request was saved",
+                python="read the files at `merged`, and go on from there",
+            )
+        return self._ours
+
+
+@dataclass(frozen=True, slots=True)
 class Change:
     """A change in the file at `path`. `before` or `after` is ABSENT if there was or is nothing.
 
@@ -64,6 +90,14 @@ class Change:
     before: Any
     after: Any
     source: str | None = None
+
+    def as_json(self) -> dict[str, Any]:
+        """Return the fields as plain JSON. One that is ABSENT is left out, and bytes become text.
+
+        >>> Change("soup.json", "/price", ABSENT, 5).as_json()
+        {'path': 'soup.json', 'pointer': '/price', 'after': 5, 'source': None}
+        """
+        return plain_json({member.name: getattr(self, member.name) for member in fields(self)})
 
 
 @dataclass(frozen=True, slots=True)

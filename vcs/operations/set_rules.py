@@ -12,7 +12,7 @@ from pyvcs.merge.json.read_value_rule import rule_table, rules_of_mapping
 from pyvcs.merge.rules.rules_file import VERSION, path_matcher, read_rules
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.commit_changes import NewEdit, commit_one
+from pyvcs.operations.commit_edits import NewEdit, commit_one
 from pyvcs.operations.new_commit import warn_of_unfit_rules
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica

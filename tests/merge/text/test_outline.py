@@ -15,6 +15,7 @@ from pyvcs.merge.json.value_rules import Driver, FileRules
 from pyvcs.merge.suggestions.suggest_file import with_suggestions
 from pyvcs.merge.suggestions.suggest_text import suggest_text
 from support.file_merges import merge_file, merge_note, text_with_side
+from support.heads import add_head
 
 both_drivers = pytest.mark.parametrize("driver", ["sentences", "words"])
 
@@ -226,9 +227,11 @@ def test_a_stored_conflict_gets_no_suggestion_that_misplaces_a_line() -> None:
     """In the lines of the conflict alone, the new heading looks like a harmless title."""
     repository = pyvcs.Repository.in_memory()
     rules = b'version = 1\n[[file]]\npath = "*.md"\ndriver = "sentences"\n'
-    start = repository.save({".pyvcs.toml": rules, "a.md": b"# A\na\nb\none two three\nc\n"}, "a")
+    start = repository.save(
+        {".pyvcs.toml": rules, "a.md": b"# A\na\nb\none two three\nc\n"}, "a"
+    ).merged
     for side in (b"# A\na\nb\n# B\n1 two three\nc\n", b"# A\na\nb\none two 3\nnew\nc\n"):
-        repository.save({"a.md": side}, "edit", onto=start)
+        add_head(repository, {"a.md": side}, "edit", onto=start)
     [conflict] = repository.conflicts()
     assert pyvcs.merge.suggest(conflict) is None
 

@@ -17,9 +17,9 @@ from typing import TypeVar
 from pyvcs.errors import ConnectionLost
 from pyvcs.find_replica import find_replica
 from pyvcs.objects.commit import Identity
-from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.replica import Replica
 from pyvcs.sync.sync import sync
+from support.heads import commit_changes
 
 T = TypeVar("T")
 

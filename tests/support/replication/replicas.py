@@ -7,12 +7,12 @@ from itertools import count
 
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.fsck import check
 from pyvcs.queries.commit_files import list_files
 from pyvcs.replica import Replica
 from pyvcs.sync.exchange import exchange
 from pyvcs.sync.report import FetchResult, SyncOptions
+from support.heads import commit_changes
 
 START_MS = 1_700_000_000_000
 

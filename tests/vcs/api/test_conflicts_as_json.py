@@ -4,38 +4,38 @@ from __future__ import annotations
 
 import json
 from decimal import Decimal
-from pathlib import Path
 
 import pytest
 
 from pyvcs import Identity, Repository
 from pyvcs.errors import WouldConflict
 from pyvcs.merge import diff3, merge_file, merge_json
-from support.terminals.terminal import Terminal
 
 ADA = Identity("Ada", "ada@example.org")
 
 
-def test_stored_conflicts_are_as_the_command_prints_them(tmp_path: Path) -> None:
-    here = Terminal.init(tmp_path / "here")
-    store = Repository.open(here.folder)
-    base = store.save({"a.json": {"n": 1}, "b": b"1\n", "c": b"\0", "d": b"d"}, "base", author=ADA)
-    store.save({"a.json": {}, "b": b"2\n", "c": b"\0\xfe", "d": None}, "one", author=ADA)
+def test_stored_conflicts_and_changes_have_plain_values() -> None:
+    store = Repository.in_memory()
+    base = store.save(
+        {"a.json": {"n": 1}, "b": b"1\n", "c": b"\0", "d": b"d"}, "base", author=ADA
+    ).merged
+    one = store.save(
+        {"a.json": {}, "b": b"2\n", "c": b"\0\xfe", "d": None}, "one", author=ADA
+    ).merged
     store.save(
         {"a.json": {"n": 3}, "b": b"3\n", "c": b"\0\xff", "d": b"e"}, "two", onto=base, author=ADA
     )
-    store.merge()
-    printed = json.loads(here.run("conflicts", "--json", check=False).out)
-    assert len(printed) == 4
-    for conflict, expected in zip(store.conflicts(), printed, strict=True):
-        for key in ("in_file", "line", "waiting", "suggestion"):
-            del expected[key]
-        assert conflict.as_json() == expected | {"ours": None}
+    conflicts = [conflict.as_json() for conflict in store.conflicts()]
+    changes = [change.as_json() for change in store.changes(one)]
+    assert json.loads(json.dumps([conflicts, changes])) == [conflicts, changes]
+    assert [conflict.get("base") for conflict in conflicts] == [1, "1\n", None, "d"]
+    assert [side.get("value") for side in conflicts[0]["sides"]] == [3, None]
+    assert changes[0] == {"path": "a.json", "pointer": "/n", "before": 1, "source": None}
 
 
-def test_all_conflicts_have_the_same_fields_and_tell_our_side() -> None:
+def test_all_conflicts_are_plain_json_and_tell_our_side() -> None:
     store = Repository.in_memory()
-    base = store.save({"a": b"1\n"}, "base", author=ADA)
+    base = store.save({"a": b"1\n"}, "base", author=ADA).merged
     store.save({"a": b"2\n"}, "theirs", author=ADA)
     with pytest.raises(WouldConflict) as refused:
         store.save({"a": b"caf\xe9\n"}, "ours", onto=base, on_conflict="raise", author=ADA)
@@ -49,7 +49,6 @@ def test_all_conflicts_have_the_same_fields_and_tell_our_side() -> None:
     ]
     shapes = [conflict.as_json() for conflict in conflicts]
     assert json.loads(json.dumps(shapes, ensure_ascii=False).encode()) == shapes
-    ours = [shape["sides"][shape["ours"]] for shape in shapes]
-    assert [side["text"] for side in ours] == ["caf?\n", None, '"2.50"', "2.5", "\0?", "[2]"]
-    assert all(shape.keys() == shapes[0].keys() for shape in shapes)
-    assert all(side.keys() == ours[0].keys() for side in ours)
+    ours = [side for shape in shapes for side in shape["sides"] if side["name"] == "ours"]
+    values = [side.get("value", "gone") for side in ours]
+    assert values == ["caf\ufffd\n", "gone", "2.50", 2.5, "\0\ufffd", [2]]

@@ -58,7 +58,7 @@ def test_workers_that_start_at_once_share_one_repository(tmp_path: Path) -> None
 
 @pytest.mark.parametrize("bare", [True, False])
 def test_an_existing_repository_is_opened_as_it_is(tmp_path: Path, bare: bool) -> None:
-    saved = Repository.init(tmp_path, bare=bare).save({"a": b""}, "add", author=ADA)
+    saved = Repository.init(tmp_path, bare=bare).save({"a": b""}, "add", author=ADA).merged
     again = Repository.init(tmp_path, bare=not bare, branch="other", exist_ok=True)
     assert again.branches() == {"main": saved}
 

@@ -34,7 +34,7 @@ def test_everything_in_a_new_store_has_happened_since_last_week() -> None:
     store = Repository.in_memory()
     last_week = datetime.now(UTC) - timedelta(days=7)
     assert list(store.log(since=last_week)) == []
-    first = store.save({"a.json": [1]}, "add", author=ADA)
+    first = store.save({"a.json": [1]}, "add", author=ADA).merged
     assert list(store.log(since=last_week)) == [first]
     assert store.changes(since=last_week) == store.changes(first) != []
 

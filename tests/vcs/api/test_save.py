@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from pyvcs import ABSENT, Commit, Repository
+from pyvcs import ABSENT, Commit, Identity, Repository, Saved, Side
 from pyvcs.errors import (
     InvalidDocument,
     InvalidValue,
@@ -20,6 +20,7 @@ from pyvcs.errors import (
     RevisionUnknown,
     WouldConflict,
 )
+from pyvcs.operations.requests import DAY_MS
 from pyvcs.replica import Replica
 from support.people import ADA
 
@@ -39,9 +40,13 @@ def repository() -> Repository:
     return repository
 
 
-def edit(repository: Repository, seen: Commit, members: dict[str, Any], **options: Any) -> Commit:
+def save(repository: Repository, seen: Commit, members: dict[str, Any], **options: Any) -> Saved:
     value = repository.read_json("a.json", at=seen) | members
     return repository.save({"a.json": value}, "edit", onto=seen, author=ADA, **options)
+
+
+def edit(repository: Repository, seen: Commit, members: dict[str, Any], **options: Any) -> Commit:
+    return save(repository, seen, members, **options).merged
 
 
 def is_a_range(repository: Repository, merged: Commit) -> bool:
@@ -83,7 +88,7 @@ def test_what_is_not_json_is_not_read(repository: Repository) -> None:
 def test_changes_go_to_any_branch_that_exists(repository: Repository) -> None:
     first = repository.lookup()
     repository.create_branch("draft")
-    made = repository.save({"b.json": []}, "more", branch="draft", author=ADA)
+    made = repository.save({"b.json": []}, "more", branch="draft", author=ADA).merged
     assert (repository.lookup("main"), repository.lookup("draft")) == (first, made)
     with pytest.raises(RevisionUnknown, match="no branch 'darft'"):
         edit(repository, first, {"low": 2}, branch="darft")
@@ -91,26 +96,220 @@ def test_changes_go_to_any_branch_that_exists(repository: Repository) -> None:
 
 def test_a_refused_conflict_changes_nothing_and_has_both_values(repository: Repository) -> None:
     seen = repository.lookup("main")
-    tip = repository.save({"a.json": {"high": 9, "step": 0.5}}, "less", author=ADA)
-    with pytest.raises(WouldConflict, match=r"'a\.json' at /low") as refused:
+    tip = repository.save({"a.json": {"high": 9, "step": 0.5}}, "less", author=ADA).merged
+    with pytest.raises(WouldConflict, match=r"'a\.json' at /low") as error:
         edit(repository, seen, {"low": 2}, on_conflict="raise")
-    [conflict] = refused.value.conflicts
+    [conflict] = error.value.conflicts
     assert conflict.pointer == "/low"
     assert (conflict.base, conflict.ours, conflict.theirs) == (1, 2, ABSENT)
     other = Repository.in_memory()
     assert (other.sync(repository).pulled, other.lookup()) == (2, tip)
 
 
-def test_resolving_a_refused_conflict_says_how_to_store_it(repository: Repository) -> None:
+def refused(repository: Repository, seen: Commit, members: dict[str, Any], **options: Any) -> Any:
+    """Return the fingerprints of the conflicts that refuse an edit, by pointer."""
+    tip = repository.lookup()
+    with pytest.raises(WouldConflict) as error:
+        edit(repository, seen, members, on_conflict="raise", **options)
+    assert repository.lookup() == tip
+    return {conflict.pointer: conflict.fingerprint for conflict in error.value.conflicts}
+
+
+def test_resolving_a_refused_conflict_says_how_to_answer_it(repository: Repository) -> None:
     seen = repository.lookup("main")
-    edit(repository, seen, {"low": 3, "high": 8})
-    with pytest.raises(WouldConflict) as refused:
-        edit(repository, seen, {"low": 2, "step": 1}, on_conflict="raise")
-    with pytest.raises(NotFound, match='on_conflict="store"'):
-        repository.resolve(refused.value.conflicts[0], value=2, author=ADA)
-    edit(repository, seen, {"low": 2, "step": 1}, on_conflict="store")
-    repository.resolve(repository.conflicts()[0], value=2, author=ADA)
-    assert repository.read_json("a.json") == {"low": 2, "high": 8, "step": 1}
+    edit(repository, seen, {"low": 3})
+    with pytest.raises(WouldConflict) as error:
+        edit(repository, seen, {"low": 2}, on_conflict="raise")
+    with pytest.raises(NotFound, match="choices="):
+        repository.resolve(error.value.conflicts[0], value=2, author=ADA)
+
+
+@pytest.mark.parametrize(("choice", "low"), [("ours", 2), ("theirs", 3), (Side(None), None)])
+def test_choices_answer_a_refused_save_in_one_call(
+    repository: Repository, choice: Any, low: int | None
+) -> None:
+    seen, mine = repository.lookup(), {"low": 2, "step": 1}
+    theirs = edit(repository, seen, {"low": 3})
+    asked = refused(repository, seen, mine)
+    tip = edit(repository, theirs, {"high": 8})
+    saved = save(repository, seen, mine, choices={asked["/low"]: choice})
+    assert repository.read_json("a.json") == {"low": low, "high": 8, "step": 1}
+    assert (saved.merged.parents, repository.files()) == ((tip.id, saved.ours.id), ["a.json"])
+    for step, onto in enumerate((saved.ours, saved.merged)):
+        edit(repository, onto, {f"new {step}": 0}, on_conflict="raise")
+        assert repository.read_json("a.json")["low"] == low
+
+
+@pytest.mark.parametrize(
+    ("later", "asked_again"),
+    [({"low": 4}, ["/low"]), ({"step": 2}, ["/low", "/step"]), ({"low": 1}, [])],
+)
+def test_a_choice_holds_only_for_the_conflicts_that_were_shown(
+    repository: Repository, later: dict[str, int], asked_again: list[str]
+) -> None:
+    seen, mine = repository.lookup(), {"low": 2, "step": 1}
+    theirs = edit(repository, seen, {"low": 3})
+    choices = {refused(repository, seen, mine)["/low"]: "theirs"}
+    tip = edit(repository, theirs, later)
+    assert sorted(refused(repository, seen, mine, choices=choices)) == asked_again
+    assert not refused(repository, tip, mine, choices=choices)  # This `onto` would overwrite.
+
+
+def test_a_choice_deletes_no_edit_that_came_later(repository: Repository) -> None:
+    seen = repository.lookup()
+    remove = partial(repository.save, {"a.json": None}, "remove", onto=seen, author=ADA)
+    theirs = edit(repository, seen, {"low": 3})
+    with pytest.raises(WouldConflict) as error:
+        remove(on_conflict="raise")
+    edit(repository, theirs, {"high": 8})
+    with pytest.raises(WouldConflict):
+        remove(choices={error.value.conflicts[0].fingerprint: "ours"})
+
+
+def test_opposed_choices_of_two_replicas_both_stay(repository: Repository) -> None:
+    first = repository.lookup()
+    late, other = Repository.in_memory(), Repository.in_memory()
+    late.sync(repository)
+    edit(late, first, {"low": "rice"})
+    for dish in ("tea", "soup"):
+        edit(repository, first, {"low": dish})
+    other.sync(repository)
+    for store, own, kept in ((repository, "pasta", "tea"), (other, "fish", "soup")):
+        choices = {refused(store, first, {"low": own})["/low"]: Side(kept)}
+        edit(store, first, {"low": own}, choices=choices)
+        store.sync(late, push=False)
+        store.save({own: b""}, "go on", author=ADA)
+    sides = [side for conflict in repository.sync(other).conflicts for side in conflict.sides]
+    assert {side.value for side in sides} >= {"tea", "soup", "rice"}
+
+
+def test_the_history_has_a_merged_save_once(repository: Repository) -> None:
+    seen = repository.lookup()
+    one, saved = edit(repository, seen, {"low": 2}), save(repository, seen, {"high": 8})
+    two, other = saved.merged, repository.save({"b": b""}, "b", onto=seen, author=ADA).merged
+    assert (two.parents, saved.ours.parents) == ((one.id, saved.ours.id), (seen.id,))
+    assert list(repository.log()) == [other, two, one, seen]
+    assert list(repository.log("a.json")) == [two, one, seen]
+    assert list(repository.log("b")) == [other]
+    assert [change.pointer for change in repository.changes(two)] == ["/high"]
+    assert repository.blame("a.json")["/high"] == two
+    unchanged = save(repository, seen, {})
+    assert (unchanged.ours, unchanged.merged) == (seen, other)
+    repository.revert(two, author=ADA)
+    assert repository.read_json("a.json") == {"low": 2, "high": 9, "step": 0.5}
+
+
+@pytest.mark.parametrize("contents", [(b"a\n", b"b\n"), (b"\0a", b"\0b"), (b"same", b"same")])
+@pytest.mark.parametrize("step", [1, -1])
+def test_the_history_of_a_file_has_a_save_that_its_merge_does_not_show(
+    repository: Repository, contents: tuple[bytes, bytes], step: int
+) -> None:
+    seen = repository.save({"f": b"old\n"}, "add", author=ADA).merged
+    one, two = (
+        repository.save({"f": content}, "edit", onto=seen, author=ADA).merged
+        for content in contents[::step]
+    )
+    assert list(repository.log("f")) == [two, one, seen]
+
+
+def test_the_history_has_the_saves_of_other_devices_and_branches(repository: Repository) -> None:
+    seen, clone = repository.lookup(), Repository.in_memory()
+    clone.sync(repository)
+    repository.create_branch("topic")
+    places = (repository, "main"), (clone, "main"), (repository, "topic")
+    saves = [
+        edit(store, seen, {f"{number} {key}": 0}, branch=branch)
+        for number, (store, branch) in enumerate(places)
+        for key in "ab"
+    ]
+    repository.sync(clone)
+    merge = repository.merge("topic", author=ADA)
+    for path in (None, "a.json"):
+        listed = [commit for commit in repository.log(path, since=seen) if commit.author]
+        assert sorted(listed, key=str) == sorted([*saves, merge], key=str)
+
+
+@pytest.mark.parametrize("name", ["ours", "merged"])
+def test_a_client_goes_on_from_either_commit(repository: Repository, name: str) -> None:
+    repository.set_rules("a.json", {"/visits": "counter"}, author=ADA)
+    seen = edit(repository, repository.lookup(), {"visits": 0})
+    for number in range(3):
+        tip = repository.lookup()
+        edit(repository, tip, {"visits": repository.read_json("a.json")["visits"] + 10, "low": 2})
+        mine = {"visits": repository.read_json("a.json", at=seen)["visits"] + 1}
+        saved, again = (save(repository, seen, mine, request=str(number)) for _ in range(2))
+        assert saved == again
+        seen = getattr(again, name)
+    assert repository.read_json("a.json") == {"low": 2, "high": 9, "step": 0.5, "visits": 33}
+
+
+def test_a_clone_knows_who_wrote_each_side_of_a_stored_conflict(repository: Repository) -> None:
+    seen = repository.lookup()
+    saves = [edit(repository, seen, {"low": low}) for low in (2, 3, 4)]
+    assert [saved.parents[0] for saved in saves] == [seen.id, saves[0].id, saves[1].id]
+    clone = Repository.in_memory()
+    [conflict] = clone.sync(repository).conflicts
+    assert [side.author for side in conflict.sides] == [ADA] * 3
+
+
+def test_a_version_of_another_branch_is_no_base(repository: Repository) -> None:
+    repository.create_branch("private")
+    secret = edit(repository, repository.lookup(), {"low": 7}, branch="private")
+    with pytest.raises(RevisionUnknown, match="not in the history of main"):
+        edit(repository, secret, {"high": 8})
+
+
+def test_a_request_counts_once_also_on_another_replica(repository: Repository) -> None:
+    seen = repository.save(
+        {"a.json": {"visits": 0}, ".pyvcs.toml": COUNTER}, "rules", author=ADA
+    ).merged
+    one, two = (edit(repository, seen, {"visits": 1}, request=key) for key in "12")
+    clone = Repository.in_memory()
+    clone.sync(repository)
+    for store in (repository, clone):
+        assert edit(store, seen, {"visits": 1}, request="1") == one
+        has_read_again = save(store, two, {"visits": 3}, request="2")
+        assert has_read_again.merged == two
+        with pytest.raises(Refused, match="earlier attempt"):
+            _ = has_read_again.ours
+        assert store.read_json("a.json") == {"visits": 2}
+
+
+def test_a_request_belongs_to_one_author_and_one_edit(repository: Repository) -> None:
+    seen = repository.lookup()
+    edit(repository, seen, {"low": 2}, request="1")
+    with pytest.raises(Refused, match="other files"):
+        edit(repository, seen, {"low": 3}, request="1")
+    repository.save({"b": b""}, "edit b", onto=seen, request="1", author=Identity("Bob", ""))
+    assert repository.files() == ["a.json", "b"]
+
+
+def test_a_request_that_was_undone_can_be_sent_again(repository: Repository) -> None:
+    seen = repository.lookup()
+    for _ in range(2):
+        edit(repository, seen, {"low": 2}, request="1")
+    repository.undo()
+    assert edit(repository, seen, {"low": 2}, request="1") == repository.lookup()
+
+
+def test_a_request_that_was_undone_here_is_found_after_a_sync(repository: Repository) -> None:
+    seen, clone = repository.lookup(), Repository.in_memory()
+    clone.sync(repository)
+    arrived = edit(clone, seen, {"low": 2}, request="1")
+    for _ in range(2):
+        edit(repository, seen, {"low": 2}, request="1")
+    repository.undo()
+    repository.sync(clone)
+    assert edit(repository, seen, {"low": 2}, request="1") == arrived
+
+
+def test_a_late_retry_is_found_by_its_onto() -> None:
+    now_ms = 10**12
+    repository = Repository(Replica.in_memory(now_ms=lambda: now_ms))
+    seen = repository.save({"a.json": RANGE}, "first", author=ADA).merged
+    first = edit(repository, seen, {"low": 2}, request="1")
+    now_ms += 3 * DAY_MS
+    assert edit(repository, seen, {"low": 2}, request="1") == first
 
 
 def test_an_old_conflict_refuses_nothing_even_if_it_moves(repository: Repository) -> None:
@@ -135,7 +334,7 @@ def test_the_error_of_a_check_reaches_the_caller(repository: Repository) -> None
 
 def test_of_two_valid_edits_that_merge_badly_only_one_is_accepted(tmp_path: Path) -> None:
     with Repository.init(tmp_path, bare=True) as repository:
-        seen = repository.save({"a.json": RANGE}, "first", author=ADA)
+        seen = repository.save({"a.json": RANGE}, "first", author=ADA).merged
 
         def try_edit(members: dict[str, int]) -> None:
             with Repository.open(tmp_path) as own, suppress(Refused):
@@ -151,7 +350,7 @@ def test_equal_edits_all_count_although_the_clock_stands(tmp_path: Path) -> None
     """Each program has its own list of packs, as a process has, and its own branch at first."""
     peer = Repository(Replica.in_memory(now_ms=lambda: 10**14))
     files: dict[str, Any] = {"a.json": {"visits": 0}, ".pyvcs.toml": COUNTER}
-    seen = peer.save(files, "first", author=ADA)
+    seen = peer.save(files, "first", author=ADA).merged
     with Repository.init(tmp_path, bare=True) as one, Repository.open(tmp_path) as other:
         one.sync(peer)
         other.create_branch("other", at=seen)
@@ -165,11 +364,11 @@ def test_equal_edits_all_count_although_the_clock_stands(tmp_path: Path) -> None
 def test_a_second_conflict_with_the_same_lines_is_new(repository: Repository) -> None:
     def save(first: bytes, last: bytes, **options: Any) -> Commit:
         text = first + b"\n1\n2\n3\n4\n5\n" + last + b"\n"
-        return repository.save({"t": text}, "save", author=ADA, **options)
+        return repository.save({"t": text}, "save", author=ADA, **options).merged
 
     seen = save(b"a", b"b")
     save(b"x", b"x", onto=seen)
-    later = save(b"y", b"b", onto=seen)
+    _, later = save(b"y", b"b", onto=seen).parents
     with pytest.raises(WouldConflict):
         save(b"y", b"y", onto=later, on_conflict="raise")
 
@@ -197,7 +396,7 @@ def test_a_check_that_writes_does_not_wait_for_itself(repository: Repository) ->
 def test_a_save_that_refuses_conflicts_never_overwrites_what_it_has_not_read(
     repository: Repository, content: dict[str, int] | None
 ) -> None:
-    tip = repository.save({"new.json": []}, "add", on_conflict="raise", author=ADA)
+    tip = repository.save({"new.json": []}, "add", on_conflict="raise", author=ADA).merged
     with pytest.raises(Refused, match=r"'a\.json' exists.*`onto`"):
         repository.save({"b.json": [], "a.json": content}, "edit", on_conflict="raise", author=ADA)
     assert repository.lookup() == tip
@@ -205,7 +404,9 @@ def test_a_save_that_refuses_conflicts_never_overwrites_what_it_has_not_read(
 
 def test_only_one_of_two_equal_saves_creates_a_file(repository: Repository) -> None:
     seat = {"seat.json": {"taken": True}}
-    first = repository.save(seat, "book", on_conflict="raise", author=ADA)
+    first = repository.save(seat, "book", on_conflict="raise", author=ADA).merged
     with pytest.raises(Refused, match="exists"):
         repository.save(seat, "book", on_conflict="raise", author=ADA)
-    assert repository.save(seat, "book", onto=first, on_conflict="raise", author=ADA) == first
+    assert (
+        repository.save(seat, "book", onto=first, on_conflict="raise", author=ADA).merged == first
+    )

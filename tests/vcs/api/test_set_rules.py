@@ -38,7 +38,7 @@ def store_with(rules_file: bytes) -> Repository:
 
 
 def merged_in(store: Repository) -> Any:
-    base = store.save({"a.json": {"n": 1, "m": 1}}, "base", author=ADA)
+    base = store.save({"a.json": {"n": 1, "m": 1}}, "base", author=ADA).merged
     for number in (2, 3):
         store.save({"a.json": {"n": number, "m": number}}, "edit", onto=base, author=ADA)
     return store.read_json("a.json")

@@ -24,7 +24,7 @@ def team(tmp_path: Path) -> Team:
 
 def test_an_open_repository_stops_returning_the_content(team: Team) -> None:
     app = Repository.open(team.hub.folder)
-    old = app.save({"d.json": {"key": SECRET}}, f"it is {SECRET}", author=ADA)
+    old = app.save({"d.json": {"key": SECRET}}, f"it is {SECRET}", author=ADA).merged
     assert app.read_json("d.json", at=old.rev) == {"key": SECRET}
     assert SECRET in app.lookup(old.rev).message
     run_filter(team.hub, "--text", texts=SECRET)

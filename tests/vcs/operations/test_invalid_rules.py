@@ -10,9 +10,9 @@ from pyvcs import Repository
 from pyvcs.errors import InvalidRules
 from pyvcs.objects.commit import Identity
 from pyvcs.operations.commit import commit_worktree
-from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.queries.commit_files import list_files
 from pyvcs.replica import Replica
+from support.heads import commit_changes
 
 ANN = Identity("Ann", "ann@example.org")
 TYPO = b'version = 1\n[[file]]\npath = "*"\n[[file.place]]\npointer = "/tags"\nmerge = "sett"\n'

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from pyvcs import Repository
+from support.heads import add_head
 from support.terminals.terminal import Terminal
 
 CHECKLIST = dict.fromkeys(["roof", "walls", "wiring", "boiler", "alarm", "exits"], "not checked")
@@ -21,9 +22,9 @@ def inspection(**members: Any) -> dict[str, Any]:
 def receives_the_note(old: dict[str, Any], new_path: str, new_files: dict[str, Any]) -> bool:
     """Return whether a note for a file reaches `new_path`, if a save replaces it with others."""
     store = Repository.in_memory()
-    seen = store.save({"open/a.json": old}, "first")
+    seen = store.save({"open/a.json": old}, "first").merged
     store.save({"open/a.json": None, **new_files}, "import")
-    store.save({"open/a.json": old | {"notes": "gas leak"}}, "note", onto=seen)
+    add_head(store, {"open/a.json": old | {"notes": "gas leak"}}, "note", onto=seen)
     return bool(store.read_json(new_path)["notes"])
 
 
@@ -58,9 +59,9 @@ def test_the_id_also_decides_for_odd_names_and_values(
         return json.dumps(inspection(reading=reading, **members), indent=1).encode()
 
     store = Repository.in_memory()
-    seen = store.save({"a.json": content(id="a7")}, "first")
+    seen = store.save({"a.json": content(id="a7")}, "first").merged
     store.save({"a.json": None, new_path: content(id=new_id, site="Mill Lane")}, "import")
-    store.save({"a.json": content(id="a7", notes="gas leak")}, "note", onto=seen)
+    add_head(store, {"a.json": content(id="a7", notes="gas leak")}, "note", onto=seen)
     documents = [store.read_bytes(path) for path in store.files() if path.endswith(".json")]
     [with_note] = [document for document in documents if b"gas leak" in document]
     assert (b"Mill Lane" in with_note) == is_rename

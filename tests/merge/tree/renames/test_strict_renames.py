@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from pyvcs import Identity, Repository
+from support.heads import add_head
 
 ADA = Identity("Ada", "ada@example.org")
 ORDER = {"number": 7, "customer": "The Old Mill", "street": "Harbour Road 12", "paid": False}
@@ -46,10 +47,12 @@ def test_an_edit_follows_a_strict_file_only_if_it_moved_unchanged(
     rules = f'version = 1\n[[file]]\npath = "{strict_path}"\n'
     rules += 'place = [{pointer = "/**", strict = true}]\n'
     with Repository.init(tmp_path, bare=True) as store:
-        base = store.save({".pyvcs.toml": rules.encode(), "old.json": ORDER}, "order", author=ADA)
+        base = store.save(
+            {".pyvcs.toml": rules.encode(), "old.json": ORDER}, "order", author=ADA
+        ).merged
         for changes in commits:
             store.save(changes, "change", author=ADA)
-        store.save({"old.json": ORDER | {"paid": True}}, "pay", onto=base, author=ADA)
+        add_head(store, {"old.json": ORDER | {"paid": True}}, "pay", onto=base, author=ADA)
         assert store.read_json("new.json")["paid"] == is_rename
         kinds = [conflict.kind for conflict in store.conflicts()]
         assert kinds == ([] if is_rename else ["modify/delete"])

@@ -15,7 +15,6 @@ from pyvcs.conflicts.resolutions.plan_resolutions import SideChoice
 from pyvcs.errors import Refused, WouldOverwrite
 from pyvcs.operations.branch import switch
 from pyvcs.operations.commit import commit_worktree
-from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.files import move, remove, restore
 from pyvcs.operations.merge import merge
 from pyvcs.operations.resolve.in_worktree import resolve
@@ -25,6 +24,7 @@ from pyvcs.queries.commit_files import list_files
 from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
 from pyvcs.sync.sync import sync
+from support.heads import commit_changes
 from support.marked_texts import ConflictText, parse_conflicts
 from support.people import commit, files_in, new_repository, write
 from support.sample_sizes import sweep

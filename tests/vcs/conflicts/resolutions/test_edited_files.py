@@ -7,10 +7,10 @@ import json
 import pytest
 
 from pyvcs.conflicts.open_conflicts import conflicts
-from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.replica import Replica
 from pyvcs.sync.sync import SyncPolicy, sync
 from support.counted_work import at_most_steps
+from support.heads import commit_changes
 
 
 @pytest.mark.slow

@@ -7,10 +7,10 @@ import json
 import pytest
 
 from pyvcs.conflicts.open_conflicts import conflicts
-from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
 from pyvcs.sync.sync import SyncPolicy, sync
+from support.heads import commit_changes
 
 
 def berths(gull: int, *new: str) -> dict[str, bytes]:

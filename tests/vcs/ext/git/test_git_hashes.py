@@ -14,7 +14,6 @@ from pyvcs.ext.git.git_ids import GitIds
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import create_branch
-from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.heads import publish_object
 from pyvcs.operations.merge import merge
 from pyvcs.operations.tag import create_tag
@@ -25,6 +24,7 @@ from pyvcs.replica import ForeignReplica, Replica
 from pyvcs.state.location import RepositoryLocation
 from pyvcs.sync.sync import sync
 from support.generators.git_histories import GitHistory, odd_history
+from support.heads import commit_changes
 from support.people import ADA
 from support.terminals.terminal import Terminal
 

@@ -27,6 +27,7 @@ from pyvcs.objects.progress import BYTES
 from pyvcs.operations.heads import MAX_NAMED, publish_object, with_heads
 from pyvcs.refs.ref import Ref, Refs
 from pyvcs.sync.client import MAX_SPECULATIVE_BYTES
+from support.heads import add_head
 from support.people import ADA
 from support.replication.moto_service import moto_bucket
 from support.replication.servers import running
@@ -78,11 +79,13 @@ def served(store: Repository, check: Callable[[Update], object]) -> Iterator[Dev
 def store(tmp_path: Path) -> Repository:
     """Return a store with a document that has a history, and one that has a conflict."""
     store = Repository.init(tmp_path / "store", bare=True)
-    first = store.save({"a.json": {"n": 0}, "b.json": {"n": 0}, "c.txt": b"c"}, "0", author=ADA)
+    first = store.save(
+        {"a.json": {"n": 0}, "b.json": {"n": 0}, "c.txt": b"c"}, "0", author=ADA
+    ).merged
     store.create_tag("first")
     store.create_branch("topic")
     store.save({"a.json": {"n": 1}, "b.json": {"n": 1}}, "1", author=ADA)
-    store.save({"b.json": {"n": 2}}, "2", onto=first, author=ADA)
+    add_head(store, {"b.json": {"n": 2}}, "2", onto=first, author=ADA)
     return store
 
 
@@ -240,8 +243,8 @@ def test_a_symlink_does_not_pass_as_a_document(store: Repository, tmp_path: Path
 def test_a_refused_branch_blocks_neither_another_one_nor_the_pull(store: Repository) -> None:
     with served(store, at_most_ten) as tablet:
         tablet.replica.save({"a.json": {"n": 11}}, "too many", author=ADA)
-        idea = tablet.replica.save({"idea": b""}, "idea", branch="topic", author=ADA)
-        news = store.save({"news": b""}, "news", author=ADA)
+        idea = tablet.replica.save({"idea": b""}, "idea", branch="topic", author=ADA).merged
+        news = store.save({"news": b""}, "news", author=ADA).merged
         with pytest.raises(Refused, match=r"main was refused: more than ten\n") as refused:
             tablet.sync()
     assert refused.value.hint == "correct it with a new commit, and sync again"
@@ -262,7 +265,7 @@ def test_a_refused_live_document_still_shows_the_edits_of_others(store: Reposito
 
 def test_a_branch_stays_until_the_check_accepts_its_merge(store: Repository) -> None:
     with served(store, at_most_ten) as tablet:
-        work = tablet.replica.save({"work": b""}, "work", branch="topic", author=ADA)
+        work = tablet.replica.save({"work": b""}, "work", branch="topic", author=ADA).merged
         tablet.sync()
         tablet.replica.merge("topic", author=ADA)
         tablet.replica.delete_branch("topic")
@@ -337,7 +340,7 @@ def test_a_tip_that_a_client_offers_hides_no_head_from_the_check(store: Reposito
     before = store.lookup()
     with served(store, no_scripts) as tablet:
         evil = {"b.json": b'{"n": 3}', "evil.sh": b""}
-        tablet.replica.save(evil, "conflicts, so it stays a head", onto="first", author=ADA)
+        add_head(tablet.replica, evil, "conflicts, so it stays a head", onto="first", author=ADA)
         offer_newer_merge(tablet, tree_of_main(store))
         with pytest.raises(Refused, match="main was refused"):
             tablet.sync()
@@ -451,7 +454,7 @@ def test_an_honest_client_gets_past_the_worse_merge_of_a_server_without_libyaml(
 def test_a_deletion_that_the_check_has_not_seen_never_takes_effect(store: Repository) -> None:
     with served(store, lambda update: update.after is not None) as tablet:
         replica = replica_of(tablet.replica)
-        accepted = tablet.replica.save({"valid": b""}, "valid", author=ADA)
+        accepted = tablet.replica.save({"valid": b""}, "valid", author=ADA).merged
         refs = replica.refs
         tip = refs.tips["main"]
         child = publish_object(replica, replace(replica.store.commit(tip), parents=(tip,)))
@@ -537,7 +540,7 @@ def test_a_check_that_fails_refuses_and_the_client_still_receives(
     caplog: pytest.LogCaptureFixture,
 ) -> None:
     with served(store, check) as tablet:
-        news = store.save({"news": b""}, "news", author=ADA)
+        news = store.save({"news": b""}, "news", author=ADA).merged
         with pytest.raises(Refused, match=f"main was refused: {reason}\n"):
             push(tablet)
     assert store.lookup() == news

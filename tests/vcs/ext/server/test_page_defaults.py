@@ -11,12 +11,12 @@ import pytest
 from playwright import sync_api
 
 from pyvcs.objects.commit import Identity
-from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.undo import undo
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
 from pyvcs.sync.protocol.permissions import ALL_RIGHTS, READ_ONLY, Rights
 from support.browsers import Person
+from support.heads import commit_changes
 from support.people import commit, files_in, new_repository, root_of
 from support.replication.servers import Ui, new_token, serving
 from support.waiting import wait_until

@@ -17,12 +17,12 @@ from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.ext.server.tokens import TokenStore
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import switch
-from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.undo import undo
 from pyvcs.queries.commit_files import read_file
 from pyvcs.queries.log import log
 from pyvcs.replica import Replica
 from support.browsers import Person
+from support.heads import commit_changes
 from support.people import commit, files_in, new_repository, root_of
 from support.replication.servers import Ui, new_token, serving
 from support.waiting import wait_until

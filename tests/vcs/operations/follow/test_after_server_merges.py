@@ -14,7 +14,6 @@ from pyvcs.merge.server_merge import server_merge
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.operations.commit import amendable
-from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.fsck import check
 from pyvcs.operations.heads import publish_object
 from pyvcs.operations.merge import merge
@@ -23,6 +22,7 @@ from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
 from pyvcs.sync.sync import SyncPolicy, sync
+from support.heads import commit_changes
 from support.people import commit, new_repository
 from support.terminals.terminal import Terminal
 

@@ -7,7 +7,6 @@ import os
 
 import pytest
 
-from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.gc import collect
 from pyvcs.queries.branches import tip
 from pyvcs.replica import Replica
@@ -17,6 +16,7 @@ from pyvcs.sync.storage.files import StorageFiles
 from pyvcs.sync.storage.remote import StorageRemote
 from pyvcs.sync.storage.segment import MAX_INLINE_BYTES
 from pyvcs.sync.transfer.merge_refs import check_refs
+from support.heads import commit_changes
 from support.memory_storage import MemoryStorage
 from support.replication.storage_remotes import clone_of, sync_with
 from support.tracing import tracing

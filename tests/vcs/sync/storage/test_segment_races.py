@@ -14,13 +14,13 @@ from greenlet import getcurrent, greenlet
 
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import delete_branch, switch
-from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.tag import create_tag
 from pyvcs.replica import Replica
 from pyvcs.sync.storage import contents, remote
 from pyvcs.sync.storage.backends.base import FileInfo
 from pyvcs.sync.storage.files import StorageFiles
 from pyvcs.sync.transfer.merge_refs import heads_of
+from support.heads import commit_changes
 from support.memory_storage import MemoryStorage
 from support.replication.storage_remotes import clone_of, sync_with
 

@@ -19,7 +19,6 @@ from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import files_of
 from pyvcs.objects.tree import Tree, TreeEntry
-from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.heads import with_heads
 from pyvcs.operations.status import status
 from pyvcs.queries.branches import tip
@@ -30,6 +29,7 @@ from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
 from pyvcs.sync.sync import sync
 from pyvcs.worktree.repeated_folders import listed_files, repeated_folders
+from support.heads import commit_changes
 from support.people import ADA, commit, files_in, new_repository
 from support.terminals.terminal import Terminal
 

@@ -1,11 +1,15 @@
-"""Commit given changes to a branch, for programs and live documents."""
+"""Commit given contents to a branch, without the working tree.
+
+An edit of an older version becomes one more head of its branch, as if a sync had brought it. Live
+documents work that way. `Repository.save` merges such an edit into the tip instead; see save.py.
+"""
 
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any, TypeAlias
+from typing import TYPE_CHECKING, Any
 
 from pyvcs.errors import PathUnknown, PyvcsError, Refused, RevisionUnknown, Usage
 from pyvcs.objects import codec
@@ -20,23 +24,21 @@ from pyvcs.objects.store.tree_files import File, content_at, entry_at, files_of
 from pyvcs.objects.tree import display
 from pyvcs.operations.heads import with_heads
 from pyvcs.operations.new_commit import CommitInfo, put_commit
-from pyvcs.queries.revision import Revision, resolve_commit
 from pyvcs.refs.operation_log import LoggedCommand, OperationKind
+from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction
 
 if TYPE_CHECKING:
     from pyvcs.merge.json.value import Json
 
-TipCheck: TypeAlias = Callable[[Sequence[Oid], Oid], None]
-"""Gets the old tip with the new commits, and their merge. Raises an error to refuse it."""
-
 
 @dataclass(frozen=True, slots=True)
 class NewEdit:
-    """One commit of `commit_together`. Most fields are arguments of `commit_changes`.
+    """The `changed` files of a new commit, by path. None removes a file.
 
-    `branch` is the current one by default. For `request_ms`, see `CommitInfo`.
+    `onto` is its parent, by default the tip of `branch`, which by default is the current one.
+    For the other fields, see `CommitInfo`.
     """
 
     message: str
@@ -49,53 +51,27 @@ class NewEdit:
     time: Timestamp | None = None
 
 
-def commit_changes(
-    replica: Replica,
-    message: str,
-    changes: Mapping[Any, object],
-    *,
-    onto: Revision | None = None,
-    branch: str | None = None,
-    author: Identity | None = None,
-    time: Timestamp | None = None,
-    check: TipCheck | None = None,
-) -> Oid:
-    """Commit `changes` to a branch, by default the current one, without the working tree.
-
-    `changes` maps paths to bytes, to a dict or list for a JSON file, or to None to remove a file.
-    The parent is the tip, or the commit `onto` that the program read; then newer commits are
-    merged, unless `check` refuses the result.
-
-    Raises Refused if a new file would replace a folder, or a folder a file, unless `changes`
-    removes the old files.
-    """
-    if onto is not None:
-        onto = resolve_commit(replica, onto)
-    with replica.transaction("commit") as tx:
-        refs = tx.refs
-        if branch not in (None, refs.position.branch, *refs.tips):
-            raise RevisionUnknown(
-                f"there is no branch {branch!r}", hint="`Repository.create_branch` creates it"
-            )
-        parent = onto or refs.tips.get(branch or refs.position.branch or "")
-        contents = _checked_contents(replica, parent, changes)
-        edit = NewEdit(message, contents, onto, author, branch=branch, time=time)
-        return commit_one(replica, tx, edit, check)
+def existing_branch(refs: Refs, branch: str | None) -> str:
+    """Return the branch to commit to, by default the current one, which may still be empty."""
+    if branch not in (None, refs.position.branch, *refs.tips):
+        raise RevisionUnknown(
+            f"there is no branch {branch!r}", hint="`Repository.create_branch` creates it"
+        )
+    return _branch_or_current(refs, branch)
 
 
-def commit_one(
-    replica: Replica,
-    tx: Transaction,
-    edit: NewEdit,
-    check: TipCheck | None = None,
-    *,
-    command: str = "",
-) -> Oid:
+def _branch_or_current(refs: Refs, branch: str | None) -> str:
+    if name := branch or refs.position.branch:
+        return name
+    raise Usage("there is no branch to commit to", hint="switch to one first")
+
+
+def commit_one(replica: Replica, tx: Transaction, edit: NewEdit, *, command: str = "") -> Oid:
     """Commit one edit in a transaction, and return its commit.
 
     `command` names the operation. By default it is a commit, whose `undo` changes no files.
     """
-    [result] = _commit_in(replica, tx, [edit], check, command)
+    [result] = _commit_in(replica, tx, [edit], command)
     if isinstance(result, PyvcsError):
         raise result
     return result
@@ -104,18 +80,14 @@ def commit_one(
 def commit_together(replica: Replica, edits: Sequence[NewEdit]) -> list[Oid | PyvcsError]:
     """Commit several edits that don't know of each other, with one merge and one operation.
 
-    Return for each its commit, or the error of `commit_changes`.
+    Return for each its commit, or the error that `put_edit` has raised for it.
     """
     with replica.transaction("commit") as tx:
-        return _commit_in(replica, tx, edits, None)
+        return _commit_in(replica, tx, edits)
 
 
 def _commit_in(
-    replica: Replica,
-    tx: Transaction,
-    edits: Sequence[NewEdit],
-    check: TipCheck | None,
-    command: str = "",
+    replica: Replica, tx: Transaction, edits: Sequence[NewEdit], command: str = ""
 ) -> list[Oid | PyvcsError]:
     """Write the edits into one pack, and log one operation. A failed edit doesn't stop others."""
     results: list[Oid | PyvcsError] = []
@@ -124,11 +96,9 @@ def _commit_in(
     refs = tx.refs
     with StoreWriter(replica.store) as writer:
         for edit in edits:
-            branch = edit.branch or refs.position.branch
             try:
-                if branch is None:
-                    raise Usage("there is no branch to commit to", hint="switch to one first")
-                commit = _put_edit(replica, writer, edit, refs.tips.get(branch))
+                branch = _branch_or_current(refs, edit.branch)
+                commit = put_edit(replica, writer, edit, refs.tips.get(branch))
             except PyvcsError as error:
                 results.append(error)
             else:
@@ -143,9 +113,6 @@ def _commit_in(
     moved = refs
     for branch, oids in new_heads.items():
         moved = with_heads(replica, moved, branch, {*refs.branch(branch).oids, *oids})
-        if check is not None:
-            sides = [refs.tips[branch], *oids] if branch in refs.tips else oids
-            check(sides, moved.tips[branch])
     messages = dict.fromkeys(commit.message.rstrip("\n") for commit in commits.values())
     are_live = all(commit.is_live_edit for commit in commits.values())
     as_commit = LoggedCommand(f"commit {', '.join(messages)}", OperationKind.COMMIT)
@@ -153,13 +120,12 @@ def _commit_in(
     return results
 
 
-def _put_edit(
-    replica: Replica,
-    writer: StoreWriter,
-    edit: NewEdit,
-    tip: Oid | None,
-) -> Commit:
-    """Add the files of an edit to a pack, and return its commit."""
+def put_edit(replica: Replica, writer: StoreWriter, edit: NewEdit, tip: Oid | None) -> Commit:
+    """Add the files of an edit to a pack, and return its commit.
+
+    Raises NothingToCommit, PathUnknown if a file to remove doesn't exist, and Refused if a new file
+    would replace a folder, or a folder a file, unless the edit removes the old files.
+    """
     store = replica.store
     onto = edit.onto
     # A request must give the same commit on every server, so it can't depend on our tip.
@@ -195,10 +161,13 @@ def _exists(store: ObjectStore, commit: Commit) -> bool:
     return store.has(codec.oid_of(codec.encode(commit)))
 
 
-def _checked_contents(
+def checked_contents(
     replica: Replica, parent: Oid | None, changed: Mapping[Any, object]
 ) -> dict[bytes, bytes | None]:
-    """Return contents by path as bytes. Raises TypeError for a wrong path or content."""
+    """Return a program's files as bytes by path. A dict or list becomes JSON, formatted as before.
+
+    Raises TypeError for a wrong path or content.
+    """
     contents: dict[bytes, bytes | None] = {}
     for path, content in changed.items():
         if not isinstance(content, bytes | dict | list | None):

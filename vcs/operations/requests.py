@@ -1,0 +1,72 @@
+"""Find the commit that a request has saved, so that sending it again has no further effect.
+
+The key of a request is a field of its commit. So no table can disagree with the history after a
+crash, and the keys travel with every sync.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable
+from itertools import takewhile
+
+from blake3 import blake3
+
+from pyvcs.objects.commit import Identity
+from pyvcs.objects.oid import Oid
+from pyvcs.replica import Replica
+
+DAY_MS = 24 * 60 * 60 * 1000
+
+
+def request_key(request: str, author: Identity, branch: str) -> bytes:
+    """Return 32 hex digits for a request. They differ by author, so no user can block another."""
+    parts = (part.encode(errors="surrogatepass") for part in (request, str(author), branch))
+    return blake3(b"".join(blake3(part).digest() for part in parts)).hexdigest(16).encode()
+
+
+class RecentRequests:
+    """An index of the requests that were saved within a day. Use it only in a transaction.
+
+    Idea.        A client that sends its request again has the same `onto`, so its first attempt is
+                 among the commits since then. But a program that reads, adds 50 and saves has
+                 already read its first attempt when it retries. For that, we also search a day.
+    Cost.        The first call of each day reads the commits of a day, and the others the new ones.
+    """
+
+    def __init__(self) -> None:
+        self._commits: defaultdict[bytes, set[Oid]] = defaultdict(set)
+        self._indexed_tip: Oid | None = None
+        self._expires_ms = 0
+
+    def find(self, replica: Replica, key: bytes, *, tip: Oid, onto: Oid | None) -> Oid | None:
+        """Return the commit with a `request_key` in the history of `tip`, or None."""
+        self._catch_up(replica, tip)
+        if onto is not None and not _is_recent(replica, onto):
+            self._add(replica, replica.history.missing(wants=[tip], haves=[onto]))
+        for commit in sorted(self._commits.get(key, ())):
+            # An `undo` may have taken the commit off the branch, and `gc` may have removed it.
+            if replica.store.has(commit) and replica.history.is_ancestor(commit, tip):
+                return commit
+        return None
+
+    def _catch_up(self, replica: Replica, tip: Oid) -> None:
+        """Index the recent ancestors of `tip`. Once a day, start again, to free the old entries."""
+        history, indexed, now_ms = replica.history, self._indexed_tip, replica.now_ms()
+        if indexed is not None and now_ms < self._expires_ms and replica.store.has(indexed):
+            self._add(replica, history.missing(wants=[tip], haves=[indexed]))
+        else:
+            self._commits.clear()
+            ancestors = history.latest_first([tip])
+            self._add(replica, takewhile(lambda oid: _is_recent(replica, oid), ancestors))
+            self._expires_ms = now_ms + DAY_MS
+        self._indexed_tip = tip
+
+    def _add(self, replica: Replica, commits: Iterable[Oid]) -> None:
+        for oid in commits:
+            if key := replica.store.commit(oid).request_key:
+                self._commits[key].add(oid)
+
+
+def _is_recent(replica: Replica, commit: Oid) -> bool:
+    return replica.now_ms() - replica.store.commit(commit).clock.milliseconds <= DAY_MS
