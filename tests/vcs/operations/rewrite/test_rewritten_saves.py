@@ -1,0 +1,36 @@
+"""The saves of a program count once, also if you pick, revert, rebase or amend them."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from pyvcs import Repository
+from pyvcs.api.repository import replica_of
+from pyvcs.operations.rewrite.cherry_pick import cherry_pick, revert
+from support.people import ADA
+
+
+@pytest.fixture
+def shop(tmp_path: Path) -> Repository:
+    """A branch `work` with two payments from one version, and `main` without them."""
+    shop = Repository.init(tmp_path)
+    shop.config.set("user.name", ADA.name)
+    shop.config.set("user.email", ADA.email)
+    shop.set_rules("order.json", {"/paid": "counter"})
+    start = shop.save({"order.json": {"paid": 0}}, "start").merged
+    shop.merge()
+    shop.create_branch("work")
+    for amount in (10, 50):
+        order = {"order.json": {"paid": amount}}
+        shop.save(order, f"pay {amount}", onto=start, branch="work", request=str(amount))
+    return shop
+
+
+def test_a_range_has_a_merged_save_once(shop: Repository) -> None:
+    cherry_pick(replica_of(shop), "main..work")
+    assert shop.read_json("order.json") == {"paid": 60}
+    shop.switch("work")
+    revert(replica_of(shop), "work~2..work")
+    assert shop.read_json("order.json") == {"paid": 0}
