@@ -19,9 +19,9 @@ from pyvcs.replica import Replica
 DAY_MS = 24 * 60 * 60 * 1000
 
 
-def request_key(request: str, author: Identity, branch: str) -> bytes:
+def request_key(request: str, author: Identity) -> bytes:
     """Return 32 hex digits for a request. They differ by author, so no user can block another."""
-    parts = (part.encode(errors="surrogatepass") for part in (request, str(author), branch))
+    parts = (part.encode(errors="surrogatepass") for part in (request, str(author)))
     return blake3(b"".join(blake3(part).digest() for part in parts)).hexdigest(16).encode()
 
 

@@ -74,7 +74,7 @@ def commit_save(
         author = edit.author or replica.identity()
         edit = replace(edit, author=author, changed=checked_contents(replica, onto, edit.changed))
 
-        key = b"" if request is None else request_key(request, author, branch)
+        key = b"" if request is None else request_key(request, author)
         if key and tip and (first_attempt := recent.find(replica, key, tip=tip, onto=onto)):
             return SavedCommits(first_attempt, _ours_of_retry(replica, edit, first_attempt))
         if policy.only_creates and tip:

@@ -8,7 +8,10 @@ import pytest
 
 from pyvcs import Repository
 from pyvcs.api.repository import replica_of
+from pyvcs.operations.branch import rename_branch
+from pyvcs.operations.commit import commit_worktree
 from pyvcs.operations.rewrite.cherry_pick import cherry_pick, revert
+from pyvcs.operations.rewrite.rebase import rebase
 from support.people import ADA
 
 
@@ -34,3 +37,21 @@ def test_a_range_has_a_merged_save_once(shop: Repository) -> None:
     shop.switch("work")
     revert(replica_of(shop), "work~2..work")
     assert shop.read_json("order.json") == {"paid": 0}
+
+
+@pytest.mark.parametrize("rewrite", ["rebase", "amend", "rename"])
+def test_a_retry_is_safe_after_a_rewrite(shop: Repository, rewrite: str) -> None:
+    shop.save({"news": b""}, "news")
+    shop.merge()
+    shop.switch("work")
+    if rewrite == "rebase":
+        rebase(replica_of(shop), "main")
+    elif rewrite == "amend":
+        commit_worktree(replica_of(shop), "pay 50, in cash", amend=True)
+    else:
+        rename_branch(replica_of(shop), "work", "orders")
+    for amount in (10, 50):
+        order = {"order.json": {"paid": 60 + amount}}
+        shop.save(order, "pay again", onto=shop.lookup(), request=str(amount))
+    assert shop.read_json("order.json") == {"paid": 60}
+    assert len(list(shop.log("order.json"))) == 3
