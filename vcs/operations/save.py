@@ -18,7 +18,7 @@ from pyvcs.objects.arguments import path_str
 from pyvcs.objects.commit import SAVE, Identity
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
-from pyvcs.objects.store.tree_files import Changes, content_at, entry_at
+from pyvcs.objects.store.tree_files import Changes, content_at, differences, entry_at
 from pyvcs.operations.commit_edits import NewEdit, checked_contents, existing_branch, put_edit
 from pyvcs.operations.heads import with_heads
 from pyvcs.operations.new_commit import CommitInfo, write_commit
@@ -159,17 +159,26 @@ def _merge_into_tip(replica: Replica, info: CommitInfo, policy: SavePolicy) -> O
 def _ours_of_retry(replica: Replica, edit: NewEdit, first_attempt: Oid) -> Oid | None:
     """Return our commit of the first attempt, or None if the program has read again since.
 
-    Raises Refused for another edit of the same version, such as a form that was changed after Back.
+    Raises Refused if this can't be a retry: it has other contents for the same version, such as a
+    form that was changed after Back, or it has none of the files that the first attempt changed.
     """
     store = replica.store
     saved = store.commit(first_attempt)
     ours = saved.parents[1] if saved.is_merged_save else first_attempt
     commit = store.commit(ours)
-    if edit.onto is not None and commit.parents != (edit.onto,):
-        return None
-    if all(content_at(store, commit.tree, path) == new for path, new in edit.changed.items()):
+    before = store.commit(commit.parents[0]).tree if commit.parents else None
+    shares_a_file = any(
+        path in edit.changed for path, *_ in differences(store, before, commit.tree)
+    )
+    is_equal = all(
+        content_at(store, commit.tree, path) == new for path, new in edit.changed.items()
+    )
+    is_same_version = commit.parents == (edit.onto,)
+    if shares_a_file and is_equal and (is_same_version or edit.onto is None):
         return ours
+    if shares_a_file and not is_same_version:
+        return None
     raise Refused(
         f"this request has already saved other files, in {first_attempt.short()}",
-        python="use a new `request` for each edit",
+        python="if this is a new edit, give it a new `request`",
     )

@@ -284,6 +284,21 @@ def test_a_request_belongs_to_one_author_and_one_edit(repository: Repository) ->
     assert repository.files() == ["a.json", "b"]
 
 
+def test_an_id_that_is_used_for_another_file_drops_no_save(repository: Repository) -> None:
+    edit(repository, repository.lookup(), {"low": 2}, request="1")
+    with pytest.raises(Refused, match="other files"):
+        repository.save({"b": b""}, "add", onto=repository.lookup(), request="1", author=ADA)
+
+
+def test_a_script_without_onto_can_retry(repository: Repository) -> None:
+    first, equal, read_again = (
+        repository.save({"a.json": {"paid": paid}}, "pay", request="1", author=ADA)
+        for paid in (50, 50, 100)
+    )
+    assert (equal, read_again.merged) == (first, first.merged)
+    assert repository.read_json("a.json") == {"paid": 50}
+
+
 def test_a_request_that_was_undone_can_be_sent_again(repository: Repository) -> None:
     seen = repository.lookup()
     for _ in range(2):
