@@ -166,6 +166,19 @@ def test_a_choice_deletes_no_edit_that_came_later(repository: Repository) -> Non
         remove(choices={error.value.conflicts[0].fingerprint: "ours"})
 
 
+def test_a_choice_deletes_no_later_edit_of_a_conflict_copy(repository: Repository) -> None:
+    seen = repository.save({"f": b"\0"}, "add", author=ADA).merged
+    for content in (b"\0bob", b"\0cid"):
+        repository.save({"f": content}, "edit", onto=seen, author=ADA)
+    rename = partial(repository.save, {"f": None, "g": b"\0"}, "rename", onto=seen, author=ADA)
+    with pytest.raises(WouldConflict) as error:
+        rename(on_conflict="raise")
+    [copy] = (path for path in repository.files() if "(conflict" in path)
+    repository.save({copy: b"\0later"}, "edit the copy", author=ADA)
+    with pytest.raises(WouldConflict):
+        rename(choices={each.fingerprint: each.sides[0] for each in error.value.conflicts})
+
+
 def test_opposed_choices_of_two_replicas_both_stay(repository: Repository) -> None:
     first = repository.lookup()
     late, other = Repository.in_memory(), Repository.in_memory()
