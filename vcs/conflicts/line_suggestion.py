@@ -37,8 +37,8 @@ def line_suggestion(
     is_json = (file.format or format_of(path, content)) in JSON_FORMATS
     if not is_json or commit is None or content is None:
         return None
-    versions = _versions_of_writers(replica, path, file)
-    if versions is None:
+    versions = versions_of_writers(replica, path, file)
+    if versions is None or not versions.base:
         return None
     base, ours, theirs = versions
     rules = rules_of_file(replica, commit, path)
@@ -56,10 +56,13 @@ def line_suggestion(
     return replace(suggestion, value=with_later_edits.content)
 
 
-def _versions_of_writers(
+def versions_of_writers(
     replica: Replica, path: bytes, file: ConflictFile
 ) -> Versions[bytes] | None:
-    """Return the file in the two latest commits that wrote a side, and in their merge base."""
+    """Return the file in the two latest commits that wrote a side, and in their merge base.
+
+    The base is empty if both added the file. Returns None if there are no such commits.
+    """
     sides = {side for hunk in file.hunks for side in hunk.sides}
     writers = {commit for side in sides for commit in commits_of_side(replica, side)}
     heads = replica.history.heads(writers)
@@ -70,9 +73,9 @@ def _versions_of_writers(
         return None
     trees = (replica.store.commit(commit).tree for commit in (*bases, *heads))
     base, ours, theirs = (content_at(replica.store, tree, path) for tree in trees)
-    if base is None or ours is None or theirs is None:
+    if ours is None or theirs is None:
         return None
-    return Versions(base=base, ours=ours, theirs=theirs)
+    return Versions(base=base or b"", ours=ours, theirs=theirs)
 
 
 def _are_stored_in(file: ConflictFile, conflicts: ValueConflicts) -> bool:

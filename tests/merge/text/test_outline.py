@@ -13,7 +13,6 @@ from hypothesis import strategies as st
 import pyvcs.merge
 from pyvcs.merge.json.value_rules import Driver, FileRules
 from pyvcs.merge.suggestions.suggest_file import with_suggestions
-from pyvcs.merge.suggestions.suggest_text import suggest_text
 from support.file_merges import merge_file, merge_note, text_with_side
 from support.heads import add_head
 
@@ -202,7 +201,12 @@ def test_a_conflict_about_a_heading_is_no_larger_than_by_lines() -> None:
 
 
 def test_the_merge_that_misplaces_a_line_is_not_suggested() -> None:
-    assert suggest_text(b"a.md", base=b"# A\na\n", ours=b"a\n", theirs=b"# A\na\nb\n") is None
+    """The rule `adjacent` would put the new sub-item under another item."""
+    sides = {"base": b"- a\n- b\n", "ours": b"- a\n", "theirs": b"- a\n- b\n  - c\n"}
+    rules = FileRules(driver="sentences")
+    merged = merge_file("a.md", rules=rules, **sides)
+    [conflict] = with_suggestions(b"a.md", merged, rules, **sides).conflicts
+    assert conflict.suggestion is None
 
 
 WITH_OTHER_WORDS = {

@@ -44,7 +44,7 @@ def resolve_in_draft(replica: Replica, draft: Oid, fingerprint: str, take: Json)
     """
     conflict = find_conflict(replica, draft, fingerprint)
     if take == "suggestion":
-        accept_suggestions(replica, conflict.path, pointer=conflict.pointer)
+        accept_suggestions(replica, conflict.path, hunk_id=conflict.hunk.id)
     elif type(take) is int:
         resolve(replica, conflict.path, hunk_id=conflict.hunk.id, take=take)
     elif isinstance(take, str) and take in _CHOICES:
