@@ -181,9 +181,22 @@ def parse_changelogs(*texts: bytes) -> list[ChangelogBlock]:
     ]
     top = _level_of_releases([block for blocks in versions for block in blocks if block.is_heading])
     versions = [list(_with_releases(_with_status(blocks), top)) for blocks in versions]
+    versions = [_with_coming_release(blocks) for blocks in versions]
     if any(_has_several_unreleased(blocks) for blocks in versions):
         versions = [[_with_number(block) for block in blocks] for blocks in versions]
     return [_tree(blocks) for blocks in versions]
+
+
+def _with_coming_release(blocks: list[ChangelogBlock]) -> list[ChangelogBlock]:
+    """Return the blocks. The newest release is not published yet if only it has no date."""
+    releases = [block for block in blocks if block.is_published]
+    if len(releases) < 2:
+        return blocks
+    newest = max(releases[0], releases[-1], key=lambda release: version_of(release.title))
+    undated = [release for release in releases if not has_date(release.title)]
+    if undated != [newest]:
+        return blocks
+    return [replace(block, name=UNRELEASED) if block is newest else block for block in blocks]
 
 
 def _has_several_unreleased(blocks: Sequence[ChangelogBlock]) -> bool:

@@ -142,6 +142,26 @@ def test_the_check_accepts_what_its_author_wanted_in_a_release(
     assert changelog_faults(base=text.encode(), sides=sides, merged=merged) == []
 
 
+@pytest.mark.parametrize(
+    ("heading", "older", "is_published"),
+    [
+        (b"1.2", (b"1.1 - 2026-02-01", b"1.0 - 2026-01-01"), False),
+        (b"1.2 - 2026-03-01", (b"1.1 - 2026-02-01", b"1.0 - 2026-01-01"), True),
+        (b"1.2", (b"1.1", b"1.0 - 2026-01-01"), True),
+        (b"1.2", (), True),
+    ],
+)
+def test_the_newest_release_is_not_published_if_only_it_has_no_date(
+    heading: bytes, older: tuple[bytes, ...], is_published: bool
+) -> None:
+    base = b"## Next\n- a\n" + b"".join(b"## %s\n- old\n" % release for release in older)
+    ours, theirs = base.replace(b"Next", heading), base.replace(b"- a\n", b"- a\n- b\n")
+    faults = changelog_faults(
+        base=base, sides=(ours, theirs), merged=theirs.replace(b"Next", heading)
+    )
+    assert bool(faults) is is_published
+
+
 def test_the_check_finds_a_heading_that_both_sides_added() -> None:
     base, new = b"## Next\n### Added\n- a\n", b"### Fixed\n- %s\n"
     ours, theirs = base.replace(b"### A", new % b"x" + b"### A"), base + new % b"y"
