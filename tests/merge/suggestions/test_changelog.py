@@ -174,6 +174,15 @@ def test_the_higher_release_comes_first() -> None:
     assert joined(ours, theirs) == FRAME.format("## 1.10.0\n\n- x\n\n## 1.2.0\n\n- x\n\n")
 
 
+def test_a_person_sorts_new_releases_if_the_versions_are_not_in_order() -> None:
+    frame = FRAME.format("{}## 1.0.1\n\n- backport\n\n")
+    base = frame.format("")
+    releases = (frame.format(f"## {release}\n\n- x\n\n") for release in ("1.2.0", "1.0.2"))
+    assert merged(base, *releases) is None
+    entries = (frame.format(f"## Next\n\n- {entry}\n\n") for entry in ("fix", "add"))
+    assert merged(base, *entries) == frame.format("## Next\n\n- add\n- fix\n\n")
+
+
 def test_the_newest_release_stays_at_the_bottom_where_it_is() -> None:
     base = "1.0\n---\n- a\n\n1.1\n---\n- b\n"
     ours, theirs = (f"{base}\n{release}\n---\n- c\n" for release in ("1.3", "1.2"))
@@ -242,7 +251,8 @@ def headings_of(text: str) -> dict[str, tuple[str, str]]:
 def with_new_sections(random: Random, who: str) -> str:
     """Return new releases, and new sections in them, each with an entry."""
     lines = []
-    for release in random.sample(["Next", "2.0.0", "1.9.0"], random.randint(1, 2)):
+    releases = random.sample(["Next", "2.0.0", "1.9.0"], random.randint(1, 2))
+    for release in sorted(releases, reverse=True):
         lines += [f"## {release}", ""]
         for section in random.sample(["Added", "Fixed", "Removed"], random.randint(1, 3)):
             lines += [f"### {section}", "", f"- {release} {section} by {who}", ""]
