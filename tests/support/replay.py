@@ -1,12 +1,18 @@
 """Replay the merges of a git repository beside `git merge-file`: `make replay REPO=PATH`.
 
-This takes each JSON, YAML, TOML and Markdown file that both parents of a merge changed, if they
-have one merge base. Markdown merges twice: by lines, and by sentences, as in a watched folder.
+This takes each text file that both parents of a merge changed, if they have one merge base.
+Markdown merges twice: by lines, and by sentences, as in a watched folder.
 
-A clean result is *as committed* if it has the bytes or the values that people committed. If it is
-neither that nor git's result, it *differs*, and you have to read it: people also edit while they
-merge. pyvcs is *worse* if it stops where git is clean. With `KEEP=FOLDER`, you get all versions of
-the files that differ or are worse.
+The first table counts files. A clean result is *as committed* if it has the bytes or the values
+that people committed. If it is neither that nor git's result, it *differs*, and you have to read
+it: people also edit while they merge. pyvcs is *worse* if it stops where git is clean.
+
+The other tables count the conflicts of the files at which pyvcs stops, by format and by the name of
+their suggestion. A suggestion is *as committed* if people have its value at its pointer, or its
+lines between the same neighbours. A changelog has one conflict, which is about the whole file.
+
+With `KEEP=FOLDER`, you get all versions of the files that differ or are worse, and each suggestion
+that differs.
 """
 
 # ruff: noqa: T201
@@ -19,21 +25,40 @@ import sys
 import tomllib
 from argparse import ArgumentParser
 from collections import Counter, defaultdict
-from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
 from pathlib import Path
+from pprint import pformat
 from tempfile import TemporaryDirectory
 from urllib.parse import quote
 
 import yaml
 
+from pyvcs.merge.documents.read_document import parse_if_valid
 from pyvcs.merge.driver import merge_versions
+from pyvcs.merge.file_format import format_of, is_binary, is_lock_file
+from pyvcs.merge.json.pointer import resolve_pointer
 from pyvcs.merge.json.value_rules import FileRules
-from pyvcs.merge.merged_file import MergedFile
+from pyvcs.merge.merged_file import FileConflict, MergedFile
+from pyvcs.merge.rules.rules import BUILTIN, rules_for_path
+from pyvcs.merge.suggestions.checks import with_checks
+from pyvcs.merge.suggestions.names import is_changelog
+from pyvcs.merge.suggestions.suggest_file import accept_suggestions, with_suggestions
+from pyvcs.merge.text.lines import split_lines
 
-COLUMNS = ("files", "git stops", "both stop", "as git", "as committed", "differs", "worse")
+FILE_COLUMNS = ("files", "git stops", "both stop", "as git", "as committed", "differs", "worse")
+CONFLICT_COLUMNS = ("conflicts", "no suggestion", "as committed", "differs")
 
-_FORMATS = {b"json": "JSON", b"yaml": "YAML", b"yml": "YAML", b"toml": "TOML", b"md": "Markdown"}
+MAX_BYTES = 250_000
+"""Larger files are left out. Most of them are generated, and they would take most of the time."""
+
+NEIGHBOURS = 2
+"""The lines above and below a suggestion by which it is found in the committed text."""
+
+_DOCUMENTS = {"json": "JSON", "yaml": "YAML", "toml": "TOML"}
+_CODE = frozenset(
+    b"c cc cpp cs elm go h hpp java js jsx kt mjs mts php py rb rs sh swift ts tsx vue".split()
+)
 _PARSERS: dict[str, Callable[[str], object]] = {
     "JSON": json.loads,
     "YAML": lambda text: list(yaml.safe_load_all(text)),
@@ -54,7 +79,17 @@ class RealMerge:
 
     @property
     def format(self) -> str:
-        return _FORMATS[self.path.rpartition(b".")[2]]
+        """The row in which the file counts."""
+        suffix = self.path.rpartition(b".")[2]
+        if is_lock_file(self.path):
+            return "lock files"
+        if is_changelog(self.path):
+            return "changelogs"
+        if suffix in _CODE:
+            return "code"
+        if suffix == b"md":
+            return "Markdown"
+        return _DOCUMENTS.get(format_of(self.path) or "", "other")
 
     @property
     def sides(self) -> dict[str, bytes]:
@@ -67,13 +102,16 @@ def _git(folder: Path, *words: str | bytes) -> subprocess.CompletedProcess[bytes
 
 def _modified(repo: Path, before: bytes, after: bytes) -> set[bytes]:
     options = "-r", "-z", "--name-only", "--diff-filter=M"
-    patterns = [b"*." + suffix for suffix in _FORMATS]
-    listing = _git(repo, "diff-tree", *options, before, after, "--", *patterns).stdout
+    listing = _git(repo, "diff-tree", *options, before, after).stdout
     return set(listing.split(b"\0")[:-1])
 
 
+def _is_small_text(content: bytes) -> bool:
+    return len(content) <= MAX_BYTES and not is_binary(content)
+
+
 def _real_merges(repo: Path) -> Iterator[RealMerge]:
-    """Yield the files whose three versions differ, unless the merge removed them."""
+    """Yield the text files whose three versions differ, unless the merge removed them."""
     merges = _git(repo, "rev-list", "--parents", "--min-parents=2", "--max-parents=2", "HEAD")
     if merges.returncode:
         sys.exit(merges.stderr.decode(errors="replace").strip())
@@ -87,7 +125,8 @@ def _real_merges(repo: Path) -> Iterator[RealMerge]:
             blobs = [_git(repo, "cat-file", "blob", name) for name in names]
             merge = RealMerge(commit.decode(), path, *(blob.stdout for blob in blobs))
             is_complete = not any(blob.returncode for blob in blobs)
-            if is_complete and len(set(merge.sides.values())) == 3:
+            is_small_text = all(_is_small_text(blob.stdout) for blob in blobs)
+            if is_complete and is_small_text and len(set(merge.sides.values())) == 3:
                 yield merge
 
 
@@ -107,15 +146,17 @@ def _by_git(merge: RealMerge) -> bytes | None:
 
 def _by_pyvcs(merge: RealMerge) -> dict[str, MergedFile]:
     """Return the result for each row of the table that a file counts in."""
-    rows: dict[str, FileRules | None] = {merge.format: None}
+    rows = {merge.format: rules_for_path(BUILTIN, merge.path)}
     if merge.format == "Markdown":
         rows["sentences"] = FileRules(driver="sentences")
-    return {
-        row: merge_versions(
-            merge.path, base=merge.base, ours=merge.ours, theirs=merge.theirs, rules=rules
-        )
-        for row, rules in rows.items()
-    }
+    return {row: _merge_and_suggest(merge, rules) for row, rules in rows.items()}
+
+
+def _merge_and_suggest(merge: RealMerge, rules: FileRules) -> MergedFile:
+    path, base, ours, theirs = merge.path, merge.base, merge.ours, merge.theirs
+    merged = merge_versions(path, base=base, ours=ours, theirs=theirs, rules=rules)
+    checked = with_checks(path, merged, base=base, ours=ours, theirs=theirs)
+    return with_suggestions(path, checked, rules, base=base, ours=ours, theirs=theirs)
 
 
 def _are_equal(file_format: str, one: bytes, other: bytes) -> bool:
@@ -136,31 +177,123 @@ def _verdict(merge: RealMerge, merged: MergedFile, by_git: bytes | None) -> str:
     )
 
 
-def replay(repo: Path, keep: Path | None = None) -> dict[str, Counter[str]]:
-    """Return the counts of each format by COLUMNS."""
-    rows: dict[str, Counter[str]] = defaultdict(Counter)
+def _suggestion_verdicts(merge: RealMerge, merged: MergedFile) -> Iterator[str]:
+    """Yield a verdict for each conflict of a file."""
+    accepted, _ = accept_suggestions(merge.path, merged, like=(merge.ours, merge.theirs))
+    for index, conflict in enumerate(merged.conflicts):
+        if conflict.suggestion is None:
+            yield "no suggestion"
+            continue
+        if isinstance(conflict.ours, bytes):
+            above, below = _neighbours(merged, index)
+            is_committed = above + conflict.suggestion.value + below in merge.committed
+        elif conflict.pointer is not None:
+            is_committed = _has_committed_value(merge, accepted.content, conflict.pointer)
+        else:
+            is_committed = _are_equal(merge.format, accepted.content, merge.committed)
+        yield "as committed" if is_committed else "differs"
+
+
+def _neighbours(merged: MergedFile, index: int) -> tuple[bytes, bytes]:
+    """Return the last lines above the conflict of a text with this index, and the first below."""
+    between = [b""]
+    for part in merged.text:
+        if isinstance(part, bytes):
+            between[-1] += part
+        else:
+            between.append(b"")
+    above, below = map(split_lines, between[index : index + 2])
+    return b"".join(above[-NEIGHBOURS:]), b"".join(below[:NEIGHBOURS])
+
+
+def _has_committed_value(merge: RealMerge, content: bytes, pointer: str) -> bool:
+    suggested = parse_if_valid(merge.path, content)
+    committed = parse_if_valid(merge.path, merge.committed)
+    if suggested is None or committed is None:
+        return False
+    return resolve_pointer(suggested.value, pointer) == resolve_pointer(committed.value, pointer)
+
+
+def _describe(merged: MergedFile, index: int) -> bytes:
+    """Return the sides and the suggestion of a conflict, for a person to read."""
+    conflict = merged.conflicts[index]
+    assert conflict.suggestion is not None
+    parts = {"base": conflict.base, "ours": conflict.ours, "theirs": conflict.theirs}
+    parts["suggested"] = conflict.suggestion.value
+    if isinstance(conflict.ours, bytes):
+        parts["above"], parts["below"] = _neighbours(merged, index)
+    else:
+        parts["pointer"] = conflict.pointer
+    return b"".join(_section(name, part) for name, part in parts.items())
+
+
+def _section(name: str, part: object) -> bytes:
+    text = part if isinstance(part, bytes) else pformat(part).encode()
+    return b"@@ %s\n%s\n" % (name.encode(), text.removesuffix(b"\n"))
+
+
+Table = dict[str, Counter[str]]
+"""The counts of each row, by column."""
+
+
+@dataclass
+class Counts:
+    """The files and the conflicts by format, and the conflicts by the name of their suggestion."""
+
+    files: Table = field(default_factory=lambda: defaultdict(Counter))
+    conflicts: Table = field(default_factory=lambda: defaultdict(Counter))
+    suggestions: Table = field(default_factory=lambda: defaultdict(Counter))
+
+    def add_file(self, row: str, verdict: str, *, git_stops: bool) -> None:
+        self.files[row].update(["files", verdict])
+        if git_stops:
+            self.files[row]["git stops"] += 1
+
+    def add_conflict(self, row: str, verdict: str, conflict: FileConflict) -> None:
+        self.conflicts[row].update(["conflicts", verdict])
+        if conflict.suggestion:
+            self.suggestions[conflict.suggestion.name].update(["conflicts", verdict])
+
+
+def replay(repo: Path, keep: Path | None = None) -> Counts:
+    """Judge the merges of a repository. Write what a person should read into the folder `keep`."""
+    counts = Counts()
     for merge in _real_merges(repo):
         by_git = _by_git(merge)
         for row, merged in _by_pyvcs(merge).items():
             verdict = _verdict(merge, merged, by_git)
-            rows[row].update(["files", verdict])
-            if by_git is None:
-                rows[row]["git stops"] += 1
-            if keep and verdict in ("differs", "worse"):
+            counts.add_file(row, verdict, git_stops=by_git is None)
+            to_read = {}
+            # The conflicts of Markdown count only once.
+            verdicts = [] if row == "sentences" else _suggestion_verdicts(merge, merged)
+            for index, of_suggestion in enumerate(verdicts):
+                conflict = merged.conflicts[index]
+                counts.add_conflict(row, of_suggestion, conflict)
+                if conflict.suggestion and of_suggestion == "differs":
+                    name = f"suggestion-{index + 1}-{conflict.suggestion.name}"
+                    to_read[name] = _describe(merged, index)
+            if keep and (to_read or verdict in ("differs", "worse")):
                 name = f"{verdict}-{row}-{merge.commit[:10]}-{quote(merge.path, safe='')[-200:]}"
                 results = {"committed": merge.committed, "pyvcs": merged.content}
-                _write(keep / name, merge.sides | results)
-    return rows
+                _write(keep / name.replace(" ", "-"), merge.sides | results | to_read)
+    return counts
+
+
+def _print_table(rows: Mapping[str, Counter[str]], columns: Sequence[str]) -> None:
+    print(" " * 15, *columns, sep=" | ")
+    for row, counts in sorted(rows.items()):
+        print(f"{row:15}", *(f"{counts[column]:{len(column)}}" for column in columns), sep=" | ")
+    print()
 
 
 def main() -> None:
     parser = ArgumentParser(description=__doc__)
     parser.add_argument("repo", type=Path)
     parser.add_argument("--keep", type=Path)
-    rows = replay(**vars(parser.parse_args()))
-    print(" " * 9, *COLUMNS, sep=" | ")
-    for row, counts in sorted(rows.items()):
-        print(f"{row:9}", *(f"{counts[column]:{len(column)}}" for column in COLUMNS), sep=" | ")
+    counts = replay(**vars(parser.parse_args()))
+    _print_table(counts.files, FILE_COLUMNS)
+    _print_table(counts.conflicts, CONFLICT_COLUMNS)
+    _print_table(counts.suggestions, ("conflicts", "as committed", "differs"))
 
 
 if __name__ == "__main__":
