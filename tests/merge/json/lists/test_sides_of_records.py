@@ -74,7 +74,6 @@ def test_a_side_keeps_a_small_record_that_both_sides_have() -> None:
     assert "tea" in [record["item"] for record in merged.take("ours")]
 
 
-@pytest.mark.xfail(raises=AssertionError, strict=True, reason="the names look renumbered")
 def test_a_side_keeps_a_new_record_if_a_value_went_to_another_name() -> None:
     def settings(**values: int) -> list[dict[str, Any]]:
         return [{"name": name, "value": value} for name, value in values.items()]
