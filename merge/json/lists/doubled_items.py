@@ -178,11 +178,14 @@ def _name_of(path: Path, value: Json, keys: ValueKeys) -> Hashable:
 
 
 def _cells(parts: _ByName, versions: Sequence[Json]) -> set[Hashable]:
-    """Return the names of the plain values in tables, whose rows have one length in any version."""
+    """Return the names of the plain values in tables, whose rows have one length in any version.
+
+    A row may be inside a record, like the position in `[{"at": [40, 70]}]`.
+    """
     rows = {
         name: _at_any_index(path[:-1])
         for name, (path, value) in parts.items()
-        if is_list_item(path[:-1]) and not isinstance(value, (dict, list))
+        if _is_inside_an_item(path[:-1]) and not isinstance(value, (dict, list))
     }
     if not rows:
         return set()
@@ -191,6 +194,11 @@ def _cells(parts: _ByName, versions: Sequence[Json]) -> set[Hashable]:
         if isinstance(value, list):
             lengths[_at_any_index(path)].add(len(value))
     return {name for name, row in rows.items() if len(lengths[row]) == 1}
+
+
+def _is_inside_an_item(path: Path) -> bool:
+    """Return whether a path leads to an item of a list, or to a value at any depth in one."""
+    return any(isinstance(step, int) for step in path)
 
 
 def _at_any_index(path: Path) -> Path:

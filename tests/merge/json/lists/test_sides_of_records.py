@@ -93,7 +93,6 @@ def test_a_row_keeps_a_cell_that_a_deleted_row_had_too() -> None:
     assert [len(row) for row in merged.take("theirs")] == [2, 2, 2]
 
 
-@pytest.mark.xfail(raises=AssertionError, strict=True, reason="the number looks moved")
 def test_a_position_keeps_a_number_that_a_deleted_record_had_too() -> None:
     door, desk = {"id": "door", "at": [40, 70]}, {"id": "desk", "at": [10, 20]}
     lamp = {"id": "lamp", "at": [1, 2]}
