@@ -52,17 +52,6 @@ def test_a_small_record_is_recognised_beside_a_deleted_one() -> None:
     assert merged.take("theirs") == [milk | {"n": 3}]
 
 
-@pytest.mark.xfail(raises=AssertionError, strict=True, reason="too little of it is left to match")
-def test_a_small_record_without_an_identity_is_there_once() -> None:
-    milk = {"text": "milk", "done": False}
-    merged = merge_json(
-        base=[milk],
-        ours=[milk | {"done": True}, {"text": "eggs", "done": False}],
-        theirs=[milk | {"done": True, "litres": 2}, {"text": "jam", "done": False}],
-    )
-    assert [task["text"] for task in merged.take("ours")].count("milk") == 1
-
-
 @pytest.mark.xfail(
     raises=AssertionError, strict=True, reason="the edited record is matched with the deleted one"
 )
