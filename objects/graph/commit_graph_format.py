@@ -44,6 +44,7 @@ _HEADER = Struct("<32sI56x")
 _COMMIT = Struct("<32s32sQIIIII")  # oid, tree, clock (two), generation, two parents, their number
 _MORE = Struct("<22II")  # parents, and how many of them count
 _GENERATION = Struct("<76xI16x")  # only this field of a commit
+_MILLISECONDS = Struct("<64xQ24x")  # only the first part of its clock
 _CHECKSUM = Struct("<I")
 _BODY = LINE - _CHECKSUM.size
 
@@ -163,6 +164,13 @@ def roots_in(data: Data) -> Iterator[int]:
     generations = _GENERATION.iter_unpack(memoryview(data)[LINE:])
     for position, (generation,) in enumerate(generations):
         if generation == 1 and is_commit_at_offset(data, LINE + position * LINE):
+            yield position
+
+
+def positions_since(data: Data, milliseconds: int) -> Iterator[int]:
+    """Yield the positions of all commits whose clock has at least these milliseconds."""
+    for position, (clock,) in enumerate(_MILLISECONDS.iter_unpack(memoryview(data)[LINE:])):
+        if clock >= milliseconds and is_commit_at_offset(data, LINE + position * LINE):
             yield position
 
 

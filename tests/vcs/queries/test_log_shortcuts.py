@@ -1,0 +1,58 @@
+"""The shortcuts of `log` and `blame` give the answers of the long way, with less work."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from hypothesis import given
+from hypothesis import strategies as st
+
+from pyvcs.objects.oid import Oid
+from pyvcs.queries.log import LogFilter, log
+from pyvcs.replica import Replica
+from support.counted_work import counted_calls
+from support.generators.graphs import histories
+from support.generators.twins import START, store_commit
+
+History = Mapping[int, Sequence[int]]
+texts = st.lists(st.sampled_from([b"a\n", b"b\n", b"c\n", b"d\n"]), max_size=5).map(b"".join)
+
+
+def stored(
+    history: History, data: st.DataObject, *, any_times: bool = False
+) -> tuple[Replica, list[Oid]]:
+    """Store a history whose commits have any version of one file, and return them in order."""
+    replica = Replica.in_memory()
+    oids: dict[int, Oid] = {}
+    for number, parents in history.items():
+        seconds = START + (data.draw(st.integers(0, 9)) if any_times else number)
+        above = [oids[parent] for parent in parents]
+        files = {"f": data.draw(texts)}
+        oids[number] = store_commit(replica, str(number), above, files, seconds=seconds)
+    return replica, list(oids.values())
+
+
+@given(
+    histories(max_size=10), st.integers(START, START + 10), st.sampled_from(["", "f"]), st.data()
+)
+def test_since_selects_from_the_whole_log_even_if_clocks_go_back(
+    history: History, since: int, path: str, data: st.DataObject
+) -> None:
+    replica, oids = stored(history, data, any_times=True)
+    tips, paths = data.draw(st.sets(st.sampled_from(oids), min_size=1)), [path] if path else []
+    whole = log(replica, tips, paths=paths)
+    recent = log(replica, tips, paths=paths, only=LogFilter(since=since))
+    assert [entry.oid for entry in recent] == [
+        entry.oid for entry in whole if entry.commit.committed.seconds >= since
+    ]
+
+
+def test_since_reads_no_older_commit() -> None:
+    replica = Replica.in_memory()
+    tips: list[Oid] = []
+    for number in range(50):
+        tips = [store_commit(replica, "edit", tips, {}, seconds=START + number)]
+    replica.history.graph.extend(tips)
+    with counted_calls() as calls:
+        assert len(list(log(replica, tips, only=LogFilter(since=START + 47)))) == 3
+    assert calls["commit"] < 10
