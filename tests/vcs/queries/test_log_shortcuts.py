@@ -8,6 +8,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from pyvcs.objects.oid import Oid
+from pyvcs.queries.blame import blame_lines
 from pyvcs.queries.log import LogFilter, log
 from pyvcs.replica import Replica
 from support.counted_work import counted_calls
@@ -56,3 +57,13 @@ def test_since_reads_no_older_commit() -> None:
     with counted_calls() as calls:
         assert len(list(log(replica, tips, only=LogFilter(since=START + 47)))) == 3
     assert calls["commit"] < 10
+
+
+@given(histories(max_size=8), st.integers(0, 4), st.integers(1, 5), st.data())
+def test_some_lines_are_blamed_as_in_the_whole_file(
+    history: History, start: int, stop: int, data: st.DataObject
+) -> None:
+    replica, oids = stored(history, data)
+    whole = blame_lines(replica, "f", oids[-1])
+    numbers = range(1, len(whole) + 1)[start:stop]
+    assert blame_lines(replica, "f", oids[-1], numbers=numbers) == whole[start:stop]
