@@ -52,7 +52,7 @@ _JOINTS = {
 class Rows:
     """The rows before a commit, and the prefix of its further lines of text.
 
-    Each lane is two characters wide. `first` is empty for a hidden commit whose lane continues.
+    Each lane is two characters wide.
     """
 
     first: tuple[str, ...]
@@ -66,20 +66,14 @@ class GraphDrawing(Generic[N]):
         self._lanes: list[N | None] = []
         self._ended: int | None = None  # the lane that ended in the row before
 
-    def draw(
-        self, node: N, parents: Sequence[N], *, mark: str = "*", is_shown: bool = True
-    ) -> Rows:
-        """Draw a commit as `mark`. If it is not shown, lines pass through it."""
+    def draw(self, node: N, parents: Sequence[N], *, mark: str = "*") -> Rows:
+        """Draw a commit as `mark`, and the lines to its parents."""
         lane = self._lane_of(node)
         if lane is None:
-            if not is_shown:
-                return Rows((), self._straight_row(None, ""))
             lane = self._free_lane(0, self._ended)
         self._lanes[lane] = node
-        rows = []
-        if is_shown:
-            rows.append(self._straight_row(lane, mark))
-            self._ended = None
+        rows = [self._straight_row(lane, mark)]
+        self._ended = None
         used_above = [awaited is not None for awaited in self._lanes]
         targets = self._pass_to_parents(lane, parents)
         if targets - {lane}:

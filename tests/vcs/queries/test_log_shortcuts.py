@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping, Sequence
 
 from hypothesis import given
@@ -12,7 +13,7 @@ from pyvcs.queries.blame import blame_lines
 from pyvcs.queries.log import LogFilter, log
 from pyvcs.replica import Replica
 from support.counted_work import counted_calls
-from support.generators.graphs import histories
+from support.generators.graphs import histories, slow_ancestors
 from support.generators.twins import START, store_commit
 
 History = Mapping[int, Sequence[int]]
@@ -67,3 +68,23 @@ def test_some_lines_are_blamed_as_in_the_whole_file(
     whole = blame_lines(replica, "f", oids[-1])
     numbers = range(1, len(whole) + 1)[start:stop]
     assert blame_lines(replica, "f", oids[-1], numbers=numbers) == whole[start:stop]
+
+
+@given(histories(max_size=12), st.sets(st.integers(0, 11), min_size=1), st.data())
+def test_a_filtered_graph_connects_what_it_shows_as_the_history_does(
+    history: dict[int, tuple[int, ...]], selected: set[int], data: st.DataObject
+) -> None:
+    replica, oids = stored(history, data)
+    number_of = dict(zip(oids, history, strict=True))
+    only = LogFilter(messages=tuple(re.compile(f"^{number}$") for number in selected))
+    entries = list(log(replica, oids, only=only, graph=True))
+    graph = {
+        number_of[entry.oid]: tuple(number_of[parent] for parent in entry.parents)
+        for entry in reversed(entries)
+    }
+    assert graph.keys() == selected & history.keys()
+    reached, drawn = slow_ancestors(history), slow_ancestors(graph)
+    for number, parents in graph.items():
+        assert set(drawn[number]) == selected.intersection(reached[number])
+        for shortcut in set(parents).difference(history[number]):
+            assert not any(shortcut in reached[other] for other in set(parents) - {shortcut})
