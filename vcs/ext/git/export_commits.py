@@ -29,9 +29,12 @@ def exporting(
     because the one for temporary files is often small.
     """
     try:
-        with TemporaryFile(dir=target.folder) as file, target.objects() as git:
+        with (
+            TemporaryFile(dir=target.folder) as file,
+            target.objects() as git,
+            GitHashes(replica.store, git) as hashes,
+        ):
             pack = PackStream(file)
-            hashes = GitHashes(replica.store, git)
             yield CommitExport(replica, pack, TreeExport(replica.store, git, pack), hashes, in_git)
             if pack.count:
                 pack.finish()
@@ -39,7 +42,6 @@ def exporting(
     except OSError as error:
         error.filename = error.filename or target.folder  # errors of open files don't have a name
         raise
-    hashes.save()
 
 
 @dataclass

@@ -6,13 +6,15 @@ Idea.        Any peer can write git fields into a commit. They *fit* only if imp
 Invariant.   The hash depends only on the commit and its ancestors. Caches, and the objects that
              git has, save work, but don't change the result.
 Cost.        An import notes its hashes. Commits from a sync are converted once, with all their
-             ancestors, when their hashes are first needed.
+             ancestors, when their hashes are first needed. That can take a minute, so a command
+             that is interrupted saves the hashes that it has, and the next one continues there.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
+from typing import Self
 
 from pyvcs.errors import Ambiguous, InvalidObject, UnfitOverrides
 from pyvcs.ext.git.export_trees import TreeExport, names_submodule
@@ -39,7 +41,10 @@ from pyvcs.replica import Replica
 
 
 class GitHashes:
-    """The git hashes of the commits in a store, including commits that no ref reaches."""
+    """The git hashes of the commits in a store, including commits that no ref reaches.
+
+    A `with` block saves the new hashes at its end, also after an error or Ctrl-C.
+    """
 
     def __init__(
         self, store: ObjectStore, git: GitReader | None = None, *, progress: Progress = quiet
@@ -52,6 +57,12 @@ class GitHashes:
         self._tried: set[Oid] = set()
         self._submodules_by_commit: dict[Oid, tuple[TreeOverride, ...]] = {}
 
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.save()
+
     def find(self, digits: str) -> dict[Sha, Oid]:
         """Return the commits whose hashes begin with these lower-case hex digits, by hash."""
         commits = {self.sha(oid): oid for oid in self._ids.candidates(digits)}
@@ -59,10 +70,12 @@ class GitHashes:
 
     def sha(self, oid: Oid) -> Sha | None:
         """Return the hash of a commit, or None if it can't be computed."""
-        for ancestor in self._parents_first(oid, self._is_settled):
+        unsettled = self._parents_first(oid, self._is_settled)
+        total = len(self._tried) + len(unsettled)
+        for ancestor in unsettled:
             self._compute(ancestor)
             self._tried.add(ancestor)
-            self._progress("checking git ids", len(self._tried), None)
+            self._progress("checking git ids", len(self._tried), total)
         return self._ids.computed(oid)
 
     def sha_among(self, oid: Oid, in_git: Collection[Sha]) -> Sha | None:
@@ -215,16 +228,20 @@ class GitHashes:
                 submodules.append(TreeOverride(path, GITLINK))
         return tuple(submodules)
 
-    def _parents_first(self, oid: Oid, is_done: Callable[[Oid], bool]) -> Iterator[Oid]:
-        """Yield a commit and its ancestors, back to those that are done. The caller does each."""
+    def _parents_first(self, oid: Oid, is_done: Callable[[Oid], bool]) -> list[Oid]:
+        """Return a commit and its ancestors, back to those that are done, parents first."""
+        order: list[Oid] = []
+        seen: set[Oid] = set()
         stack = [(oid, False)]
         while stack:
             current, are_parents_done = stack.pop()
             if are_parents_done:
-                yield current
-            elif not is_done(current):
+                order.append(current)
+            elif current not in seen and not is_done(current):
+                seen.add(current)
                 stack.append((current, True))
                 stack.extend((parent, False) for parent in self._store.commit(current).parents)
+        return order
 
 
 def _submodules_in_git(repository: GitRepository, sha: Sha) -> Iterator[TreeOverride]:
@@ -243,9 +260,8 @@ def commit_by_git_id(replica: Replica, digits: str) -> Oid | None:
 
     The core calls this through an entry point. Raises Ambiguous if several match.
     """
-    hashes = GitHashes(replica.store, progress=replica.progress)
-    commits = hashes.find(digits)
-    hashes.save()
+    with GitHashes(replica.store, progress=replica.progress) as hashes:
+        commits = hashes.find(digits)
     if len(commits) > 1:
         raise Ambiguous(
             f"{digits} matches {len(commits)} git commits: {', '.join(sorted(commits))}"

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import subprocess
+import sys
 from dataclasses import replace
 from pathlib import Path
 
@@ -238,9 +240,63 @@ def test_a_clone_shows_progress_while_it_checks_the_history_once(git: GitHistory
     sha = git.commit({"f": b"2\n"})
     ours = cloned(imported(git))
     steps = []
-    ours.progress = lambda step, done, _total: steps.append((step, done))
+    ours.progress = lambda *step: steps.append(step)
     assert resolve_commit(ours, sha) == resolve_commit(ours, sha[:12])
-    assert steps == [("checking git ids", 1), ("checking git ids", 2)]
+    assert steps == [("checking git ids", 1, 2), ("checking git ids", 2, 2)]
+
+
+def test_the_progress_counts_a_commit_below_both_sides_of_a_merge_once(git: GitHistory) -> None:
+    base = git.git("rev-parse", "main")
+    sides = [git.raw_commit(tree_with(git, (b"100644 f", text)), [base]) for text in (b"a", b"b")]
+    sha = git.raw_commit(tree_with(git), sides)
+    git.branch("merged", sha)
+    ours = cloned(imported(git))
+    steps = []
+    ours.progress = lambda _step, done, total: steps.append((done, total))
+    assert resolve_commit(ours, sha) == resolve_commit(ours, "merged")
+    assert steps == [(1, 4), (2, 4), (3, 4), (4, 4)]
+
+
+CTRL_C_AFTER_TWO_COMMITS = """
+import signal, sys
+from pyvcs.ext.git.exchange import export_history, import_history
+from pyvcs.queries.revision import resolve_commit
+from pyvcs.replica import Replica
+
+def interrupt(step, done, total):
+    if step in ("checking git ids", "exporting commits") and done == 2:
+        signal.raise_signal(signal.SIGINT)
+
+signal.signal(signal.SIGINT, signal.default_int_handler)  # what runs in the background ignores it
+folder, function, argument = sys.argv[1:]
+replica = Replica.open(folder)
+replica.progress = interrupt
+globals()[function](replica, argument)
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("function", ["resolve_commit", "import_history", "export_history"])
+def test_a_clone_continues_its_check_after_ctrl_c(
+    git: GitHistory, tmp_path: Path, function: str
+) -> None:
+    shas = [git.commit({"f": b"%d\n" % number}) for number in range(2, 6)]
+    folder = tmp_path / "clone"
+    sync(Replica.init(folder, bare=True), imported(git))
+    argument = shas[-1] if function == "resolve_commit" else git.folder
+    stopped = subprocess.run(
+        [sys.executable, "-c", CTRL_C_AFTER_TWO_COMMITS, folder, function, argument],
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert stopped.stderr.endswith("KeyboardInterrupt\n")
+
+    ours = Replica.open(folder)
+    steps = []
+    ours.progress = lambda _step, done, total: steps.append((done, total))
+    assert resolve_commit(ours, shas[-1]) == resolve_commit(ours, "main")
+    assert steps == [(1, 3), (2, 3), (3, 3)]
 
 
 def test_the_cache_of_a_foreign_repository_makes_no_claim_true(tmp_path: Path) -> None:
