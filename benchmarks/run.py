@@ -21,6 +21,7 @@ import json_merges
 import large_documents
 import line_merges
 import lock_conflict
+import long_history
 import many_writers
 import replication
 import report
@@ -30,6 +31,7 @@ from measure import BenchmarkFailed, Row, Scale, run
 BENCHMARKS = {
     "commands": commands.benchmark,
     "history": history.benchmark,
+    "long_history": long_history.benchmark,
     "git_driver": git_driver.benchmark,
     "large_documents": large_documents.benchmark,
     "lock_conflict": lock_conflict.benchmark,

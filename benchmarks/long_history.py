@@ -1,0 +1,148 @@
+"""Ask about the past in a new clone of a long history with automatic merges, beside git."""
+
+from __future__ import annotations
+
+import json
+import shutil
+from collections.abc import Iterator
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+from random import Random
+
+from measure import Row, Scale, check, measure_command_floor, run
+from sample_data import text_files, text_line
+
+from pyvcs import Repository
+
+PROGRAMS = ("pyvcs", "git")
+FILES = 500
+BUSY_FILE = "folder0/file0.txt"
+BUSY_SHARE = 1 / 3
+"""The share of the team's edits that go to the busy file."""
+
+FIRST_DAY = datetime(2020, 1, 1, tzinfo=UTC)
+RECENT_EDITS = 72
+"""How many edits `log --since` asks for. There is one edit an hour, so these are three days."""
+
+
+def benchmark(folder: Path, scale: Scale) -> list[Row]:
+    """Measure each question as the first command in a clone, which has no caches yet."""
+    imported_edits = scale.size(18_500)
+    merges = scale.size(500)
+    edits = imported_edits + 2 * merges
+    _write_git_history(folder / "hub.git", imported_edits)
+    run(folder, "pyvcs", "git", "import", "hub.git", "hub")
+    _work_as_a_team(folder, range(imported_edits, edits, 2))
+    run(folder / "hub", "pyvcs", "git", "export", folder / "hub.git")
+    run(folder, "pyvcs", "clone", "-q", "hub", "pyvcs")
+    run(folder, "git", "clone", "-q", "--no-local", "hub.git", "git")
+    _check_automatic_merges(folder / "hub", merges)
+
+    among = f"among {edits + merges:,} commits"
+    log = Row(f"log of a file {among}")
+    blame = Row(f"blame {among}")
+    recent = Row(f"`log --since` {among}")
+    since = _time_of(edits - RECENT_EDITS).isoformat()
+    for _ in scale.runs(3):
+        _measure_log(log, folder, "--", BUSY_FILE)
+        _measure_blame(blame, folder)
+        _measure_log(recent, folder, "--since", since)
+        measure_command_floor(log, blame, recent)
+    return [log, blame, recent]
+
+
+def _time_of(edit: int) -> datetime:
+    return FIRST_DAY + timedelta(hours=edit)
+
+
+def _write_git_history(repository: Path, edits: int) -> None:
+    """Create a bare git repository. git-fast-import(1) needs only seconds for it."""
+    run(repository.parent, "git", "init", "--bare", repository)
+    stream = repository.with_suffix(".stream")
+    with stream.open("wb") as file:
+        file.writelines(_fast_import_stream(edits))
+    run(repository, "sh", "-c", 'git fast-import --quiet < "$0"', stream)
+
+
+def _fast_import_stream(edits: int) -> Iterator[bytes]:
+    """Yield a commit that adds all files, and then commits that each add a line to one of them."""
+    random = Random(1)
+    files = text_files(FILES)
+    paths = list(files)
+    changed = paths
+    for edit in range(edits):
+        yield b"commit refs/heads/main\n"
+        yield b"committer Ada <ada@example.org> %d +0000\n" % _time_of(edit).timestamp()
+        yield _with_length(b"Edit %d\n" % edit)
+        for path in changed:
+            files[path] += text_line(random)
+            yield b"M 100644 inline %s\n" % path.encode()
+            yield _with_length(files[path])
+        changed = [random.choice(paths)]
+
+
+def _with_length(data: bytes) -> bytes:
+    return b"data %d\n%s\n" % (len(data), data)
+
+
+def _work_as_a_team(folder: Path, edits: range) -> None:
+    """Let Ada make each of these edits while Bob makes the next one, and sync after each pair.
+
+    She adds a line at the top of a file, and he adds one at the end, so they never conflict.
+    """
+    run(folder, "pyvcs", "clone", "-q", "--bare", "hub", "bob")
+    ada = Repository.open(folder / "hub")
+    bob = Repository.open(folder / "bob")
+    random = Random(2)
+    paths = list(text_files(FILES))
+
+    def choose_file() -> str:
+        return BUSY_FILE if random.random() < BUSY_SHARE else random.choice(paths)
+
+    for edit in edits:
+        path = choose_file()
+        content = text_line(random) + ada.read_bytes(path)
+        ada.save({path: content}, f"Edit {edit}", time=_time_of(edit))
+        path = choose_file()
+        content = bob.read_bytes(path) + text_line(random)
+        bob.save({path: content}, f"Edit {edit + 1}", time=_time_of(edit + 1))
+        bob.sync(ada)
+
+
+def _check_automatic_merges(folder: Path, expected: int) -> None:
+    merges = sum(1 for commit in Repository.open(folder).log() if commit.author is None)
+    check(merges == expected, f"the history has {merges} of {expected} automatic merges")
+
+
+def _measure_log(row: Row, folder: Path, *options: str) -> None:
+    """Run `log` in both programs, and check that they list the same edits.
+
+    They differ in which merges they list.
+    """
+    edits = {}
+    for program in PROGRAMS:
+        output = _run_in_new_clone(row, program, folder, "log", "--format=%s", *options)
+        edits[program] = sorted(line for line in output.splitlines() if line.startswith("Edit "))
+    check(bool(edits["git"]), f"{row.work}: git lists no commits")
+    check(edits["pyvcs"] == edits["git"], f"{row.work}: pyvcs and git list different commits")
+
+
+def _measure_blame(row: Row, folder: Path) -> None:
+    """Run `blame` in both programs, and check that they name the same edit for each line."""
+    of_pyvcs = _run_in_new_clone(row, "pyvcs", folder, "blame", "--json", BUSY_FILE)
+    of_git = _run_in_new_clone(row, "git", folder, "blame", "--line-porcelain", BUSY_FILE)
+    hub = Repository.open(folder / "hub")
+    pyvcs_edits = [hub.lookup(line["commit"]).message.strip() for line in json.loads(of_pyvcs)]
+    summaries = [line for line in of_git.splitlines() if line.startswith("summary Edit ")]
+    git_edits = [line.removeprefix("summary ") for line in summaries]
+    check(pyvcs_edits == git_edits, f"{row.work}: pyvcs and git name different commits")
+
+
+def _run_in_new_clone(row: Row, program: str, folder: Path, *arguments: str) -> str:
+    """Time a command in a copy of the program's untouched clone, and return its output."""
+    clone = folder / "copy"
+    shutil.copytree(folder / program, clone)
+    with row.cpu_time(program):
+        output = run(clone, program, *arguments)
+    shutil.rmtree(clone)
+    return output
