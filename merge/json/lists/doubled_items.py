@@ -60,7 +60,8 @@ def report_doubled(merge: ValueMerge, *, base: Json, ours: Json, theirs: Json) -
     if not moved and not clashing_ids:
         return False
 
-    counts = [_count_names(version, merge.keys) for version in versions]
+    moved_values = [removed[name].value for name in moved]
+    counts = [_count_names(version, moved_values, merge.keys) for version in versions]
     # Say /ketch and /yawl are equal. Both sides delete /ketch, and one adds an equal /sloop. That
     # may be a copy of /yawl, so it doesn't count as a move.
     contested = [name for name in moved if all(count[name] < 2 for count in counts)]
@@ -151,10 +152,17 @@ def _by_name(merge: ValueMerge, changes: Iterable[ValueAt]) -> _ByName:
     return by_name
 
 
-def _count_names(document: Json, keys: ValueKeys) -> Counter[Hashable]:
-    """Count how often a document has each list item and each container."""
-    parts = _items_and_containers([ValueAt((), document)])
-    return Counter(_name_of(path, value, keys) for path, value in parts)
+def _count_names(document: Json, wanted: Iterable[Json], keys: ValueKeys) -> Counter[Hashable]:
+    """Count how often a document has each list item, and each of the `wanted` containers.
+
+    Naming a container reads all of it. So it skips those whose length rules them out.
+    """
+    lengths = {len(value) for value in wanted if isinstance(value, (dict, list))}
+    return Counter(
+        _name_of(path, value, keys)
+        for path, value in _items_and_containers([ValueAt((), document)])
+        if is_list_item(path) or (isinstance(value, (dict, list)) and len(value) in lengths)
+    )
 
 
 def _items_and_containers(roots: Iterable[ValueAt]) -> Iterator[tuple[Path, Json]]:
