@@ -1,12 +1,12 @@
 """Merge JSON, YAML, TOML and INI by value, and keep the text around the values.
 
-Start with `merge_by_value` in merge_document.py, which merge/driver.py calls.
+Start with `merge_by_value` in merge/merge_document.py, which merge/driver.py calls.
 
     choose   DocumentFormat   read_document.py lists the formats to try
     parse    Document, Node   json_text.py, read_yaml.py, read_toml.py, read_ini.py
     merge    MergedValue      merge/json/, which sees only values
     write    bytes            write_document.py, from the text that pieces.py has split
-    check    MergedFile       duplicate_keys.py and check_quotes.py
+    check    bytes            duplicate_keys.py and check_quotes.py
 
 document.py has the steps that all formats share. reparse.py and reparse_json.py only save time.
 If a step raises InvalidDocument, the driver merges by lines. After CannotWrite, even a clean result

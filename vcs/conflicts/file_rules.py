@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from pyvcs.merge.documents.document import Document
-from pyvcs.merge.documents.merge_document import with_toml_keys
 from pyvcs.merge.json.value_rules import NO_RULES, FileRules
+from pyvcs.merge.merge_document import with_toml_keys
 from pyvcs.merge.rules.rules import rules_for_path
 from pyvcs.merge.tree.side import rules_in
 from pyvcs.objects.oid import Oid
