@@ -82,6 +82,7 @@ def merge_by_value(
         settled=merged.settled,
         value=merged.value,
         value_conflicts=merged.conflicts,
+        parsed=tuple(filter(None, versions)),
     )
 
 
@@ -227,7 +228,7 @@ def _check_line_merge(
         return None
     base, ours, theirs = versions
     try:
-        result = ours.read_like(lines).value
+        result = ours.read_like(lines, parsed=[theirs]).value
         if not ours.format.is_strict:
             _check_keys(base, ours, theirs, result)
     except InvalidDocument:

@@ -4,11 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from typing import TYPE_CHECKING
 
 from pyvcs.merge.file_format import is_lock_file
 from pyvcs.merge.merged_file import FileConflict, MergedFile
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.suggestions.names import is_changelog
+
+if TYPE_CHECKING:
+    from pyvcs.merge.documents.document import Document
 
 
 def with_checks(
@@ -22,7 +26,9 @@ def with_checks(
     """Return a clean merge with a conflict for each failed check. Other merges stay as they are."""
     if not merged.is_clean or merged.content in (ours, theirs):
         return merged
-    failed = failed_checks(path, merged.content, base=base, sides=(ours, theirs))
+    failed = failed_checks(
+        path, merged.content, base=base, sides=(ours, theirs), parsed=merged.parsed
+    )
     return replace(merged, conflicts=failed) if failed else merged
 
 
@@ -37,10 +43,11 @@ def failed_checks(
     *,
     base: bytes | None,
     sides: Sequence[bytes],
+    parsed: Sequence[Document] = (),
 ) -> tuple[FileConflict, ...]:
     """Return a conflict of the kind CHECK for each fault that a merge has, and no side.
 
-    Raises nothing for files that it can't read.
+    Versions that are `parsed` already save time. Raises nothing for files that it can't read.
     """
     reasons: list[str] = []
     if is_changelog(path):
@@ -54,5 +61,5 @@ def failed_checks(
     if is_lock_file(path):
         from pyvcs.merge.suggestions.check_lock_file import lock_file_faults
 
-        reasons.extend(lock_file_faults(path, sides=sides, merged=merged))
+        reasons.extend(lock_file_faults(path, sides=sides, merged=merged, parsed=parsed))
     return tuple(FileConflict(ConflictKind.CHECK, None, reason=reason) for reason in reasons)

@@ -43,10 +43,18 @@ class NewHunk(NamedTuple):
 
 
 class ValueHistory:
-    """Finds out who wrote the values at some addresses of a document."""
+    """Finds out who wrote the values at some addresses of a document.
+
+    The versions of it that are `parsed` already aren't parsed again.
+    """
 
     def __init__(
-        self, file: FileHistory, path: bytes, file_format: str, addresses: Sequence[bytes]
+        self,
+        file: FileHistory,
+        path: bytes,
+        file_format: str,
+        addresses: Sequence[bytes],
+        parsed: Sequence[Document] = (),
     ) -> None:
         self.file = file
         self.objects = file.objects
@@ -55,6 +63,7 @@ class ValueHistory:
         lists = filter(None, map(_list_around, addresses))
         self._addresses = {address: decode_value(address) for address in (*addresses, *lists)}
         self._values_by_blob: dict[Oid, dict[bytes, SideValue]] = {}
+        self._parsed = parsed
         self._last_parsed: Document | None = None
         self._items_by_list: dict[tuple[Oid | None, bytes], Counter[str]] = {}
         self._sides_by_commit: dict[Oid, dict[bytes, Sequence[ConflictSide]]] = {}
@@ -157,7 +166,9 @@ class ValueHistory:
     def _parse(self, blob: Oid) -> SideValue:
         """Return the value of a version, or ABSENT. Most of its text is like that of the last."""
         content = self.objects.blob_up_to(blob, MAX_MERGE_BYTES)
-        document = parse_if_valid(self._path, content, self._format, like=self._last_parsed)
+        document = parse_if_valid(
+            self._path, content, self._format, like=self._last_parsed, parsed=self._parsed
+        )
         if document is None:
             return ABSENT
         self._last_parsed = document
