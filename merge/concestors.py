@@ -18,27 +18,11 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Sequence
 from heapq import heapify, heappop, heappush
 
-from pyvcs.objects.graph.commit_graph import CommitGraph
-from pyvcs.objects.oid import Oid
-
 # Colours are bits, so that `|` adds one. No colour that is added changes a stale node.
 _OURS = 0b001
 _THEIRS = 0b010
 _BOTH = 0b011
 _STALE = 0b111
-
-
-def merge_bases_of_commits(
-    graph: CommitGraph, ours: Collection[Oid], theirs: Collection[Oid]
-) -> tuple[Oid, ...]:
-    """Return the merge bases of two sets of commits, sorted by oid.
-
-    Don't depend on the order of positions: it differs between replicas, and the order of several
-    merge bases changes the result of a merge.
-    """
-    sides = [[graph.ensure(oid) for oid in side] for side in (ours, theirs)]
-    bases = merge_bases(graph.parents_for_a_walk(), *sides)
-    return tuple(sorted(map(graph.oid, bases)))
 
 
 def merge_bases(

@@ -8,7 +8,7 @@ bytes, and their hash is its Oid. docs/formats/objects.md describes these bytes.
     packs/      many objects in one compressed file
     backends/   bytes by key, in a directory or in memory
 
-clock.py orders the events of replicas, and paths.py splits and joins the paths of a tree.
+clock.py orders the events of replicas.
 
 Why isn't it enough that received bytes can be decoded? If a tree had two encodings, it would have
 two oids, and replicas with the same files would disagree. So only canonical bytes are accepted.

@@ -13,16 +13,6 @@ from pyvcs.errors import InvalidObject
 Field = tuple[str, bytes]
 
 
-def check_text(text: str, what: str) -> None:
-    """Raise InvalidObject if a text can't be encoded as UTF-8, because of lone surrogates."""
-    if text.isascii():
-        return
-    try:
-        text.encode()
-    except UnicodeEncodeError:
-        raise InvalidObject(f"{what} is not UTF-8: {text[:60]!r}") from None
-
-
 def check_extra(fields: Iterable[Field], own: Collection[str]) -> None:
     """Raise InvalidObject if extra fields are invalid, or have the name of an `own` field."""
     for key, _ in fields:

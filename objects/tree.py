@@ -14,6 +14,7 @@ from unicodedata import ucd_3_2_0
 from pyvcs.errors import InvalidObject
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
+from pyvcs.paths import display
 
 MAX_NAME_BYTES = 4096
 """Limit for names. No file system supports longer ones."""
@@ -188,12 +189,6 @@ def check_depth(path: bytes) -> None:
             f"{display(path[:60])} is nested more than {MAX_DEPTH} folders deep,"
             f" or the path of its folder has more than {MAX_FOLDER_BYTES} bytes"
         )
-
-
-def display(path: bytes) -> str:
-    """Return a path or name for messages: UTF-8 in quotes on one line, with other bytes escaped."""
-    text = path.decode("utf-8", "backslashreplace").replace("\n", "\\n")
-    return f"'{text}'"
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from contextlib import suppress
 
+from pyvcs.arguments import FilePath
 from pyvcs.errors import LocationTaken, NotARepository, Usage
-from pyvcs.objects.arguments import FilePath
 from pyvcs.replica import Replica
 from pyvcs.state.remote import Bucket, parse_remote
 

@@ -6,8 +6,8 @@ from collections.abc import Hashable, Iterable, Mapping
 from graphlib import TopologicalSorter
 from typing import TypeVar
 
+from pyvcs.arguments import check_several
 from pyvcs.merge import concestors
-from pyvcs.objects.arguments import check_several
 
 Node = TypeVar("Node", bound=Hashable)
 

@@ -11,7 +11,7 @@ from pyvcs.merge.file_format import BY_VALUE
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.merge_document import with_toml_keys
 from pyvcs.merge.rules.rules import Rules, rules_for_path
-from pyvcs.objects.tree import display
+from pyvcs.paths import display
 
 
 def file_warnings(path: bytes, rules: FileRules, versions: Iterable[bytes | None]) -> list[str]:

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from pyvcs.errors import Corrupt, NotARepository, Refused
-from pyvcs.objects.commit import Identity
+from pyvcs.identity import Identity
 from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
 from pyvcs.sync.sync import sync

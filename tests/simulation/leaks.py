@@ -12,8 +12,9 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import NamedTuple
 
+from pyvcs.identity import Identity
 from pyvcs.objects.clock import Clock, ReplicaId
-from pyvcs.objects.commit import Commit, Identity
+from pyvcs.objects.commit import Commit
 from simulation.conflict_files import subject_of
 from simulation.contents import File, Files
 

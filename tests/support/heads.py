@@ -7,7 +7,8 @@ from typing import Any
 
 from pyvcs import Commit, Repository
 from pyvcs.api.repository import replica_of
-from pyvcs.objects.commit import Identity, Timestamp
+from pyvcs.identity import Identity
+from pyvcs.objects.commit import Timestamp
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.commit_edits import NewEdit, checked_contents, commit_one, existing_branch
 from pyvcs.queries.revision import Revision, resolve_commit

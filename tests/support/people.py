@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
-from pyvcs.objects.commit import Identity
+from pyvcs.identity import Identity
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import switch
 from pyvcs.operations.commit import commit_worktree

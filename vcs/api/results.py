@@ -8,16 +8,17 @@ from dataclasses import dataclass, field, fields
 from datetime import UTC, datetime, timedelta, timezone
 from typing import Any
 
+from pyvcs.arguments import check_type, path_str
 from pyvcs.errors import InvalidDocument, Refused
+from pyvcs.identity import Identity
 from pyvcs.merge.api.result import Conflict, plain_json
 from pyvcs.merge.documents.json_file import plain_value
 from pyvcs.merge.documents.read_document import read_document
 from pyvcs.merge.file_format import BY_VALUE, format_of
 from pyvcs.merge.json.value import ABSENT
-from pyvcs.objects.arguments import check_type, path_str
-from pyvcs.objects.commit import Identity, Timestamp
+from pyvcs.objects.commit import Timestamp
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.tree import display
+from pyvcs.paths import display
 from pyvcs.queries.diff import FileDiff
 from pyvcs.replica import Replica
 from pyvcs.sync.report import SyncReport

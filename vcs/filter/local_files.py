@@ -21,9 +21,9 @@ from pyvcs.filter.rewrite import Filters, is_at_paths, notices_below, stored_con
 from pyvcs.history.notices import DropPath
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.paths import base_name, is_within
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import file_at
+from pyvcs.paths import base_name, is_within
 from pyvcs.queries.renames import uncommitted_renames
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica

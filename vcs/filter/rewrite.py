@@ -37,11 +37,11 @@ from pyvcs.merge.engine import NO_ENGINE
 from pyvcs.objects.commit import SERVER_MERGE, Commit
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.paths import is_within, join
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import FolderVisits
 from pyvcs.objects.tree import Tree, TreeEntry, check_depth
+from pyvcs.paths import is_within, join
 from pyvcs.refs.ref import Epochs, Ref, Refs
 from pyvcs.replica import Replica
 from pyvcs.worktree.files import Content

@@ -30,9 +30,10 @@ from pyvcs.errors import (
     ObjectMissing,
     Refused,
 )
+from pyvcs.identity import Identity
 from pyvcs.objects import codec
 from pyvcs.objects.clock import ZERO
-from pyvcs.objects.commit import Commit, Identity
+from pyvcs.objects.commit import Commit
 from pyvcs.objects.graph.commit_graph import CommitGraph
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore

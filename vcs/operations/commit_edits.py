@@ -11,19 +11,19 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
+from pyvcs.arguments import path_str
 from pyvcs.errors import PathUnknown, PyvcsError, Refused, RevisionUnknown, Usage
+from pyvcs.identity import Identity
 from pyvcs.objects import codec
-from pyvcs.objects.arguments import path_str
-from pyvcs.objects.commit import NONCE, Commit, Identity, Timestamp
+from pyvcs.objects.commit import NONCE, Commit, Timestamp
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.paths import folder_of
 from pyvcs.objects.store.object_store import ObjectReader, ObjectStore
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import File, content_at, entry_at, files_of
-from pyvcs.objects.tree import display
 from pyvcs.operations.heads import with_heads
 from pyvcs.operations.new_commit import CommitInfo, put_commit
+from pyvcs.paths import display, folder_of
 from pyvcs.refs.operation_log import LoggedCommand, OperationKind
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica

@@ -15,10 +15,10 @@ from pyvcs.conflicts.stop import draft_conflicts
 from pyvcs.errors import PathUnknown, Refused
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.paths import is_selected, is_within
 from pyvcs.operations.files import Restored, restore
 from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.path_text import in_quotes, path_argument, some_in_quotes
+from pyvcs.paths import is_selected, is_within
 from pyvcs.queries.taken_changes import taken_changes
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.refs.operation_log import command_text

@@ -12,7 +12,7 @@ from itertools import takewhile
 
 from blake3 import blake3
 
-from pyvcs.objects.commit import Identity
+from pyvcs.identity import Identity
 from pyvcs.objects.oid import Oid
 from pyvcs.replica import Replica
 

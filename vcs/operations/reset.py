@@ -14,13 +14,13 @@ from pyvcs.conflicts.stop import stop_at_tip
 from pyvcs.errors import Refused
 from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.paths import in_the_way_of
 from pyvcs.objects.store.tree_files import File, commit_differences
 from pyvcs.operations.branch import warn_of_private_commits
 from pyvcs.operations.follow.update_worktree import FollowResult
 from pyvcs.operations.heads import rewritten, with_heads
 from pyvcs.operations.retry import retry_if_file_changes
 from pyvcs.path_text import some_in_quotes
+from pyvcs.paths import in_the_way_of
 from pyvcs.queries.log import last_commit_with
 from pyvcs.queries.revision import Revision, previous_branch, resolve_revision, revision_text
 from pyvcs.queries.taken_changes import taken_changes

@@ -13,9 +13,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 
+from pyvcs.arguments import path_str
 from pyvcs.errors import NothingToCommit, Refused, RevisionUnknown
-from pyvcs.objects.arguments import path_str
-from pyvcs.objects.commit import SAVE, Identity
+from pyvcs.identity import Identity
+from pyvcs.objects.commit import SAVE
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import Changes, content_at, differences, entry_at

@@ -7,10 +7,10 @@ from contextlib import suppress
 from typing import Any, TypeAlias
 
 from pyvcs.errors import InvalidRules, PathUnknown
+from pyvcs.identity import Identity
 from pyvcs.merge.file_format import RULES_PATH
 from pyvcs.merge.json.read_value_rule import rule_table, rules_of_mapping
 from pyvcs.merge.rules.rules_file import VERSION, path_matcher, read_rules
-from pyvcs.objects.commit import Identity
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.commit_edits import NewEdit, commit_one
 from pyvcs.operations.new_commit import warn_of_unfit_rules

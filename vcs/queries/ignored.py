@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from dataclasses import dataclass
 
-from pyvcs.objects.paths import is_selected, is_within
+from pyvcs.paths import is_selected, is_within
 from pyvcs.replica import Replica
 from pyvcs.worktree.ignore.rules import IgnoreRule, worktree_ignore
 from pyvcs.worktree.stat_scan import compare

@@ -15,8 +15,8 @@ from contextlib import suppress
 from typing import NamedTuple
 
 from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
-from pyvcs.objects.paths import base_name, is_selected, path_prefixes
 from pyvcs.objects.store.tree_files import file_at
+from pyvcs.paths import base_name, is_selected, path_prefixes
 from pyvcs.queries.renames import uncommitted_renames
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica

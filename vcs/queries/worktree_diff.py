@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator
 
-from pyvcs.objects.arguments import FilePath
+from pyvcs.arguments import FilePath
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.paths import is_selected
+from pyvcs.paths import is_selected
 from pyvcs.queries.diff import FileDiff, diff_commits, diff_of_change, with_renames
 from pyvcs.queries.revision import Revision, resolve_commit
 from pyvcs.queries.taken_changes import taken_changes, without_draft_files

@@ -6,8 +6,8 @@ from collections.abc import Collection
 
 from pyvcs.errors import PathUnknown, PyvcsError, WouldOverwrite
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.paths import is_within
 from pyvcs.path_text import in_quotes
+from pyvcs.paths import is_within
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import changes
 from pyvcs.worktree.ignore.formerly_ignored import SkipTracker

@@ -11,8 +11,8 @@ import os
 import re
 from dataclasses import dataclass
 
+from pyvcs.arguments import FilePath, path_bytes
 from pyvcs.errors import Usage
-from pyvcs.objects.arguments import FilePath, path_bytes
 from pyvcs.state.address_secrets import without_secret
 from pyvcs.state.location import is_plain_folder
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from pyvcs.merge.conflicts.names import subject_of
-from pyvcs.objects.paths import is_within, path_prefixes
+from pyvcs.paths import is_within, path_prefixes
 from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.ignore.formerly_ignored import SkipTracker

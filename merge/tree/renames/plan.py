@@ -20,8 +20,8 @@ from pyvcs.merge.tree.directory_cache import DirectoryCache, Entries
 from pyvcs.merge.tree.new_conflicts import NewConflicts
 from pyvcs.merge.tree.renames.moves import Moves
 from pyvcs.merge.versions import Versions
-from pyvcs.objects.paths import base_name, folders_above
 from pyvcs.objects.tree import TreeEntry
+from pyvcs.paths import base_name, folders_above
 
 BASE, OURS, THEIRS = range(3)
 """The sides as indices into (base, ours, theirs)."""

@@ -6,10 +6,11 @@ import pytest
 from hypothesis import given
 
 from pyvcs.errors import InvalidObject, ObjectMissing
+from pyvcs.identity import Identity
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.clock import Clock
 from pyvcs.objects.codec import Object, encode, oid_of, references
-from pyvcs.objects.commit import Commit, Identity, Tag, Timestamp
+from pyvcs.objects.commit import Commit, Tag, Timestamp
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore

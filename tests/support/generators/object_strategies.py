@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from hypothesis import strategies as st
 
+from pyvcs.identity import Identity
 from pyvcs.objects.clock import MAX_COUNTER, MAX_MILLISECONDS, Clock, ReplicaId
 from pyvcs.objects.codec import Object
-from pyvcs.objects.commit import MAX_ENGINE, MAX_OFFSET_MINUTES, Commit, Identity, Tag, Timestamp
+from pyvcs.objects.commit import MAX_ENGINE, MAX_OFFSET_MINUTES, Commit, Tag, Timestamp
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import OID_BYTES, Oid
 from pyvcs.objects.tree import Tree, TreeEntry, folded, is_own_folder

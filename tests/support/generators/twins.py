@@ -6,8 +6,9 @@ import subprocess
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
+from pyvcs.identity import Identity
 from pyvcs.objects.clock import Clock, ReplicaId
-from pyvcs.objects.commit import Commit, Identity, Timestamp
+from pyvcs.objects.commit import Commit, Timestamp
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter

@@ -16,7 +16,7 @@ from typing import TypeVar
 
 from pyvcs.errors import ConnectionLost
 from pyvcs.find_replica import find_replica
-from pyvcs.objects.commit import Identity
+from pyvcs.identity import Identity
 from pyvcs.replica import Replica
 from pyvcs.sync.sync import sync
 from support.heads import commit_changes

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import count
 
-from pyvcs.objects.commit import Identity
+from pyvcs.identity import Identity
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.fsck import check
 from pyvcs.queries.commit_files import list_files

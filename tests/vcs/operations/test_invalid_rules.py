@@ -8,7 +8,7 @@ import pytest
 
 from pyvcs import Repository
 from pyvcs.errors import InvalidRules
-from pyvcs.objects.commit import Identity
+from pyvcs.identity import Identity
 from pyvcs.operations.commit import commit_worktree
 from pyvcs.queries.commit_files import list_files
 from pyvcs.replica import Replica

@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 
 from pyvcs import Repository
+from pyvcs.identity import Identity
 from pyvcs.merge import merge_file
-from pyvcs.objects.commit import Identity
 from support.counted_work import at_most_steps
 
 ANN = Identity("Ann", "ann@example.org")

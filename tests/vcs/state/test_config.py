@@ -13,7 +13,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from pyvcs.errors import IdentityUnknown, InvalidConfig, NotFound, Usage
-from pyvcs.objects.commit import Identity
+from pyvcs.identity import Identity
 from pyvcs.state.config import Config, identity, load_config, user_path
 
 

@@ -9,8 +9,8 @@ from pyvcs.conflicts.stop import draft_conflicts
 from pyvcs.errors import InvalidDocument, Refused
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
 from pyvcs.merge.conflicts.names import has_markers
-from pyvcs.objects.paths import is_selected
 from pyvcs.path_text import in_quotes
+from pyvcs.paths import is_selected
 from pyvcs.replica import Replica
 
 

@@ -12,9 +12,9 @@ from pyvcs.merge.conflicts.find_files import folder_entries
 from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.paths import folder_of, folders_above
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import differences, entry_at
+from pyvcs.paths import folder_of, folders_above
 from pyvcs.queries.renames import renames_among
 
 

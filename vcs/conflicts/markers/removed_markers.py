@@ -20,8 +20,8 @@ from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.merge.result import ConflictKind
 from pyvcs.objects.codec import encode, oid_of
-from pyvcs.objects.paths import is_selected
 from pyvcs.objects.store.tree_files import commit_differences, file_at
+from pyvcs.paths import is_selected
 from pyvcs.refs.ref_codec import decode_position
 from pyvcs.replica import Replica
 from pyvcs.worktree.conflict_notes import CONFLICT_NOTES, MarkedFile

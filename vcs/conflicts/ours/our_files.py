@@ -14,11 +14,11 @@ from pyvcs.merge.tree.directory_cache import is_folder
 from pyvcs.merge.tree.renames.detect import detect_renames
 from pyvcs.merge.tree.renames.in_history import follow_files
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.paths import base_name, folder_of, join
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.tree_files import File, entry_at, file_at
 from pyvcs.objects.tree import folded
+from pyvcs.paths import base_name, folder_of, join
 from pyvcs.refs.operation_log import FileChanges
 
 

@@ -25,10 +25,10 @@ from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.text.lines import LF, end_lines, line_ending
 from pyvcs.objects.clock import Clock
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.paths import folder_of, folders_above
 from pyvcs.objects.store.tree_files import File, content_at, file_at
 from pyvcs.objects.tree import check_path, folded
 from pyvcs.path_text import in_quotes
+from pyvcs.paths import folder_of, folders_above
 from pyvcs.queries.side_commits import commits_of_side
 from pyvcs.replica import Replica
 

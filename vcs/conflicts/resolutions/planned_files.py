@@ -12,11 +12,11 @@ from pyvcs.merge.conflicts.find_files import folder_entries
 from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.paths import is_within
 from pyvcs.objects.store.damage import reading_file
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import File, entry_at, file_at
 from pyvcs.path_text import in_quotes
+from pyvcs.paths import is_within
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import store_file

@@ -9,7 +9,8 @@ from hashlib import sha1
 from typing import TypeAlias
 
 from pyvcs.errors import InvalidObject
-from pyvcs.objects.commit import Identity, Timestamp
+from pyvcs.identity import Identity
+from pyvcs.objects.commit import Timestamp
 from pyvcs.objects.partial_decode import PIECE_ENTRIES
 
 Sha: TypeAlias = str

@@ -18,10 +18,10 @@ from typing import TypeAlias
 
 from pyvcs.api.repository import Repository
 from pyvcs.api.results import Commit, public_commit
+from pyvcs.arguments import is_refusal, path_str
 from pyvcs.errors import BranchesRefused, Refused
 from pyvcs.history.remerge import Remerger
 from pyvcs.merge.canonical import MAX_HEADS
-from pyvcs.objects.arguments import is_refusal, path_str
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import commit_differences
 from pyvcs.operations.heads import publish_merge

@@ -23,10 +23,10 @@ from pyvcs.merge.canonical import MAX_HEADS
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.paths import is_selected
 from pyvcs.objects.store.tree_files import apply_changes
 from pyvcs.operations.follow.behind import Behind, BehindReason
 from pyvcs.operations.retry import retry_if_file_changes
+from pyvcs.paths import is_selected
 from pyvcs.refs.operation_log import FileChanges, LoggedCommand, OperationKind
 from pyvcs.refs.ref import Held, Position, Refs
 from pyvcs.replica import Replica

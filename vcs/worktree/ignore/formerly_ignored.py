@@ -24,9 +24,9 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
 
-from pyvcs.objects.arguments import path_str
+from pyvcs.arguments import path_str
 from pyvcs.objects.backends.directory import DirectoryBackend
-from pyvcs.objects.paths import base_name, folder_of, folders_above, is_within, path_prefixes
+from pyvcs.paths import base_name, folder_of, folders_above, is_within, path_prefixes
 from pyvcs.state.state_file import StateFile
 from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.ignore.rules import Ignore, worktree_ignore

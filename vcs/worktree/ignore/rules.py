@@ -16,10 +16,10 @@ from functools import partial
 from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.merge.rules.gitignore_pattern import Pattern, parse_line
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.paths import base_name, folder_of
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import entry_at
 from pyvcs.objects.tree import is_own_folder
+from pyvcs.paths import base_name, folder_of
 from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.ignore.git_excludes import (
     content_or_empty,

@@ -7,10 +7,10 @@ from collections.abc import Iterable, Iterator, Sequence
 from pyvcs.merge.file_format import REFRESH
 from pyvcs.merge.merged_file import FileConflict
 from pyvcs.merge.suggestions.checks import failed_checks, has_checks
-from pyvcs.objects.paths import base_name
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import File
 from pyvcs.path_text import path_text, printable, some_of
+from pyvcs.paths import base_name
 from pyvcs.worktree.update.plan_update import EditMerge
 
 

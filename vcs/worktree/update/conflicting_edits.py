@@ -16,9 +16,9 @@ from pyvcs.merge.tree.merge_trees import merge_trees
 from pyvcs.merge.tree.side import EMPTY_SIDE, TreeSide
 from pyvcs.merge.virtual_bases import side_of
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.paths import is_within
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.tree_files import File, apply_changes, differences, file_at
+from pyvcs.paths import is_within
 from pyvcs.refs.operation_log import FileChanges
 from pyvcs.refs.ref import Held
 from pyvcs.worktree.changes import ChangedFile, changes

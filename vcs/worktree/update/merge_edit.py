@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
-from pyvcs.objects.paths import base_name
 from pyvcs.objects.store.object_store import ObjectReader, ObjectStore
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import Difference, File
 from pyvcs.objects.tree import TreeEntry
+from pyvcs.paths import base_name
 from pyvcs.refs.operation_log import blobs_of
 from pyvcs.worktree.files import Worktree, WorktreeEntry, file_mode
 from pyvcs.worktree.marked_files import file_has_markers, unmarked_content

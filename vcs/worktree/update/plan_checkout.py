@@ -11,12 +11,12 @@ from typing import TYPE_CHECKING, NamedTuple
 from pyvcs.errors import WouldOverwrite
 from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.paths import folder_of, is_within
 from pyvcs.objects.store.object_store import ObjectReader, ObjectStore
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.tree_files import Difference, File
 from pyvcs.objects.tree import folded
 from pyvcs.path_text import some_in_quotes
+from pyvcs.paths import folder_of, is_within
 from pyvcs.refs.operation_log import NO_FILES, FileChanges
 from pyvcs.refs.ref import Held
 from pyvcs.worktree.changes import changes, version_of

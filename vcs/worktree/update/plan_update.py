@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING
 
 from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.paths import in_the_way_of, path_prefixes
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import File
 from pyvcs.objects.tree import folded
+from pyvcs.paths import in_the_way_of, path_prefixes
 from pyvcs.refs.operation_log import NO_FILES, FileChanges
 from pyvcs.refs.ref import Held
 from pyvcs.worktree.changes import changes, store_file, version_of

@@ -21,12 +21,12 @@ from pyvcs.objects.backends.directory import write_all
 from pyvcs.objects.backends.files_in_use import retry_if_in_use
 from pyvcs.objects.backends.flush import flush_file, flush_paths
 from pyvcs.objects.kind import Mode
-from pyvcs.objects.paths import base_name, folder_of, path_prefixes
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.objects.store.damage import reading_file
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import File
 from pyvcs.path_text import in_quotes
+from pyvcs.paths import base_name, folder_of, path_prefixes
 from pyvcs.worktree.disk import IMPOSSIBLE, is_out_of_space, temporary_path
 from pyvcs.worktree.files import FileStat, Worktree, WorktreeEntry, entry_of_stat
 from pyvcs.worktree.update.permissions import (

@@ -22,11 +22,11 @@ from dataclasses import replace
 from pyvcs.errors import WouldOverwrite
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.paths import base_name, folder_of, is_within
 from pyvcs.objects.progress import Progress, Warn
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.tree import check_name
 from pyvcs.path_text import in_quotes, some_in_quotes, some_of
+from pyvcs.paths import base_name, folder_of, is_within
 from pyvcs.refs.operation_log import FileChanges
 from pyvcs.worktree.changes import changes
 from pyvcs.worktree.files import Worktree, file_mode

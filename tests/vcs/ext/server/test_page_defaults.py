@@ -10,7 +10,7 @@ from typing import Any, TypeAlias
 import pytest
 from playwright import sync_api
 
-from pyvcs.objects.commit import Identity
+from pyvcs.identity import Identity
 from pyvcs.operations.undo import undo
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica

@@ -7,6 +7,8 @@ import sys
 from collections.abc import Awaitable, Collection, Iterable
 from typing import TypeAlias, TypeVar
 
+from pyvcs.errors import InvalidObject
+
 Item = TypeVar("Item")
 
 FilePath: TypeAlias = str | bytes | os.PathLike[str] | os.PathLike[bytes]
@@ -36,6 +38,16 @@ def check_bytes(**contents: object) -> None:
         if not isinstance(content, bytes):
             hint = ": pass text.encode()" if isinstance(content, str) else ""
             raise TypeError(f"{name} must be bytes, not {type(content).__name__}{hint}")
+
+
+def check_text(text: str, what: str) -> None:
+    """Raise InvalidObject if a text can't be encoded as UTF-8, because of lone surrogates."""
+    if text.isascii():
+        return
+    try:
+        text.encode()
+    except UnicodeEncodeError:
+        raise InvalidObject(f"{what} is not UTF-8: {text[:60]!r}") from None
 
 
 def check_choice(name: str, value: object, choices: Collection[object]) -> None:

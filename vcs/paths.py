@@ -1,6 +1,6 @@
 """Paths in a tree: bytes, with `/` between names. b"" is the root.
 
-The last functions quote names for the commands that hints suggest.
+The last functions quote names for messages, and for the commands that hints suggest.
 """
 
 from __future__ import annotations
@@ -79,6 +79,12 @@ def is_within(path: bytes, folder: bytes) -> bool:
 def is_selected(path: bytes, paths: Collection[bytes]) -> bool:
     """Return whether `path` is at or below one of `paths`. An empty collection selects all."""
     return not paths or any(is_within(path, selected) for selected in paths)
+
+
+def display(path: bytes) -> str:
+    """Return a path or name for messages: UTF-8 in quotes on one line, with other bytes escaped."""
+    text = path.decode("utf-8", "backslashreplace").replace("\n", "\\n")
+    return f"'{text}'"
 
 
 def shell_word(text: str) -> str:
