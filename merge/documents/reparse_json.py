@@ -17,7 +17,8 @@ from bisect import bisect_left
 from pyvcs.merge.documents.json_nodes import node_at
 from pyvcs.merge.documents.node import Layout, Member, Node, Shape
 from pyvcs.merge.documents.reparse import end_of_equal
-from pyvcs.merge.json.value import Json, check_nesting, parse_at
+from pyvcs.merge.json.parse_json import check_nesting, parse_at
+from pyvcs.merge.json.value import Json
 
 MIN_REUSED = 4_000
 """A container with fewer characters is parsed faster than it is compared."""

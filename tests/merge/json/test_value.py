@@ -8,16 +8,9 @@ from hypothesis import strategies as st
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.json.equality import ValueKeys, canonical_text, equal_values, identical_values
-from pyvcs.merge.json.value import (
-    ABSENT,
-    MAX_BYTES,
-    MAX_DEPTH,
-    Json,
-    Number,
-    decimal,
-    dump_json,
-    parse_json,
-)
+from pyvcs.merge.json.parse_json import parse_json
+from pyvcs.merge.json.value import ABSENT, MAX_BYTES, MAX_DEPTH, Json, Number, decimal
+from pyvcs.merge.json.write_json import dump_json
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,8 @@ from __future__ import annotations
 import pytest
 
 from pyvcs.errors import InvalidDocument
-from pyvcs.merge.json.value import MAX_DEPTH, parse_json
+from pyvcs.merge.json.parse_json import parse_json
+from pyvcs.merge.json.value import MAX_DEPTH
 
 IS_JSON = [
     *(b"0", b"-0", b"0.0", b"-0.0e-0", b"1E5", b"1e+05", b"0e1", b"[1e0,1E-2]", b"1.50"),

@@ -13,7 +13,8 @@ from typing import Any, TypeAlias
 
 from pyvcs.ext.git.markers.narrow import differing_spans
 from pyvcs.merge.json.equality import equal_values
-from pyvcs.merge.json.value import Json, JsonStyle, dump_json
+from pyvcs.merge.json.value import Json
+from pyvcs.merge.json.write_json import JsonStyle, dump_json
 from pyvcs.merge.text.lines import split_lines
 
 Cell: TypeAlias = dict[str, Any]
