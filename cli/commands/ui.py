@@ -1,4 +1,4 @@
-"""Run the server of `pyvcs ui`, and open its page in a browser."""
+"""`pyvcs ui`: run a server with a secret link, and open its page in a browser."""
 
 from __future__ import annotations
 
@@ -9,8 +9,11 @@ import threading
 import webbrowser
 from pathlib import Path
 
+import click
+
 from pyvcs.cli.garbage_collector import collect_as_usual
-from pyvcs.cli.service.log import start_log, stop_on_signals
+from pyvcs.cli.service_log import start_log, stop_on_signals
+from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import flush, info, write
 from pyvcs.ext.server.limits import Limits
 from pyvcs.ext.server.serve import ClientPolicy, HttpServer
@@ -19,8 +22,21 @@ _NO_RATE_LIMIT = Limits(per_minute=10**9)
 """All users of this machine have one address, so with a limit they could lock you out."""
 
 
-def run_ui(folder: str, *, open_browser: bool) -> None:
-    """Print the URL with a new secret, and serve until a signal arrives."""
+@click.command("ui")
+@click.option("--no-browser", is_flag=True, help="Only print the link.")
+@click.pass_obj
+def ui_command(session: Session, no_browser: bool) -> None:
+    """Look at the repository in a browser, and resolve conflicts.
+
+    The page shows the history, branches, files and changes, until Ctrl-C. Only you can open it:
+    the link works on this machine, and has a new secret each time. What you save or resolve in the
+    page is committed, and your files are updated. Uncommitted changes are kept.
+
+    \b
+    Example:
+      pyvcs ui
+    """
+    folder = session.replica.root or session.replica.directory or session.folder
     secret = secrets.token_urlsafe()
     server = HttpServer(
         folder, "127.0.0.1:0", limits=_NO_RATE_LIMIT, clients=ClientPolicy(owner_token=secret)
@@ -34,7 +50,7 @@ def run_ui(folder: str, *, open_browser: bool) -> None:
     flush()
     info("Keep this link to yourself: it lets you read and edit. Press Ctrl-C to stop.")
     with tempfile.TemporaryDirectory(prefix="pyvcs-ui-") as private:
-        if open_browser:
+        if not no_browser:
             _open(url, Path(private, "open.html"))
         server.run()
 

@@ -1,4 +1,8 @@
-"""The log of `serve` and `watch`: lines on stderr, each with its time and level."""
+"""The log of the commands that keep running: `serve --http`, `ui` and `watch`.
+
+It consists of lines on stderr, each with its time and level. `PeerLog` turns the result of each
+sync into such lines, and `run_server` runs a server with this log.
+"""
 
 from __future__ import annotations
 
