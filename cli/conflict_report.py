@@ -6,7 +6,7 @@ from collections.abc import Collection
 
 from pyvcs.cli.format.conflict_hints import conflict_hints
 from pyvcs.cli.format.text import conflict_lines, refresh_hints
-from pyvcs.cli.terminal.output import info, write, write_warning
+from pyvcs.cli.output import info, write, write_warning
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.objects.oid import Oid
 from pyvcs.path_text import some_paths

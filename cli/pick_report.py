@@ -5,7 +5,7 @@ from __future__ import annotations
 from pyvcs.cli.conflict_report import report_conflicts
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.json import JsonObject, conflict_shape, oid_shape
-from pyvcs.cli.terminal.output import info, write, write_json
+from pyvcs.cli.output import info, write, write_json
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.rewrite.pick import Picks, ReplayedCommit
 from pyvcs.queries.branches import head

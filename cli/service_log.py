@@ -19,7 +19,7 @@ from pyvcs.cli.format.attention import attention_lines
 from pyvcs.cli.format.status import sync_warnings
 from pyvcs.cli.format.text import counted
 from pyvcs.cli.garbage_collector import collect_as_usual
-from pyvcs.cli.terminal.output import flush, info, write
+from pyvcs.cli.output import flush, info, write
 from pyvcs.errors import PyvcsError
 from pyvcs.ext.server.serve import HttpServer
 from pyvcs.ext.watch.gossip import HERE, SyncAttempt

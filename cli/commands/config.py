@@ -8,10 +8,10 @@ from typing import Literal
 import click
 
 from pyvcs.cli.exit_codes import ANSWER_IS_NO, DONE
+from pyvcs.cli.output import info, write, write_json
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import git_defaults
 from pyvcs.cli.session import Session
-from pyvcs.cli.terminal.output import info, write, write_json
 from pyvcs.errors import Usage
 from pyvcs.state.address_secrets import without_secret
 from pyvcs.state.config import KNOWN_KEYS, Config, Setting, is_address_key, user_config

@@ -13,9 +13,9 @@ import click
 from pyvcs.cli.commands.sync import sync_command
 from pyvcs.cli.exit_codes import DONE
 from pyvcs.cli.format.text import counted
+from pyvcs.cli.output import info, prompt, write
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.session import Session
-from pyvcs.cli.terminal.output import info, prompt, write
 from pyvcs.errors import Refused, Usage
 from pyvcs.filter.choose_filters import Apply, DropLost, DropOld, Follow, Request
 from pyvcs.filter.filter_history import Preview, filter_bucket, filter_history

@@ -6,8 +6,8 @@ import click
 
 from pyvcs.cli.format.colour import paint_for
 from pyvcs.cli.format.diff import OutputFormat, print_files
+from pyvcs.cli.output import write
 from pyvcs.cli.session import Session
-from pyvcs.cli.terminal.output import write
 from pyvcs.errors import Usage
 from pyvcs.objects.kind import Mode
 from pyvcs.queries.diff import diff_files

@@ -10,11 +10,11 @@ import click
 from pyvcs.cli.commands.conflicts import print_resolved
 from pyvcs.cli.commands.switch import switch_command
 from pyvcs.cli.commands.worktree import print_restored
+from pyvcs.cli.output import write
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import CommandWithPaths, git_defaults, quiet_option
 from pyvcs.cli.parser.revisions_and_paths import commit_and_paths, is_path
 from pyvcs.cli.session import Session
-from pyvcs.cli.terminal.output import write
 from pyvcs.errors import Ambiguous, RevisionUnknown, Usage
 from pyvcs.operations.git_index import add, check_out_files, check_out_side
 from pyvcs.operations.remotes import DEFAULT_REMOTE

@@ -6,9 +6,9 @@ import click
 
 from pyvcs.cli.format.attention import attention_lines
 from pyvcs.cli.format.text import counted, when_text
+from pyvcs.cli.output import write, write_json
 from pyvcs.cli.parser.groups import Group
 from pyvcs.cli.session import Session
-from pyvcs.cli.terminal.output import write, write_json
 from pyvcs.ext.watch.peers import add_peer, list_peers, remove_peer
 from pyvcs.sync.peers import PeerRecord
 

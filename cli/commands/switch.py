@@ -6,10 +6,10 @@ import click
 
 from pyvcs.cli.commands.branch import current_branch
 from pyvcs.cli.format.text import counted
+from pyvcs.cli.output import info, write
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import quiet_option
 from pyvcs.cli.session import Session
-from pyvcs.cli.terminal.output import info, write
 from pyvcs.errors import Usage, WouldOverwrite
 from pyvcs.hooks.run import Hooks
 from pyvcs.objects.oid import Oid

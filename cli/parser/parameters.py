@@ -9,7 +9,7 @@ from typing import Any, TypeVar
 
 import click
 
-from pyvcs.cli.terminal.output import silence
+from pyvcs.cli.output import silence
 
 F = TypeVar("F", bound=Callable[..., Any])
 

@@ -251,7 +251,7 @@ def test_it_refuses_during_a_bisection(ann: Terminal) -> None:
 
 @pytest.mark.posix
 def test_a_terminal_shows_the_progress(ann: Terminal, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("pyvcs.cli.terminal.progress.QUIET_SECONDS", 0)
+    monkeypatch.setattr("pyvcs.cli.progress.QUIET_SECONDS", 0)
     code, shown = on_a_terminal(ann, "filter", "keys", typed="y\n")
     assert code == 0
     assert "filtering commits" in shown

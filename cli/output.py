@@ -1,4 +1,11 @@
-"""Write data to stdout and messages to stderr. Only this file prints."""
+"""Write data to stdout and messages to stderr. Only this file prints.
+
+`write` and `write_json` print to stdout, and `info` to stderr.
+
+Why not call `print`? Paths and commit messages come from other people, and an escape sequence
+could control your terminal. So `write` and `info` escape control characters, and our own colours
+use `OWN_ESCAPE` until they are written. Both functions also clear the progress bar first.
+"""
 
 from __future__ import annotations
 

@@ -10,12 +10,12 @@ from pathlib import Path
 
 import pytest
 
-from pyvcs.cli.terminal.progress import ProgressBar
+from pyvcs.cli.progress import ProgressBar
 from support.terminals.pseudo_terminal import shown_until_the_end
 from support.terminals.terminal import Terminal
 
 AT_ONCE = """
-from pyvcs.cli.terminal import progress
+from pyvcs.cli import progress
 progress.QUIET_SECONDS = 0.0
 from pyvcs.cli.main import main
 main()

@@ -8,9 +8,9 @@ import click
 
 from pyvcs.cli.commands.commit import commit_command, go_on
 from pyvcs.cli.exit_codes import DONE
+from pyvcs.cli.output import write
 from pyvcs.cli.parser.parameters import F
 from pyvcs.cli.pick_report import report_dropped
-from pyvcs.cli.terminal.output import write
 from pyvcs.errors import Usage
 from pyvcs.hooks.run import Hooks
 from pyvcs.operations.merging import abort, in_progress, just_finished, skip

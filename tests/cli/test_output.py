@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from pyvcs.cli.format.colour import Paint, paint_for
+from pyvcs.cli.output import clean
 from pyvcs.cli.session import Session
-from pyvcs.cli.terminal.output import clean
 from pyvcs.identity import Identity
 from pyvcs.operations.merge import merge
 from pyvcs.replica import Replica

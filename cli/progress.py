@@ -8,7 +8,7 @@ import threading
 import time
 from typing import Any
 
-from pyvcs.cli.terminal.output import before_text
+from pyvcs.cli.output import before_text
 from pyvcs.objects.progress import BYTES, IDLE
 
 QUIET_SECONDS = 1.0

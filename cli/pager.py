@@ -9,8 +9,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager, redirect_stdout, suppress
 from io import TextIOWrapper
 
+from pyvcs.cli.output import is_broken_pipe
 from pyvcs.cli.session import Session
-from pyvcs.cli.terminal.output import is_broken_pipe
 from pyvcs.state.programs import find_program, shell_command, split_words
 
 
