@@ -8,6 +8,7 @@ from pyvcs.cli.format.conflict_hints import conflict_hints
 from pyvcs.cli.format.text import conflict_lines, refresh_hints
 from pyvcs.cli.output import info, write, write_warning
 from pyvcs.merge.conflicts.conflict import OpenConflict
+from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.oid import Oid
 from pyvcs.path_text import some_paths
 from pyvcs.replica import Replica
@@ -38,6 +39,17 @@ def report_conflicts(
         lock_hints = refresh_hints(sorted(in_conflict.union(lock_files)), in_conflict)
         for line in conflict_hints(replica, conflicts, then=lock_hints):
             info(line)
+
+
+def merged_edits_line(paths: Collection[bytes], conflict_files: Collection[bytes]) -> str:
+    """Return where the uncommitted edits of some files are, after a merge with new commits."""
+    if not conflict_files:
+        return f"your edits are kept, merged with what came in: {some_paths(paths)}"
+    in_conflict = sorted({subject_of(path) for path in conflict_files})
+    return (
+        f"your edits met a conflict: those that are no longer in {some_paths(in_conflict)}"
+        f" are in {some_paths(conflict_files)}"
+    )
 
 
 def lock_files_to_update(replica: Replica, commit: Oid, faulty: Collection[bytes]) -> set[bytes]:
