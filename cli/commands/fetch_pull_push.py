@@ -17,8 +17,7 @@ from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import git_defaults, quiet_option, unrelated_option
 from pyvcs.cli.session import Session
 from pyvcs.errors import NotFound, Refused, Usage
-from pyvcs.hooks.deploy import deploy
-from pyvcs.hooks.run import Hooks
+from pyvcs.hooks import Hooks, deploy
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.suggestions.names import SETTING, accepted_names
 from pyvcs.objects.oid import Oid

@@ -12,7 +12,7 @@ from pyvcs.cli.output import write
 from pyvcs.cli.parser.parameters import F
 from pyvcs.cli.pick_report import report_dropped
 from pyvcs.errors import Usage
-from pyvcs.hooks.run import Hooks
+from pyvcs.hooks import Hooks
 from pyvcs.operations.merging import abort, in_progress, just_finished, skip
 from pyvcs.replica import Replica
 

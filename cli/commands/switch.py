@@ -11,7 +11,7 @@ from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import quiet_option
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage, WouldOverwrite
-from pyvcs.hooks.run import Hooks
+from pyvcs.hooks import Hooks
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import (
     count_unreachable,

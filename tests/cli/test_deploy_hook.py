@@ -45,7 +45,7 @@ def test_it_runs_again_after_a_kill(tmp_path: Path) -> None:
 def test_it_waits_for_the_hook_of_a_killed_sync(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("pyvcs.hooks.run.MAX_OVERLAP_SECONDS", 0)
+    monkeypatch.setattr("pyvcs.hooks.MAX_OVERLAP_SECONDS", 0)
     host = new_host(new_admin(tmp_path))
     set_deploy(host, "exec < ../pipe > /dev/null 2>&1; kill -9 $PPID; exec cat")
     os.mkfifo(tmp_path / "pipe")

@@ -9,7 +9,7 @@ from collections.abc import Callable
 
 from pyvcs.errors import PyvcsError
 from pyvcs.ext.watch.gossip import backoff_seconds
-from pyvcs.hooks.deploy import deploy
+from pyvcs.hooks import deploy
 from pyvcs.objects.oid import Oid
 from pyvcs.queries.branches import head
 from pyvcs.replica import Replica

@@ -16,7 +16,7 @@ from pyvcs.ext.watch.file_events import FileEvents
 from pyvcs.ext.watch.gossip import HERE, SyncAttempt, failed_attempt
 from pyvcs.ext.watch.local_work import local_work_warnings
 from pyvcs.ext.watch.reporter import Reporter
-from pyvcs.hooks.run import Hooks
+from pyvcs.hooks import Hooks
 from pyvcs.replica import Replica
 from pyvcs.state.remote import Remote
 from pyvcs.sync.transports.pipe import KeptPipes
