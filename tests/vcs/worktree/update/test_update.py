@@ -14,7 +14,7 @@ import pytest
 
 from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.errors import ChangedWhileRead, PyvcsError, WouldOverwrite
-from pyvcs.ext.git.import_refs import import_git
+from pyvcs.ext.git.import_git import import_git
 from pyvcs.ext.git.run_git import GitRepository
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.tree_files import File, file_at
