@@ -3,21 +3,28 @@
 from __future__ import annotations
 
 import logging
+import math
+import time
 from collections.abc import Callable
 from contextlib import AbstractContextManager, closing, suppress
 from dataclasses import dataclass
 from threading import Event
 
-from pyvcs.errors import NotARepository, PyvcsError
+from pyvcs.errors import NotARepository, PyvcsError, Refused
 from pyvcs.ext.watch.auto_commit import AutoCommitter, Question
 from pyvcs.ext.watch.background import new_gossip
-from pyvcs.ext.watch.deployer import Deployer
 from pyvcs.ext.watch.file_events import FileEvents
-from pyvcs.ext.watch.gossip import HERE, SyncAttempt, failed_attempt
-from pyvcs.ext.watch.local_work import local_work_warnings
+from pyvcs.ext.watch.gossip import HERE, SyncAttempt, backoff_seconds, failed_attempt
 from pyvcs.ext.watch.reporter import Reporter
-from pyvcs.hooks import Hooks
+from pyvcs.hooks import Hooks, deploy
+from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
+from pyvcs.objects.oid import Oid
+from pyvcs.operations.status import status
+from pyvcs.path_text import path_text, some_of
+from pyvcs.queries.branches import head
+from pyvcs.queries.vanished_content import vanished_content
 from pyvcs.replica import Replica
+from pyvcs.state.deployed import DEPLOYED
 from pyvcs.state.remote import Remote
 from pyvcs.sync.transports.pipe import KeptPipes
 from pyvcs.worktree.stat_scan import QuietFolders
@@ -160,7 +167,7 @@ class Watcher:
 
     def _check_local_work(self) -> None:
         self._is_clean = False
-        self._set_edit_warnings(local_work_warnings(self._replica))
+        self._set_edit_warnings(_local_work_warnings(self._replica))
         self._is_clean = not self._edit_warnings
 
     def _set_edit_warnings(self, warnings: list[str]) -> None:
@@ -181,3 +188,83 @@ class Watcher:
 
     def _is_save_waiting(self) -> bool:
         return self._events.has_first_write or self._committer.has_new_edit
+
+
+def _local_work_warnings(replica: Replica) -> list[str]:
+    """Return warnings for edits of tracked files, their conflicts, and commits that no remote has.
+
+    These make a host, which only pulls, differ from the other machines. New files get no warning,
+    because a host may have its own, such as a key. Raises Refused if most files have vanished:
+    don't sync then.
+    """
+    current = status(replica)
+    vanished = vanished_content(replica, current.changes)
+    if vanished.is_most_files:
+        raise Refused(
+            f"stopped, because {vanished.sentence}",
+            hint="to get them back, connect their drive, or run `pyvcs restore .`",
+        )
+    if current.branch is not None and current.is_private:
+        return [f"{current.branch} is private, so no updates come; `pyvcs switch BRANCH` goes back"]
+    warnings = []
+    if current.branch is None:
+        warnings.append(
+            "you are not on a branch, so no updates come; `pyvcs sync --reset` goes back"
+        )
+    edited = {
+        path_text(subject_of(change.path))
+        for change in current.changes
+        if change.before is not None or parse_conflict_name(change.path)
+    }
+    if edited:  # A plain `diff` would also print new files, such as the host's settings.
+        warnings.append(
+            f"edited here, and not sent: {some_of(sorted(edited))};"
+            " `pyvcs diff FILE` shows the edits, and `pyvcs sync --reset` drops them"
+        )
+    if current.remotes and all(remote.ahead for remote in current.remotes):
+        warnings.append(
+            f"{current.branch} has commits that were not sent; `pyvcs sync --reset` drops them"
+        )
+    return warnings
+
+
+class Deployer:
+    """Runs the hook `deploy` after each round, less often while it fails.
+
+    It waits `every` seconds after a failure, and then twice as long each time, up to a limit.
+    """
+
+    def __init__(self, every: float, clock: Callable[[], float] = time.monotonic) -> None:
+        self.warning = ""
+        """Why the commit that is checked out is not deployed, or ""."""
+        self._every = every
+        self._clock = clock
+        self._commit: Oid | None = None
+        self._failures = 0
+        self._tried_at = -math.inf
+
+    def poll(self, replica: Replica) -> None:
+        """Run the hook if it is due."""
+        try:
+            commit = head(replica).commit
+            if commit != self._commit:  # It may be the fix, so it doesn't wait.
+                self._commit = commit
+                self._failures = 0
+            if self._clock() - self._tried_at < backoff_seconds(self._failures, self._every):
+                return
+            problem = deploy(replica)
+            self._tried_at = self._clock()  # A slow hook must not use up its own pause.
+            has_failed = bool(DEPLOYED.read(replica.backend).failure)
+            self._failures = self._failures + 1 if has_failed else 0
+        except (PyvcsError, OSError) as error:
+            problem = str(error)
+        self._report(f"not deployed: {problem}" if problem else "")
+
+    def _report(self, warning: str) -> None:
+        if warning == self.warning:
+            return
+        if warning:
+            _log.warning(warning)
+        else:
+            _log.info(f"settled: {self.warning.partition(';')[0]}")
+        self.warning = warning

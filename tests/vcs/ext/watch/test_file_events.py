@@ -13,8 +13,7 @@ from pathlib import Path, PurePosixPath
 
 import pytest
 
-from pyvcs.ext.watch.file_events import MAX_SCAN_AGE_MS, FileEvents
-from pyvcs.ext.watch.mounts import parse_mounts
+from pyvcs.ext.watch.file_events import MAX_SCAN_AGE_MS, FileEvents, parse_mounts
 from pyvcs.find_replica import find_replica
 from support.terminals.terminal import Terminal
 from support.waiting import wait_until

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from pyvcs.cli.session import Session
-from pyvcs.ext.watch.deployer import Deployer
+from pyvcs.ext.watch.watcher import Deployer
 from pyvcs.replica import Replica
 from pyvcs.state.state_file import StateFile
 from support.people import files_in
