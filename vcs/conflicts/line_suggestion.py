@@ -22,7 +22,7 @@ from pyvcs.merge.result import ConflictKind, Suggestion
 from pyvcs.merge.suggestions.suggest_lines import suggest_lines
 from pyvcs.merge.versions import Versions
 from pyvcs.objects.store.tree_files import content_at
-from pyvcs.queries.side_commits import commits_of_side
+from pyvcs.queries.revision import commits_of_side
 from pyvcs.replica import Replica
 
 

@@ -4,7 +4,6 @@
     texts.py            asks for the texts of filters, and finds and replaces them in any content
     rewrite.py          `Rewrite` maps old commits and refs to filtered ones
     local_files.py      keeps your files on disk, and keeps the next commit from adding them again
-    leftovers.py        finds the files in which something stays that was meant to go
     storage_copy.py     reads a folder or bucket remote as a whole, and replaces its files
     targets.py          plans and applies a rewrite, in a repository or in such a storage
     filter_history.py   puts these steps in order, and asks before anything changes

@@ -7,18 +7,18 @@ exact, and nothing has changed if you decline it.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Mapping
-from contextlib import ExitStack
+from collections.abc import Collection, Iterable, Mapping
+from contextlib import ExitStack, suppress
 from dataclasses import replace
 
-from pyvcs.errors import Refused
-from pyvcs.filter.leftovers import in_other_histories, renamed_from
+from pyvcs.errors import Corrupt, ObjectMissing, Refused
 from pyvcs.filter.local_files import DroppedFile, WorktreePlan, apply_to_worktree, plan_worktree
 from pyvcs.filter.rewrite import (
     Filters,
     FiltersByHistory,
     Rewrite,
     commits_of,
+    is_at_paths,
     notices_below,
     versions_in,
 )
@@ -28,12 +28,14 @@ from pyvcs.history.notices import Notice
 from pyvcs.objects.backends.base import overwrite
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.repack import merge_packs
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import commit_differences
 from pyvcs.operations.gc import reached_from
 from pyvcs.operations.heads import reachable_heads
 from pyvcs.queries.remotes import remote_branches
+from pyvcs.queries.renames import renames_among
 from pyvcs.refs.operation_log import LoggedCommand
 from pyvcs.replica import Replica
 from pyvcs.state.location import mark_as_filtered
@@ -78,8 +80,12 @@ class Target:
         self._renamed: set[bytes] = set()
 
     def leftovers(self, texts: Texts) -> set[bytes]:
-        """Return the paths that keep the content of a dropped file, or a removed text."""
-        elsewhere = in_other_histories(self.replica, self.rewrite, self.notices, texts)
+        """Return the paths that keep the content of a dropped file, or a removed text.
+
+        A filter must be the same on every replica, so it can't be widened to take these, too. The
+        preview names them, and you decide whether to filter again before you sync.
+        """
+        elsewhere = _in_other_histories(self.replica, self.rewrite, self.notices, texts)
         return self.rewrite.changes.copies_of_dropped | self._renamed | elsewhere
 
     def current_but_dropped(self, commits: Iterable[Oid]) -> list[DroppedFile]:
@@ -178,7 +184,7 @@ class RepositoryTarget(Target):
         if not filters.paths:
             return []
         unsent = set(commits) - sent  # Whoever has made the filter couldn't know these renames.
-        self._renamed = renamed_from(replica.store, unsent, filters.paths)
+        self._renamed = _renamed_from(replica.store, unsent, filters.paths)
         elsewhere = dropped_and_sent - _written_here_and_current(replica, commits, self.current)
         return [
             DroppedFile(replica.store, path, oid, filters)
@@ -288,3 +294,34 @@ def _destroy_the_rest(replica: Replica) -> None:
             "the history is filtered, but a pack that is damaged or in use still has old content",
             hint="close programs that use it, or run `pyvcs fsck --repair`; then filter again",
         )
+
+
+def _in_other_histories(
+    replica: Replica, rewrite: Rewrite, notices: Iterable[Notice], texts: Texts
+) -> set[bytes]:
+    """Return the paths that the filters of a rewrite would change in the histories that it skips.
+
+    For example, you have committed a copy of the files before you joined the others.
+    """
+    filters = rewrite.added_filters()
+    skipped = [old for old, new in rewrite.commits.items() if old == new]
+    with StoreWriter(replica.store) as discarded:
+        trial = Rewrite(replica, discarded, {each.history: filters for each in notices}, texts)
+        trial.add(skipped)
+    return {*trial.changes.dropped, *trial.changes.replaced}
+
+
+def _renamed_from(
+    store: ObjectStore, commits: Iterable[Oid], paths: Collection[bytes]
+) -> set[bytes]:
+    """Return the new names that some commits have given to files at dropped `paths`."""
+    names: set[bytes] = set()
+    for oid in commits:
+        parents = store.commit(oid).parents
+        if len(parents) != 1:
+            continue
+        differences = commit_differences(store, parents[0], oid)
+        moves = [each for each in differences if each.after or is_at_paths(each.path, paths)]
+        with suppress(Corrupt, ObjectMissing):  # A dropped file may be damaged.
+            names.update(renames_among(store, moves))
+    return {name for name in names if not is_at_paths(name, paths)}

@@ -24,7 +24,7 @@ from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.merge.display.side_in_file import Match
 from pyvcs.merge.result import ConflictKind
 from pyvcs.objects.oid import Oid
-from pyvcs.queries.side_commits import commits_of_side
+from pyvcs.queries.revision import commits_of_side
 from pyvcs.refs.operation_log import NO_FILES, FileChanges
 from pyvcs.replica import Replica
 from pyvcs.worktree.conflict_notes import CONFLICT_NOTES, ConflictNotes, SideNote

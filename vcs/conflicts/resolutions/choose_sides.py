@@ -17,7 +17,7 @@ from pyvcs.errors import Refused
 from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictSide, OpenConflict
 from pyvcs.objects.oid import Oid
 from pyvcs.path_text import printable
-from pyvcs.queries.side_commits import commits_of_side
+from pyvcs.queries.revision import commits_of_side
 from pyvcs.replica import Replica
 
 _Sides: TypeAlias = Mapping[OpenConflict, Collection[ConflictSide]]

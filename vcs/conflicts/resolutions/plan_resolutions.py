@@ -29,7 +29,7 @@ from pyvcs.objects.store.tree_files import File, content_at, file_at
 from pyvcs.objects.tree import check_path, folded
 from pyvcs.path_text import in_quotes
 from pyvcs.paths import folder_of, folders_above
-from pyvcs.queries.side_commits import commits_of_side
+from pyvcs.queries.revision import commits_of_side
 from pyvcs.replica import Replica
 
 SideChoice: TypeAlias = Literal["base", "ours", "theirs", "both"]
