@@ -145,7 +145,7 @@ def write_json(value: Any, *, line: bool = False) -> None:
 
 def write_exact_json(value: Any) -> None:
     """Print a value that contains parts of documents. Their numbers keep their spelling."""
-    from pyvcs.merge.json.write_json import JsonStyle, dump_json
+    from pyvcs.merge.json.write_json import JsonStyle, dump_json  # most commands read no document
 
     style = JsonStyle(indent="  ", item_separator=",", ascii_only=True)
     write(dump_json(value, style).decode())

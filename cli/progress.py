@@ -49,7 +49,7 @@ class ProgressBar:
 
 
 def _new_bar(step: str, done: int, total: int | None) -> Any:
-    from tqdm import tqdm
+    from tqdm import tqdm  # slow to load, and a short command shows no bar
 
     tqdm.monitor_interval = 0  # no thread of its own
     tqdm.set_lock(threading.RLock())  # its default lock needs shared memory

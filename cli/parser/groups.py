@@ -1,4 +1,4 @@
-"""Groups of commands. `usage_errors` is imported only after a mistake."""
+"""Groups of commands, which load a command only when it is typed."""
 
 from __future__ import annotations
 
@@ -34,6 +34,7 @@ class Group(click.Group):
         if alias := ALIASES.get(f"{group} {args[0]}" if group else args[0]):
             args = [*alias.split(), *args[1:]]
         if args[0] not in known and not ctx.resilient_parsing:
+            # Only a mistake pays for this.
             from pyvcs.cli.parser.usage_errors import unknown_command
 
             raise unknown_command(args[0], known, group=group)

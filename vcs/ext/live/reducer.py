@@ -13,7 +13,7 @@ Not handled. Authentication and storage: bring your own streams, and your own in
 
 from __future__ import annotations
 
-import asyncio  # noqa: TID253 - only programs with a reducer load this module
+import asyncio
 import json
 from collections.abc import Callable, Sized
 from contextlib import suppress

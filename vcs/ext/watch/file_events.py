@@ -8,7 +8,7 @@ a memory map, or through a hard link elsewhere.
 
 from __future__ import annotations
 
-import logging  # noqa: TID253 - only a service loads this module
+import logging
 import os
 import re
 import warnings
