@@ -1,8 +1,15 @@
 """Quarantine: check received objects before they become visible, all at once or not at all.
 
-Idea.        Objects come after everything that they refer to. So each block can be checked when it
-             arrives: hash each object, decode it strictly, look up its links. Accepted blocks go to
-             an `IncomingPack`, which no reader of the store sees.
+Objects from another replica or a storage enter the store through `ObjectReceiver`, in two steps:
+
+1. `add` verifies one block. It computes the oid of each object from the received bytes, decodes the
+   object strictly, and looks up everything that it refers to. Only then does it write the block to
+   a pack that has no name yet, so that no reader of the store sees it.
+2. `publish` checks that the heads have arrived, and that what they build on is still here. Only
+   then does it give the pack its name. Nothing else does that, and it refuses after a failed `add`.
+
+Idea.        Objects come after everything that they refer to, so each block can be verified when it
+             arrives.
 Invariant.   Accepted objects are complete: everything that they reach exists here or was accepted
              too, and is of the right kind. So if the connection is lost, the accepted blocks are
              saved as a partial pack, and the next sync continues from there.
@@ -15,8 +22,8 @@ Not handled. If the process is killed, or interrupted while it writes a block, t
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
-from contextlib import contextmanager, suppress
+from collections.abc import Collection, Iterator, Mapping
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, field
 from types import TracebackType
 from typing import Self
@@ -35,12 +42,12 @@ from pyvcs.objects import codec
 from pyvcs.objects.commit import Commit, CommitFacts
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.packs.block import open_block
-from pyvcs.objects.packs.pack import Record, decode_chunk_list
-from pyvcs.objects.packs.pack_index import NO_CLOSURE
+from pyvcs.objects.packs.block import AFTER, StoredBlock, encode_block, open_block
+from pyvcs.objects.packs.pack import PackWriter, Record, decode_chunk_list
+from pyvcs.objects.packs.pack_index import NO_CLOSURE, Closure, PackOrder
 from pyvcs.objects.progress import Progress
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.store.pack_list import PartialPacks
+from pyvcs.objects.store.pack_list import PARTIAL_PREFIX, PartialPacks, pack_key
 from pyvcs.objects.store.store_writer import MAX_OBJECT_BYTES
 from pyvcs.objects.store.untrusted_objects import Links, decode_untrusted, join_chunks, missing
 from pyvcs.sync.protocol.blocks import (
@@ -49,7 +56,6 @@ from pyvcs.sync.protocol.blocks import (
     records,
     split_block,
 )
-from pyvcs.sync.transfer.incoming_pack import IncomingPack
 from pyvcs.sync.transfer.visible_store import VisibleStore
 
 _FSCK_HINT = "run `pyvcs fsck` there; nothing from this sync was saved"
@@ -67,7 +73,8 @@ class DecodedBlock:
 class ObjectReceiver:
     """A context manager that checks blocks of objects, and then adds all of them to a store.
 
-    Call `add` for each block. Then take the lock, and call `check_connectivity` and `publish`.
+    Call `add` for each block. Then take the lock of the repository, and call `publish`.
+
     `partial` are the packs of interrupted syncs to continue from; by default, those of the store.
     The sender may refer only to the `visible` objects of the store; by default, to all of them.
     """
@@ -85,7 +92,9 @@ class ObjectReceiver:
         self._visible = store if visible is None else visible
         self._guard = guard
         self._progress = progress
-        self._pack = IncomingPack(store)
+        self._pack = _IncomingPack(store)
+        self._has_failed = False
+        """Whether a block was rejected. The fields below may then name unverified objects."""
         self.partial = PartialPacks(store.backend) if partial is None else partial
         self.commits: dict[Oid, CommitFacts] = {}
         """New commits, parents first, with their facts for the commit graph."""
@@ -123,15 +132,25 @@ class ObjectReceiver:
         """The number of accepted objects."""
         return len(self._numbered)
 
-    # -- step 1: accept blocks -------------------------------------------------------------------
+    # -- step 1: verify blocks -------------------------------------------------------------------
 
     def add(self, block: bytes, total: int = 0) -> None:
-        """Check a block of objects, and accept it.
+        """Verify a block of objects, and accept it.
 
         `total` is the number of objects that the sender expects to send, or 0. Raises
         ObjectsLacking if the block needs an object that we lack, and InvalidObject, Corrupt or
-        RemoteProtocolError if it is invalid. After an error, don't call `add` or `publish` again.
+        RemoteProtocolError if it is invalid. After an error, nothing can be added or published.
         """
+        assert not self._has_failed, "a block was rejected"
+        try:
+            self._verify_and_write(block)
+        except BaseException:
+            self._has_failed = True
+            raise
+        expected = max(total, self.count) if total else None
+        self._progress("receiving objects", self.count, expected)
+
+    def _verify_and_write(self, block: bytes) -> None:
         with _blame_sender():
             stored, bases = split_block(block)
         base_bytes = self._read_bases(bases)
@@ -149,8 +168,6 @@ class ObjectReceiver:
             numbered=self._numbered,
             received_bytes=len(block),
         )
-        expected = max(total, self.count) if total else None
-        self._progress("receiving objects", self.count, expected)
 
     def _read_bases(self, bases: Bases) -> bytes:
         """Return the bytes of the objects that a thin block was compressed against."""
@@ -261,13 +278,31 @@ class ObjectReceiver:
         for links in block.links.values():
             self._heads.difference_update(*links.values())
 
-    # -- step 2: check the stream as a whole -----------------------------------------------------
+    # -- step 2: check the stream as a whole, and publish it -------------------------------------
 
-    def check_connectivity(self, wants: Collection[Oid], *, commits: Collection[Oid]) -> None:
-        """Raise ObjectsLacking or InvalidObject unless everything that `wants` need is here.
+    def publish(self, wants: Collection[Oid], *, commits: Collection[Oid] = ()) -> list[Oid]:
+        """Make the accepted objects visible if `wants` are complete, and return the new commits.
 
-        `commits` are the wants that must be commits. The caller must hold the lock.
+        `wants` are the objects that the stream was to bring, such as the heads of refs. `commits`
+        are those of them that must be commits. The caller must hold the lock of the repository.
+
+        Raises ObjectsLacking or InvalidObject unless everything that `wants` need is here, and the
+        errors of `NoticeGuard.accept`. No object has become visible then.
         """
+        assert not self._has_failed, "a block was rejected"
+        self._check_connectivity(wants, commits=commits)
+        self._guard.accept([*self._roots, *self.partial.roots()])
+        if self._prerequisites:
+            closure = NO_CLOSURE
+        else:
+            closure = self._pack.closure(self._heads, object_count=self.count)
+        new_commits = [*self._pack.add_partial_packs(self.partial), *self.commits]
+        self._pack.publish(closure)
+        self.partial.remove()
+        return new_commits
+
+    def _check_connectivity(self, wants: Collection[Oid], *, commits: Collection[Oid]) -> None:
+        """Check that `wants` are here. No walk is needed, because `add` has checked each link."""
         self._check_prerequisites()
         for oid in wants:
             kind = self._kind_of(oid)
@@ -283,23 +318,6 @@ class ObjectReceiver:
         for oid in self._prerequisites:
             if not self._store.has(oid) and not self.partial.has(oid):
                 raise missing(oid)
-
-    # -- step 3: publish -------------------------------------------------------------------------
-
-    def publish(self) -> list[Oid]:
-        """Make the accepted objects visible in one pack, and return the new commits.
-
-        Raises the errors of `NoticeGuard.accept`. The caller must hold the lock.
-        """
-        self._guard.accept([*self._roots, *self.partial.roots()])
-        if self._prerequisites:
-            closure = NO_CLOSURE
-        else:
-            closure = self._pack.closure(self._heads, object_count=self.count)
-        commits = [*self._pack.add_partial_packs(self.partial), *self.commits]
-        self._pack.publish(closure)
-        self.partial.remove()
-        return commits
 
     # -- lookups in this stream, the partial packs and the store ---------------------------------
 
@@ -333,6 +351,110 @@ class ObjectReceiver:
         self._prerequisites.add(oid)
         entry, record = packs.record(oid)
         return record, entry.chunked
+
+
+class _IncomingPack:
+    """The file with the blocks that one attempt at a sync has accepted. Call `close` at the end.
+
+    It has no name until it is published, so no reader of the store sees it. It verifies nothing
+    itself, which is why only `ObjectReceiver` may use it.
+    """
+
+    def __init__(self, store: ObjectStore) -> None:
+        self._store = store
+        self._open_files = ExitStack()
+        self._pack: PackWriter | None = None
+        self._inflation = 0  # Bytes by which blocks grew, because they couldn't keep their bases.
+
+    def close(self) -> None:
+        """Delete the file, unless it was published or saved."""
+        self._open_files.close()
+
+    def read(self, oid: Oid) -> tuple[bytes, bool] | None:
+        """Return the record of an object and whether it is a chunk list, or None if we lack it."""
+        if self._pack is not None and oid in self._pack.entries:
+            entry = self._pack.entries[oid]
+            return self._pack.read_back(entry), entry.chunked
+        return None
+
+    def add_block(
+        self,
+        stored: StoredBlock,
+        content: bytes,
+        objects: Mapping[Oid, Record],
+        *,
+        bases: Bases,
+        numbered: list[Oid],
+        received_bytes: int,
+    ) -> None:
+        """Write a block that has been checked, if possible without compressing it again.
+
+        `stored` is the block as it arrived, and `content` is the same block, decompressed.
+        `numbered` are the objects of this stream in order, to which the numbers in `bases` refer.
+        """
+        writer = self._writer()
+        new = {oid: record for oid, record in objects.items() if not writer.has(oid)}
+        if not new:
+            return
+        if stored.encoding != AFTER:
+            writer.add_block(stored.encoded(), new)
+            return
+        # On the wire, a block may have many bases. In a pack it has only one, in the same pack.
+        if not bases.common and len(bases.numbers) == 1:
+            base = numbered[bases.numbers[0]]
+            is_added = writer.add_after(base, stored.payload, stored.length, new)
+            if is_added:
+                return
+        encoded = encode_block(content)
+        writer.add_block(encoded, new)
+        if bases.numbers:
+            self._inflation += len(encoded) - received_bytes
+
+    def add_partial_packs(self, partial: PartialPacks) -> list[Oid]:
+        """Copy the blocks of earlier attempts, and return their commits that the store lacks."""
+        commits: list[Oid] = []
+        for block, objects in partial.blocks():
+            writer = self._writer()
+            new = {oid: record for oid, record in objects.items() if not writer.has(oid)}
+            writer.add_block(block, new)
+            commits += [oid for oid, (_, _, kind, _) in new.items() if kind is Kind.COMMIT]
+        return [oid for oid in commits if not self._store.has(oid)]
+
+    def closure(self, heads: Collection[bytes], *, object_count: int) -> Closure:
+        """Return the blocks so far, which have `object_count` objects, as the closure of `heads`.
+
+        Returns NO_CLOSURE if these blocks can't be passed on to a clone as they are.
+        """
+        if self._pack is None:
+            return NO_CLOSURE
+        if len(self._pack.entries) < object_count:
+            return NO_CLOSURE  # The blocks have duplicates that the index doesn't list.
+        return self._pack.closure(map(Oid, heads))
+
+    def publish(self, closure: Closure) -> None:
+        """Add the pack to the store, unless it is empty. The caller must hold the lock."""
+        if self._pack is None:
+            return
+        if not self._pack.is_empty:
+            size_as_sent = self._pack.size - self._inflation
+            has_doubled = self._pack.size > 2 * size_as_sent
+            order = PackOrder.INFLATED if has_doubled else PackOrder.AS_WRITTEN
+            name = self._pack.finish(order=order, closure=closure)
+            self._pack.out.publish(pack_key(name))
+        self._store.refresh()
+
+    def save_as_partial(self) -> None:
+        """Keep the blocks for the next attempt, unless they are incomplete."""
+        if self._pack is None or not self._pack.is_open:
+            return
+        self._pack.out.publish(pack_key(self._pack.finish(), PARTIAL_PREFIX))
+
+    def _writer(self) -> PackWriter:
+        """Return the writer. The first block creates it, so an idle sync writes no file."""
+        if self._pack is None:
+            out = self._open_files.enter_context(self._store.backend.writer())
+            self._pack = PackWriter(out)
+        return self._pack
 
 
 @contextmanager
