@@ -36,6 +36,7 @@ from pyvcs.sync.protocol.messages import (
 )
 from pyvcs.sync.protocol.ref_digest import named_refs
 from pyvcs.sync.protocol.session import Role, SyncSession
+from pyvcs.sync.push_rules import PushRules
 from pyvcs.sync.report import SyncOptions
 from pyvcs.sync.server import Server
 from pyvcs.sync.storage.files import StorageFiles
@@ -171,7 +172,7 @@ class LyingPeer:
 
     def exchange(self, request: Iterable[bytes]) -> Iterator[bytes]:
         if not self._claims:
-            return Server(self._eve).respond(request)
+            return Server(self._eve, PushRules.by_path()).respond(request)
         claim = self._claims.pop()
         session = SyncSession(Role.SERVER)
         session.receive(b"".join(request))
@@ -217,7 +218,7 @@ def test_a_client_gets_nothing_of_a_deleted_private_branch(ann: Replica, how: st
     delete_branch(ann, "plans", force=True)
     for claim in claims:
         request = map(SyncSession(Role.CLIENT).send, [hello(eve), *messages_of(claim)])
-        list(Server(ann, can_read_folder=False).respond(request))
+        list(Server(ann, PushRules.over_ssh()).respond(request))
     assert_still_private(ann, eve, private)
 
 

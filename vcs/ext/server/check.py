@@ -2,7 +2,8 @@
 
 `Access` gives `check_branches` to the replica of each request. The transaction calls it just before
 it swaps the refs, so no route can move a branch without it. By then, the pushed objects are in the
-store, so a check keeps nothing secret.
+store, so a check keeps nothing secret. All other rules for pushes come before that, and are in
+vcs/sync/push_rules.py.
 
 The check judges a tip, but a push changes heads and deletions, which may hold more than it shows.
 So `with_ref` keeps no deletion for later, and here we refuse more heads than a tip merges. If the

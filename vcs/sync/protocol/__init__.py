@@ -7,7 +7,6 @@
     ref_digest.py    finds the refs that differ, with a `RefDigest`
     negotiate.py     finds the commits that both sides have
     peer_list.py     `Peers`, the addresses that replicas pass on
-    permissions.py   `Rights`, which say what a client may move
 
 Why not just send what has changed since the last sync? The other side may have been restored from
 a backup since then. Digests compare what both sides have now. Each request is also complete in

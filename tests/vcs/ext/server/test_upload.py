@@ -20,7 +20,7 @@ from pyvcs.operations.gc import collect
 from pyvcs.queries.branches import tip
 from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
-from pyvcs.sync.protocol.permissions import READ_ONLY, Rights
+from pyvcs.sync.push_rules import READ_ONLY, Rights
 from pyvcs.sync.sync import SyncPolicy, sync
 from pyvcs.sync.transports.base import MEDIA_TYPE
 from pyvcs.sync.transports.parts import MAX_PART_BYTES, MIN_PART_BYTES, part_name
