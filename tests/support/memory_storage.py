@@ -6,7 +6,7 @@ import time
 from collections.abc import Collection
 
 from pyvcs.objects.backends.base import check_key
-from pyvcs.sync.storage.backends.base import FileInfo, check_size, folder_of
+from pyvcs.sync.storage.base import FileInfo, check_size, folder_of
 
 
 class MemoryStorage:

@@ -21,7 +21,7 @@ from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
-from pyvcs.sync.storage.backends.base import FileInfo
+from pyvcs.sync.storage.base import FileInfo
 from pyvcs.sync.storage.contents import lacking
 from pyvcs.sync.storage.segment import Segment, by_level
 from pyvcs.sync.transfer.merge_refs import (

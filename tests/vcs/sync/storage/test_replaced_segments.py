@@ -10,8 +10,8 @@ import pytest
 from pyvcs.operations.gc import collect
 from pyvcs.queries.branches import tip
 from pyvcs.replica import Replica
-from pyvcs.sync.storage.backends.directory import DAY
 from pyvcs.sync.storage.contents import lacking
+from pyvcs.sync.storage.directory import DAY
 from pyvcs.sync.storage.files import StorageFiles
 from pyvcs.sync.storage.remote import StorageRemote
 from pyvcs.sync.storage.segment import MAX_INLINE_BYTES

@@ -20,7 +20,7 @@ MEASURE = (
     PEAK_KIB
     + """
 import sys
-from pyvcs.sync.storage.backends.directory import DirectoryStorage
+from pyvcs.sync.storage.directory import DirectoryStorage
 from pyvcs.replica import Replica
 from pyvcs.sync.report import SyncOptions
 from pyvcs.sync.storage.connect import MAX_TRANSFERS

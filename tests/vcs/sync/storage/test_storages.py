@@ -18,9 +18,9 @@ from pathlib import Path
 import pytest
 
 from pyvcs.errors import Corrupt, NotFound, Refused
-from pyvcs.sync.storage.backends.base import Storage
-from pyvcs.sync.storage.backends.bucket import BucketStorage
-from pyvcs.sync.storage.backends.directory import DAY, DirectoryStorage
+from pyvcs.sync.storage.base import Storage
+from pyvcs.sync.storage.bucket import BucketStorage
+from pyvcs.sync.storage.directory import DAY, DirectoryStorage
 from support.memory_storage import MemoryStorage
 from support.replication.moto_service import moto_bucket
 from support.replication.storage_services import new_prefix

@@ -10,7 +10,8 @@ from __future__ import annotations
 import os
 import random
 import re
-from collections.abc import Collection, Iterator, Mapping
+import time
+from collections.abc import Callable, Collection, Iterator, Mapping
 from configparser import ConfigParser
 from configparser import Error as InvalidFile
 from contextlib import contextmanager
@@ -31,8 +32,7 @@ from pyvcs.errors import (
     Usage,
 )
 from pyvcs.objects.backends.base import check_key
-from pyvcs.sync.storage.backends.base import FileInfo, check_size
-from pyvcs.sync.storage.backends.circuit_breaker import CircuitBreaker
+from pyvcs.sync.storage.base import FileInfo, check_size
 
 try:
     import obstore
@@ -318,3 +318,30 @@ def _cause(text: str) -> str:
 def _without_prefix(text: str) -> str:
     """Remove what obstore puts before each message."""
     return _PREFIX.sub("", text)
+
+
+class CircuitBreaker:
+    """Stops asking a service that is down, so that requests in a queue don't time out one by one.
+
+    It repeats a ConnectionLost for `pause_seconds`, without a new request. Threads may share it.
+    `now` returns the time in seconds; tests pass their own. The idea is from Michael Nygard's
+    "Release It!".
+    """
+
+    def __init__(self, pause_seconds: float, now: Callable[[], float] = time.monotonic) -> None:
+        self._pause_seconds = pause_seconds
+        self._now = now
+        self._paused_until = now()
+        self._message = ""
+
+    @contextmanager
+    def attempt(self) -> Iterator[None]:
+        """Surround one request. Raises ConnectionLost at once if another one has just failed."""
+        if self._now() < self._paused_until:
+            raise ConnectionLost(self._message, hint="try again in a few seconds")
+        try:
+            yield
+        except ConnectionLost as error:
+            self._message = error.message
+            self._paused_until = self._now() + self._pause_seconds
+            raise

@@ -17,8 +17,7 @@ import httpx
 import pytest
 
 from pyvcs.errors import ConnectionLost, NotFound, PyvcsError, Refused, Usage
-from pyvcs.sync.storage.backends.bucket import MAX_SMALL_UPLOAD, BucketStorage, RetryPolicy
-from pyvcs.sync.storage.backends.circuit_breaker import CircuitBreaker
+from pyvcs.sync.storage.bucket import MAX_SMALL_UPLOAD, BucketStorage, CircuitBreaker, RetryPolicy
 from support.replication.moto_service import MotoBucket, moto_bucket
 from support.replication.ports import reserved_ports
 from support.replication.storage_services import KEYS

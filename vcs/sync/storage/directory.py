@@ -19,7 +19,7 @@ from pyvcs.objects.backends.base import check_key
 from pyvcs.objects.backends.flush import flush_file, flush_folder
 from pyvcs.objects.backends.folder import Folder
 from pyvcs.state.trust import peer_folder
-from pyvcs.sync.storage.backends.base import FileInfo, check_size, folder_of
+from pyvcs.sync.storage.base import FileInfo, check_size, folder_of
 
 DAY = 24 * 3600.0
 
