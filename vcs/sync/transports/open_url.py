@@ -34,7 +34,7 @@ def open_transport(
         )
         return connect() if pipes is None else pipes.use(url, connect)
     if isinstance(remote, Http):
-        from pyvcs.sync.transports.http import HttpTransport
+        from pyvcs.sync.transports.http import HttpTransport  # A sync over ssh needn't load it.
 
         token = token_for(replica, remote, token)
         return HttpTransport(url, token, replica_id=replica.id, seconds=_timeout_seconds(replica))

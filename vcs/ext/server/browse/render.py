@@ -36,7 +36,7 @@ def markdown_html(text: str) -> str:
     >>> markdown_html("*a* <script>")
     '<p><em>a</em> &lt;script&gt;</p>\\n'
     """
-    from markdown_it import MarkdownIt
+    from markdown_it import MarkdownIt  # optional, and only the child process needs it
 
     options = {"html": False, "highlight": lambda code, name, _: code_html(code, language=name)}
     parser = MarkdownIt("commonmark", options).enable(["table", "strikethrough"])
@@ -53,6 +53,7 @@ def code_html(text: str, *, name: str = "", language: str = "") -> str:
     >>> code_html("1 < 2", name="notes")
     '1 &lt; 2'
     """
+    # Pygments is optional, and only the child process needs it.
     from pygments import highlight
     from pygments.formatters.html import HtmlFormatter
     from pygments.lexers import get_lexer_by_name, get_lexer_for_filename
