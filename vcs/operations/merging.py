@@ -211,15 +211,17 @@ def _after_draft(replica: Replica, refs: Refs, result: Oid) -> Refs:
 
 def _discard_draft(replica: Replica, tx: Transaction, refs: Refs, command: str) -> None:
     """Check out new refs. The files in conflict lose your edits; `undo` gives them back."""
+    before, after = tx.refs.position.commit, refs.position.commit
     draft = in_progress(tx.refs).draft
     in_conflict = _paths_in_conflict(replica, draft) if draft else set()
     # An ignored file is no change, so it stays. No conflict file was changed before `begin`.
-    changes = WorktreeScan(replica, tx.refs.position.commit).changes
+    changes = WorktreeScan(replica, before).changes
     paths = [path for path in changes if path in in_conflict or parse_conflict_name(path)]
-    wanted = {path: base_file(replica.store, refs.position.commit, {}, path) for path in paths}
-    known = replica.planner.plan_overwrite(tx.refs.position.commit, wanted).logged
+    wanted = {path: base_file(replica.store, after, {}, path) for path in paths}
+    known = replica.planner.plan_overwrite(before, wanted).logged
     marked = {note.after for note in CONFLICT_NOTES.read(replica.backend).marked_files}
-    tx.check_out(refs, command, merge=True, known=known, displace=True)
+    update = None if before == after else replica.planner.plan_undo(before, after, known=known)
+    tx.commit(refs, command, update)
     edited = [
         path
         for path, (old, new) in known.items()

@@ -197,7 +197,7 @@ def _plan_update(
             known[path] = on_disk, on_disk
         elif base_file(replica.store, current, {}, path) is None:  # You haven't deleted it.
             known[path] = None, own_files[path]
-    update = planner.plan_checkout(current, tip, known=known, held={}, displace=True)
+    update = planner.plan_reset(current, tip, known=known, held={})
     return replace(update, displaced=[*edits.displaced, *update.displaced])
 
 

@@ -173,8 +173,7 @@ def plan_follow(
     replica: Replica, before: Oid | None, tip: Oid, *, held: Held | None = None
 ) -> UpdatePlan:
     """Plan to check out the tip and to merge edits, which may get conflicts."""
-    origin = uncommitted_origin(replica)
-    return replica.planner.plan_checkout(before, tip, merge=True, edit_origin=origin, held=held)
+    return replica.planner.plan_follow(before, tip, origin=uncommitted_origin(replica), held=held)
 
 
 def find_stop(replica: Replica, branch: str, tip: Oid) -> Stop | None:

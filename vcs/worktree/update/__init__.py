@@ -1,9 +1,9 @@
 """Change the files of the working tree, completely or not at all. Start with updater.py.
 
 A command gets a plan from `replica.planner`, and passes it to `Transaction.commit`, as
-operations/follow/ does for a sync. An update takes these steps:
+`Transaction.move_head` does for `merge` and `switch`. An update takes these steps:
 
-    plan      plan_update.py     an `UpdatePlan`; a checkout has a `CheckoutPlan` (plan_checkout.py)
+    plan      plan_update.py     a policy makes an `UpdatePlan`; plan_checkout.py decides each path
     stage     replace_files.py   `FileWriter` writes the new files to temporary paths
     record    journal.py         the `Journal` lists the old and the new files
     replace   replace_files.py   each file is renamed, if the old one is as the plan found it

@@ -15,43 +15,50 @@ from pyvcs.merge.file_format import MAX_MERGE_BYTES
 from pyvcs.merge.tree.merge_trees import merge_trees
 from pyvcs.merge.tree.side import EMPTY_SIDE, TreeSide
 from pyvcs.merge.virtual_bases import side_of
-from pyvcs.objects.oid import Oid
-from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.tree_files import File, apply_changes, differences, file_at
 from pyvcs.paths import is_within
 from pyvcs.refs.operation_log import FileChanges
-from pyvcs.refs.ref import Held
 from pyvcs.worktree.changes import ChangedFile, changes
 from pyvcs.worktree.files import Worktree
-from pyvcs.worktree.held_files import TiedPaths, held_versions
+from pyvcs.worktree.held_files import TiedPaths, WorktreeBase, held_versions
 from pyvcs.worktree.marked_files import unmarked_content
 from pyvcs.worktree.obstacles import private_file_test
-from pyvcs.worktree.stat_cache import StatCache
+from pyvcs.worktree.update.plan_checkout import CheckoutPlan, OnEdit, plan_checkout
 
 
-def merge_conflicting_edits(
-    overlay: OverlayStore,
-    worktree: Worktree,
-    cache: StatCache,
-    to: Oid,
-    *,
-    held: Held,
-    paths: Collection[bytes],
-    origin: Origin,
-) -> FileChanges | None:
-    """Merge the edits at some paths with the commit `to`. `origin` says who made them.
+def with_conflicting_edits(worktree: Worktree, plan: CheckoutPlan, origin: Origin) -> CheckoutPlan:
+    """Return a plan that also merges the edits which conflict with the commit of `plan`.
+
+    `origin` says who made the edits. If they can't be merged, this returns `plan` itself.
+    """
+    merged = _merge_edits(worktree, plan, origin)
+    if merged is None:
+        return plan
+    # The merge may move files and add conflict files, so all paths are planned again.
+    target = WorktreeBase(plan.commit, plan.held)
+    new = plan_checkout(plan.overlay, worktree, plan.cache, target, OnEdit.MERGE_INCOMING, merged)
+    writes_all_results = all(
+        new.merged_edits.get(path) == versions for path, versions in merged.items()
+    )
+    return new if writes_all_results else plan
+
+
+def _merge_edits(worktree: Worktree, plan: CheckoutPlan, origin: Origin) -> FileChanges | None:
+    """Merge the edits that `plan` could not merge one by one with its commit, as whole trees.
 
     Returns each file that is edited before or afterwards, with both versions. A file that is too
     large or unreadable is left out, so it may still block the checkout. Returns None if the merge
     needs libyaml, if a person is editing between markers, or if the merge would change a path that
-    stays `held`.
+    stays held.
     """
+    overlay, cache, to = plan.overlay, plan.cache, plan.commit
+    assert to is not None
     on_disk: dict[bytes, File | None] = {}
     without_markers: dict[bytes, File | None] = {}
-    held_paths = TiedPaths(held)
+    held_paths = TiedPaths(plan.held)
     unheld_edits = [change for change in changes(worktree, cache) if change.path not in held_paths]
     is_private = private_file_test(worktree, cache)
-    for change in _related(unheld_edits, paths):
+    for change in _related(unheld_edits, [*plan.blocking_paths, *plan.resolved_by_both]):
         if change.found is None:
             on_disk[change.path] = without_markers[change.path] = None
         elif change.found.stat.size <= MAX_MERGE_BYTES and not is_private(change.path):

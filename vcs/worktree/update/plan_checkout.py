@@ -1,17 +1,28 @@
-"""Plan how to update the working tree from one commit to another without losing edits."""
+"""Decide path by path how to get from one commit to another without losing edits.
+
+A file is replaced only if it matches one of the two commits, because other content is not
+committed. Files that are equal in both commits stay as they are, edited or not. For an edited file
+that the new commit changes, `OnEdit` says what happens. Deleting or moving a file is an edit, too.
+
+Conflict markers that pyvcs wrote don't count as an edit. They are removed if their file or one of
+its conflict files is added, changed or deleted.
+
+Commands don't call this module. They choose a policy of `UpdatePlanner` (plan_update.py).
+"""
 
 from __future__ import annotations
 
 import functools
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
+from enum import Enum, auto
 from itertools import chain
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyvcs.errors import WouldOverwrite
 from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.store.object_store import ObjectReader, ObjectStore
+from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.tree_files import Difference, File
 from pyvcs.objects.tree import folded
@@ -21,7 +32,7 @@ from pyvcs.refs.operation_log import NO_FILES, FileChanges
 from pyvcs.refs.ref import Held
 from pyvcs.worktree.changes import changes, version_of
 from pyvcs.worktree.files import Worktree, WorktreeEntry, file_mode
-from pyvcs.worktree.held_files import WorktreeBase, base_differences, tied_among
+from pyvcs.worktree.held_files import WorktreeBase, base_differences
 from pyvcs.worktree.ignore.formerly_ignored import SkipTracker
 from pyvcs.worktree.ignore.rules import committed_ignore, worktree_ignore
 from pyvcs.worktree.local_deletions import is_ignored_only_here
@@ -32,8 +43,20 @@ from pyvcs.worktree.update.merge_edit import merge_edit, remove_markers, save_fi
 from pyvcs.worktree.update.replace_files import Replacement
 
 if TYPE_CHECKING:
-    from pyvcs.merge.conflicts.conflict import Origin
     from pyvcs.merge.rules.rules import Rules
+
+
+class OnEdit(Enum):
+    """What happens to an edited file that the new commit changes, too."""
+
+    BLOCK = auto()
+    """It blocks the checkout."""
+    MERGE = auto()
+    """It is merged with the new commit, as `hg update` does, and stays uncommitted. It still blocks
+    if both changed the same part, if one deleted it, or if it is over 64 MiB."""
+    MERGE_INCOMING = auto()
+    """As MERGE, for commits that nobody here has chosen. A file that commits leave out, such as an
+    ignored one, blocks them even if it is equal to theirs."""
 
 
 class CheckoutStep(NamedTuple):
@@ -66,6 +89,9 @@ class CheckoutPlan:
     """Edited files that already are as they should be. They are logged, so `undo` leaves them."""
     unmarked_paths: tuple[bytes, ...]
     """Those of the `merged_edits` that lose their conflict markers."""
+    resolved_by_both: tuple[bytes, ...]
+    """Conflict files that you and the new commit changed alike, usually by deleting them. The two
+    resolutions may still differ."""
 
     overlay: OverlayStore
     """Has the content of the `merged_edits`, until that is saved."""
@@ -84,79 +110,19 @@ class CheckoutPlan:
 
 
 def plan_checkout(
-    store: ObjectStore,
+    overlay: OverlayStore,
     worktree: Worktree,
     cache: StatCache,
-    to: Oid | None,
-    *,
-    merge: bool = False,
-    edit_origin: Origin | None = None,
+    target: WorktreeBase,
+    on_edit: OnEdit,
     known: FileChanges = NO_FILES,
-    held: Held | None = None,
 ) -> CheckoutPlan:
-    """Plan how to get from the cache's commit to `to`.
+    """Plan how to get from the cache's commit to `target`. Merged files go into `overlay`.
 
-    A file is replaced only if it matches one of the two commits, because other content is not
-    committed. Files that are equal in both commits stay as they are, edited or not. Deleting or
-    moving a file is an edit, too.
-
-    With `merge`, an edited file is merged with the new commit, as `hg update` does, and stays
-    uncommitted. It is still in the way if both changed the same part, if one deleted it, or if it
-    is over 64 MiB. With an `edit_origin`, which names the side of the edits, a conflict is not in
-    the way: it gets a conflict file. That is for incoming commits, which nobody here has chosen, so
-    a file that commits leave out is in their way even if it is equal to theirs.
-
-    Conflict markers that pyvcs wrote don't count as an edit. They are removed if their file or one
-    of its conflict files is added, changed or deleted.
-
-    `known` has edits whose result is known already, as versions before and after: `undo` takes
-    them from the operation log. A file that is the first version becomes the second, without a
-    merge.
-
-    `held` are the paths that are held afterwards. By default, those that are held now stay so.
+    `known` has edits whose result is known already, as versions before and after. A file that is
+    the first version becomes the second, without a merge.
     """
-    overlay = OverlayStore(store)
-    if held is None:
-        held = _still_held(overlay, cache, to)
-    target = WorktreeBase(to, held)
-    is_incoming = edit_origin is not None
-    planner = functools.partial(
-        _CheckoutPlanner, overlay, worktree, cache, target, merge=merge, is_incoming=is_incoming
-    )
-    first_planner = planner(known=known)
-    plan = first_planner.plan()
-
-    # If both sides deleted a conflict file, they may have resolved its conflict differently.
-    resolved_by_both = [
-        path
-        for path in plan.redundant_edits
-        if parse_conflict_name(path) and not first_planner.untracks(subject_of(path))
-    ]
-    conflicting = [*plan.blocking_paths, *resolved_by_both]
-    if not conflicting or edit_origin is None or to is None:
-        return plan
-    from pyvcs.worktree.update.conflicting_edits import merge_conflicting_edits
-
-    # Merge these edits as if they were a commit, and plan again with the results.
-    merged = merge_conflicting_edits(
-        overlay, worktree, cache, to, held=held, paths=conflicting, origin=edit_origin
-    )
-    if merged is None:
-        return plan
-    second_plan = planner(known=merged).plan()
-    writes_all_results = all(
-        second_plan.merged_edits.get(path) == versions for path, versions in merged.items()
-    )
-    return second_plan if writes_all_results else plan
-
-
-def _still_held(objects: ObjectReader, cache: StatCache, to: Oid | None) -> Held:
-    """Return the paths that a checkout of `to` must hold, so that no held file changes."""
-    if not cache.held:
-        return {}
-    differences, _ = base_differences(objects, cache.base, WorktreeBase(to, {}))
-    incoming = (difference.path for difference in differences)
-    return {path: cache.commit_of(path) for path in tied_among(incoming, cache.held)}
+    return _CheckoutPlanner(overlay, worktree, cache, target, on_edit, known).plan()
 
 
 class _CheckoutPlanner:
@@ -172,17 +138,14 @@ class _CheckoutPlanner:
         worktree: Worktree,
         cache: StatCache,
         target: WorktreeBase,
-        *,
-        merge: bool,
-        is_incoming: bool,
+        on_edit: OnEdit,
         known: FileChanges,
     ) -> None:
         self._overlay = overlay
         self._worktree = worktree
         self._cache = cache
         self._target = target
-        self._may_merge = merge
-        self._is_incoming = is_incoming
+        self._on_edit = on_edit
         self._known_edits = known
         self._differences, self._left_out = base_differences(
             overlay, cache.base, target, cache.left_out
@@ -226,13 +189,10 @@ class _CheckoutPlanner:
             merged_edits=self._merged_edits,
             redundant_edits=self._redundant_edits,
             unmarked_paths=tuple(self._unmarked_paths),
+            resolved_by_both=tuple(filter(self._is_tracked_conflict_file, self._redundant_edits)),
             overlay=self._overlay,
             cache=self._cache,
         )
-
-    def untracks(self, path: bytes) -> bool:
-        """Return whether the new commit stops tracking a file, so that yours stays as it is."""
-        return path in self._removed_paths and self._stays_as_ignored(path)
 
     def _plan_changed_file(self, difference: Difference) -> None:
         """Plan a path at which the two commits differ."""
@@ -326,7 +286,8 @@ class _CheckoutPlanner:
         ours = self._version_on_disk(entry, base, theirs)
         if theirs is None and self._stays_as_ignored(path):
             return Replacement(path, entry, ours, ours)
-        if self._is_incoming and base is None and self._is_private_if_equal(path):
+        is_incoming = self._on_edit is OnEdit.MERGE_INCOMING
+        if is_incoming and base is None and self._is_private_if_equal(path):
             return None  # Even if it is equal now, commits would publish your later edits.
         if ours in (base, theirs):
             return Replacement(path, entry, ours, theirs)
@@ -334,7 +295,7 @@ class _CheckoutPlanner:
 
     def _replace_by_merging(self, difference: Difference) -> Replacement | None:
         """Merge an edited file with that of the new commit, if this is allowed and clean."""
-        if not self._may_merge:
+        if self._on_edit is OnEdit.BLOCK:
             return None
         path, base, theirs = difference
         ours = self._worktree.look(path)
@@ -363,6 +324,13 @@ class _CheckoutPlanner:
         if is_deleted and theirs is not None and not self._is_ignored_only_here(path):
             return None
         return Replacement.creating(path, theirs)
+
+    def _is_tracked_conflict_file(self, path: bytes) -> bool:
+        """Return whether this is a conflict file, unless the new commit stops tracking its file."""
+        if not parse_conflict_name(path):
+            return False
+        subject = subject_of(path)
+        return not (subject in self._removed_paths and self._stays_as_ignored(subject))
 
     def _is_ignored_only_here(self, path: bytes) -> bool:
         if parse_conflict_name(path):

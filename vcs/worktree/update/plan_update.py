@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import File
 from pyvcs.objects.tree import folded
@@ -18,11 +19,11 @@ from pyvcs.refs.ref import Held
 from pyvcs.worktree.changes import changes, store_file, version_of
 from pyvcs.worktree.disk import Limit
 from pyvcs.worktree.files import Worktree
-from pyvcs.worktree.held_files import base_file
+from pyvcs.worktree.held_files import WorktreeBase, base_file, still_held
 from pyvcs.worktree.ignore.rules import worktree_ignore
 from pyvcs.worktree.obstacles import private_file_test
 from pyvcs.worktree.stat_cache import StatCache
-from pyvcs.worktree.update.plan_checkout import CheckoutPlan, plan_checkout
+from pyvcs.worktree.update.plan_checkout import CheckoutPlan, OnEdit, plan_checkout
 from pyvcs.worktree.update.replace_files import Replacement, same_name
 
 if TYPE_CHECKING:
@@ -65,6 +66,16 @@ class UpdatePlan:
         logged = {file.path: (file.before, file.after) for file in replacements}
         return cls(replacements, logged, moves)
 
+    @classmethod
+    def of_checkout(cls, checkout: CheckoutPlan, known: FileChanges = NO_FILES) -> UpdatePlan:
+        """Return a plan that moves to another commit. The `known` edits count as no merges."""
+        return cls(
+            replacements=[step.replacement for step in checkout.steps],
+            logged={**checkout.redundant_edits, **checkout.merged_edits},
+            checkout=checkout,
+            merges=list(_clean_merges(checkout, known)),
+        )
+
     @property
     def blocking_paths(self) -> tuple[bytes, ...]:
         """The uncommitted files because of which a checkout can't be applied."""
@@ -90,7 +101,7 @@ class UpdatePlan:
 
     @property
     def edit_conflict_files(self) -> tuple[bytes, ...]:
-        """The conflict files that a checkout writes for edited files. They may hold an edit."""
+        """The conflict files that a checkout writes for edited files. They may contain edits."""
         edited = {subject_of(path) for path in self.edited_paths}
         written = [file.path for file in self.replacements if file.after not in (None, file.before)]
         conflict_files = filter(parse_conflict_name, written)
@@ -110,9 +121,19 @@ class UpdatePlan:
 class UpdatePlanner:
     """Turns what a command wants to do with the files into an `UpdatePlan`.
 
-    There are two kinds of update. `plan_checkout` moves the working tree to another commit, and
-    keeps your edits. `plan_overwrite` stays on the commit, and replaces the files that you name.
-    `plan_displace` does the same for edits that are merely in the way, and so tells you of them.
+    A *checkout* moves the working tree from the commit `before` to `after`. It has one of five
+    policies, which say what happens to an edited file that the new commit changes, too:
+
+        plan_checkout   it blocks the checkout                  merge TOPIC, switch, cherry-pick
+        plan_carry      it is merged; a conflict blocks         switch --merge, rebase, stash pop
+        plan_follow     it is merged, even with a conflict      sync, watch, a bare merge
+        plan_undo       it is merged; a conflict displaces it   undo, redo, --abort, --skip
+        plan_reset      it is displaced                         reset --hard, op restore
+
+    To *displace* an edit is to save it to the store, replace it, and tell you where it is. Held
+    files (../held_files.py) stay as they are, unless you pass the paths that are `held` afterwards.
+
+    `plan_overwrite` and `plan_displace` stay on the commit, and replace the files that you name.
 
     `stat_cache` returns the stat cache for a commit.
     """
@@ -124,55 +145,44 @@ class UpdatePlanner:
         self._worktree = worktree
         self._stat_cache = stat_cache
 
-    def plan_checkout(
-        self,
-        before: Oid | None,
-        after: Oid | None,
-        *,
-        merge: bool = False,
-        edit_origin: Origin | None = None,
-        known: FileChanges = NO_FILES,
-        held: Held | None = None,
-        displace: bool = False,
-    ) -> UpdatePlan:
-        """Plan to move from one commit to another. `plan_checkout.py` explains the options.
+    def plan_checkout(self, before: Oid | None, after: Oid | None) -> UpdatePlan:
+        """Plan a checkout that changes no edited file."""
+        return UpdatePlan.of_checkout(self._plan(before, after, OnEdit.BLOCK))
 
-        With `displace`, edits that are in the way are saved to the store, and replaced. A file
-        that commits leave out, such as an ignored one, still blocks the checkout.
+    def plan_carry(self, before: Oid | None, after: Oid | None) -> UpdatePlan:
+        """Plan a checkout that carries your edits along, if they merge without a conflict."""
+        return UpdatePlan.of_checkout(self._plan(before, after, OnEdit.MERGE))
+
+    def plan_follow(
+        self, before: Oid | None, after: Oid, *, origin: Origin, held: Held | None = None
+    ) -> UpdatePlan:
+        """Plan a checkout of incoming commits. An edit that conflicts gets a conflict file.
+
+        In that file, `origin` names the side of the edit.
         """
-        cache = self._stat_cache(before)
-        self._worktree.listings.forget()
-        checkout = plan_checkout(
-            self._store,
-            self._worktree,
-            cache,
-            after,
-            merge=merge,
-            edit_origin=edit_origin,
-            known=known,
-            held=held,
-        )
-        if displace and checkout.blocking_paths:
-            is_private = private_file_test(self._worktree, cache)
-            wanted = {
-                path: known[path][1]
-                if path in known
-                else base_file(self._store, after, checkout.held, path)
-                for path in checkout.blocking_paths
-                if not is_private(path)
-            }
-            edits = self.plan_displace(before, wanted)
-            known = {**known, **edits.logged}
-            plan = self.plan_checkout(
-                before, after, merge=merge, edit_origin=edit_origin, known=known, held=held
-            )
-            return replace(plan, displaced=edits.displaced)
-        return UpdatePlan(
-            replacements=[step.replacement for step in checkout.steps],
-            logged={**checkout.redundant_edits, **checkout.merged_edits},
-            checkout=checkout,
-            merges=list(_clean_merges(checkout, known)),
-        )
+        checkout = self._plan(before, after, OnEdit.MERGE_INCOMING, held=held)
+        if checkout.blocking_paths or checkout.resolved_by_both:
+            # Most syncs meet no such edit, and needn't load the merge of trees.
+            from pyvcs.worktree.update.conflicting_edits import with_conflicting_edits
+
+            checkout = with_conflicting_edits(self._worktree, checkout, origin)
+        return UpdatePlan.of_checkout(checkout)
+
+    def plan_undo(
+        self, before: Oid | None, after: Oid | None, *, known: FileChanges, held: Held | None = None
+    ) -> UpdatePlan:
+        """Plan to go back to an earlier state, and keep the later edits that merge cleanly.
+
+        `known` has what to do with uncommitted files, such as those in the operation log: a file
+        that is the first version becomes the second.
+        """
+        return self._plan_displacing(before, after, OnEdit.MERGE, known=known, held=held)
+
+    def plan_reset(
+        self, before: Oid | None, after: Oid | None, *, known: FileChanges = NO_FILES, held: Held
+    ) -> UpdatePlan:
+        """Plan a checkout that displaces the edits in its way. For `known`, see `plan_undo`."""
+        return self._plan_displacing(before, after, OnEdit.BLOCK, known=known, held=held)
 
     def plan_overwrite(self, commit: Oid | None, files: Mapping[bytes, File | None]) -> UpdatePlan:
         """Plan to overwrite files (None removes one), and save the current ones to the store.
@@ -216,6 +226,54 @@ class UpdatePlanner:
             return file.before not in (None, committed, file.after)
 
         return replace(plan, displaced=list(filter(is_edit, plan.replacements)))
+
+    def _plan(
+        self,
+        before: Oid | None,
+        after: Oid | None,
+        on_edit: OnEdit,
+        *,
+        known: FileChanges = NO_FILES,
+        held: Held | None = None,
+    ) -> CheckoutPlan:
+        cache = self._stat_cache(before)
+        self._worktree.listings.forget()
+        overlay = OverlayStore(self._store)
+        if held is None:
+            held = still_held(overlay, cache.base, after)
+        target = WorktreeBase(after, held)
+        return plan_checkout(overlay, self._worktree, cache, target, on_edit, known)
+
+    def _plan_displacing(
+        self,
+        before: Oid | None,
+        after: Oid | None,
+        on_edit: OnEdit,
+        *,
+        known: FileChanges,
+        held: Held | None,
+    ) -> UpdatePlan:
+        """Plan a checkout, and displace the edits that block it.
+
+        A file that commits leave out, such as an ignored one, still blocks it.
+        """
+        checkout = self._plan(before, after, on_edit, known=known, held=held)
+        if not checkout.blocking_paths:
+            return UpdatePlan.of_checkout(checkout, known)
+
+        def wanted(path: bytes) -> File | None:
+            if path in known:
+                _, result = known[path]
+                return result
+            return base_file(self._store, after, checkout.held, path)
+
+        is_private = private_file_test(self._worktree, checkout.cache)
+        in_the_way = [path for path in checkout.blocking_paths if not is_private(path)]
+        edits = self.plan_displace(before, {path: wanted(path) for path in in_the_way})
+        # A displaced file may make room for other paths, so all are planned again.
+        all_known = {**known, **edits.logged}
+        unblocked = self._plan(before, after, on_edit, known=all_known, held=held)
+        return replace(UpdatePlan.of_checkout(unblocked, all_known), displaced=edits.displaced)
 
 
 def _clean_merges(checkout: CheckoutPlan, known: FileChanges) -> Iterator[EditMerge]:
