@@ -12,7 +12,7 @@ from pyvcs.cli.format.colour import Paint, paint_for
 from pyvcs.cli.output import clean
 from pyvcs.cli.session import Session
 from pyvcs.identity import Identity
-from pyvcs.operations.merge import merge
+from pyvcs.operations.merge_heads import merge_heads
 from pyvcs.replica import Replica
 from support.heads import commit_changes
 from support.people import ADA
@@ -42,7 +42,7 @@ def terminal(tmp_path: Path) -> Terminal:
     author = Identity(f"Eve{TITLE}", ADA.email)
     changes = {f"f{TITLE}\nerror: x": b"1\n", f"{TURNED}.json": b'{"a\\u001b[2J": 1}'}
     commit_changes(replica, f"subject{TITLE}\n\nbody{TURNED}\n", changes, author=author)
-    merge(replica)
+    merge_heads(replica)
     made.write(f"f{TITLE}\nerror: x", "2\n")
     made.write(f"{TURNED}.json", '{"a\\u001b[2J": 2}')
     return made

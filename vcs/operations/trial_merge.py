@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from pyvcs.history.virtual_base_cache import VirtualBaseCache
+from pyvcs.identity import Identity
 from pyvcs.merge.virtual_bases import merge_commits
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
@@ -41,3 +42,9 @@ def commit_trial(replica: Replica, trial: TrialMerge, info: CommitInfo) -> Oid:
     oid = trial.objects.put(new_commit(replica, info, trial.tree))
     publish(replica, trial.objects, oid)
     return oid
+
+
+def commit_merge(replica: Replica, trial: TrialMerge, message: str, author: Identity | None) -> Oid:
+    """Store a merge as a commit by `author`, who is by default the person in the settings."""
+    info = CommitInfo(trial.parents, message, author or replica.identity())
+    return commit_trial(replica, trial, info)

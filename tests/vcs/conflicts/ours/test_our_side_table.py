@@ -17,6 +17,7 @@ import pytest
 from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.operations.branch import switch
 from pyvcs.operations.merge import merge
+from pyvcs.operations.merge_heads import merge_heads
 from pyvcs.operations.merging import abort
 from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.operations.rewrite.cherry_pick import cherry_pick
@@ -121,7 +122,7 @@ def commit_after_push(team: Team) -> None:
     commit(team.bob, HIS)
     sync(team.bob, team.me, SyncPolicy(pull=False))
     commit(team.me, MINE)
-    merge(team.me)
+    merge_heads(team.me)
 
 
 def uncommitted(team: Team) -> None:
@@ -255,7 +256,7 @@ def bystander_who_merges(team: Team) -> None:
     commit(team.bob, MINE)
     receive(team.bob, team.cy, HIS)
     sync(team.bob, team.me, SyncPolicy(pull=False))
-    merge(team.me)
+    merge_heads(team.me)
 
 
 def tokens_in(files: Mapping[str, str | bytes | None], folder: str) -> set[str]:

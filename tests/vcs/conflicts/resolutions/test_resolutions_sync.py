@@ -11,6 +11,7 @@ from pyvcs.conflicts.resolutions.plan_resolutions import SideChoice
 from pyvcs.operations.branch import switch
 from pyvcs.operations.commit import commit_worktree
 from pyvcs.operations.merge import merge
+from pyvcs.operations.merge_heads import merge_heads
 from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.queries.branches import tip
 from pyvcs.replica import Replica
@@ -29,7 +30,7 @@ def two_replicas_in_conflict(folder: Path) -> tuple[Replica, Replica]:
     commit(ada, {"x.json": JSON[1], "f": TEXT[1]}, "ada")
     commit(bob, {"x.json": JSON[2], "f": TEXT[2]}, "bob")
     sync(bob, ada)
-    merge(ada)
+    merge_heads(ada)
     assert len(open_conflicts(ada)) == len(open_conflicts(bob)) == 2
     return ada, bob
 
@@ -42,7 +43,7 @@ def test_both_settle_the_same_conflict_alike_and_agree(tmp_path: Path) -> None:
             resolve(replica, item.path, take=side)
         commit_worktree(replica, "settle", author=ADA)
     sync(ada, bob)
-    merge(bob)
+    merge_heads(bob)
     assert tip(ada) == tip(bob)
     assert open_conflicts(ada) == open_conflicts(bob) == ()
 

@@ -16,7 +16,7 @@ from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.operations.commit import amendable
 from pyvcs.operations.fsck import check
 from pyvcs.operations.heads import publish_object
-from pyvcs.operations.merge import merge
+from pyvcs.operations.merge_heads import merge_heads
 from pyvcs.queries.branches import heads, tip
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
@@ -67,7 +67,7 @@ def test_fsck_finds_a_server_merge_that_is_not_the_merge_of_its_parents(server: 
 
 
 def test_log_marks_it_and_ranges_and_amend_leave_it_alone(server: Replica) -> None:
-    merge(server)
+    merge_heads(server)
     with pytest.raises(Refused, match="is an automatic merge"):
         amendable(server, server.refs)
     assert server.location is not None

@@ -1,0 +1,144 @@
+"""Merge the heads of the current branch, and bring your files to its tip: a bare `pyvcs merge`."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import replace
+
+from pyvcs.conflicts.open_conflicts import open_conflicts
+from pyvcs.conflicts.ours.note_sides import note_update
+from pyvcs.errors import Usage
+from pyvcs.identity import Identity
+from pyvcs.merge.canonical import MAX_HEADS
+from pyvcs.objects.oid import Oid
+from pyvcs.operations.follow.update_worktree import plan_follow, update_worktree
+from pyvcs.operations.heads import with_ref
+from pyvcs.operations.merge_outcome import (
+    MergeKind,
+    MergeOutcome,
+    checked,
+    with_accepted,
+    with_our_conflicts_marked,
+)
+from pyvcs.operations.trial_merge import commit_merge, trial_merge
+from pyvcs.refs.ref import Position, Refs
+from pyvcs.replica import Replica
+from pyvcs.transaction import Transaction
+
+
+def merge_heads(
+    replica: Replica,
+    *,
+    message: str | None = None,
+    author: Identity | None = None,
+    accept: Collection[str] = (),
+    markers: bool = False,
+) -> MergeOutcome:
+    """Update the working tree to the tip of its branch, which other replicas may have moved.
+
+    Edits are merged as after a sync, and held files are updated, too. If the branch has more heads
+    than a tip can merge, merge commits by `author` combine them first. With a `message`, this
+    commits this replica's own merge of the heads: that replaces a tip that another replica has
+    offered, everywhere.
+
+    With `markers`, the files in which a conflict has a side of ours get markers. `accept` names
+    suggestions (docs/reference/merging.md) to accept and commit.
+
+    Raises Usage if you are on no branch, or if it has no commits, and Refused if a merge is in
+    progress.
+    """
+    with replica.ref_store.one_command():
+        with replica.transaction("merge") as tx:
+            branch = _branch_to_merge(tx.refs, message)
+            merged = update_to_tip(replica, tx, branch, "merge", message=message, author=author)
+        if replica.refs.held:
+            merged = _with_held_files(replica, merged)
+        outcome = with_accepted(replica, merged, accept)
+        if markers and replica.has_worktree:
+            outcome = with_our_conflicts_marked(replica, outcome)
+    return checked(replica, outcome, merged.tip)
+
+
+def update_to_tip(
+    replica: Replica,
+    tx: Transaction,
+    branch: str,
+    command: str,
+    *,
+    message: str | None = None,
+    author: Identity | None,
+) -> MergeOutcome:
+    """Merge the heads of the branch again, update the files to the tip, and log `command`."""
+    refs = tx.refs
+    ref = refs.branch(branch)
+    heads = _reduce_heads(replica, ref.oids, branch, author)
+    if message is not None:
+        heads = (commit_merge(replica, trial_merge(replica, heads), message, author),)
+    if heads != ref.oids:
+        ref = ref.moved(heads)
+    moved = with_ref(replica, refs, branch, ref)
+    checked_out = refs.position.commit
+    tip = moved.tips[branch]
+    files_are_behind = replica.has_worktree and checked_out != tip
+    if moved == refs and not files_are_behind:
+        return MergeOutcome.at(replica, MergeKind.UP_TO_DATE, before=tip, tip=tip)
+    kind = MergeKind.FAST_FORWARD if message is None else MergeKind.AUTHORED
+    if not replica.has_worktree:
+        tx.move_head(moved, Position(branch, tip), command)
+        return MergeOutcome.at(replica, kind, before=checked_out, tip=tip)
+    update = plan_follow(replica, checked_out, tip)
+    tx.commit(replace(moved, position=Position(branch, tip)), command, update)
+    note_update(replica, update, before=checked_out, theirs=[tip])
+    if update.merged_paths:
+        return MergeOutcome(
+            kind,
+            checked_out,
+            tip,
+            open_conflicts(replica),
+            merged_edits=update.edited_paths,
+            edit_conflict_files=update.edit_conflict_files,
+        )
+    return MergeOutcome.at(replica, kind, before=checked_out, tip=tip)
+
+
+def _branch_to_merge(refs: Refs, message: str | None) -> str:
+    """Return the current branch, or raise the error that says why its heads can't be merged."""
+    refs.check_not_merging()
+    branch = refs.position.branch
+    if branch is None:
+        raise on_no_branch()
+    if message is not None and len(refs.branch(branch).heads) < 2:
+        raise Usage("with a message, name what to merge")
+    if branch not in refs.tips:
+        reason = "was deleted" if refs.is_orphaned else "has no commits yet"
+        raise Usage(f"nothing to merge: {branch} {reason}")
+    return branch
+
+
+def on_no_branch() -> Usage:
+    """Return the error for a merge that needs a current branch."""
+    return Usage("you are on no branch", hint="name what to merge, or switch to a branch")
+
+
+def _reduce_heads(
+    replica: Replica, heads: tuple[Oid, ...], branch: str, author: Identity | None
+) -> tuple[Oid, ...]:
+    """Combine heads until at most MAX_HEADS are left, so that a tip merges all of them."""
+    total = len(heads)
+    while len(heads) > MAX_HEADS:
+        message = f"Merge {MAX_HEADS} concurrent commits on {branch}"
+        merged = commit_merge(replica, trial_merge(replica, heads[:MAX_HEADS]), message, author)
+        heads = (*heads[MAX_HEADS:], merged)
+        replica.progress("merging commits", total - len(heads), total)
+    return heads
+
+
+def _with_held_files(replica: Replica, merged: MergeOutcome) -> MergeOutcome:
+    """Update the held files, too. A sync that stops at their conflicts never would."""
+    following = update_worktree(replica, stop_on_conflict=False)
+    return replace(
+        merged,
+        conflicts=open_conflicts(replica),
+        merged_edits=merged.merged_edits + following.merged_edits,
+        edit_conflict_files=merged.edit_conflict_files + following.edit_conflict_files,
+    )

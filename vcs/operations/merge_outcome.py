@@ -1,0 +1,126 @@
+"""The outcome of a merge, and the steps that complete it once the merge is committed.
+
+merge.py and merge_heads.py call these steps in the order of this file. Each takes a `MergeOutcome`,
+and returns it with what the step has done.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass, replace
+from enum import Enum
+from typing import TYPE_CHECKING
+
+from pyvcs.conflicts.checks.check_merge import check_merge
+from pyvcs.conflicts.open_conflicts import conflicts, open_conflicts
+from pyvcs.conflicts.stop import new_conflicts
+from pyvcs.errors import IdentityUnknown
+from pyvcs.merge.conflicts.conflict import OpenConflict
+from pyvcs.objects.oid import Oid
+from pyvcs.replica import Replica
+
+if TYPE_CHECKING:
+    from pyvcs.operations.resolve.by_suggestion import Acceptance
+
+
+class MergeKind(Enum):
+    """The kind of a result, as in `--json`."""
+
+    UP_TO_DATE = "up-to-date"
+    FAST_FORWARD = "fast-forward"
+    CANONICAL = "canonical"
+    AUTHORED = "authored"
+    IN_PROGRESS = "in-progress"
+
+
+@dataclass(frozen=True, slots=True)
+class MergeOutcome:
+    """The result of a merge: the tip before and after, and the conflicts of the new tip.
+
+    `describe_conflicts` returns the values of these conflicts. If suggestions were `accepted`,
+    the tip is the commit that has them: the merge, or its child. `notes` are warnings.
+    `merged_edits` are the paths whose uncommitted edits were merged with the new commits, and
+    `edit_conflict_files` the conflict files that they got. `faulty_files` failed a check.
+    `marked` are the files that got markers. The tip of a merge in progress is its draft.
+    """
+
+    kind: MergeKind
+    before: Oid | None
+    tip: Oid
+    conflicts: tuple[OpenConflict, ...]
+    accepted: tuple[Acceptance, ...] = ()
+    notes: tuple[str, ...] = ()
+    merged_edits: tuple[bytes, ...] = ()
+    edit_conflict_files: tuple[bytes, ...] = ()
+    faulty_files: tuple[bytes, ...] = ()
+    marked: tuple[bytes, ...] = ()
+
+    @classmethod
+    def at(cls, replica: Replica, kind: MergeKind, *, before: Oid | None, tip: Oid) -> MergeOutcome:
+        """Return the outcome of a merge that has led to `tip`, with the conflicts there."""
+        return cls(kind, before, tip, conflicts(replica, tip))
+
+    @property
+    def is_clean(self) -> bool:
+        """Whether there are no conflicts."""
+        return not self.conflicts
+
+
+def with_accepted(replica: Replica, merged: MergeOutcome, names: Collection[str]) -> MergeOutcome:
+    """Commit the suggestions of these names on top of a merge, or finish it with them."""
+    if not names or merged.is_clean or merged.kind is MergeKind.UP_TO_DATE:
+        return merged
+    # This loads the readers of documents, which a clean merge may not need.
+    from pyvcs.operations.resolve.by_suggestion import commit_accepted
+
+    try:
+        accepted, tip = commit_accepted(replica, names)
+    except IdentityUnknown as error:
+        return replace(merged, notes=(f"no suggestion is accepted: {error.message}",))
+    if tip is None:
+        left = open_conflicts(replica) if accepted else merged.conflicts
+        return replace(merged, conflicts=left, accepted=tuple(accepted))
+    kind = MergeKind.AUTHORED if merged.kind is MergeKind.IN_PROGRESS else merged.kind
+    return replace(
+        merged, kind=kind, tip=tip, conflicts=conflicts(replica, tip), accepted=tuple(accepted)
+    )
+
+
+def with_new_conflicts_marked(replica: Replica, merged: MergeOutcome) -> MergeOutcome:
+    """Write markers into the files in which the merge has brought a conflict."""
+    # This loads the readers of documents, which a clean merge may not need.
+    from pyvcs.conflicts.markers.local_markers import write_markers
+
+    if merged.kind is MergeKind.IN_PROGRESS:
+        new = new_conflicts(replica, merged.tip)
+    else:
+        old = conflicts(replica, merged.before) if merged.before else ()
+        new = tuple(set(merged.conflicts) - set(old))
+    with replica.transaction("merge") as tx:
+        marked = write_markers(replica, tx, new)
+    return replace(merged, marked=tuple(marked))
+
+
+def with_our_conflicts_marked(replica: Replica, merged: MergeOutcome) -> MergeOutcome:
+    """Write markers into the files in which a conflict, new or old, has a side of ours."""
+    in_files = open_conflicts(replica)
+    if not in_files:
+        return merged
+    # These load the readers of documents, which a clean merge may not need.
+    from pyvcs.conflicts.markers.local_markers import paths_to_mark
+    from pyvcs.operations.resolve.in_worktree import edit_conflicts
+
+    paths = paths_to_mark(replica, in_files)
+    marked = edit_conflicts(replica, *sorted(paths)) if paths else []
+    return replace(merged, conflicts=in_files, marked=tuple(marked))
+
+
+def checked(replica: Replica, merged: MergeOutcome, merge_commit: Oid) -> MergeOutcome:
+    """Warn of the files that look wrong after `merge_commit`, unless you had that commit before.
+
+    The tip may be its child, which has accepted suggestions.
+    """
+    if merge_commit == merged.before:
+        return merged
+    faulty_files = check_merge(replica, merge_commit, result=merged.tip)
+    return replace(merged, faulty_files=tuple(faulty_files))
