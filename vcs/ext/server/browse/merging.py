@@ -5,19 +5,14 @@ A choice changes the working tree, as `pyvcs resolve` does, and the last one fin
 
 from __future__ import annotations
 
-from pyvcs.conflicts.open_conflicts import conflicts, open_conflicts
 from pyvcs.conflicts.resolutions.plan_resolutions import SideChoice
 from pyvcs.errors import Usage
 from pyvcs.ext.server.documents import Documents
-from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.json.value import Json
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.commit import commit_worktree
 from pyvcs.operations.resolve.by_suggestion import accept_suggestions
-from pyvcs.operations.resolve.in_worktree import resolve
+from pyvcs.operations.resolve.in_worktree import finish_if_resolved, resolve, undecided_conflicts
 from pyvcs.operations.resolve.on_branch import find_conflict, resolution_does_not_fit
-from pyvcs.queries.taken_changes import taken_changes
-from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
 
 _CHOICES: dict[str, SideChoice | None] = {"base": "base", "both": "both", "current": None}
@@ -28,12 +23,6 @@ def draft_on(documents: Documents, branch: str) -> Oid | None:
     merging = documents.replica.refs.merging
     is_visible = documents.rights.is_owner and branch == documents.branch
     return merging.draft if merging and is_visible else None
-
-
-def undecided_conflicts(replica: Replica, draft: Oid) -> tuple[OpenConflict, ...]:
-    """Return the conflicts of the draft that the working tree still has."""
-    left = {(each.file, each.hunk.id) for each in open_conflicts(replica, with_pointers=False)}
-    return tuple(each for each in conflicts(replica, draft) if (each.file, each.hunk.id) in left)
 
 
 def resolve_in_draft(replica: Replica, draft: Oid, fingerprint: str, take: Json) -> Oid | None:
@@ -51,19 +40,6 @@ def resolve_in_draft(replica: Replica, draft: Oid, fingerprint: str, take: Json)
         resolve(replica, conflict.path, hunk_id=conflict.hunk.id, take=_CHOICES[take])
     else:
         raise Usage(f"this conflict has no resolution {take!r}")
-    left = undecided_conflicts(replica, draft)
-    if conflict in left:
+    if conflict in undecided_conflicts(replica, draft):
         raise resolution_does_not_fit(conflict)
-    if left or not _has_only_resolutions(replica, draft):
-        return None
-    return commit_worktree(replica, "", finish=True)
-
-
-def _has_only_resolutions(replica: Replica, draft: Oid) -> bool:
-    """Return whether a commit would end it all, and take no edit that the page hasn't shown."""
-    merging = replica.refs.merging
-    if merging is None or merging.command != "merge":
-        return False
-    shown = {path for conflict in conflicts(replica, draft) for path in conflict.paths}
-    changes = taken_changes(replica, WorktreeScan(replica, draft)).changes
-    return {change.path for change in changes} <= shown | merging.edited
+    return finish_if_resolved(replica, draft)
