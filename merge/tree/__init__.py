@@ -3,7 +3,6 @@
 Three `TreeSide`s (side.py) become a `MergedTree`, in these steps:
 
     renames/           a `RenamePlan` brings the versions of each file to one path
-    old_conflicts.py   the conflict files of a renamed file follow it
     open/              a file that has conflict files merges together with them, as an `OpenFile`
     merge_entries.py   an `EntryMerge` merges one file, and passes its contents to merge/driver.py
     assign_names.py    if two entries of a folder want one name, one of them steps aside
