@@ -6,11 +6,10 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from pyvcs.merge.display.rule_warnings import RuledValue, rule_checks, run_checks, warnings_of
 from pyvcs.merge.documents.read_document import parse_if_valid
-from pyvcs.merge.driver import merge_format
 from pyvcs.merge.file_format import BY_VALUE
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.merge_document import with_toml_keys
-from pyvcs.merge.rules.rules import Rules, rules_for_path
+from pyvcs.merge.rules.rules import Rules, merge_format, rules_for_path
 from pyvcs.paths import display
 
 

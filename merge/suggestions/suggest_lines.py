@@ -6,11 +6,11 @@ so they don't decide a merge of JSON, except in the git driver (docs/reference/g
 
 from __future__ import annotations
 
-from pyvcs.merge.driver import merge_format
 from pyvcs.merge.file_format import JSON_FORMATS
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.merge_document import trusted_line_merge
 from pyvcs.merge.result import Suggestion
+from pyvcs.merge.rules.rules import merge_format
 from pyvcs.merge.suggestions.names import LINES
 
 _WHY = "the sides changed different lines, and git would merge them"

@@ -10,8 +10,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from pyvcs.merge.documents.read_document import document_with, read_document
-from pyvcs.merge.json.read_value_rule import rules_of_mapping
 from pyvcs.merge.json.value import Json, Number
+from pyvcs.merge.rules.read_value_rule import rules_of_mapping
 from support.file_merges import merge_file
 from support.mirrored import merge_texts
 

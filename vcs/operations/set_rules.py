@@ -9,7 +9,7 @@ from typing import Any, TypeAlias
 from pyvcs.errors import InvalidRules, PathUnknown
 from pyvcs.identity import Identity
 from pyvcs.merge.file_format import RULES_PATH
-from pyvcs.merge.json.read_value_rule import rule_table, rules_of_mapping
+from pyvcs.merge.rules.read_value_rule import rule_table, rules_of_mapping
 from pyvcs.merge.rules.rules_file import VERSION, path_matcher, read_rules
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.commit_edits import NewEdit, commit_one
