@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from difflib import get_close_matches
 from typing import NamedTuple
 
 from pyvcs.merge.json.pointer import join_pointer
@@ -61,8 +62,6 @@ def _is_near_miss(steps: tuple[str, ...], versions: Sequence[Json], ruled: set[s
 
 def _looks_mistyped(step: str, parents: Sequence[Json], ruled: set[str]) -> bool:
     """Return whether a step lacks a `*` before it, or resembles a key that is not `ruled` yet."""
-    from difflib import get_close_matches
-
     if step.isdigit() or step in ("*", "**"):
         return False
     objects = [parent for parent in parents if isinstance(parent, dict)]

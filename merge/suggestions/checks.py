@@ -51,6 +51,7 @@ def failed_checks(
     """
     reasons: list[str] = []
     if is_changelog(path):
+        # The git driver starts anew for each file, and few files need either of these checks.
         from pyvcs.merge.suggestions.check_changelog import changelog_faults
 
         faults = changelog_faults(base=base or b"", sides=sides, merged=merged)
