@@ -225,7 +225,7 @@ def run_server(server: HttpServer, folder: str) -> None:
     """Print the URL, and serve until a signal arrives."""
     if not server.is_usable:
         info("note: nobody can sync yet; create a token with `pyvcs token add NAME`")
-    if not server.is_private:
+    if not server.is_secure:
         info("note: the connection is not encrypted; use --tls-cert, or a proxy")
     stop_on_signals(server)
     write(server.url)

@@ -49,9 +49,9 @@ def ui_command(session: Session, no_browser: bool) -> None:
     write(url)
     flush()
     info("Keep this link to yourself: it lets you read and edit. Press Ctrl-C to stop.")
-    with tempfile.TemporaryDirectory(prefix="pyvcs-ui-") as private:
+    with tempfile.TemporaryDirectory(prefix="pyvcs-ui-") as folder:
         if not no_browser:
-            _open(url, Path(private, "open.html"))
+            _open(url, Path(folder, "open.html"))
         server.run()
 
 

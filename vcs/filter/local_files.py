@@ -149,7 +149,7 @@ def _write(worktree: Worktree, entry: WorktreeEntry, content: Content) -> None:
 def set_aside(replica: Replica, file: DroppedFile) -> None:
     """Write a dropped version to the folder `set-aside`, unless it can't be read any more."""
     target = _path_aside(replica, file.path, file.oid)
-    with suppress(Corrupt, ObjectMissing), replacing_file(target, is_private=True) as stream:
+    with suppress(Corrupt, ObjectMissing), replacing_file(target, is_owner_only=True) as stream:
         content = file.filters.without_texts(stored_content(file.store, file.oid))
         stream.writelines(content.pieces())
 

@@ -72,12 +72,12 @@ def reset_branch(replica: Replica, revision: Revision, *, hard: bool) -> Oid:
         if hard:
             retry_if_file_changes(lambda: _drop_edits(replica, tx, refs, f"reset --hard {name}"))
         else:
-            _check_tracks_nothing_private(replica, current=tx.refs.position.commit, target=commit)
+            _check_tracks_no_local_only(replica, current=tx.refs.position.commit, target=commit)
             tx.commit(refs, LoggedCommand(f"reset {name}", OperationKind.COMMIT))
         return commit
 
 
-def _check_tracks_nothing_private(replica: Replica, *, current: Oid | None, target: Oid) -> None:
+def _check_tracks_no_local_only(replica: Replica, *, current: Oid | None, target: Oid) -> None:
     """Raise Refused if a file that commits leave out would become an edit of a tracked one."""
     differences = commit_differences(replica.store, current, target)
     added = {path: after for path, before, after in differences if before is None}
@@ -122,7 +122,7 @@ def reset_to(replica: Replica, theirs: Refs, *, stop_on_conflict: bool) -> Reset
     if a file that commits leave out, such as an ignored one, is in the way.
     """
     with replica.transaction("sync") as tx:
-        tx.refs.check_not_merging()  # The files of the draft would stay, even private ones.
+        tx.refs.check_not_merging()  # The files of the draft would stay, even local-only ones.
         branch = tx.refs.position.branch or previous_branch(replica)
         heads = theirs.branch(branch).oids
         if not heads:

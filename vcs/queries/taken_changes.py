@@ -3,7 +3,7 @@
 `commit`, `watch`, `stash`, `status`, `diff` and the library all ask `taken_changes`, so they agree.
 To add a guard, give it a `SkipReason` and its advice in skipped.py, and a line in that function.
 
-You release a skipped change by naming it in `pyvcs commit PATH`. What may be private needs its own
+You release a skipped change by naming it in `pyvcs commit PATH`. What may be secret needs its own
 path, so that `commit .` can't publish it: a secret, a database, or a formerly ignored path. For
 a large file or a deletion, a folder above it can be enough.
 """

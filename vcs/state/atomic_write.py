@@ -16,20 +16,20 @@ STDOUT = "/dev/stdout"
 """This path means the standard output on every system, also on Windows."""
 
 
-def replace_file(path: str, content: bytes, *, is_private: bool = False) -> None:
+def replace_file(path: str, content: bytes, *, is_owner_only: bool = False) -> None:
     """Replace a file atomically; see `replacing_file`."""
-    with replacing_file(path, is_private=is_private) as stream:
+    with replacing_file(path, is_owner_only=is_owner_only) as stream:
         stream.write(content)
 
 
 @contextmanager
-def replacing_file(path: str, *, is_private: bool = False) -> Iterator[IO[bytes]]:
+def replacing_file(path: str, *, is_owner_only: bool = False) -> Iterator[IO[bytes]]:
     """Yield a stream whose content replaces a file if the block succeeds.
 
     The content is written to a new file next to it, flushed, and renamed into place. If the path is
     a symlink, its target is replaced, and keeps its permissions. Pipes, terminals and devices are
-    written to directly. With `is_private`, only the owner may read the file. An OSError names the
-    given path.
+    written to directly. With `is_owner_only`, only the owner may read the file. An OSError names
+    the given path.
     """
     target = os.path.realpath(path)
     temporary = os.path.join(os.path.dirname(target), f".pyvcs-{os.getpid()}.tmp")
@@ -43,11 +43,11 @@ def replacing_file(path: str, *, is_private: bool = False) -> Iterator[IO[bytes]
             with open(path, "wb") as file:
                 yield file
             return
-        with open(temporary, "xb", opener=_open_private if is_private else None) as file:
+        with open(temporary, "xb", opener=_open_owner_only if is_owner_only else None) as file:
             yield file
             file.flush()
             flush_file(file.fileno())
-        if mode is not None and not is_private:
+        if mode is not None and not is_owner_only:
             os.chmod(temporary, stat.S_IMODE(mode))
         retry_if_in_use(os.replace, temporary, target)
     except OSError as error:
@@ -67,7 +67,7 @@ class _Stream(FileIO):
         raise UnsupportedOperation("a stream has no position")
 
 
-def _open_private(path: str, flags: int) -> int:
+def _open_owner_only(path: str, flags: int) -> int:
     return os.open(path, flags, 0o600)
 
 

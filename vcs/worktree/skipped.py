@@ -31,7 +31,7 @@ Skipped: TypeAlias = Mapping[bytes, SkipReason]
 STOPS_COMMIT = frozenset((SkipReason.SECRET, SkipReason.BARE, SkipReason.LARGE))
 """These reasons are guesses, so a person must decide. Only the watcher commits the rest."""
 
-# Without the names, so that nobody pastes a command that publishes a private file.
+# Without the names, so that nobody pastes a command that publishes a secret.
 IGNORE_OR_NAME = "list it in .gitignore, or share it with `pyvcs commit -m add PATH`"
 
 

@@ -148,7 +148,7 @@ def _plan_group(
 ) -> list[OpenConflict]:
     """Plan the content for the conflicts of one conflict file, and return the resolved ones."""
     first = group[0]
-    files.check_not_private(first.path)  # Otherwise it would be reported as changed or gone.
+    files.check_not_local_only(first.path)  # Otherwise it would be reported as changed or gone.
     if first.form is ConflictForm.PATHS:  # The file is moved or deleted later, by `_take_paths`.
         is_deletion = sides[first] == b""
         is_possible = (

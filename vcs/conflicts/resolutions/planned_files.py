@@ -56,7 +56,7 @@ class PlannedFiles:
     def read(self, path: bytes) -> bytes | None:
         """Return the content of a small file, or None if it is ignored or no regular file."""
         if path not in self.changes:
-            return None if self._is_private(path) else self.replica.worktree.read(path)
+            return None if self._is_local_only(path) else self.replica.worktree.read(path)
         file = self.changes[path]
         if file is None:
             return None
@@ -87,23 +87,23 @@ class PlannedFiles:
         return sorted(paths)
 
     def plan_update(self) -> UpdatePlan:
-        """Return the update that makes the changes. Raises Refused if one is to a private file.
+        """Return the update that makes the changes. Raises Refused if one is to a local-only file.
 
         A peer can name a conflict file after any file, also one that no commit could change.
         """
         for path in self.changes:
-            self.check_not_private(path)
+            self.check_not_local_only(path)
         return self.replica.planner.plan_overwrite(self.commit, self.changes)
 
-    def check_not_private(self, path: bytes) -> None:
+    def check_not_local_only(self, path: bytes) -> None:
         """Raise Refused for an ignored file or a new secret: a resolution must not touch it."""
-        if self._is_private(path):
+        if self._is_local_only(path):
             raise Refused(
                 f"{in_quotes(path)} already exists, and is ignored or a secret",
                 hint="move it away, or run `pyvcs resolve` without a side",
             )
 
-    def _is_private(self, path: bytes) -> bool:
+    def _is_local_only(self, path: bytes) -> bool:
         if self._committed.get(path) or self.replica.worktree.look(path) is None:
             return False
         return path not in self._uncommitted
@@ -115,8 +115,8 @@ class PlannedFiles:
         secrets = new_secrets(scan.worktree, scan.cache, scan.changes.values())
         added = (path for path, change in scan.changes.items() if change.before is None)
         in_conflict = {subject_of(path) for path in added if parse_conflict_name(path)}
-        private = {path for path in secrets if subject_of(path) not in in_conflict}
-        return scan.changes.keys() - private
+        left_out = {path for path in secrets if subject_of(path) not in in_conflict}
+        return scan.changes.keys() - left_out
 
     @cached_property
     def _committed(self) -> StatCache:
@@ -162,7 +162,7 @@ class CommittedFiles(PlannedFiles):
         with reading_file(path):
             return self.replica.store.blob(oid) if mode.is_file else None
 
-    def check_not_private(self, path: bytes) -> None:
+    def check_not_local_only(self, path: bytes) -> None:
         """Accept every path, because a commit has no ignored files."""
 
     @cached_property

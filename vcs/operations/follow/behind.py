@@ -30,13 +30,13 @@ class BehindReason(Enum):
 class Behind:
     """Why the working tree is behind its branch, and the files to which this reason applies.
 
-    `private` are those of the `paths` that commits leave out, such as ignored files. You have to
+    `local_only` are those of the `paths` that commits leave out, such as ignored files. You have to
     move them, because a commit can't clear the way.
     """
 
     reason: BehindReason | StopReason
     paths: tuple[bytes, ...] = ()
-    private: tuple[bytes, ...] = ()
+    local_only: tuple[bytes, ...] = ()
 
     @property
     def stop(self) -> Stop | None:
@@ -56,7 +56,7 @@ class Behind:
         >>> Behind(BehindReason.NEEDS_MERGE).explain("your files are behind main")
         'your files are behind main; run `pyvcs merge` to update them'
         """
-        names = some_paths(self.private or self.paths)
+        names = some_paths(self.local_only or self.paths)
         match self.reason:
             case BehindReason.NEEDS_MERGE:
                 return f"{opening}; run `pyvcs merge` to update them"
@@ -65,7 +65,7 @@ class Behind:
                     f"{opening}, because a program has {names} open;"
                     " close it first, then `pyvcs merge`"
                 )
-            case BehindReason.IN_THE_WAY if self.private:
+            case BehindReason.IN_THE_WAY if self.local_only:
                 return (
                     f"{opening}, because files that you don't track are in the way: {names};"
                     " move them away, then `pyvcs merge`"

@@ -33,7 +33,7 @@ from pyvcs.replica import Replica
 from pyvcs.state.config import stops_on_conflict
 from pyvcs.transaction import Transaction
 from pyvcs.worktree.held_files import TiedPaths
-from pyvcs.worktree.obstacles import private_file_test
+from pyvcs.worktree.obstacles import local_only_test
 
 if TYPE_CHECKING:
     from pyvcs.operations.follow.hold import HeldPathPlanner
@@ -88,7 +88,7 @@ def update_worktree(
     With `stop_on_conflict`, it stays if the tip has a conflict, or if an edit would get one. By
     default, the setting sync.conflicts decides. With `spare_edits`, it stays only for an edit.
 
-    With `hold`, a file that is in use, unwritable or private delays no other file. Files that
+    With `hold`, a file that is in use, unwritable or local-only delays no other file. Files that
     were held before are released if they are free, with or without `hold`.
     """
     if not replica.has_worktree:
@@ -257,8 +257,9 @@ def _reason_to_stay(
     """Return why a planned update must not be applied, or None."""
     if paths := update.blocking_paths:
         cache = replica.stat_cache(replica.refs.position.commit)
-        is_private = private_file_test(replica.worktree, cache)
-        return Behind(BehindReason.IN_THE_WAY, paths, private=tuple(filter(is_private, paths)))
+        is_local_only = local_only_test(replica.worktree, cache)
+        local_only = tuple(filter(is_local_only, paths))
+        return Behind(BehindReason.IN_THE_WAY, paths, local_only=local_only)
     if stop_on_conflict and (stop := stop_at_edits(update.edit_conflict_files)):
         return Behind(stop.reason, stop.paths)
     return None

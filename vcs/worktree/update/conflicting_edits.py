@@ -22,7 +22,7 @@ from pyvcs.worktree.changes import ChangedFile, changes
 from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.held_files import TiedPaths, WorktreeBase, held_versions
 from pyvcs.worktree.marked_files import unmarked_content
-from pyvcs.worktree.obstacles import private_file_test
+from pyvcs.worktree.obstacles import local_only_test
 from pyvcs.worktree.update.plan_checkout import CheckoutPlan, OnEdit, plan_checkout
 
 
@@ -57,11 +57,11 @@ def _merge_edits(worktree: Worktree, plan: CheckoutPlan, origin: Origin) -> File
     without_markers: dict[bytes, File | None] = {}
     held_paths = TiedPaths(plan.held)
     unheld_edits = [change for change in changes(worktree, cache) if change.path not in held_paths]
-    is_private = private_file_test(worktree, cache)
+    is_local_only = local_only_test(worktree, cache)
     for change in _related(unheld_edits, [*plan.blocking_paths, *plan.resolved_by_both]):
         if change.found is None:
             on_disk[change.path] = without_markers[change.path] = None
-        elif change.found.stat.size <= MAX_MERGE_BYTES and not is_private(change.path):
+        elif change.found.stat.size <= MAX_MERGE_BYTES and not is_local_only(change.path):
             try:
                 content = worktree.content(change.found)
             except PermissionError:

@@ -28,7 +28,7 @@ class Permissions(NamedTuple):
         return cls(status.st_mode, status.st_uid, status.st_gid)
 
 
-PRIVATE_FILE = Permissions(0o600, owner=-1, group=-1)
+OWNER_ONLY_FILE = Permissions(0o600, owner=-1, group=-1)
 """For a file that only you may read. An id of -1 leaves the owner or the group as it is."""
 
 

@@ -37,7 +37,7 @@ from pyvcs.worktree.ignore.formerly_ignored import SkipTracker
 from pyvcs.worktree.ignore.rules import committed_ignore, worktree_ignore
 from pyvcs.worktree.local_deletions import is_ignored_only_here
 from pyvcs.worktree.marked_files import file_has_markers
-from pyvcs.worktree.obstacles import private_file_test
+from pyvcs.worktree.obstacles import local_only_test
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.update.merge_edit import merge_edit, remove_markers, save_files
 from pyvcs.worktree.update.replace_files import Replacement
@@ -287,7 +287,7 @@ class _CheckoutPlanner:
         if theirs is None and self._stays_as_ignored(path):
             return Replacement(path, entry, ours, ours)
         is_incoming = self._on_edit is OnEdit.MERGE_INCOMING
-        if is_incoming and base is None and self._is_private_if_equal(path):
+        if is_incoming and base is None and self._is_local_only_if_equal(path):
             return None  # Even if it is equal now, commits would publish your later edits.
         if ours in (base, theirs):
             return Replacement(path, entry, ours, theirs)
@@ -301,7 +301,7 @@ class _CheckoutPlanner:
         ours = self._worktree.look(path)
         if ours is None or theirs is None or parse_conflict_name(path):
             return None
-        if base is None and self._is_private(path):
+        if base is None and self._is_local_only(path):
             return None  # after a merge, the next commit would publish it
         from pyvcs.merge.rules.rules import rules_for_path
 
@@ -379,12 +379,12 @@ class _CheckoutPlanner:
         return SkipTracker(self._worktree)
 
     @functools.cached_property
-    def _is_private(self) -> Callable[[bytes], bool]:
-        return private_file_test(self._worktree, self._cache)
+    def _is_local_only(self) -> Callable[[bytes], bool]:
+        return local_only_test(self._worktree, self._cache)
 
     @functools.cached_property
-    def _is_private_if_equal(self) -> Callable[[bytes], bool]:
-        return private_file_test(self._worktree, self._cache, if_equal=True)
+    def _is_local_only_if_equal(self) -> Callable[[bytes], bool]:
+        return local_only_test(self._worktree, self._cache, if_equal=True)
 
     def _is_blocked(self, path: bytes) -> bool:
         return self._worktree.is_blocked(path, self._removed_paths)
@@ -437,20 +437,20 @@ def _with_respelled(worktree: Worktree, differences: Sequence[Difference]) -> It
 def _would_overwrite(
     worktree: Worktree, cache: StatCache, paths: Sequence[bytes]
 ) -> WouldOverwrite:
-    """Return the error for files in the way: edits to commit, or private files to move away."""
-    is_private = private_file_test(worktree, cache)
-    edited = [change.path for change in changes(worktree, cache) if not is_private(change.path)]
+    """Return the error for files in the way: edits to commit, or local-only files to move away."""
+    is_local_only = local_only_test(worktree, cache)
+    edited = [change.path for change in changes(worktree, cache) if not is_local_only(change.path)]
     paths = list(dict.fromkeys(worktree.on_disk(path) or path for path in paths))
-    private = [
+    local_only = [
         path
         for path in paths
         if not any(is_within(edit, path) or is_within(path, edit) for edit in edited)
     ]
-    names = some_in_quotes(private or paths, limit=10)
-    if private:
+    names = some_in_quotes(local_only or paths, limit=10)
+    if local_only:
         ignore = worktree_ignore(worktree)
         are_ignored = all(
-            ignore.is_ignored(path, is_dir=worktree.is_folder(path)) for path in private
+            ignore.is_ignored(path, is_dir=worktree.is_folder(path)) for path in local_only
         )
         kind = "ignored files" if are_ignored else "files that you don't track"
         return WouldOverwrite(

@@ -21,7 +21,7 @@ from pyvcs.worktree.disk import Limit
 from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.held_files import WorktreeBase, base_file, still_held
 from pyvcs.worktree.ignore.rules import worktree_ignore
-from pyvcs.worktree.obstacles import private_file_test
+from pyvcs.worktree.obstacles import local_only_test
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.update.plan_checkout import CheckoutPlan, OnEdit, plan_checkout
 from pyvcs.worktree.update.replace_files import Replacement, same_name
@@ -215,10 +215,12 @@ class UpdatePlanner:
         for a file. The update says where each edit is saved.
         """
         cache = self._stat_cache(commit)
-        is_private = private_file_test(self._worktree, cache)
+        is_local_only = local_only_test(self._worktree, cache)
         written = {path for path, file in files.items() if file is not None}
         added = (change.path for change in changes(self._worktree, cache) if change.before is None)
-        in_the_way = sorted(path for path in in_the_way_of(written, added) if not is_private(path))
+        in_the_way = sorted(
+            path for path in in_the_way_of(written, added) if not is_local_only(path)
+        )
         plan = self.plan_overwrite(commit, {**dict.fromkeys(in_the_way), **files})
 
         def is_edit(file: Replacement) -> bool:
@@ -267,8 +269,8 @@ class UpdatePlanner:
                 return result
             return base_file(self._store, after, checkout.held, path)
 
-        is_private = private_file_test(self._worktree, checkout.cache)
-        in_the_way = [path for path in checkout.blocking_paths if not is_private(path)]
+        is_local_only = local_only_test(self._worktree, checkout.cache)
+        in_the_way = [path for path in checkout.blocking_paths if not is_local_only(path)]
         edits = self.plan_displace(before, {path: wanted(path) for path in in_the_way})
         # A displaced file may make room for other paths, so all are planned again.
         all_known = {**known, **edits.logged}

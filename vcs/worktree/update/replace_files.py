@@ -33,7 +33,7 @@ from pyvcs.worktree.update.permissions import (
     EVERYONE,
     EXECUTE,
     OWNER_ONLY,
-    PRIVATE_FILE,
+    OWNER_ONLY_FILE,
     Permissions,
     copy_permissions,
 )
@@ -230,7 +230,7 @@ class FileWriter:
         entry = predecessors[path] if path in predecessors else self._worktree.look(path)
         own = self._permissions_of(entry)
         if own is None and may_be_shortened(path):
-            return PRIVATE_FILE  # The name doesn't tell which file's content this is.
+            return OWNER_ONLY_FILE  # The name doesn't tell which file's content this is.
         if name := parse_conflict_name(path):
             limit = self._permissions_for(name.subject, predecessors)
         elif own is None and (old_path := path_before_aside(path)):
