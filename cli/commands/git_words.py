@@ -7,7 +7,7 @@ from functools import partial
 
 import click
 
-from pyvcs.cli.commands.conflicts import print_resolved
+from pyvcs.cli.commands.resolve import print_resolved
 from pyvcs.cli.commands.switch import switch_command
 from pyvcs.cli.commands.worktree import print_restored
 from pyvcs.cli.output import write

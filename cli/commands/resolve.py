@@ -1,0 +1,323 @@
+"""`pyvcs resolve`."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import tempfile
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import partial
+from typing import Any
+
+import click
+
+from pyvcs.cli.exit_codes import CONFLICTS, DONE
+from pyvcs.cli.format.conflict import choice_lines
+from pyvcs.cli.format.conflict_hints import hint_for_markers, hint_for_resolution
+from pyvcs.cli.format.json import JsonObject, conflict_shape, path_shape
+from pyvcs.cli.format.suggestion import accepted_line, location_text, suggestion_shape
+from pyvcs.cli.format.text import refresh_hints
+from pyvcs.cli.output import info, write, write_json
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.parser.parameters import number
+from pyvcs.cli.session import Session
+from pyvcs.conflicts.describe import describe_conflicts
+from pyvcs.conflicts.messages import conflict_location
+from pyvcs.conflicts.resolutions.choose_sides import Writer
+from pyvcs.conflicts.resolutions.plan_resolutions import SideChoice
+from pyvcs.errors import Refused, Usage
+from pyvcs.merge.conflicts.conflict import OpenConflict
+from pyvcs.merge.file_format import REFRESH
+from pyvcs.operations.resolve.by_suggestion import Acceptance, accept_suggestions
+from pyvcs.operations.resolve.in_worktree import Resolved, edit_conflicts, resolve
+from pyvcs.operations.resolve.with_tool import resolve_with_tool
+from pyvcs.operations.status import status
+from pyvcs.path_text import path_text, printable, show_paths_from
+from pyvcs.paths import base_name
+from pyvcs.replica import Replica
+from pyvcs.state.programs import shell_command
+
+_AFTER_GIT = "files without conflicts are staged; `git status` says how to continue"
+
+
+@dataclass(frozen=True, kw_only=True)
+class _ResolveOptions:
+    """The options of `pyvcs resolve`: which conflicts to resolve, and in which way."""
+
+    pointer: str | None
+    hunk_id: str | None
+    ours: bool
+    theirs: bool
+    side: int | Writer | None
+    base: bool
+    both: bool
+    suggested: bool
+    value: str | None
+    tool: str | None
+    edit: bool
+    as_json: bool
+
+    def check(self) -> None:
+        """Raise Usage if the options contradict each other."""
+        ways = {
+            "--ours": self.ours,
+            "--theirs": self.theirs,
+            "--side": self.side is not None,
+            "--base": self.base,
+            "--both": self.both,
+            "--suggested": self.suggested,
+            "--value": self.value is not None,
+            "--tool": self.tool is not None,
+            "--edit": self.edit,
+        }
+        chosen = [option for option, is_given in ways.items() if is_given]
+        if len(chosen) > 1:
+            raise Usage(f"use only one of {', '.join(ways)}")
+        if self.hunk_id is not None and self.edit:
+            raise Usage("--id doesn't work with --edit", hint="name only the file")
+
+    @property
+    def side_to_take(self) -> SideChoice | int | Writer | None:
+        """The name or number of the chosen side, or None if no side was chosen."""
+        if self.ours:
+            return "ours"
+        if self.theirs:
+            return "theirs"
+        if self.base:
+            return "base"
+        if self.both:
+            return "both"
+        return self.side
+
+
+def _number_or_name(word: str) -> int | Writer:
+    return number(1)(word) if word.isdecimal() else Writer(word)
+
+
+@click.command("resolve")
+@click.argument("paths", nargs=-1, metavar="PATH...", shell_complete=complete("conflicted"))
+@click.option("--ours", is_flag=True, help="Take our side.")
+@click.option("--theirs", is_flag=True, help="Take their side.")
+@click.option(
+    "--side",
+    metavar="N|NAME",
+    type=_number_or_name,
+    help="Take side N, or that of a person or machine.",
+)
+@click.option("--base", is_flag=True, help="Take the base: the state before both changes.")
+@click.option(
+    "--both", is_flag=True, help="Take the lines or list items of both sides, ours first."
+)
+@click.option("--suggested", is_flag=True, help="Accept the suggestions; also in a merge of git.")
+@click.option("--pointer", metavar="P", help="Only the conflict at P, like /version.")
+@click.option("--id", "hunk_id", metavar="ID", help="Only the conflict with this id.")
+@click.option("--value", metavar="JSON", help="Set the value in conflict to this one.")
+@click.option("--tool", metavar="CMD", help="Run a merge tool on $BASE $OURS $THEIRS $MERGED.")
+@click.option("--edit", is_flag=True, help="Write markers into the file, with ours on top.")
+@click.option("--json", "as_json", is_flag=True, help="Print the resolved conflicts as JSON.")
+@click.pass_obj
+def resolve_command(session: Session, /, paths: tuple[str, ...], **typed: Any) -> int:
+    """Mark conflicts as resolved, or take one side.
+
+    `pyvcs conflicts` shows all sides. Taking a side changes only the part in conflict, not the
+    rest of the file. In a conflict of order, it only reorders the items. Your next commit records
+    the resolution. The exit code is 1 if a conflict stays open: if the file has changed there,
+    or if there is no single such side, as for --theirs among three.
+
+    --side takes the same writer's side in the whole file, and leaves conflicts between others
+    open. A number stands for the writer of that side in the file's first conflict that has it.
+
+    With --suggested, PATH is optional, and conflicts without a suggestion keep their markers. This
+    also works while git is in the middle of a merge, rebase or cherry-pick: files without
+    conflicts are staged, and files that you have edited stay as they are.
+
+    \b
+    Example:
+      pyvcs resolve package.json --pointer /version --theirs
+    """
+    options = _ResolveOptions(**typed)
+    options.check()
+    if options.suggested:
+        return _accept_suggested(
+            session, paths, options.pointer, options.hunk_id, as_json=options.as_json
+        )
+    if not paths and options.hunk_id is None:
+        raise Usage("name a PATH, or `.` for all", hint="`pyvcs conflicts` lists the conflicts")
+    if options.edit:
+        _print_markers(session.replica, edit_conflicts(session.replica, *session.paths(paths)))
+        return DONE
+    resolved = _resolve(session.replica, session.paths(paths), options)
+    print_resolved(session.replica, resolved.done, as_json=options.as_json)
+    if resolved.done:
+        _print_side_in_rebase(session.replica, options)
+    _print_still_open(session.replica, resolved.left, resolved.missing_sides)
+    return CONFLICTS if resolved.left else DONE
+
+
+def _resolve(replica: Replica, paths: Sequence[bytes], options: _ResolveOptions) -> Resolved:
+    """Resolve conflicts with a tool, a side or a value. Without any, keep the files as they are."""
+    pointer = options.pointer
+    hunk_id = options.hunk_id
+    if options.tool is not None:
+        tool = partial(_run_tool, options.tool)
+        return resolve_with_tool(replica, *paths, pointer=pointer, hunk_id=hunk_id, tool=tool)
+    value = None if options.value is None else options.value.encode("utf-8", "surrogateescape")
+    return resolve(
+        replica, *paths, pointer=pointer, hunk_id=hunk_id, take=options.side_to_take, value=value
+    )
+
+
+def _print_markers(replica: Replica, paths: Sequence[bytes]) -> None:
+    for path in paths:
+        write(f"Wrote markers into {path_text(path)}")
+    if paths:
+        info(f"hint: {hint_for_markers(replica)}")
+    else:
+        info("There is no conflict here that markers can show; see `pyvcs conflicts`")
+
+
+def print_resolved(replica: Replica, resolved: Sequence[OpenConflict], *, as_json: bool) -> None:
+    """Print the conflicts that you have resolved, and what to do next."""
+    if as_json:
+        write_json([conflict_shape(conflict) for conflict in resolved])
+    elif resolved:
+        for location in dict.fromkeys(map(conflict_location, resolved)):
+            write(f"Resolved {location}")
+        paths = {conflict.path for conflict in resolved}
+        if lock_files := sorted(path for path in paths if base_name(path) in REFRESH):
+            still_open = {conflict.path for conflict in status(replica, paths=lock_files).conflicts}
+            info("\n".join(refresh_hints(lock_files, still_open)))
+        info(f"hint: {hint_for_resolution(replica)}")
+
+
+def _print_side_in_rebase(replica: Replica, options: _ResolveOptions) -> None:
+    """Say whose side was taken, because git swaps the two words in a rebase."""
+    merging = replica.refs.merging
+    if merging is None or merging.command != "rebase":
+        return
+    if options.ours:
+        info("took the side of your commit, which git calls --theirs")
+    elif options.theirs:
+        info("took the side that you are rebasing onto, and dropped that of your commit")
+        info("hint: if you meant yours, as in git, run `pyvcs undo`, and use --ours")
+
+
+def _print_still_open(
+    replica: Replica, still_open: Sequence[OpenConflict], reasons: Mapping[OpenConflict, str]
+) -> None:
+    """Say why some conflicts are still open, and what to do about them."""
+    details = dict(zip(reasons, describe_conflicts(replica, reasons), strict=True))
+    for conflict in still_open:
+        reason = reasons.get(conflict, "the resolution doesn't fit the file as it is now")
+        info(f"Still open: {conflict_location(conflict)} (id {conflict.hunk.id}), because {reason}")
+        if conflict in details:
+            info("\n".join(choice_lines(details[conflict])))
+    has_changed_files = len(still_open) > len(reasons)  # Only a missing side has a reason.
+    if has_changed_files:
+        info(
+            "hint: `pyvcs conflicts` shows the sides; "
+            "edit or delete FILE, then run `pyvcs resolve FILE`"
+        )
+
+
+def _run_tool(tool: str, conflict: OpenConflict, contents: Mapping[str, bytes]) -> bytes:
+    """Run a merge tool on the sides of a conflict, and return the resolved file or value.
+
+    The command runs in a shell. The variables BASE, OURS, THEIRS and MERGED are paths of files; in
+    a document, they contain only the value in conflict. Raises Refused if its exit code is not 0.
+    """
+    name = base_name(conflict.path).decode(errors="replace")
+    suffix = os.path.splitext(name)[1] if conflict.pointer is None else ".json"
+    if not suffix[1:].isalnum():
+        suffix = ""  # A batch file would run whatever follows an `&` in the name.
+    with tempfile.TemporaryDirectory(prefix="pyvcs-") as folder:
+        files = {side: os.path.join(folder, side.lower() + suffix) for side in contents}
+        for side, content in contents.items():
+            with open(files[side], "wb") as file:
+                file.write(content)
+        environ = os.environ | files
+        command = shell_command(tool, environ=environ)
+        code = subprocess.run(command, env=environ, check=False).returncode
+        if code:
+            raise Refused(
+                f"the merge tool exited with {code}: {name} is unchanged",
+                hint="a merge tool must exit with 0 after it resolved MERGED",
+            )
+        with open(files["MERGED"], "rb") as file:
+            return file.read()
+
+
+def _accept_suggested(
+    session: Session,
+    paths: Sequence[str],
+    pointer: str | None,
+    hunk_id: str | None,
+    *,
+    as_json: bool,
+) -> int:
+    """Accept the suggestions at or below some paths, or all; say what stays open.
+
+    Returns the exit code. Raises NotFound if there is no conflict.
+    """
+    git_root = _git_root(session)
+    outcomes = (
+        accept_suggestions(session.replica, *session.paths(paths), pointer=pointer, hunk_id=hunk_id)
+        if git_root is None
+        else _accept_in_git(session, git_root, paths, pointer, hunk_id)
+    )
+    reported = []
+    for unescaped in outcomes:
+        outcome = replace(unescaped, why_open=printable(unescaped.why_open))
+        reported.append(outcome)
+        if not as_json:
+            write(_acceptance_line(outcome))
+    still_open = {outcome.path for outcome in reported if outcome.why_open}
+    if as_json:
+        write_json([_acceptance_shape(outcome) for outcome in reported])
+    elif resolved := sorted({outcome.path for outcome in reported if not outcome.why_open}):
+        for hint in refresh_hints(resolved, still_open):
+            info(hint)
+        if not still_open.issuperset(resolved):
+            info(f"hint: {_AFTER_GIT if git_root else hint_for_resolution(session.replica)}")
+    return CONFLICTS if still_open else DONE
+
+
+def _git_root(session: Session) -> str | None:
+    """Return the working tree of git, if the conflicts to resolve are git's."""
+    if session.has_repository():
+        return None
+    from pyvcs.ext.git.run_git import git_worktree  # `resolve` works without the extension
+
+    return git_worktree(session.folder)
+
+
+def _accept_in_git(
+    session: Session, git_root: str, paths: Sequence[str], pointer: str | None, hunk_id: str | None
+) -> Iterator[Acceptance]:
+    if pointer is not None or hunk_id is not None:
+        option = "--id" if pointer is None else "--pointer"
+        raise Usage(f"{option} doesn't work in a merge of git", hint="name only the file")
+    show_paths_from(session.folder, os.fsencode(git_root))
+    # `resolve` works without the extension.
+    from pyvcs.ext.git.resolve_in_git import accept_suggestions_in_git
+
+    return accept_suggestions_in_git(session.folder, paths)
+
+
+def _acceptance_line(outcome: Acceptance) -> str:
+    location = location_text(outcome.path, outcome.pointer, outcome.number)
+    if outcome.accepted:
+        return accepted_line(location, outcome.accepted)
+    if outcome.why_open:
+        return f"{location}: still in conflict: {outcome.why_open}"
+    return f"{location}: merged by its content, without a conflict"
+
+
+def _acceptance_shape(outcome: Acceptance) -> JsonObject:
+    return {
+        "path": path_shape(outcome.path),
+        "pointer": outcome.pointer,
+        "accepted": suggestion_shape(outcome.accepted),
+        "open": outcome.why_open or None,
+    }
