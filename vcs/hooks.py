@@ -53,7 +53,6 @@ MAX_OVERLAP_SECONDS = 60.0
 _RUNNING_HOOK = "PYVCS_HOOK"
 """Environment variable with the name of the running hook. Its own commands run no hooks."""
 
-
 _AFTER_COMMAND = {"merge": "post-merge", "rebase": "post-rewrite"}
 
 
@@ -124,7 +123,7 @@ class Hooks:
     def around_sync(self, remote: Remote) -> Iterator[None]:
         """Run the hooks before and after a sync."""
         self.before("pre-sync", remote.name_or_address, remote.address)
-        with self.after_move("post-merge"), deploy_lock(self._replica, "sync"):
+        with self.after_move("post-merge"), _deploy_lock(self._replica, "sync"):
             yield
         self.after("post-sync", remote.name_or_address, remote.address)
 
@@ -135,7 +134,7 @@ class Hooks:
     def find(self, name: str) -> str | None:
         """Return the path of a hook, or None if there is none or it must not run."""
         replica = self._replica
-        path = hook_file(replica, name)
+        path = _hook_file(replica, name)
         if path is None:
             return None
         assert replica.directory is not None
@@ -176,27 +175,27 @@ class Hooks:
         return done.returncode
 
 
-def deploy_lock(replica: Replica, command: str) -> AbstractContextManager[None]:
+def _deploy_lock(replica: Replica, command: str) -> AbstractContextManager[None]:
     """Keep other syncs away, so that the hook deploy loads the very files that it has checked.
 
     The lock of the repository won't do, because the hook may run pyvcs.
     """
-    if replica.directory is None or hook_file(replica, "deploy") is None:
+    if replica.directory is None or _hook_file(replica, "deploy") is None:
         return nullcontext()
     folder = Folder(replica.directory)
     return lock(folder, command=command, timeout=MAX_OVERLAP_SECONDS, name="deploy-lock")
 
 
-def may_run_hooks(replica: Replica) -> bool:
+def _may_run_hooks(replica: Replica) -> bool:
     """Return False in the repository of another user, and in a command that a hook started."""
     return replica.is_trusted and _RUNNING_HOOK not in os.environ
 
 
-def hook_file(replica: Replica, name: str) -> str | None:
+def _hook_file(replica: Replica, name: str) -> str | None:
     """Return the path of a hook, even if it has to be skipped. None if no hooks run here."""
     assert name in HOOKS
     pyvcs_dir = replica.directory
-    if pyvcs_dir is None or not may_run_hooks(replica):
+    if pyvcs_dir is None or not _may_run_hooks(replica):
         return None
     folder = str(replica.config.get("core.hooks") or os.path.join(pyvcs_dir, "hooks"))
     path = os.path.join(replica.root or pyvcs_dir, os.path.expanduser(folder), name)
@@ -240,12 +239,12 @@ def deploy(replica: Replica) -> str:
     Returns why the files are not deployed, or "" if they are, or if there is no such hook.
     Raises Locked if another process runs the hook for too long.
     """
-    if not replica.has_worktree or not may_run_hooks(replica):
+    if not replica.has_worktree or not _may_run_hooks(replica):
         return ""
-    if hook_file(replica, "deploy") is None:
+    if _hook_file(replica, "deploy") is None:
         _record(replica, Deployed())  # Otherwise the failure of a removed hook would stay forever.
         return ""
-    with deploy_lock(replica, "the deploy hook"):
+    with _deploy_lock(replica, "the deploy hook"):
         commit = head(replica).commit
         if commit is None:
             return ""

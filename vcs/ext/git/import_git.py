@@ -71,7 +71,7 @@ def import_git(
     with replica.transaction("git import", maintenance=True) as tx:
         tx.recover_checkout()
         old = tx.refs
-        with importing(replica, source) as importer:
+        with _importing(replica, source) as importer:
             importer.commits(refs.values())
             targets, notes = importer.refs(refs)
         notes += _rename_notes(importer.renamed)
@@ -223,7 +223,7 @@ def _follow_head(before: Refs, refs: Refs, source: GitRepository) -> Refs:
 
 
 @contextmanager
-def importing(replica: Replica, source: GitRepository) -> Iterator[CommitImport]:
+def _importing(replica: Replica, source: GitRepository) -> Iterator[CommitImport]:
     """Yield an import from git.
 
     Packs are published one by one, even if the import fails, and before any ref points to them.

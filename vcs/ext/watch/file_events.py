@@ -45,7 +45,6 @@ _LOSES_TRACK = (events.DirMovedEvent, events.DirDeletedEvent, events.EventsLostE
 _SHARED_TYPES = re.compile(r"9p|afs|ceph|cifs|fuse(\..*)?|lustre|nfs4?|smb3|vboxsf|virtiofs")
 _OCTAL_ESCAPE = re.compile(r"\\([0-7]{3})")
 
-
 _log = logging.getLogger(__name__)
 
 
@@ -71,7 +70,7 @@ class FileEvents(events.FileSystemEventHandler):
 
     def needs_scan(self, replica: Replica) -> bool:
         """Return whether the status may have changed since the last call. If so, you must scan."""
-        mounts = mounts_of(self._root)
+        mounts = _mounts_of(self._root)
         location = (os.stat(self._root).st_ino, mounts)
         # The system still reports on the folders that were here, and watchdog can lose a folder
         # that moves into a new one.
@@ -143,7 +142,7 @@ class Mount:
         return _SHARED_TYPES.fullmatch(self.type) is not None
 
 
-def mounts_of(folder: str) -> list[Mount]:
+def _mounts_of(folder: str) -> list[Mount]:
     """Return the mount that has `folder`, and those inside it. Only Linux lists any.
 
     No file event says that a drive was mounted or unmounted.
