@@ -45,14 +45,14 @@ def locked(folder: Folder, name: str, *, timeout: float) -> Iterator[int]:
         try:
             _wait(partial(try_lock, descriptor), descriptor, timeout, "wait until it is done")
         except NoLocks:
-            held = f"{name}.held"
+            marker = f"{name}.held"
             advice = (
-                f"wait until it is done; if it was killed, remove the folder {folder.path(held)}"
+                f"wait until it is done; if it was killed, remove the folder {folder.path(marker)}"
             )
             _wait(
-                partial(_try_create, folder, held), descriptor, min(timeout, WAIT_SECONDS), advice
+                partial(_try_create, folder, marker), descriptor, min(timeout, WAIT_SECONDS), advice
             )
-            stack.callback(folder.remove_folder, held)
+            stack.callback(folder.remove_folder, marker)
         yield descriptor
 
 

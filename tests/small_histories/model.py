@@ -14,10 +14,10 @@ def faults_in(merged: View, history: Collection[Step]) -> Iterator[str]:
     """Yield the kinds of faults that the merge of a history has. `faults.py` explains them."""
     work = [step for step in history if step.kind is not Kind.ELSEWHERE]
     for token in written_in(work):
-        if token not in merged.held:
+        if token not in merged.contents:
             yield from _faults_of_missing(token, work, merged)
         elif token != GONE:
-            yield from _faults_of_held(token, work)
+            yield from _faults_of_present(token, work)
     yield from _faults_against_last_word(work, merged)
     for token, times in merged.times_shown.items():
         if times > 1 and all(step.after.times_shown[token] <= 1 for step in history):
@@ -48,14 +48,14 @@ def _faults_of_missing(token: str, work: Sequence[Step], merged: View) -> Iterat
 
 def _are_opposed(resolution: Step, other: Step) -> bool:
     """Return whether two people resolved the same conflict, and rejected each other's choice."""
-    if other.kind is not Kind.RESOLUTION or resolution.before.held != other.before.held:
+    if other.kind is not Kind.RESOLUTION or resolution.before.contents != other.before.contents:
         return False
     if resolution in other.past or other in resolution.past:
         return False
     return bool(resolution.removed & other.after.shown and other.removed & resolution.after.shown)
 
 
-def _faults_of_held(token: str, work: Sequence[Step]) -> Iterator[str]:
+def _faults_of_present(token: str, work: Sequence[Step]) -> Iterator[str]:
     # An edit carries the neighbouring tokens into its side, so it supports all that it shows.
     supports = [step for step in work if token in step.after.shown]
     removals = [step for step in work if token in step.removed]
@@ -79,7 +79,7 @@ def _faults_against_last_word(work: Sequence[Step], merged: View) -> Iterator[st
     )
     if len(latest) > 1 and not is_settled:
         return
-    is_offered = bool(merged.conflict_files) and wanted <= merged.held | merged.in_reviews
+    is_offered = bool(merged.conflict_files) and wanted <= merged.contents | merged.in_reviews
     if merged.shown != wanted and not is_offered:
         yield "undone"
     elif merged.sides and is_settled:

@@ -44,7 +44,7 @@ class Step:
     def removed(self) -> Tokens:
         """The tokens that a resolution rejected, or that an edit took out of the file."""
         if self.kind is Kind.RESOLUTION:
-            return self.before.held - self.after.held
+            return self.before.contents - self.after.contents
         return self.before.shown - self.after.shown
 
     @cached_property

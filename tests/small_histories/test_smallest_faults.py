@@ -43,7 +43,7 @@ class Story:
 
     def holds(self, *steps: Step) -> bool:
         """Return whether what these steps wrote is in the merged file, or in an open conflict."""
-        return all(step.written <= self.merged().held for step in steps)
+        return all(step.written <= self.merged().contents for step in steps)
 
     def faults_if_merged_to(self, step: Step) -> set[str]:
         """Return what the model would say if the merge gave the files of one step."""
@@ -91,7 +91,7 @@ def test_a_resolution_is_not_undone_by_an_edit_elsewhere(story: Story) -> None:
     bob = story.commit("write")
     story.commit("elsewhere", ann, bob)
     story.choose(bob, among=(ann, bob))
-    assert story.merged().held == bob.written
+    assert story.merged().contents == bob.written
     assert "undone" in story.faults_if_merged_to(ann)
 
 
@@ -111,7 +111,7 @@ def test_keeping_an_edit_is_opposed_to_taking_a_side(story: Story) -> None:
     on_top = story.commit("write", ann, bob)
     kept = story.commit("keep", on_top)
     taken = story.commit("take", on_top)
-    assert story.merged().held == kept.after.shown | taken.after.shown
+    assert story.merged().contents == kept.after.shown | taken.after.shown
     assert story.faults_if_merged_to(taken) == {"opposed"}
 
 
@@ -121,7 +121,7 @@ def test_a_rejected_side_does_not_come_back_beside_a_third_edit(story: Story) ->
     cid = story.commit("write")
     story.commit("elsewhere", bob)
     story.choose(ann, among=(ann, bob))
-    assert story.merged().held == ann.written | cid.written
+    assert story.merged().contents == ann.written | cid.written
     assert "back" in story.faults_if_merged_to(bob)
 
 
@@ -155,5 +155,5 @@ def test_resolving_an_inner_conflict_keeps_your_own_side_of_the_outer_one(varian
     cids_turn = Turn((inner, cid), writer=5, number=7)
     [take] = (each for each in world.actions(cids_turn) if each.name == "take T101")
     resolved = world.take(cids_turn, take)
-    assert "T300" in resolved.after.held & dan.after.held
-    assert "T300" in world.tip([resolved, dan]).view.held
+    assert "T300" in resolved.after.contents & dan.after.contents
+    assert "T300" in world.tip([resolved, dan]).view.contents
