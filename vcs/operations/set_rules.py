@@ -77,7 +77,7 @@ def _with_tables(content: bytes, pattern: str, tables: Sequence[_Table]) -> byte
     Existing tables change where they are, so that their comments stay with them. New ones go into
     a `[[file]]` at the end.
     """
-    import tomlkit
+    import tomlkit  # It is slow to import, and most programs set no rules.
 
     text = content.decode().replace("\r\n", "\n").rstrip("\n")
     document: Any = tomlkit.parse(text + "\n\n")  # tomlkit adds no line break before a new table.

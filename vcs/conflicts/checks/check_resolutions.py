@@ -9,6 +9,7 @@ from pyvcs.conflicts.stop import draft_conflicts
 from pyvcs.errors import InvalidDocument, Refused
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
 from pyvcs.merge.conflicts.names import has_markers
+from pyvcs.merge.file_format import format_of
 from pyvcs.path_text import in_quotes
 from pyvcs.paths import is_selected
 from pyvcs.replica import Replica
@@ -42,10 +43,10 @@ def _check_document(replica: Replica, conflict: OpenConflict, content: bytes) ->
 
 def _has_valid_sides(replica: Replica, conflict: OpenConflict) -> bool:
     """Return whether a conflict is between the lines of valid documents, unlike a template's."""
+    # Most commits resolve nothing, and needn't load the engine.
     from pyvcs.conflicts.resolutions.plan_resolutions import conflict_file_of
     from pyvcs.conflicts.resolutions.planned_files import CommittedFiles
     from pyvcs.merge.documents.read_document import parse_if_valid
-    from pyvcs.merge.file_format import format_of
 
     commit = replica.refs.position.commit
     if conflict.form is not ConflictForm.LINES or commit is None:

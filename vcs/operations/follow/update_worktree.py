@@ -208,6 +208,7 @@ def _follow(
         return FollowResult(behind=Behind(BehindReason.NEEDS_MERGE))
     if stop_on_conflict and (stop := stop_at_tip(replica, tip)):
         return FollowResult(behind=Behind(stop.reason, stop.paths))
+    # A sync that brings nothing needn't load the planner.
     from pyvcs.operations.follow.hold import HeldPathPlanner, hold_old_copies
 
     if hold and refs.position.commit is None:
@@ -239,7 +240,7 @@ def _check_out(
     refs = replace(tx.refs, position=Position(old.branch, tip))
     tx.commit(refs, _follow_command(old.branch), update)
     if any(parse_conflict_name(file.path) for file in update.replacements):
-        from pyvcs.conflicts.ours.note_sides import note_update
+        from pyvcs.conflicts.ours.note_sides import note_update  # It loads the engine.
 
         note_update(replica, update, before=old.commit)
     new_commit = None if tip == old.commit else tip

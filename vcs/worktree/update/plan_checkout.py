@@ -13,7 +13,7 @@ Commands don't call this module. They choose a policy of `UpdatePlanner` (plan_u
 from __future__ import annotations
 
 import functools
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from enum import Enum, auto
 from itertools import chain
@@ -22,13 +22,14 @@ from typing import TYPE_CHECKING, NamedTuple
 from pyvcs.errors import WouldOverwrite
 from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.store.object_store import ObjectReader, ObjectStore
 from pyvcs.objects.store.overlay import OverlayStore
+from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import Difference, File
 from pyvcs.objects.tree import folded
 from pyvcs.path_text import some_in_quotes
 from pyvcs.paths import folder_of, is_within
-from pyvcs.refs.operation_log import NO_FILES, FileChanges
+from pyvcs.refs.operation_log import NO_FILES, FileChanges, blobs_of
 from pyvcs.refs.ref import Held
 from pyvcs.worktree.changes import changes, version_of
 from pyvcs.worktree.files import Worktree, WorktreeEntry, file_mode
@@ -36,10 +37,9 @@ from pyvcs.worktree.held_files import WorktreeBase, base_differences
 from pyvcs.worktree.ignore.formerly_ignored import SkipTracker
 from pyvcs.worktree.ignore.rules import committed_ignore, worktree_ignore
 from pyvcs.worktree.local_deletions import is_ignored_only_here
-from pyvcs.worktree.marked_files import file_has_markers
+from pyvcs.worktree.marked_files import file_has_markers, unmarked_content
 from pyvcs.worktree.obstacles import local_only_test
 from pyvcs.worktree.stat_cache import StatCache
-from pyvcs.worktree.update.merge_edit import merge_edit, remove_markers, save_files
 from pyvcs.worktree.update.replace_files import Replacement
 
 if TYPE_CHECKING:
@@ -215,7 +215,7 @@ class _CheckoutPlanner:
             self._steps.append(CheckoutStep(unedited, theirs))
             if unedited.before == theirs:
                 self._redundant_edits[path] = theirs, theirs
-        elif unmarked := remove_markers(self._overlay, self._worktree, difference):
+        elif unmarked := _remove_markers(self._overlay, self._worktree, difference):
             self._add_merged_edit(unmarked, committed=theirs)
         elif merged := self._replace_by_merging(difference):
             self._add_merged_edit(merged, committed=theirs)
@@ -241,7 +241,7 @@ class _CheckoutPlanner:
         is_required = path in self._required_edits
         edit = self._replace_as_known(path)
         if edit is None and not is_required:
-            edit = remove_markers(self._overlay, self._worktree, unchanged)
+            edit = _remove_markers(self._overlay, self._worktree, unchanged)
         if edit is not None:
             self._add_merged_edit(edit, committed=committed)
             return
@@ -303,11 +303,10 @@ class _CheckoutPlanner:
             return None
         if base is None and self._is_local_only(path):
             return None  # after a merge, the next commit would publish it
-        from pyvcs.merge.rules.rules import rules_for_path
+        from pyvcs.worktree.update.merge_edit import merge_edit  # It loads the merge engine.
 
-        rules = rules_for_path(self._rules, path)
         return merge_edit(
-            self._overlay, self._worktree, ours, base=base, theirs=theirs, rules=rules
+            self._overlay, self._worktree, ours, base=base, theirs=theirs, rules=self._rules
         )
 
     # -- details ---------------------------------------------------------------------------------
@@ -391,14 +390,43 @@ class _CheckoutPlanner:
 
     @functools.cached_property
     def _rules(self) -> Rules:
-        """The merge rules that would apply if the edits were committed."""
-        from pyvcs.merge.tree.side import EMPTY_SIDE, rules_of
-        from pyvcs.merge.virtual_bases import side_of
+        from pyvcs.worktree.update.merge_edit import rules_for_edits  # It loads the merge engine.
 
         assert self._target.commit is not None
-        old = side_of(self._overlay, self._cache.commit) if self._cache.commit else EMPTY_SIDE
-        new = side_of(self._overlay, self._target.commit)
-        return rules_of(self._overlay, base=old, ours=old, theirs=new)
+        return rules_for_edits(self._overlay, before=self._cache.commit, after=self._target.commit)
+
+
+def _remove_markers(
+    overlay: OverlayStore, worktree: Worktree, difference: Difference
+) -> Replacement | None:
+    """Apply a difference to a file with conflict markers, and remove them, without a merge.
+
+    Returns None if the file has no markers, if it has edits between them, or if both you and the
+    difference have changed it otherwise.
+    """
+    path, base, theirs = difference
+    entry = worktree.look(path, file_mode(base))
+    if entry is None or not file_has_markers(worktree, path):
+        return None
+    content = worktree.content(entry)
+    unmarked = unmarked_content(overlay, worktree, path, content)
+    if unmarked is None:
+        return None
+    on_disk = File(entry.mode, overlay.put(content))
+    ours = File(entry.mode, overlay.put(unmarked))
+    if ours == base:
+        return Replacement(path, entry, on_disk, theirs)
+    if theirs == base:
+        return Replacement(path, entry, on_disk, ours)
+    return None
+
+
+def save_files(store: ObjectStore, overlay: ObjectReader, files: Iterable[File | None]) -> None:
+    """Copy the content of some files from an overlay into the store."""
+    with StoreWriter(store) as writer:
+        for oid in blobs_of(files):
+            writer.put(overlay.blob(oid))
+        writer.publish()
 
 
 def _can_create_folder(worktree: Worktree, removed_paths: set[bytes], folder: bytes) -> bool:

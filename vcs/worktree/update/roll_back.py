@@ -13,7 +13,7 @@ from pyvcs.refs.operation_log import FileChanges, blobs_of
 from pyvcs.worktree.files import Worktree, WorktreeEntry
 from pyvcs.worktree.obstacles import can_be_replaced
 from pyvcs.worktree.update.journal import Journal
-from pyvcs.worktree.update.merge_edit import merge_edit, save_files
+from pyvcs.worktree.update.plan_checkout import save_files
 from pyvcs.worktree.update.plan_update import UpdatePlan, replacement_at
 from pyvcs.worktree.update.replace_files import FileWriter, Replacement
 
@@ -126,6 +126,8 @@ def _merge_later_edit(
         return None
     if not _are_stored(store, [new, old]):
         return None
+    from pyvcs.worktree.update.merge_edit import merge_edit  # It loads the merge engine.
+
     overlay = OverlayStore(store)
     merged = merge_edit(overlay, worktree, edited, base=new, theirs=old)
     if merged is not None:
