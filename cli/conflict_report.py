@@ -56,6 +56,6 @@ def lock_files_to_update(replica: Replica, commit: Oid, faulty: Collection[bytes
     """Return the lock files that a commit has merged, except the `faulty`, which had a warning."""
     if len(replica.store.commit(commit).parents) < 2:
         return set()
-    from pyvcs.conflicts.checks.check_merge import merged_lock_files  # Most syncs merge nothing.
+    from pyvcs.conflicts.check_merge import merged_lock_files  # Most syncs merge nothing.
 
     return set(merged_lock_files(replica, commit)).difference(faulty)

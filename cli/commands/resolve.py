@@ -22,10 +22,10 @@ from pyvcs.cli.output import info, write, write_json
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import number
 from pyvcs.cli.session import Session
+from pyvcs.conflicts.choose_sides import Writer
 from pyvcs.conflicts.describe import describe_conflicts
 from pyvcs.conflicts.messages import conflict_location
-from pyvcs.conflicts.resolutions.choose_sides import Writer
-from pyvcs.conflicts.resolutions.plan_resolutions import SideChoice
+from pyvcs.conflicts.plan_resolutions import SideChoice
 from pyvcs.errors import Refused, Usage
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.file_format import REFRESH

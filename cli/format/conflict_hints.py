@@ -186,7 +186,7 @@ def _how_to_edit(replica: Replica, conflicts: Collection[OpenConflict]) -> str |
 
 def _command_to_take_a_side(replica: Replica, conflicts: Collection[OpenConflict]) -> str:
     # This import loads the merge engine.
-    from pyvcs.conflicts.resolutions.plan_resolutions import missing_sides
+    from pyvcs.conflicts.plan_resolutions import missing_sides
 
     ours = dict(zip(conflicts, our_sides(replica, conflicts), strict=True))
     if missing_sides(ours, "theirs"):

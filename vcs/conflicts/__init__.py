@@ -13,15 +13,19 @@ file_rules.py reads.
 
 The other parts follow the life of a conflict, which docs/guides/conflicts.md shows in a diagram:
 
-    stopped   stop.py        if you ask for that, `sync` stops before it reaches your files
-    open      ours/          it arrives in a conflict file, and pyvcs notes which side is yours
-    marked    markers/       if you run `merge`, your file gets markers, which you can edit away
-    decided   resolutions/   `resolve` takes its hunk out of the conflict file, which may then go
-    resolved                 `commit` records that, and the commit syncs like any other
+    stopped   stop.py               if you ask for that, `sync` stops before it reaches your files
+    open      ours/                 it arrives in a conflict file, and pyvcs notes your side
+    marked    markers/              if you run `merge`, your file gets markers to edit away
+    decided   plan_resolutions.py   `resolve` takes its hunk out of the conflict file
+    resolved                        `commit` records that, and the commit syncs like any other
+
+plan_resolutions.py applies `Resolutions` to `PlannedFiles` (planned_files.py), which
+operations/resolve/ then writes or commits. choose_sides.py finds the sides of one writer.
 
 stop.py also says which syncs send an open conflict, and which conflicts are new. A command by hand
 keeps those in a draft (operations/merging.py), so they never sync.
 
-checks/ warns of merges that have no conflict, but look wrong, and refuses a resolution that breaks
-a document. returned_files.py finds the conflicts that mean that an ignored file came back.
+check_merge.py warns of merges that have no conflict, but look wrong. check_resolutions.py refuses a
+resolution that breaks a document. returned_files.py finds the conflicts that mean that an ignored
+file came back.
 """

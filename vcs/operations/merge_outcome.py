@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from enum import Enum
 from typing import TYPE_CHECKING
 
-from pyvcs.conflicts.checks.check_merge import check_merge
+from pyvcs.conflicts.check_merge import check_merge
 from pyvcs.conflicts.open_conflicts import conflicts, open_conflicts
 from pyvcs.conflicts.stop import new_conflicts
 from pyvcs.errors import IdentityUnknown

@@ -8,8 +8,8 @@ from contextlib import contextmanager
 from pyvcs.conflicts.markers.removed_markers import last_marked
 from pyvcs.conflicts.open_conflicts import open_conflicts, still_has_markers
 from pyvcs.conflicts.ours.our_side import our_sides
-from pyvcs.conflicts.resolutions.plan_resolutions import by_conflict_file, conflict_file_of
-from pyvcs.conflicts.resolutions.planned_files import PlannedFiles
+from pyvcs.conflicts.plan_resolutions import by_conflict_file, conflict_file_of
+from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.errors import MarkersTooLong, Refused
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
 from pyvcs.merge.conflicts.names import has_markers

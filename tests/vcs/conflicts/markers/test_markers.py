@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from pyvcs.conflicts.open_conflicts import conflicts, open_conflicts
-from pyvcs.conflicts.resolutions.plan_resolutions import SideChoice
+from pyvcs.conflicts.plan_resolutions import SideChoice
 from pyvcs.errors import Refused, WouldOverwrite
 from pyvcs.operations.branch import switch
 from pyvcs.operations.commit import commit_worktree

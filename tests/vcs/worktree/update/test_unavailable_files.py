@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from pyvcs import Repository
-from pyvcs.conflicts.checks.check_merge import merged_lock_files
+from pyvcs.conflicts.check_merge import merged_lock_files
 from pyvcs.errors import Refused
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.kind import Mode

@@ -5,7 +5,7 @@ A choice changes the working tree, as `pyvcs resolve` does, and the last one fin
 
 from __future__ import annotations
 
-from pyvcs.conflicts.resolutions.plan_resolutions import SideChoice
+from pyvcs.conflicts.plan_resolutions import SideChoice
 from pyvcs.errors import Usage
 from pyvcs.ext.server.documents import Documents
 from pyvcs.merge.json.value import Json

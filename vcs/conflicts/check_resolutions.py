@@ -44,8 +44,8 @@ def _check_document(replica: Replica, conflict: OpenConflict, content: bytes) ->
 def _has_valid_sides(replica: Replica, conflict: OpenConflict) -> bool:
     """Return whether a conflict is between the lines of valid documents, unlike a template's."""
     # Most commits resolve nothing, and needn't load the engine.
-    from pyvcs.conflicts.resolutions.plan_resolutions import conflict_file_of
-    from pyvcs.conflicts.resolutions.planned_files import CommittedFiles
+    from pyvcs.conflicts.plan_resolutions import conflict_file_of
+    from pyvcs.conflicts.planned_files import CommittedFiles
     from pyvcs.merge.documents.read_document import parse_if_valid
 
     commit = replica.refs.position.commit

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple, TypeAlias
 
 from pyvcs.conflicts.file_rules import rules_of_file
-from pyvcs.conflicts.resolutions.planned_files import PlannedFiles
+from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.errors import Refused
 from pyvcs.history.path_history import name_before
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
