@@ -11,7 +11,7 @@ from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.merge.result import ConflictKind
 from pyvcs.objects.store.tree_files import file_at
 from pyvcs.replica import Replica
-from pyvcs.worktree.ignore.rules import committed_ignore
+from pyvcs.worktree.ignore_rules import committed_ignore
 
 
 def returned_files(replica: Replica) -> list[bytes]:

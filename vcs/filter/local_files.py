@@ -30,7 +30,7 @@ from pyvcs.replica import Replica
 from pyvcs.state.atomic_write import replacing_file
 from pyvcs.worktree.changes import oid_of_file
 from pyvcs.worktree.files import Content, Worktree, WorktreeEntry
-from pyvcs.worktree.ignore.rules import EXCLUDE_KEY, Ignore, local_excludes
+from pyvcs.worktree.ignore_rules import EXCLUDE_KEY, Ignore, local_excludes
 
 SET_ASIDE = "set-aside"
 

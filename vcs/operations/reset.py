@@ -31,7 +31,7 @@ from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction
 from pyvcs.worktree.changes import version_of
 from pyvcs.worktree.held_files import base_file
-from pyvcs.worktree.ignore.rules import committed_ignore
+from pyvcs.worktree.ignore_rules import committed_ignore
 from pyvcs.worktree.update.plan_update import UpdatePlan
 
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from pyvcs.paths import is_selected, is_within
 from pyvcs.replica import Replica
-from pyvcs.worktree.ignore.rules import IgnoreRule, worktree_ignore
+from pyvcs.worktree.ignore_rules import IgnoreRule, worktree_ignore
 from pyvcs.worktree.stat_scan import compare
 
 

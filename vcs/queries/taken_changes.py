@@ -21,7 +21,7 @@ from pyvcs.queries.renames import uncommitted_renames
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile
-from pyvcs.worktree.ignore.rules import IGNORE_FILES, committed_ignore
+from pyvcs.worktree.ignore_rules import IGNORE_FILES, committed_ignore
 from pyvcs.worktree.local_deletions import local_deletions
 from pyvcs.worktree.obstacles import open_database_files
 from pyvcs.worktree.skipped import Skipped, SkipReason

@@ -13,7 +13,7 @@ from pyvcs.queries.taken_changes import taken_changes, without_draft_files
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import changes
-from pyvcs.worktree.ignore.formerly_ignored import SkipTracker
+from pyvcs.worktree.formerly_ignored import SkipTracker
 
 
 def diff(

@@ -10,7 +10,7 @@ from pyvcs.path_text import in_quotes
 from pyvcs.paths import is_within
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import changes
-from pyvcs.worktree.ignore.formerly_ignored import SkipTracker
+from pyvcs.worktree.formerly_ignored import SkipTracker
 
 
 class WorktreeScan:

@@ -11,10 +11,11 @@ Start with changes.py, which reports each difference from the commit as a `Chang
 
 queries/taken_changes.py then decides which of the changes a commit takes. It asks these:
 
-    ignore/              the ignore rules, and the record of what commits have left out
-    unwanted_files.py    new files that are secrets, or too large for the watcher
-    local_deletions.py   deletions that only this machine ignores
-    skipped.py           a `SkipReason` for each path that stays out, and what to tell a person
+    ignore_rules.py       which new files are ignored; git_excludes.py adds git's own lists
+    formerly_ignored.py   what commits have left out: it stays out when an update removes its rule
+    unwanted_files.py     new files that are secrets, or too large for the watcher
+    local_deletions.py    deletions that only this machine ignores
+    skipped.py            a `SkipReason` for each path that stays out, and what to tell a person
 
 Markers, or an edit of a held file, are not skipped: operations/commit.py refuses the whole commit.
 """

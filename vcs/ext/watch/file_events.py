@@ -21,7 +21,7 @@ from watchdog.observers import Observer
 
 from pyvcs.replica import Replica
 from pyvcs.state.location import RepositoryLocation
-from pyvcs.worktree.ignore.rules import local_excludes
+from pyvcs.worktree.ignore_rules import local_excludes
 from pyvcs.worktree.stat_scan import QuietFolders
 
 MAX_SCAN_AGE_MS = 60 * 1000

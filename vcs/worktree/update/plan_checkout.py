@@ -33,9 +33,9 @@ from pyvcs.refs.operation_log import NO_FILES, FileChanges, blobs_of
 from pyvcs.refs.ref import Held
 from pyvcs.worktree.changes import changes, version_of
 from pyvcs.worktree.files import Worktree, WorktreeEntry, file_mode
+from pyvcs.worktree.formerly_ignored import SkipTracker
 from pyvcs.worktree.held_files import WorktreeBase, base_differences
-from pyvcs.worktree.ignore.formerly_ignored import SkipTracker
-from pyvcs.worktree.ignore.rules import committed_ignore, worktree_ignore
+from pyvcs.worktree.ignore_rules import committed_ignore, worktree_ignore
 from pyvcs.worktree.local_deletions import is_ignored_only_here
 from pyvcs.worktree.marked_files import file_has_markers, unmarked_content
 from pyvcs.worktree.obstacles import local_only_test

@@ -20,7 +20,7 @@ from pyvcs.worktree.changes import changes, store_file, version_of
 from pyvcs.worktree.disk import Limit
 from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.held_files import WorktreeBase, base_file, still_held
-from pyvcs.worktree.ignore.rules import worktree_ignore
+from pyvcs.worktree.ignore_rules import worktree_ignore
 from pyvcs.worktree.obstacles import local_only_test
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.update.plan_checkout import CheckoutPlan, OnEdit, plan_checkout

@@ -30,9 +30,9 @@ from pyvcs.paths import base_name, folder_of, is_within
 from pyvcs.refs.operation_log import FileChanges
 from pyvcs.worktree.changes import changes
 from pyvcs.worktree.files import Worktree, file_mode
-from pyvcs.worktree.ignore.formerly_ignored import SkipTracker
-from pyvcs.worktree.ignore.git_excludes import settings_paths
-from pyvcs.worktree.ignore.rules import IGNORE_FILES, local_excludes, worktree_ignore
+from pyvcs.worktree.formerly_ignored import SkipTracker
+from pyvcs.worktree.git_excludes import settings_paths
+from pyvcs.worktree.ignore_rules import IGNORE_FILES, local_excludes, worktree_ignore
 from pyvcs.worktree.obstacles import is_open_database
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.update.journal import has_journal, read_journal, remove_journal, write_journal

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from pyvcs.worktree.files import Worktree
-from pyvcs.worktree.ignore.rules import worktree_ignore
+from pyvcs.worktree.ignore_rules import worktree_ignore
 
 pytestmark = pytest.mark.git
 

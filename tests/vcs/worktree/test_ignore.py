@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from pyvcs.merge.rules.gitignore_pattern import parse_line
-from pyvcs.worktree.ignore.rules import Ignore
+from pyvcs.worktree.ignore_rules import Ignore
 
 Tree = dict[bytes, bool]
 """Paths, and whether each is a folder."""
@@ -134,7 +134,7 @@ def test_no_line_makes_matching_slow() -> None:
     end within a life, so it is enough that this ends; in a process that can be given up.
     """
     program = """
-from pyvcs.worktree.ignore.rules import Ignore
+from pyvcs.worktree.ignore_rules import Ignore
 lines = b"*a" * 30 + b"b", b"**/a*/" * 20 + b"b", b"**/*a*a*a/" * 15 + b"**/b", b"*" * 5000
 found = [
     Ignore({b".pyvcsignore": line}.get).is_ignored(path, is_dir=False)

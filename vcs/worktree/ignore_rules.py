@@ -21,7 +21,7 @@ from pyvcs.objects.store.tree_files import entry_at
 from pyvcs.objects.tree import is_own_folder
 from pyvcs.paths import base_name, folder_of
 from pyvcs.worktree.files import Worktree
-from pyvcs.worktree.ignore.git_excludes import (
+from pyvcs.worktree.git_excludes import (
     content_or_empty,
     global_excludes_path,
     repository_excludes_path,

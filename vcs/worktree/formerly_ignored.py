@@ -29,7 +29,7 @@ from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.paths import base_name, folder_of, folders_above, is_within, path_prefixes
 from pyvcs.state.state_file import StateFile
 from pyvcs.worktree.files import Worktree
-from pyvcs.worktree.ignore.rules import Ignore, worktree_ignore
+from pyvcs.worktree.ignore_rules import Ignore, worktree_ignore
 from pyvcs.worktree.stat_scan import scan
 
 _MAX_OUTDATED = 10_000
