@@ -10,6 +10,7 @@ Not handled. An uncommitted edit, a stash, a third head, and a file that was ren
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Sequence
 from dataclasses import replace
 
 from pyvcs.conflicts.file_rules import rules_of_file
@@ -21,6 +22,7 @@ from pyvcs.merge.json.value_conflict import ValueConflicts
 from pyvcs.merge.result import ConflictKind, Suggestion
 from pyvcs.merge.suggestions.suggest_lines import suggest_lines
 from pyvcs.merge.versions import Versions
+from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import content_at
 from pyvcs.queries.revision import commits_of_side
 from pyvcs.replica import Replica
@@ -59,16 +61,24 @@ def line_suggestion(
 def versions_of_writers(
     replica: Replica, path: bytes, file: ConflictFile
 ) -> Versions[bytes] | None:
-    """Return the file in the two latest commits that wrote a side, and in their merge base.
-
-    The base is empty if both added the file. Returns None if there are no such commits.
-    """
+    """Return the file in the two latest commits that wrote a side, and in their merge base."""
     sides = {side for hunk in file.hunks for side in hunk.sides}
     writers = {commit for side in sides for commit in commits_of_side(replica, side)}
-    heads = replica.history.heads(writers)
+    return versions_in(replica, path, replica.history.heads(writers))
+
+
+def versions_in(
+    replica: Replica, path: bytes, heads: Sequence[Oid], *, bases: Sequence[Oid] | None = None
+) -> Versions[bytes] | None:
+    """Return a file in two heads, and in their base, which by default is their merge base.
+
+    The base is empty if both added the file. Returns None unless there are two heads that have the
+    file, and one base.
+    """
     if len(heads) != 2:
         return None
-    bases = replica.history.merge_bases(heads[:1], heads[1:])
+    if bases is None:
+        bases = replica.history.merge_bases(heads[:1], heads[1:])
     if len(bases) != 1:
         return None
     trees = (replica.store.commit(commit).tree for commit in (*bases, *heads))

@@ -1,0 +1,77 @@
+"""Suggest one text for all stored conflicts of a changelog.
+
+Idea.        A conflict file doesn't say which side wrote the lines around its conflicts, such as
+             the heading of a new release. So take the versions from the commits that were merged.
+             Then merge the suggestion into the file, which may have changed since.
+Invariant.   There is only a suggestion if these versions have exactly the open conflicts.
+Not handled. An uncommitted edit, a stash, a revert, a third head, and a file that was renamed.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from pyvcs.conflicts.file_rules import rules_of_file
+from pyvcs.conflicts.line_suggestion import versions_in
+from pyvcs.merge.conflicts.conflict_file import ConflictFile
+from pyvcs.merge.conflicts.origins import last_change
+from pyvcs.merge.driver import merge_versions
+from pyvcs.merge.result import Suggestion
+from pyvcs.merge.suggestions.names import is_changelog
+from pyvcs.merge.suggestions.suggest_file import suggest_whole_changelog
+from pyvcs.merge.text.conflict_markers import MarkerBlock
+from pyvcs.merge.text.merge_text import merge_text
+from pyvcs.merge.versions import Versions
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import file_at
+from pyvcs.replica import Replica
+
+
+def changelog_suggestion(
+    replica: Replica,
+    commit: Oid | None,
+    file: ConflictFile,
+    content: bytes | None,
+    *,
+    path: bytes,
+    conflict_path: bytes,
+) -> Suggestion | None:
+    """Return the one suggestion for all hunks of the conflict file at `conflict_path`, or None.
+
+    `content` is the file at `path` without markers, in `commit` or in a working tree on top of it.
+    The value of the suggestion replaces it.
+    """
+    if not is_changelog(path) or commit is None or content is None:
+        return None
+    versions = _merged_versions(replica, commit, path=path, conflict_path=conflict_path)
+    if versions is None:
+        return None
+    base, ours, theirs = versions
+    rules = rules_of_file(replica, commit, path)
+    repeated = merge_versions(path, base=base, ours=ours, theirs=theirs, rules=rules)
+    found = [set(part.contents) for part in repeated.text if isinstance(part, MarkerBlock)]
+    if found != [set(hunk.contents) for hunk in file.hunks]:
+        return None
+    suggestion = suggest_whole_changelog(base=base, ours=ours, theirs=theirs)
+    if suggestion is None:
+        return None
+    with_later_edits = merge_text(base=file.text_with({}), ours=content, theirs=suggestion.value)
+    if not with_later_edits.is_clean:
+        return None
+    return replace(suggestion, value=with_later_edits.content)
+
+
+def _merged_versions(
+    replica: Replica, commit: Oid, *, path: bytes, conflict_path: bytes
+) -> Versions[bytes] | None:
+    """Return the versions of a file in the merge or the pick that wrote its conflict file."""
+    store = replica.store
+    writer = last_change(
+        store, commit, lambda oid: file_at(store, store.commit(oid).tree, conflict_path)
+    )
+    heads = store.commit(writer).parents
+    merging = replica.refs.merging
+    if merging and merging.draft == writer and merging.todo:
+        picked = merging.todo[0]
+        return versions_in(replica, path, (*heads, picked), bases=store.commit(picked).parents)
+    return versions_in(replica, path, heads)
