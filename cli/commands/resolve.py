@@ -311,6 +311,8 @@ def _acceptance_line(outcome: Acceptance) -> str:
         return accepted_line(location, outcome.accepted)
     if outcome.why_open:
         return f"{location}: still in conflict: {outcome.why_open}"
+    if outcome.is_by_hand:
+        return f"{location}: resolved by hand, so your lines stay"
     return f"{location}: merged by its content, without a conflict"
 
 

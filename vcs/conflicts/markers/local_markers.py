@@ -4,11 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import contextmanager
+from typing import NamedTuple
 
-from pyvcs.conflicts.markers.removed_markers import last_marked
+from pyvcs.conflicts.markers.removed_markers import last_marked, shown_ids
 from pyvcs.conflicts.open_conflicts import open_conflicts, still_has_markers
 from pyvcs.conflicts.ours.our_side import our_sides
-from pyvcs.conflicts.plan_resolutions import by_conflict_file, conflict_file_of
+from pyvcs.conflicts.plan_resolutions import (
+    by_conflict_file,
+    close_hunks,
+    conflict_file_of,
+)
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.errors import MarkersTooLong, Refused
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
@@ -131,34 +136,47 @@ def _with_markers(
     return marked if has_markers(marked.content) else None
 
 
+class Lifted(NamedTuple):
+    """The conflicts that were still `marked`, and those that you have resolved `by_hand`."""
+
+    marked: list[OpenConflict]
+    by_hand: list[OpenConflict]
+
+
 @contextmanager
 def markers_lifted(
     files: PlannedFiles, conflicts: Collection[OpenConflict], *, edited: bool = False
-) -> Iterator[list[OpenConflict]]:
+) -> Iterator[Lifted]:
     """Take the markers out of the planned files while a `with` block resolves their conflicts.
 
-    The block gets those of the `conflicts` that had markers.
-    Afterwards, the hunks that are still open get their markers back. `edited` means that the
-    person resolved these conflicts by hand, so none of them may have markers left.
-    Raises Refused if one has, or if taking out the markers would drop an edit.
+    The block learns which of the `conflicts` had markers. Afterwards, the hunks that are still open
+    get theirs back. A hunk whose markers you have removed is resolved by hand, and is closed now,
+    since the next note won't name it. That needs other markers in the same file: without any, an
+    editor may just have saved an old version.
+
+    `edited` means that the person resolved these conflicts by hand, so none of them may have
+    markers left. Raises Refused if one has, or if taking out the markers would drop an edit.
     """
     paths = sorted({conflict.path for conflict in conflicts})
-    marked_ids = {path: ids for path in paths if (ids := _remove_markers(files, path))}
+    marked_ids = {path: ids for path in paths if (ids := remove_markers(files, path))}
     if not marked_ids:
-        yield []
+        yield Lifted([], [])
         return
-    marked = [
-        conflict
-        for conflict in open_conflicts(files.replica, paths=list(marked_ids), with_pointers=False)
-        if conflict.hunk.id in marked_ids.get(conflict.path, ())
-    ]
-    lifted = [
-        conflict for conflict in conflicts if conflict.hunk.id in marked_ids.get(conflict.path, ())
-    ]
-    if edited and lifted:
-        raise still_has_markers(min(conflict.path for conflict in lifted))
+    shown = shown_ids(files.replica, {path: files.read(path) for path in marked_ids})
+
+    def has_block(conflict: OpenConflict) -> bool:
+        return conflict.hunk.id in marked_ids.get(conflict.path, ())
+
+    def has_lost_block(conflict: OpenConflict) -> bool:
+        return conflict.hunk.id in shown.get(conflict.path, ()) and not has_block(conflict)
+
+    lifted = Lifted([*filter(has_block, conflicts)], [*filter(has_lost_block, conflicts)])
+    if edited and lifted.marked:
+        raise still_has_markers(min(conflict.path for conflict in lifted.marked))
+    in_these_files = open_conflicts(files.replica, paths=list(marked_ids), with_pointers=False)
     yield lifted
-    plan_markers(files, marked)
+    close_hunks(files, filter(has_lost_block, in_these_files))
+    plan_markers(files, filter(has_block, in_these_files))
 
 
 def shown_as_ours(files: PlannedFiles, lifted: Collection[OpenConflict]) -> list[OpenConflict]:
@@ -180,7 +198,7 @@ def shown_as_ours(files: PlannedFiles, lifted: Collection[OpenConflict]) -> list
     return found
 
 
-def _remove_markers(files: PlannedFiles, path: bytes) -> frozenset[str]:
+def remove_markers(files: PlannedFiles, path: bytes) -> frozenset[str]:
     """Plan a file without its markers, and return the ids of the conflicts that had some."""
     content = files.read(path) or b""
     if not has_own_markers(files.replica.worktree, path, content):

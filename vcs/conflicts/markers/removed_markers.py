@@ -11,7 +11,7 @@ Not handled. An editor that never loaded the markers removes them, too, as in gi
 from __future__ import annotations
 
 import re
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from itertools import islice
 
 from pyvcs.conflicts.open_conflicts import open_conflicts
@@ -79,8 +79,7 @@ def unmarked_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenC
         and worktree.look(path)
         and conflict_files_beside(worktree, path)
     }
-    notes = _edited_in_draft(replica, in_conflict) + last_marked(replica, in_conflict)
-    shown = {note.path: note.conflict_ids for note in notes if _is_finished(replica, note)}
+    shown = shown_ids(replica, {path: worktree.read(path) for path in in_conflict})
     if not shown:
         return []
     return [
@@ -88,6 +87,18 @@ def unmarked_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenC
         for conflict in open_conflicts(replica)
         if conflict.hunk.id in shown.get(conflict.path, ())
     ]
+
+
+def shown_ids(replica: Replica, contents: Mapping[bytes, bytes | None]) -> dict[bytes, set[str]]:
+    """Return the ids of the conflicts that you were shown in each of some working files.
+
+    `contents` has what is in these files without markers. One with remains of them is left out.
+    """
+    shown: dict[bytes, set[str]] = {}
+    for note in _edited_in_draft(replica, contents) + last_marked(replica, contents):
+        if _is_finished(replica, note, contents[note.path]):
+            shown.setdefault(note.path, set()).update(note.conflict_ids)
+    return shown
 
 
 def _edited_in_draft(replica: Replica, paths: Collection[bytes]) -> list[MarkedFile]:
@@ -139,9 +150,8 @@ def last_marked(replica: Replica, paths: Collection[bytes]) -> list[MarkedFile]:
     return found
 
 
-def _is_finished(replica: Replica, note: MarkedFile) -> bool:
+def _is_finished(replica: Replica, note: MarkedFile, content: bytes | None) -> bool:
     """Return whether a file is there, is not empty, and has no line of its markers left."""
-    content = replica.worktree.read(note.path)
     if not content or not replica.store.has(note.before):
         return False
     # A text can have such lines of its own, as `=======` under a heading.
