@@ -14,7 +14,7 @@ import click
 
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.conflict import choice_lines
-from pyvcs.cli.format.conflict_hints import hint_for_markers, hint_for_resolution
+from pyvcs.cli.format.conflict_hints import hint_for_markers, resolution_hints
 from pyvcs.cli.format.json import JsonObject, conflict_shape, path_shape
 from pyvcs.cli.format.suggestion import accepted_line, location_text, suggestion_shape
 from pyvcs.cli.format.text import refresh_hints
@@ -38,7 +38,7 @@ from pyvcs.paths import base_name
 from pyvcs.replica import Replica
 from pyvcs.state.programs import shell_command
 
-_AFTER_GIT = "files without conflicts are staged; `git status` says how to continue"
+_AFTER_GIT = "hint: files without conflicts are staged; `git status` says how to continue"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -188,7 +188,8 @@ def print_resolved(replica: Replica, resolved: Sequence[OpenConflict], *, as_jso
         if lock_files := sorted(path for path in paths if base_name(path) in REFRESH):
             still_open = {conflict.path for conflict in status(replica, paths=lock_files).conflicts}
             info("\n".join(refresh_hints(lock_files, still_open)))
-        info(f"hint: {hint_for_resolution(replica)}")
+        for hint in resolution_hints(replica):
+            info(hint)
 
 
 def _print_side_in_rebase(replica: Replica, options: _ResolveOptions) -> None:
@@ -279,7 +280,8 @@ def _accept_suggested(
         for hint in refresh_hints(resolved, still_open):
             info(hint)
         if not still_open.issuperset(resolved):
-            info(f"hint: {_AFTER_GIT if git_root else hint_for_resolution(session.replica)}")
+            for hint in [_AFTER_GIT] if git_root else resolution_hints(session.replica):
+                info(hint)
     return CONFLICTS if still_open else DONE
 
 

@@ -14,7 +14,7 @@ from pyvcs.conflicts.markers.removed_markers import (
     edited_conflicts,
     last_marked,
 )
-from pyvcs.conflicts.open_conflicts import command_to_resolve
+from pyvcs.conflicts.open_conflicts import command_to_resolve, open_conflicts
 from pyvcs.conflicts.ours.our_side import our_sides, whose_versions
 from pyvcs.conflicts.returned_files import returned_files
 from pyvcs.merge.conflicts.conflict import OpenConflict
@@ -117,11 +117,17 @@ def hint_for_markers(replica: Replica) -> str:
     return f"edit the file until they are gone, and {last_step}"
 
 
-def hint_for_resolution(replica: Replica) -> str:
+def resolution_hints(replica: Replica) -> list[str]:
     """Return what follows once a conflict is resolved in the working tree."""
     if is_host(replica):
-        return FIX_UPSTREAM
-    return "the watcher commits it" if _watcher_commits(replica) else "`pyvcs commit` records it"
+        return [f"hint: {FIX_UPSTREAM}"]
+    if _watcher_commits(replica):
+        return ["hint: the watcher commits it"]
+    if replica.refs.merging is not None:
+        paths = {conflict.path for conflict in open_conflicts(replica, with_pointers=False)}
+        if any(file_has_markers(replica.worktree, path) for path in paths):
+            return []  # A commit would be refused.
+    return ["hint: `pyvcs commit` records it"]
 
 
 def next_steps(replica: Replica, conflicts: Collection[OpenConflict]) -> dict[OpenConflict, str]:
