@@ -9,13 +9,13 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 
 from pyvcs.cli.format.text import FIX_UPSTREAM, is_host
-from pyvcs.conflicts.markers.removed_markers import (
+from pyvcs.conflicts.open_conflicts import command_to_resolve, open_conflicts
+from pyvcs.conflicts.ours.our_side import our_sides, whose_versions
+from pyvcs.conflicts.removed_markers import (
     deletion_conflicts,
     edited_conflicts,
     last_marked,
 )
-from pyvcs.conflicts.open_conflicts import command_to_resolve, open_conflicts
-from pyvcs.conflicts.ours.our_side import our_sides, whose_versions
 from pyvcs.conflicts.returned_files import returned_files
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.path_text import path_argument
@@ -172,7 +172,7 @@ def _steps_in_editor(
 def _markable_paths(replica: Replica, conflicts: Collection[OpenConflict]) -> set[bytes]:
     """Return the files into which `pyvcs merge` would write markers."""
     # This import loads the merge engine.
-    from pyvcs.conflicts.markers.local_markers import markable_paths, paths_to_mark
+    from pyvcs.conflicts.local_markers import markable_paths, paths_to_mark
 
     if replica.refs.position.branch is None or replica.refs.merging is not None:
         return set()

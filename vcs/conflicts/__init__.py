@@ -15,9 +15,12 @@ The other parts follow the life of a conflict, which docs/guides/conflicts.md sh
 
     stopped   stop.py               if you ask for that, `sync` stops before it reaches your files
     open      ours/                 it arrives in a conflict file, and pyvcs notes your side
-    marked    markers/              if you run `merge`, your file gets markers to edit away
+    marked    local_markers.py      if you run `merge`, your file gets markers to edit away
     decided   plan_resolutions.py   `resolve` takes its hunk out of the conflict file
     resolved                        `commit` records that, and the commit syncs like any other
+
+Markers are an uncommitted edit, so no other replica sees them. removed_markers.py finds those that
+you have edited away.
 
 plan_resolutions.py applies `Resolutions` to `PlannedFiles` (planned_files.py), which
 operations/resolve/ then writes or commits. choose_sides.py finds the sides of one writer.

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from pyvcs.conflicts.markers.removed_markers import unmarked_conflicts
+from pyvcs.conflicts.removed_markers import unmarked_conflicts
 from pyvcs.conflicts.stop import draft_conflicts
 from pyvcs.errors import InvalidDocument, Refused
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict

@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 
-from pyvcs.conflicts.markers.removed_markers import edited_conflicts
 from pyvcs.conflicts.open_conflicts import open_conflicts
+from pyvcs.conflicts.removed_markers import edited_conflicts
 from pyvcs.conflicts.stop import draft_conflicts
 from pyvcs.errors import PathUnknown, Refused
 from pyvcs.merge.conflicts.conflict import OpenConflict

@@ -89,7 +89,7 @@ def with_accepted(replica: Replica, merged: MergeOutcome, names: Collection[str]
 def with_new_conflicts_marked(replica: Replica, merged: MergeOutcome) -> MergeOutcome:
     """Write markers into the files in which the merge has brought a conflict."""
     # This loads the readers of documents, which a clean merge may not need.
-    from pyvcs.conflicts.markers.local_markers import write_markers
+    from pyvcs.conflicts.local_markers import write_markers
 
     if merged.kind is MergeKind.IN_PROGRESS:
         new = new_conflicts(replica, merged.tip)
@@ -107,7 +107,7 @@ def with_our_conflicts_marked(replica: Replica, merged: MergeOutcome) -> MergeOu
     if not in_files:
         return merged
     # These load the readers of documents, which a clean merge may not need.
-    from pyvcs.conflicts.markers.local_markers import paths_to_mark
+    from pyvcs.conflicts.local_markers import paths_to_mark
     from pyvcs.operations.resolve.in_worktree import edit_conflicts
 
     paths = paths_to_mark(replica, in_files)
