@@ -8,8 +8,7 @@
 
 The first three types belong to `pyvcs.merge`. messages.py turns a conflict into a sentence, and its
 `conflict_json` has the fields for `--json`. line_suggestion.py repeats a merge of JSON by lines.
-counters.py finds the conflicts in which a suggestion could lose an increment, by the rules that
-file_rules.py reads.
+file_rules.py reads the rules that a suggestion needs.
 
 The other parts follow the life of a conflict, which docs/guides/conflicts.md shows in a diagram:
 
