@@ -1,11 +1,14 @@
-"""Tell without a merge that a file comes from the only parent that has changed it.
+"""Find out which parent a merge takes a file from, without computing the merge.
 
-Idea.        If one parent has the file of the merge base, the merge takes the other's. It departs
-             from that only if the file is new (it may have been renamed), if it has conflict files,
-             if a rule such as `max` applies, or if both histories have resolved it. Rule these out.
-Invariant.   If we name a parent, `merge_commits` gives exactly its file. In doubt, we name none.
+Idea.        If one parent still has the file as it was in the merge base, the merge normally takes
+             the version of the other parent. There are four exceptions: the file is new (so it may
+             have been renamed), it has conflict files, a rule such as `max` applies even to a
+             change by one side, or both histories have resolved a conflict in it. We name a parent
+             only if we can rule out all four.
+Invariant.   If `only_editor` returns a parent, `merge_commits` gives exactly that parent's file.
+             When in doubt, it returns None.
 Cost.        A search for the merge base, and one comparison of trees for each commit of the shorter
-             history. Neither other files nor renames are looked at.
+             history. No files are merged, and no renames are detected.
 Not handled. Folders, new files, more than two parents, and more than one merge base.
 """
 

@@ -1,8 +1,11 @@
-"""Let a dict whose keys aren't all strings pass through a merge.
+"""Let `merge_json` merge dicts whose keys aren't all strings, such as `{7: "tea"}`.
 
-The engine looks into each dict, and names its members by JSON pointers, which have only strings.
-So other keys are wrapped on their way in, and unwrapped wherever the caller gets to see a value.
-A dict is wrapped as a whole if one of its keys has the text of a different key, as with 7 and "7".
+The engine names the members of a dict by JSON pointers, which consist of strings. So we replace
+each other key by a string that remembers the original, and restore the original in every value that
+the caller gets back.
+
+That doesn't work if two different keys have the same text, as 7 and "7" do. Such a dict is wrapped
+in an object that the engine treats as a single value, so it doesn't merge key by key.
 """
 
 from __future__ import annotations

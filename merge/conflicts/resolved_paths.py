@@ -1,9 +1,10 @@
-"""Let a merge commit name the files whose conflicts it has resolved.
+"""Record in a merge commit which files had conflicts that its author resolved.
 
-A later merge must know what people have decided about (merge/tree/open/resolutions.py). The parent
-of an ordinary commit shows that. A merge that was resolved before it was committed has no parent
-with its conflicts, so they can only be found by merging its parents again. That is slow, and the
-field `resolved` says for which files it is worthwhile.
+A later merge needs to know which conflicts people have resolved (merge/tree/open/resolutions.py).
+For an ordinary commit, that is easy to see: its parent has a conflict file that the commit removes
+or changes. But if you resolve a merge before you commit it, no parent has its conflict files, and
+the only way to find them is to merge the parents again. That is slow, so the commit lists the files
+in its `resolved` fields, and a later merge repeats the work only if these files matter to it.
 """
 
 from __future__ import annotations

@@ -1,10 +1,12 @@
 """Find the versions in manifests and lock files, and compare them as their tools do.
 
-Idea.        A constraint is the lowest version of each of its alternatives, and its terms:
-             operators, upper limits and exclusions. One side wins if both raised the base, its
-             versions are higher, and it drops no term that the other side chose.
-Result.      A partial order. If two plausible orders disagree, as about `rc9` and `rc10` in SemVer,
-             neither version is higher.
+Idea.        We parse a constraint such as `^1.4 || ^2.0` into the lowest version of each
+             alternative (1.4 and 2.0), and its *terms*: operators, upper limits and exclusions. One
+             side supersedes the other if both have raised the version of the base, its versions are
+             higher, and it keeps every term that the other side added. So `^1.10` supersedes
+             `^1.9`, but `>=2.0` doesn't supersede `>=1.1 <2`.
+Result.      A partial order. If two plausible orders disagree, neither version is higher. For
+             example, SemVer sorts `rc10` before `rc9`, while people expect the opposite.
 Source.      Semantic Versioning 2.0.0, section 11; PEP 440, by the library `packaging`.
 Not handled. Ranges with a hyphen, such as `1.0 - 2.4`, and versions in the URL of an archive.
 """

@@ -1,9 +1,12 @@
-"""Give each entry of a merged folder a name of its own.
+"""Give each entry of a merged folder a unique name.
 
-Two files, a file and a folder, or two spellings can want one name. A folder keeps it before a file,
-and a file that stayed before one that moved. The other one steps aside, and gets a conflict of
-paths: its own side wants it back, and the other side leaves it there. The contents never decide
-who keeps a name, since the two files would then swap whenever one of them is edited.
+After a merge, two files, or a file and a folder, can have the same name, or two spellings of it
+such as `README` and `Readme`. A folder has priority over a file, and a file that stayed has
+priority over one that moved there. The other entry gets a name like `plan (aside 3f2a9c1e00).txt`,
+and a conflict between two paths: the name that its side gave it, and the name that it has now.
+
+The contents never decide which entry keeps the name. Otherwise, the two files could swap names
+whenever one of them is edited.
 """
 
 from __future__ import annotations

@@ -1,10 +1,12 @@
-"""A hunk of a document keeps only the latest side of each writer.
+"""Find who wrote each side of a conflict in a document, and keep only each writer's latest side.
 
-Idea.        Otherwise hosts that keep writing one value would add a side with each sync. A side
-             has a `writer` only as long as it is the work of that person alone. Their next side
-             then replaces it. Its `origins` are only a label, which no merge acts on.
-Invariant.   A side without a writer is never replaced, so in doubt, leave the writer out.
-             The result depends only on ancestors of the heads, so all replicas agree.
+Idea.        If two machines keep changing a value that is in conflict, every sync would add another
+             side. To prevent that, a side records its `writer`, an id for an author on one replica.
+             A later side by the same writer then replaces it. A side gets a writer only if it is
+             the work of that writer alone. Its `origins` also name authors, but they are only shown
+             to people, and never decide which side stays.
+Invariant.   A side without a writer is never replaced, so it is safe to leave the writer out when
+             in doubt. The result depends only on ancestors of the heads, so all replicas agree.
 """
 
 from __future__ import annotations

@@ -1,8 +1,9 @@
-"""Read what earlier commits had at some addresses of a document.
+"""Look up the values that a document had in earlier commits, to find who wrote a side.
 
-Cost.        One parse for each version of the document since the side was written; in YAML and
-             TOML, only of what it changed. A binary search could miss that somebody else has
-             restored the value, and the wrong writer could then replace this side.
+Cost.        We parse each version of the document since the side was written; in YAML and TOML,
+             only the parts that changed. A binary search would be faster, but it could miss that
+             another person changed the value and then restored it. The side would be credited to
+             the wrong writer, whose next edit would replace it (see latest_sides.py).
 """
 
 from __future__ import annotations

@@ -1,14 +1,18 @@
 """Report values that a merge would duplicate or bring back, although each path merges cleanly.
 
-Idea.        This happens if both sides moved a value, if one moved it and the other deleted it, or
-             if each gave the next free id to a new item. So compare what the merge took from only
-             one side, and what neither side kept. A value is recognized by its *name*: its identity
-             if it has one, and else its content. Names that a version has twice don't count.
-Result.      A conflict at each path of such a value; each side has it at one of them. There is none
-             for what came with a value around it: for what a moved value contains, and for the tags
-             of a new item.
-Not handled. Values without an identity that were also edited. Similar values are too often
-             unrelated, such as the outputs of two notebook cells.
+Idea.        If Ann moves a card to one list and Bob moves it to another, the merge sees one
+             deletion and two additions, and keeps the card twice. Similar things happen if one side
+             moves a value that the other deletes, or if both give the next free id to a new item.
+             So after the merge, we compare the values that it took from only one side with each
+             other, and with those that both sides removed. We recognize a value by its *name*: its
+             identity if it has one, and otherwise its content. A name that occurs twice in one
+             version is ignored.
+Result.      A conflict at each path where a side has put such a value. A value that only came along
+             inside another one gets no conflict of its own. Examples are the contents of a moved
+             value, and the tags of a new item.
+Not handled. A moved value that has no identity and was also edited. We don't match by similarity,
+             because similar values are too often unrelated, such as the outputs of two notebook
+             cells.
 """
 
 from __future__ import annotations

@@ -1,11 +1,14 @@
-"""Find the records that only look like the same record in all versions of a list.
+"""Find list records that one side edited, while the other may have replaced them by similar ones.
 
-Idea.        Without an id or a name, any string or number of a record may be what identifies it.
-             If only one side kept such a value, the sides may be speaking of different records.
-             A new member, a flipped flag or an edit in a nested list of records raises no doubt.
-Invariant.   A doubt only gives a conflict. It never picks another matching.
+Idea.        If a record has no id or name, any of its strings or numbers may be what identifies it.
+             Say Ann changes the `street` of an address, and Bob changes its `floor`. She may mean
+             another house, to which his edit doesn't apply. So if both sides changed a record, we
+             report it unless they kept the same strings and numbers of the base. Adding a member,
+             flipping a boolean or editing a nested list of records doesn't count.
+Invariant.   A reported record only leads to a conflict. It never changes how items are matched.
 Cost.        Linear in the size of the lists.
-Not handled. Records that differ only in the ways that raise no doubt. The rule `strict` does that.
+Not handled. A replacement that differs only in the ways that don't count. Declare the rule `strict`
+             to catch those.
 """
 
 from __future__ import annotations
