@@ -1,7 +1,8 @@
-"""Files that are open elsewhere. Windows can't remove, replace or sometimes even read them.
+"""Retry file operations that fail on Windows because another process has the file open.
 
-pyvcs keeps no file open or mapped there, except while it reads it. Virus scanners do the same. So
-waiting for a moment is usually enough.
+Windows can't remove or replace such a file, and sometimes can't even read it. On Windows, pyvcs
+keeps a file open or mapped only while it reads it, and so do virus scanners. So it is usually
+enough to wait for a moment and try again.
 """
 
 from __future__ import annotations

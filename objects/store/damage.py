@@ -1,4 +1,8 @@
-"""Say which file is damaged. The store knows only oids, so its callers add the path."""
+"""Add the path of a file to the error about a damaged or missing object.
+
+The store knows only oids, so it can't tell the user which file is affected. A caller that knows the
+path reads the object inside `with reading_file(path):`.
+"""
 
 from __future__ import annotations
 
