@@ -1,4 +1,7 @@
-"""How often Python's garbage collector runs: rarely in a command, and as usual in a service."""
+"""Make Python's garbage collector run less often during a short command, to save time.
+
+A process that keeps running, such as a watcher, restores Python's default.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""`pyvcs checkout`, `reset` and `add`: they do what they do in git, or nothing."""
+"""`pyvcs checkout`, `reset` and `add`, for people who are used to git.
+
+pyvcs has no staging area, so it supports only some uses of these commands. Those work as in git.
+The others, such as `reset PATH`, fail with a hint instead of doing something different.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,11 @@
-"""Tell the reader what to do about conflicts, and offer only the ways that are open to them.
+"""Choose the hints that tell the user how to resolve conflicts in this repository.
 
-The ways depend on who commits here: the reader, a watcher, or nobody on a host that only pulls.
-A function named `*_hints` returns whole lines. The others leave the prefix to their caller.
+The right advice depends on who makes the commits. Normally, you edit the file and commit it. If a
+watcher commits for you, you edit it and run `pyvcs resolve`. On a host that only pulls, the
+conflict has to be fixed upstream.
+
+A function named `*_hints` returns complete lines, which start with "hint: ". The other functions
+return only the advice, and their caller adds a prefix.
 """
 
 from __future__ import annotations
