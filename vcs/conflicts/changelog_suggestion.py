@@ -1,10 +1,14 @@
-"""Suggest one text for all stored conflicts of a changelog.
+"""Suggest a new text for a whole changelog, which resolves all of its stored conflicts at once.
 
 Idea.        A conflict file doesn't say which side wrote the lines around its conflicts, such as
-             the heading of a new release. So take the versions from the commits that were merged.
-             Then merge the suggestion into the file, which may have changed since.
-Invariant.   There is only a suggestion if these versions have exactly the open conflicts.
-Not handled. An uncommitted edit, a stash, a revert, a third head, and a file that was renamed.
+             the heading of a new release. So we find the merge that wrote the conflict file, read
+             base, ours and theirs from its commits, and compute the suggestion from these. The file
+             may have been edited since then, so we finally merge the suggestion with its current
+             content.
+Invariant.   There is only a suggestion if merging these three versions again gives exactly the
+             conflicts that are open now.
+Not handled. Conflicts that come from an uncommitted edit, a stash, a revert, or a merge of more
+             than two heads, and conflicts in a file that was renamed.
 """
 
 from __future__ import annotations

@@ -1,10 +1,14 @@
-"""Suggest the merge by lines for the stored conflicts of a JSON document.
+"""Suggest resolving the stored conflicts of a JSON document by merging its text line by line.
 
-Idea.        A conflict file has only values, and no lines. So repeat the merge of the two commits
-             that wrote its sides. The step from that merge to the one by lines is an edit like any
-             other, so merge it into the file, which may have changed since.
-Invariant.   There is only a suggestion if the repeated merge has exactly the open conflicts.
-Not handled. An uncommitted edit, a stash, a third head, and a file that was renamed.
+Idea.        A conflict file stores the conflicting values, but not the lines that they were on. So
+             we read the file from the two commits that wrote the sides, and from their merge base.
+             We merge these versions twice: as usual, and line by line. The difference between the
+             two results is an ordinary edit, which we merge into the working file, because that may
+             have changed in the meantime.
+Invariant.   There is only a suggestion if the usual merge gives exactly the conflicts that are open
+             now.
+Not handled. Conflicts that come from an uncommitted edit, a stash, or a merge of more than two
+             heads, and conflicts in a file that was renamed.
 """
 
 from __future__ import annotations

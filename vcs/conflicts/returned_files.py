@@ -1,7 +1,9 @@
-"""Find ignored files that seem to have come back after `rm --cached`.
+"""Find ignored files that seem to be tracked again after someone ran `pyvcs rm --cached`.
 
-A machine that was offline still commits them. Its edit then conflicts with the removal, and on the
-other machines their own copy is in the way. Another `rm --cached` ends both.
+Suppose that Ann ignores a file and stops tracking it, while Bob is offline and commits an edit of
+it. When they sync, his edit conflicts with her removal, so the file is back on the branch. On Ann's
+machine, her untracked copy now blocks the update of that path. Running `rm --cached` again solves
+both problems.
 """
 
 from __future__ import annotations

@@ -1,10 +1,12 @@
-"""Note which side of a conflict is ours, when it comes into the working tree.
+"""Decide which side of a conflict is ours when it reaches the working tree, and record that.
 
-Idea.        Ours is the side that our file had just before. A side can also be in no file, if it
-             contains merged changes. Then only our own merge or pick can tell: it knows the two
-             commits that it combined, and each side names the commit that wrote it.
-Invariant.   A side is judged once, since afterwards the file may merely show it. In doubt, and
-             after an error or a crash, no side is ours.
+Idea.        Our side is the one that matches what our file contained just before the update.
+             Sometimes no side matches, because a side can itself be the result of merging several
+             changes. If our own merge or cherry-pick caused the conflict, we can still tell: we
+             know which commits it combined, and each side names the commit that wrote it.
+Invariant.   Each side is judged only once, when it arrives. Later, our file may contain a side just
+             because the merge put it there. If we can't tell, or after an error or a crash, no side
+             counts as ours.
 """
 
 from __future__ import annotations

@@ -1,4 +1,9 @@
-"""The origin of a side that is in no commit: an uncommitted edit, or a stash."""
+"""Label a side of a conflict that comes from an uncommitted edit or a stash.
+
+The `Origin` of a side says who wrote it, and usually refers to a commit. These sides have no such
+commit, so their origin has the user, the machine, the current time, and the start of the replica
+id. That id lets us recognize our own edit later.
+"""
 
 from __future__ import annotations
 
