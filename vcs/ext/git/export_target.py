@@ -1,7 +1,9 @@
-"""Open the git repository that an export writes to.
+"""Open the git repository that an export writes to, after checking that this is safe.
 
-Git runs the hooks of that repository, and the programs in its settings. So no commit may be able to
-change these, unless `safe.directory` lists it. Nor may a commit redirect the export with a link.
+During an export, git runs the hooks of that repository, and the programs that its settings name. If
+the repository lies inside a working tree, anyone who can commit there could add a hook. So we
+refuse such a target, unless you have listed it in safe.directory. We also refuse a path that leads
+through a symlink which could have come from a commit.
 """
 
 from __future__ import annotations
