@@ -1,4 +1,8 @@
-"""Save what is still unsaved when the program ends, or else let the program fail."""
+"""Commit the unsaved edits of live documents when the program exits.
+
+If that fails, we print the error and exit with status 1. Python would otherwise report success
+despite an error in an `atexit` handler, although edits were lost.
+"""
 
 from __future__ import annotations
 
