@@ -1,13 +1,17 @@
-"""Let an application refuse what a client would make of a branch: `create_app(check=...)`.
+"""Let an application validate each change that a client makes to a branch: `create_app(check=...)`.
 
-`Access` gives `check_branches` to the replica of each request. The transaction calls it just before
-it swaps the refs, so no route can move a branch without it. By then, the pushed objects are in the
-store, so a check keeps nothing secret. All other rules for pushes come before that, and are in
-vcs/sync/push_rules.py.
+`Access` installs `check_branches` on the replica of each request. The transaction calls it just
+before it updates the refs, so no route can move a branch unchecked. By then, the pushed objects are
+already in the store, so refusing a change doesn't keep its content out of the repository. All other
+rules for pushes apply earlier, and are in vcs/sync/push_rules.py.
 
-The check judges a tip, but a push changes heads and deletions, which may hold more than it shows.
-So `with_ref` keeps no deletion for later, and here we refuse more heads than a tip merges. If the
-tip is a merge that a client has offered, the check also judges our own merge of the heads.
+The application sees only the old and the new tip. But a push changes the heads and the recorded
+deletions of a branch, which could hide changes that the tip doesn't show. Three rules prevent that:
+
+- `with_ref` stores no deletion that would only take effect later.
+- We refuse a branch with more than MAX_HEADS heads, because its tip wouldn't merge them all.
+- If the client has supplied the merge that becomes the tip, our own merge of the same heads has to
+  pass the check, too.
 """
 
 from __future__ import annotations

@@ -1,11 +1,13 @@
-"""Upload: the parts of a long sync request, which wait here until all of them have arrived.
+"""Store the parts of a long sync request until all of them have arrived.
 
-A proxy limits the size of a request, and passes on nothing of one that is cut off. So a client
-sends a long request in parts, which are named by their hash. Its next attempt skips those that are
-here. Partial packs can't do this job, because the next push of any client takes them away.
+A proxy may limit the size of a request, and forwards nothing of a request that is interrupted. So a
+client uploads a long request in parts, which are named by their hash. When it retries, it skips the
+parts that the server already has. Partial packs, with which other transfers resume, can't do this
+job, because the next push of any client consumes them.
 
-Parts are unchecked bytes. They are never sent to anyone, and the rights of their client are checked
-when they are read as a request. They lie beside the partial packs, so `gc` deletes them.
+Parts are not verified when they arrive, and are never sent to anyone. The permissions of the client
+are checked when the parts are read as one request. They are stored beside the partial packs, so
+`gc` deletes them.
 """
 
 from __future__ import annotations

@@ -1,6 +1,7 @@
-"""The conflicts of a merge in progress, which only the owner sees, because no branch has them.
+"""Let the web page show and resolve the conflicts of a merge in progress.
 
-A choice changes the working tree, as `pyvcs resolve` does, and the last one finishes the merge.
+These conflicts are not on any branch yet, so only the owner of the repository sees them. Resolving
+one changes the working tree, as `pyvcs resolve` does. Resolving the last one finishes the merge.
 """
 
 from __future__ import annotations
