@@ -1,9 +1,10 @@
-"""Decide which filters each history is to have: a new one, or those of another replica.
+"""Decide which filters to apply to each history: new ones, or those that another replica has.
 
-Idea.        The filters of a history are a set, so two people may filter at the same time, and
-             then follow each other. Only the order of two texts can matter. So each new text gets a
-             higher number than all earlier ones, and texts that two people have removed without
-             knowing of each other must not overlap.
+Idea.        The filters of a history form a set. So two people can filter at the same time, and get
+             the same history once each has applied the other's filters (`pyvcs filter --like`). The
+             order of filters only matters if both replace a text. So each new text filter gets a
+             higher number than all earlier ones, and they are applied in that order. If two people
+             have independently removed texts that overlap, we refuse to combine their filters.
 Not handled. If one person removes a text from a large binary file while another drops that version,
              they get different ids for the commits that have it.
 """
