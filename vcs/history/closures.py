@@ -1,12 +1,16 @@
-"""Find the stored blocks that hold only what some heads reach, without reading a tree.
+"""Find the blocks of packs that a clone can receive as they are, without a walk over the trees.
 
-Idea.        A pack may begin with a `Closure`: its heads, and all that they reach. If the wanted
-             heads reach these, they reach every object in those blocks. A closure may leave out
-             what that of an earlier pack has, so closures form a chain.
-Invariant.   Only the wanted heads decide. What was shared when the pack was written doesn't count:
-             a branch may be deleted or private by now.
-Cost.        Reads the commit graph down to their heads, and the index of each open pack once.
-             Before an unsorted pack is sent, each of its commits is looked up in the graph.
+Idea.        A pack may begin with a `Closure`: blocks that contain some commits, called its heads,
+             and the objects that are reachable from them. If these heads are reachable from the
+             commits that the receiver wants, then it wants every object in those blocks. A closure
+             may leave out the objects in the closure of an earlier pack, so closures form a chain,
+             which is sent in order.
+Invariant.   Only the commits that are wanted now decide what is sent. It doesn't matter what was
+             shared when the pack was written, because a branch may have been deleted or made
+             private since.
+Cost.        Reads the commit graph down to the heads of the closures, and the index of each open
+             pack once. Before an unsorted pack is sent, each of its commits is looked up in the
+             graph.
 """
 
 from __future__ import annotations

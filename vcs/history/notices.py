@@ -1,12 +1,17 @@
-"""Notices say what `pyvcs filter` has removed from a history, and keep its old form out.
+"""Record what `pyvcs filter` has removed from a history, and refuse the unfiltered history.
 
-Idea.        A filter puts a *notice* below each first commit: an empty commit that lists the
-             filters, and names the history by the author and the times of that first commit. No
-             commit can travel without its ancestors. So two forms of one history meet exactly when
-             a commit without parents arrives that has the name of one of ours, but other filters.
-Invariant.   A store accepts each history in one form only. If it has two, it joins no refs.
-Cost.        Usually nothing. One pass over the commit graph at the first sync with a
-             remote, when a commit without parents arrives, or when a filtered replica receives.
+Without this check, a sync with a replica that hasn't run the filter would bring the removed content
+back.
+
+Idea.        A filter gives each root commit a new parent, the *notice*. This empty commit lists the
+             filters, and identifies the history by a hash of the original root's author, times and
+             replica id. A commit never arrives without its ancestors, so we only have to check the
+             root commits that arrive. If one identifies a history that we have, but with different
+             filters, we refuse it.
+Invariant.   A store accepts each history with only one set of filters. If it has two versions
+             anyway, as after a crash, it refuses to merge incoming refs.
+Cost.        Usually nothing. One pass over the commit graph at the first sync with a remote, when a
+             root commit arrives, or when a filtered replica receives commits.
 Format.      docs/formats/filters.md. The folder vcs/filter/ has the code that rewrites a history.
 """
 

@@ -1,13 +1,15 @@
 """Decide which packs to merge, for every command that repacks.
 
-Idea.        Merge the small packs into one that continues the chain of closures in the large ones.
-             Then packs are few, and a clone gets their blocks without a walk.
-Cost.        `auto_repack` copies each object a logarithmic number of times, see `packs_to_merge`.
-             So if the chain breaks, as when a private branch is shared, it stays broken until the
-             pack in question has its turn. `repack` mends it at once, and may copy everything.
-             Others wait for `auto_repack`, so it copies large closures without sorting them again.
-             It still has to sort the packs after a break in the chain. A pack with more than
-             MAX_MERGED_OBJECTS never has its turn, so only `repack` mends a break there.
+Idea.        A clone is fast if it can copy whole blocks from a chain of closures, which closures.py
+             explains. So we merge the small packs into one whose closure continues the chain in the
+             large packs. That also keeps the number of packs low.
+Cost.        `auto_repack` copies each object a logarithmic number of times: see `packs_to_merge`.
+             Other writers have to wait for it, so it copies large closures without sorting them
+             again, and leaves packs with more than MAX_MERGED_OBJECTS out of its merges by size.
+             The chain can break, for example when you share a private branch. `auto_repack` only
+             repairs that once the affected pack is due to be merged anyway, and then has to sort
+             the packs after the break. `repack` repairs it at once, even in the largest packs, but
+             may have to copy everything.
 Source.      git gc, and git gc --auto.
 """
 
