@@ -1,7 +1,11 @@
-"""What `git add` and `git checkout PATH` do with git's index, as far as that works without one.
+"""Emulate `git add` and `git checkout PATH`, although pyvcs has no index (staging area).
 
-A commit records all changes, so `add` has nothing to do, and refuses to promise a smaller commit.
-During a merge, git's index also holds the sides of each conflict. Here, the draft knows them.
+A commit records all changes, so there is nothing to stage. `add` only marks conflicts as resolved.
+Outside a merge or a conflict, it fails if other files have changed, too, because a git user would
+expect the next commit to leave those out.
+
+For `checkout --ours` and `--theirs`, git reads the sides of a conflict from its index. We read them
+from the commits that the merge in progress combines: see merging.py.
 """
 
 from __future__ import annotations

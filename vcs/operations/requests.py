@@ -1,7 +1,8 @@
-"""Find the commit that a request has saved, so that sending it again has no further effect.
+"""Make saves idempotent: find the commit that an earlier attempt of the same request has made.
 
-The key of a request is a field of its commit. So no table can disagree with the history after a
-crash, and the keys travel with every sync.
+A program can give a save a request id, so that it can safely retry. A hash of that id and the
+author, the *request key*, is stored in the commit itself. A separate table could disagree with the
+history after a crash, and wouldn't reach other replicas when they sync.
 """
 
 from __future__ import annotations

@@ -1,9 +1,11 @@
-"""Say why the working tree is behind its branch, and what to do about it.
+"""Explain why the working tree is behind its branch, and what to do about it.
 
-`why_behind` in update_worktree.py finds the reason. Only a failed update can tell that a file is
-in use. Nothing records the reason, because it can end without a command, as when you move a file
-away. A held file (hold.py) is another matter: it alone keeps its old version, while the working
-tree moves on.
+This module has the reasons and their messages. `why_behind` in update_worktree.py works out which
+one applies, except that only a failed update can reveal that a program has a file open. The reason
+is never stored, because it can go away without any pyvcs command, as when you move a blocking file.
+
+Here, the whole working tree stays on an older commit. For single files that keep their old version
+while the rest is updated, see hold.py.
 """
 
 from __future__ import annotations

@@ -1,4 +1,12 @@
-"""Decide which files stay behind when the working tree follows its branch; see `held_files`."""
+"""Decide which files keep their old version when the working tree moves to the tip of its branch.
+
+A file that can't be replaced now, because it is open, or too large for the free space, shouldn't
+keep all other files from being updated. So the watcher *holds* it: the file stays on its old commit
+until a later update succeeds. Other commands only keep holding the files that are held already.
+
+`hold_old_copies` uses the same mechanism before the first checkout into a folder that has outdated
+copies of the files. worktree/held_files.py explains how held files are recorded and read.
+"""
 
 from __future__ import annotations
 

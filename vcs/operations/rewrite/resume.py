@@ -1,4 +1,7 @@
-"""Go on with a cherry-pick, revert or rebase, once you have committed or skipped its draft."""
+"""Continue a cherry-pick, revert or rebase that has stopped at a conflict.
+
+Once you have committed your resolution, or skipped the commit, `resume` applies the remaining ones.
+"""
 
 from __future__ import annotations
 
