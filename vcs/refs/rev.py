@@ -1,8 +1,12 @@
-"""Revs: names of commits that work on every machine that has opened the same bucket.
+"""Format and parse revs: names of commits that work on every machine that uses the same bucket.
 
-A rev is usually the id of its commit. But each machine computes canonical merges in its own cache,
-and the bucket keeps only their heads for good. So the rev of such a merge says how to compute it
-again. docs/formats/storage.md specifies the text.
+A rev is usually just the id of its commit. That isn't enough for a canonical merge, the automatic
+merge of a branch's heads. Each machine computes this commit in its own cache, and the bucket only
+keeps the heads permanently, so another machine may not have it.
+
+The rev of such a merge is therefore `ID-ENGINE-HEAD-HEAD...`. It adds the version of the merge
+engine and the short ids of the heads, from which sync/recompute_merge.py can compute the commit
+again. docs/formats/storage.md specifies the format.
 """
 
 from __future__ import annotations
