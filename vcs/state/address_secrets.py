@@ -1,8 +1,11 @@
 """Find the parts of an address that may be a secret, so that pyvcs neither stores nor prints them.
 
-In a URL, these are the login, the fragment, and the query except for `endpoint=`. In `ssh://`, it
-is the password, or a token. A mistyped URL parses as a path, or as HOST:PATH, where `@`, `?` and
-`#` are ordinary characters. So there, only the usual slips count.
+In a URL, we treat the login (`user:password@`), the fragment, and every query parameter except
+`endpoint=` as secret. An `ssh://` URL may have a user name, but no password or token.
+
+A mistyped URL, such as `https:/ada:sesame@host`, would be parsed as a path or as HOST:PATH. In
+those, `@`, `?` and `#` are ordinary characters, so we can't simply cut the address there. Instead,
+we look for the common typos, such as a missing slash or a missing scheme.
 """
 
 from __future__ import annotations

@@ -1,9 +1,12 @@
-"""Cache files: a magic number, a checksum, and a body, which is mostly in the format of `marshal`.
+"""Encode and decode cache files, which consist of a magic number, a checksum and a body.
 
-`marshal` is the fastest format, and every command reads such caches. It trusts its input, so the
-checksum is verified first. Damaged files, and those of other versions, count as missing. So do
-those in the repository of a peer, because anyone can compute a checksum. A cache that we need there
-uses a safe format of its own, with `body_with_checksum`.
+Most bodies use Python's `marshal`, because every command reads such caches, and it is the fastest
+format. But `marshal` is unsafe for invalid input, so we verify the checksum first. A file that is
+damaged, or has another version of the format, is treated as missing.
+
+A checksum doesn't protect against a crafted file, so `read_cache` also ignores all caches in the
+repository of an untrusted peer. A cache that we need to read there has a safe format of its own,
+and uses `body_with_checksum` and `checked_body`.
 """
 
 from __future__ import annotations

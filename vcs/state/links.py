@@ -1,4 +1,8 @@
-"""Find the symlinks that a path leads through, because a commit could have brought them."""
+"""Find the symlinks along a path, so that a committed link can't redirect what pyvcs writes.
+
+For example, a peer could commit `release.tar` as a link to `../.bash_aliases`. Writing an archive
+to `release.tar` would then overwrite that file, so `check_output_path` refuses such a path.
+"""
 
 from __future__ import annotations
 
