@@ -1,7 +1,8 @@
-"""Decide which addresses pyvcs may contact by itself, and send the secret of the group to.
+"""Decide which addresses pyvcs may contact on its own, and trust with the group's secret.
 
-Any peer can write anything into the shared list of peers, even an entry with our own stamp. So the
-list allows nothing. Only our settings and our local records do.
+Replicas share a list of peers, but any peer can write anything into it, even an entry that seems to
+come from us. So being in that list is not enough. An address is only allowed if you have added it
+on this machine, as a peer or a remote, or if it matches a pattern in the setting gossip.learn.
 """
 
 from __future__ import annotations

@@ -1,12 +1,14 @@
-"""CutClone: what a clone has received before it lost its connection.
+"""Keep what an interrupted clone has downloaded, so that the next attempt can resume.
 
-Its partial packs wait in `.pyvcs/tmp-clone-HASH` in the target, also those of a bare clone, and the
-rest of the replica is removed. So the target is no repository, and the same clone can start anew.
-`init` refuses the target, because no clone could resume there afterwards.
+If a clone loses its connection, its partial packs move to `.pyvcs/tmp-clone-HASH` in the target
+folder, even for a bare clone. HASH identifies the address. The rest of the unfinished replica is
+removed, so the target is not a repository, and you can run the same clone again. `init` refuses
+such a target, because no clone could resume there afterwards.
 
-Nothing checks partial packs again, so they must be our own. That is why they are in a `.pyvcs`:
-no commit can bring one, no other account can open it, and `RepositoryLocation.create` refuses one
-that is a link, belongs to another user, or is tracked by git.
+Partial packs are not verified a second time, so we must be sure that we wrote them ourselves. That
+is why they are kept in a folder named `.pyvcs`. No commit can contain such a folder, and no other
+account can open it. `RepositoryLocation.create` also refuses one that is a link, belongs to another
+user, or is tracked by git.
 """
 
 from __future__ import annotations

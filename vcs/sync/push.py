@@ -1,7 +1,11 @@
-"""Push: give some branches and tags to one remote, or delete them there, and do nothing else.
+"""Push the named branches and tags to one remote, or delete them there.
 
-A name is that of a branch, or `tag:NAME`. The refs that we send are theirs with our heads. So none
-of our deletions travels along, and none of theirs removes what you push.
+Unlike a sync, a push leaves all other refs alone. Branches are passed by their names, and tags as
+`tag:NAME`.
+
+To build a ref for sending, we start from the remote's version of it, and add our heads. So a push
+doesn't pass on the deletions that our version records, and an earlier deletion at the remote
+doesn't remove the commits that you push.
 """
 
 from __future__ import annotations

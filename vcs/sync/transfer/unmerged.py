@@ -1,7 +1,9 @@
-"""Find the branches that a sync by hand must not join, because they would get a conflict.
+"""Find the branches that a manual sync must not merge automatically, because of a new conflict.
 
-Such a branch stays as it is. If it is the current one, `sync.py` then merges their tip as `merge`
-would: that begins a merge in progress, or refuses because of an edit.
+The remote's commits may conflict with our commits, or with our uncommitted edits. The sync leaves
+such a branch as it is. If it is the current branch, sync.py then merges the remote's tip as `pyvcs
+merge` would. That either begins a merge in progress for you to resolve, or fails because an
+uncommitted edit is in the way.
 """
 
 from __future__ import annotations
