@@ -1,19 +1,21 @@
-"""Remember what commits have left out, so that it stays out until a person names it.
+"""Keep ignored files out of commits when their ignore rule stops matching without your consent.
 
-If you edit an ignore rule away, you want its files. But a rule also stops matching if an update
-removes it, or if a folder gets another name. Its files are then *formerly ignored*, and stay out.
+If you remove an ignore rule yourself, you want its files to be committed. But a rule also stops
+matching if an update of the working tree removes it, as after a sync, or if a folder is renamed.
+Its files are then *formerly ignored*, and commits skip them until you name them explicitly.
 
-Idea.        An update first records all that is ignored as formerly ignored, and afterwards
-             releases what still is ignored. So if a path is no longer ignored, has not moved, and
-             is not in the record, you removed its rule.
-             Each scan also notes the topmost ignored paths. If one turns up elsewhere, it has
-             moved with a folder. We know it by its name, and the inode of the nearest folder. A
-             file's own inode won't do, because editors replace it. Nor will the name alone: `.venv`
-             has a `lib`, too.
+Idea.        Before an update, we record all ignored paths as formerly ignored. Afterwards, we
+             remove those from the record that a rule still ignores. So if a path is no longer
+             ignored, has not moved, and is not in the record, you must have removed its rule.
+             To detect moves, each scan also notes the topmost ignored paths, each with the inode of
+             the nearest folder. If the same name and inode turn up at another path, the folder was
+             moved. We can't use a file's own inode, because editors replace files when they save.
+             The name alone is ambiguous: `.venv` has a `lib`, too.
 Invariant.   A formerly ignored path stays in the record until you commit it by name, or a rule
-             ignores it again. That holds even while its file is away, or if the disk changes its
+             ignores it again. That holds even while its file is missing, or if the disk changes its
              inodes.
-Cost.        An ignored folder is one entry, and one `lstat`. A scan writes only if it learns more.
+Cost.        An ignored folder takes one entry, and one `lstat`. A scan only writes the record if it
+             has changed.
 """
 
 from __future__ import annotations

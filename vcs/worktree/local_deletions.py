@@ -1,7 +1,9 @@
-"""Skip the deletions of files that only this machine ignores.
+"""Keep a deletion out of commits if only this machine ignores the deleted file.
 
-If you ignore a folder and delete it, you want it gone from here. Other replicas keep a removed file
-only if a committed rule ignores it, so they would lose it, too.
+Suppose that you add a tracked folder to `.pyvcs/exclude`, and delete it. You only want it gone from
+this machine. But if the deletion were committed, the other replicas would delete the folder, too,
+because they only keep a removed file if a committed rule ignores it. To delete it everywhere, name
+it in `pyvcs commit PATH`.
 """
 
 from __future__ import annotations

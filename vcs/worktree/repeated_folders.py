@@ -1,8 +1,9 @@
-"""Leave out of a checkout what no disk could store: folders that a small commit repeats endlessly.
+"""Protect checkouts from "git bombs": tiny commits that expand to more files than a disk can hold.
 
-Idea.        Ten names for the same folder, nested ten levels deep, are ten billion files in a few
-             kilobytes. Visit each distinct folder once, and count its paths and copies. Files that
-             aren't repeated like this are checked out.
+Idea.        A tree can list the same subtree under many names. Ten names for one folder, nested ten
+             levels deep, describe ten billion files in a few kilobytes. So we visit each distinct
+             folder once, and count how many files it has and how often it occurs. Folders that are
+             repeated excessively are left out, and all other files are checked out.
 Cost.        Nothing for a checkout of up to MAX_FILES, otherwise linear in the distinct folders.
 """
 

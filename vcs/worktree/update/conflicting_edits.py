@@ -1,6 +1,8 @@
-"""Merge the uncommitted edits that are in the way of a checkout, as if they were committed.
+"""Merge uncommitted edits that conflict with the commit that is being checked out.
 
-They get what a commit would get: valid files, and conflict files beside them. All stay uncommitted.
+The result is the same as if you had committed the edits and then merged: each file stays valid, and
+its conflicts go into a conflict file beside it. But nothing is committed, so both the merged files
+and the conflict files are uncommitted changes afterwards.
 """
 
 from __future__ import annotations
