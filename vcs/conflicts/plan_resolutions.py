@@ -1,7 +1,8 @@
-"""Plan resolutions: first settle what each file is, and then move all files at once.
+"""Plan the changes to files that resolve some conflicts, without writing anything yet.
 
-Only a side that deleted a file can delete it, and if any resolution keeps the file, it stays.
-A file that is in the way of a move steps aside.
+We first decide the content of each file, and then move or delete all files in one step. A file is
+only deleted if you choose a side that deleted it, and no other resolution keeps it. If a file has
+to move to a path that another file occupies, that other file is renamed to make room.
 """
 
 from __future__ import annotations
