@@ -1,13 +1,15 @@
-"""Decide which git commit belongs to one of ours. Imports, exports and revisions all ask here.
+"""Determine the git hash of one of our commits, for imports, exports and the lookup of revisions.
 
-Idea.        Any peer can write git fields into a commit. They *fit* only if importing the git
-             commit that they describe gives this very commit. Any other commit is converted like
-             one that was created here.
-Invariant.   The hash depends only on the commit and its ancestors. Caches, and the objects that
-             git has, save work, but don't change the result.
-Cost.        An import notes its hashes. Commits from a sync are converted once, with all their
-             ancestors, when their hashes are first needed. That can take a minute, so a command
-             that is interrupted saves the hashes that it has, and the next one continues there.
+Idea.        An imported commit has extra fields that describe the original git commit. Any peer can
+             forge these, so we verify them: we rebuild the git commit from them, and check that
+             importing it gives exactly our commit. If it does, the fields *fit*. Otherwise we
+             ignore them, and convert the commit like one that was created in pyvcs.
+Invariant.   The hash depends only on the commit and its ancestors. Caches, and the objects that git
+             has, save work, but don't change the result.
+Cost.        An import records the hashes as it goes. Commits that arrived by a sync are converted
+             once, with all their ancestors, when their hashes are first needed. That can take a
+             minute, so an interrupted command saves the hashes that it has, and the next one
+             continues from there.
 """
 
 from __future__ import annotations
