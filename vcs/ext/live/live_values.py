@@ -1,10 +1,11 @@
-"""The objects and lists of a live document: plain dict and list, but each edit is recorded.
+"""Subclasses of dict and list that report each edit to their live document.
 
-An edit that isn't JSON raises ValueError at once. Otherwise, the later commit would fail, and all
-other edits would be lost with it.
+Assigning a value that isn't valid JSON raises ValueError at once. Otherwise, the later commit would
+fail, and all other edits would be lost with it.
 
-Copies are plain. `copy` and `pickle` ask `__reduce__`; `dataclasses.asdict` calls the class with
-only the items.
+A copy is a plain dict or list, which is not connected to the document. `__reduce__` arranges that
+for `copy` and `pickle`. `__new__` does so for `dataclasses.asdict`, which calls the class with only
+the items.
 """
 
 from __future__ import annotations
