@@ -1,14 +1,17 @@
-"""Write the filtered form of commits, tags and refs.
+"""Rewrite commits, tags and refs without the files and texts that the filters remove.
 
-Idea.        A new commit is a function of the old one, its new parents, and the filters that its
-             history lacks. It depends on nothing else that a replica has, and no merge is computed.
-             An automatic merge keeps its filtered tree, and names engine 0, as if another pyvcs had
-             made it. So all replicas get the same ids, whichever commits and engine they have.
-Invariant.   The content of a dropped file is never needed, so it may be damaged.
-Cost.        Each tree is read once for each path that it has had. For a text, each file is read
-             once, or a few times if it has the text. Memory: the ids of all objects.
+Idea.        Each replica filters its own copy, and all must get the same commit ids. So a new
+             commit depends only on the old one, its new parents, and the filters that its history
+             hasn't been through yet. In particular, no merge is computed again, because the result
+             could depend on the version of the merge engine. An automatic merge just gets its
+             filtered tree, and the engine number 0, as if another version of pyvcs had made it.
+Invariant.   The content of a dropped file is never needed, so you can also drop a damaged file.
+Cost.        Each tree is read once for each path that it has had. To remove a text, each file is
+             read once, or a few times if it contains the text. The ids of all objects are kept in
+             memory.
 Source.      git filter-repo.
-Not handled. Names of files, branches and people, and old ids in messages and in conflict files.
+Not handled. A text is not removed from the names of files, branches or people. Old commit ids in
+             messages and in conflict files are not updated.
 """
 
 from __future__ import annotations

@@ -1,7 +1,8 @@
-"""The two places in which a filter rewrites a history: a repository, and a storage.
+"""Plan and apply a filter in a repository, or in a storage (a folder or bucket remote).
 
-Each is first planned: its new objects are written to a pack that nobody sees. So the preview is
-exact, and nothing has changed if you decline it.
+`plan` does the whole rewrite, but writes the new objects to a pack that is not published yet. So
+the preview is exact, and nothing has changed if you decline it. `apply` then publishes the pack,
+and replaces the old history.
 """
 
 from __future__ import annotations
