@@ -1,11 +1,14 @@
 """Save the changes of a program, and merge them with the commits that it hasn't read.
 
-Idea.        The changes make *our* commit, on the version that the program has read. If that is not
-             the tip, a merge by the same author follows, of the tip and our commit.
-Invariant.   The first parent of the new tip is the old one, so first parents are what readers saw.
-             Our commit stays in the history, so a program can go on editing its own copy.
-Not handled. Live documents leave their edits as heads (commit_edits.py), because every server has
-             to make the same commits for them, whatever its tip is.
+Idea.        The changes become a commit, called *our* commit, on top of the version that the
+             program has read. If the branch has moved since, a second commit by the same author
+             merges ours into the tip.
+Invariant.   The first parent of the new tip is the old tip, so following first parents gives the
+             versions that readers of the branch have seen. Our commit stays in the history, so a
+             program can go on editing its own copy, and base its next save on it.
+Not handled. Live documents don't use this module. Their edits become further heads of the branch
+             (commit_edits.py), because every server has to make the same commit for an edit,
+             whatever its tip is.
 """
 
 from __future__ import annotations
