@@ -1,7 +1,10 @@
 """Measure how much content has vanished from the working tree, as after a crash or a wrong `rm`.
 
-A watcher and the hook `deploy` stop only if most files are lost, since people delete and rename
-files every day. Both measure the changes that a commit would take.
+A file counts as lost if it was deleted, cut to less than half its size, or overwritten with
+garbage. A renamed file doesn't count, and only the changes that a commit would take are measured.
+
+The watcher and the hook `deploy` use this to notice an accident. They only stop if most files are
+lost, because people delete files every day.
 """
 
 from __future__ import annotations
