@@ -1,7 +1,7 @@
-"""Measure how much content has vanished from the working tree, as after a crash or a wrong `rm`.
+"""Find the files whose content has vanished, as after a crash or a wrong `rm`.
 
 A file counts as lost if it was deleted, cut to less than half its size, or overwritten with
-garbage. A renamed file doesn't count, and only the changes that a commit would take are measured.
+garbage. A renamed file doesn't count, and only the changes that a commit would take are checked.
 
 The watcher and the hook `deploy` use this to notice an accident. They only stop if most files are
 lost, because people delete files every day.
@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
+from itertools import islice
 
 from pyvcs.errors import PyvcsError
 from pyvcs.merge.conflicts.names import parse_conflict_name
@@ -24,23 +25,16 @@ from pyvcs.worktree.files import WorktreeEntry
 
 @dataclass(frozen=True, slots=True)
 class VanishedContent:
-    """The files that have lost most of their content. The totals stop at twice the loss."""
+    """The files that have lost most of their content. `total_files` stops at twice as many."""
 
     lost: frozenset[bytes] = frozenset()
     """A renamed file is not lost."""
-    lost_bytes: int = 0
     total_files: int = 0
-    total_bytes: int = 0
 
     @property
     def is_most_files(self) -> bool:
         """Whether these are several files, and more than half of all."""
         return len(self.lost) > 1 and 2 * len(self.lost) > self.total_files
-
-    @property
-    def is_most_bytes(self) -> bool:
-        """Whether more than half of all bytes are gone."""
-        return 2 * self.lost_bytes > self.total_bytes
 
     @property
     def sentence(self) -> str:
@@ -53,27 +47,22 @@ class VanishedContent:
 
 def vanished_content(replica: Replica, changes: Collection[ChangedFile]) -> VanishedContent:
     """Find the files that were deleted, cut to less than half, or overwritten with garbage."""
-    missing_bytes: dict[bytes, int] = {}
-    for change in changes:
-        if change.before is None or parse_conflict_name(change.path):
-            continue
-        _, blob = change.before
-        old_size = _blob_size(replica, blob)
-        if change.found is None or _is_garbled(replica, blob, change.found):
-            missing_bytes[change.path] = old_size
-        elif 2 * change.found.stat.size < old_size:
-            missing_bytes[change.path] = old_size - change.found.stat.size
-    if not missing_bytes:
+    damaged = frozenset(change.path for change in changes if _has_lost_content(replica, change))
+    if not damaged:
         return VanishedContent()
-    lost = frozenset(missing_bytes).difference(uncommitted_renames(replica, changes).values())
-    lost_bytes = sum(missing_bytes[path] for path in lost)
-    total_files = total_bytes = 0
-    for _, file in replica.stat_cache(replica.refs.position.commit).items():  # noqa: PERF102
-        if total_files >= 2 * len(lost) and total_bytes >= 2 * lost_bytes:
-            break
-        total_files += 1
-        total_bytes += _blob_size(replica, file.oid)
-    return VanishedContent(lost, lost_bytes, total_files, total_bytes)
+    lost = damaged.difference(uncommitted_renames(replica, changes).values())
+    files = replica.stat_cache(replica.refs.position.commit).items()
+    return VanishedContent(lost, total_files=sum(1 for _ in islice(files, 2 * len(lost))))
+
+
+def _has_lost_content(replica: Replica, change: ChangedFile) -> bool:
+    if change.before is None or parse_conflict_name(change.path):
+        return False
+    if change.found is None:
+        return True
+    _, blob = change.before
+    has_shrunk = 2 * change.found.stat.size < _blob_size(replica, blob)
+    return has_shrunk or _is_garbled(replica, blob, change.found)
 
 
 def _blob_size(replica: Replica, blob: Oid) -> int:
