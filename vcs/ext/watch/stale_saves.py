@@ -1,0 +1,172 @@
+"""Warn about stale saves, in which an editor overwrites lines that a sync has just brought.
+
+That happens if the editor still has the old version of the file open, and doesn't reload it. We
+suspect it if a save removes the lines that a sync brought in the last hour, and has no edited form
+of them. The edit may be intended, so it is committed anyway.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+from collections import Counter
+from collections.abc import Collection, Iterator, Mapping
+from itertools import islice
+from typing import Any, NamedTuple, TypeAlias
+
+from pyvcs.merge.file_format import is_binary
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.object_store import ObjectReader
+from pyvcs.objects.store.tree_files import Difference, File
+from pyvcs.path_text import path_text
+from pyvcs.paths import shell_word
+from pyvcs.refs.operation_log import OperationKind
+from pyvcs.refs.ref_codec import decode_held, decode_position
+from pyvcs.replica import Replica
+from pyvcs.worktree.held_files import WorktreeBase, base_differences
+from pyvcs.worktree.repeated_folders import checkout_differences
+
+RECENT_MS = 60 * 60 * 1000
+"""For this long, a change counts as one that has just arrived."""
+
+MAX_OPERATIONS = 200
+"""How far to look back in the operation log."""
+
+MAX_TEXT_BYTES = 1024 * 1024
+"""A larger file is not checked."""
+
+MAX_CHECKED_LINES = 100
+"""For how many lines of an arrival to look for an edited form. Each search reads all new lines."""
+
+_WORD = re.compile(r"\w+(?:[.:-]\d+)*")
+"""A number, a date or a time is one word: 0.9 is no closer to 0.4 than to 2.2."""
+
+Lines: TypeAlias = Counter[str]
+"""How often a text has each line. Lines without a word are left out."""
+
+
+class Edit(NamedTuple):
+    """The lines of a file before and after a change."""
+
+    before: Lines
+    after: Lines
+
+    @property
+    def added(self) -> Lines:
+        """The lines that are new, or occur more often."""
+        return self.after - self.before
+
+    @property
+    def removed(self) -> Lines:
+        """The lines that are gone, or occur less often."""
+        return self.before - self.after
+
+
+def stale_save_warnings(replica: Replica, commit: Oid, *, resolved: Collection[bytes]) -> list[str]:
+    """Return a warning for each file in which a new commit overwrites a recent arrival.
+
+    `resolved` are the files whose conflicts the commit resolves. A person chose their content.
+    """
+    store = replica.store
+    parents = store.commit(commit).parents
+    if not parents:
+        return []
+    differences = checkout_differences(store, parents[0], commit).found
+    saves = {
+        save.path: save
+        for save in differences
+        if save.before is not None and save.after is not None and save.path not in resolved
+    }
+    stale = set()
+    for arrival in _recent_arrivals(replica):
+        save = saves.get(arrival.path)
+        if save is None or save.path in stale:
+            continue
+        arrived = _read_edit(store, arrival)
+        saved = _read_edit(store, save)
+        if arrived and saved and is_stale(arrival=arrived, save=saved):
+            stale.add(save.path)
+    return [_warning(path, parents[0]) for path in sorted(stale)]
+
+
+def is_stale(*, arrival: Edit, save: Edit) -> bool:
+    """Return whether a save removes the lines of an earlier arrival, rather than editing them.
+
+    Other changes may lie between the two. A save that keeps one of these lines isn't stale, because
+    the editor must have loaded them.
+    """
+    arrived = arrival.added & save.before
+    if not arrived <= save.removed:
+        return False
+    replaced = arrival.removed
+    old = [_words(line) for line in replaced + (save.removed - arrived)]
+    typed = [_words(line) for line in save.added - replaced]
+    return not all(
+        _has_edited_form(_words(line), typed=typed, old=old)
+        for line in islice(arrived, MAX_CHECKED_LINES)
+    )
+
+
+def _has_edited_form(line: set[str], *, typed: list[set[str]], old: list[set[str]]) -> bool:
+    """Return whether a `typed` line was made from `line`. Each line is given as its words.
+
+    It must have half of these words, and be no closer to one of the `old` lines, which the arrival
+    or the save replaced: a paragraph without its new sentence was made from the old paragraph.
+    """
+    similar = [words for words in typed if 2 * len(words & line) >= len(line)]
+    if not similar:
+        return False
+    closest = min(similar, key=lambda words: len(words ^ line))
+    return all(len(closest ^ line) <= len(closest ^ words) for words in old)
+
+
+def _recent_arrivals(replica: Replica) -> Iterator[Difference]:
+    """Yield the changes that syncs have brought into the working tree, the newest first."""
+    oldest_ms = replica.now_ms() - RECENT_MS
+    for operation in islice(replica.ref_store.operations(), MAX_OPERATIONS):
+        if operation.milliseconds < oldest_ms:
+            return
+        if operation.kind is OperationKind.FOLLOW and "head" in operation.before:
+            before = _base(operation.before["head"])
+            after = _base(operation.after["head"])
+            if before.commit is not None:
+                differences, _ = base_differences(replica.store, before, after)
+                yield from differences
+
+
+def _base(head: Mapping[str, Any]) -> WorktreeBase:
+    return WorktreeBase(decode_position(head).commit, decode_held(head))
+
+
+def _read_edit(objects: ObjectReader, difference: Difference) -> Edit | None:
+    """Return the lines of both versions of a file, or None if one is too large, or binary."""
+    before = _read_lines(objects, difference.before)
+    after = _read_lines(objects, difference.after)
+    return None if before is None or after is None else Edit(before, after)
+
+
+def _read_lines(objects: ObjectReader, file: File | None) -> Lines | None:
+    if file is None:
+        return Counter()
+    _, blob = file
+    content = objects.blob_up_to(blob, MAX_TEXT_BYTES)
+    if content is None or is_binary(content):
+        return None
+    return count_lines(content.decode(errors="replace"))
+
+
+def count_lines(text: str) -> Lines:
+    """Return how often a text has each line with a word."""
+    return Counter(line for line in text.splitlines() if _WORD.search(line))
+
+
+def _words(line: str) -> set[str]:
+    return set(_WORD.findall(line.casefold()))
+
+
+def _warning(path: bytes, parent: Oid) -> str:
+    version = f"{parent.short()}:{os.fsdecode(path)}"
+    return (
+        f"saving {path_text(path)} overwrote lines that had just arrived. If your editor"
+        f" didn't reload the file, `pyvcs cat {shell_word(version)}` shows the version with them"
+    )
