@@ -25,9 +25,12 @@ from pyvcs.ext.server.serve import HttpServer
 from pyvcs.ext.watch.gossip import HERE, SyncAttempt
 from pyvcs.ext.watch.reporter import with_hint
 from pyvcs.find_replica import find_replica
+from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.objects.progress import Warn
 from pyvcs.operations.status import removed_by_syncs
+from pyvcs.path_text import path_text, some_of
 from pyvcs.queries.branches import head, list_branches
+from pyvcs.refs.operation_log import FileChanges
 from pyvcs.sync.report import FetchResult, SyncReport
 from pyvcs.worktree.stat_scan import QuietFolders
 
@@ -71,7 +74,7 @@ def without_log() -> Iterator[None]:
 
 
 class AttentionLog:
-    """Logs open conflicts, and files that are behind their branch, when they appear and disappear.
+    """Logs open conflicts, and files that are behind their branch, when they appear.
 
     It waits for a second poll, because a sync moves the refs first and updates the files
     afterwards.
@@ -84,16 +87,12 @@ class AttentionLog:
         self._logged: list[str] = []
 
     def poll(self, quiet: QuietFolders | None) -> None:
-        """Log what has changed since the last call."""
+        """Log what has appeared since the last call."""
         previous = self._polled
         current = self._current_lines(quiet)
         self._polled = current
-        settled = [line for line in self._logged if line not in current]
         seen_twice = [line for line in current if line in previous]
         new = [line for line in seen_twice if line not in self._logged]
-        for line in settled:
-            if not line.startswith("hint: "):
-                _log.info(f"settled: {line.removeprefix('warning: ')}")
         for line in new:
             _log.warning(line.removeprefix("warning: "))
         self._logged = [line for line in self._logged if line in current] + new
@@ -132,9 +131,8 @@ class PeerLog:
     def write(self, attempts: list[SyncAttempt], quiet: QuietFolders | None = None) -> list[str]:
         """Log the syncs of one round, and return the problems that remain with any peer."""
         has_failed_here = any(attempt.address == HERE for attempt in attempts)
-        if not has_failed_here and (old_failure := self._failures.pop(HERE, None)):
-            without_hint = old_failure.partition(";")[0]
-            _log.info(f"settled: {without_hint}")
+        if not has_failed_here:
+            self._failures.pop(HERE, None)
         for attempt in attempts:
             if attempt.report is None:
                 self._write_failure(attempt)
@@ -160,12 +158,14 @@ class PeerLog:
         if self._failures.pop(address, ""):
             _log.info(f"{address}: in contact again")
         transfers = []
-        if report.pulled.has_changes:
+        if files := _files_text(report.following.changed):
+            transfers.append(f"pulled {files}")
+        elif report.pulled.has_changes:
             transfers.append(f"pulled {_transfer_text(report.pulled)}")
         if report.pushed.has_changes:
             transfers.append(f"pushed {_transfer_text(report.pushed)}")
         if transfers:
-            _log.info(f"{address}: {', '.join(transfers)}")
+            _log.info(f"{address}: {'; '.join(transfers)}")
         self._write_notes(address, report)
 
     def _write_notes(self, address: str, report: SyncReport) -> None:
@@ -204,6 +204,21 @@ def _notes(report: SyncReport) -> list[str]:
     refusal = report.pushed.refusal
     refused = [] if refusal is None else [with_hint(refusal.message, refusal.hint)]
     return [*report.notes, *refused]
+
+
+def _files_text(changed: FileChanges) -> str:
+    """Name the first files that a sync has changed. Conflicts have their own lines."""
+    names = []
+    for path, (before, after) in sorted(changed.items()):
+        if parse_conflict_name(path):
+            continue
+        name = path_text(path)
+        if before is None:
+            name += " (new)"
+        elif after is None:
+            name += " (deleted)"
+        names.append(name)
+    return some_of(names)
 
 
 def _transfer_text(received: FetchResult) -> str:

@@ -261,10 +261,6 @@ class Deployer:
         self._report(f"not deployed: {problem}" if problem else "")
 
     def _report(self, warning: str) -> None:
-        if warning == self.warning:
-            return
-        if warning:
+        if warning and warning != self.warning:
             _log.warning(warning)
-        else:
-            _log.info(f"settled: {self.warning.partition(';')[0]}")
         self.warning = warning
