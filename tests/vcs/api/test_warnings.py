@@ -96,10 +96,10 @@ def test_a_command_ends_what_a_stopped_watcher_waited_for(tmp_path: Path, comman
     here.run("watch", "--once", "../stick")
     (tmp_path / "stick").rename(tmp_path / "away")
     here.run("watch", "--once", check=False)
-    assert "The watcher last ran at" in here.run("status").out
+    assert "It had these problems" in here.run("status").out
     (tmp_path / "away").rename(tmp_path / "stick")
     here.run(*command.split())
-    assert "watcher" not in here.run("status").out
+    assert "problems" not in here.run("status").out
 
 
 def test_the_watcher_state_of_0_3_0_is_read() -> None:
