@@ -30,8 +30,8 @@ from pyvcs.objects.store.pack_list import MANY_PACKS
 from pyvcs.objects.store.repack import in_closures, merge_packs, packs_out_of_order, packs_to_merge
 
 MAX_MERGED_OBJECTS = 100_000
-"""Only a gc merges a pack with more objects, as with git's gc.bigPackThreshold. Even a copy takes
-time for each object, so otherwise the wait of other writers would grow with the history."""
+"""A pack with more objects isn't merged because of its size, as with git's gc.bigPackThreshold.
+Even a copy takes time for each object, so the wait of other writers would grow with the history."""
 
 
 @dataclass(frozen=True, slots=True)

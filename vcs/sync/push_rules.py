@@ -169,7 +169,8 @@ class PushRules:
         """Put a block of pushed objects into the quarantine. Every valid object is welcome.
 
         `receiver.add` returns the size of each file in the block. If you raise Refused here, the
-        client gets that error, and nothing of its request is stored.
+        client gets that error, and nothing of its request is stored. It then receives nothing
+        either, because a sync can send its push and its pull in one request.
         """
         receiver.add(block)
 
