@@ -88,3 +88,15 @@ def test_a_filtered_graph_connects_what_it_shows_as_the_history_does(
         assert set(drawn[number]) == selected.intersection(reached[number])
         for shortcut in set(parents).difference(history[number]):
             assert not any(shortcut in reached[other] for other in set(parents) - {shortcut})
+
+
+def test_a_run_of_hidden_commits_compares_its_shown_ancestors_once() -> None:
+    replica = Replica.in_memory()
+    tips = [store_commit(replica, f"shown {side}", [], {}, seconds=START) for side in "ab"]
+    for message in ["hidden"] * 50 + ["shown"]:
+        tips = [store_commit(replica, message, tips, {}, seconds=START + 1)]
+    only = LogFilter(messages=(re.compile("shown"),))
+    with counted_calls() as calls:
+        entries = list(log(replica, tips, only=only, graph=True))
+    assert [len(entry.parents) for entry in entries] == [2, 0, 0]
+    assert calls["heads"] < 10
