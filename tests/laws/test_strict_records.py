@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 import tomllib
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
 from functools import partial
 from random import Random
 from tempfile import TemporaryDirectory
@@ -18,6 +19,7 @@ import pytest
 import yaml
 
 from pyvcs import Identity, Repository
+from pyvcs.errors import NothingToCommit
 from pyvcs.merge import Merged, merge_file, merge_json
 from support.heads import add_head
 from support.pins.pinned_writers import write_json, write_toml, write_yaml
@@ -95,7 +97,8 @@ def in_repository(
         ).merged
         for number, side in enumerate(sides):
             author = Identity(f"Writer {number}", f"{number}@example.org")
-            save(store, {"a.json": side}, "edit", onto=first, author=author)
+            with suppress(NothingToCommit):  # A side that equals the base makes no head.
+                save(store, {"a.json": side}, "edit", onto=first, author=author)
             yield store.read_json("a.json")
 
 
