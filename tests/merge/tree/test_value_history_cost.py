@@ -4,14 +4,19 @@ from __future__ import annotations
 
 import pytest
 
+from pyvcs.merge.documents.read_document import parse_document
 from support.counted_work import counted_calls
 from support.generators.pasts import Past
 
 
+def text_of(line: str, disputed: int, counter: int) -> str:
+    values = [disputed, counter, *range(300)]
+    return "".join(line.format(key, value) for key, value in enumerate(values))
+
+
 def calls_of_a_conflict(path: str, line: str, *, later_commits: int) -> int:
     def files(disputed: int, counter: int) -> dict[str, str]:
-        values = [disputed, counter, *range(300)]
-        return {path: "".join(line.format(key, value) for key, value in enumerate(values))}
+        return {path: text_of(line, disputed, counter)}
 
     past = Past()
     base = past.commit(files(0, 0))
@@ -30,4 +35,6 @@ def calls_of_a_conflict(path: str, line: str, *, later_commits: int) -> int:
 def test_later_versions_are_parsed_only_where_they_differ(path: str, line: str) -> None:
     many = calls_of_a_conflict(path, line, later_commits=30)
     few = calls_of_a_conflict(path, line, later_commits=1)
-    assert many < 3 * few
+    with counted_calls() as whole_parse:
+        parse_document(path.encode(), text_of(line, 0, 0).encode())
+    assert (many - few) / 29 < whole_parse.total() / 2
