@@ -14,12 +14,12 @@ from functools import partial
 from itertools import count
 from typing import TypeVar
 
+from pyvcs import Repository
 from pyvcs.errors import ConnectionLost
 from pyvcs.find_replica import find_replica
 from pyvcs.identity import Identity
 from pyvcs.replica import Replica
 from pyvcs.sync.sync import sync
-from support.heads import commit_changes
 
 T = TypeVar("T")
 
@@ -44,7 +44,7 @@ def main(address: str, name: str, kind: str) -> None:
     def commit() -> str:
         path = next(paths)  # a new one for each attempt, because a failed one may have arrived
         content = os.urandom(100_000 if path.endswith("2") else 10)  # some need a pack
-        commit_changes(writer, path, {path: content}, author=Identity(name, ""))
+        Repository(writer).save({path: content}, path, author=Identity(name, ""))
         return path
 
     while True:
