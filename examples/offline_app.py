@@ -89,7 +89,7 @@ class Tablet:
         seen = self.repository.lookup()
         record = self.repository.read_json(path, at=seen)
         edited = record | {"severity": severity, "findings": [*record["findings"], finding]}
-        self.repository.save({path: edited}, finding, onto=seen, author=self.author)
+        self.repository.save({path: edited}, "add a finding", onto=seen, author=self.author)
 
     def correct(self, path: str, *, severity: int) -> None:
         """Save another severity. The server checks only the result, so it then takes all edits."""
