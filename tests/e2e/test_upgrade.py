@@ -16,7 +16,7 @@ from support.terminals.terminal import Terminal
 pytestmark = [pytest.mark.git, pytest.mark.slow]
 
 
-@pytest.fixture(scope="module", params=["0.4.0", "0.5.0"])
+@pytest.fixture(scope="module", params=["0.4.0", "0.5.0", "0.6.0", "0.7.0"])
 def version(request: pytest.FixtureRequest) -> str:
     return str(request.param)
 
