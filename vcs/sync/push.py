@@ -28,7 +28,7 @@ from pyvcs.refs.ref import TAG_PREFIX, Position, Ref, Refs
 from pyvcs.replica import DEFAULT_BRANCH, Replica
 from pyvcs.state.remote import Remote
 from pyvcs.sync.exchange import exchange
-from pyvcs.sync.fetch import fetch
+from pyvcs.sync.fetch import fetch, has_replaced, hint_for_moved_tag
 from pyvcs.sync.report import FetchResult, SyncOptions
 from pyvcs.sync.transfer.defer import deferred_branches, is_behind
 from pyvcs.sync.transfer.merge_refs import heads_of, with_tips
@@ -111,6 +111,9 @@ def _is_on(replica: Replica, tag: Ref, refs: Refs) -> bool:
 
 
 def _new_tag(name: str, *, ours: Ref, theirs: Ref) -> Ref:
+    if has_replaced(ours=ours, theirs=theirs):
+        message = f"nothing was sent: the remote has moved the tag {name}"
+        raise Refused(message, hint=hint_for_moved_tag(name))
     if theirs.heads and theirs.oids != ours.oids:
         raise Refused(
             f"nothing was sent: the remote has another tag {name}",

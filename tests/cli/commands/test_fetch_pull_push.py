@@ -439,6 +439,27 @@ def test_a_moved_tag_is_as_before_once_you_undo_its_deletion(team: Team) -> None
     assert oid(ann, "v1") == oid(ann)
 
 
+def test_you_are_told_how_to_get_a_tag_that_was_corrected(team: Team) -> None:
+    ann, ben = team.ann, team.ben
+    ann.run("tag", "-m", "too early", "v1")
+    ann.run("push", "--tags")
+    ben.run("pull")
+    ann.commit("fix", {"menu": "hot soup\n"})
+    ann.run("tag", "-f", "-m", "fixed", "v1")
+    assert "v1" not in ann.run("fetch").err
+    assert "--delete" in fails(ann, "push", "--tags")
+    ann.run("push", "--delete", "origin", "v1")
+    ann.run("push", "--tags", "origin", "main")
+
+    assert "pyvcs tag -d v1" in ben.run("pull").err
+    advice = fails(ben, "push", "--tags")
+    assert "pyvcs tag -d v1" in advice
+    assert "--delete" not in advice
+    ben.run("tag", "-d", "v1")
+    assert "pyvcs tag -d" not in ben.run("fetch").err
+    assert oid(ben, "v1") == oid(ann)
+
+
 def test_branch_d_keeps_work_that_the_remote_has_deleted(team: Team) -> None:
     ann = team.ann
     ann.run("switch", "-c", "topic")
