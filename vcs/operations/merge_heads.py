@@ -50,7 +50,9 @@ def merge_heads(
     with replica.ref_store.one_command():
         with replica.transaction("merge") as tx:
             branch = _branch_to_merge(tx.refs, message)
-            merged = update_to_tip(replica, tx, branch, "merge", message=message, author=author)
+            merged = update_to_tip(
+                replica, tx, branch, "merge", message=message, author=author, merge_edits=True
+            )
         if replica.refs.held:
             merged = _with_held_files(replica, merged)
         outcome = with_accepted(replica, merged, accept)
@@ -67,8 +69,12 @@ def update_to_tip(
     *,
     message: str | None = None,
     author: Identity | None,
+    merge_edits: bool,
 ) -> MergeOutcome:
-    """Merge the heads of the branch again, update the files to the tip, and log `command`."""
+    """Merge the heads of the branch again, update the files to the tip, and log `command`.
+
+    If the tip changes an edited file, this raises WouldOverwrite, unless you pass `merge_edits`.
+    """
     refs = tx.refs
     ref = refs.branch(branch)
     heads = _reduce_heads(replica, ref.oids, branch, author)
@@ -86,7 +92,10 @@ def update_to_tip(
     if not replica.has_worktree:
         tx.move_head(moved, Position(branch, tip), command)
         return MergeOutcome.at(replica, kind, before=checked_out, tip=tip)
-    update = plan_follow(replica, checked_out, tip)
+    if merge_edits:
+        update = plan_follow(replica, checked_out, tip)
+    else:
+        update = replica.planner.plan_checkout(checked_out, tip)
     tx.commit(replace(moved, position=Position(branch, tip)), command, update)
     note_update(replica, update, before=checked_out, theirs=[tip])
     if update.merged_paths:

@@ -13,6 +13,7 @@ from pathlib import Path
 
 import pytest
 
+from support.people import files_in
 from support.replication.moto_service import moto_bucket
 from support.replication.ports import reserved_ports
 from support.replication.servers import Server
@@ -458,6 +459,24 @@ def test_you_are_told_how_to_get_a_tag_that_was_corrected(team: Team) -> None:
     ben.run("tag", "-d", "v1")
     assert "pyvcs tag -d" not in ben.run("fetch").err
     assert oid(ben, "v1") == oid(ann)
+
+
+@pytest.mark.parametrize("command", ["pull", "pull --ff-only", "merge origin/main"])
+def test_a_pull_overwrites_no_edit_although_the_branch_has_moved_already(
+    team: Team, command: str
+) -> None:
+    ann, ben = team.ann, team.ben
+    ben.write("menu", "hotfix\n")
+    ann.commit("stew", {"menu": "stew\n"})
+    ann.run("push")
+    ben.run("watch", "--once", "--pull", check=False)
+    assert oid(ben, "main") == oid(ann) != oid(ben)
+
+    assert "would be overwritten: 'menu'" in fails(ben, *command.split())
+    assert files_in(ben.folder) == {"menu": b"hotfix\n"}
+    ben.run("restore", "menu")
+    ben.run(*command.split())
+    assert ben.read("menu") == "stew\n"
 
 
 def test_branch_d_keeps_work_that_the_remote_has_deleted(team: Team) -> None:
