@@ -63,8 +63,10 @@ def reset_branch(replica: Replica, revision: Revision, *, hard: bool) -> Oid:
             refs.check_not_merging()
         branch = refs.position.branch
         commit = resolve_revision(replica, refs, name)
+        is_first_commit = refs.position.commit is None and refs.current_tip is None
         # `reset --hard` alone must not drop the commits that your files are still behind of.
-        if branch is not None and commit != resolve_revision(replica, refs, "HEAD"):
+        moves = is_first_commit or commit != resolve_revision(replica, refs, "HEAD")
+        if branch is not None and moves:
             refs = rewritten(replica, refs, branch, [commit])
             commit = refs.tips[branch]
             warn_of_private_commits(replica, branch, before=tx.refs, after=refs, named=[name])

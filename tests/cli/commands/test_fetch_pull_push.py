@@ -479,6 +479,19 @@ def test_a_pull_overwrites_no_edit_although_the_branch_has_moved_already(
     assert ben.read("menu") == "stew\n"
 
 
+def test_a_hard_reset_adopts_a_folder_without_commits(team: Team) -> None:
+    host = team.stranger()
+    host.write("menu", "of the distribution\n")
+    host.write("certificate", "mine\n")
+    before = files_in(host.folder)
+    host.run("fetch")
+    host.run("reset", "--hard", "origin/main")
+    assert files_in(host.folder) == {"menu": b"soup\n", "certificate": b"mine\n"}
+    assert oid(host, "main") == oid(team.ann)
+    host.run("undo")
+    assert files_in(host.folder) == before
+
+
 def test_branch_d_keeps_work_that_the_remote_has_deleted(team: Team) -> None:
     ann = team.ann
     ann.run("switch", "-c", "topic")
