@@ -97,7 +97,7 @@ def check_out_files(
 
 
 def check_out_side(replica: Replica, paths: Sequence[bytes], *, theirs: bool) -> list[Restored]:
-    """Replace the files in conflict by their whole version on one side of the merge in progress.
+    """Resolve the files in conflict to their whole version on one side of the merge in progress.
 
     The sides are git's: ours is HEAD, so in a rebase, your own commit is theirs. Raises Refused
     for any other conflict, which has no such commits, and PathUnknown if that side lacks a file.
@@ -111,7 +111,11 @@ def check_out_side(replica: Replica, paths: Sequence[bytes], *, theirs: bool) ->
             "--ours and --theirs need a merge of two commits that has stopped at these files",
             hint="`pyvcs conflicts` shows the sides of any conflict, and how to take each",
         )
-    return restore(replica, files, revision=sides[1] if theirs else sides[0], overlay=True)
+    with replica.ref_store.one_command():
+        restored = restore(replica, files, revision=sides[1] if theirs else sides[0], overlay=True)
+        # That side may be the one that the file shows anyway. A commit would then see no decision.
+        add(replica, files)
+    return restored
 
 
 def _sides(replica: Replica, merging: Merging) -> tuple[Oid, ...]:

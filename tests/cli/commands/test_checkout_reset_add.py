@@ -130,6 +130,23 @@ def test_ours_and_theirs_are_the_whole_files_that_git_calls_so(
     assert changes(ann) == []
 
 
+@pytest.mark.parametrize(("side", "source"), [("--ours", "main"), ("--theirs", "topic")])
+def test_the_last_side_that_you_check_out_is_committed_without_add(
+    ann: Terminal, side: str, source: str
+) -> None:
+    ann.run("checkout", "topic")
+    ann.commit("only the conflict", {"menu": f"topic\n{MIDDLE}end\n", "photo": b"\0topic"})
+    ann.run("checkout", "main")
+    ann.commit("photo", {"photo": b"\0main"})
+    wanted = {name: ann.run("cat", f"{source}:{name}").out for name in ("menu", "photo")}
+    stop_at(ann, "merge", "topic")
+    for each in ("--theirs", "--ours", side):
+        ann.run("checkout", each, "menu", "photo")
+    ann.run("commit", "-am", "merged")
+    assert {name: ann.run("cat", f"main:{name}").out for name in wanted} == wanted
+    assert changes(ann) == []
+
+
 def test_a_stash_has_no_side_that_a_git_user_could_mistake(ann: Terminal) -> None:
     ann.write("notes", "stashed\n")
     ann.run("stash")
