@@ -38,6 +38,10 @@ MAX_TEXT_BYTES = 1024 * 1024
 MAX_CHECKED_LINES = 100
 """For how many lines of an arrival to look for an edited form. Each search reads all new lines."""
 
+MIN_KEPT_WORDS = 0.8
+"""The share of its words that an edited line keeps. Two new tasks often begin alike, as "pay the
+gas bill" and "pay the phone bill" do, and a false alarm costs less than a lost task."""
+
 _WORD = re.compile(r"\w+(?:[.:-]\d+)*")
 """A number, a date or a time is one word: 0.9 is no closer to 0.4 than to 2.2."""
 
@@ -110,10 +114,12 @@ def is_stale(*, arrival: Edit, save: Edit) -> bool:
 def _has_edited_form(line: set[str], *, typed: list[set[str]], old: list[set[str]]) -> bool:
     """Return whether a `typed` line was made from `line`. Each line is given as its words.
 
-    It must have half of these words, and be no closer to one of the `old` lines, which the arrival
-    or the save replaced: a paragraph without its new sentence was made from the old paragraph.
+    It must have most of these words, except numbers, which people often correct. And it must be no
+    closer to one of the `old` lines, which the arrival or the save replaced: a paragraph without
+    its new sentence was made from the old paragraph.
     """
-    similar = [words for words in typed if 2 * len(words & line) >= len(line)]
+    wording = {word for word in line if not word[0].isdigit()} or line
+    similar = [words for words in typed if len(words & wording) / len(wording) >= MIN_KEPT_WORDS]
     if not similar:
         return False
     closest = min(similar, key=lambda words: len(words ^ line))

@@ -22,6 +22,8 @@ def is_stale_after(old: str, arrived: str, saved: str) -> bool:
         ("[ ] bike\n[ ] tea", "[x] bike\n[ ] tea", "[ ] bike\n[x] tea"),
         ("Come", "Come!", "Come\nsoon"),
         (PARAGRAPH, f"{PARAGRAPH} Ben pays.", PARAGRAPH.replace("Monday", "Friday")),
+        ("tea", "tea\nbuy eggs", "tea\nbuy bread"),
+        ("tea", "tea\n- [ ] pay the gas bill", "tea\n- [ ] pay the phone bill"),
         ("", "Written on the train", "A quiet day at the desk"),
     ],
 )
@@ -36,6 +38,8 @@ def test_a_save_of_the_old_version_is_stale(old: str, arrived: str, saved: str) 
         ("milk", "milk\neggs", "eggs\nmilk"),
         ("milk", "milk\neggs", "milk\nEggs, a dozen brown ones"),
         ("milk", "milk\neggs\ntea", "milk\ntea"),
+        ("milk", "milk\nmeet at 5", "milk\nmeet at 6:30"),
+        ("milk", f"milk\n{PARAGRAPH}", "milk\n" + PARAGRAPH.replace("Monday", "Friday")),
         ("milk", "milk\n\n---", "milk"),
         (PARAGRAPH, f"{PARAGRAPH} Ben pays.", f"{PARAGRAPH} Ada pays."),
     ],
