@@ -14,6 +14,7 @@ from collections.abc import Collection, Iterator, Mapping
 from itertools import islice
 from typing import Any, NamedTuple, TypeAlias
 
+from pyvcs.conflicts.open_conflicts import conflicts_without_pointers
 from pyvcs.merge.file_format import is_binary
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
@@ -88,16 +89,19 @@ def stale_save_warnings(replica: Replica, commit: Oid, *, resolved: Collection[b
             continue
         arrived = _read_edit(store, arrival)
         saved = _read_edit(store, save)
-        if arrived and saved and is_stale(arrival=arrived, save=saved):
+        if arrived is None or saved is None:
+            continue
+        in_conflict = _lines_in_conflict(replica, commit, save.path)
+        if is_stale(arrival=arrived, save=saved, in_conflict=in_conflict):
             stale.add(save.path)
     return [_warning(path, parents[0]) for path in sorted(stale)]
 
 
-def is_stale(*, arrival: Edit, save: Edit) -> bool:
+def is_stale(*, arrival: Edit, save: Edit, in_conflict: Collection[str] = ()) -> bool:
     """Return whether a save removes the lines of an earlier arrival, rather than editing them.
 
     Other changes may lie between the two. A save that keeps one of these lines isn't stale, because
-    the editor must have loaded them.
+    the editor must have loaded them. Lines `in_conflict` aren't lost: the conflict file has them.
     """
     arrived = arrival.added & save.before
     if not arrived <= save.removed:
@@ -106,7 +110,7 @@ def is_stale(*, arrival: Edit, save: Edit) -> bool:
     old = [_words(line) for line in replaced + (save.removed - arrived)]
     typed = [_words(line) for line in save.added - replaced]
     return not all(
-        _has_edited_form(_words(line), typed=typed, old=old)
+        line in in_conflict or _has_edited_form(_words(line), typed=typed, old=old)
         for line in islice(arrived, MAX_CHECKED_LINES)
     )
 
@@ -124,6 +128,17 @@ def _has_edited_form(line: set[str], *, typed: list[set[str]], old: list[set[str
         return False
     closest = min(similar, key=lambda words: len(words ^ line))
     return all(len(closest ^ line) <= len(closest ^ words) for words in old)
+
+
+def _lines_in_conflict(replica: Replica, commit: Oid, path: bytes) -> set[str]:
+    """Return the lines of all sides of the open conflicts in a file."""
+    return {
+        line
+        for conflict in conflicts_without_pointers(replica, commit)
+        if conflict.path == path
+        for side in conflict.hunk.contents
+        for line in side.decode(errors="replace").splitlines()
+    }
 
 
 def _recent_arrivals(replica: Replica) -> Iterator[Difference]:
