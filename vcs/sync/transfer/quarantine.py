@@ -68,7 +68,6 @@ class DecodedBlock:
     content: bytes
     records: dict[Oid, Record] = field(default_factory=dict)
     links: dict[Oid, Links] = field(default_factory=dict)
-    blob_sizes: dict[Oid, int] = field(default_factory=dict)
 
 
 class ObjectReceiver:
@@ -135,10 +134,8 @@ class ObjectReceiver:
 
     # -- step 1: verify blocks -------------------------------------------------------------------
 
-    def add(self, block: bytes, total: int = 0) -> Mapping[Oid, int]:
-        """Verify a block of objects, accept it, and return the size of each blob in it, in bytes.
-
-        A large file comes in chunks. It is listed with its whole size when its chunk list arrives.
+    def add(self, block: bytes, total: int = 0) -> None:
+        """Verify a block of objects, and accept it.
 
         `total` is the number of objects that the sender expects to send, or 0. Raises
         ObjectsLacking if the block needs an object that we lack, and InvalidObject, Corrupt or
@@ -146,15 +143,14 @@ class ObjectReceiver:
         """
         assert not self._has_failed, "a block was rejected"
         try:
-            decoded = self._verify_and_write(block)
+            self._verify_and_write(block)
         except BaseException:
             self._has_failed = True
             raise
         expected = max(total, self.count) if total else None
         self._progress("receiving objects", self.count, expected)
-        return decoded.blob_sizes
 
-    def _verify_and_write(self, block: bytes) -> DecodedBlock:
+    def _verify_and_write(self, block: bytes) -> None:
         with _blame_sender():
             stored, bases = split_block(block)
         base_bytes = self._read_bases(bases)
@@ -172,7 +168,6 @@ class ObjectReceiver:
             numbered=self._numbered,
             received_bytes=len(block),
         )
-        return decoded
 
     def _read_bases(self, bases: Bases) -> bytes:
         """Return the bytes of the objects that a thin block was compressed against."""
@@ -214,9 +209,7 @@ class ObjectReceiver:
         if len(record) > MAX_OBJECT_BYTES:
             raise InvalidObject(f"a {kind.value} of {len(record)} bytes; the limit is 64 MiB")
         oid = codec.oid_of(record)
-        if kind is Kind.BLOB:
-            block.blob_sizes[oid] = codec.body_length(kind, len(record))
-        else:
+        if kind is not Kind.BLOB:
             links, commit_facts = decode_untrusted(kind, record)
             block.links[oid] = links
             if commit_facts is not None and not self._store.has(oid):
@@ -239,7 +232,6 @@ class ObjectReceiver:
             chunk_list = decode_chunk_list(record)
         _, chunks = join_chunks(record, lambda chunk: self._read_chunk(chunk, block))
         block.links[chunk_list.oid] = {Kind.BLOB: chunks}
-        block.blob_sizes[chunk_list.oid] = chunk_list.length
         return chunk_list.oid
 
     def _read_chunk(self, oid: Oid, block: DecodedBlock) -> bytes | None:

@@ -2,12 +2,9 @@
 
 from __future__ import annotations
 
-import random
-
 import pytest
 
 from pyvcs.errors import ObjectsLacking
-from pyvcs.objects.oid import Oid
 from pyvcs.queries.branches import heads
 from pyvcs.replica import Replica
 from pyvcs.sync.transfer.receive import object_receiver
@@ -27,16 +24,3 @@ def test_nothing_is_published_after_a_rejected_block() -> None:
         with pytest.raises(AssertionError, match="a block was rejected"):
             receiver.publish(heads(there))
     assert not here.store.has(heads(there)[0])
-
-
-def test_the_size_of_each_file_is_known_before_it_is_published() -> None:
-    team = Team(1)
-    small, chunked = b"salt", random.Random(1).randbytes(600_000)
-    team.commit(0, {"small": small, "chunked": chunked})
-    (there,) = team.replicas
-    sizes: dict[Oid, int] = {}
-    with object_receiver(Replica.in_memory()) as receiver:
-        for block in blocks_from(there.store, heads(there), skip=lambda _: False):
-            sizes.update(receiver.add(block))
-    assert sizes[oid_of_blob(small)] == 4
-    assert sizes[oid_of_blob(chunked)] == 600_000
