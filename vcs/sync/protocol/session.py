@@ -217,8 +217,6 @@ class SyncSession:
         self.state = State.IDLE
         self.sent_bytes = 0
         self.received_bytes = 0
-        self.round_trips = 0
-        """Number of complete responses."""
         self._frames = FrameReader()
         self._pieces = bytearray()
         self._received_refs = 0
@@ -298,8 +296,6 @@ class SyncSession:
     def _enter(self, next_state: State, message: Message) -> None:
         if isinstance(message, EndOfMessage):
             self._received_refs = self._body_bytes = 0
-            if next_state is State.IDLE:
-                self.round_trips += 1
         self.state = next_state
 
     def _unexpected(self, message: Message, what: str) -> str:
