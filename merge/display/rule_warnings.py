@@ -23,17 +23,6 @@ class RuledValue(NamedTuple):
     file: str = ""
 
 
-def rule_warnings(rules: FileRules, documents: Iterable[RuledValue]) -> Iterator[str]:
-    """Yield a sentence for each declared rule that matches in no document, or doesn't fit one.
-
-    It reads the documents one by one, so they need not fit into memory together.
-    """
-    checks = rule_checks(rules)
-    for document in documents:
-        run_checks(checks, document)
-    return warnings_of(checks)
-
-
 def likely_mistakes(rules: FileRules, versions: Sequence[Json]) -> Iterator[str]:
     """Yield the warnings for a program's values, whose optional fields may be absent or None."""
     checks = rule_checks(rules, allows_null=True)
