@@ -39,12 +39,15 @@ class PackStream:
     def _header(self) -> bytes:
         return b"PACK" + pack(">II", 2, self.count)
 
-    def add(self, kind: str, content: bytes, name: bytes = b"") -> Sha:
-        """Add an object, and return its hash. Objects of the same `name` are probably similar."""
-        return self.add_stream(kind, len(content), [content], name)
+    def add(self, kind: str, content: bytes) -> Sha:
+        """Add an object, and return its hash."""
+        return self.add_stream(kind, len(content), [content])
 
     def add_stream(self, kind: str, size: int, content: Iterable[bytes], name: bytes = b"") -> Sha:
-        """Add an object of `size` bytes that need not fit in memory, and return its hash."""
+        """Add an object of `size` bytes that need not fit in memory, and return its hash.
+
+        Objects of the same `name` are probably similar.
+        """
         digest = ObjectHash(kind, size)
         compressor = zlib.compressobj(_LEVEL)
         self.file.write(_object_header(_KINDS[kind], size))
