@@ -9,11 +9,9 @@ from __future__ import annotations
 
 import json
 import re
-from dataclasses import dataclass
 from itertools import accumulate
 from typing import NoReturn
 
-from pyvcs.arguments import check_bytes
 from pyvcs.errors import DuplicateKey, InvalidDocument, NumberTooLong, OverLimit
 from pyvcs.merge.json.value import (
     MAX_BYTES,
@@ -48,33 +46,6 @@ _STRING_OR_SCALAR_LIST = re.compile(
 _SLASH = re.compile(r"(?<!\\)(?>\\\\)*+\\/")
 
 
-@dataclass(frozen=True, slots=True)
-class JsonDocument:
-    """The value of a JSON text, and its style."""
-
-    value: Json
-    style: JsonStyle
-
-
-def parse_json(content: bytes, *, like: JsonStyle | None = None) -> JsonDocument:
-    r"""Parse a document, and return its value and its style.
-
-    Settings of the style that the content doesn't show are taken from `like`.
-
-    Raises InvalidDocument if the content is invalid, has a key twice, or is nested more than 100
-    levels deep.
-
-    >>> document = parse_json(b'{\n  "price": 4\n}\n')
-    >>> document.value, document.style.indent
-    ({'price': 4}, '  ')
-    """
-    check_bytes(content=content)
-    value = parse_value(content)
-    text = content.decode("utf-8")
-    bom = text.startswith("\ufeff")
-    return JsonDocument(value, style_of(text.removeprefix("\ufeff"), bom=bom, like=like))
-
-
 def decode_json(content: bytes) -> str:
     """Return the text of a document. Raises InvalidDocument if it is too long, or not UTF-8."""
     if len(content) > MAX_BYTES:
@@ -86,7 +57,14 @@ def decode_json(content: bytes) -> str:
 
 
 def parse_value(content: bytes) -> Json:
-    """Return only the value of a document. Raises InvalidDocument if it is invalid."""
+    r"""Return the value of a document.
+
+    Raises InvalidDocument if the content is invalid, has a key twice, or is nested more than 100
+    levels deep.
+
+    >>> parse_value(b'{\n  "price": 4\n}\n')
+    {'price': 4}
+    """
     text = decode_json(content)
     check_nesting(content)
     try:

@@ -41,7 +41,7 @@ COMPACT = JsonStyle(item_separator=",", key_separator=":")
 def dump_json(value: Json, style: JsonStyle = COMPACT) -> bytes:
     """Return a value as JSON in UTF-8. Keys keep their order, and numbers their format.
 
-    `style` is the white space, by default none; `parse_json` returns that of a document. Raises
+    `style` is the white space, by default none; `style_of` returns that of a document. Raises
     ValueError if a value is not JSON.
 
     >>> dump_json({"name": "Soup", "sizes": [1, 2]})

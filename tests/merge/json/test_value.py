@@ -7,8 +7,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from pyvcs.errors import InvalidDocument
+from pyvcs.merge.documents.json_text import JSON
 from pyvcs.merge.json.equality import ValueKeys, canonical_text, equal_values, identical_values
-from pyvcs.merge.json.parse_json import parse_json
+from pyvcs.merge.json.parse_json import parse_value
 from pyvcs.merge.json.value import ABSENT, MAX_BYTES, MAX_DEPTH, Json, Number, decimal
 from pyvcs.merge.json.write_json import dump_json
 
@@ -32,7 +33,7 @@ from pyvcs.merge.json.write_json import dump_json
 )
 def test_the_reason_is_told_why_it_is_not_json(content: bytes, why: str) -> None:
     with pytest.raises(InvalidDocument, match=why):
-        parse_json(content)
+        parse_value(content)
 
 
 @pytest.mark.parametrize(
@@ -53,7 +54,7 @@ def test_the_reason_is_told_why_it_is_not_json(content: bytes, why: str) -> None
     ],
 )
 def test_a_regular_document_is_written_back_as_it_was(content: bytes) -> None:
-    document = parse_json(content)
+    document = JSON.read(content)
     assert dump_json(document.value, document.style) == content
 
 
@@ -152,4 +153,4 @@ def test_a_number_is_checked_and_never_computed() -> None:
     ],
 )
 def test_lists_are_laid_out_as_the_first_one_of_scalars_is(text: str, inline: str | None) -> None:
-    assert parse_json(text.encode()).style.inline_lists == inline
+    assert JSON.read(text.encode()).style.inline_lists == inline

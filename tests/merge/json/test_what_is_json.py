@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pyvcs.errors import InvalidDocument
-from pyvcs.merge.json.parse_json import parse_json
+from pyvcs.merge.json.parse_json import parse_value
 from pyvcs.merge.json.value import MAX_DEPTH
 
 IS_JSON = [
@@ -116,15 +116,15 @@ NO_JSON = [
 
 @pytest.mark.parametrize("content", IS_JSON, ids=lambda content: repr(content[:20]))
 def test_is_read(content: bytes) -> None:
-    parse_json(content)
+    parse_value(content)
 
 
 @pytest.mark.parametrize("content", NO_JSON, ids=lambda content: repr(content[:20]))
 def test_is_refused_with_a_reason(content: bytes) -> None:
     with pytest.raises(InvalidDocument) as refused:
-        parse_json(content)
+        parse_value(content)
     assert len(str(refused.value)) > len("not JSON: ")
 
 
 def test_keys_that_differ_in_unicode_composition_are_two() -> None:
-    assert parse_json('{"\u00e9":1,"e\u0301":2}'.encode()).value == {"\u00e9": 1, "e\u0301": 2}
+    assert parse_value('{"\u00e9":1,"e\u0301":2}'.encode()) == {"\u00e9": 1, "e\u0301": 2}
