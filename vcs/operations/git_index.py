@@ -19,7 +19,7 @@ from pyvcs.conflicts.stop import draft_conflicts
 from pyvcs.errors import PathUnknown, Refused
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.files import Restored, restore
+from pyvcs.operations.files import Restored, overlay
 from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.path_text import in_quotes, path_argument, some_in_quotes
 from pyvcs.paths import is_selected, is_within
@@ -85,7 +85,7 @@ def check_out_files(
 ) -> list[Restored]:
     """Restore files from a commit, by default the checked out one, without removing any.
 
-    Raises the errors of `restore`, and Refused if you name no commit for a file in which the merge
+    Raises the errors of `overlay`, and Refused if you name no commit for a file in which the merge
     in progress has a conflict: it would get one side, and you couldn't tell which.
     """
     if source is None and (unmerged := _conflicts_of_merge(replica, paths)):
@@ -93,7 +93,7 @@ def check_out_files(
             f"the merge has a conflict in {some_in_quotes(unmerged)}",
             hint=f"name a side: `pyvcs checkout --ours {path_argument(unmerged[0])}`, or --theirs",
         )
-    return restore(replica, paths, revision=source, overlay=True)
+    return overlay(replica, paths, source)
 
 
 def check_out_side(replica: Replica, paths: Sequence[bytes], *, theirs: bool) -> list[Restored]:
@@ -111,10 +111,12 @@ def check_out_side(replica: Replica, paths: Sequence[bytes], *, theirs: bool) ->
             "--ours and --theirs need a merge of two commits that has stopped at these files",
             hint="`pyvcs conflicts` shows the sides of any conflict, and how to take each",
         )
-    with replica.ref_store.one_command():
-        restored = restore(replica, files, revision=sides[1] if theirs else sides[0], overlay=True)
+    side = sides[1] if theirs else sides[0]
+    with replica.ref_store.one_command(command_text("checkout", files)):
+        restored = overlay(replica, files, side)
         # That side may be the one that the file shows anyway. A commit would then see no decision.
-        add(replica, files)
+        if still_open := {conflict.path for conflict in open_conflicts(replica, paths=files)}:
+            resolve(replica, *sorted(still_open))
     return restored
 
 

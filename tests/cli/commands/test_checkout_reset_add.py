@@ -147,6 +147,15 @@ def test_the_last_side_that_you_check_out_is_committed_without_add(
     assert changes(ann) == []
 
 
+def test_one_undo_takes_back_the_side_that_you_have_checked_out(ann: Terminal) -> None:
+    stop_at(ann, "merge", "topic")
+    ann.write("menu", "by hand\n")
+    before = state(ann)
+    ann.run("checkout", "--ours", "menu")
+    ann.run("undo")
+    assert state(ann) == before
+
+
 def test_a_stash_has_no_side_that_a_git_user_could_mistake(ann: Terminal) -> None:
     ann.write("notes", "stashed\n")
     ann.run("stash")
