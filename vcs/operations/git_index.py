@@ -17,8 +17,10 @@ from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.conflicts.removed_markers import edited_conflicts
 from pyvcs.conflicts.stop import draft_conflicts
 from pyvcs.errors import PathUnknown, Refused
-from pyvcs.merge.conflicts.conflict import OpenConflict
+from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
+from pyvcs.merge.result import ConflictKind
 from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import file_at
 from pyvcs.operations.files import Restored, overlay
 from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.path_text import in_quotes, path_argument, some_in_quotes
@@ -28,6 +30,8 @@ from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.refs.operation_log import command_text
 from pyvcs.refs.ref import Merging
 from pyvcs.replica import Replica
+
+_OTHER_CONFLICTS = "`pyvcs conflicts` shows the sides of any conflict, and how to take each"
 
 
 def add(replica: Replica, paths: Sequence[bytes]) -> Sequence[OpenConflict]:
@@ -100,7 +104,8 @@ def check_out_side(replica: Replica, paths: Sequence[bytes], *, theirs: bool) ->
     """Resolve the files in conflict to their whole version on one side of the merge in progress.
 
     The sides are git's: ours is HEAD, so in a rebase, your own commit is theirs. Raises Refused
-    for any other conflict, which has no such commits, and PathUnknown if that side lacks a file.
+    for any other conflict, which has no such commits, and for a file that has moved. Raises
+    PathUnknown if that side has deleted a file.
     """
     merging = replica.refs.merging
     files = _conflicts_of_merge(replica, paths)
@@ -109,15 +114,29 @@ def check_out_side(replica: Replica, paths: Sequence[bytes], *, theirs: bool) ->
     if len(sides) != 2 or not has_all_paths:
         raise Refused(
             "--ours and --theirs need a merge of two commits that has stopped at these files",
-            hint="`pyvcs conflicts` shows the sides of any conflict, and how to take each",
+            hint=_OTHER_CONFLICTS,
         )
     side = sides[1] if theirs else sides[0]
+    _check_same_names(replica, files, side)
     with replica.ref_store.one_command(command_text("checkout", files)):
         restored = overlay(replica, files, side)
         # That side may be the one that the file shows anyway. A commit would then see no decision.
         if still_open := {conflict.path for conflict in open_conflicts(replica, paths=files)}:
             resolve(replica, *sorted(still_open))
     return restored
+
+
+def _check_same_names(replica: Replica, files: Collection[bytes], side: Oid) -> None:
+    """Raise Refused if `side` has one of the files under another name, or the names conflict."""
+    tree = replica.store.commit(side).tree
+    for conflict in draft_conflicts(replica):
+        if conflict.path not in files or conflict.kind is ConflictKind.MODIFY_DELETE:
+            continue
+        if conflict.form is ConflictForm.PATHS or not file_at(replica.store, tree, conflict.path):
+            raise Refused(
+                f"{in_quotes(conflict.path)} has moved, so --ours and --theirs can't find its side",
+                hint=_OTHER_CONFLICTS,
+            )
 
 
 def _sides(replica: Replica, merging: Merging) -> tuple[Oid, ...]:

@@ -156,6 +156,22 @@ def test_one_undo_takes_back_the_side_that_you_have_checked_out(ann: Terminal) -
     assert state(ann) == before
 
 
+@pytest.mark.parametrize(("our_name", "side"), [("menu", "--ours"), ("list", "--theirs")])
+def test_no_side_is_checked_out_for_a_file_that_had_another_name(
+    ann: Terminal, our_name: str, side: str
+) -> None:
+    ann.run("checkout", "topic")
+    ann.run("mv", "menu", "card")
+    ann.commit("their name", {})
+    ann.run("checkout", "main")
+    (ann.folder / "menu").rename(ann.folder / our_name)
+    ann.commit("our name", {"notes": "new\n"})
+    stop_at(ann, "merge", "topic")
+    advice = refused(ann, "checkout", side, ".")
+    assert "pyvcs conflicts" in advice
+    assert "pyvcs rm" not in advice
+
+
 def test_a_stash_has_no_side_that_a_git_user_could_mistake(ann: Terminal) -> None:
     ann.write("notes", "stashed\n")
     ann.run("stash")
