@@ -32,6 +32,7 @@ from pyvcs.transaction import Transaction
 from pyvcs.worktree.changes import version_of
 from pyvcs.worktree.held_files import base_file
 from pyvcs.worktree.ignore_rules import committed_ignore
+from pyvcs.worktree.obstacles import entered_repositories
 from pyvcs.worktree.update.plan_update import UpdatePlan
 
 
@@ -80,9 +81,15 @@ def reset_branch(replica: Replica, revision: Revision, *, hard: bool) -> Oid:
 
 
 def _check_tracks_no_local_only(replica: Replica, *, current: Oid | None, target: Oid) -> None:
-    """Raise Refused if a file that commits leave out would become an edit of a tracked one."""
+    """Raise Refused if a file that commits leave out would become a change."""
     differences = commit_differences(replica.store, current, target)
     added = {path: after for path, before, after in differences if before is None}
+    if nested := entered_repositories(replica.worktree, replica.stat_cache(current), added):
+        raise Refused(
+            f"{target.short()} has files in {some_in_quotes(sorted(nested))}, which is a repository"
+            " itself here, so your next commit would record all that is in there",
+            hint="move yours out of the working tree first",
+        )
     changes = taken_changes(replica, WorktreeScan(replica, current)).changes
     edited = []
     for path in sorted(added.keys() - {change.path for change in changes}):

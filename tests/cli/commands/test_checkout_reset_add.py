@@ -198,6 +198,15 @@ def test_a_soft_reset_changes_no_file_and_neither_does_its_undo(
     assert (files_in(ann.folder), oid(ann, "main"), changes(ann)) == (files, tip, ["M", "notes"])
 
 
+def test_a_soft_reset_does_not_begin_to_track_a_nested_repository(ann: Terminal) -> None:
+    ann.run("checkout", "topic")
+    ann.commit("ideas", {"thesis/ideas": "public\n"})
+    ann.run("checkout", "main")
+    ann.write("thesis/.git/HEAD", "")
+    ann.write("thesis/private", "patients\n")
+    assert "thesis" in refused(ann, "reset", "topic")
+
+
 def test_a_hard_reset_keeps_only_new_files_and_undo_brings_all_back(ann: Terminal) -> None:
     for name in ("menu", "notes", "of main", "of topic", "new"):
         ann.write(name, "edited\n")

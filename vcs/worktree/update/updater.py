@@ -26,14 +26,14 @@ from pyvcs.objects.progress import Progress, Warn
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.tree import check_name
 from pyvcs.path_text import in_quotes, some_in_quotes, some_of
-from pyvcs.paths import base_name, folder_of, is_within
+from pyvcs.paths import base_name, is_within
 from pyvcs.refs.operation_log import FileChanges
 from pyvcs.worktree.changes import changes
 from pyvcs.worktree.files import Worktree, file_mode
 from pyvcs.worktree.formerly_ignored import SkipTracker
 from pyvcs.worktree.git_excludes import settings_paths
 from pyvcs.worktree.ignore_rules import IGNORE_FILES, local_excludes, worktree_ignore
-from pyvcs.worktree.obstacles import is_open_database
+from pyvcs.worktree.obstacles import entered_repositories, is_open_database
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.update.journal import has_journal, read_journal, remove_journal, write_journal
 from pyvcs.worktree.update.plan_checkout import CheckoutPlan
@@ -234,7 +234,8 @@ def _record_paths_at_risk(
     Afterwards, call `release_after_update` on the result. It is None if nothing is at risk.
     If the update fails, the next commit releases what is still ignored.
     """
-    at_risk = _entered_repositories(worktree, tracked, plan)
+    written = (file.path for file in plan.replacements if file.after is not None)
+    at_risk = entered_repositories(worktree, tracked, written)
     may_change_rules = bool(plan.moves) or _writes_ignore_file(worktree, plan)
     if not (at_risk or may_change_rules):
         return None
@@ -249,12 +250,6 @@ def _record_paths_at_risk(
         at_risk |= skips.noted | _moved(skips.noted, plan.moves)
     skips.keep_out(at_risk)
     return skips
-
-
-def _entered_repositories(worktree: Worktree, tracked: StatCache, plan: UpdatePlan) -> set[bytes]:
-    """Return the nested git repositories whose top folder gets its first file of ours."""
-    folders = {folder_of(file.path) for file in plan.replacements if file.after is not None}
-    return set(filter(worktree.has_git, folders.difference(tracked.packed(), [b""])))
 
 
 def _writes_ignore_file(worktree: Worktree, plan: UpdatePlan) -> bool:
