@@ -23,7 +23,7 @@ from support.terminals.terminal import Terminal
 WAYS = [
     "path",
     "folder",
-    "http",
+    pytest.param("http", marks=pytest.mark.slow),
     pytest.param("bucket", marks=pytest.mark.slow),
     pytest.param("ssh", marks=pytest.mark.slow),
 ]

@@ -158,6 +158,7 @@ def test_it_says_where_the_content_stays(ann: Terminal) -> None:
     assert "what is removed stays in draft;" in warnings
 
 
+@pytest.mark.slow
 def test_repeating_a_command_changes_nothing_unless_the_secret_is_back(ann: Terminal) -> None:
     run_filter(ann, "--text", texts=SECRET)
     ann.commit("later", {"notes": "later"})

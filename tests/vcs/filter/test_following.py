@@ -169,6 +169,7 @@ def test_overlapping_texts_are_removed_in_their_order(team: Team, order: tuple[s
     assert ben.read("address") == ann.read("address")
 
 
+@pytest.mark.slow
 def test_two_people_who_filter_at_the_same_time_follow_each_other(team: Team) -> None:
     ann, ben, hub = team
     run_filter(ann, "--text", texts=SECRET)
@@ -180,6 +181,7 @@ def test_two_people_who_filter_at_the_same_time_follow_each_other(team: Team) ->
     assert tip(ann) == tip(ben) == tip(hub)
 
 
+@pytest.mark.slow
 def test_overlapping_texts_of_two_people_are_refused(team: Team) -> None:
     ann, ben, _ = team
     run_filter(ann, "--text", texts=SECRET)
@@ -275,6 +277,7 @@ def replace_by_copy(source: str, target: str) -> None:
     shutil.copy2(source, target)
 
 
+@pytest.mark.slow
 def test_a_follower_is_told_of_its_own_history_that_has_the_content(team: Team) -> None:
     cid = Terminal.init(team.ann.folder.parent / "cid")
     cid.commit("a copy", {"copy": SECRET})

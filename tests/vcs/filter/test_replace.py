@@ -52,6 +52,7 @@ def new_clone(person: Terminal, address: str = "../hub") -> Terminal:
 
 
 @pytest.mark.parametrize("in_one_command", [True, False])
+@pytest.mark.slow
 def test_work_that_only_the_folder_has_stays(team: Team, in_one_command: bool) -> None:
     ann, ben, hub = team
     ben.commit("chapter", {"two": f"chapter {SECRET}"})
@@ -243,6 +244,7 @@ def test_the_file_of_a_killed_push_goes_too(team: Team) -> None:
     assert own_files_with(team.hub) == []
 
 
+@pytest.mark.slow
 def test_a_new_text_and_an_earlier_one_can_both_be_piped_in(team: Team) -> None:
     run_filter(team.ann, "--text", texts=SECRET)
     run_filter(team.ann, "--text", "--replace", "origin", texts=f"line 11\n{SECRET}\n")

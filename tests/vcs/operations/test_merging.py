@@ -334,6 +334,7 @@ def test_an_edit_of_an_incoming_file_is_saved_and_named_by_abort(bob: Terminal) 
 
 
 @pytest.mark.parametrize("command", COMMANDS)
+@pytest.mark.slow
 def test_a_resolution_outlives_the_operation_log(bob: Terminal, command: str) -> None:
     stop(bob, command)
     bob.write("a", "both\n")
@@ -696,6 +697,7 @@ def test_the_markers_of_an_aborted_merge_resolve_nothing_in_the_next(
 
 @pytest.mark.parametrize("command", COMMANDS)
 @pytest.mark.parametrize("is_resolved", [False, True])
+@pytest.mark.slow
 def test_restore_gives_the_markers_back_and_never_just_their_side(
     bob: Terminal, command: str, is_resolved: bool
 ) -> None:
