@@ -15,6 +15,7 @@ from itertools import islice
 from typing import Any, NamedTuple, TypeAlias
 
 from pyvcs.conflicts.open_conflicts import conflicts_without_pointers
+from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.file_format import is_binary
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
@@ -82,16 +83,20 @@ def stale_save_warnings(replica: Replica, commit: Oid, *, resolved: Collection[b
         for save in differences
         if save.before is not None and save.after is not None and save.path not in resolved
     }
+    arrivals = [arrival for arrival in _recent_arrivals(replica) if arrival.path in saves]
+    if not arrivals:
+        return []
+    conflicts = conflicts_without_pointers(replica, commit)
     stale = set()
-    for arrival in _recent_arrivals(replica):
-        save = saves.get(arrival.path)
-        if save is None or save.path in stale:
+    for arrival in arrivals:
+        save = saves[arrival.path]
+        if save.path in stale:
             continue
         arrived = _read_edit(store, arrival)
         saved = _read_edit(store, save)
         if arrived is None or saved is None:
             continue
-        in_conflict = _lines_in_conflict(replica, commit, save.path)
+        in_conflict = _lines_in_conflict(conflicts, save.path)
         if is_stale(arrival=arrived, save=saved, in_conflict=in_conflict):
             stale.add(save.path)
     return [_warning(path, parents[0]) for path in sorted(stale)]
@@ -130,11 +135,11 @@ def _has_edited_form(line: set[str], *, typed: list[set[str]], old: list[set[str
     return all(len(closest ^ line) <= len(closest ^ words) for words in old)
 
 
-def _lines_in_conflict(replica: Replica, commit: Oid, path: bytes) -> set[str]:
+def _lines_in_conflict(conflicts: Collection[OpenConflict], path: bytes) -> set[str]:
     """Return the lines of all sides of the open conflicts in a file."""
     return {
         line
-        for conflict in conflicts_without_pointers(replica, commit)
+        for conflict in conflicts
         if conflict.path == path
         for side in conflict.hunk.contents
         for line in side.decode(errors="replace").splitlines()
