@@ -64,10 +64,10 @@ def reset_branch(replica: Replica, revision: Revision, *, hard: bool) -> Oid:
             refs.check_not_merging()
         branch = refs.position.branch
         commit = resolve_revision(replica, refs, name)
-        is_first_commit = refs.position.commit is None and refs.current_tip is None
+        has_no_commit = refs.position.commit is None and refs.current_tip is None
         # `reset --hard` alone must not drop the commits that your files are still behind of.
-        moves = is_first_commit or commit != resolve_revision(replica, refs, "HEAD")
-        if branch is not None and moves:
+        moves_branch = has_no_commit or commit != resolve_revision(replica, refs, "HEAD")
+        if branch is not None and moves_branch:
             refs = rewritten(replica, refs, branch, [commit])
             commit = refs.tips[branch]
             warn_of_private_commits(replica, branch, before=tx.refs, after=refs, named=[name])
