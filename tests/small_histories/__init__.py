@@ -16,6 +16,7 @@ its history there.
 In `tests/`, `../.venv/bin/python -m small_histories all 5 --core --shapes line --show` prints the
 smallest history for each failure. With `dense 200` in place of `all 5`, it draws histories of eight
 commits in which people often act on the same conflict. With `bystanders 200`, one person resolves
-while another merges the same edits one by one. With `--resolve-in merges`, people resolve a
+while another merges the same edits one by one. With `opponents 200`, two people resolve one
+conflict differently, and then receive further edits. With `--resolve-in merges`, people resolve a
 conflict inside their merge commit, as they do by hand.
 """

@@ -194,6 +194,33 @@ class Records(Shape):
                 yield Edit(f"b {token}", with_cards({**card, "b": token}, *rest))
 
 
+class Tags(Shape):
+    """A list of plain values, whose conflicts can be about one item, or about the whole list."""
+
+    def edits(self, content: bytes, token: str, *, core: bool) -> Iterator[Edit]:
+        document = json.loads(content)
+        tags = document["v"]
+
+        def with_tags(*new: str) -> bytes:
+            return json.dumps({**document, "v": new}).encode()
+
+        for at, old in enumerate(tags):
+            before, after = tags[:at], tags[at + 1 :]
+            yield Edit(f"{token} for {old}", with_tags(*before, token, *after))
+            two = [token, f"{token}0"]
+            yield Edit(f"{'+'.join(two)} for {old}", with_tags(*before, *two, *after))
+
+
+class LongString(Shape):
+    """A string with several lines, which merges if people change different ones."""
+
+    def edits(self, content: bytes, token: str, *, core: bool) -> Iterator[Edit]:
+        document = json.loads(content)
+        for old in token_list(content):
+            changed = {**document, "v": document["v"].replace(old, token)}
+            yield Edit(f"{token} for {old}", json.dumps(changed).encode())
+
+
 class Nested(Shape):
     """Lists and objects without ids, so that addresses lead nowhere. The token seeds the edits."""
 
@@ -257,5 +284,7 @@ SHAPES: dict[str, Shape] = {
     **NARROW_SHAPES,
     "prose": Prose(b"t.txt", _text("T500", "T501", "T502", "T503")),
     "essay": Prose(b"n.md", _text("T500", "T501", "T502", "T503"), driver="sentences"),
+    "tags": Tags(b"d.json", _document(v=["T500", "T501"])),
+    "string": LongString(b"d.json", _document(v="T500\nand\nT501\n")),
     "nested": Nested(b"d.json", _document(v=_NESTED)),
 }

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import argparse
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from random import Random
 
-from small_histories import bystanders
+from small_histories import bystanders, opponents
 from small_histories.dense import dense_history
 from small_histories.every_history import every_history
 from small_histories.faults import KINDS
@@ -46,8 +46,11 @@ def parse_options(words: Sequence[str]) -> argparse.Namespace:
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
     add = parser.add_argument
-    modes = "every small history; random syncs; work on one conflict; or merges one by one"
-    add("mode", choices=["all", "machines", "dense", "bystanders"], help=modes)
+    modes = (
+        "every small history; random syncs; work on one conflict; merges one by one;"
+        " or edits that arrive after opposed resolutions"
+    )
+    add("mode", choices=["all", "machines", "dense", "bystanders", "opponents"], help=modes)
     add("size", type=int, help="all: the most commits after the root; else the number of runs")
     add("--shapes", type=_shapes, default=list(NARROW_SHAPES), help=f"some of {','.join(SHAPES)}")
     add("--core", action="store_true", help="leave out earlier values and most deletions")
@@ -73,7 +76,11 @@ def survey(options: argparse.Namespace) -> Iterator[Row]:
         elif options.mode == "dense":
             yield _dense_row(shape, options)
         elif options.mode == "bystanders":
-            yield _bystander_row(shape, options)
+            row = Row(shape, bystanders.COMMITS)
+            yield _drawn_row(row, bystanders.bystander_histories, options)
+        elif options.mode == "opponents":
+            row = Row(shape, opponents.COMMITS)
+            yield _drawn_row(row, opponents.opponent_histories, options)
         else:
             yield from (_row_of_network(shape, network, options) for network in options.ways)
 
@@ -103,11 +110,13 @@ def _dense_row(shape: str, options: argparse.Namespace) -> Row:
     return row
 
 
-def _bystander_row(shape: str, options: argparse.Namespace) -> Row:
-    row = Row(shape, bystanders.COMMITS)
+def _drawn_row(
+    row: Row, draw: Callable[[World, Random], Iterator[Verdict]], options: argparse.Namespace
+) -> Row:
+    """Fill a row with the histories that `draw` yields for each seed."""
     for seed in range(options.seed, options.seed + options.size):
-        world = _random_world(shape, seed, options)
-        for verdict in bystanders.bystander_histories(world, Random(seed)):
+        world = _random_world(row.shape, seed, options)
+        for verdict in draw(world, Random(seed)):
             row.add_history(verdict)
     return row
 
