@@ -16,7 +16,12 @@ from collections.abc import Sequence
 from pyvcs.merge.conflicts.conflict import ConflictSide
 from pyvcs.merge.conflicts.names import short_id
 from pyvcs.merge.conflicts.origins import Ancestry, Source, commit_origin, stored_commit
-from pyvcs.merge.conflicts.value_hunks import KINDS_THAT_HIDE_NOTHING, decode_value, leaves_of
+from pyvcs.merge.conflicts.value_hunks import (
+    KINDS_THAT_HIDE_NOTHING,
+    decode_value,
+    leaves_of,
+    scalars_of,
+)
 from pyvcs.merge.json.value import ABSENT
 from pyvcs.merge.tree.side import MergeStore, SideSources
 from pyvcs.merge.tree.value_history import NewHunk, ValueHistory
@@ -65,7 +70,11 @@ def _is_own_work(history: ValueHistory, hunk: NewHunk, origin: Oid) -> bool:
     if history.resolves_overlapping(origin, hunk.address):
         return False  # it may only have taken someone else's side
     in_base = leaves_of(decode_value(hunk.base))
-    waiting = [(origin, leaves_of(history.value(origin, hunk.address)) - in_base)]
+    # A line of a string that both heads have outlives this side. If such a line counted, two people
+    # who keep appending to one string would add a side with every sync.
+    ours, theirs = decode_value(hunk.ours), decode_value(hunk.theirs)
+    common_lines = (leaves_of(ours) - scalars_of(ours)) & (leaves_of(theirs) - scalars_of(theirs))
+    waiting = [(origin, leaves_of(history.value(origin, hunk.address)) - in_base - common_lines)]
     while waiting:
         commit, added = waiting.pop()
         for parent in objects.commit(commit).parents:

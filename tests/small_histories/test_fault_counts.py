@@ -78,6 +78,15 @@ def test_a_bystander_undoes_no_resolution(shape: str) -> None:
     checked_rows(f"bystanders 150 --seed {SEED} --shapes {shape}", forbidden=NEVER)
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("shape", ["tags", "string", "nested", "sentences", "jsonfile", "textfile"])
+def test_opposed_choices_survive_the_edits_that_arrive_later(shape: str) -> None:
+    checked_rows(
+        f"opponents 300 --seed {SEED} --shapes {shape} --resolve-in both",
+        forbidden=NEVER | {"opposed"},
+    )
+
+
 @exhaustive
 @pytest.mark.slow
 @pytest.mark.parametrize("resolve_in", ["commits", "merges"])

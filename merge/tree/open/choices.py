@@ -1,0 +1,45 @@
+"""Recognize a contested side after later merges have changed it.
+
+Idea.        Ann chooses the list ["tea", "jam"] over ["soup", "jam"]. If she then merges Cid's edit
+             of "tea", her head no longer holds that list, but only the side "tea" of a smaller
+             conflict. A clean merge can even change a part of a line or a string. So we look for
+             the *parts* of a side: its scalars, lines and words. Only the *disputed* parts count,
+             which some side lacks. Nobody has decided about "jam", so anyone may still edit it.
+Cost.        Linear in the size of the file.
+Not handled. A changed side whose disputed parts all occur elsewhere in the result, too.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import TypeVar
+
+from pyvcs.merge.conflicts.value_hunks import Leaf, decode_value, encode_value
+from pyvcs.merge.text.merge_words import words_in
+
+Part = TypeVar("Part")
+
+
+def disputed(sides: Sequence[set[Part]]) -> set[Part]:
+    """Return the parts that some sides of a hunk have, but not all.
+
+    >>> sorted(disputed([{"tea", "jam"}, {"soup", "jam"}]))
+    ['soup', 'tea']
+    """
+    return set.union(*sides) - set.intersection(*sides)
+
+
+def words_of_lines(lines: Iterable[bytes]) -> set[str]:
+    """Return the words in some lines, which need not be UTF-8."""
+    return {word for line in lines for word in words_in(line.decode(errors="surrogateescape"))}
+
+
+def parts_of_leaves(leaves: Iterable[Leaf]) -> set[Leaf]:
+    """Return some leaves, and the words of their strings as leaves below the same keys."""
+    parts = set()
+    for leaf in leaves:
+        parts.add(leaf)
+        value = decode_value(leaf.content)
+        if isinstance(value, str):
+            parts.update(Leaf(leaf.keys, encode_value(word)) for word in words_in(value))
+    return parts
