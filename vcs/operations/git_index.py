@@ -114,7 +114,7 @@ def check_out_side(replica: Replica, paths: Sequence[bytes], *, theirs: bool) ->
     if len(sides) != 2 or not has_all_paths:
         raise Refused(
             "--ours and --theirs need a merge of two commits that has stopped at these files",
-            hint=_OTHER_CONFLICTS,
+            hint=f"{_OTHER_CONFLICTS}; unlike git, it calls a popped stash ours",
         )
     side = sides[1] if theirs else sides[0]
     _check_same_names(replica, files, side)

@@ -177,7 +177,9 @@ def test_a_stash_has_no_side_that_a_git_user_could_mistake(ann: Terminal) -> Non
     ann.run("stash")
     ann.commit("notes", {"notes": "committed\n"})
     stop_at(ann, "stash", "pop")
-    assert "resolve" not in refused(ann, "checkout", "--theirs", "notes")
+    refusal = refused(ann, "checkout", "--theirs", "notes")
+    assert "resolve" not in refusal
+    assert "calls a popped stash ours" in refusal
     ann.run("reset", "--hard")
     assert (ann.read("notes"), changes(ann)) == ("committed\n", [])
 
