@@ -61,7 +61,10 @@ def drawn_versions(random: Random) -> list[Any]:
 
 
 def outcomes(merged: Merged[Any]) -> list[Any]:
-    return [merged.shown, merged.take("ours"), merged.take("theirs")]
+    sides = [merged.take("ours"), merged.take("theirs")]
+    # TOML merges by lines if the sides delete all tables between them. It then shows markers.
+    has_markers = any(conflict.pointer is None for conflict in merged.conflicts)
+    return sides if has_markers else [merged.shown, *sides]
 
 
 def as_values(versions: Sequence[Any], rule: Rule) -> Iterator[Any]:
