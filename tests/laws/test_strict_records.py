@@ -61,10 +61,7 @@ def drawn_versions(random: Random) -> list[Any]:
 
 
 def outcomes(merged: Merged[Any]) -> list[Any]:
-    sides = [merged.take("ours"), merged.take("theirs")]
-    # TOML merges by lines if the sides delete all tables between them. It then shows markers.
-    has_markers = any(conflict.pointer is None for conflict in merged.conflicts)
-    return sides if has_markers else [merged.shown, *sides]
+    return [merged.shown, merged.take("ours"), merged.take("theirs")]
 
 
 def as_values(versions: Sequence[Any], rule: Rule) -> Iterator[Any]:
@@ -82,7 +79,12 @@ def as_files(
 ) -> Iterator[Any]:
     base, ours, theirs = (write(version, 0).encode() for version in versions[:3])
     rules = {"/accounts": rule | {"strict": True}}
-    for content in outcomes(merge_file(path, base=base, ours=ours, theirs=theirs, rules=rules)):
+    merged = merge_file(path, base=base, ours=ours, theirs=theirs, rules=rules)
+    contents = outcomes(merged)
+    if path.endswith(".toml") and any(conflict.pointer is None for conflict in merged.conflicts):
+        # TOML merges by lines if the sides delete all tables between them. It then shows markers.
+        contents.remove(merged.shown)
+    for content in contents:
         yield parse(content.decode())
 
 
