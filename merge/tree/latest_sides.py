@@ -20,7 +20,7 @@ from pyvcs.merge.conflicts.value_hunks import (
     KINDS_THAT_HIDE_NOTHING,
     decode_value,
     leaves_of,
-    scalars_of,
+    string_lines_of,
 )
 from pyvcs.merge.json.value import ABSENT
 from pyvcs.merge.tree.side import MergeStore, SideSources
@@ -73,7 +73,7 @@ def _is_own_work(history: ValueHistory, hunk: NewHunk, origin: Oid) -> bool:
     # A line of a string that both heads have outlives this side. If such a line counted, two people
     # who keep appending to one string would add a side with every sync.
     ours, theirs = decode_value(hunk.ours), decode_value(hunk.theirs)
-    common_lines = (leaves_of(ours) - scalars_of(ours)) & (leaves_of(theirs) - scalars_of(theirs))
+    common_lines = string_lines_of(ours) & string_lines_of(theirs)
     waiting = [(origin, leaves_of(history.value(origin, hunk.address)) - in_base - common_lines)]
     while waiting:
         commit, added = waiting.pop()
