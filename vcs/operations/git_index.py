@@ -23,6 +23,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import file_at
 from pyvcs.operations.files import Restored, overlay
 from pyvcs.operations.resolve.in_worktree import resolve
+from pyvcs.operations.rewrite.stash import stashes
 from pyvcs.path_text import in_quotes, path_argument, some_in_quotes
 from pyvcs.paths import is_selected, is_within
 from pyvcs.queries.taken_changes import taken_changes
@@ -51,7 +52,7 @@ def add(replica: Replica, paths: Sequence[bytes]) -> Sequence[OpenConflict]:
     files &= {*in_merge, *edited, *paths}
     scan = WorktreeScan(replica, replica.refs.position.commit)
     for path in paths:
-        is_known = scan.is_committed(path) or any(is_within(each, path) for each in scan.changes)
+        is_known = scan.is_committed(path) or any(is_within(file, path) for file in scan.changes)
         if path and not is_known and path not in files:
             raise PathUnknown(
                 f"{in_quotes(path)} has no file that a commit would record",
@@ -112,9 +113,11 @@ def check_out_side(replica: Replica, paths: Sequence[bytes], *, theirs: bool) ->
     sides = _sides(replica, merging) if merging and files else ()
     has_all_paths = all(any(is_within(file, path) for file in files) for path in paths)
     if len(sides) != 2 or not has_all_paths:
+        # A pop that meets a conflict keeps its stash.
+        about_stash = "; unlike git, it calls a popped stash ours" if stashes(replica) else ""
         raise Refused(
             "--ours and --theirs need a merge of two commits that has stopped at these files",
-            hint=f"{_OTHER_CONFLICTS}; unlike git, it calls a popped stash ours",
+            hint=_OTHER_CONFLICTS + about_stash,
         )
     side = sides[1] if theirs else sides[0]
     _check_same_names(replica, files, side)

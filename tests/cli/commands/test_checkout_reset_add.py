@@ -174,6 +174,7 @@ def test_no_side_is_checked_out_for_a_file_that_had_another_name(
 
 def test_a_stash_has_no_side_that_a_git_user_could_mistake(ann: Terminal) -> None:
     ann.write("notes", "stashed\n")
+    assert "stash" not in refused(ann, "checkout", "--theirs", "notes")
     ann.run("stash")
     ann.commit("notes", {"notes": "committed\n"})
     stop_at(ann, "stash", "pop")
