@@ -13,11 +13,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from pyvcs.merge.conflicts.conflict import ConflictSide
+from pyvcs.merge.conflicts.conflict import ConflictHunk, ConflictSide
 from pyvcs.merge.conflicts.names import short_id
 from pyvcs.merge.conflicts.origins import Ancestry, Source, commit_origin, stored_commit
 from pyvcs.merge.conflicts.value_hunks import (
     KINDS_THAT_HIDE_NOTHING,
+    Leaf,
     decode_value,
     leaves_of,
     string_lines_of,
@@ -47,18 +48,50 @@ def new_side(history: ValueHistory, hunk: NewHunk, content: bytes, source: Sourc
 
 
 def not_replaced(
-    objects: MergeStore,
+    history: ValueHistory,
+    hunk: ConflictHunk,
     sources: SideSources,
     *,
     old: Sequence[ConflictSide],
     new: Sequence[ConflictSide],
 ) -> list[ConflictSide]:
-    """Return the old sides whose writer has not gone on to one of the new ones."""
-    return [
-        side
+    """Return the old sides of a hunk whose writer has not gone on to one of the new ones.
+
+    An outdated side stays, too, if a scalar or a line by someone else would be lost with it.
+    """
+    successors = {
+        side: later
         for side in old
-        if not any(_replaces(objects, sources, new=later, old=side) for later in new)
+        for later in sorted(new)
+        if _replaces(history.objects, sources, new=later, old=side)
+    }
+    latest = [side for side in old if side not in successors]
+    if not successors or hunk.kind in KINDS_THAT_HIDE_NOTHING:
+        return latest
+    kept = {leaf for side in (*latest, *new) for leaf in leaves_of(decode_value(side.content))}
+    return latest + [
+        side
+        for side, later in successors.items()
+        if _loses_work_of_others(history, hunk.address, kept, old=side, new=later)
     ]
+
+
+def _loses_work_of_others(
+    history: ValueHistory, address: bytes, kept: set[Leaf], *, old: ConflictSide, new: ConflictSide
+) -> bool:
+    """Return whether `old` has a leaf by another writer that is neither `kept` nor edited away."""
+    # Ann and Bob both append to Cid's line, and Dan's side hides theirs. If they now append to what
+    # Dan wrote, their old sides are the last with Cid's line, which nobody has chosen to remove.
+    whole_value = Leaf((), old.content)  # `_is_own_work` has checked who wrote this one
+    lost = leaves_of(decode_value(old.content)) - kept - {whole_value}
+    if not lost:
+        return False
+    old_commit, new_commit = (stored_commit(history.objects, side.commit) for side in (old, new))
+    assert old_commit is not None  # `_replaces` has found both in the history of the heads
+    assert new_commit is not None
+    for value in history.earlier_values(new_commit, address, since=old_commit):
+        lost -= leaves_of(value)
+    return not _has_written(history, address, old_commit, lost)
 
 
 def _is_own_work(history: ValueHistory, hunk: NewHunk, origin: Oid) -> bool:
@@ -70,15 +103,24 @@ def _is_own_work(history: ValueHistory, hunk: NewHunk, origin: Oid) -> bool:
     if history.resolves_overlapping(origin, hunk.address):
         return False  # it may only have taken someone else's side
     in_base = leaves_of(decode_value(hunk.base))
-    # A line of a string that both heads have outlives this side. If such a line counted, two people
-    # who keep appending to one string would add a side with every sync.
+    # If a line that both heads have counted, two people who keep appending to one string would add
+    # a side with every sync. Instead, `not_replaced` makes sure that some side keeps such a line.
     ours, theirs = decode_value(hunk.ours), decode_value(hunk.theirs)
     common_lines = string_lines_of(ours) & string_lines_of(theirs)
-    waiting = [(origin, leaves_of(history.value(origin, hunk.address)) - in_base - common_lines)]
+    added = leaves_of(history.value(origin, hunk.address)) - in_base - common_lines
+    return _has_written(history, hunk.address, origin, added)
+
+
+def _has_written(history: ValueHistory, address: bytes, origin: Oid, leaves: set[Leaf]) -> bool:
+    """Return whether the writer of a commit added some leaves of a value, then or earlier."""
+    objects = history.objects
+    if not leaves <= leaves_of(history.value(origin, address)):
+        return False  # we can't tell, as when the file has been renamed since
+    waiting = [(origin, set(leaves))]
     while waiting:
         commit, added = waiting.pop()
         for parent in objects.commit(commit).parents:
-            if inherited := added & leaves_of(history.value(parent, hunk.address)):
+            if inherited := added & leaves_of(history.value(parent, address)):
                 waiting.append((parent, inherited))
                 added -= inherited
         if added and _writer(objects, commit) != _writer(objects, origin):

@@ -143,6 +143,21 @@ class ValueHistory:
             commits = () if first in source.shared else self.objects.commit(first).parents
         return first
 
+    def earlier_values(self, commit: Oid, address: bytes, *, since: Oid) -> Iterator[SideValue]:
+        """Yield the values that were edited into that of a commit, back to the clock of `since`.
+
+        At a merge, follow the parent whose value it shows, and stop if there is none.
+        """
+        while self.objects.commit(commit).clock > self.objects.commit(since).clock:
+            parents = list(self.objects.commit(commit).parents)
+            if len(parents) > 1:
+                shown = self.value(commit, address)
+                parents = [oid for oid in parents if equal_values(self.value(oid, address), shown)]
+            if not parents:
+                return
+            commit = parents[0]
+            yield self.value(commit, address)
+
     def _items(self, commit: Oid, address: bytes) -> Counter[str]:
         """Count the items of a list by their canonical text, once for all conflicts in it."""
         key = self.file.blob(commit), address

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from dataclasses import replace
 
 from pyvcs.identity import Identity
@@ -35,6 +36,11 @@ class Story(Past):
     def write_as(self, name: str, word: str, *heads: Oid) -> Oid:
         commit = self.objects.commit(self.write(word, *heads))
         return self.objects.put(replace(commit, author=Identity(name, "a@example.org")))
+
+    def append_as(self, name: str, line: str, *heads: Oid) -> Oid:
+        """Append a line to the string that d.json shows, and leave all conflicts open."""
+        shown = json.loads(self.files(self.merge(*heads))[self.path])["v"].replace("\n", r"\n")
+        return self.write_as(name, rf"{shown}\n{line}", *heads)
 
     def resolve(self, word: str, *heads: Oid) -> Oid:
         return self.commit({self.path: self.template % word}, self.merge(*heads))
