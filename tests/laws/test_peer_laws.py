@@ -6,7 +6,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from pyvcs.objects.clock import Clock, ReplicaId, Stamp
-from pyvcs.sync.peers import PEERS
+from pyvcs.sync.peer.peers import PEERS
 from pyvcs.sync.protocol.peer_list import Peer, Peers
 
 REPLICAS = [ReplicaId(f"{number:032x}") for number in range(3)]

@@ -11,7 +11,7 @@ from pyvcs.operations.branch import share_branch, switch
 from pyvcs.operations.tag import create_tag
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.replica import Replica
-from pyvcs.sync.storage.connect import init_folder
+from pyvcs.sync.storage.open_storage import init_folder
 from pyvcs.sync.sync import sync
 from pyvcs.sync.transfer.merge_refs import offered_refs
 from support.counted_work import counted_calls

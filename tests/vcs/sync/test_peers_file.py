@@ -13,7 +13,7 @@ from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.clock import Clock, ReplicaId, Stamp
-from pyvcs.sync.peers import (
+from pyvcs.sync.peer.peers import (
     PEERS,
     PEERS_KEY,
     RECORDS_KEY,

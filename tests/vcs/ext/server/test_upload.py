@@ -20,10 +20,10 @@ from pyvcs.operations.gc import collect
 from pyvcs.queries.branches import tip
 from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
-from pyvcs.sync.push_rules import READ_ONLY, Rights
+from pyvcs.sync.peer.push_rules import READ_ONLY, Rights
+from pyvcs.sync.peer.transports.base import MEDIA_TYPE
+from pyvcs.sync.peer.transports.parts import MAX_PART_BYTES, MIN_PART_BYTES, part_name
 from pyvcs.sync.sync import SyncPolicy, sync
-from pyvcs.sync.transports.base import MEDIA_TYPE
-from pyvcs.sync.transports.parts import MAX_PART_BYTES, MIN_PART_BYTES, part_name
 from support.people import commit, new_repository, root_of
 from support.replication.dying_link import DyingLink
 from support.replication.ports import reserved_ports

@@ -7,8 +7,8 @@ from contextlib import suppress
 
 from pyvcs.errors import DECODE_ERRORS, ConnectionLost, Corrupt, PyvcsError
 from pyvcs.replica import Replica
-from pyvcs.sync.push_rules import PushRules
-from pyvcs.sync.server import Server
+from pyvcs.sync.peer.push_rules import PushRules
+from pyvcs.sync.peer.server import Server
 
 
 class LocalTransport:

@@ -7,7 +7,7 @@ from contextlib import ExitStack
 
 import pytest
 
-from pyvcs.sync.transports.pipe import PipeTransport
+from pyvcs.sync.peer.transports.pipe import PipeTransport
 
 
 @pytest.mark.posix
