@@ -10,6 +10,7 @@ from pyvcs.errors import Refused
 from pyvcs.replica import Replica
 from pyvcs.state.remote import Remote
 from pyvcs.sync.connection import ConnectOptions, connect
+from pyvcs.sync.outcome import NotSent
 from pyvcs.sync.outgoing import SendRules, send_shared
 from pyvcs.worktree.disk import is_out_of_space
 
@@ -30,7 +31,7 @@ def sending_despite_full_disk(
         with connect(replica, remote, options._replace(pipes=None, repack=False)) as connection:
             connection.list_refs()
             pushed = send_shared(replica, connection, SendRules()).result
-        if pushed.lost:
+        if pushed.lost or pushed.of(NotSent):
             raise
         if refusal := pushed.refusal:
             raise Refused(refusal.message, hint=refusal.hint) from error
