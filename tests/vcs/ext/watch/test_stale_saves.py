@@ -42,6 +42,8 @@ def test_a_save_of_the_old_version_is_stale(old: str, arrived: str, saved: str) 
         ("milk", f"milk\n{PARAGRAPH}", "milk\n" + PARAGRAPH.replace("Monday", "Friday")),
         ("milk", "milk\n\n---", "milk"),
         (PARAGRAPH, f"{PARAGRAPH} Ben pays.", f"{PARAGRAPH} Ada pays."),
+        ("", "Buy milk. Call Ann.", "Buy milk. Call Ben."),
+        ("Buy milk. Call Ann.", "Buy bread. Call Ann.", "Buy bread. Call Ben."),
     ],
 )
 def test_a_save_that_keeps_or_edits_what_arrived_is_not(old: str, arrived: str, saved: str) -> None:
