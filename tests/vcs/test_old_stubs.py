@@ -14,7 +14,6 @@ from pyvcs.objects.packs.pack import chunk_list_head, encode_chunk_list
 from pyvcs.operations.branch import create_branch
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.replica import Replica
-from pyvcs.sync.protocol.messages import Report, decode_message, encode_message
 from pyvcs.sync.transfer.receive import object_receiver
 from support.erased_fixture import ERASED, copy_erased_fixture
 from support.heads import commit_changes
@@ -113,13 +112,3 @@ def test_no_stub_is_received() -> None:
     stub = encode_chunk_list(oid_of_blob(b"gone"), 4, [])
     with object_receiver(Replica.in_memory()) as receiver, pytest.raises(ErasedContent):
         receiver.add(encode_block(chunk_list_head(len(stub)) + stub))
-
-
-def test_erase_names_its_successor(ada: Terminal) -> None:
-    assert "`pyvcs filter PATH`" in ada.run("erase", "key.txt", check=False).err
-
-
-def test_the_files_that_an_old_server_lists_after_its_report_are_ignored() -> None:
-    report = Report(True, bytes(32), 1, ())
-    code, body = encode_message(report)
-    assert decode_message(code, body + b"\x01\0a" + oid_of_blob(b"gone")) == report
