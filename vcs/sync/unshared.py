@@ -11,7 +11,7 @@ from pyvcs.replica import Replica
 def not_sent_note(replica: Replica) -> str | None:
     """Return that the current branch was not sent, and how to send it; None if it is shared."""
     branch = replica.refs.position.branch
-    if branch is None or branch not in replica.refs.private:
+    if branch is None or branch not in replica.refs.unshared:
         return None
     share = f"`pyvcs sync -b {quote(branch)}`"
     if is_private(replica, branch):
@@ -25,7 +25,7 @@ def not_sent_note(replica: Replica) -> str | None:
 def no_updates_note(replica: Replica) -> str | None:
     """Return why syncs bring nothing for the current branch of a host; None if they do."""
     branch = replica.refs.position.branch
-    if branch is None or branch not in replica.refs.private or follows_shared(replica, branch):
+    if branch is None or branch not in replica.refs.unshared or follows_shared(replica, branch):
         return None
     if is_private(replica, branch):
         return f"{branch} is private, so no updates come; `pyvcs switch BRANCH` goes back"

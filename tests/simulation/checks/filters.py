@@ -128,7 +128,7 @@ def _outline(world: World, state: State, without: Leaks = frozenset()) -> dict[s
         "the commits": set(contents.values()),
         "the number of commits": sum(each.origin is not None for each in contents.values()),
         "the branches": {name: contents.get(tip) for name, tip in refs.tips.items()},
-        "the private branches": refs.private,
+        "the private branches": refs.unshared,
         "the tags": {name: set(map(contents.get, commits)) for name, commits in tags.items()},
         "HEAD": (refs.position.branch, refs.position.commit and contents.get(refs.position.commit)),
     }

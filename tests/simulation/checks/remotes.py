@@ -28,7 +28,7 @@ def check_fetched(world: World, name: str, remote: str, theirs: State) -> None:
         for ref, tip in world.remote_branches(name).items()
         if ref.startswith(f"{remote}/")
     }
-    shared = theirs.refs.tips.keys() - theirs.refs.private
+    shared = theirs.refs.tips.keys() - theirs.refs.unshared
     expected = {f"{remote}/{branch}": on_branch(world, theirs, branch) for branch in shared}
     if wrong := sorted(ref for ref in {*found, *expected} if found.get(ref) != expected.get(ref)):
         world.fault("wrong-fetch", wrong)
@@ -38,7 +38,7 @@ def check_pulled(world: World, outcome: Outcome, theirs: State, branch: str | No
     """Check that a pull has brought their `branch` into the current one, and moved no other."""
     before, after = outcome.before.refs, outcome.after.refs
     moved = {name for name, _ in before.tips.items() ^ after.tips.items()}
-    if moved - {before.position.branch} or before.private != after.private:
+    if moved - {before.position.branch} or before.unshared != after.unshared:
         world.fault("wrong-fetch", f"pull changed {sorted(moved)}, or what is private")
     if outcome.done.code != DONE:
         return
@@ -58,7 +58,7 @@ def check_only_named_change(
     for ref in sorted({*before.refs.names(), *after.refs.names()}.difference(may_change)):
         if before.refs.shared(ref).oids != after.refs.shared(ref).oids:
             world.fault("wrong-push", f"{' '.join(outcome.words)} changed {ref}")
-    if shared := outcome.before.refs.private - outcome.after.refs.private - set(may_change):
+    if shared := outcome.before.refs.unshared - outcome.after.refs.unshared - set(may_change):
         world.fault("leak", f"{' '.join(outcome.words)} shared {sorted(shared)}")
 
 
@@ -83,7 +83,7 @@ def check_pushed(
     if behind:
         world.fault("wrong-push", f"it is behind on {behind}")
     for ref in named:
-        is_private = ref in after.refs.private | outcome.after.refs.private
+        is_private = ref in after.refs.unshared | outcome.after.refs.unshared
         if is_private or commits_of(world, after, ref) != ours[ref]:
             world.fault("wrong-push", f"{ref} has not arrived, or is private: {outcome.done.err}")
         world.model.note_sent(name, ref, ours[ref])

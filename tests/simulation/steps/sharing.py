@@ -10,7 +10,7 @@ from simulation.world import World
 
 
 def share(world: World, name: str) -> None:
-    private = [each for each in world.state(name).refs.private if not each.startswith("stash/")]
+    private = [each for each in world.state(name).refs.unshared if not each.startswith("stash/")]
     checked(world, name, "branch", "--share", world.random.choice(sorted(private) or TOPICS))
 
 
@@ -32,7 +32,7 @@ def restore(world: World, name: str) -> None:
     ]
     branch = warned[0]["name"] if warned else world.random.choice(BRANCHES)
     outcome = checked(world, name, "branch", "--restore", branch)
-    if warned and branch not in state.refs.private:
+    if warned and branch not in state.refs.unshared:
         back = {str(oid) for oid in on_branch(world, outcome.after, branch)}
         if not back.issuperset(warned[0]["commits"]):
             world.fault("unrestorable", f"{branch}: {outcome.done.err}")
