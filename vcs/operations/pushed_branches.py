@@ -15,7 +15,7 @@ from collections.abc import Collection, Mapping
 
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.heads import choose_tip, merge_branch
-from pyvcs.queries.pushed_branches import is_absorbed
+from pyvcs.queries.pushed_branches import PUSHED_SUFFIX, is_absorbed
 from pyvcs.refs.operation_log import LoggedCommand, OperationKind
 from pyvcs.refs.ref import Ref, Refs
 from pyvcs.replica import Replica
@@ -56,7 +56,11 @@ def dropped_commits(
     if remote is None or branch not in remote.tips or not remote.dropped.get(branch):
         return []
     dropped = set(remote.dropped[branch])
-    only_here = replica.shared.compare.only_in(ours, [remote.tips[branch]])
+    # If a shared branch has only taken its name, the pushed one still has its commits.
+    displaced = [
+        tip for name, tip in remote.tips.items() if name.startswith(branch + PUSHED_SUFFIX)
+    ]
+    only_here = replica.shared.compare.only_in(ours, [remote.tips[branch], *displaced])
     return [oid for oid in only_here if oid in dropped]
 
 
