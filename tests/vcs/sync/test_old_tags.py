@@ -99,6 +99,8 @@ def test_the_cache_of_tags_offers_no_commit_that_counts_as_private(tmp_path: Pat
     create_tag(ada, "v1")
     shutil.copytree(tmp_path / "ada", tmp_path / "backup")
     ada.shared.add([commit(ada, {"a": "3"})])
+    assert "v1" not in offered_refs(ada).tags
+    share_branch(ada, "draft")
     assert "v1" in offered_refs(ada).tags
 
     # The backup lacks the shared head, which alone shows that the tagged commit is shared.
