@@ -67,19 +67,13 @@ def dropped_commits(
 def never_on_branch(replica: Replica, branch: str, heads: Collection[Oid]) -> tuple[Oid, ...]:
     """Return the commits below `heads` that our branch hasn't had since you created it.
 
-    Git asks the reflog for this; we ask the operation log. The steps of a rebase don't count,
-    because you may have aborted it.
+    Git asks the reflog for this; we ask the operation log.
     """
-    refs = replica.refs
-    earlier_heads = set(refs.branch(branch).heads)
-    was_merging = refs.merging is not None
+    earlier_heads = set(replica.refs.branch(branch).heads)
     for operation in replica.ref_store.operations():
-        if "head" in operation.before:
-            was_merging = "merging" in operation.before["head"]
         if branch in operation.before.get("branches", {}):
             before = operation.heads_before(branch)
             if not before:
                 break
-            if not was_merging:
-                earlier_heads.update(before)
+            earlier_heads.update(before)
     return replica.shared.compare.only_in(heads, earlier_heads)
