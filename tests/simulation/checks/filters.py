@@ -13,7 +13,7 @@ from pyvcs.cli.exit_codes import CONFLICTS
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.replica import Replica
-from simulation.checks.sharing import on_shared_branches
+from simulation.checks.sharing import on_pushed_branch, on_shared_branches
 from simulation.contents import File
 from simulation.leaks import (
     Leaks,
@@ -97,6 +97,7 @@ def _note_for_all_forms(world: World) -> None:
         if not commit.is_automatic:
             by_origin[origin_of(commit)].add(oid)
     records = [model.offered, model.deleted, *model.known.values(), *model.fetched.values()]
+    records += [*model.named.values(), *model.had.values()]
     sets = [world.start, *(commits for record in records for commits in record.values())]
     for forms in by_origin.values():
         for commits in sets:
@@ -128,7 +129,8 @@ def _outline(world: World, state: State, without: Leaks = frozenset()) -> dict[s
         "the commits": set(contents.values()),
         "the number of commits": sum(each.origin is not None for each in contents.values()),
         "the branches": {name: contents.get(tip) for name, tip in refs.tips.items()},
-        "the private branches": refs.unshared,
+        "the unshared branches": refs.unshared,
+        "the pushed branches": {name: contents[ref.oids[0]] for name, ref in refs.pushed.items()},
         "the tags": {name: set(map(contents.get, commits)) for name, commits in tags.items()},
         "HEAD": (refs.position.branch, refs.position.commit and contents.get(refs.position.commit)),
     }
@@ -137,15 +139,22 @@ def _outline(world: World, state: State, without: Leaks = frozenset()) -> dict[s
 def commits_in(world: World, state: State) -> set[Oid]:
     """Return the commits that the branches, stashes, tags and HEAD of a replica reach."""
     tagged = (world.versions.tagged[oid] for heads in state.tags.values() for oid in heads)
-    heads = [*state.refs.tips.values(), *tagged, state.refs.position.commit]
+    pushed = (oid for ref in state.refs.pushed.values() for oid in ref.heads)
+    heads = [*state.refs.tips.values(), *pushed, *tagged, state.refs.position.commit]
     return ancestors(world.versions, filter(None, heads))
 
 
 def check_folder_keeps_commits(world: World, *, before: State, after: State) -> None:
     """Check that two clones of a folder remote differ only by commits that a person deleted."""
     commits = world.versions.commits
-    kept = {origin_of(commits[oid]) for oid in on_shared_branches(world, after)}
-    for oid in sorted(on_shared_branches(world, before) - on_any(world.model.deleted)):
+    had, has = (
+        on_shared_branches(world, state).union(
+            *(on_pushed_branch(world, state, branch) for branch in state.refs.pushed)
+        )
+        for state in (before, after)
+    )
+    kept = {origin_of(commits[oid]) for oid in has}
+    for oid in sorted(had - on_any(world.model.deleted)):
         if origin_of(commits[oid]) not in kept:
             world.fault("lost-commit", f"the folder lost {oid.short()}")
 
@@ -165,7 +174,8 @@ def check_set_aside(world: World, name: str, before: State, leaks: Leaks) -> Non
         files = (file for oid in by_people for file in world.versions[oid].private.items())
         return {file.text for path, file in files if any(path == leak.path for leak in leaks)}
 
-    only_here = dropped_from(commits_in(world, before)) - dropped_from(on_any(world.model.offered))
+    sent = on_any(world.model.offered).union(*map(on_any, world.model.named.values()))
+    only_here = dropped_from(commits_in(world, before)) - dropped_from(sent)
     aside = {file.read_text() for file in Path(name, _SET_ASIDE).glob("*/*")}
     if lost := only_here - aside - {file.text for file in before.private.values()}:
         world.fault("lost-edit", f"filter did not set aside {min(lost)}")

@@ -8,28 +8,55 @@ from pyvcs.cli.exit_codes import DONE
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import TAG_PREFIX
 from simulation.checks.command import Outcome
-from simulation.checks.sharing import by_people, on_branch, stored
+from simulation.checks.sharing import (
+    by_people,
+    check_pushed_branches_stay,
+    on_branch,
+    on_pushed_branch,
+    stored,
+)
 from simulation.shell import KILLED
 from simulation.versions import State
 from simulation.world import World
 
+FORCE = "--force-with-lease"
+
 
 def commits_of(world: World, state: State, ref: str) -> set[Oid]:
-    """Return the commits of people that a branch or `tag:NAME` reaches, also a private one."""
+    """Return the commits of people that a branch or `tag:NAME` reaches, shared or not."""
     if ref.startswith(TAG_PREFIX):
         return by_people(world, (world.versions.tagged[oid] for oid in state.refs.shared(ref).oids))
     return by_people(world, state.refs.branch(ref).oids)
 
 
+def served_branches(world: World, theirs: State) -> dict[str, set[Oid]]:
+    """Return the commits of the shared and pushed branches of a remote, by the names you fetch."""
+    shared = theirs.refs.tips.keys() - theirs.refs.unshared
+    served = {branch: on_branch(world, theirs, branch) for branch in shared}
+    for branch in theirs.refs.pushed:
+        commits = on_pushed_branch(world, theirs, branch)
+        if branch not in shared:
+            served[branch] = commits
+        elif not commits <= served[branch]:
+            served[f"{branch}.pushed"] = commits
+    return served
+
+
+def stays_at_remote(ref: str, *, ours: State, theirs: State) -> bool:
+    """Return whether a push of this name shares nothing: it is a tag, or neither side shares it."""
+    is_unshared = ref in ours.refs.unshared and theirs.refs.shared(ref).is_deleted
+    return is_unshared or ref.startswith(TAG_PREFIX)
+
+
 def check_fetched(world: World, name: str, remote: str, theirs: State) -> None:
-    """Check that REMOTE/NAME exists for exactly their shared branches, and has their commits."""
+    """Check that REMOTE/NAME exists for exactly the branches they serve, with their commits."""
     found = {
         ref: by_people(world, [tip])
         for ref, tip in world.remote_branches(name).items()
         if ref.startswith(f"{remote}/")
     }
-    shared = theirs.refs.tips.keys() - theirs.refs.unshared
-    expected = {f"{remote}/{branch}": on_branch(world, theirs, branch) for branch in shared}
+    served = served_branches(world, theirs)
+    expected = {f"{remote}/{branch}": commits for branch, commits in served.items()}
     if wrong := sorted(ref for ref in {*found, *expected} if found.get(ref) != expected.get(ref)):
         world.fault("wrong-fetch", wrong)
 
@@ -39,11 +66,11 @@ def check_pulled(world: World, outcome: Outcome, theirs: State, branch: str | No
     before, after = outcome.before.refs, outcome.after.refs
     moved = {name for name, _ in before.tips.items() ^ after.tips.items()}
     if moved - {before.position.branch} or before.unshared != after.unshared:
-        world.fault("wrong-fetch", f"pull changed {sorted(moved)}, or what is private")
+        world.fault("wrong-fetch", f"pull changed {sorted(moved)}, or what is shared")
     if outcome.done.code != DONE:
         return
     had, has = (by_people(world, filter(None, [each.current_tip])) for each in (before, after))
-    incoming = on_branch(world, theirs, branch or "")
+    incoming = served_branches(world, theirs).get(branch or "")
     if not incoming or not incoming <= has:
         world.fault("wrong-pull", f"commits of {branch} are missing")
     if "--ff-only" in outcome.words and has != had | incoming:
@@ -58,7 +85,8 @@ def check_only_named_change(
     for ref in sorted({*before.refs.names(), *after.refs.names()}.difference(may_change)):
         if before.refs.shared(ref).oids != after.refs.shared(ref).oids:
             world.fault("wrong-push", f"{' '.join(outcome.words)} changed {ref}")
-    if shared := outcome.before.refs.unshared - outcome.after.refs.unshared - set(may_change):
+    check_pushed_branches_stay(world, before, after, named=may_change)
+    if shared := outcome.before.refs.unshared - outcome.after.refs.unshared:
         world.fault("leak", f"{' '.join(outcome.words)} shared {sorted(shared)}")
 
 
@@ -73,17 +101,29 @@ def check_pushed(
 ) -> None:
     """Check that a push fails if it is behind, and that the remote has the named refs otherwise."""
     ours = {ref: commits_of(world, outcome.before, ref) for ref in named}
+    unshared = {
+        ref
+        for ref in outcome.before.refs.unshared.intersection(named)
+        if stays_at_remote(ref, ours=outcome.before, theirs=before)
+    }
     behind = [ref for ref in named if on_branch(world, before, ref) - ours[ref]]
+    for ref in sorted(unshared):
+        replaceable = world.model.had[name][ref] if FORCE in outcome.words else ours[ref]
+        if on_pushed_branch(world, before, ref) - replaceable:
+            behind.append(ref)
     # A merge of the server has no work of its own, but only a fetch can tell us that.
-    heads = {oid for ref in named for oid in before.refs.branch(ref).oids}
+    heads = {oid for ref in named for oid in before.refs.shared(ref).oids}
+    heads |= {oid for ref in unshared for oid in before.refs.pushed_branch(ref).oids}
     if not behind and "so pull first" in outcome.done.err and stored(name, heads) == heads:
         world.fault("wrong-push", f"it is not behind: {outcome.done.err}")
     if not outcome.has_run:
         return
     if behind:
         world.fault("wrong-push", f"it is behind on {behind}")
-    for ref in named:
-        is_private = ref in after.refs.unshared | outcome.after.refs.unshared
-        if is_private or commits_of(world, after, ref) != ours[ref]:
-            world.fault("wrong-push", f"{ref} has not arrived, or is private: {outcome.done.err}")
+    for ref in sorted(unshared):
+        if on_pushed_branch(world, after, ref) != ours[ref] or on_branch(world, after, ref):
+            world.fault("wrong-push", f"{ref} has not arrived, or is shared: {outcome.done.err}")
+    for ref in sorted(set(named) - unshared):
+        if ref in after.refs.unshared or commits_of(world, after, ref) != ours[ref]:
+            world.fault("wrong-push", f"{ref} has not arrived, or is unshared: {outcome.done.err}")
         world.model.note_sent(name, ref, ours[ref])
