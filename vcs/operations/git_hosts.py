@@ -1,0 +1,52 @@
+"""Notice the commits that a git host drops, and find them on our branches."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+
+from pyvcs.objects.oid import Oid
+from pyvcs.refs.ref import Refs
+from pyvcs.replica import Replica
+from pyvcs.state.git_hosts import GIT_HOSTS, SeenHost, host_key
+
+
+def record_host(replica: Replica, address: str, theirs: Refs, *, sent: Collection[str]) -> None:
+    """Record the branches that a host has now. We have just moved those in `sent` ourselves.
+
+    Deleting a branch drops nothing, since that is how a pull request ends. But we remember the tip
+    of one that we share, because it may come back with fewer commits.
+    """
+    key, only_in, ours = host_key(address), replica.shared.compare.only_in, replica.refs
+    tips = {name: ref.oids[0] for name, ref in {**theirs.branches, **theirs.pushed}.items()}
+
+    def updated(hosts: Mapping[str, SeenHost]) -> Mapping[str, SeenHost]:
+        old = hosts.get(key, SeenHost())
+        lost: set[Oid] = set()
+        regained: set[Oid] = set()
+        for name, before in old.tips.items():
+            if tips.get(name, before) == before:
+                continue
+            is_shared = name in theirs.branches
+            if is_shared:
+                regained.update(only_in([tips[name]], [before]))
+            if name not in sent:
+                lost.update(only_in([before], [tips[name]] if is_shared else tips.values()))
+        kept = {name: tip for name, tip in old.tips.items() if ours.shared(name).heads}
+        new = SeenHost(kept | tips, (old.dropped - regained) | lost)
+        return {**hosts, key: new} if tips else hosts
+
+    GIT_HOSTS.update(replica.backend, updated)
+
+
+def has_seen_host(replica: Replica) -> bool:
+    """Return whether we have ever seen a branch on a git host, at any address."""
+    return bool(GIT_HOSTS.read(replica.backend))
+
+
+def dropped_by_host(
+    replica: Replica, *, ours: Collection[Oid], theirs: Collection[Oid]
+) -> list[Oid]:
+    """Return the commits that only our heads reach, and that we saw a git host drop."""
+    dropped = {oid for host in GIT_HOSTS.read(replica.backend).values() for oid in host.dropped}
+    only_here = replica.shared.compare.only_in(ours, theirs) if dropped else ()
+    return [oid for oid in only_here if oid in dropped]
