@@ -64,6 +64,12 @@ def dropped_commits(
     return [oid for oid in only_here if oid in dropped]
 
 
+def has_rewritten(replica: Replica, branch: str, theirs: Collection[Oid]) -> bool:
+    """Return whether their heads reach a commit that you have taken off your branch."""
+    only_there = replica.shared.compare.only_in(theirs, replica.refs.branch(branch).oids)
+    return len(never_on_branch(replica, branch, theirs)) < len(only_there)
+
+
 def never_on_branch(replica: Replica, branch: str, heads: Collection[Oid]) -> tuple[Oid, ...]:
     """Return the commits below `heads` that our branch hasn't had since you created it.
 
