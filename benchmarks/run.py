@@ -15,6 +15,7 @@ import chart
 import commands
 import document_store
 import git_driver
+import git_host
 import history
 import idle_watch
 import json_merges
@@ -33,6 +34,7 @@ BENCHMARKS = {
     "history": history.benchmark,
     "long_history": long_history.benchmark,
     "git_driver": git_driver.benchmark,
+    "git_host": git_host.benchmark,
     "large_documents": large_documents.benchmark,
     "lock_conflict": lock_conflict.benchmark,
     "json_merges": json_merges.benchmark,
