@@ -1,0 +1,25 @@
+"""docs/guides/git-hosts.md, typed as it stands. git redirects the URL of the host to a folder."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from support.generators.git_histories import GitHistory
+from support.project_files import ROOT
+from support.terminals.terminal import Terminal
+from support.terminals.transcripts import check
+
+
+@pytest.mark.git
+@pytest.mark.slow
+def test_the_page_runs_as_it_is_shown(tmp_path: Path) -> None:
+    host = GitHistory(tmp_path / "host")
+    host.commit({"soup.json": b'{"serves": 4}\n'}, "a recipe")
+    ann = Terminal(tmp_path / "ann")
+    url = "https://git.example.org/ann/soup.git"
+    ann.write("gitconfig", f'[url "{host.folder.as_uri()}"]\ninsteadOf = {url}\n')
+    ann.environ["GIT_CONFIG_GLOBAL"] = str(ann.folder / "gitconfig")
+    check((ROOT / "docs/guides/git-hosts.md").read_text(encoding="utf-8"), ann)
+    assert host.git("log", "--format=%s", "guests") == "Serve six guests\na recipe"
