@@ -5,9 +5,11 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 
 from pyvcs.objects.oid import Oid
+from pyvcs.queries.remotes import fetched_tips
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 from pyvcs.state.git_hosts import GIT_HOSTS, SeenHost, host_key
+from pyvcs.state.remote import Git
 
 
 def record_host(replica: Replica, address: str, theirs: Refs, *, sent: Collection[str]) -> None:
@@ -18,12 +20,15 @@ def record_host(replica: Replica, address: str, theirs: Refs, *, sent: Collectio
     """
     key, only_in, ours = host_key(address), replica.shared.compare.only_in, replica.refs
     tips = {name: ref.oids[0] for name, ref in {**theirs.branches, **theirs.pushed}.items()}
+    fetched = fetched_tips(replica, Git(address))
 
     def updated(hosts: Mapping[str, SeenHost]) -> Mapping[str, SeenHost]:
         old = hosts.get(key, SeenHost())
         lost: set[Oid] = set()
         regained: set[Oid] = set()
-        for name, before in old.tips.items():
+        for name, seen in old.tips.items():
+            # No ref keeps a tip that only a push has seen, so a gc may have removed it.
+            before = seen if replica.store.has(seen) else fetched.get(name, seen)
             if tips.get(name, before) == before:
                 continue
             is_shared = name in theirs.branches
