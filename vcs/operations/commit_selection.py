@@ -1,0 +1,242 @@
+"""Select what a commit takes from the staging area and from the working tree.
+
+`taken_changes` says which changes any commit may take. This module narrows them down to what the
+user has asked for, with paths and options.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass
+from enum import Enum, auto
+
+from pyvcs.conflicts.open_conflicts import (
+    conflicts_without_pointers,
+)
+from pyvcs.errors import NothingToCommit, Refused, UnconfirmedFiles
+from pyvcs.merge.conflicts.conflict import OpenConflict
+from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
+from pyvcs.objects.store.tree_files import Changes
+from pyvcs.path_text import in_quotes, path_argument, path_text
+from pyvcs.paths import is_selected, is_within
+from pyvcs.queries.taken_changes import Selection, compared_commit, taken_changes
+from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
+from pyvcs.refs.ref import Refs
+from pyvcs.refs.stage import staged_files
+from pyvcs.replica import Replica
+from pyvcs.worktree.changes import ChangedFile
+from pyvcs.worktree.files import Worktree
+from pyvcs.worktree.skipped import (
+    IGNORE_OR_NAME,
+    STOPS_COMMIT,
+    Skipped,
+    SkipReason,
+    skipped_warnings,
+)
+
+
+class Take(Enum):
+    """Which changes a commit takes. Paths narrow them down, and can name a new file."""
+
+    WORKTREE = auto()
+    """All changes, whatever is staged. A merge leaves out the edits from before it began."""
+    NOTHING = auto()
+    """No changes, so that `--amend --only` changes only the message or the author."""
+    STAGED = auto()
+    """What is staged, and the resolutions of conflicts, so that `resolve` needs no `add`."""
+    TRACKED = auto()
+    """What is staged, and all further changes except new files: `commit -a`."""
+    ALL = auto()
+    """What is staged, and all further changes: `commit -A`."""
+
+
+@dataclass(frozen=True, slots=True)
+class Selected:
+    """A commit takes the `staged` files, and on top of them these `changes` of the `scan`."""
+
+    scan: WorktreeScan
+    staged: Changes
+    changes: list[ChangedFile]
+    skipped: Skipped
+
+
+def select(
+    replica: Replica,
+    refs: Refs,
+    paths: Collection[bytes],
+    take: Take,
+    resolves: Collection[OpenConflict],
+    forced: Collection[bytes],
+) -> Selected:
+    """Scan the working tree, and return what a commit takes at the paths, by default everywhere.
+
+    Raises PathUnknown, NothingToCommit for a path that commits leave out, and Refused if a commit
+    of what is staged would pass over the conflict of an uncommitted edit.
+    """
+    if take is Take.WORKTREE:
+        scan = WorktreeScan(replica, refs.position.commit, paths, forced)
+        return Selected(scan, {}, *_taken_at(replica, scan, paths, staged=()))
+    scan = WorktreeScan(replica, refs.index, paths, forced)
+    if take is Take.NOTHING:
+        return Selected(scan, {}, [], {})
+    staged = {
+        path: file
+        for path, file in staged_files(replica.store, refs).items()
+        if is_selected(path, paths) or subject_of(path) in paths
+    }
+    changes, skipped = (
+        _taken_at(replica, scan, paths, staged=staged) if paths else taken_changes(replica, scan)
+    )
+    if take is Take.ALL:
+        return Selected(scan, staged, changes, skipped)
+    wanted = {*paths, *(conflict.path for conflict in resolves), *_resolved_paths(replica, scan)}
+    if take is Take.TRACKED:
+        wanted.update(path for path, change in scan.changes.items() if change.before)
+    else:
+        _check_no_new_conflict(changes, resolved=wanted)
+    return Selected(
+        scan,
+        staged,
+        [change for change in changes if wanted & {change.path, subject_of(change.path)}],
+        {path: reason for path, reason in skipped.items() if path in wanted},
+    )
+
+
+def _resolved_paths(replica: Replica, scan: WorktreeScan) -> set[bytes]:
+    """Return the paths of the committed conflicts whose conflict files you have changed."""
+    if scan.cache.commit is None or not any(map(parse_conflict_name, scan.changes)):
+        return set()
+    conflicts = conflicts_without_pointers(replica, scan.cache.commit)
+    return {path for each in conflicts if each.file in scan.changes for path in each.paths}
+
+
+def _check_no_new_conflict(changes: Iterable[ChangedFile], *, resolved: Collection[bytes]) -> None:
+    """Raise Refused for an uncommitted conflict, or half of a popped stash would be committed."""
+    for change in changes:
+        name = parse_conflict_name(change.path)
+        if name and change.before is None and name.subject not in resolved:
+            raise Refused(
+                f"{in_quotes(name.subject)} has a conflict",
+                hint=f"edit it, and run `pyvcs add {path_argument(name.subject)}`",
+            )
+
+
+def unconfirmed_paths(replica: Replica, paths: Collection[bytes]) -> Skipped:
+    """Return all that stops a commit of `paths`. The error lists it, and --force includes it."""
+    found: dict[bytes, SkipReason] = {}
+    while True:  # The next scan looks into a large folder or bare repository, which may have a key.
+        scan = WorktreeScan(replica, compared_commit(replica), paths, forced=found)
+        skipped = changes_at(replica, scan, paths).skipped
+        new = {path: reason for path, reason in skipped.items() if reason in STOPS_COMMIT}
+        if not new:
+            return found
+        found |= new
+
+
+def check_confirmed(
+    replica: Replica, paths: Collection[bytes], skipped: Skipped, *, staging: bool = False
+) -> None:
+    """Raise UnconfirmedFiles if a person must decide about any of the `skipped` paths."""
+    if STOPS_COMMIT.isdisjoint(skipped.values()):
+        return
+    reasons = unconfirmed_paths(replica, paths)
+    lines = [f"  {path_text(path)} ({reasons[path].value})" for path in sorted(reasons)]
+    if staging:
+        raise UnconfirmedFiles(
+            "\n".join(["nothing was staged, because of these new paths:", *lines]),
+            hint="check each path: list it in .gitignore, or stage it with `pyvcs add PATH`",
+        )
+    raise UnconfirmedFiles(
+        "\n".join(["nothing was committed, because of these new paths:", *lines]),
+        # Only this list includes the keys inside a large folder, so no warning suggests --force.
+        hint=f"check each path: {IGNORE_OR_NAME}; --force shares them all",
+        python='check each path: list it in .gitignore, or share it with `paths=[".", PATH]`',
+    )
+
+
+def warn_of_skipped(replica: Replica, skipped: Skipped) -> None:
+    """Tell a person what a commit skips, and what to do about it."""
+    for warning in skipped_warnings(skipped):
+        replica.warn(warning)
+
+
+def _taken_at(
+    replica: Replica, scan: WorktreeScan, paths: Collection[bytes], *, staged: Collection[bytes]
+) -> Selection:
+    """Return what is taken and skipped at or below the paths, by default everywhere."""
+    if not paths:
+        return _without_earlier_edits(replica.refs, taken_changes(replica, scan))
+    selection = changes_at(replica, scan, paths)
+    worktree = scan.worktree
+    for path in paths:
+        exists = worktree.look(path) is not None or worktree.is_folder(path)
+        if not (exists or scan.is_committed(path) or any(is_within(each, path) for each in staged)):
+            raise unknown_path(path)
+    if not (selection.changes or staged):
+        _check_none_is_left_out(scan, paths)
+    return selection
+
+
+def changes_at(replica: Replica, scan: WorktreeScan, paths: Collection[bytes]) -> Selection:
+    """Return what is taken and skipped at or below the paths, which need not exist."""
+    changes, skipped = taken_changes(replica, scan)
+    worktree = scan.worktree
+    all_spellings = [*paths, *_case_renames(worktree, changes, paths)]
+    chosen = [
+        change
+        for change in changes
+        if is_selected(change.path, all_spellings) or subject_of(change.path) in all_spellings
+    ]
+    # To name a file releases it from a large folder, but not from a folder that the scan skips.
+    new = [path for path in paths if not scan.is_committed(path)]
+    above = {folder for folder in worktree.skipped if any(is_within(path, folder) for path in new)}
+    skipped_here = {
+        path: reason
+        for path, reason in skipped.items()
+        if is_selected(path, paths) or path in above
+    }
+    return Selection(chosen, skipped_here)
+
+
+def _case_renames(
+    worktree: Worktree, changes: list[ChangedFile], paths: Collection[bytes]
+) -> set[bytes]:
+    """Return both spellings of each of the `paths` that was renamed, as from `a` to `A`.
+
+    A commit can't have both, so whoever commits the new one must also remove the old one.
+    """
+    renames = {worktree.clash(change.path) for change in changes if change.found is None}
+    spellings: set[bytes] = set()
+    for old, new in filter(None, renames):
+        if any(is_within(path, new) for path in paths):
+            spellings.update((old, new))
+    return spellings
+
+
+def _without_earlier_edits(refs: Refs, selection: Selection) -> Selection:
+    """Leave out what you had changed before a merge in progress began, as git does."""
+    if refs.merging is None:
+        return selection
+    earlier = refs.merging.edited
+    return Selection(
+        [change for change in selection.changes if change.path not in earlier],
+        {path: reason for path, reason in selection.skipped.items() if path not in earlier},
+    )
+
+
+def _check_none_is_left_out(scan: WorktreeScan, paths: Collection[bytes]) -> None:
+    """Raise NothingToCommit with the reason if commits leave out one of these unchanged paths."""
+    new = [path for path in paths if not scan.is_committed(path)]
+    for path in new:
+        for folder, reason in scan.worktree.skipped.items():
+            if path != folder and is_within(path, folder):
+                raise NothingToCommit(
+                    f"nothing to commit: {in_quotes(path)} is in {in_quotes(folder)},"
+                    f" which commits leave out ({reason.value})",
+                    hint="to commit it here, move it out of that folder",
+                )
+    if ignored := [path for path in new if scan.worktree.look(path)]:
+        raise NothingToCommit(
+            f"nothing to commit: {', '.join(map(in_quotes, ignored))} is new, but ignored",
+            hint="`pyvcs status --ignored` shows the rule, such as a line of `.gitignore`",
+        )

@@ -1,0 +1,88 @@
+"""The steps that `commit` and `add` share when they record files of the working tree."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import TypeAlias
+
+from pyvcs.conflicts.open_conflicts import (
+    check_no_markers,
+    check_no_markers_on_disk,
+    conflicts_in_worktree,
+)
+from pyvcs.merge.conflicts.names import moved_conflict_path, parse_conflict_name
+from pyvcs.objects.store.tree_files import Changes
+from pyvcs.path_text import some_paths
+from pyvcs.queries.worktree_scan import WorktreeScan
+from pyvcs.replica import Replica
+from pyvcs.worktree.changes import ChangedFile
+from pyvcs.worktree.files import WorktreeEntry
+from pyvcs.worktree.stat_cache import StatCache
+from pyvcs.worktree.unwanted_files import new_secrets
+
+Contents: TypeAlias = Mapping[bytes, WorktreeEntry | bytes | None]
+"""What to record, by path: a file of the working tree, other content, or None for a deletion."""
+
+
+def warn_of_secrets(replica: Replica, scan: WorktreeScan, changes: list[ChangedFile]) -> None:
+    """Warn of the secrets that were forced or named, since `pyvcs commit *` names them, too."""
+    confirmed = scan.skips.named | scan.forced
+    relevant = [change for change in changes if change.path in confirmed or not change.found]
+    if secrets := new_secrets(scan.worktree, scan.cache, relevant):
+        names = some_paths(secrets)
+        replica.warn(f"this may publish passwords or private keys: {names}")
+
+
+def check_no_markers_left(
+    replica: Replica, changes: Iterable[ChangedFile], contents: Contents
+) -> None:
+    """Raise Refused if the content to record for a file still has its conflict markers."""
+    for change in changes:
+        content = contents[change.path]
+        if isinstance(content, bytes):
+            check_no_markers(replica, change.path, content)
+        elif content is not None:
+            check_no_markers_on_disk(replica, content)
+
+
+def update_cache(cache: StatCache, recorded: Mapping[bytes, object], files: Changes) -> None:
+    """Put the committed files into the cache, with a stat if they were recorded as found."""
+    for path, source in recorded.items():
+        file = files[path]
+        if file is None:
+            cache.remove(path)
+        else:
+            cache.put(path, file, source.stat if isinstance(source, WorktreeEntry) else None)
+
+
+def follow_renames(replica: Replica, scan: WorktreeScan, changes: Iterable[ChangedFile]) -> Changes:
+    """Plan the moves that keep conflict files beside the files that `changes` rename.
+
+    Return each conflict file under its new path, and None under its old one. This changes no
+    working file, but saves some to the store, so the repository must be locked.
+    """
+    ordinary = [change for change in changes if not parse_conflict_name(change.path)]
+    ordinary.sort(key=lambda change: change.path)
+    deleted = {
+        change.path: change.before for change in ordinary if change.before and not change.found
+    }
+    new_paths = [change.path for change in ordinary if change.before is None]
+    if not (deleted and new_paths):
+        return {}
+    conflicts = conflicts_in_worktree(scan)
+    left_behind = sorted({conflict.file for conflict in conflicts if conflict.path in deleted})
+    if not left_behind:
+        return {}
+    # Most commits move no file in conflict, and needn't load the search for renames.
+    from pyvcs.conflicts.planned_files import PlannedFiles
+    from pyvcs.merge.tree.renames.detect import detect_renames
+
+    files = PlannedFiles(replica)
+    added = {path: file for path in new_paths if (file := files.file(path))}
+    moves = {old: new for new, old in detect_renames(replica.store, deleted, added).items()}
+    for path in left_behind:
+        target = moved_conflict_path(path, moves)
+        if target and not files.below(target) and (file := files.file(path)):
+            files.changes[target] = file
+            files.changes[path] = None
+    return files.changes

@@ -1,0 +1,162 @@
+"""Stage and unstage changes: `add` and `reset PATH`. refs/stage.py has the staging area itself."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Sequence
+
+from pyvcs.conflicts.open_conflicts import conflicts_in_worktree
+from pyvcs.conflicts.removed_markers import edited_conflicts
+from pyvcs.errors import PathUnknown, Refused
+from pyvcs.merge.conflicts.conflict import OpenConflict
+from pyvcs.merge.conflicts.names import subject_of
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.objects.store.tree_files import commit_differences
+from pyvcs.operations.commit_selection import changes_at, check_confirmed, unconfirmed_paths
+from pyvcs.operations.git_index import conflicts_of_merge
+from pyvcs.operations.new_commit import put_files
+from pyvcs.operations.recording import (
+    Contents,
+    check_no_markers_left,
+    follow_renames,
+    update_cache,
+    warn_of_secrets,
+)
+from pyvcs.operations.resolve.in_worktree import resolve
+from pyvcs.path_text import in_quotes, some_in_quotes
+from pyvcs.paths import is_selected, is_within
+from pyvcs.queries.commit_files import find_entry
+from pyvcs.queries.revision import resolve_commit
+from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
+from pyvcs.refs.operation_log import command_text
+from pyvcs.refs.stage import with_staged
+from pyvcs.replica import Replica
+from pyvcs.state.watcher import read_watcher
+from pyvcs.worktree.changes import ChangedFile
+from pyvcs.worktree.held_files import check_not_held
+from pyvcs.worktree.skipped import skipped_summaries
+
+
+def add(
+    replica: Replica,
+    paths: Sequence[bytes],
+    *,
+    new_files: bool = True,
+    force: bool = False,
+    choose: Callable[[list[ChangedFile]], Contents] | None = None,
+) -> Sequence[OpenConflict]:
+    """Stage the changes at or below `paths`, and return the conflicts that this resolves.
+
+    `force` includes what would stop a commit, and the ignored files that you name. `choose` may
+    select parts of the changes. Raises PathUnknown for a path that no commit would have, and the
+    errors of `resolve` and of a commit.
+    """
+    replica.recover_checkout()
+    forced = unconfirmed_paths(replica, paths) if force else {}
+    scan = WorktreeScan(replica, replica.refs.index, paths, forced)
+    in_conflict = _files_to_resolve(replica, scan, paths)
+    unseen = [path for path in paths if path not in in_conflict and not _is_seen(scan, path)]
+    ignored = _ignored_files(scan, unseen, force=force)
+    changes, skipped = changes_at(replica, scan, paths)
+    if new_files:
+        check_confirmed(replica, paths, skipped, staging=True)
+        for summary in skipped_summaries(skipped):
+            replica.warn(f"not staged: {summary}")
+    with replica.ref_store.one_command(command_text("add", paths)):
+        resolved = resolve(replica, *sorted(in_conflict)).done if in_conflict else ()
+        if resolved:
+            scan = WorktreeScan(replica, replica.refs.index, paths, forced)
+            changes, _ = changes_at(replica, scan, paths)
+        if not new_files:
+            changes = [
+                each for each in changes if each.before or scan.cache.tracks_subject_of(each.path)
+            ]
+        contents = choose(changes) if choose else {each.path: each.found for each in changes}
+        _stage_contents(replica, scan, {**contents, **ignored})
+    watcher = read_watcher(replica.backend, replica.directory)
+    if watcher.has_run and watcher.commits:
+        replica.warn("the watcher of this folder commits all changes, whether staged or not")
+    return resolved
+
+
+def _files_to_resolve(replica: Replica, scan: WorktreeScan, paths: Sequence[bytes]) -> set[bytes]:
+    """Return the files in conflict that `paths` stand for.
+
+    A folder stands for the conflicts of a merge in progress, and those whose markers you have
+    removed. Any other conflict may be news to you, so you have to name its file.
+    """
+    files = {conflict.path for conflict in conflicts_in_worktree(scan, with_pointers=False)}
+    edited = [conflict.path for conflict in edited_conflicts(replica, paths)]
+    return files & {*conflicts_of_merge(replica, paths), *edited, *paths}
+
+
+def _is_seen(scan: WorktreeScan, path: bytes) -> bool:
+    """Return whether the scan has a file at or below a path, or the path is an empty folder."""
+    if not path or path in scan.changes or scan.is_committed(path):
+        return True
+    is_empty = scan.worktree.is_folder(path) and not os.listdir(scan.worktree.absolute(path))
+    return is_empty or any(is_within(file, path) for file in scan.changes)
+
+
+def _ignored_files(scan: WorktreeScan, paths: Sequence[bytes], *, force: bool) -> Contents:
+    """Return files that the scan hasn't seen. Raises PathUnknown, unless you `force` them."""
+    files = {}
+    for path in paths:
+        if scan.worktree.is_free(path):
+            raise unknown_path(path)
+        entry = scan.worktree.look(path)
+        if entry is None or not force:
+            raise PathUnknown(
+                f"{in_quotes(path)} has no file to stage",
+                hint="`pyvcs status --ignored` lists what is left out; -f adds an ignored file",
+            )
+        files[path] = scan.worktree.with_mode(entry, committed=None)
+    return files
+
+
+def _stage_contents(replica: Replica, scan: WorktreeScan, contents: Contents) -> None:
+    """Record contents in the staging area, with the checks of a commit. `scan` is of the index."""
+    changes = [change for path, change in scan.changes.items() if path in contents]
+    warn_of_secrets(replica, scan, changes)
+    with replica.transaction("add") as tx:
+        if tx.refs.index != scan.cache.commit:
+            raise Refused("another command has changed what is staged", hint="try again")
+        check_not_held(tx.refs.held, contents)
+        check_no_markers_left(replica, changes, contents)
+        moves = follow_renames(replica, scan, changes)
+        with StoreWriter(replica.store) as writer:
+            tree = tx.refs.index and replica.store.commit(tx.refs.index).tree
+            files = put_files(replica, writer, tree, {**contents, **moves}, scan.worktree)
+            writer.publish()
+        update = replica.planner.plan_overwrite(tx.refs.position.commit, moves) if moves else None
+        tx.commit(with_staged(replica.store, tx.refs, files), "add", update, replaces_staged=True)
+        update_cache(scan.cache, {**contents, **moves}, files)
+        scan.cache.commit = tx.refs.index
+        scan.cache.save(replica.backend)
+
+
+def unstage(replica: Replica, paths: Sequence[bytes], source: Oid | None = None) -> None:
+    """Stage files as they are in a commit, by default HEAD. The working tree stays as it is.
+
+    Raises PathUnknown, and Refused for a file at which the merge in progress has stopped.
+    """
+    with replica.transaction("reset") as tx:
+        refs = tx.refs
+        if unmerged := conflicts_of_merge(replica, paths):
+            raise Refused(
+                f"the merge has stopped at {some_in_quotes(unmerged)}, so it can't be unstaged",
+                hint="edit it, and add it again",
+            )
+        source = source or (refs.position.commit and resolve_commit(replica))
+        for path in filter(None, paths):
+            is_tracked = any(
+                each and find_entry(replica, each, path) for each in (source, refs.index)
+            )
+            if not is_tracked and replica.worktree.is_free(path):
+                raise unknown_path(path)
+        differences = commit_differences(replica.store, refs.index, source)
+        files = {
+            path: file for path, _, file in differences if is_selected(subject_of(path), paths)
+        }
+        tx.commit(with_staged(replica.store, refs, files), command_text("reset", paths))
