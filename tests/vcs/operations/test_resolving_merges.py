@@ -35,7 +35,7 @@ def test_a_finished_merge_names_its_files_also_when_it_is_amended(tmp_path: Path
     terminal = with_resolved_merge(tmp_path / "r")
     assert head_of(terminal).resolved_paths == {b"menu"}
     terminal.write("other", "2\n")
-    terminal.run("commit", "--amend", "-m", "better")
+    terminal.run("commit", "-A", "--amend", "-m", "better")
     assert head_of(terminal).resolved_paths == {b"menu"}
 
 
