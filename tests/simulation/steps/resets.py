@@ -56,7 +56,8 @@ def _reset(world: World, name: str, mode: str, revision: str, target: Oid) -> No
     before, after, model = outcome.before, outcome.after, world.model
     if outcome.is_logged and mode == "--hard":
         for path in before.edited_paths:  # As in git, a new file only goes if it is in the way.
-            if path in before.committed.files or _is_in_the_way(path, world.versions[target].files):
+            is_tracked = path in before.committed.files or path in before.index.files
+            if is_tracked or _is_in_the_way(path, world.versions[target].files):
                 model.removed |= tokens(before.text(path)) & before.uncommitted
         for question in before.questions:
             model.removed |= question.held & before.uncommitted
