@@ -90,10 +90,9 @@ def select(
     if take is Take.ALL:
         return Selected(scan, staged, changes, skipped)
     wanted = {*paths, *(conflict.path for conflict in resolves), *_resolved_paths(replica, scan)}
+    check_no_new_conflict(changes, resolved=wanted)
     if take is Take.TRACKED:
         wanted.update(path for path, change in scan.changes.items() if change.before)
-    else:
-        _check_no_new_conflict(changes, resolved=wanted)
     return Selected(
         scan,
         staged,
@@ -110,7 +109,7 @@ def _resolved_paths(replica: Replica, scan: WorktreeScan) -> set[bytes]:
     return {path for each in conflicts if each.file in scan.changes for path in each.paths}
 
 
-def _check_no_new_conflict(changes: Iterable[ChangedFile], *, resolved: Collection[bytes]) -> None:
+def check_no_new_conflict(changes: Iterable[ChangedFile], *, resolved: Collection[bytes]) -> None:
     """Raise Refused for an uncommitted conflict, or half of a popped stash would be committed."""
     for change in changes:
         name = parse_conflict_name(change.path)

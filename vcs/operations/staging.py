@@ -13,7 +13,12 @@ from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import commit_differences
-from pyvcs.operations.commit_selection import changes_at, check_confirmed, unconfirmed_paths
+from pyvcs.operations.commit_selection import (
+    changes_at,
+    check_confirmed,
+    check_no_new_conflict,
+    unconfirmed_paths,
+)
 from pyvcs.operations.git_index import conflicts_of_merge
 from pyvcs.operations.new_commit import put_files
 from pyvcs.operations.recording import (
@@ -59,6 +64,7 @@ def add(
     unseen = [path for path in paths if path not in in_conflict and not _is_seen(scan, path)]
     ignored = _ignored_files(scan, unseen, force=force)
     changes, skipped = changes_at(replica, scan, paths)
+    check_no_new_conflict(changes, resolved=in_conflict)
     if new_files:
         check_confirmed(replica, paths, skipped, staging=True)
         for summary in skipped_summaries(skipped):
