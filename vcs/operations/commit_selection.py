@@ -76,7 +76,7 @@ def select(
     if take is Take.WORKTREE:
         scan = WorktreeScan(replica, refs.position.commit, paths, forced)
         return Selected(scan, {}, *_taken_at(replica, scan, paths, staged=()))
-    scan = WorktreeScan(replica, refs.index, paths, forced)
+    scan = WorktreeScan(replica, compared_commit(replica), paths, forced)
     if take is Take.NOTHING:
         return Selected(scan, {}, [], {})
     staged = {
@@ -84,6 +84,10 @@ def select(
         for path, file in staged_files(replica.store, refs).items()
         if is_selected(path, paths) or subject_of(path) in paths
     }
+    tracked = {path for path, change in scan.changes.items() if change.before}
+    if not replica.is_staging:
+        tracked.update(staged)
+        staged = {}  # `status` doesn't show these, so they must pass the checks for new files.
     changes, skipped = (
         _taken_at(replica, scan, paths, staged=staged) if paths else taken_changes(replica, scan)
     )
@@ -92,7 +96,7 @@ def select(
     wanted = {*paths, *(conflict.path for conflict in resolves), *_resolved_paths(replica, scan)}
     check_no_new_conflict(changes, resolved=wanted)
     if take is Take.TRACKED:
-        wanted.update(path for path, change in scan.changes.items() if change.before)
+        wanted |= tracked
     return Selected(
         scan,
         staged,
