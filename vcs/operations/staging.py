@@ -28,6 +28,7 @@ from pyvcs.operations.recording import (
     update_cache,
     warn_of_secrets,
 )
+from pyvcs.operations.reset import check_tracks_no_local_only
 from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.path_text import in_quotes, some_in_quotes
 from pyvcs.paths import is_selected, is_within
@@ -145,7 +146,8 @@ def _stage_contents(replica: Replica, scan: WorktreeScan, contents: Contents) ->
 def unstage(replica: Replica, paths: Sequence[bytes], source: Oid | None = None) -> None:
     """Stage files as they are in a commit, by default HEAD. The working tree stays as it is.
 
-    Raises PathUnknown, and Refused for a file at which the merge in progress has stopped.
+    Raises PathUnknown, and Refused for a file at which the merge in progress has stopped, or if an
+    ignored file that you haven't named would become a change.
     """
     with replica.transaction("reset") as tx:
         refs = tx.refs
@@ -154,6 +156,9 @@ def unstage(replica: Replica, paths: Sequence[bytes], source: Oid | None = None)
                 f"the merge has stopped at {some_in_quotes(unmerged)}, so it can't be unstaged",
                 hint="edit it, and add it again",
             )
+        if source is not None:
+            head = refs.position.commit
+            check_tracks_no_local_only(replica, current=head, target=source, paths=paths)
         source = source or (refs.position.commit and resolve_commit(replica))
         for path in filter(None, paths):
             is_tracked = any(
