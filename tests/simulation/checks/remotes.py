@@ -70,7 +70,7 @@ def check_pulled(world: World, outcome: Outcome, theirs: State, branch: str | No
     if outcome.done.code != DONE:
         return
     had, has = (by_people(world, filter(None, [each.current_tip])) for each in (before, after))
-    incoming = served_branches(world, theirs).get(branch or "")
+    incoming = served_branches(world, theirs).get(branch or "", set())
     if not incoming or not incoming <= has:
         world.fault("wrong-pull", f"commits of {branch} are missing")
     if "--ff-only" in outcome.words and has != had | incoming:
