@@ -77,6 +77,8 @@ def read_new_forms(world: World, name: str, leaks: Leaks) -> None:
     expected = {_content(versions, oid, without=leaks) for oid in versions.commits}
     with Replica.open(name, search=False) as replica:
         stored = sorted(oid for oid, kind in replica.store.oids() if kind is Kind.COMMIT)
+        # A staging area is nobody's commit. The search for secrets covers its files.
+        stored = [oid for oid in stored if replica.store.commit(oid).subject != "staged changes"]
         new = versions.read(replica, stored)
     for oid in new:
         commit = versions.commits[oid]
