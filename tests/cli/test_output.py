@@ -12,7 +12,7 @@ from pyvcs.cli.format.colour import Paint, paint_for
 from pyvcs.cli.output import clean
 from pyvcs.cli.session import Session
 from pyvcs.identity import Identity
-from pyvcs.operations.merge_heads import merge_heads
+from pyvcs.operations.merge.own_heads import merge_heads
 from pyvcs.replica import Replica
 from support.heads import commit_changes
 from support.people import ADA

@@ -10,7 +10,7 @@ import pytest
 
 from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.operations.branch import switch
-from pyvcs.operations.merge import merge
+from pyvcs.operations.merge.branches import merge
 from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.operations.rewrite.cherry_pick import cherry_pick
 from pyvcs.operations.rewrite.rebase import rebase

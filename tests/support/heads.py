@@ -10,7 +10,12 @@ from pyvcs.api.repository import replica_of
 from pyvcs.identity import Identity
 from pyvcs.objects.commit import Timestamp
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.commit_edits import NewEdit, checked_contents, commit_one, existing_branch
+from pyvcs.operations.common.commit_contents import (
+    NewEdit,
+    checked_contents,
+    commit_one,
+    existing_branch,
+)
 from pyvcs.queries.revision import Revision, resolve_commit
 from pyvcs.replica import Replica
 

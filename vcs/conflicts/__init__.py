@@ -25,7 +25,7 @@ plan_resolutions.py applies `Resolutions` to `PlannedFiles` (planned_files.py), 
 operations/resolve/ then writes or commits. choose_sides.py finds the sides of one writer.
 
 stop.py also says which syncs send an open conflict, and which conflicts are new. A command by hand
-keeps those in a draft (operations/merging.py), so they never sync.
+keeps those in a draft (operations/common/merge_in_progress.py), so they never sync.
 
 check_merge.py warns of merges that have no conflict, but look wrong. check_resolutions.py refuses a
 resolution that breaks a document. returned_files.py finds the conflicts that mean that an ignored

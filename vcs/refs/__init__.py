@@ -9,8 +9,8 @@ Start with ref.py, and there with `Ref.join`.
     SharedCommits     the commits that another replica may have, which a rewrite must keep
 
 `Ref` and `Refs` are frozen: a command builds new ones, and gives them to its `Transaction`.
-operations/heads.py computes the tips. names.py and rev.py deal with names. removals.py finds the
-commits that a change takes off a branch.
+operations/common/heads.py computes the tips. names.py and rev.py deal with names. removals.py finds
+the commits that a change takes off a branch.
 
 Why isn't a branch one commit, as in git? If Ann and Bob both commit, one of them would have to be
 refused. A set of heads keeps both commits, and the tip is their merge. A deletion is recorded too,

@@ -15,10 +15,12 @@ from pyvcs.conflicts.plan_resolutions import SideChoice
 from pyvcs.errors import Refused, WouldOverwrite
 from pyvcs.operations.branch import switch
 from pyvcs.operations.commit import commit_worktree
-from pyvcs.operations.files import move, remove, restore
-from pyvcs.operations.merge import merge
+from pyvcs.operations.merge.branches import merge
+from pyvcs.operations.mv import move
 from pyvcs.operations.resolve.in_worktree import resolve
+from pyvcs.operations.restore import restore
 from pyvcs.operations.rewrite.stash import stash
+from pyvcs.operations.rm import remove
 from pyvcs.operations.undo import redo, undo
 from pyvcs.queries.commit_files import list_files
 from pyvcs.replica import Replica

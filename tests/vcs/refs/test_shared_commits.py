@@ -13,7 +13,7 @@ from pyvcs.errors import ConnectionLost, Refused
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import delete_branch, rename_branch, share_branch, switch
 from pyvcs.operations.commit import commit_worktree
-from pyvcs.operations.merge import merge
+from pyvcs.operations.merge.branches import merge
 from pyvcs.operations.reset import reset_branch
 from pyvcs.operations.rewrite.rebase import rebase
 from pyvcs.operations.undo import undo

@@ -19,7 +19,7 @@ from pyvcs.merge.engine import ENGINE
 from pyvcs.objects.commit import SERVER_MERGE, Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
-from pyvcs.operations.heads import publish
+from pyvcs.operations.common.heads import publish
 from pyvcs.replica import Replica
 
 

@@ -15,7 +15,7 @@ from pyvcs.errors import IdentityUnknown
 from pyvcs.merge.canonical import flatten
 from pyvcs.merge.engine import is_reproducible
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.heads import choose_tip, publish_object, with_heads
+from pyvcs.operations.common.heads import choose_tip, publish_object, with_heads
 from pyvcs.refs.ref import BranchUpdate, Ref, Refs, branch_updates
 from pyvcs.replica import Replica
 
@@ -60,8 +60,8 @@ def _is_full_merge(replica: Replica, move: BranchUpdate, theirs: Ref) -> bool:
 def _commit_merge(replica: Replica, move: BranchUpdate, theirs: Ref) -> Oid:
     """Store a commit with the files of the new tip. Its parents are our old tip and theirs."""
     # Most syncs merge nothing, and needn't load these.
-    from pyvcs.operations.merge import concurrent_merge_message
-    from pyvcs.operations.new_commit import CommitInfo, new_commit
+    from pyvcs.operations.common.new_commit import CommitInfo, new_commit
+    from pyvcs.operations.merge.branches import concurrent_merge_message
 
     assert move.before is not None
     assert move.after is not None

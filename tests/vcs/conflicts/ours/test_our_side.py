@@ -14,7 +14,7 @@ from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.conflicts.ours.our_side import our_sides
 from pyvcs.operations.branch import switch
 from pyvcs.operations.commit import commit_worktree
-from pyvcs.operations.merge import merge
+from pyvcs.operations.merge.branches import merge
 from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.operations.rewrite.cherry_pick import cherry_pick, revert
 from pyvcs.operations.rewrite.rebase import rebase

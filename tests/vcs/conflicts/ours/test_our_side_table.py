@@ -16,9 +16,9 @@ import pytest
 
 from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.operations.branch import switch
-from pyvcs.operations.merge import merge
-from pyvcs.operations.merge_heads import merge_heads
-from pyvcs.operations.merging import abort
+from pyvcs.operations.common.merge_in_progress import abort
+from pyvcs.operations.merge.branches import merge
+from pyvcs.operations.merge.own_heads import merge_heads
 from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.operations.rewrite.cherry_pick import cherry_pick
 from pyvcs.operations.rewrite.rebase import rebase

@@ -19,10 +19,10 @@ from pyvcs.ext.git.run_git import GitRepository
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.tree_files import File, file_at
 from pyvcs.operations.branch import switch
-from pyvcs.operations.files import move
+from pyvcs.operations.common.heads import publish_object
 from pyvcs.operations.gc import collect
-from pyvcs.operations.heads import publish_object
-from pyvcs.operations.merge import merge
+from pyvcs.operations.merge.branches import merge
+from pyvcs.operations.mv import move
 from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.operations.status import status
 from pyvcs.operations.tag import create_tag

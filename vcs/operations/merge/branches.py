@@ -6,10 +6,10 @@
     2. Merge their trees in memory, and store a merge commit (trial_merge.py), unless one parent
        contains all others.
     3. Move the branch to the result, and check it out (`Transaction.move_head`). If a person merges
-       and there are new conflicts, check it out only as a draft (merging.py).
+       and there are new conflicts, check it out only as a draft (merge_in_progress.py).
 
-merge_outcome.py then accepts suggestions, writes markers and runs the checks. A `pyvcs merge` that
-names nothing is another operation: merge_heads.py.
+outcome.py then accepts suggestions, writes markers and runs the checks. A `pyvcs merge` that
+names nothing is another operation: own_heads.py.
 """
 
 from __future__ import annotations
@@ -25,17 +25,17 @@ from pyvcs.identity import Identity
 from pyvcs.merge.canonical import MAX_HEADS, flatten
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import warn_of_private_commits
-from pyvcs.operations.heads import publish_merge, with_heads
-from pyvcs.operations.merge_heads import on_no_branch, update_to_tip
-from pyvcs.operations.merge_outcome import (
+from pyvcs.operations.common.heads import publish_merge, with_heads
+from pyvcs.operations.common.merge_in_progress import begin
+from pyvcs.operations.common.trial_merge import commit_merge, trial_merge
+from pyvcs.operations.merge.outcome import (
     MergeKind,
     MergeOutcome,
     checked,
     with_accepted,
     with_new_conflicts_marked,
 )
-from pyvcs.operations.merging import begin
-from pyvcs.operations.trial_merge import commit_merge, trial_merge
+from pyvcs.operations.merge.own_heads import on_no_branch, update_to_tip
 from pyvcs.queries.id_in_git import id_for_message
 from pyvcs.queries.revision import Revision, resolve_revision, revision_text
 from pyvcs.refs.names import branch_named, full_name
@@ -90,7 +90,7 @@ def merge(
     later commit resolves them.
 
     Pass `markers` if a person merges: the working files with new conflicts then get markers, and
-    the merge stays in progress (merging.py), unless sync.conflicts is set to `continue`.
+    the merge stays in progress (merge_in_progress.py), unless sync.conflicts is set to `continue`.
     `accept` names suggestions (docs/reference/merging.md) to accept and commit.
 
     Returns the kind of the merge, the new tip, and its conflicts. Before anything changes, this

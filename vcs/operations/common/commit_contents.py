@@ -21,8 +21,8 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader, ObjectStore
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import File, content_at, entry_at, files_of
-from pyvcs.operations.heads import with_heads
-from pyvcs.operations.new_commit import CommitInfo, put_commit
+from pyvcs.operations.common.heads import with_heads
+from pyvcs.operations.common.new_commit import CommitInfo, put_commit
 from pyvcs.paths import display, folder_of
 from pyvcs.refs.operation_log import LoggedCommand, OperationKind
 from pyvcs.refs.ref import Refs

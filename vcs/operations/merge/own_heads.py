@@ -11,16 +11,16 @@ from pyvcs.errors import Usage
 from pyvcs.identity import Identity
 from pyvcs.merge.canonical import MAX_HEADS
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.follow.update_worktree import plan_follow, update_worktree
-from pyvcs.operations.heads import with_ref
-from pyvcs.operations.merge_outcome import (
+from pyvcs.operations.common.heads import with_ref
+from pyvcs.operations.common.trial_merge import commit_merge, trial_merge
+from pyvcs.operations.merge.outcome import (
     MergeKind,
     MergeOutcome,
     checked,
     with_accepted,
     with_our_conflicts_marked,
 )
-from pyvcs.operations.trial_merge import commit_merge, trial_merge
+from pyvcs.operations.update_files.update_worktree import plan_follow, update_worktree
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction

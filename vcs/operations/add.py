@@ -13,15 +13,15 @@ from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import commit_differences
-from pyvcs.operations.commit_selection import (
+from pyvcs.operations.checkout import conflicts_of_merge
+from pyvcs.operations.common.commit_selection import (
     changes_at,
     check_confirmed,
     check_no_new_conflict,
     unconfirmed_paths,
 )
-from pyvcs.operations.git_index import conflicts_of_merge
-from pyvcs.operations.new_commit import put_files
-from pyvcs.operations.recording import (
+from pyvcs.operations.common.new_commit import put_files
+from pyvcs.operations.common.recording import (
     Contents,
     check_no_markers_left,
     follow_renames,

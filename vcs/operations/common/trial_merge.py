@@ -9,8 +9,8 @@ from pyvcs.identity import Identity
 from pyvcs.merge.virtual_bases import merge_commits
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
-from pyvcs.operations.heads import publish
-from pyvcs.operations.new_commit import CommitInfo, new_commit
+from pyvcs.operations.common.heads import publish
+from pyvcs.operations.common.new_commit import CommitInfo, new_commit
 from pyvcs.replica import Replica
 
 

@@ -12,8 +12,8 @@ from pyvcs.merge.file_format import RULES_PATH
 from pyvcs.merge.rules.read_value_rule import rule_table, rules_of_mapping
 from pyvcs.merge.rules.rules_file import VERSION, path_matcher, read_rules
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.commit_edits import NewEdit, commit_one
-from pyvcs.operations.new_commit import warn_of_unfit_rules
+from pyvcs.operations.common.commit_contents import NewEdit, commit_one
+from pyvcs.operations.common.new_commit import warn_of_unfit_rules
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
 

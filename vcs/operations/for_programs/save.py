@@ -7,7 +7,7 @@ Invariant.   The first parent of the new tip is the old tip, so following first 
              versions that readers of the branch have seen. Our commit stays in the history, so a
              program can go on editing its own copy, and base its next save on it.
 Not handled. Live documents don't use this module. Their edits become further heads of the branch
-             (commit_edits.py), because every server has to make the same commit for an edit,
+             (commit_contents.py), because every server has to make the same commit for an edit,
              whatever its tip is.
 """
 
@@ -24,11 +24,16 @@ from pyvcs.objects.commit import SAVE
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import Changes, content_at, differences, entry_at
-from pyvcs.operations.commit_edits import NewEdit, checked_contents, existing_branch, put_edit
-from pyvcs.operations.heads import with_heads
-from pyvcs.operations.new_commit import CommitInfo, write_commit
-from pyvcs.operations.requests import RecentRequests, request_key
-from pyvcs.operations.trial_merge import commit_trial, trial_merge
+from pyvcs.operations.common.commit_contents import (
+    NewEdit,
+    checked_contents,
+    existing_branch,
+    put_edit,
+)
+from pyvcs.operations.common.heads import with_heads
+from pyvcs.operations.common.new_commit import CommitInfo, write_commit
+from pyvcs.operations.common.trial_merge import commit_trial, trial_merge
+from pyvcs.operations.for_programs.idempotency import RecentRequests, request_key
 from pyvcs.queries.revision import is_included
 from pyvcs.refs.operation_log import LoggedCommand, OperationKind
 from pyvcs.replica import Replica

@@ -10,7 +10,7 @@ import pytest
 
 from pyvcs import Repository
 from pyvcs.errors import ConnectionLost, NotARepository, Usage
-from pyvcs.operations.remotes import (
+from pyvcs.operations.remotes.settings import (
     add_remote,
     find_remote,
     remove_remote,

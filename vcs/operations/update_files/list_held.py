@@ -1,7 +1,7 @@
 """List the held files, each with the reason why it can't be updated.
 
 A held file has kept its old version while the rest of the working tree moved to a newer commit, for
-example because a program has it open. hold.py decides which files are held.
+example because a program has it open. choose_held.py decides which files are held.
 """
 
 from __future__ import annotations

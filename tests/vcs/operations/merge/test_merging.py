@@ -11,7 +11,7 @@ import pytest
 from pyvcs import Repository
 from pyvcs.errors import Refused
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.merge import merge_pulled
+from pyvcs.operations.merge.branches import merge_pulled
 from pyvcs.replica import Replica
 from support.people import files_in
 from support.terminals.terminal import Terminal

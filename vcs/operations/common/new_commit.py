@@ -22,7 +22,7 @@ from pyvcs.objects.store.tree_files import (
     entry_at,
     file_at,
 )
-from pyvcs.operations.git_attributes import ATTRIBUTES, warn_of_new_rules
+from pyvcs.operations.common.git_attributes import ATTRIBUTES, warn_of_new_rules
 from pyvcs.path_text import in_quotes
 from pyvcs.replica import Replica
 from pyvcs.state.machine import machine_name
@@ -195,7 +195,7 @@ def warn_of_unfit_rules(replica: Replica, oid: Oid, changed: Iterable[bytes] | N
     if file_at(store, commit.tree, RULES_PATH) is None:
         return
     # Most repositories have no rules, and needn't load their parser.
-    from pyvcs.operations.unfit_rules import unfit_rules_warnings
+    from pyvcs.operations.common.unfit_rules import unfit_rules_warnings
 
     for warning in unfit_rules_warnings(store, commit, changed):
         replica.warn(f".pyvcs.toml: {warning}")

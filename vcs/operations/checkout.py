@@ -1,7 +1,7 @@
 """Restore files as `git checkout PATH` does.
 
 For `checkout --ours` and `--theirs`, git reads the sides of a conflict from its index. We read them
-from the commits that the merge in progress combines: see merging.py.
+from the commits that the merge in progress combines: see merge_in_progress.py.
 """
 
 from __future__ import annotations
@@ -15,8 +15,8 @@ from pyvcs.merge.conflicts.conflict import ConflictForm
 from pyvcs.merge.result import ConflictKind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import file_at
-from pyvcs.operations.files import Restored, overlay
 from pyvcs.operations.resolve.in_worktree import resolve
+from pyvcs.operations.restore import Restored, overlay
 from pyvcs.operations.rewrite.stash import stashes
 from pyvcs.path_text import in_quotes, path_argument, some_in_quotes
 from pyvcs.paths import is_selected, is_within

@@ -27,7 +27,7 @@ from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import commit_differences
-from pyvcs.operations.heads import with_heads
+from pyvcs.operations.common.heads import with_heads
 from pyvcs.path_text import some_in_quotes
 from pyvcs.queries.taken_changes import taken_changes
 from pyvcs.queries.worktree_scan import WorktreeScan

@@ -11,8 +11,8 @@ import pytest
 
 from pyvcs.errors import WouldOverwrite
 from pyvcs.operations.branch import switch
-from pyvcs.operations.merge import merge
-from pyvcs.operations.merge_outcome import MergeKind
+from pyvcs.operations.merge.branches import merge
+from pyvcs.operations.merge.outcome import MergeKind
 from pyvcs.queries.branches import heads
 from pyvcs.replica import Replica
 from support.people import commit, files_in, new_repository, write

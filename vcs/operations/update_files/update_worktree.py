@@ -24,8 +24,8 @@ from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import apply_changes
-from pyvcs.operations.follow.behind import Behind, BehindReason
-from pyvcs.operations.retry import retry_if_file_changes
+from pyvcs.operations.common.retry import retry_if_file_changes
+from pyvcs.operations.update_files.behind import Behind, BehindReason
 from pyvcs.paths import is_selected
 from pyvcs.refs.operation_log import FileChanges, LoggedCommand, OperationKind
 from pyvcs.refs.ref import Held, Position, Refs
@@ -36,7 +36,7 @@ from pyvcs.worktree.held_files import TiedPaths
 from pyvcs.worktree.obstacles import local_only_test
 
 if TYPE_CHECKING:
-    from pyvcs.operations.follow.hold import HeldPathPlanner
+    from pyvcs.operations.update_files.choose_held import HeldPathPlanner
     from pyvcs.worktree.update.plan_update import UpdatePlan
 
 FOLLOW_KEY = "sync.follow"
@@ -209,7 +209,7 @@ def _follow(
     if stop_on_conflict and (stop := stop_at_tip(replica, tip)):
         return FollowResult(behind=Behind(stop.reason, stop.paths))
     # A sync that brings nothing needn't load the planner.
-    from pyvcs.operations.follow.hold import HeldPathPlanner, hold_old_copies
+    from pyvcs.operations.update_files.choose_held import HeldPathPlanner, hold_old_copies
 
     if hold and refs.position.commit is None:
         hold_old_copies(replica, tx, tip)

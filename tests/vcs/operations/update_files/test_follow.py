@@ -18,10 +18,10 @@ from pyvcs.cli.format.attention import attention_lines
 from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.objects.codec import encode, oid_of
 from pyvcs.operations.commit import commit_worktree
-from pyvcs.operations.follow.update_worktree import FollowResult, update_worktree
 from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.operations.status import status
 from pyvcs.operations.undo import redo, undo
+from pyvcs.operations.update_files.update_worktree import FollowResult, update_worktree
 from pyvcs.queries.branches import tip
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica

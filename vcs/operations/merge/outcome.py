@@ -1,7 +1,7 @@
 """The outcome of a merge, and the steps that complete it once the merge is committed.
 
-merge.py and merge_heads.py call these steps in the order of this file. Each takes a `MergeOutcome`,
-and returns it with what the step has done.
+branches.py and own_heads.py call these steps in the order of this file. Each takes a
+`MergeOutcome`, and returns it with what the step has done.
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@ one applies, except that only a failed update can reveal that a program has a fi
 is never stored, because it can go away without any pyvcs command, as when you move a blocking file.
 
 Here, the whole working tree stays on an older commit. For single files that keep their old version
-while the rest is updated, see hold.py.
+while the rest is updated, see choose_held.py.
 """
 
 from __future__ import annotations

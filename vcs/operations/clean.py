@@ -1,0 +1,42 @@
+"""Remove untracked files from the working tree: `pyvcs clean`."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
+from pyvcs.operations.restore import Restored
+from pyvcs.paths import folder_of, matches_any
+from pyvcs.queries.taken_changes import taken_changes
+from pyvcs.queries.worktree_scan import WorktreeScan
+from pyvcs.replica import Replica
+
+
+def clean(replica: Replica, patterns: Sequence[bytes], *, folders: bool) -> list[Restored]:
+    """Remove the `files_to_clean`, and return them. They are saved to the store, for `undo`."""
+    with replica.transaction("clean") as tx:
+        files = dict.fromkeys(files_to_clean(replica, patterns, folders=folders))
+        if not files:
+            return []
+        update = replica.planner.plan_overwrite(tx.refs.position.commit, files)
+        tx.commit(tx.refs, "clean", update)
+    return [Restored(path, old.oid, removed=True) for path, old in update.old_files.items() if old]
+
+
+def files_to_clean(replica: Replica, patterns: Sequence[bytes], *, folders: bool) -> list[bytes]:
+    """Return the untracked files that match, and with `folders` also those in untracked folders.
+
+    This leaves out files in conflict, and all that a commit skips, such as a new secret.
+    """
+    scan = WorktreeScan(replica, replica.refs.index)
+    in_conflict = {subject_of(path) for path in scan.changes if parse_conflict_name(path)}
+    new = [change.path for change in taken_changes(replica, scan).changes if change.before is None]
+    if not folders:
+        new = [
+            path
+            for path in new
+            if folder_of(path) in patterns or scan.is_committed(folder_of(path))
+        ]
+    return [
+        path for path in new if matches_any(path, patterns) and subject_of(path) not in in_conflict
+    ]

@@ -1,0 +1,15 @@
+"""Steps that several operations share. Nothing here is a command, or imports one.
+
+    heads.py               moves a branch, and stores the objects that its new heads need
+    new_commit.py          writes a commit with its files
+    commit_contents.py     commits contents that the caller supplies, without a working tree
+    commit_selection.py    selects the staged and unstaged changes that go into a commit
+    recording.py           checks the files that `commit` or `add` is about to record
+    git_attributes.py      warns when a commit adds `.gitattributes` rules that pyvcs ignores
+    unfit_rules.py         finds merge rules that don't match the committed documents
+    trial_merge.py         merges commits in memory, before anything is stored
+    merge_in_progress.py   records a merge or rebase that is waiting for you to resolve a conflict
+    retry.py               repeats an operation if a file changed while it was being read
+
+Start with heads.py, which every operation that changes a branch uses.
+"""

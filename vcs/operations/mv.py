@@ -1,0 +1,165 @@
+"""Move or rename files and folders of the working tree: `pyvcs mv`."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Collection, Iterable, Mapping, Sequence
+
+from pyvcs.arguments import FilePath
+from pyvcs.conflicts.open_conflicts import conflicts_in_worktree
+from pyvcs.errors import InvalidObject, Refused, Usage, WouldOverwrite
+from pyvcs.merge.conflicts.names import moved_conflict_path
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import File
+from pyvcs.objects.tree import check_path
+from pyvcs.operations.rm import without_local_deletions
+from pyvcs.path_text import (
+    in_quotes,
+)
+from pyvcs.paths import folder_of, is_within
+from pyvcs.queries.worktree_scan import WorktreeScan
+from pyvcs.refs.operation_log import command_text
+from pyvcs.refs.stage import with_staged
+from pyvcs.replica import Replica
+from pyvcs.worktree.files import Worktree
+from pyvcs.worktree.held_files import base_file
+from pyvcs.worktree.unwanted_files import becomes_secret
+from pyvcs.worktree.update.plan_update import UpdatePlan, check_spellings
+from pyvcs.worktree.update.replace_files import Replacement
+
+
+def move(
+    replica: Replica, sources: Iterable[FilePath], target: FilePath
+) -> list[tuple[bytes, bytes]]:
+    """Move files and folders into the folder `target`, or one of them to the new path `target`.
+
+    Returns the old and new path of each.
+
+    Edits and conflict files move along.
+
+    Raises WouldOverwrite if a new path exists, PathUnknown if an old path has no
+    files that pyvcs records, and Refused if a folder would be moved into itself, or a file can't be
+    checked out here; then nothing was moved. Ignored files move with their folder. `undo` moves
+    all other files back, and leaves the ignored ones at the new path.
+    """
+    selected = replica.paths(sources)
+    target = replica.path(target, "target")
+    worktree = replica.worktree
+    with replica.transaction("mv") as tx:
+        refs = tx.refs
+        moves = _plan_targets(worktree, selected, target)
+        scan = WorktreeScan(replica, refs.index)
+        paths: list[bytes] = []
+        for source, _ in moves:
+            if not (below := scan.below(source)):
+                raise scan.unknown(source)
+            if worktree.look(source) is None and not worktree.is_folder(source):
+                raise Refused(
+                    f"{in_quotes(source)} can't be checked out here, so it can't be moved",
+                    hint="`pyvcs status` says why; move it on a replica that has it",
+                )
+            paths += below
+        following = _moves_of_conflict_files(scan, dict(moves))
+        update = _plan_moves(
+            replica, refs.position.commit, [*moves, *following.items()], [*paths, *following]
+        )
+        refs = with_staged(replica.store, refs, _moves_to_stage(scan, [*moves, *following.items()]))
+        tx.commit(refs, command_text("mv", (*selected, target)), update)
+    return moves
+
+
+def _moves_to_stage(
+    scan: WorktreeScan, moves: Iterable[tuple[bytes, bytes]]
+) -> dict[bytes, File | None]:
+    """Return the changes that move the tracked files. As in git, their edits stay unstaged."""
+    targets = {
+        path: new + path.removeprefix(old) for old, new in moves for path in scan.committed(old)
+    }
+    files: dict[bytes, File | None] = {}
+    for path in without_local_deletions(scan, targets):
+        if becomes_secret(scan.worktree, path, targets[path]):
+            continue  # Once it is staged, no commit would stop at the password that it gets.
+        files[path] = None
+        files[targets[path]] = base_file(scan.store, scan.cache.commit, {}, path)
+    return files
+
+
+def _plan_moves(
+    replica: Replica,
+    commit: Oid | None,
+    moves: Sequence[tuple[bytes, bytes]],
+    paths: Iterable[bytes],
+) -> UpdatePlan:
+    """Plan to move files or folders to free paths. `paths` are all files in them.
+
+    For the journal and for `undo`, each file is removed at its old path and created at the new one.
+    """
+    removals = replica.planner.plan_overwrite(commit, dict.fromkeys(paths)).replacements
+    replacements = []
+    for removal in removals:
+        new_path = next(
+            target + removal.path.removeprefix(source)
+            for source, target in moves
+            if is_within(removal.path, source)
+        )
+        replacements.append(removal)
+        replacements.append(Replacement.creating(new_path, removal.before))
+    check_spellings(replica.worktree, replacements)
+    return UpdatePlan.of_edits(replacements, moves)
+
+
+def _moves_of_conflict_files(
+    scan: WorktreeScan, moves: Mapping[bytes, bytes]
+) -> dict[bytes, bytes]:
+    """Return the new paths of the conflict files that would stay behind, by their old paths."""
+    following = {}
+    for conflict in conflicts_in_worktree(scan):
+        target = moved_conflict_path(conflict.file, moves)
+        if target and conflict.file not in moves:
+            _check_move(
+                scan.worktree,
+                conflict.file,
+                target,
+                is_only_source=target not in moves.values(),
+            )
+            following[conflict.file] = target
+    return following
+
+
+def _plan_targets(
+    worktree: Worktree, sources: Collection[bytes], target: bytes
+) -> list[tuple[bytes, bytes]]:
+    """Return the old and new path of each source. Raises an error if one can't be moved."""
+    into_folder = worktree.is_folder(target)
+    if len(sources) > 1 and not into_folder:
+        raise Usage(f"{in_quotes(target)} is not a folder, so only one file can be moved there")
+    moves = [
+        (path, posixpath.join(target, posixpath.basename(path)) if into_folder else target)
+        for path in sources
+    ]
+    targets = [new for _, new in moves]
+    for source, new in moves:
+        _check_move(worktree, source, new, is_only_source=targets.count(new) == 1)
+        if any(is_within(source, folder) for folder in sources if folder != source):
+            raise Usage(f"{in_quotes(source)} is inside another folder that you want to move")
+    return moves
+
+
+def _check_move(worktree: Worktree, source: bytes, target: bytes, *, is_only_source: bool) -> None:
+    """Raise an error if a move is impossible, or would overwrite a file or another move."""
+    spelling_on_disk = worktree.on_disk(target) or target
+    if is_within(target, source) or is_within(folder_of(spelling_on_disk), source):
+        raise Refused(f"{in_quotes(source)} can't be moved into itself")
+    try:
+        check_path(target)
+    except InvalidObject as error:
+        raise Usage(error.message) from None
+    if reason := worktree.refusal(target):
+        raise Usage(f"this disk can't store {in_quotes(target)}: {reason}", hint="use another name")
+    changes_only_case = spelling_on_disk == source
+    is_free = changes_only_case or worktree.is_free(target)
+    if not is_free or not is_only_source:
+        raise WouldOverwrite(
+            f"{in_quotes(target)} already exists",
+            hint="move it away, or remove it with `pyvcs rm`",
+        )

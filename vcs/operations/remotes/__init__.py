@@ -1,0 +1,9 @@
+"""What a repository stores about its remotes. Start with settings.py.
+
+    settings.py          adds, renames and removes remotes: `pyvcs remote`
+    tracking.py          records the branches of each remote, and counts commits ahead and behind
+    pushed_branches.py   stores the private branches that other people push to this repository
+    git_hosts.py         notices commits that a forced push has removed from a git host
+
+Nothing here uses the network: the package sync/ does that, and calls these modules.
+"""

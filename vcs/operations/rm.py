@@ -1,0 +1,234 @@
+"""Remove files, or stop tracking them: `pyvcs rm`. Uncommitted edits are never lost."""
+
+from __future__ import annotations
+
+import os
+import posixpath
+import re
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+
+from pyvcs.arguments import FilePath
+from pyvcs.conflicts.open_conflicts import conflicts_about, conflicts_in_worktree, open_conflicts
+from pyvcs.conflicts.returned_files import returned_files
+from pyvcs.errors import Refused, WouldOverwrite
+from pyvcs.merge.conflicts.names import subject_of
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import commit_differences
+from pyvcs.operations.commit import commit_worktree
+from pyvcs.operations.common.commit_contents import NewEdit, commit_one
+from pyvcs.operations.common.recording import Contents
+from pyvcs.operations.restore import Restored, describe_replaced
+from pyvcs.operations.update_files.update_worktree import (
+    UP_TO_DATE,
+    FollowResult,
+    update_worktree,
+    waiting_conflicts,
+)
+from pyvcs.path_text import (
+    in_quotes,
+    printable,
+    quoted_path,
+    some_of,
+)
+from pyvcs.paths import is_selected, is_within
+from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
+from pyvcs.refs.operation_log import command_text
+from pyvcs.refs.stage import staged_files, with_staged
+from pyvcs.replica import Replica
+from pyvcs.state.watcher import read_watcher
+from pyvcs.worktree.ignore_rules import Ignore, committed_ignore, worktree_ignore
+from pyvcs.worktree.local_deletions import is_ignored_only_here
+
+
+def remove(
+    replica: Replica, paths: Iterable[FilePath], *, recursive: bool = False, force: bool = False
+) -> list[Restored]:
+    """Remove files at `paths`, or below them if `recursive`, and return what was removed.
+
+    New files below them stay. Raises WouldOverwrite if a file has edits, unless `force` is set,
+    which saves the edits to the store; and PathUnknown if a path doesn't exist. Then nothing was
+    removed. `undo` restores the files.
+    """
+    selected = replica.paths(paths)
+    with replica.transaction("rm") as tx:
+        refs = tx.refs
+        scan = WorktreeScan(replica, refs.index)
+        wanted = {
+            file for path in selected for file in _files_to_remove(scan, path, recursive=recursive)
+        }
+        edited = set(filter(scan.is_edited, wanted))
+        edited.update(
+            filter(scan.worktree.look, wanted.intersection(staged_files(replica.store, refs)))
+        )
+        if edited and not force:
+            names = ", ".join(map(in_quotes, sorted(edited)))
+            raise WouldOverwrite(
+                f"uncommitted edits would be lost: {names}",
+                hint="commit them first, or use `pyvcs rm --force`, which saves them to the store",
+            )
+        files = dict.fromkeys(sorted(wanted))
+        update = replica.planner.plan_overwrite(refs.position.commit, files)
+        staged = dict.fromkeys(without_local_deletions(scan, files))
+        tx.commit(with_staged(replica.store, refs, staged), command_text("rm", selected), update)
+    return describe_replaced(scan, update.old_files, files)
+
+
+def without_local_deletions(scan: WorktreeScan, paths: Iterable[bytes]) -> list[bytes]:
+    """Return the paths whose removal may be staged; see worktree/local_deletions.py."""
+    here = worktree_ignore(scan.worktree)
+    shared = committed_ignore(scan.store, scan.cache.commit)
+    return [
+        path
+        for path in paths
+        if not is_ignored_only_here(path, scan.skips, here=here, shared=shared)
+    ]
+
+
+def stage_removal(replica: Replica, paths: Sequence[bytes], *, recursive: bool) -> list[bytes]:
+    """Stage the removal of the files at `paths`, but keep them on disk. Return them."""
+    with replica.transaction("rm") as tx:
+        scan = WorktreeScan(replica, tx.refs.index)
+        files = [
+            file for path in paths for file in _files_to_remove(scan, path, recursive=recursive)
+        ]
+        refs = with_staged(replica.store, tx.refs, dict.fromkeys(files))
+        tx.commit(refs, command_text("rm --cached", paths))
+    return files
+
+
+def must_untrack_now(replica: Replica, paths: Sequence[bytes]) -> bool:
+    """Return whether a staged removal would not do: a watcher ignores it, and conflicts stay."""
+    commit = replica.refs.position.commit
+    return bool(
+        read_watcher(replica.backend, replica.directory).has_run
+        or any(is_selected(path, paths) for path in returned_files(replica))
+        or (commit and conflicts_about(replica.store, commit, paths))
+        or waiting_conflicts(replica, paths)
+        or open_conflicts(replica, paths=paths, with_pointers=False)
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class Untracked:
+    """The commit of `untrack`, and the update of the working tree, if it needed one."""
+
+    commit: Oid
+    following: FollowResult = UP_TO_DATE
+
+
+def untrack(replica: Replica, paths: Iterable[FilePath], *, recursive: bool = False) -> Untracked:
+    """Commit the removal of the files at `paths`, but keep them on disk.
+
+    A conflict of such a file ends. Its conflict file goes, and the file stays as it is.
+
+    Raises Refused if no committed rule ignores a file: only such a rule makes other replicas keep
+    their copy, and keeps the file out of the next commit. Also refuses during a merge in progress.
+    """
+    replica.refs.check_not_merging()
+    selected = replica.paths(paths)
+    message = f"Stop tracking {some_of([quoted_path(path or b'.') for path in selected])}"
+    scan = WorktreeScan(replica, replica.refs.position.commit)
+    conflict_files = {
+        conflict.file
+        for conflict in conflicts_in_worktree(scan, with_pointers=False)
+        if is_selected(conflict.path, selected)
+    }
+    uncommitted = set(filter(scan.is_edited, conflict_files))
+    with replica.ref_store.one_command():
+        has_returned = any(is_selected(path, selected) for path in returned_files(replica))
+        if has_returned or waiting_conflicts(replica, selected):
+            untracked = _untrack_at_tip(replica, message, selected, recursive=recursive)
+        else:
+            untracked = _untrack_here(replica, message, selected, recursive=recursive)
+        _remove_conflict_files(replica, conflict_files, uncommitted)
+    return untracked
+
+
+def _untrack_here(
+    replica: Replica, message: str, paths: Collection[bytes], *, recursive: bool
+) -> Untracked:
+    """Commit the removal onto the commit that is checked out."""
+
+    def only_removals(_changes: object, _skipped: object) -> Contents:
+        scan = WorktreeScan(replica, replica.refs.position.commit)
+        files = {path: _files_to_remove(scan, path, recursive=recursive) for path in paths}
+        removals = _checked_removals(replica, scan.cache.commit, files)
+        conflict_files = [file for file in scan.committed(b"") if subject_of(file) in removals]
+        return removals | dict.fromkeys(conflict_files)
+
+    return Untracked(commit_worktree(replica, message, choose=only_removals, partial=True))
+
+
+def _untrack_at_tip(
+    replica: Replica, message: str, paths: Collection[bytes], *, recursive: bool
+) -> Untracked:
+    """Commit the removal onto the tip, with which a removal on an older commit would conflict."""
+
+    tip = replica.refs.current_tip
+    assert tip is not None
+    tracked = [change.path for change in commit_differences(replica.store, None, tip)]
+    subjects = sorted({subject_of(file) for file in tracked})
+    files = {path: [file for file in subjects if is_within(file, path)] for path in paths}
+    for path, below in files.items():
+        if not below:
+            raise unknown_path(path)
+        _check_recursive(path, below, recursive=recursive)
+    removals = _checked_removals(replica, tip, files)
+    with_conflict_files = {file: None for file in tracked if subject_of(file) in removals}
+    with replica.transaction("rm") as tx:
+        edit = NewEdit(message, with_conflict_files, onto=tip)
+        oid = commit_one(replica, tx, edit, command="rm --cached")
+    return Untracked(oid, update_worktree(replica))
+
+
+def _remove_conflict_files(
+    replica: Replica, paths: Collection[bytes], uncommitted: Collection[bytes]
+) -> None:
+    """Remove conflict files from disk. An `uncommitted` one may have the only copy of an edit."""
+    if paths := [path for path in sorted(paths) if replica.worktree.look(path)]:
+        with replica.transaction("rm") as tx:
+            update = replica.planner.plan_overwrite(tx.refs.position.commit, dict.fromkeys(paths))
+            edits = [file for file in update.replacements if file.path in uncommitted]
+            tx.commit(tx.refs, command_text("rm", paths), replace(update, displaced=edits))
+
+
+def _checked_removals(
+    replica: Replica, commit: Oid | None, files: Mapping[bytes, list[bytes]]
+) -> dict[bytes, None]:
+    """Return the changes that untrack `files`, which are listed by the path that selected them."""
+    removals = {file: None for below in files.values() for file in below}
+    # An ignore file that is removed, too, protects nothing.
+    shared = committed_ignore(replica.store, commit, removals)
+    for path, below in files.items():
+        _check_can_untrack(shared, path, below)
+    return removals
+
+
+def _check_can_untrack(shared: Ignore, path: bytes, files: Collection[bytes]) -> None:
+    """Raise Refused unless every replica would keep these `files`, which are at or below `path`."""
+    for file in files:
+        if shared.is_ignored(file, is_dir=False):
+            continue
+        folder, _, name = (path or file).rpartition(b"/")
+        line = "/" + re.sub(r"[*?\[\\]| $", r"\\\g<0>", printable(os.fsdecode(name)))
+        ignore_file = in_quotes(posixpath.join(folder, b".gitignore"))
+        raise Refused(
+            f"no committed rule ignores {in_quotes(file)}, so other machines would delete it",
+            hint=f"add the line `{line}` to {ignore_file}, commit that file, and try again",
+        )
+
+
+def _files_to_remove(scan: WorktreeScan, path: bytes, *, recursive: bool) -> list[bytes]:
+    """Return the committed files that removing a path affects."""
+    files = scan.committed(path)
+    if not files:
+        raise scan.unknown(path)
+    _check_recursive(path, files, recursive=recursive)
+    return files
+
+
+def _check_recursive(path: bytes, files: Collection[bytes], *, recursive: bool) -> None:
+    if path not in files and not recursive:
+        what = in_quotes(path) if path else "the working tree"
+        raise Refused(f"{what} is a folder", hint="add `-r` to include the files in it")
