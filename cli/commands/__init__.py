@@ -1,4 +1,5 @@
-"""The commands. `command_list.py` says which file has which.
+"""The commands. Each is in the file that has its name: `merge-base` is in merge_base.py.
 
-merging.py has --continue, --skip and --abort, for all commands that stop at a conflict.
+A few closely related commands share a file, such as fetch_pull_push.py. _continue_abort.py is not a
+command: it implements --continue, --skip and --abort for all commands that have these options.
 """

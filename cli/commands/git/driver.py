@@ -36,12 +36,12 @@ MAX_SUGGESTIONS = 10
     "git",
     cls=LazyGroup,
     modules={
-        "import": "git_history",
-        "export": "git_history",
-        "install-driver": "git_setup",
-        "driver-status": "git_setup",
-        "uninstall-driver": "git_setup",
-        "diff-driver": "git_diff_driver",
+        "import": "git.import_export",
+        "export": "git.import_export",
+        "install-driver": "git.install_driver",
+        "driver-status": "git.install_driver",
+        "uninstall-driver": "git.install_driver",
+        "diff-driver": "git.diff_driver",
     },
 )
 def git_command() -> None:

@@ -1,4 +1,4 @@
-"""`pyvcs fsck` and `gc`: maintain a repository."""
+"""`pyvcs fsck`: check a repository for damage, and repair it."""
 
 from __future__ import annotations
 
@@ -9,13 +9,11 @@ from pyvcs.cli.format.json import JsonObject, oid_shape
 from pyvcs.cli.format.text import counted
 from pyvcs.cli.output import info, write, write_json
 from pyvcs.cli.parser.completion import complete
-from pyvcs.cli.parser.parameters import git_defaults, quiet_option
+from pyvcs.cli.parser.parameters import git_defaults
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
 from pyvcs.find_replica import find_replica
 from pyvcs.operations.fsck import CheckReport, FsckFinding, check
-from pyvcs.operations.gc import collect
-from pyvcs.queries.dates import parse_time
 from pyvcs.sync.repair import repair
 from pyvcs.sync.storage.check import check_storage
 
@@ -88,44 +86,3 @@ def _repair(session: Session, source: str | None) -> None:
     remote = None if source is None else session.remote(source)
     for done in repair(session.replica, source=remote, token=session.token):
         info(done)
-
-
-@click.command("gc")
-@click.option(
-    "--prune",
-    is_flag=False,
-    flag_value="",
-    metavar="[TIME]",
-    help="Remove what no branch has had since TIME (default: 30 days ago), such as `now`.",
-)
-@quiet_option
-@git_defaults("--aggressive", "--auto", "--force")
-@click.pass_obj
-def gc_command(session: Session, prune: str | None) -> None:
-    """Pack objects into less space, and remove unused ones.
-
-    The versions of each file are stored together. A large pack stays as it is until there is
-    enough new to merge.
-
-    Only --prune removes anything: first the operations before TIME, which you can't undo after
-    that; then the commits and saved files that only they needed. To remove content from the
-    history of a branch, use `pyvcs filter PATH`.
-
-    \b
-    Example:
-      pyvcs gc
-      pyvcs gc --prune=now
-    """
-    replica = session.replica
-    # `prune` is None without the option, and "" for the option without a TIME.
-    now = replica.timestamp()
-    expire = parse_time(prune, now=now, option="--prune", whole_days=True) if prune else None
-    done = collect(replica, prune=prune is not None, expire=expire)
-    write(
-        f"{counted(done.packs_before, 'pack')} ({done.bytes_before:,} bytes) became "
-        f"{counted(done.packs_after, 'pack')} ({done.bytes_after:,} bytes)"
-    )
-    if done.expired:
-        write(f"{counted(done.expired, 'operation')} expired")
-    if prune is not None:
-        write(f"{counted(done.pruned, 'object')} removed")

@@ -1,4 +1,4 @@
-"""`pyvcs checkout`, `reset` and `add`, for people who are used to git."""
+"""`pyvcs checkout`, which does the work of `switch` or of `restore`, as in git."""
 
 from __future__ import annotations
 
@@ -7,19 +7,14 @@ from functools import partial
 
 import click
 
-from pyvcs.cli.choose_changes import choose_changes
-from pyvcs.cli.commands.resolve import print_resolved
+from pyvcs.cli.commands.restore import print_restored
 from pyvcs.cli.commands.switch import switch_command
-from pyvcs.cli.commands.worktree import print_restored
-from pyvcs.cli.output import write
 from pyvcs.cli.parser.completion import complete
-from pyvcs.cli.parser.parameters import CommandWithPaths, git_defaults, quiet_option
+from pyvcs.cli.parser.parameters import CommandWithPaths, quiet_option
 from pyvcs.cli.parser.revisions_and_paths import commit_and_paths, is_path
 from pyvcs.cli.session import Session
 from pyvcs.errors import Ambiguous, RevisionUnknown, Usage
-from pyvcs.operations.add import add, unstage
 from pyvcs.operations.checkout import check_out_files, check_out_side
-from pyvcs.operations.reset import reset_branch
 from pyvcs.paths import shell_word
 from pyvcs.queries.remotes import DEFAULT_REMOTE, remote_branches
 from pyvcs.queries.revision import resolve_commit
@@ -72,14 +67,14 @@ def checkout_command(
             switch(name=new, start=start, create=True, force_create=force_create is not None)
         else:
             switch(name=start, detach=True)
-    elif merge and (side or _names_paths(session, words, after)):
+    elif merge and (side or names_paths(session, words, after)):
         raise Usage("--merge takes no paths", hint="`pyvcs resolve --edit PATH` writes markers")
     elif side:
         paths = session.paths([*words, *(after or ())])
         if not paths:
             raise Usage(f"--{side} needs a PATH", hint="`pyvcs conflicts` lists the conflicts")
         print_restored(check_out_side(session.replica, paths, theirs=side == "theirs"))
-    elif _names_paths(session, words, after):
+    elif names_paths(session, words, after):
         if after is None and len(words) == 1:
             _check_is_no_remote_branch(session.replica, words[0])
         commit, paths = commit_and_paths(session, words, after)
@@ -93,13 +88,13 @@ def checkout_command(
         switch(name=words[0], detach=detach)
 
 
-def _names_paths(session: Session, words: Sequence[str], after: Sequence[str] | None) -> bool:
+def names_paths(session: Session, words: Sequence[str], after: Sequence[str] | None) -> bool:
     """Return whether there are paths among the words. As in git, a single revision wins."""
     if after or len(words) > 1:
         return True
     if after is not None or not words:
         return False
-    return is_path(session, [], words[0]) and not _is_revision(session.replica, words[0])
+    return is_path(session, [], words[0]) and not is_revision(session.replica, words[0])
 
 
 def _check_is_no_remote_branch(replica: Replica, path: str) -> None:
@@ -114,89 +109,13 @@ def _check_is_no_remote_branch(replica: Replica, path: str) -> None:
 
 def _is_commit_without_branch(replica: Replica, word: str) -> bool:
     is_branch = word in ("-", "@{-1}") or branch_named(replica.refs, word) is not None
-    return not is_branch and _is_revision(replica, word)
+    return not is_branch and is_revision(replica, word)
 
 
-def _is_revision(replica: Replica, word: str) -> bool:
+def is_revision(replica: Replica, word: str) -> bool:
+    """Return whether an argument on the command line identifies a commit."""
     try:
         resolve_commit(replica, word)
     except RevisionUnknown:
         return False
     return True
-
-
-@click.command("reset", cls=CommandWithPaths)
-@click.argument(
-    "words", nargs=-1, metavar="[REV] [[--] PATH...]", shell_complete=complete("revisions")
-)
-@click.option("--soft", is_flag=True, help="Stage what the dropped commits changed.")
-@click.option("--hard", is_flag=True, help="Also reset your files, and give up a merge.")
-@quiet_option
-@git_defaults("--mixed")
-@click.pass_obj
-def reset_command(
-    session: Session, words: tuple[str, ...], after: list[str] | None, soft: bool, hard: bool
-) -> None:
-    """Move the current branch to another commit (by default HEAD).
-
-    The branch keeps what you have sent or received on it, and commits that your files don't show
-    yet. You may drop a merge that you haven't sent. --hard discards your edits, and keeps new
-    files. `pyvcs undo` brings everything back. With PATHs, it only unstages these.
-
-    \b
-    Example:
-      pyvcs reset --soft HEAD~1
-    """
-    if soft and hard:
-        raise Usage("use either --soft or --hard")
-    replica = session.replica
-    precedes_first_commit = replica.refs.position.commit is None and replica.refs.stage is not None
-    if _names_paths(session, words, after) or (precedes_first_commit and not words):
-        if soft or hard:
-            raise Usage("--soft and --hard take a commit, and no paths")
-        source = (
-            resolve_commit(replica, words[0]) if words and _is_revision(replica, words[0]) else None
-        )
-        session.begin_staging()
-        unstage(replica, session.paths([*(words[1:] if source else words), *(after or ())]), source)
-        return
-    commit = reset_branch(replica, words[0] if words else "HEAD", hard=hard, soft=soft)
-    write(f"Now at {commit.short()} {session.replica.store.commit(commit).subject}".rstrip())
-
-
-@click.command("add")
-@click.argument("paths", nargs=-1, metavar="[PATH]...", shell_complete=complete("changed", "paths"))
-@click.option("-A", "--all", "everything", is_flag=True, help="Without PATH, add all files.")
-@click.option("-u", "--update", is_flag=True, help="Like -A, but leave out new files.")
-@click.option("-p", "--patch", is_flag=True, help="Ask about each change: lines, or JSON values.")
-@click.option("-f", "--force", is_flag=True, help="Include files that are ignored or look private.")
-@click.pass_obj
-def add_command(
-    session: Session,
-    paths: tuple[str, ...],
-    everything: bool,
-    update: bool,
-    patch: bool,
-    force: bool,
-) -> None:
-    """Choose what the next commit takes, as in git.
-
-    The first `add` in a repository sets commit.all to false. From then on, `pyvcs commit` records
-    what you have staged, and `pyvcs commit -A` everything. Adding a file in conflict marks it as
-    resolved.
-
-    \b
-    Example:
-      pyvcs add settings.json
-    """
-    session.begin_staging()  # even if it fails, or the next commit would take everything
-    if not (paths or everything or update or patch):
-        raise Usage("name a PATH, or use -A")
-    resolved = add(
-        session.replica,
-        session.paths(paths) or [b""],
-        new_files=not (update or patch),
-        force=force,
-        choose=partial(choose_changes, session.replica) if patch else None,
-    )
-    print_resolved(session.replica, resolved, as_json=False)

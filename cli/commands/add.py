@@ -1,0 +1,52 @@
+"""`pyvcs add`: stage changes for the next commit."""
+
+from __future__ import annotations
+
+from functools import partial
+
+import click
+
+from pyvcs.cli.choose_changes import choose_changes
+from pyvcs.cli.commands.resolve import print_resolved
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.session import Session
+from pyvcs.errors import Usage
+from pyvcs.operations.add import add
+
+
+@click.command("add")
+@click.argument("paths", nargs=-1, metavar="[PATH]...", shell_complete=complete("changed", "paths"))
+@click.option("-A", "--all", "everything", is_flag=True, help="Without PATH, add all files.")
+@click.option("-u", "--update", is_flag=True, help="Like -A, but leave out new files.")
+@click.option("-p", "--patch", is_flag=True, help="Ask about each change: lines, or JSON values.")
+@click.option("-f", "--force", is_flag=True, help="Include files that are ignored or look private.")
+@click.pass_obj
+def add_command(
+    session: Session,
+    paths: tuple[str, ...],
+    everything: bool,
+    update: bool,
+    patch: bool,
+    force: bool,
+) -> None:
+    """Choose what the next commit takes, as in git.
+
+    The first `add` in a repository sets commit.all to false. From then on, `pyvcs commit` records
+    what you have staged, and `pyvcs commit -A` everything. Adding a file in conflict marks it as
+    resolved.
+
+    \b
+    Example:
+      pyvcs add settings.json
+    """
+    session.begin_staging()  # even if it fails, or the next commit would take everything
+    if not (paths or everything or update or patch):
+        raise Usage("name a PATH, or use -A")
+    resolved = add(
+        session.replica,
+        session.paths(paths) or [b""],
+        new_files=not (update or patch),
+        force=force,
+        choose=partial(choose_changes, session.replica) if patch else None,
+    )
+    print_resolved(session.replica, resolved, as_json=False)

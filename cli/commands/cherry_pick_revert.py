@@ -1,0 +1,109 @@
+"""`pyvcs cherry-pick` and `revert`, which apply or undo the changes of earlier commits."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+import click
+
+from pyvcs.cli.commands._continue_abort import merging_options, run_action
+from pyvcs.cli.output import info
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.parser.parameters import F, git_defaults, number
+from pyvcs.cli.pick_report import report_picks
+from pyvcs.cli.session import Session
+from pyvcs.objects.oid import Oid
+from pyvcs.operations.rewrite.cherry_pick import cherry_pick, revert
+from pyvcs.queries.branches import head, list_branches
+from pyvcs.queries.commit_files import read_commit
+from pyvcs.replica import Replica
+
+_merging_options = merging_options("continue", "skip", "abort")
+_json_option = click.option(
+    "--json", "as_json", is_flag=True, help="Print the new commits as JSON."
+)
+
+
+def _picking_options(command: F) -> F:
+    """Add what `cherry-pick` and `revert` both take."""
+    revisions = click.argument(
+        "revisions", nargs=-1, metavar="REV...", shell_complete=complete("revisions")
+    )
+    parent = click.option(
+        "-m", "--parent", type=number(1), metavar="N", help="For a merge: compare it with parent N."
+    )
+    return revisions(parent(_merging_options(_json_option(git_defaults("--no-edit")(command)))))
+
+
+@click.command("cherry-pick")
+@_picking_options
+@click.pass_obj
+def cherry_pick_command(
+    session: Session,
+    revisions: tuple[str, ...],
+    parent: int | None,
+    action: str | None,
+    as_json: bool,
+) -> int:
+    """Copy commits to the current branch.
+
+    Each REV becomes a new commit with the same message and author. A range A..B is applied
+    oldest first; commits whose changes are already here are dropped. At a conflict, it stops with
+    exit code 1: resolve it and use --continue, or use --abort.
+
+    \b
+    Example:
+      pyvcs cherry-pick topic~2 topic
+      pyvcs cherry-pick main..topic
+    """
+    if action:
+        return run_action(
+            session.replica, action, has_arguments=bool(revisions or parent or as_json)
+        )
+    result = cherry_pick(session.replica, *revisions, parent=parent)
+    return report_picks(session.replica, result, as_json=as_json)
+
+
+@click.command("revert")
+@_picking_options
+@click.pass_obj
+def revert_command(
+    session: Session,
+    revisions: tuple[str, ...],
+    parent: int | None,
+    action: str | None,
+    as_json: bool,
+) -> int:
+    """Undo the changes of earlier commits, in new commits.
+
+    A range A..B is reverted newest first; commits whose changes are already gone are dropped.
+    At a conflict, it stops with exit code 1: resolve it and use --continue, or use --abort.
+
+    \b
+    Example:
+      pyvcs revert HEAD~1
+      pyvcs revert v1..HEAD
+    """
+    if action:
+        return run_action(
+            session.replica, action, has_arguments=bool(revisions or parent or as_json)
+        )
+    result = revert(session.replica, *revisions, parent=parent)
+    code = report_picks(session.replica, result, as_json=as_json)
+    sources = [*(commit.source for commit in result.created), *result.dropped]
+    if _may_be_merged_again(session.replica, sources):
+        info(
+            "hint: merging the same branch again won't bring these changes back;"
+            " for that, revert the new commit first"
+        )
+    return code
+
+
+def _may_be_merged_again(replica: Replica, sources: Collection[Oid]) -> bool:
+    """Return whether a later merge could be expected to bring back a reverted commit."""
+    if any(len(read_commit(replica, oid).parents) > 1 for oid in sources):
+        return True
+    current = head(replica).branch
+    return any(
+        branch.name != current for oid in sources for branch in list_branches(replica, contains=oid)
+    )

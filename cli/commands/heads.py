@@ -1,0 +1,46 @@
+"""`pyvcs heads`: list the heads of a branch."""
+
+from __future__ import annotations
+
+import click
+
+from pyvcs.cli.format.json import commit_shape, oid_shape
+from pyvcs.cli.output import write, write_json
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.session import Session
+from pyvcs.errors import RevisionUnknown, Usage
+from pyvcs.operations.tag import tags_at
+from pyvcs.queries.branches import branches, branches_at, head, heads, tip
+from pyvcs.queries.commit_files import read_commit
+
+
+@click.command("heads")
+@click.argument("branch", required=False, shell_complete=complete("branches"))
+@click.option("--json", "as_json", is_flag=True, help="Print branch, tip and heads as JSON.")
+@click.pass_obj
+def heads_command(session: Session, branch: str | None, as_json: bool) -> None:
+    """List the heads of a branch (by default the current one).
+
+    A branch usually has one head. If people commit to it on different replicas at the same time,
+    it has several; its tip is then their automatic merge.
+
+    \b
+    Example:
+      pyvcs heads main --json
+    """
+    replica = session.replica
+    name = branch or head(replica).branch
+    if name is None:
+        raise Usage("you are not on a branch; name one")
+    if branch is not None and branch not in branches(replica):
+        raise RevisionUnknown(f"there is no branch {branch!r}", hint="`pyvcs branch` lists them")
+    commits = [(oid, read_commit(replica, oid)) for oid in heads(replica, name)]
+    if as_json:
+        shapes = [
+            commit_shape(oid, commit, branches_at(replica, oid), tags_at(replica, oid))
+            for oid, commit in commits
+        ]
+        write_json({"branch": name, "tip": oid_shape(tip(replica, name)), "heads": shapes})
+        return
+    for oid, commit in commits:
+        write(f"{oid} {commit.shown_subject}")

@@ -1,0 +1,36 @@
+"""`pyvcs ls-files`: list the tracked files."""
+
+from __future__ import annotations
+
+import click
+
+from pyvcs.cli.format.json import path_shape
+from pyvcs.cli.output import write, write_json
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.session import Session
+from pyvcs.objects.store.tree_files import commit_differences
+from pyvcs.path_text import path_text
+from pyvcs.paths import matches_any
+
+
+@click.command("ls-files")
+@click.argument("paths", nargs=-1, metavar="[PATH]...", shell_complete=complete("paths"))
+@click.option("--json", "as_json", is_flag=True, help="Print the paths as JSON.")
+@click.pass_obj
+def ls_files_command(session: Session, paths: tuple[str, ...], as_json: bool) -> None:
+    """List the files that are committed or staged.
+
+    PATH can be a pattern. By default, it is the current folder.
+
+    \b
+    Example:
+      pyvcs ls-files '*.json'
+    """
+    patterns = session.paths(paths or ["."])
+    files = commit_differences(session.replica.store, None, session.replica.refs.index)
+    found = sorted(file.path for file in files if matches_any(file.path, patterns))
+    if as_json:
+        write_json([{"path": path_shape(path)} for path in found])
+        return
+    for path in found:
+        write(path_text(path))

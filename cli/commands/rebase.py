@@ -1,0 +1,94 @@
+"""`pyvcs rebase`: move commits onto another base, or edit them with `-i`."""
+
+from __future__ import annotations
+
+from functools import partial
+
+import click
+
+from pyvcs.cli.commands._continue_abort import merging_options, run_action
+from pyvcs.cli.commit_message import reworded_message
+from pyvcs.cli.output import write
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.parser.parameters import git_defaults, quiet_option
+from pyvcs.cli.pick_report import report_picks
+from pyvcs.cli.session import Session
+from pyvcs.cli.todo_list import choose_steps
+from pyvcs.errors import Usage
+from pyvcs.hooks import Hooks
+from pyvcs.operations.branch import switch
+from pyvcs.operations.rewrite.interactive import rebase_interactively
+from pyvcs.operations.rewrite.rebase import rebase
+from pyvcs.queries.revision import resolve_commit
+
+
+@click.command("rebase")
+@click.argument("upstream", required=False, shell_complete=complete("revisions"))
+@click.argument("branch", required=False, shell_complete=complete("branches"))
+@click.option("-i", "--interactive", is_flag=True, help="Reorder, edit, squash or drop commits.")
+@click.option("--autosquash", is_flag=True, help="Add each `commit --fixup` to its commit.")
+@click.option(
+    "--onto",
+    metavar="REV",
+    shell_complete=complete("revisions"),
+    help="Put the commits after UPSTREAM on REV instead.",
+)
+@merging_options("continue", "skip", "abort")
+@click.option("--no-verify", is_flag=True, help="Skip the pre-rebase hook.")
+@quiet_option
+@click.option("--json", "as_json", is_flag=True, help="Print the new commits as JSON.")
+@git_defaults("--autostash", "--rebase-merges", "-r")
+@click.pass_obj
+def rebase_command(
+    session: Session,
+    upstream: str | None,
+    branch: str | None,
+    interactive: bool,
+    autosquash: bool,
+    onto: str | None,
+    action: str | None,
+    no_verify: bool,
+    as_json: bool,
+) -> int:
+    """Move the commits of the current branch on top of UPSTREAM.
+
+    Commits keep their messages and authors; those that are there already or become empty are
+    dropped. Your uncommitted edits stay. At a conflict, it stops with exit code 1: resolve it and
+    use --continue, or use --abort. If you name a BRANCH, it switches there first.
+
+    With -i, you edit the list of commits first. Both -i and --autosquash leave out merges.
+
+    \b
+    Example:
+      pyvcs rebase main
+    """
+    replica = session.replica
+    if action:
+        others = (upstream, interactive, autosquash, onto, no_verify, as_json)
+        return run_action(replica, action, has_arguments=any(others))
+    if upstream is None:
+        raise Usage("name the commit to rebase onto", hint="for example, `pyvcs rebase main`")
+    hooks = Hooks(replica, verify=not no_verify)
+    hooks.before("pre-rebase", upstream, *([branch] if branch else []))
+    old_base = resolve_commit(replica, upstream)
+    onto = onto or upstream
+    if branch:
+        onto = str(resolve_commit(replica, onto))  # After the switch, HEAD is another commit.
+        with hooks.after_move("post-checkout"):
+            switch(replica, branch)
+    with hooks.after_move("post-rewrite"):
+        if interactive or autosquash:
+            rewritten = rebase_interactively(
+                replica,
+                onto,
+                upstream=old_base,
+                choose=partial(choose_steps, replica, autosquash=autosquash, edit=interactive),
+                edit_message=partial(reworded_message, replica, hooks),
+            )
+        else:
+            rewritten = rebase(replica, onto, without=[old_base])
+    code = report_picks(replica, rewritten, as_json=as_json)
+    if not (rewritten.created or as_json or replica.refs.merging):
+        state = "Already up to date" if rewritten.tip == rewritten.before else "Now at"
+        write(f"{state} {rewritten.tip.short()}")
+    return code

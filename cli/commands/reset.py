@@ -1,0 +1,54 @@
+"""`pyvcs reset`: move the current branch, or unstage files."""
+
+from __future__ import annotations
+
+import click
+
+from pyvcs.cli.commands.checkout import is_revision, names_paths
+from pyvcs.cli.output import write
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.parser.parameters import CommandWithPaths, git_defaults, quiet_option
+from pyvcs.cli.session import Session
+from pyvcs.errors import Usage
+from pyvcs.operations.add import unstage
+from pyvcs.operations.reset import reset_branch
+from pyvcs.queries.revision import resolve_commit
+
+
+@click.command("reset", cls=CommandWithPaths)
+@click.argument(
+    "words", nargs=-1, metavar="[REV] [[--] PATH...]", shell_complete=complete("revisions")
+)
+@click.option("--soft", is_flag=True, help="Stage what the dropped commits changed.")
+@click.option("--hard", is_flag=True, help="Also reset your files, and give up a merge.")
+@quiet_option
+@git_defaults("--mixed")
+@click.pass_obj
+def reset_command(
+    session: Session, words: tuple[str, ...], after: list[str] | None, soft: bool, hard: bool
+) -> None:
+    """Move the current branch to another commit (by default HEAD).
+
+    The branch keeps what you have sent or received on it, and commits that your files don't show
+    yet. You may drop a merge that you haven't sent. --hard discards your edits, and keeps new
+    files. `pyvcs undo` brings everything back. With PATHs, it only unstages these.
+
+    \b
+    Example:
+      pyvcs reset --soft HEAD~1
+    """
+    if soft and hard:
+        raise Usage("use either --soft or --hard")
+    replica = session.replica
+    precedes_first_commit = replica.refs.position.commit is None and replica.refs.stage is not None
+    if names_paths(session, words, after) or (precedes_first_commit and not words):
+        if soft or hard:
+            raise Usage("--soft and --hard take a commit, and no paths")
+        source = (
+            resolve_commit(replica, words[0]) if words and is_revision(replica, words[0]) else None
+        )
+        session.begin_staging()
+        unstage(replica, session.paths([*(words[1:] if source else words), *(after or ())]), source)
+        return
+    commit = reset_branch(replica, words[0] if words else "HEAD", hard=hard, soft=soft)
+    write(f"Now at {commit.short()} {session.replica.store.commit(commit).subject}".rstrip())

@@ -1,0 +1,68 @@
+"""`pyvcs restore`: restore files from the staging area or a commit."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+import click
+
+from pyvcs.cli.conflict_report import report_conflicts
+from pyvcs.cli.format.text import kept_note
+from pyvcs.cli.output import write
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.parser.parameters import quiet_option
+from pyvcs.cli.session import Session
+from pyvcs.conflicts.open_conflicts import open_conflicts
+from pyvcs.operations.restore import Restored, restore
+from pyvcs.path_text import path_text
+from pyvcs.queries.revision import resolve_commit
+
+
+@click.command("restore")
+@click.argument(
+    "paths", nargs=-1, required=True, metavar="PATH...", shell_complete=complete("changed", "paths")
+)
+@click.option(
+    "-s",
+    "--source",
+    "revision",
+    metavar="REV",
+    help="The commit to take them from (default: as staged, or HEAD).",
+    shell_complete=complete("revisions"),
+)
+@quiet_option
+@click.option("-S", "--staged", is_flag=True, help="Restore what is staged, and not the files.")
+@click.option("-W", "--worktree", is_flag=True, help="With --staged: restore both.")
+@click.pass_obj
+def restore_command(
+    session: Session, paths: tuple[str, ...], revision: str | None, staged: bool, worktree: bool
+) -> None:
+    """Restore files from the staging area or a commit.
+
+    Uncommitted edits are saved first, and you are told how to get them back. New files are only
+    removed (and saved) if you name them. During a merge, a file in conflict gets its markers back.
+
+    \b
+    Example:
+      pyvcs restore --source HEAD~1 settings.json
+    """
+    replica, selected = session.replica, session.paths(paths)
+    if staged and not worktree:
+        from pyvcs.operations.add import unstage  # loads the merge engine
+
+        session.begin_staging()
+        unstage(replica, selected, resolve_commit(replica, revision) if revision else None)
+        return
+    if staged:
+        revision = revision or "HEAD"
+    print_restored(restore(replica, selected, revision=revision, stages=staged))
+    if replica.refs.merging and revision is None:
+        conflicts = open_conflicts(replica, paths=selected)
+        report_conflicts(replica, conflicts, commit=replica.refs.position.commit)
+
+
+def print_restored(files: Iterable[Restored]) -> None:
+    """Print the restored and removed files, and where their edits are saved."""
+    for file in files:
+        word = "removed" if file.removed else "restored"
+        write(f"{word} {path_text(file.path)}{kept_note(file.kept)}")

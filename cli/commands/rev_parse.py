@@ -1,0 +1,56 @@
+"""`pyvcs rev-parse`: print the full id of a revision."""
+
+from __future__ import annotations
+
+import click
+
+from pyvcs.cli.commands.cat import names_a_file, oid_at
+from pyvcs.cli.output import write
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.parser.parameters import git_defaults
+from pyvcs.cli.session import Session
+from pyvcs.errors import RevisionUnknown, Usage
+from pyvcs.queries.id_in_git import git_id_lookup
+from pyvcs.queries.revision import (
+    resolve_commit,
+    short_ref_name,
+)
+
+
+@click.command("rev-parse")
+@click.argument(
+    "revisions", nargs=-1, required=True, metavar="REV...", shell_complete=complete("revisions")
+)
+@click.option("--git", "in_git", is_flag=True, help="Print the id that each commit has in git.")
+@click.option("--abbrev-ref", is_flag=True, help="Print the name of the branch or tag instead.")
+@git_defaults("--verify")
+@click.pass_obj
+def rev_parse_command(
+    session: Session, revisions: tuple[str, ...], in_git: bool, abbrev_ref: bool
+) -> None:
+    """Print the full id of each revision, or of a file: REV:PATH.
+
+    \b
+    Example:
+      pyvcs rev-parse main HEAD~2
+    """
+    id_of = _git_id if in_git else _own_id
+    ids = [id_of(session, word) for word in revisions]
+    for word, full_id in zip(revisions, ids, strict=True):
+        write(short_ref_name(session.replica, word) if abbrev_ref else full_id)
+
+
+def _own_id(session: Session, word: str) -> str:
+    oid = oid_at(session, word) if names_a_file(word) else resolve_commit(session.replica, word)
+    return str(oid)
+
+
+def _git_id(session: Session, word: str) -> str:
+    if names_a_file(word):
+        raise Usage(f"--git takes commits, but {word!r} names a file")
+    in_git = git_id_lookup(session.replica)(resolve_commit(session.replica, word))
+    if in_git is None:
+        raise RevisionUnknown(
+            f"{word!r} can't be converted to a git commit", hint="`pyvcs fsck` looks for damage"
+        )
+    return in_git

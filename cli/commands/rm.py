@@ -1,0 +1,59 @@
+"""`pyvcs rm`: remove files, or stop tracking them."""
+
+from __future__ import annotations
+
+import click
+
+from pyvcs.cli.conflict_report import merged_edits_line
+from pyvcs.cli.format.text import kept_note
+from pyvcs.cli.output import info, write
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.parser.parameters import quiet_option
+from pyvcs.cli.session import Session
+from pyvcs.hooks import Hooks
+from pyvcs.operations.rm import must_untrack_now, remove, stage_removal, untrack
+from pyvcs.path_text import path_text
+
+
+@click.command("rm")
+@click.argument(
+    "paths", nargs=-1, required=True, metavar="PATH...", shell_complete=complete("paths")
+)
+@click.option("-r", "recursive", is_flag=True, help="Remove folders, too.")
+@click.option("-f", "--force", is_flag=True, help="Remove edited files, too; the edits are saved.")
+@click.option("--cached", is_flag=True, help="Stop tracking the files, but keep them.")
+@quiet_option
+@click.pass_obj
+def rm_command(
+    session: Session, paths: tuple[str, ...], recursive: bool, force: bool, cached: bool
+) -> None:
+    """Remove files from the working tree.
+
+    Files with uncommitted edits are kept, unless you use --force. You can also delete files
+    with any other tool: the next commit records it. `pyvcs undo` brings them back.
+
+    With --cached, the files stay on this machine, and on the others if you commit a rule that
+    ignores them. In a watched folder, or to end a conflict, it commits at once.
+
+    \b
+    Example:
+      pyvcs rm old.json
+    """
+    if cached and not must_untrack_now(session.replica, session.paths(paths)):
+        session.begin_staging()
+        for path in stage_removal(session.replica, session.paths(paths), recursive=recursive):
+            write(f"the next commit stops tracking {path_text(path)}")
+        return
+    if cached:
+        untracked = untrack(session.replica, session.paths(paths), recursive=recursive)
+        oid, following = untracked.commit, untracked.following
+        write(f"Committed {oid.short()}: {session.replica.store.commit(oid).subject}")
+        if following.merged_edits:
+            info(merged_edits_line(following.merged_edits, following.edit_conflict_files))
+        if following.behind:
+            info(following.behind.explain("hint: your files were not updated"))
+        Hooks(session.replica).after("post-commit", str(oid))
+        return
+    done = remove(session.replica, session.paths(paths), recursive=recursive, force=force)
+    for file in done:
+        write(f"removed {path_text(file.path)}{kept_note(file.kept)}")

@@ -1,0 +1,69 @@
+"""Report what was sent, received or refused, for `sync`, `fetch`, `pull` and `push`."""
+
+from __future__ import annotations
+
+from pyvcs.cli.format.json import (
+    JsonObject,
+    oid_shape,
+)
+from pyvcs.cli.format.text import (
+    FIX_UPSTREAM,
+    counted,
+    is_host,
+)
+from pyvcs.cli.output import info, write
+from pyvcs.cli.session import Session
+from pyvcs.path_text import some_of
+from pyvcs.queries.id_in_git import IdInGit
+from pyvcs.refs.ref import BranchUpdate
+from pyvcs.sync.outcome import Refusal, StepResult, TagUpdate
+
+
+def print_refusals(session: Session, *refusals: Refusal) -> None:
+    """Say why one side did not take the refs of the other."""
+    for refusal in refusals:
+        info(f"error: {refusal.message}")
+        if hint := FIX_UPSTREAM if is_host(session.replica) else refusal.hint:
+            info(f"hint: {hint}")
+
+
+def received_shape(received: StepResult) -> JsonObject:
+    """Return what one side received as JSON: commits, and changed branches and tags."""
+    return {
+        "commits": received.commits,
+        "moved": [
+            {
+                "branch": move.branch,
+                "before": oid_shape(move.before),
+                "after": oid_shape(move.after),
+                "heads": [str(oid) for oid in move.heads],
+            }
+            for move in received.moved
+        ],
+        "tags": {change.value: list(received.names(change)) for change in TagUpdate},
+    }
+
+
+def print_transfer(
+    received: StepResult, *, verb: str, where: str, prefix: str = "", git_id: IdInGit | None = None
+) -> None:
+    """Print the commits, branches and tags that one side has received. `prefix` is for branches."""
+    if received.commits:
+        write(f"{verb} {counted(received.commits, 'commit')} {where}")
+    else:
+        write(f"{verb} {where}")
+    for move in received.moved:
+        write(f"  {prefix}{_move_line(move, git_id)}")
+    for change in TagUpdate:
+        if names := received.names(change):
+            write(f"  {change.value} {'tag' if len(names) == 1 else 'tags'}: {some_of(names)}")
+
+
+def _move_line(move: BranchUpdate, git_id: IdInGit | None) -> str:
+    if move.after is None:
+        return f"{move.branch}: deleted"
+    before = "new" if move.before is None else move.before.short()
+    after = move.after.short()
+    if git_id and (in_git := git_id(move.after)):
+        after += f" (git: {in_git[: len(after)]})"
+    return f"{move.branch}: {before} -> {after}"
