@@ -22,7 +22,11 @@ from pyvcs.objects.tree import Tree, TreeEntry, folded
 
 
 class Candidate(NamedTuple):
-    """A merged file or folder, the name that it wants, and whether our side gave it that name."""
+    """A merged file or folder that still needs a unique name in its parent folder.
+
+    It gets the name `wanted` unless another entry has priority. `is_ours` says whether our side of
+    the merge chose that name.
+    """
 
     entry: TreeEntry
     wanted: bytes
@@ -30,9 +34,13 @@ class Candidate(NamedTuple):
 
 
 def assign_names(prefix: bytes, candidates: Sequence[Candidate], conflicts: NewConflicts) -> Tree:
-    """Return the folder whose paths start with `prefix`. Conflict files follow their files."""
+    """Build the tree of a merged folder, renaming entries whose names collide.
+
+    Each collision is recorded in `conflicts`. When a file is renamed, so are its conflict files.
+    `prefix` is the folder's path with a trailing slash, or empty for the root.
+    """
     holders: dict[str, TreeEntry] = {}
-    # A name that is made up for stepping aside must not be that of a later candidate either.
+    # A generated name must not collide with an entry that is processed later.
     reserved = {folded(candidate.entry.name) for candidate in candidates}
     moved_files: dict[bytes, bytes] = {}
     moved_folders: dict[bytes, bytes] = {}
@@ -44,7 +52,7 @@ def assign_names(prefix: bytes, candidates: Sequence[Candidate], conflicts: NewC
         is_taken = holder is not None and holder != entry._replace(name=name)
         if is_taken:
             candidate = candidate._replace(wanted=name)
-            name = entry.name  # the rename plan may have put it aside already
+            name = entry.name  # the rename plan may have generated a free name already
             if folded(name) in holders:
                 name = aside_path(name, entry.oid, lambda free: folded(free) in reserved)
             stepped_aside[name] = candidate
@@ -62,7 +70,7 @@ def assign_names(prefix: bytes, candidates: Sequence[Candidate], conflicts: NewC
 
 
 def _wanted_name(prefix: bytes, candidate: Candidate, moved_files: Mapping[bytes, bytes]) -> bytes:
-    """Return the name that a candidate asks for. A conflict file follows its file if that moved."""
+    """Return an entry's preferred name. A conflict file is renamed along with its file."""
     if is_folder(candidate.entry):
         return candidate.wanted
     moved = moved_conflict_path(prefix + candidate.wanted, moved_files)
@@ -72,7 +80,7 @@ def _wanted_name(prefix: bytes, candidate: Candidate, moved_files: Mapping[bytes
 def _add_name_conflict(
     conflicts: NewConflicts, prefix: bytes, name: bytes, candidate: Candidate, holder: TreeEntry
 ) -> None:
-    """Add the conflict of a candidate that got `name`, because `holder` has the one it wanted."""
+    """Record a name collision: `holder` kept the name, and `candidate` was renamed to `name`."""
     are_alike = is_folder(holder) == is_folder(candidate.entry)
     aside = prefix + name
     wanted = prefix + candidate.wanted
@@ -87,7 +95,7 @@ def _add_name_conflict(
 
 
 def _priority(candidate: Candidate) -> tuple[bool, bool, bool, bytes]:
-    """Return a sort key by which the candidate that keeps a name comes first."""
+    """Return the sort key for entries whose names collide. The first entry keeps the name."""
     entry = candidate.entry
     is_file = not is_folder(entry)
     is_conflict_file = parse_conflict_name(entry.name) is not None

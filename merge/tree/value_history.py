@@ -33,7 +33,11 @@ _Keys: TypeAlias = tuple[str | None, ...]
 
 
 class NewHunk(NamedTuple):
-    """A hunk whose writers are not known yet. The address and the values are JSON text."""
+    """A conflict over a value in a data file, before its authors have been looked up.
+
+    `address` locates the value, and `shown` is what the merge wrote there. All fields except `kind`
+    are JSON text.
+    """
 
     kind: ConflictKind
     address: bytes
@@ -44,9 +48,10 @@ class NewHunk(NamedTuple):
 
 
 class ValueHistory:
-    """Finds out who wrote the values at some addresses of a document.
+    """Reads selected values of a data file in earlier commits, to find out who wrote them.
 
-    The versions of it that are `parsed` already aren't parsed again.
+    `addresses` are the locations of those values in the file. To save time, pass any versions of
+    the file that are already parsed as `parsed`.
     """
 
     def __init__(
@@ -71,7 +76,7 @@ class ValueHistory:
         self._resolved_by_commit: dict[Oid, _AddressIndex] = {}
 
     def origins(self, question: NewHunk, content: bytes, source: Source) -> tuple[Origin, ...]:
-        """Return who last changed a value, or the items of an order."""
+        """Return who last changed a conflicting value, or reordered the conflicting items."""
         objects = self.objects
 
         def look(commit: Oid) -> object:
@@ -83,7 +88,8 @@ class ValueHistory:
             return [steps[index] for index in range(len(value)) if index in steps]
 
         def look_in_list(commit: Oid) -> int:
-            # An item without an id is addressed by the shown side, which misses a hidden one.
+            # A list item without an id is addressed by the value that the merge picked, so the
+            # address can't find the other side's item. Count its occurrences in the list instead.
             address = _list_around(question.address)
             added_or_deleted = content or question.base
             if not (address and added_or_deleted):
@@ -103,19 +109,23 @@ class ValueHistory:
         )
 
     def listed_side(self, commit: Oid, address: bytes, content: bytes) -> ConflictSide | None:
-        """Return the side with this content, if a commit has it in conflict at this address.
+        """Look for the value `content` among the sides of a commit's conflict at `address`.
 
-        Then the commit only shows the value, as a cherry-pick does. Its author replaced nothing.
+        Returns that side, or None. A match means that the commit's author should not be credited
+        with the value: a conflicted cherry-pick, for example, may have put it in the file.
         """
         sides = self._sides_by_address(commit).get(address, ())
         return next((side for side in sides if side.content == content), None)
 
     def resolves_overlapping(self, commit: Oid, address: bytes) -> bool:
-        """Return whether a commit resolved another conflict inside a value, or around it."""
+        """Return whether a commit resolved a conflict in a parent or child of a value.
+
+        For the value at /db/ports, that could be a conflict at /db or at /db/ports/http.
+        """
         return any(other != address for other in self._resolved_in(commit).overlapping(address))
 
     def _resolved_in(self, commit: Oid) -> _AddressIndex:
-        """Return the addresses that are in conflict in a parent of a commit, but not in itself."""
+        """Return the locations of the conflicts that a commit's parents have and it doesn't."""
         if commit not in self._resolved_by_commit:
             parents = self.objects.commit(commit).parents
             before = {address for parent in parents for address in self._sides_by_address(parent)}
@@ -133,7 +143,11 @@ class ValueHistory:
         return self._sides_by_commit[commit]
 
     def first_with(self, address: bytes, value: SideValue, source: Source) -> Oid | None:
-        """Go back while a commit has this value, up to the merge base, and return the last one."""
+        """Return the commit that introduced `value` at `address`, searching back from `source`.
+
+        The search stops at the merge base. Returns None if the value is ABSENT, or if none of the
+        source's heads contains it.
+        """
         if value is ABSENT:
             return None
         first = None
@@ -144,9 +158,10 @@ class ValueHistory:
         return first
 
     def earlier_values(self, commit: Oid, address: bytes, *, since: Oid) -> Iterator[SideValue]:
-        """Yield the values that were edited into that of a commit, back to the clock of `since`.
+        """Yield the value at `address` in the ancestors of `commit`, newest first.
 
-        At a merge, follow the parent whose value it shows, and stop if there is none.
+        The walk ends with the first ancestor that is no newer than the commit `since`. At a merge,
+        it follows the parent that has the same value as the merge, and stops if there is none.
         """
         while self.objects.commit(commit).clock > self.objects.commit(since).clock:
             parents = list(self.objects.commit(commit).parents)
@@ -159,7 +174,7 @@ class ValueHistory:
             yield self.value(commit, address)
 
     def _items(self, commit: Oid, address: bytes) -> Counter[str]:
-        """Count the items of a list by their canonical text, once for all conflicts in it."""
+        """Count how often each item occurs in the list at `address`. The result is cached."""
         key = self.file.blob(commit), address
         if key not in self._items_by_list:
             value = self.value(commit, address)
@@ -168,7 +183,7 @@ class ValueHistory:
         return self._items_by_list[key]
 
     def value(self, commit: Oid, address: bytes) -> SideValue:
-        """Return what a commit has at an address."""
+        """Return the value at `address` in a commit's version of the file, or ABSENT."""
         blob = self.file.blob(commit)
         if blob is None:
             return ABSENT
@@ -180,7 +195,10 @@ class ValueHistory:
         return self._values_by_blob[blob][address]
 
     def _parse(self, blob: Oid) -> SideValue:
-        """Return the value of a version, or ABSENT. Most of its text is like that of the last."""
+        """Parse one version of the file, and return its data, or ABSENT if it is invalid.
+
+        Consecutive versions are similar, so the parser reuses what it can of the previous result.
+        """
         content = self.objects.blob_up_to(blob, MAX_MERGE_BYTES)
         document = parse_if_valid(
             self._path, content, self._format, like=self._last_parsed, parsed=self._parsed
@@ -192,7 +210,7 @@ class ValueHistory:
 
 
 class _AddressIndex:
-    """Finds overlapping addresses without comparing all pairs."""
+    """An index of locations in a data file, for quickly finding those that nest in each other."""
 
     def __init__(self, addresses: Iterable[bytes]) -> None:
         self._at: dict[_Keys, list[bytes]] = defaultdict(list)
@@ -204,7 +222,7 @@ class _AddressIndex:
                 self._below[keys[:depth]].append(address)
 
     def overlapping(self, address: bytes) -> Iterator[bytes]:
-        """Yield the addresses that may lead to this value, into it, or to a value around it."""
+        """Yield the indexed locations that may equal `address`, contain it, or lie inside it."""
         keys = _keys_of(address)
         yield from self._below[keys]
         for depth in range(len(keys) + 1):
@@ -212,12 +230,15 @@ class _AddressIndex:
 
 
 def _keys_of(address: bytes) -> _Keys:
-    """Return the keys of an address. A hunk of lines has none, so it overlaps every value."""
+    """Return the object keys on the path to a value, with None for each step into a list.
+
+    A conflict between lines has no address. It gets the empty path, which covers the whole file.
+    """
     steps = decode_value(address) if address else []
     return tuple(step if isinstance(step, str) else None for step in steps)
 
 
 def _list_around(address: bytes) -> bytes | None:
-    """Return the address of the list, if an address leads to one of its items."""
+    """If `address` points to a list item, return the address of the list; otherwise None."""
     steps = decode_value(address)
     return encode_value(steps[:-1]) if steps and isinstance(steps[-1], dict) else None

@@ -1,4 +1,4 @@
-"""Recognize a contested side after later merges have changed it.
+"""Recognize the side that someone chose in a conflict, even after later merges have changed it.
 
 Idea.        Ann chooses the list ["tea", "jam"] over ["soup", "jam"]. If she then merges Cid's edit
              of "tea", her head no longer holds that list, but only the side "tea" of a smaller
@@ -21,7 +21,7 @@ Part = TypeVar("Part")
 
 
 def disputed(sides: Sequence[set[Part]]) -> set[Part]:
-    """Return the parts that some sides of a hunk have, but not all.
+    """Return what the sides of a conflict disagree on: the elements that not all of them have.
 
     >>> sorted(disputed([{"tea", "jam"}, {"soup", "jam"}]))
     ['soup', 'tea']
@@ -35,7 +35,10 @@ def words_of_lines(lines: Iterable[bytes]) -> set[str]:
 
 
 def parts_of_leaves(leaves: Iterable[Leaf]) -> set[Leaf]:
-    """Return some leaves, and the words of their strings as leaves below the same keys."""
+    """Return the given values plus each word of those that are strings.
+
+    For example, "green tea" at /drink also gives "green" and "tea", both at /drink.
+    """
     parts = set()
     for leaf in leaves:
         parts.add(leaf)

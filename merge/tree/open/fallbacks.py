@@ -1,9 +1,9 @@
-"""Merge the open hunks to which the rule of siblings can't be applied.
+"""Merge the unresolved conflicts that `merge_siblings` can't handle.
 
-That rule needs to know which side each version of the file shows at a hunk. It can't know that if
-the file is deleted, invalid or too large, or if the hunk is about an order. Then `merge_unlocated`
-decides which hunks stay open, and `compare_resolutions` notices if two people have resolved one
-in different ways.
+`merge_siblings` needs to know what each version of the file contains at a conflict. That is unknown
+if the file is deleted, invalid or too large, or if the conflict is about the order of a list. In
+those cases, `merge_unlocated` decides which conflicts stay open, and `compare_resolutions` detects
+that two people have resolved one in different ways.
 """
 
 from __future__ import annotations
@@ -31,14 +31,16 @@ from pyvcs.objects.tree import TreeEntry
 def merge_unlocated(
     versions: Versions[OpenFile], forms: Iterable[ConflictForm], *, merged_text: bytes
 ) -> list[ConflictFile]:
-    """Return the conflict files of some forms that the heads have, without the resolved hunks.
+    """Decide which old conflicts stay open, when their position in the file is unknown.
 
-    Idea.        Whole hunks merge as a set, instead of their sides. So a hunk is resolved if the
-                 base has it, and a head doesn't.
-    Invariant.   A line or scalar that both heads list stays listed, or is in the file. A virtual
-                 base can have the hunks {a, x} and {b, x}, while each head only ever had one of
-                 them. Both then look resolved, although nobody rejected x.
-    Not handled. A rejected side stays if the other head has changed its hunk.
+    Returns both heads' conflict files of the given `forms`, with the resolved conflicts removed.
+
+    Idea.        A conflict counts as resolved if the base lists it, and one of the heads doesn't.
+    Invariant.   A line or scalar that is in conflict in both heads is never lost. For example, a
+                 virtual merge base can list the conflicts "a or x" and "b or x", although each head
+                 only ever had one of them. Both look resolved, but nobody rejected x, so they stay.
+    Not handled. If one head resolves a conflict while the other changes it, the conflict stays
+                 open, and still offers the rejected side.
     """
     live = merge_sets(versions.map(lambda version: version.questions))
     ours = versions.ours.hunks(*INNER_FORMS)
@@ -59,7 +61,7 @@ def merge_unlocated(
 
 
 def _pieces(hunks: Iterable[ConflictHunk]) -> set[bytes]:
-    """Return the lines or the scalars in the sides of some hunks."""
+    """Split all sides of the given conflicts into single lines or scalar values."""
     pieces: set[bytes] = set()
     for hunk in hunks:
         for side in hunk.contents:
@@ -73,11 +75,15 @@ def _pieces(hunks: Iterable[ConflictHunk]) -> set[bytes]:
 def compare_resolutions(
     merge: EntryMerge, entries: FileEntries, file: ConflictFile, hunk: ConflictHunk
 ) -> FileEntries:
-    """Return the versions to merge, so that two resolutions of a hunk conflict if they disagree.
+    """Adjust the merge base so that two different resolutions of a conflict conflict again.
 
-    This is for hunks that `merge_siblings` doesn't get. The base has the side that was shown, so
-    keeping that side looks like no change, and the other resolution would win silently. So the base
-    gets back what it had before the conflict. An order had nothing, so it is opened again directly.
+    Suppose the base has an unresolved conflict between tea and soup, with tea in the file. Ann
+    chooses tea, and Bob soup. Her file looks unchanged, so his choice would win silently. To make
+    both choices count as changes, this returns `entries` with the base reset to its content from
+    before the conflict.
+
+    A conflict over list order has no earlier content to reset to, so it is reopened directly if the
+    heads order the items differently.
     """
     if entries.base is None:
         return entries
@@ -94,7 +100,7 @@ def compare_resolutions(
 
 
 def _relative_order(merge: EntryMerge, entry: TreeEntry | None, hunk: ConflictHunk) -> list[int]:
-    """Return how a version orders the items of a hunk; nothing if one of them is missing."""
+    """Return the order of the conflicting list items in one version, or [] if any is missing."""
     if entry is None:
         return []
     content = merge.objects.blob_up_to(entry.oid, MAX_MERGE_BYTES)

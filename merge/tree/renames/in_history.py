@@ -1,16 +1,16 @@
-"""Correct the renames of a side with what its commits did.
+"""Improve rename detection by tracking files through each commit on one side of a merge.
 
-Idea.        Two trees can mislead. Ann deletes an order, and later adds a similar one: that looks
-             like a rename. She moves a note, and later rewrites it: that looks like a deletion. So
-             follow each file from commit to commit. Similarity only counts within one commit,
-             and never for a file that has the rule `strict`.
+Idea.        Comparing only two trees can mislead. If Ann deletes an invoice and later adds a
+             similar one, that looks like a rename. If she moves a note and later rewrites it, that
+             looks like a deletion. So follow each file from commit to commit. Similarity only
+             counts within one commit, and never for a file with the `strict` merge rule.
 Invariant.   What is known at a commit depends only on its tree and its parents, and not on clocks
              or on the order of the walk. So all replicas agree.
 Cost.        Looks up the followed paths in each commit, and compares whole trees only where one of
              them changes. There is no walk if the side has added no file, or if it still has all
              the missing files unchanged under other names.
-Not handled. Picks, rebases and stashes, whose sides have no history. A file whose old path has a
-             file again, or whose new path had one in the base: both look like edits.
+Not handled. Cherry-picks, rebases and stashes, whose sides have no history. Renames whose old path
+             was reused, or whose new path existed in the base: both look like edits.
 """
 
 from __future__ import annotations
@@ -41,9 +41,11 @@ def correct_by_history(
     guesses: Mapping[bytes, bytes],
     rules: Rules,
 ) -> Mapping[bytes, bytes]:
-    """Return the new paths of the files in `relevant` that a side renamed, by old path.
+    """Check guessed renames against a side's commits, and return {old path: new path}.
 
-    `guesses` are the renames that a comparison of the base with the side has found.
+    `guesses` come from comparing only the base tree with the side's final tree, which can mislead:
+    a file that was moved and later rewritten looks deleted. Where there is doubt, the files in
+    `relevant` are therefore tracked from commit to commit.
     """
     root = entries_of(side.tree)
     strict = {old for old in {*relevant, *guesses} if rules_for_path(rules, old).has_strict_rule}
@@ -79,9 +81,9 @@ def correct_by_history(
 def follow_files(
     objects: MergeStore, paths: AbstractSet[bytes], commits: Sequence[Oid]
 ) -> dict[bytes, bytes]:
-    """Return where the last of some commits has the files that were at `paths` before them.
+    """Track files through the renames in `commits`, and return {original path: final path}.
 
-    Parents come first in `commits`. The result is by old path, and lacks the deleted files.
+    `commits` must list parents before their children. Deleted files are left out of the result.
     """
     walk = _Walk(objects, paths, strict=set(), guessed=())
     locations = walk.visit(commits)[commits[-1]]
@@ -91,14 +93,18 @@ def follow_files(
 def _is_certain(
     folders: DirectoryCache, before: Entries, after: Entries, old: bytes, new: bytes
 ) -> bool:
-    """Return whether a rename is no guess: the content is equal, or a merge moved it aside."""
+    """Return whether `old` was definitely renamed to `new`, rather than just resembling it.
+
+    Either the content is identical, or `new` is the name that a merge generates for `old` after a
+    name collision, like `plan (aside 3f2a9c1e00).txt`.
+    """
     old_file, new_file = folders.file_at(before, old), folders.file_at(after, new)
     is_unchanged = old_file and new_file and old_file.oid == new_file.oid
     return bool(is_unchanged) or path_before_aside(new) == old
 
 
 class _Location(NamedTuple):
-    """The path of a file in a commit. A deleted file has its last path, and its last blob."""
+    """Where a file is in a commit or, if it was deleted, its last path and blob id."""
 
     path: bytes
     deleted_blob: bytes = b""
@@ -113,14 +119,18 @@ _Locations: TypeAlias = Mapping[bytes, _Location]
 
 
 class _Step(NamedTuple):
-    """The locations in a parent, and those that a comparison with it gives for its child."""
+    """Where the tracked files are in a parent commit (`before`) and in its child (`after`)."""
 
     before: _Locations
     after: _Locations
 
 
 class _Walk:
-    """Follows some files of the base, and notes the blobs that commits add at `guessed` paths."""
+    """Tracks files from the merge base through later commits, across renames and deletions.
+
+    `guessed` lists suspected rename targets. Blobs added at those paths are recorded, so that the
+    caller can recognize a file that one commit deleted and another added under a new name.
+    """
 
     def __init__(
         self,
@@ -137,14 +147,14 @@ class _Walk:
         self.added_blobs: dict[bytes, set[bytes]] = {path: set() for path in guessed}
 
     def follow(self, commits: Sequence[Oid], side: TreeSide) -> _Locations:
-        """Return where a side has the files, as far as its commits show that."""
+        """Track the files through `commits`, and return their locations in the tree of `side`."""
         visited = self.visit(commits)
         # The side may be an unfinished merge of several heads, which has no commit yet.
         heads = [head for head in side.source.commits if head in visited]
         return self._locate(self._objects.put(side.tree), heads)
 
     def visit(self, commits: Sequence[Oid]) -> Mapping[Oid, _Locations]:
-        """Return where each of these commits, and each of their parents, has the files."""
+        """Return the locations of the tracked files in each of `commits` and their parents."""
         objects = self._objects
         parents = {oid: objects.commit(oid).parents for oid in commits}
         for oid in TopologicalSorter(parents).static_order():
@@ -174,7 +184,7 @@ class _Walk:
         return {old: _location_in_merge(old, steps) for old in known}
 
     def _compare(self, parent: Oid, tree: Oid, *, is_merge: bool) -> _Locations:
-        """Return where the files of a parent are in the tree of its child."""
+        """Diff `parent` against its child's `tree`, and return where each tracked file went."""
         parent_tree = self._objects.commit(parent).tree
         locations = self._by_commit[parent]
         watched = [*(at.path for at in locations.values()), *self.added_blobs]
@@ -239,10 +249,11 @@ def _differ_at(objects: MergeStore, before: Oid, after: Oid, paths: Iterable[byt
 
 
 def _location_in_merge(old: bytes, steps: Sequence[_Step]) -> _Location:
-    """Return where a merge has a file. A parent that agrees with the merge about it knows best.
+    """Decide where a file is after a merge commit, when its parents suggest different answers.
 
-    Ann deletes an order, and later adds a similar one. Compared with Bob's head, their merge does
-    both at once, which looks like a rename. But her head knows that the order was deleted.
+    Prefer a parent in which the file already has the same location as in the merge. Suppose Ann
+    deletes an invoice, and later adds a similar one. Compared with Bob's parent commit, the merge
+    does both at once, which looks like a rename. Her parent commit shows that it was a deletion.
     """
 
     def rank(step: _Step) -> tuple[bool, bool, bool, _Location]:

@@ -1,9 +1,9 @@
 """Plan a merge with renames: bring the three versions of each file to one path.
 
-Idea.        Take all files that move from their paths, and only then put each one down at its new
-             path. If another file has that path, put it beside that file. Then merge path by path,
-             as if no file had been renamed. If the sides chose different names, the file gets one
-             of them, and a conflict has both.
+Idea.        First remove all renamed files from their paths, and only then place each at its new
+             path. If that path is taken, use a generated name in the same folder. Then merge path
+             by path, as if no file had been renamed. If the sides chose different names, the file
+             gets one of them, and a conflict lists both.
 Invariant.   A path holds the versions of one file, and each file is at exactly one path.
 Cost.        Linear in the files that move.
 Source.      git merge-ort.c (`process_renames`).
@@ -28,7 +28,7 @@ BASE, OURS, THEIRS = range(3)
 
 
 class FileVersion(NamedTuple):
-    """A file on one side, with its path there."""
+    """A file's path and tree entry in one of base, ours and theirs."""
 
     path: bytes
     entry: TreeEntry
@@ -43,20 +43,25 @@ class FileVersions(NamedTuple):
 
 
 class Claim(NamedTuple):
-    """The path that a file should get, and the side that asks for it."""
+    """The intended path of a renamed file, and the side (OURS or THEIRS) that chose it."""
 
     path: bytes
     side: int
 
 
 class RenamePlan:
-    """The paths at which a merge uses other versions than the three trees have there.
+    """Lines up the three versions of each renamed file, so a merge can work path by path.
+
+    If we renamed a.txt to b.txt, the plan presents the base's and their a.txt at b.txt as well.
+    Paths that the plan doesn't override are read from the three trees.
 
     Attributes:
-        placed: The versions to merge at each of these paths.
-        names_by_folder: The names that lead to these paths, so that the merge visits them.
-        claims: What each moved file asked for, by the path where it is placed.
-        moved: For base, ours and theirs, the new paths by old path.
+        placed: The versions to merge at each overridden path.
+        names_by_folder: For each folder, the entries that the merge must visit to reach the
+            overridden paths.
+        claims: The intended path of each renamed file, keyed by its actual path in the plan. The
+            two differ if the intended path was taken.
+        moved: An {old path: new path} mapping for each of base, ours and theirs.
     """
 
     def __init__(self, folders: DirectoryCache, roots: Sequence[Entries]) -> None:
@@ -68,39 +73,42 @@ class RenamePlan:
         self.moved: tuple[dict[bytes, bytes], ...] = ({}, {}, {})
 
     def versions_at(self, path: bytes) -> FileVersions:
-        """Return the versions to merge at a path."""
+        """Return the base, our and their version of the file at `path`, after renames."""
         if path in self.placed:
             return self.placed[path]
         entries = [self._folders.file_at(root, path) for root in self._roots]
         return FileVersions(*(FileVersion(path, entry) if entry else None for entry in entries))
 
     def entries_at(self, path: bytes) -> Versions[TreeEntry | None]:
-        """Return the entries to merge at a path, with the name that they have there."""
+        """Return the three tree entries to merge at `path`, all renamed to its base name."""
         name = base_name(path)
         versions = Versions(*self.versions_at(path))
         return versions.map(lambda version: version.entry._replace(name=name) if version else None)
 
     def path_after_moves(self, side: int, path: bytes) -> bytes:
-        """Return where the file is placed that a side, or else the base, has at a path."""
+        """Translate a file's path on one side into its path after the planned renames.
+
+        If that side has no file at `path`, it is treated as a path in the merge base.
+        """
         if path in self.moved[side]:
             return self.moved[side][path]
         return path if self.versions_at(path)[side] else self.moved[BASE].get(path, path)
 
     def visit(self, path: bytes) -> None:
-        """Let the merge look at a path, even if only one side has changed its folder."""
+        """Force the merge to examine `path`, even if only one side changed its folder."""
         self._place(path, self.versions_at(path))
 
     def settle(self, path: bytes, entry: TreeEntry | None) -> None:
-        """Give both sides the same file at a path, or none, so that the merge takes it."""
+        """Set the merge result for `path` to `entry`, or to no file if `entry` is None."""
         version = entry and FileVersion(path, entry)
         self._place(path, FileVersions(None, version, version))
 
     def wanted_path(self, path: bytes) -> bytes:
-        """Return the path that the file which is placed at `path` should get, if that is free."""
+        """Return the path that the file at `path` would have if there were no name collision."""
         return self.claims[path].path if path in self.claims else path
 
     def move_files(self, conflicts: NewConflicts, *, ours: Moves, theirs: Moves) -> None:
-        """Place the files that move, and add the conflicts between their paths."""
+        """Apply both sides' renames, and record rename/rename and rename/delete conflicts."""
         files = [
             self._take_renamed(old, ours=ours.get(old), theirs=theirs.get(old))
             for old in sorted({*ours, *theirs})
@@ -109,7 +117,7 @@ class RenamePlan:
             self._put_down(file, conflicts)
 
     def move_versions(self, side: int, moves: Mapping[bytes, bytes]) -> None:
-        """Move files of one side only. A file stays if this side has another at its new path."""
+        """Apply {old path: new path} moves to one side, skipping those whose target is taken."""
         waiting = dict(sorted(moves.items()))
         # One move can free the target of another, so repeat until no file can move.
         while free := [old for old, new in waiting.items() if not self.versions_at(new)[side]]:
@@ -121,7 +129,11 @@ class RenamePlan:
     def _take_renamed(
         self, old: bytes, *, ours: bytes | None, theirs: bytes | None
     ) -> FileVersions:
-        """Take the versions of a file from their paths, given the new path on each side, if any."""
+        """Remove a renamed file's three versions from their current paths, and return them.
+
+        `ours` and `theirs` are the file's new path on each side, or None if it wasn't renamed
+        there.
+        """
         base = self._take(BASE, old)
 
         def take(side: int, new: bytes | None) -> FileVersion | None:
@@ -136,7 +148,10 @@ class RenamePlan:
         return FileVersions(base, take(OURS, ours), take(THEIRS, theirs))
 
     def _put_down(self, file: FileVersions, conflicts: NewConflicts) -> None:
-        """Put a file at its new path, or beside the file that has this path."""
+        """Place a renamed file at its new path, or under a generated name if that is taken.
+
+        Records a conflict if the sides chose different names, or one of them deleted the file.
+        """
         old = file.base.path if file.base else b""
         wanted = {side: version.path for side in (OURS, THEIRS) if (version := file[side])}
         if not wanted:
