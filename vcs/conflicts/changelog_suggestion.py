@@ -40,10 +40,10 @@ def changelog_suggestion(
     path: bytes,
     conflict_path: bytes,
 ) -> Suggestion | None:
-    """Return the one suggestion for all hunks of the conflict file at `conflict_path`, or None.
+    """Suggest a new text for a changelog that resolves all its conflicts, or return None.
 
-    `content` is the file at `path` without markers, in `commit` or in a working tree on top of it.
-    The value of the suggestion replaces it.
+    `file` is the parsed conflict file at `conflict_path`. `content` is the current text of the
+    changelog without conflict markers, read from `commit` or from a working tree based on it.
     """
     if not is_changelog(path) or commit is None or content is None:
         return None
@@ -68,7 +68,7 @@ def changelog_suggestion(
 def _merged_versions(
     replica: Replica, commit: Oid, *, path: bytes, conflict_path: bytes
 ) -> Versions[bytes] | None:
-    """Return the versions of a file in the merge or the pick that wrote its conflict file."""
+    """Return a file's base, ours and theirs from the merge or cherry-pick that conflicted."""
     store = replica.store
     writer = last_change(
         store, commit, lambda oid: file_at(store, store.commit(oid).tree, conflict_path)

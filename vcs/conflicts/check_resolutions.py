@@ -1,4 +1,4 @@
-"""Refuse a resolution by hand that breaks a document, such as one that keeps a key twice."""
+"""Reject a manual conflict resolution that leaves a data file invalid, as with a duplicate key."""
 
 from __future__ import annotations
 
@@ -16,9 +16,10 @@ from pyvcs.replica import Replica
 
 
 def check_resolutions(replica: Replica, paths: Collection[bytes]) -> None:
-    """Raise Refused if your resolution leaves a document at or below `paths` invalid.
+    """Raise Refused if a manual conflict resolution left a data file, such as JSON, invalid.
 
-    This judges the files whose markers you have removed, and all that had a conflict in a draft.
+    This checks files at or below `paths` whose conflict markers the user has removed, or that had a
+    conflict in the merge in progress.
     """
     conflicts = unmarked_conflicts(replica, paths)
     conflicts += [each for each in draft_conflicts(replica) if is_selected(each.path, paths)]
@@ -42,7 +43,10 @@ def _check_document(replica: Replica, conflict: OpenConflict, content: bytes) ->
 
 
 def _has_valid_sides(replica: Replica, conflict: OpenConflict) -> bool:
-    """Return whether a conflict is between the lines of valid documents, unlike a template's."""
+    """Return whether a file with conflicting lines parses as data whichever side is chosen.
+
+    If it doesn't, as with a YAML template, the user's resolution can't be required to parse either.
+    """
     # Most commits resolve nothing, and needn't load the engine.
     from pyvcs.conflicts.plan_resolutions import conflict_file_of
     from pyvcs.conflicts.planned_files import CommittedFiles

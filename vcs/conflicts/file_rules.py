@@ -14,7 +14,10 @@ from pyvcs.replica import Replica
 def rules_of_file(
     replica: Replica, commit: Oid | None, path: bytes, document: Document | None = None
 ) -> FileRules:
-    """Return the rules that a commit has for a file. In TOML, they need its parsed `document`."""
+    """Return the merge rules that a commit's `.pyvcs.toml` defines for the file at `path`.
+
+    For a TOML file, also pass the parsed `document`, so that the rules can be matched to its keys.
+    """
     if commit is None:
         return NO_RULES
     rules = rules_for_path(rules_in(replica.store, replica.store.commit(commit).tree), path)

@@ -35,9 +35,10 @@ from pyvcs.replica import Replica
 def line_suggestion(
     replica: Replica, path: bytes, file: ConflictFile, content: bytes | None
 ) -> Suggestion | None:
-    """Return the one suggestion for all hunks of a conflict file, or None.
+    """Suggest resolving all conflicts of a JSON file by merging it line by line instead.
 
-    `content` is the working file without markers. The value of the suggestion replaces it.
+    `content` is the working file without conflict markers, and the suggestion's value is a complete
+    replacement for it. Returns None if there is nothing to suggest.
     """
     commit = replica.refs.position.commit
     is_json = (file.format or format_of(path, content)) in JSON_FORMATS
@@ -65,7 +66,10 @@ def line_suggestion(
 def versions_of_writers(
     replica: Replica, path: bytes, file: ConflictFile
 ) -> Versions[bytes] | None:
-    """Return the file in the two latest commits that wrote a side, and in their merge base."""
+    """Recover the base, ours and theirs versions of a conflicted file from history, or None.
+
+    They are read from the two latest commits that wrote a conflicting side, and their merge base.
+    """
     sides = {side for hunk in file.hunks for side in hunk.sides}
     writers = {commit for side in sides for commit in commits_of_side(replica, side)}
     return versions_in(replica, path, replica.history.heads(writers))
@@ -74,10 +78,10 @@ def versions_of_writers(
 def versions_in(
     replica: Replica, path: bytes, heads: Sequence[Oid], *, bases: Sequence[Oid] | None = None
 ) -> Versions[bytes] | None:
-    """Return a file in two heads, and in their base, which by default is their merge base.
+    """Return a file's content in two commits and their merge base, which `bases` can override.
 
-    The base is empty if both added the file. Returns None unless there are two heads that have the
-    file, and one base.
+    The base content is empty if both commits added the file. Returns None unless there are exactly
+    two `heads`, both containing the file, and exactly one base.
     """
     if len(heads) != 2:
         return None
@@ -93,9 +97,9 @@ def versions_in(
 
 
 def _are_stored_in(file: ConflictFile, conflicts: ValueConflicts) -> bool:
-    """Return whether a conflict file has these conflicts, and no others.
+    """Return whether a conflict file lists exactly the given conflicts.
 
-    The sides of a stored order are addresses instead of values, so orders are only counted.
+    Conflicts over list order are stored in a different form, so only their number is compared.
     """
     found = Counter(
         ConflictKind.ORDER if conflict.is_order else frozenset(map(encode_value, conflict.sides))

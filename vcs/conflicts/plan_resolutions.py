@@ -37,16 +37,16 @@ SideChoice: TypeAlias = Literal["base", "ours", "theirs", "both"]
 """A side by its role. See choose_sides.py for numbers and the names of writers."""
 
 Resolutions: TypeAlias = Mapping[OpenConflict, bytes | None]
-"""The new content of each hunk, in its `ConflictForm`. None keeps what is there."""
+"""The content chosen for each conflict: lines, JSON text or a path. None keeps the file as is."""
 
 
 def chosen_content(
     files: PlannedFiles, conflict: OpenConflict, take: SideChoice | None, ours: int | None
 ) -> bytes | None:
-    """Return what a resolution puts in a hunk, or None if it keeps the file as it is.
+    """Return the content that resolves a conflict with "ours", "theirs", "base" or "both".
 
-    `ours` is the index of our side. Without one, the shown side is first for `both`. Raises
-    Refused if this conflict has no such resolution.
+    None means that the file stays as it is. `ours` is the index of our side, and defaults to the
+    first side. Raises Refused if the choice is impossible, such as "both" for a binary file.
     """
     if take is None:
         return None
@@ -81,7 +81,7 @@ def chosen_content(
 
 
 def _is_between_new_lists(conflict: OpenConflict) -> bool:
-    """Return whether each side added a list, so that joining them repeats no old item."""
+    """Return whether each side added a new list, so that `--both` can concatenate them."""
     hunk = conflict.hunk
     are_lists = all(isinstance(decode_value(content), list) for content in hunk.contents)
     return hunk.kind is ConflictKind.VALUE and not hunk.base and are_lists
@@ -90,9 +90,10 @@ def _is_between_new_lists(conflict: OpenConflict) -> bool:
 def missing_sides(
     ours: Mapping[OpenConflict, int | None], take: SideChoice | None
 ) -> dict[OpenConflict, str]:
-    """Return the conflicts in which a resolution names no single side, each with the reason.
+    """Return the conflicts to which the choice `take` can't be applied, each with the reason.
 
-    `ours` has the index of our side for all conflicts that get this resolution.
+    For example, "theirs" is ambiguous in a conflict with three sides. `ours` maps each conflict to
+    check to the index of our side, or to None if that is unknown.
     """
     copies = Counter(conflict.path for conflict in ours if conflict.form is ConflictForm.COPY)
     reasons = {}
@@ -115,11 +116,13 @@ def missing_sides(
 def plan_resolutions(
     files: PlannedFiles, chosen: Resolutions, *, overwrite: bool = False
 ) -> set[OpenConflict]:
-    """Plan the resolutions in `files`, close their hunks, and return the resolved conflicts.
+    """Apply the `chosen` resolutions to `files`, and return the conflicts that got resolved.
 
-    The others stay open, because their file is gone or has changed there. With `overwrite`, values
-    of documents are set without a merge. Raises Refused for a conflict in an ignored file, and
-    for lines that would make a valid document invalid.
+    The working tree is not changed yet. A conflict stays open if its file is gone, or if the
+    conflicting part has been edited since. With `overwrite`, values in data files are set
+    regardless of such edits.
+
+    Raises Refused if a file is ignored, or if the chosen lines would make a data file invalid.
     """
     resolved = {conflict for conflict, content in chosen.items() if content is None}
     sides = {conflict: content for conflict, content in chosen.items() if content is not None}
@@ -147,7 +150,7 @@ def _plan_group(
     *,
     overwrite: bool,
 ) -> list[OpenConflict]:
-    """Plan the content for the conflicts of one conflict file, and return the resolved ones."""
+    """Apply the chosen sides for one conflict file, and return the conflicts that succeeded."""
     first = group[0]
     files.check_not_local_only(first.path)  # Otherwise it would be reported as changed or gone.
     if first.form is ConflictForm.PATHS:  # The file is moved or deleted later, by `_take_paths`.
@@ -172,7 +175,10 @@ def _plan_group(
 def by_conflict_file(
     replica: Replica, conflicts: Iterable[OpenConflict]
 ) -> list[list[OpenConflict]]:
-    """Group conflicts by their conflict file. The newest is first, as it may hide an older one."""
+    """Group conflicts by the conflict file that lists them, newest first.
+
+    The order matters because a newer conflict may have replaced the lines of an older one.
+    """
     groups: dict[bytes, list[OpenConflict]] = {}
     for conflict in conflicts:
         groups.setdefault(conflict.file, []).append(conflict)
@@ -185,14 +191,14 @@ def by_conflict_file(
 
 
 def conflict_file_of(files: PlannedFiles, conflict: OpenConflict) -> ConflictFile:
-    """Read the conflict file that lists a conflict. It has no hunks if it is gone."""
+    """Parse the conflict file that lists `conflict`. Return an empty one if it is missing."""
     content = b"" if conflict.form is ConflictForm.COPY else files.read(conflict.file)
     file = None if content is None else parse_conflict_file(conflict.file, content)
     return file or ConflictFile(conflict.form, ())
 
 
 def close_hunks(files: PlannedFiles, conflicts: Iterable[OpenConflict]) -> None:
-    """Plan to remove hunks from their conflict files, and each such file with its last hunk."""
+    """Plan to remove conflicts from their conflict files, deleting files that become empty."""
     for group in by_conflict_file(files.replica, conflicts):
         ids = {conflict.hunk.id for conflict in group}
         rest = conflict_file_of(files, group[0]).without(ids)
@@ -209,7 +215,7 @@ def _take_sides(
     *,
     overwrite: bool,
 ) -> bool:
-    """Plan the sides for some hunks of one conflict file, and return whether all of them fit."""
+    """Plan to write the chosen sides into a file. If any fails, do nothing and return False."""
     path = group[0].path
     content = files.read(path)
     if content is None:
@@ -225,7 +231,7 @@ def _take_sides(
 
 
 def _check_stays_valid(files: PlannedFiles, path: bytes, *, before: bytes) -> None:
-    """Refuse lines that break a document, such as a key that it now has in another place."""
+    """Raise Refused if a resolution makes a valid data file invalid, as with a duplicate key."""
     rules = rules_of_file(files.replica, files.commit, path)
     if not is_valid_result(path, rules, files.read(path) or b"", ours=before, theirs=before):
         raise Refused(
@@ -235,7 +241,10 @@ def _check_stays_valid(files: PlannedFiles, path: bytes, *, before: bytes) -> No
 
 
 def _versions_with(replica: Replica, chosen: Mapping[OpenConflict, bytes]) -> Iterator[bytes]:
-    """Yield the versions of a document that had the chosen values, each once."""
+    """Yield the committed versions of a file that the chosen values came from.
+
+    They let a resolution write each value with its original formatting.
+    """
     store = replica.store
     paths: dict[Oid, bytes] = {}
     for conflict, content in chosen.items():
@@ -258,7 +267,11 @@ def _versions_with(replica: Replica, chosen: Mapping[OpenConflict, bytes]) -> It
 
 
 def _take_version(files: PlannedFiles, conflict: OpenConflict, source: bytes) -> bool:
-    """Plan to keep a file or to replace it with its copy, and return whether that is possible."""
+    """Resolve a whole-file conflict by keeping the file or replacing it with its conflict copy.
+
+    `source` is the path of the chosen version. Returns False if the file can't be replaced, for
+    example because it has been edited since the conflict arose.
+    """
     if source == conflict.path:
         return True
     copy = files.file(conflict.file)
@@ -270,10 +283,10 @@ def _take_version(files: PlannedFiles, conflict: OpenConflict, source: bytes) ->
 
 
 def _is_edited_since(files: PlannedFiles, conflict: OpenConflict) -> bool:
-    """Return whether a file was edited after it got a conflict about the whole file.
+    """Return whether a file was edited after a whole-file conflict, like modify/delete, arose.
 
-    Taking a deletion or a copy would drop that edit. These conflicts record paths, not contents,
-    so we compare the file with its commit, and then look for a later edit in the history.
+    Resolving the conflict by deleting or replacing the file would lose that edit. Both uncommitted
+    edits and later commits count.
     """
     replica = files.replica
     now = files.file(conflict.path)
@@ -290,7 +303,7 @@ def _is_edited_since(files: PlannedFiles, conflict: OpenConflict) -> bool:
 
 
 def _has_later_edit(replica: Replica, commit: Oid, name: ConflictName) -> bool:
-    """Return whether a conflict file was there before the commit that wrote the file beside it."""
+    """Return whether a commit edited a file while its conflict file `name` already existed."""
     store = replica.store
     path = name.subject
     writer = last_change(store, commit, lambda oid: _version(replica, oid, path))
@@ -310,7 +323,7 @@ def _version(replica: Replica, commit: Oid, path: bytes) -> File | None:
 
 
 def _take_paths(files: PlannedFiles, chosen: Resolutions) -> None:
-    """Delete and move files. A conflict file can only ever affect the file beside it."""
+    """Resolve rename and deletion conflicts by moving or deleting each file as chosen."""
     kept = set()
     deleted = set()
     moves = {}
@@ -332,27 +345,30 @@ def _take_paths(files: PlannedFiles, chosen: Resolutions) -> None:
 
 
 class _Lifted(NamedTuple):
-    """A file or folder on its way: its `files` by the rest of their paths, and what follows it."""
+    """A file or folder in the middle of a move, together with its conflict files.
+
+    The keys of `files` are path suffixes: `/a.txt` inside a folder, or empty for a single file.
+    """
 
     files: dict[bytes, File]
     conflict_files: dict[ConflictName, File]
 
 
 def move_files(files: PlannedFiles, moves: Mapping[bytes, bytes]) -> None:
-    """Plan moves, given as new paths by old path. Open conflict files follow their files.
+    """Plan to move files, given as {old path: new path}, along with their conflict files.
 
     Raises InvalidObject for an invalid path.
     """
     for new in moves.values():
         check_path(new)
-    # A file leaves its folder before that moves, and arrives after it.
+    # If both a folder and a file in it move, remove the file first and add it last.
     lifted = {old: _lift(files, old) for old in sorted(moves, reverse=True)}
     for old in sorted(moves, key=lambda path: moves[path]):
         _put_down(files, lifted[old], moves[old])
 
 
 def _lift(files: PlannedFiles, top: bytes) -> _Lifted:
-    """Plan to remove a file or folder with its conflict files, and return them."""
+    """Start a move: remove a file or folder and its conflict files, and return them."""
     lifted = _Lifted({}, {})
     for path in files.below(top):
         if file := files.file(path):
@@ -367,7 +383,7 @@ def _lift(files: PlannedFiles, top: bytes) -> _Lifted:
 
 
 def _put_down(files: PlannedFiles, lifted: _Lifted, top: bytes) -> None:
-    """Plan to write what was lifted at its new path, `top`."""
+    """Finish a move: add the file or folder that `_lift` removed at its new path, `top`."""
     if lifted.files:
         _make_room(files, top)
     for rest, file in lifted.files.items():
@@ -379,7 +395,7 @@ def _put_down(files: PlannedFiles, lifted: _Lifted, top: bytes) -> None:
 
 
 def _make_room(files: PlannedFiles, target: bytes) -> None:
-    """Plan to move whatever blocks a path to a free name beside it."""
+    """Plan to rename any file or folder that is in the way of creating `target`."""
     for path in _blocking(files, target):
         lifted = _lift(files, path)
         oid = min(oid for _, oid in lifted.files.values())
@@ -387,7 +403,10 @@ def _make_room(files: PlannedFiles, target: bytes) -> None:
 
 
 def _blocking(files: PlannedFiles, target: bytes) -> Iterator[bytes]:
-    """Yield what has the name of a path, or of a folder above it, in any spelling."""
+    """Yield the existing files and folders that are in the way of creating `target`.
+
+    They collide with it or with one of its parent folders, ignoring case and Unicode form.
+    """
     for wanted in filter(None, (target, *folders_above(target))):
         for path in sorted({wanted, *files.children(folder_of(wanted))}):
             if folded(path) != folded(wanted):

@@ -1,11 +1,12 @@
-"""Find the conflicts whose markers a person has removed. A commit by hand resolves them.
+"""Find the conflicts whose markers the user has removed, so that `pyvcs commit` can close them.
 
 Idea.        The operation log tells what pyvcs last did to a file. If it wrote markers, and they
              are gone, then somebody else removed them.
-Invariant.   Only conflicts that these markers showed count. If pyvcs has touched the file since
-             (`restore`, `stash`, a sync, a commit of the watcher), none does. During a merge in
-             progress, only you change the files, so any version of your own counts.
-Not handled. An editor that never loaded the markers removes them, too, as in git.
+Invariant.   Only conflicts that had markers count. None counts if pyvcs has touched the file since,
+             through `restore`, `stash`, a sync or a commit by `watch`. During a merge in progress,
+             only the user changes files, so any edited version counts.
+Not handled. If an editor saves an old buffer over the markers, that looks like a resolution, as it
+             does in git.
 """
 
 from __future__ import annotations
@@ -34,14 +35,18 @@ _MARKER_LINE = re.compile(rb"(?m)^[ \t]*[<|=>]{7}")
 
 
 def decided_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenConflict]:
-    """Return the conflicts at or below `paths` that a commit by hand resolves."""
+    """Return the conflicts at or below `paths` that `pyvcs commit` would mark as resolved.
+
+    They are those whose markers the user has edited away, and those in the merge in progress where
+    one side deleted the file.
+    """
     return edited_conflicts(replica, paths) + deletion_conflicts(replica, paths)
 
 
 def deletion_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenConflict]:
-    """Return the open conflicts of a draft about a file that one side has deleted.
+    """Return the open modify/delete and rename/delete conflicts of the merge in progress.
 
-    They have no markers. You decide by keeping or deleting the file, as in `git commit -a`.
+    They have no markers. The user resolves them by keeping or deleting the file, and committing.
     """
     new_files = {conflict.file for conflict in draft_conflicts(replica)}
     if not new_files:
@@ -57,7 +62,10 @@ def deletion_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenC
 
 
 def edited_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenConflict]:
-    """Return those of the `unmarked_conflicts` that a commit by hand would resolve."""
+    """Return the conflicts that the user has resolved by editing their markers away.
+
+    A conflicting value doesn't count if it can no longer be located, as when the file won't parse.
+    """
     return [
         conflict
         for conflict in unmarked_conflicts(replica, paths)
@@ -71,7 +79,8 @@ def unmarked_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenC
     replica.recover_checkout()  # A commit that was killed may have removed their conflict files.
     worktree = replica.worktree
     once_marked = {note.path for note in CONFLICT_NOTES.read(replica.backend).marked_files}
-    # Notes outlive their conflicts. That must not cost each later commit a scan of all files.
+    # Files stay on record after their conflicts are resolved. Filter them out cheaply, so that
+    # later commits don't have to scan the whole working tree.
     in_conflict = {
         path
         for path in once_marked
@@ -90,9 +99,10 @@ def unmarked_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenC
 
 
 def shown_ids(replica: Replica, contents: Mapping[bytes, bytes | None]) -> dict[bytes, set[str]]:
-    """Return the ids of the conflicts that you were shown in each of some working files.
+    """Return, for each file, the ids of the conflicts that pyvcs wrote markers for.
 
-    `contents` has what is in these files without markers. One with remains of them is left out.
+    `contents` maps each path to its content after the markers were removed. Files that are missing,
+    empty, or still contain stray marker lines are left out.
     """
     shown: dict[bytes, set[str]] = {}
     for note in _edited_in_draft(replica, contents) + last_marked(replica, contents):
@@ -102,9 +112,10 @@ def shown_ids(replica: Replica, contents: Mapping[bytes, bytes | None]) -> dict[
 
 
 def _edited_in_draft(replica: Replica, paths: Collection[bytes]) -> list[MarkedFile]:
-    """Return the notes of the files that a merge in progress has marked, if not restored since.
+    """Return the files that got markers in the merge in progress, and haven't been restored.
 
-    This needs no log, so it still works after `gc --prune`, or after you undo an abort.
+    Unlike `last_marked`, this doesn't read the operation log, so it still works after `gc --prune`,
+    or after the user aborts the merge and undoes the abort.
     """
     merging = replica.refs.merging
     if merging is None or merging.draft is None:
@@ -126,7 +137,7 @@ def _edited_in_draft(replica: Replica, paths: Collection[bytes]) -> list[MarkedF
 
 
 def last_marked(replica: Replica, paths: Collection[bytes]) -> list[MarkedFile]:
-    """Return the notes of those files in which the last thing that pyvcs did was to mark them."""
+    """Return the files among `paths` that pyvcs wrote markers into, and hasn't touched since."""
     notes = [
         note for note in CONFLICT_NOTES.read(replica.backend).marked_files if note.path in paths
     ]
@@ -151,7 +162,7 @@ def last_marked(replica: Replica, paths: Collection[bytes]) -> list[MarkedFile]:
 
 
 def _is_finished(replica: Replica, note: MarkedFile, content: bytes | None) -> bool:
-    """Return whether a file is there, is not empty, and has no line of its markers left."""
+    """Return whether a file exists, is not empty, and has no conflict markers left."""
     if not content or not replica.store.has(note.before):
         return False
     # A text can have such lines of its own, as `=======` under a heading.

@@ -17,7 +17,12 @@ from pyvcs.worktree.ignore_rules import committed_ignore
 
 
 def returned_files(replica: Replica) -> list[bytes]:
-    """Return the files that the tip has but ignores, if they are held or one side deleted them."""
+    """Return the ignored files that seem to be tracked again after `pyvcs rm --cached`.
+
+    This happens when one person untracks a file while another commits an edit to it. The file is
+    then both committed and ignored, and either has a modify/delete conflict or could not be updated
+    in the working tree.
+    """
     store = replica.store
     refs = replica.refs
     tip = refs.position.commit if refs.merging else refs.current_tip

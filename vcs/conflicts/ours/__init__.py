@@ -1,4 +1,4 @@
-"""Which side of a conflict is ours. Start with our_side.py, which looks it up.
+"""Track which side of each conflict is the local user's. Start with our_side.py.
 
 note_sides.py decides it when a conflict arrives, from the files that we had (our_files.py) and our
 uncommitted edits (uncommitted_side.py). worktree/conflict_notes.py stores it, and no sync sends it.

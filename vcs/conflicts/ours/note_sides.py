@@ -36,18 +36,19 @@ if TYPE_CHECKING:
     from pyvcs.worktree.update.plan_update import UpdatePlan
 
 MAX_OLD_NOTES = 10_000
-"""The most notes of earlier commands that are kept."""
+"""How many records of conflict sides to keep from earlier commands."""
 
 _ERRORS = (PyvcsError, OSError, *DECODE_ERRORS)
-"""The files have changed already, so neither a crafted conflict nor the disk may fail a command."""
+"""Errors to ignore: the working tree is already updated, so the command must not fail now."""
 
 
 def note_update(
     replica: Replica, update: UpdatePlan, *, before: Oid | None, theirs: Collection[Oid] = ()
 ) -> None:
-    """Note our sides after an `update` of files that were on the commit `before`.
+    """Record which side of each new conflict is ours, after an update of the working tree.
 
-    `theirs` has the new tip, if the person asked to merge it.
+    `before` is the commit that was checked out until then. If the user explicitly asked to merge
+    the incoming commit, pass it in `theirs`.
     """
     replaced = {file.path: (file.before, file.after) for file in update.replacements}
     after = None if update.checkout is None else update.checkout.commit
@@ -67,10 +68,11 @@ def note_merge(
     after: Oid,
     edits: FileChanges = NO_FILES,
 ) -> None:
-    """Note our sides after our own merge or pick has taken the files from `before` to `after`.
+    """Record which side of each new conflict is ours, after a local merge or cherry-pick.
 
-    `ours` is the commit of our branch that met the commits `theirs`. It is ahead of `before` if
-    the files were behind. `edits` are the uncommitted files that the checkout has met.
+    The command merged the commits `theirs` into `ours`, and moved the working tree from the commit
+    `before` to `after`. `before` differs from `ours` if the working tree was behind its branch.
+    `edits` describes how the checkout changed files that had uncommitted edits.
     """
     if ours is None or not replica.has_worktree:
         return
@@ -80,7 +82,10 @@ def note_merge(
 
 
 def note_stash_pop(replica: Replica, *, stash: Oid, before: Oid, after: Oid) -> None:
-    """Note the sides of a `stash` as ours, after it took the files from `before` to `after`."""
+    """Record the stashed changes as our side of any conflicts that popping a stash caused.
+
+    `before` and `after` are commits with the state of the files before and after the pop.
+    """
     _note_commit(replica, ours=stash, theirs=[before], before=before, after=after)
 
 
@@ -93,7 +98,10 @@ def _note_commit(
     after: Oid,
     edits: FileChanges = NO_FILES,
 ) -> None:
-    """Judge the sides that are in conflict in `after`, but neither in `ours` nor in `before`."""
+    """Work out and record which side is ours in the new conflicts of the commit `after`.
+
+    Sides that were already in conflict in `ours` or `before` are not examined again.
+    """
     with suppress(*_ERRORS):
         differences = checkout_differences(replica.store, ours, after).found
         changes = {path: (old, new) for path, old, new in differences}
@@ -109,8 +117,6 @@ def _note_commit(
 def _our_files(
     replica: Replica, changes: FileChanges, *, before: Oid | None, after: Oid | None
 ) -> OurFiles:
-    """Return our files around the `changes` that lead from one commit to another."""
-
     def arriving() -> list[Oid]:
         return replica.history.missing(wants=[after], haves=[before]) if before and after else []
 
@@ -118,12 +124,12 @@ def _our_files(
 
 
 def _keys_in(replica: Replica, commit: Oid) -> set[str]:
-    """Return the keys of the sides that a commit has in conflict."""
+    """Return the identifiers (see `side_keys`) of all sides of a commit's conflicts."""
     return _old_keys(OurFiles(replica.store, commit, {}))
 
 
 def _old_keys(files: OurFiles) -> set[str]:
-    """Return the keys of the sides that were in conflict before."""
+    """Return the identifiers of all conflict sides that existed before the files were updated."""
     keys: set[str] = set()
     for path, file in files.old_conflict_files.items():
         shown_file = files.old(subject_of(path)) if file.form is ConflictForm.COPY else None
@@ -144,7 +150,11 @@ def _store_notes(replica: Replica, verdicts: Mapping[str, bool]) -> None:
 
 
 class _Judge:
-    """Decides which new sides are ours. `theirs` is empty unless our own command merged them."""
+    """Decides which side of each newly arrived conflict is the local user's.
+
+    `theirs` lists the commits that the user explicitly merged. It is empty if the conflicts simply
+    arrived through a sync.
+    """
 
     def __init__(self, replica: Replica, files: OurFiles, theirs: Collection[Oid]) -> None:
         self._replica = replica
@@ -153,7 +163,10 @@ class _Judge:
         self._our_keys = keys_of_our_sides(replica)
 
     def verdicts(self, known: set[str]) -> dict[str, bool]:
-        """Return whether each side is ours, by key. The `known` sides have been judged before."""
+        """Return {side identifier: whether it is ours} for the newly arrived conflicts.
+
+        `known` identifies the sides that an earlier update has already classified.
+        """
         verdicts: dict[str, bool] = {}
         for path in self._files.new_conflict_files:
             for key, is_ours in self._verdicts_in(path, known):
@@ -193,10 +206,11 @@ class _Judge:
         matches: list[Match],
         disputed: set[tuple[Origin, ...]],
     ) -> int | None:
-        """Return the side that our file had, or else the one that our history has.
+        """Return the index of our side of a conflict, or None if it can't be determined.
 
-        The history also has all sides of the file's earlier conflicts, so it says nothing about
-        their origins, which are `disputed`.
+        Prefer the side that matches our file before the update. Failing that, pick the side whose
+        commit is in our history, unless it is in `disputed`. Those commits wrote the sides of
+        earlier conflicts, so they are in our history no matter who made them.
         """
         index = _only_true(map(self._had, hunk.sides, matches))
         if index is not None and matches[index] is Match.YES:
@@ -221,9 +235,10 @@ class _Judge:
         return match is Match.YES
 
     def _side_by_origins(self, hunk: ConflictHunk, keys: list[str]) -> int | None:
-        """Return the only side that can come from us while all others can come from `theirs`.
+        """Identify our side of a conflict by who wrote each side. Return its index, or None.
 
-        A sync has no `theirs`. It only knows the uncommitted edit that it has merged.
+        Exactly one side must come from us while all others can come from the merged commits. After
+        a sync, those commits are unknown, so only our own uncommitted edit can be recognized.
         """
         if not self._theirs:
             return _only_true(map(self._is_our_edit, hunk.sides))
@@ -240,7 +255,7 @@ class _Judge:
 
     @cached_property
     def _their_keys(self) -> set[str]:
-        """The keys of the sides that `theirs` had in conflict, maybe between other people."""
+        """The identifiers of the conflict sides that the incoming commits already contained."""
         return {key for commit in self._theirs for key in _keys_in(self._replica, commit)}
 
     def _can_come_from_them(self, side: ConflictSide) -> bool:
@@ -263,7 +278,7 @@ class _Judge:
         return len(side.origins) == 1 and is_own_edit(self._replica, side.origins[0])
 
     def _is_in_history(self, side: ConflictSide, commit: Oid) -> bool:
-        """Return whether each origin of a side is `commit` or one of its ancestors."""
+        """Return whether all commits that wrote a conflict side are reachable from `commit`."""
         writers = commits_of_side(self._replica, side)
         if len(writers) < len(side.origins):
             return False
@@ -271,7 +286,11 @@ class _Judge:
 
 
 def _showed(earlier: ConflictHunk, hunk: ConflictHunk, index: int, form: ConflictForm) -> bool:
-    """Return whether an `earlier` conflict had put a side into our file, as into everybody's."""
+    """Return whether side `index` may be in our file only because of an `earlier` conflict.
+
+    A conflicted merge writes the same side into everyone's file, so finding that side in our file
+    doesn't prove that we wrote it.
+    """
     side = hunk.sides[index]
     if form is ConflictForm.VALUES:
         return earlier.address == hunk.address and earlier.shown == side.content
@@ -284,6 +303,6 @@ def _showed(earlier: ConflictHunk, hunk: ConflictHunk, index: int, form: Conflic
 
 
 def _only_true(conditions: Iterable[bool]) -> int | None:
-    """Return the index of the true condition, or None unless there is exactly one."""
+    """Return the index of the only true item, or None if there are none or several."""
     indices = [index for index, is_true in enumerate(conditions) if is_true]
     return indices[0] if len(indices) == 1 else None

@@ -23,9 +23,10 @@ from pyvcs.refs.operation_log import FileChanges
 
 
 class OurFiles:
-    """Our files before and after some `changes`. All other files are as in `commit`, if any.
+    """A view of the working tree's files before and after an update.
 
-    `arriving` returns the commits that bring the changes, parents first.
+    `changes` maps each updated path to its old and new version. Other files are read from `commit`.
+    `arriving` returns the incoming commits, parents first, which are used to follow renames.
     """
 
     def __init__(
@@ -54,7 +55,7 @@ class OurFiles:
 
     @cached_property
     def old_conflict_files(self) -> Mapping[bytes, ConflictFile]:
-        """The conflict files that we had, by path."""
+        """The conflict files that existed before the update, by path."""
         if self.commit is None:
             return self._load({path: self.old(path) for path in self._changes})
         committed = find_conflict_files(self._store, self._store.commit(self.commit).tree)
@@ -62,11 +63,14 @@ class OurFiles:
 
     @cached_property
     def new_conflict_files(self) -> Mapping[bytes, ConflictFile]:
-        """The conflict files that the changes write, by path."""
+        """The conflict files that the update adds or changes, by path."""
         return self._load({path: self.new(path) for path in self._changes})
 
     def sides_we_had(self, conflict_path: bytes) -> dict[str, list[Match]]:
-        """Return for the conflicts of a new conflict file, by id, whether we had each side."""
+        """Check which sides in a new conflict file match what we had before the update.
+
+        Returns a mapping from conflict id to a list with one `Match` for each side.
+        """
         file = self.new_conflict_files[conflict_path]
         path = subject_of(conflict_path)
         if file.form is ConflictForm.COPY:
@@ -78,7 +82,7 @@ class OurFiles:
         return {} if content is None else sides_in_file(file, path, content)
 
     def earlier_conflicts(self, path: bytes) -> list[ConflictHunk]:
-        """Return the conflicts that we had in the file that is now at `path`."""
+        """Return the conflicts that a file had before the update, following any rename."""
         return self._old_conflicts.get(self._our_path(path), [])
 
     @cached_property
@@ -112,7 +116,10 @@ class OurFiles:
         return [match.only_if(side == our_path) for side in hunk.contents]
 
     def _had_name_of(self, aside: bytes) -> bool:
-        """Return whether we had the file or folder for which another file has stepped aside."""
+        """Return whether the file or folder that kept its name in a name collision is ours.
+
+        `aside` is the path of the file that had to be renamed, like `plan (aside 3f2a9c1e00).txt`.
+        """
         if self.commit is None:
             return False
         folder = folder_of(aside)
@@ -131,7 +138,7 @@ class OurFiles:
         return None if file is None else file.oid
 
     def _our_path(self, path: bytes) -> bytes:
-        """Return where we had a file; empty if nowhere."""
+        """Return the path that a file had before the update, or b"" if we didn't have it."""
         return path if self.old(path) else self._renamed_from.get(path, b"")
 
     @cached_property

@@ -31,7 +31,11 @@ def our_sides(replica: Replica, conflicts: Collection[OpenConflict]) -> list[int
 def whose_versions(
     replica: Replica, conflicts: Collection[OpenConflict]
 ) -> dict[OpenConflict, str]:
-    """Return for each file with a copy which of the two is ours, in words, if that is known."""
+    """Return a message for each conflict copy, telling the user which file has their version.
+
+    A file that can't be merged keeps one version, and the other is saved as a copy beside it.
+    Conflicts in which neither version is known to be the user's are left out.
+    """
     copies = [conflict for conflict in conflicts if conflict.form is ConflictForm.COPY]
     sentences = {}
     for copy, ours in zip(copies, our_sides(replica, copies), strict=True):
@@ -43,7 +47,11 @@ def whose_versions(
 
 
 def keys_of_our_sides(replica: Replica) -> set[str]:
-    """Return the keys of our sides. A branch without a note, such as a new one, uses any other."""
+    """Return the identifiers of the conflict sides that were recorded as the local user's.
+
+    Sides are recorded per branch. If the current branch has no record of a side, for example
+    because the branch is new, the records of other branches apply.
+    """
     notes = CONFLICT_NOTES.read(replica.backend).sides
     branch = replica.refs.position.branch
     not_ours_here = {note.key for note in notes if note.branch == branch and not note.is_ours}
@@ -51,10 +59,11 @@ def keys_of_our_sides(replica: Replica) -> set[str]:
 
 
 def side_keys(hunk: ConflictHunk, shown_file: File | None) -> list[str]:
-    """Return a key for each side, which stays the same if a later merge adds or reorders sides.
+    """Return an identifier for each side of a conflict, stable if sides are added or reordered.
 
-    Pass `shown_file` only for a copy: its sides are paths, so their blobs must identify them.
-    The id of such a conflict comes from the blob of the copy. An edit gives the file a new key.
+    For a conflict between a file and its conflict copy, pass the file's current version as
+    `shown_file`; otherwise pass None. The two versions are then identified by their blobs, so
+    editing the file changes its identifier.
     """
     if shown_file is not None:
         _, blob = shown_file
