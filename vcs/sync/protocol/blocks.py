@@ -1,14 +1,14 @@
-"""Blocks on the wire: objects that are compressed together, in the format of packs.
+"""Encode and decode blocks: groups of objects that are compressed together for transfer.
 
-In a pack, the index says which objects a block holds. On the wire, the records say it themselves:
-canonical bytes begin with kind and length, and chunk lists get such a header too. So a received
-block can be written to a pack unchanged.
+Blocks have the same format as in pack files, so a received block can be stored unchanged. They need
+no index, because each record (an object, or the chunk list of a large blob) starts with its kind
+and length.
 
 A *thin* block is compressed against objects that the receiver has, its *bases*: earlier versions of
 the same files and folders. So it is little larger than the changes.
 
-The order rule: what an object refers to is in the same block, came before, or is known to the
-receiver.
+Objects are sent in dependency order: whatever an object refers to is in the same block, is in an
+earlier block, or is already at the receiver.
 """
 
 from __future__ import annotations
@@ -36,16 +36,16 @@ SHORT_OID_BYTES = 8
 ShortOid: TypeAlias = bytes
 
 MAX_BASES = 4096
-"""The most bases of one block, of each sort."""
+"""The maximum length of each of the two lists in `Bases`."""
 
 MAX_BASES_BYTES = 8 * 1024 * 1024
-"""The most bytes of all bases of a block. Both sides hold them in memory."""
+"""The maximum total size of a block's bases. Both sides hold them in memory."""
 
 BASES = struct.Struct("<HH")
-"""The numbers of bases by short oid and by number. They come before the frame of a thin block."""
+"""The lengths of `Bases.common` and `Bases.numbers`, at the start of a thin block's payload."""
 
 MAX_BLOCK = BLOCK.size + MAX_BLOCK_BYTES
-"""The most bytes of a block with its header. A receiver collects no more before it checks them."""
+"""The maximum size of a block with its header, which limits how much a receiver buffers."""
 
 _NUMBER_BYTES = 4
 _HEAD = re.compile(rb"([a-z]+) (0|[1-9][0-9]{0,18})\0")
@@ -55,10 +55,11 @@ _KINDS = {kind.value.encode(): kind for kind in Kind} | {b"chunks": Kind.BLOB}
 
 @dataclass(frozen=True, slots=True)
 class Bases:
-    """The objects that a thin block is compressed against.
+    """The objects that serve as the compression dictionary for a block of transferred objects.
 
-    First come objects of a common commit by their short oids, then earlier objects of the same
-    request or response by their numbers, counted from 0.
+    The receiver must already have them. `common` lists objects from commits that both sides have,
+    by abbreviated id. `numbers` lists objects sent earlier in the same request or response, by
+    their position in it, counted from 0.
     """
 
     common: tuple[ShortOid, ...] = ()
@@ -71,12 +72,15 @@ whether it is a chunk list."""
 
 
 def short(oid: Oid) -> ShortOid:
-    """Return the short form of an oid."""
+    """Return the abbreviated object id that the sync protocol uses: its first 8 bytes."""
     return oid[:SHORT_OID_BYTES]
 
 
 def thin_block(length: int, bases: Bases, compressed: bytes) -> bytes:
-    """Return a thin block from the length of its content and the compressed content."""
+    """Encode a block of objects that was compressed against `bases`, which the receiver has.
+
+    `length` is the size of the content before compression.
+    """
     numbers = struct.pack(f"<{len(bases.numbers)}I", *bases.numbers)
     counts = BASES.pack(len(bases.common), len(bases.numbers))
     payload = b"".join([counts, *bases.common, numbers, compressed])
@@ -84,7 +88,7 @@ def thin_block(length: int, bases: Bases, compressed: bytes) -> bytes:
 
 
 def split_block(block: bytes) -> tuple[StoredBlock, Bases]:
-    """Split a received block into the stored block and its bases.
+    """Parse a received block into its compressed data and the objects needed to decompress it.
 
     Raises RemoteProtocolError or Corrupt for wrong lengths, before memory is allocated for them.
     """
@@ -102,7 +106,7 @@ def _check_length(block: bytes, stored: int) -> None:
 
 
 def _bases_of(block: bytes) -> tuple[Bases, int]:
-    """Return the bases of a thin block, and where its frame begins."""
+    """Parse a block's list of delta bases. Return it, and the offset of the compressed data."""
     at = BLOCK.size + BASES.size
     if len(block) < at:
         raise RemoteProtocolError("the other side sent a truncated thin block")
@@ -118,7 +122,10 @@ def _bases_of(block: bytes) -> tuple[Bases, int]:
 
 
 def records(content: bytes) -> Iterator[WireRecord]:
-    """Yield the records in a block, in order. Raises RemoteProtocolError if one is missing."""
+    """Yield (start, end, kind, is_chunk_list) for each object in a decompressed block.
+
+    Raises RemoteProtocolError if an object is truncated or has an invalid header.
+    """
     at = 0
     size = len(content)
     while at < size:

@@ -20,7 +20,7 @@ HEAD = Struct("<BI")
 """The kind of the message, and the length of its body in bytes."""
 
 COMPRESSED = 0x80
-"""Added to the kind of a compressed message. Its body is the length, then one zstd frame."""
+"""The flag in the type byte of a compressed message, whose body is a length and a zstd frame."""
 
 COMPRESSED_FROM = 1024
 """Shorter bodies are not compressed."""
@@ -29,13 +29,14 @@ MAX_BODY = 1024 * 1024
 """The longest body of a message. Objects are split into PIECE_BYTES, refs into several messages."""
 
 PIECE_BYTES = 64 * 1024
-"""The most bytes of a block that one message carries."""
+"""Blocks of objects are split into pieces of this size, one per message."""
 
 
 def frame(code: int, body: bytes, *, compress: bool = False) -> bytes:
-    """Return one frame. With `compress`, the body is compressed if that makes it smaller.
+    """Encode a message for the wire: its type `code`, the length of its body, and the body.
 
-    Raises ValueError if the body is too long.
+    With `compress`, a long body is compressed if that makes it smaller. Raises ValueError if the
+    body exceeds MAX_BODY.
     """
     if len(body) > MAX_BODY:
         raise ValueError(f"the message has {len(body)} bytes, but at most {MAX_BODY} are allowed")
@@ -47,7 +48,7 @@ def frame(code: int, body: bytes, *, compress: bool = False) -> bytes:
 
 
 def _decompressed(body: bytes) -> bytes:
-    """Decompress a body, after checking the length that it gives."""
+    """Decompress a message body, after checking that its declared size is within the limit."""
     length = int.from_bytes(body[: _U32.size], "little")
     if len(body) <= _U32.size or length > MAX_BODY:
         raise RemoteProtocolError("the other side sent a compressed message with an invalid length")
@@ -58,13 +59,13 @@ def _decompressed(body: bytes) -> bytes:
 
 
 class FrameReader:
-    """Splits a stream into frames. It may arrive in pieces of any size."""
+    """Splits a byte stream, which may arrive in pieces of any size, into protocol messages."""
 
     def __init__(self) -> None:
         self._buffer = bytearray()
 
     def feed(self, data: bytes) -> Iterator[tuple[int, bytes]]:
-        """Yield the frames that `data` completes, as kind and body.
+        """Buffer `data`, and yield (type code, body) for each message that is now complete.
 
         Raises RemoteProtocolError for an invalid length.
         """
@@ -95,35 +96,35 @@ class FieldWriter:
         self._parts: list[bytes] = []
 
     def u8(self, number: int) -> None:
-        """Write a number of one byte."""
+        """Write an unsigned 8-bit integer."""
         self._parts.append(_U8.pack(number))
 
     def u16(self, number: int) -> None:
-        """Write a number of two bytes."""
+        """Write an unsigned 16-bit integer."""
         self._parts.append(_U16.pack(number))
 
     def u32(self, number: int) -> None:
-        """Write a number of four bytes."""
+        """Write an unsigned 32-bit integer."""
         self._parts.append(_U32.pack(number))
 
     def raw(self, content: bytes) -> None:
-        """Write bytes without their length, which the reader knows."""
+        """Write bytes as they are, without a length prefix."""
         self._parts.append(content)
 
     def text(self, text: str) -> None:
-        """Write the length in bytes and a text in UTF-8, truncated to 65,535 bytes."""
+        """Write a length-prefixed UTF-8 string, truncated to 65,535 bytes."""
         start = text.encode("utf-8", "replace")[:0xFFFF]
         content = start.decode(errors="ignore").encode()  # The cut may be inside a character.
         self.u16(len(content))
         self._parts.append(content)
 
     def bytes(self) -> bytes:
-        """Return the body."""
+        """Return all fields written so far as one message body."""
         return b"".join(self._parts)
 
 
 class FieldReader:
-    """Reads the fields of a body. Raises RemoteProtocolError if one is invalid."""
+    """Reads the fields of a message body in order. Raises RemoteProtocolError for invalid data."""
 
     def __init__(self, body: bytes) -> None:
         self._body = body
@@ -141,23 +142,26 @@ class FieldReader:
         return content
 
     def u8(self) -> int:
-        """Return a number of one byte."""
+        """Read an unsigned 8-bit integer."""
         return self.raw(1)[0]
 
     def u16(self) -> int:
-        """Return a number of two bytes."""
+        """Read an unsigned 16-bit integer."""
         return int.from_bytes(self.raw(2), "little")
 
     def u32(self) -> int:
-        """Return a number of four bytes."""
+        """Read an unsigned 32-bit integer."""
         return int.from_bytes(self.raw(4), "little")
 
     def count(self, limit: int, item_bytes: int) -> int:
-        """Return a number of two bytes: how many items follow, with at least `item_bytes` each."""
+        """Read the 16-bit length of a list whose items each take at least `item_bytes` bytes.
+
+        Raises RemoteProtocolError if it exceeds `limit`, or if the items can't fit in the message.
+        """
         return self._checked(self.u16(), limit, item_bytes)
 
     def large_count(self, limit: int, item_bytes: int) -> int:
-        """Return a number of four bytes, checked like `count`."""
+        """Read the 32-bit length of a list, with the same bounds checks as `count`."""
         return self._checked(self.u32(), limit, item_bytes)
 
     def _checked(self, count: int, limit: int, item_bytes: int) -> int:
@@ -169,7 +173,7 @@ class FieldReader:
         return count
 
     def text(self) -> str:
-        """Return a text that follows its length."""
+        """Read a length-prefixed UTF-8 string."""
         try:
             return self.raw(self.u16()).decode()
         except UnicodeDecodeError:

@@ -1,4 +1,4 @@
-"""Negotiate: find the commits that both sides have. Everything above them is missing.
+"""Find the commits that both sides have, so that only newer ones need to be sent.
 
 Idea.        The client sends a sample of its commits ("haves"): all of the newest, then fewer and
              fewer, down to the roots. The server says which ones it has. If both have synced
@@ -30,20 +30,27 @@ DENSE = 64
 """The sample contains this many of the newest commits without gaps."""
 
 _STEP = 8
-"""After those, each gap is the distance from the newest commit, divided by this."""
+"""Beyond the DENSE newest commits, each gap is the distance from the newest, divided by _STEP."""
 
 _MAX_HEADS = 128
 _MAX_ROOTS = 256
 
 
 def brief_haves(store: ObjectStore, remembered: Iterable[Oid], heads: Collection[Oid]) -> list[Oid]:
-    """Return the sample for a peer that had the `remembered` commits at the last sync."""
+    """Return the commits to announce as "haves" to a remote that we have synced with before.
+
+    Our current `heads`, plus the `remembered` commits that it had last time, are usually enough to
+    find the common history.
+    """
     found = dict.fromkeys([*list(heads)[:_MAX_HEADS], *remembered])
     return [oid for oid in found if store.has(oid)][:MAX_HAVES]
 
 
 def full_haves(store: ObjectStore, history: CommitHistory, heads: Collection[Oid]) -> list[Oid]:
-    """Return the sample for an unknown peer. It reaches the roots."""
+    """Return a sample of our whole history, from which a remote can find the common commits.
+
+    It includes `heads`, the most recent commits, ever fewer older ones, and the root commits.
+    """
     graph = history.graph
     for oid in heads:
         graph.ensure(oid)
@@ -54,7 +61,7 @@ def full_haves(store: ObjectStore, history: CommitHistory, heads: Collection[Oid
 
 
 def _sampled(history: CommitHistory) -> Iterator[int]:
-    """Yield positions, beginning with the newest commit, at growing distances."""
+    """Yield the commit graph positions of a sample of commits, newest first, with growing gaps."""
     graph = history.graph
     distance = 0
     while distance < len(graph):
@@ -65,7 +72,7 @@ def _sampled(history: CommitHistory) -> Iterator[int]:
 
 
 def common_commits(store: ObjectStore, haves: Iterable[ShortOid]) -> dict[int, Oid]:
-    """Return the haves that are commits here, by their number."""
+    """Return {index in `haves`: full id} for each abbreviated id that matches a local commit."""
     found: dict[int, Oid] = {}
     for number, prefix in enumerate(haves):
         oid = store.resolve_short_oid(prefix)
