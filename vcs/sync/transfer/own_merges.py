@@ -1,10 +1,11 @@
-"""Let a sync by hand merge your new commits with theirs in a merge commit of yours.
+"""Record the merges of a manual sync as ordinary merge commits by the user, as `git pull` does.
 
-Idea.        An automatic merge leaves the history when another head arrives, and it has no first
-             parent. So your merge takes its place, with the same files, before anyone sees its id.
-Termination. You merge only if their branch lacks a commit that is not a merge. Once all such
-             commits have spread, heads meet in automatic merges again, so a ring comes to rest.
-             If any unsent head were enough, replicas would merge each other's merges forever.
+Idea.        An automatic merge is replaced when another head arrives, and none of its parents is
+             the first parent. So we replace it right away, before the user sees its id, with a
+             permanent merge commit that has the same files.
+Termination. We do so only if the remote lacks a commit of ours that is not a merge. Once those
+             commits have spread, any further merges are automatic, and all replicas converge.
+             Without that condition, replicas would merge each other's merges forever.
 """
 
 from __future__ import annotations
@@ -21,10 +22,11 @@ from pyvcs.replica import Replica
 
 
 def with_own_merges(replica: Replica, *, ours: Refs, theirs: Refs, merged: Refs) -> Refs:
-    """Return the `merged` refs, with your merge as the head of each branch to which you add work.
+    """Replace a manual sync's automatic merges with ordinary merge commits by the user.
 
-    The merges stay automatic during a merge in progress, on a replica that only pulls, and if you
-    have no name to commit with.
+    This applies to each branch on which the user's new commits were merged with the remote's.
+    Returns the updated `merged` refs. Nothing is replaced during an unfinished merge, if sync.push
+    is false, or if the user's identity is unknown.
     """
     if ours.merging is not None or not replica.may_send:
         return merged
@@ -38,7 +40,11 @@ def with_own_merges(replica: Replica, *, ours: Refs, theirs: Refs, merged: Refs)
 
 
 def _adds_own_work(replica: Replica, move: BranchUpdate, theirs: Ref) -> bool:
-    """Return whether they lack only one head, which was made here and brings more than merges."""
+    """Return whether a sync merged the remote's branch with new work from this repository.
+
+    Our previous tip must have been committed here, and be the only head that the remote lacks. At
+    least one of the commits that the remote lacks must not be a merge.
+    """
     if move.before is None or set(move.heads).difference(theirs.heads) != {move.before}:
         return False
     if replica.store.commit(move.before).replica != replica.id:
@@ -48,7 +54,11 @@ def _adds_own_work(replica: Replica, move: BranchUpdate, theirs: Ref) -> bool:
 
 
 def _is_full_merge(replica: Replica, move: BranchUpdate, theirs: Ref) -> bool:
-    """Return whether the new tip is our engine's complete merge of our head and all of theirs."""
+    """Return whether a branch's new tip is an automatic merge that can become the user's own.
+
+    It must come from our version of the merge algorithms, with all files parsed, and must contain
+    every commit of the remote's branch.
+    """
     assert move.after is not None
     tip = replica.store.commit(move.after)
     if tip.parents != move.heads or not is_reproducible(tip):
@@ -58,7 +68,10 @@ def _is_full_merge(replica: Replica, move: BranchUpdate, theirs: Ref) -> bool:
 
 
 def _commit_merge(replica: Replica, move: BranchUpdate, theirs: Ref) -> Oid:
-    """Store a commit with the files of the new tip. Its parents are our old tip and theirs."""
+    """Create the user's merge commit of the local and the remote branch, and return its id.
+
+    It reuses the tree of the automatic merge `move.after`.
+    """
     # Most syncs merge nothing, and needn't load these.
     from pyvcs.operations.common.new_commit import CommitInfo, new_commit
     from pyvcs.operations.merge.branches import concurrent_merge_message
