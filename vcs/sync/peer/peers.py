@@ -1,8 +1,8 @@
 """Store the known peers, and merge the lists of two replicas.
 
-The key `peers` has the list that all replicas share. `peer-records` has how the last attempts
-to reach each peer went, and which peers you added. It is never synced; if it is lost, you have to
-add your peers again.
+The `peers` file contains the list that is exchanged with other replicas. The `peer-records` file
+stores the result of the last attempt to reach each peer, and which peers the user has added. It is
+never synced, so if it is lost, the user has to add those peers again.
 """
 
 from __future__ import annotations
@@ -38,12 +38,13 @@ RECORDS_KEY = "peer-records"
 
 @dataclass(frozen=True, slots=True)
 class PeerRecord:
-    """What this replica knows about a peer. Records are never replicated, and can be lost.
+    """The local sync status of one peer. It is never sent to other repositories.
 
-    Times are milliseconds since 1970 UTC, None for never. `behind` is how many commits the peer
-    lacked at the last sync, `ahead` how many of its commits we lacked. `error` is the message of
-    the last failure, or "" if the last attempt succeeded; `failures` counts the failures since
-    then. `is_named` means that a person added the peer here; the settings decide about the others.
+    Times are milliseconds since 1970 UTC, or None for never. `behind` is how many commits the peer
+    lacked at the last sync, and `ahead` is how many of its commits we lacked. `error` is the
+    message of the last attempt, or "" if it succeeded. `failures` counts consecutive failures.
+    `is_named` is True if the user added the peer here, and False if we only learned of it from
+    others.
     """
 
     seen_ms: int | None = None
@@ -55,16 +56,16 @@ class PeerRecord:
     is_named: bool = False
 
     def met(self, now_ms: int, *, behind: int, ahead: int) -> PeerRecord:
-        """Return the record after a successful sync."""
+        """Return a copy of the record, updated for a successful sync at `now_ms`."""
         return PeerRecord(now_ms, now_ms, behind, ahead, is_named=self.is_named)
 
     def failed(self, now_ms: int, error: str) -> PeerRecord:
-        """Return the record after a failed attempt."""
+        """Return a copy of the record, updated for a sync that failed with `error` at `now_ms`."""
         words = " ".join(error.split())[:MAX_NAME]
         return replace(self, tried_ms=now_ms, error=words, failures=self.failures + 1)
 
     def as_json(self) -> dict[str, bool | int | str | None]:
-        """Return the record as JSON, for the file and for the output of `pyvcs peers`."""
+        """Return the record as JSON data, for storing it and for the output of `pyvcs peers`."""
         return {
             "seen": self.seen_ms,
             "tried": self.tried_ms,
@@ -77,13 +78,16 @@ class PeerRecord:
 
 
 class PeerStore:
-    """The list of peers of one repository, and a record for each."""
+    """Reads and writes a repository's list of peers, and the sync status of each peer."""
 
     def __init__(self, backend: Backend) -> None:
         self._backend = backend
 
     def read(self) -> Peers:
-        """Return the list. Raises Corrupt if it is damaged, UnsupportedFormat if it is newer."""
+        """Return the list of peers.
+
+        Raises Corrupt if its file is damaged, and UnsupportedFormat if it needs a newer pyvcs.
+        """
         return PEERS.read(self._backend)
 
     def addresses(self) -> set[str]:
@@ -101,11 +105,14 @@ class PeerStore:
         return PEERS.update(self._backend, lambda old: check_room(change(old)))
 
     def records(self) -> dict[str, PeerRecord]:
-        """Return the records by address; {} if they can't be read."""
+        """Return each peer's sync status by address, or {} if the file can't be read."""
         return _RECORDS.read(self._backend)
 
     def note(self, address: str, change: Callable[[PeerRecord], PeerRecord]) -> PeerRecord:
-        """Update the record of a peer with `change`, and drop the records of removed peers."""
+        """Apply `change` to a peer's stored sync status, and return the new status.
+
+        Also deletes the status of peers that have been removed from the list.
+        """
 
         def changed(records: dict[str, PeerRecord]) -> dict[str, PeerRecord]:
             kept = self._without_removed(records)
@@ -169,11 +176,11 @@ _RECORDS = StateFile[dict[str, PeerRecord]](RECORDS_KEY, _records_to_json, _reco
 
 
 def add_peer(replica: Replica, address: str, name: str = "") -> None:
-    """Add a peer to the list, or rename it if `name` is new.
+    """Add a peer to the list or rename it, and allow pyvcs to contact it automatically.
 
-    The peer counts as added by a person here. Raises Usage if the address or name is invalid, or
-    the address contains a secret: every replica receives the list. Raises Refused in a repository
-    of another user, whose records don't count.
+    Raises Usage if the address or name is invalid. The list is sent to other repositories, so the
+    address must not contain a secret. Raises Refused if the repository belongs to another user and
+    is not marked as trusted.
     """
     check_no_secret(address)  # first, because the next error repeats the address
     check_address(address)
@@ -196,9 +203,10 @@ def add_peer(replica: Replica, address: str, name: str = "") -> None:
 
 
 def remove_peer(replica: Replica, address: str) -> None:
-    """Remove a peer from the list, on all replicas. Raises NotFound if it is not in the list.
+    """Remove a peer from the list. Later syncs pass the removal on to other repositories.
 
-    If an older pyvcs has listed the address with a secret, you can give it as it is printed.
+    If an older pyvcs stored the address with a password, the redacted form that `pyvcs peers`
+    prints also matches. Raises NotFound if the peer is not in the list.
     """
     listed = PeerStore(replica.backend).addresses()
     matching = [known for known in listed if address in (known, without_secret(known))]
@@ -220,7 +228,7 @@ def _remove_address(replica: Replica, address: str) -> None:
 
 @dataclass(frozen=True, slots=True)
 class PeerStatus:
-    """A peer, and what this replica knows about it."""
+    """A peer's address and name, with the result of our latest attempts to sync with it."""
 
     address: str
     name: str
@@ -244,13 +252,16 @@ def _status(peer: Peer, record: PeerRecord) -> PeerStatus:
 
 
 def request_peers(replica: Replica, last_sync: Negotiation | None) -> KnownPeers:
-    """Return the peers to send with a request: those that changed since the last sync."""
+    """Build the message that tells a server how our peer list has changed since the last sync."""
     known = PeerStore(replica.backend).read()
     return KnownPeers.of(known, {} if last_sync is None else last_sync.peers)
 
 
 def response_peers(replica: Replica, asked: KnownPeers, *, is_trusted: bool) -> KnownPeers:
-    """Return the peers to send with a response; none to a read-only client."""
+    """Build the server's reply with the entries of its peer list that the client lacks.
+
+    The reply is empty unless the client `is_trusted`, which means that it has write access.
+    """
     if not is_trusted:
         return KnownPeers({})
     # Peers that came from the client are in our list by now. Don't send them back.
@@ -269,7 +280,10 @@ def merge_peers(replica: Replica, received: Mapping[str, Peer]) -> None:
 
 
 def commits_behind(replica: Replica, address: str) -> int | None:
-    """Return how many of our commits the peer lacked at the last sync; None if there was none."""
+    """Count our commits that a peer lacks, as far as we know from the last sync with it.
+
+    Returns None if we have never synced with it.
+    """
     state = RemoteState.load(replica.backend, address)
     if state is None or state.negotiation is None:
         return None

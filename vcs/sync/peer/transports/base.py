@@ -14,16 +14,16 @@ MEDIA_TYPE = "application/x-pyvcs-sync"
 """The content type of requests and responses over HTTP."""
 
 SILENT_SECONDS = 300.0
-"""Default timeout; the setting is `sync.timeout`. A peer may have to write many files."""
+"""The default for `sync.timeout`. It is long because a peer may have to write many files."""
 
 
 def peer_is_full(address: str) -> OSError:
-    """Return the error for a peer that has no room for our push: that of a full plain folder."""
+    """Return the ENOSPC error to raise when the remote has no disk space left for our push."""
     return OSError(errno.ENOSPC, "no space left", address)
 
 
 class Transport(Protocol):
-    """A connection to one peer."""
+    """Carries the bytes of requests and responses between a client and one remote repository."""
 
     @property
     def address(self) -> str:

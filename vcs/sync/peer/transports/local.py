@@ -12,9 +12,10 @@ from pyvcs.sync.peer.server import Server
 
 
 class LocalTransport:
-    """A transport to an open replica. An error of ours is raised as it is, not as one of theirs.
+    """A transport to a local repository, which runs the server code in the current process.
 
-    `address` is the path by which you know the replica. By default, it is its own.
+    Errors on the client side are raised unchanged, so that they aren't blamed on the remote.
+    `address` is the path that identifies the remote, and defaults to the location of `there`.
     """
 
     def __init__(self, there: Replica, address: str | None = None) -> None:
@@ -23,7 +24,7 @@ class LocalTransport:
         self.address = address or own_address
 
     def exchange(self, request: Iterable[bytes]) -> Iterator[bytes]:
-        """Let the other replica respond to a request."""
+        """Pass a request to an in-process server for the other repository. Yield its response."""
         our_errors: list[Exception] = []
 
         def request_until_error() -> Iterator[bytes]:
@@ -38,8 +39,9 @@ class LocalTransport:
         except DECODE_ERRORS as error:
             if self._there.is_trusted:
                 raise
-            # A forged file can have a valid checksum. Over a connection, it would crash only the
-            # other side, and a watcher would go on to its next remote. So it must here.
+            # Another user's repository may contain a forged file with a valid checksum. Report it
+            # as an ordinary error, so that a watcher goes on to its next remote instead of
+            # crashing.
             raise Corrupt(
                 f"the repository {self.address} can't be read: {type(error).__name__}: {error}",
                 hint="ask its owner to run `pyvcs fsck` there",

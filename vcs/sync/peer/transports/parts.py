@@ -1,7 +1,7 @@
 """Split a long request into parts, which go over HTTP one by one (docs/formats/wire.md).
 
 Idea.    The content decides where a part ends. So if a request changes a little between two
-         attempts, as by a new commit, most of its parts keep their names, and aren't sent again.
+         attempts, as by a new commit, most of its parts keep their hashes, and aren't sent again.
 Source.  Muthitacharoen et al., "A Low-bandwidth Network File System", 2001.
 """
 
@@ -19,15 +19,15 @@ MIN_PART_BYTES = 125_000
 """Only the first and the last part of a request can be shorter."""
 
 MAX_NAMES_BYTES = 16 * 1024 * 1024
-"""The most bytes in a list of names. That is enough for a request of about 100 GB."""
+"""The size limit for a list of part hashes. It is enough for a request of about 100 GB."""
 
 _AVERAGE_PART_BYTES = 4 * MIN_PART_BYTES
 _AVERAGE_FIRST_PART_BYTES = 64_000
-"""A request begins with a digest of the refs, so each new commit makes us send this part again."""
+"""The first part is small because it contains the ref hashes, which change with every commit."""
 
 
 def in_parts(request: Iterable[bytes]) -> Iterator[bytes]:
-    """Yield the parts of a request. One of up to `MAX_PART_BYTES` has a single part.
+    """Split a request into parts for uploading. A request of up to MAX_PART_BYTES stays whole.
 
     >>> list(in_parts([b"a ", b"short ", b"request"]))
     [b'a short request']
@@ -45,12 +45,12 @@ def in_parts(request: Iterable[bytes]) -> Iterator[bytes]:
 
 
 def part_name(part: bytes) -> str:
-    """Return the name of a part: its hash in hex."""
+    """Return the hex BLAKE3 hash that identifies one part of a multipart upload."""
     return blake3(part).hexdigest()
 
 
 def parse_names(text: bytes) -> list[str]:
-    r"""Return the names in a list. Other lines are ignored, so they take no memory.
+    r"""Parse a list of upload part hashes, one per line, ignoring lines that are not a hash.
 
     >>> len(parse_names(b"0" * 64 + b"\n../refs"))
     1
