@@ -31,7 +31,10 @@ _GITIGNORE = ".gitignore"
 
 
 class CutClone:
-    """The partial packs that a clone of `address` keeps in the folder `target` between attempts."""
+    """The data that an interrupted clone has downloaded, kept so that a retry can resume.
+
+    `address` is the source of the clone, and `target` is its destination folder.
+    """
 
     def __init__(self, target: str, *, address: str, bare: bool) -> None:
         self._target = Folder(target)
@@ -42,11 +45,14 @@ class CutClone:
         self._partial = partial if bare else f"{_STORE}/{partial}"
 
     def exists(self) -> bool:
-        """Return whether the target has what a cut clone of any address has left, and no more."""
+        """Return whether the destination folder contains an interrupted clone and nothing else."""
         return self.has_packs() and self._names_in("") == {_STORE}
 
     def has_packs(self) -> bool:
-        """Return whether the target's `.pyvcs` is that of a cut clone of any address."""
+        """Return whether `.pyvcs` in the destination holds only an interrupted clone's downloads.
+
+        The clone may have been from a different URL.
+        """
         try:
             names = self._names_in(_STORE) - {_GITIGNORE}
             return bool(names) and all(map(self._is_folder_of_packs, names))
@@ -54,11 +60,17 @@ class CutClone:
             return False
 
     def check_is_ours(self) -> None:
-        """Raise LocationTaken or NotARepository if someone else may have put the packs there."""
+        """Check that no other user could have planted the saved downloads, which we will trust.
+
+        Raises LocationTaken or NotARepository otherwise.
+        """
         RepositoryLocation.of_worktree(self._target.root).create()
 
     def resume(self) -> None:
-        """Give the packs to the replica that has just begun, unless they are of another address."""
+        """Move the downloads of an interrupted clone into the newly created repository.
+
+        Downloads from a different URL are deleted instead.
+        """
         names = self._names_in(_STORE)
         if self._name in names:
             self._target.replace(self._kept, self._partial)
@@ -68,7 +80,10 @@ class CutClone:
             self._target.remove_folder(_STORE)
 
     def keep(self) -> bool:
-        """Remove all of an unfinished replica but its partial packs. Return whether it had any."""
+        """Save the packs that a failed clone has downloaded, and delete the rest of the clone.
+
+        Returns False if there are no packs, or if they couldn't be saved.
+        """
         with suppress(OSError):
             if self._names_in(self._partial):
                 # A clone flushes only at its end, and a power cut may come before the next attempt.
@@ -82,12 +97,15 @@ class CutClone:
         return False
 
     def discard(self) -> None:
-        """Remove an unfinished replica with its packs. Other files in the target stay."""
+        """Delete the unfinished clone and its downloads, but no other files in its folder."""
         with suppress(OSError):
             self._remove("", self._names_of_replica())
 
     def _names_of_replica(self) -> set[str]:
-        """Return what the replica has in the target. Someone may have put other files there."""
+        """Return the names in the destination folder that hold the clone's repository data.
+
+        Files that the user has put there are excluded, so that cleaning up doesn't delete them.
+        """
         names = self._names_in("")
         if not self._bare:
             return names & {_STORE}

@@ -19,9 +19,10 @@ from pyvcs.worktree.disk import is_out_of_space
 def sending_despite_full_disk(
     replica: Replica, remote: Remote | Replica, options: ConnectOptions, *, pulls: bool
 ) -> Iterator[None]:
-    """If our disk is too full for the block, still send our commits, and then raise the OSError.
+    """Wrap a sync so that our commits are still uploaded if the download fills the local disk.
 
-    We can do that only if ours may go whatever the remote has, as `options.send_early` says.
+    The OSError is raised after the upload. Nothing is uploaded unless `options.send_early` is set,
+    which means that our commits are safe to send without merging the remote's first.
     """
     try:
         yield
@@ -40,7 +41,10 @@ def sending_despite_full_disk(
 
 
 def _is_full_here(replica: Replica, error: OSError) -> bool:
-    """Return whether our own disk is full. An error of a storage always has the path of that."""
+    """Return whether `error` means that the local disk is full, rather than the remote's.
+
+    Errors from a remote always include its path, so an error without a path is local.
+    """
     from pathlib import Path  # Most syncs needn't load it.
 
     if not is_out_of_space(error) or replica.directory is None:

@@ -1,4 +1,4 @@
-"""Say that a sync leaves out the current branch, in the same words for commands and watchers."""
+"""Messages that tell the user that the current branch doesn't sync, because it isn't shared."""
 
 from __future__ import annotations
 
@@ -9,7 +9,10 @@ from pyvcs.replica import Replica
 
 
 def not_sent_note(replica: Replica) -> str | None:
-    """Return that the current branch was not sent, and how to send it; None if it is shared."""
+    """Return a message that the sync didn't send the current branch, and how to send it.
+
+    Returns None if the branch is shared, and so takes part in syncs, or if HEAD is detached.
+    """
     branch = replica.refs.position.branch
     if branch is None or branch not in replica.refs.unshared:
         return None
@@ -23,7 +26,11 @@ def not_sent_note(replica: Replica) -> str | None:
 
 
 def no_updates_note(replica: Replica) -> str | None:
-    """Return why syncs bring nothing for the current branch of a host; None if they do."""
+    """Return a warning that syncs won't update the current branch, because it isn't shared.
+
+    This is meant for machines that only pull. Returns None if the branch does get updates, or if
+    HEAD is detached.
+    """
     branch = replica.refs.position.branch
     if branch is None or branch not in replica.refs.unshared or follows_shared(replica, branch):
         return None
