@@ -19,7 +19,8 @@ from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
 
 _HEAD_DIGITS = 16
-"""A rev must fit into an HTTP header. Short heads are safe, because the id checks the merge."""
+"""Parent ids are abbreviated so that a rev fits into an HTTP header. That is safe, because the
+recomputed merge is checked against its full id."""
 
 _ID = "[0-9a-fA-F]{64}"
 _HEADS = f"(?:-[0-9a-f]{{{_HEAD_DIGITS}}}){{2,}}"
@@ -28,7 +29,12 @@ _REV = f"(?P<id>{_ID})(?:-(?P<engine>[0-9]{{1,10}})(?P<heads>{_HEADS}))?"
 
 @dataclass(frozen=True, slots=True)
 class Rev:
-    """The id of a commit. A canonical merge adds its `engine` and the short ids of its `heads`."""
+    """A name for a commit that every machine using the same bucket can resolve.
+
+    Usually it is just the commit id, `oid`. An automatic merge commit may exist only on the machine
+    that computed it, so its rev includes what others need to recompute it: the version of the merge
+    algorithm (`engine`), and the abbreviated ids of its parents (`heads`).
+    """
 
     oid: Oid
     engine: int | None = None
@@ -36,14 +42,17 @@ class Rev:
 
     @classmethod
     def of(cls, oid: Oid, commit: Commit) -> Self:
-        """Return the rev of a commit in a bucket."""
+        """Build the `Rev` for a commit: its id and, for an automatic merge, how to recompute it."""
         if not commit.is_canonical:
             return cls(oid)
         return cls(oid, commit.engine, tuple(str(head)[:_HEAD_DIGITS] for head in commit.parents))
 
     @classmethod
     def parse(cls, text: str) -> Self | None:
-        """Parse a rev. Returns None for any other revision, such as a name or a short id."""
+        """Parse a full commit id, or the form `ID-ENGINE-HEAD-HEAD...` of an automatic merge.
+
+        Returns None for any other text, such as a branch name or an abbreviated id.
+        """
         match = re.fullmatch(_REV, text)
         if match is None:
             return None
