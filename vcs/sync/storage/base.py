@@ -1,11 +1,11 @@
-"""The interface of a storage: files that never change, at a location where no program runs.
+"""Define `Storage`, the file interface that folder remotes and bucket remotes have in common.
 
-A name is `FILE` or `FOLDER/FILE`, and is valid as a key of a backend: see `is_key`. Any other name
-raises ValueError. A storage has no locks and no conditional writes. Any number of machines may use
-it at once, and threads may share one object.
+A file name has the form `FILE` or `FOLDER/FILE`, and must satisfy `is_key`. Any other name raises
+ValueError. A storage has no locks and no conditional writes. Any number of machines may use it at
+once, and threads may share one `Storage` object.
 
-Anyone who can write to the storage can put anything there. So callers check what they get, and
-ignore names that they don't know.
+Anyone with write access can put arbitrary files there, so callers must validate what they read, and
+ignore file names that they don't recognize.
 
 Source.      The `Backend` of restic, without ranges and locks.
 """
@@ -31,20 +31,21 @@ class FileInfo:
 
 
 class Storage(Protocol):
-    """Files by name.
+    """The interface for reading, writing, listing and deleting files in a folder or a bucket.
 
-    If the storage fails, is full or is gone, methods raise a PyvcsError or an OSError. They never
-    report such a failure as a missing file. They retry where that helps, so callers don't. Every
-    call may be repeated.
+    If the storage fails, is full or is unreachable, methods raise a PyvcsError or an OSError. They
+    never report such a failure as a missing file. Implementations retry temporary failures, so
+    callers don't need to. Every call is safe to repeat.
     """
 
     name: str
-    """The address, for messages. It contains no secret."""
+    """The path or URL to show in messages. It contains no credentials."""
 
     delete_delay: float
-    """How many seconds a file must outlive the writing of its replacement.
+    """How many seconds to wait after writing a file before deleting the files that it replaces.
 
-    It is 0, unless another tool copies the files: that may copy a deletion first.
+    A tool such as Dropbox may deliver a deletion before the new file. It is 0 where no such tool
+    is involved, as in a bucket.
     """
 
     def get(self, name: str, *, limit: int) -> bytes | None:
@@ -54,30 +55,33 @@ class Storage(Protocol):
         """
 
     def put(self, name: str, content: bytes) -> None:
-        """Write a file. If it exists, `content` must be what was put there before.
+        """Write a new file. Writing an existing file again is only allowed with the same content.
 
         When the call returns, the file is durable, and `get` and `list` see it. After an error or
         a crash, the file is either absent or complete; it may even appear later.
         """
 
     def overwrite(self, name: str, content: bytes) -> None:
-        """Write a file as `put` does, but replace an existing one, in one step."""
+        """Write a file as `put` does, but atomically replace any existing file of that name."""
 
     def list(self, folder: str) -> dict[str, FileInfo]:
-        """Return the files that are directly in a folder, by full name. "" is the top folder.
+        """Return the files directly in `folder`, keyed by `FOLDER/FILE`. Pass "" for the root.
 
-        A folder that doesn't exist is empty. A listing is not a snapshot: it has every file that
-        existed during the whole call, and perhaps those that came or went meanwhile.
+        A missing folder is treated as empty. Files that are created or deleted during the call may
+        or may not be listed. All other files are always listed.
         """
 
     def delete(self, names: Collection[str]) -> None:
-        """Remove the files that exist, in any order.
+        """Delete the named files, in any order, ignoring those that don't exist.
 
         After an error or a crash, any of them may be left.
         """
 
     def sweep(self, folder: str) -> None:
-        """Remove the unfinished files in a folder, which `list` hides. Their writers then fail."""
+        """Delete the temporary files of unfinished writes in `folder`, which `list` doesn't show.
+
+        A write that is still in progress will fail as a result.
+        """
 
 
 def folder_of(name: str) -> str:
@@ -86,7 +90,7 @@ def folder_of(name: str) -> str:
 
 
 def check_size(storage: Storage, name: str, *, size: int, limit: int) -> None:
-    """Raise Corrupt if a file is larger than its reader allows."""
+    """Raise Corrupt if the `size` of the file `name` exceeds `limit`. Both are in bytes."""
     if size > limit:
         raise Corrupt(
             f"{name} in {storage.name} has more than {limit} bytes",

@@ -1,8 +1,8 @@
-"""A storage in a bucket: on S3 or a compatible service, Google Cloud Storage, or Azure.
+"""Implement `Storage` for S3 and compatible services, Google Cloud Storage, and Azure.
 
-Credentials come from where the tools of each service look for them: environment variables, files
-such as `~/.aws/credentials`, or the machine. They are never a part of the URL. The services report
-errors with codes in XML or JSON; each becomes one sentence here.
+Credentials come from the usual places for each service: environment variables, files such as
+`~/.aws/credentials`, or a cloud machine's metadata service. They are never part of the URL. The
+services' XML and JSON error responses are translated into one-sentence error messages.
 """
 
 from __future__ import annotations
@@ -53,23 +53,23 @@ class RetryPolicy:
     retry_seconds: float = 120
     """A request is only repeated if it fails within this time of its first attempt."""
     backoff_seconds: float = 5
-    """The pauses between attempts grow up to this."""
+    """The longest pause between two attempts."""
     idle_seconds: float = 30
-    """How long the service may be silent, except during a large upload."""
+    """The read timeout. Large uploads always use the default value."""
     request_seconds: float = 600
-    """The time for one attempt. The default is enough for 16 MiB over a slow line."""
+    """The timeout for one attempt. The default is enough for 16 MiB over a slow connection."""
     pause_seconds: float = 0
-    """After a request has failed for good, others fail at once for this time."""
+    """After a request has used up its retries, further requests fail immediately for this long."""
 
 
 PATIENT = RetryPolicy()
-"""For a sync, which should outlast a short outage."""
+"""The retry policy for a sync, which should survive a short outage."""
 
 FAIL_FAST = RetryPolicy(retry_seconds=2, backoff_seconds=0.5, idle_seconds=4, pause_seconds=2)
-"""For servers and programs, whose own clients are waiting."""
+"""The retry policy for servers and applications, which shouldn't keep their own clients waiting."""
 
 MAX_SMALL_UPLOAD = 64 * 1024
-"""Even a slow line sends this many bytes well within `idle_seconds`."""
+"""The largest upload that even a slow connection finishes well within `idle_seconds`."""
 
 _ADDRESS_HINT = "use s3://BUCKET/PREFIX; set credentials in the environment, not in the address"
 _ADDRESS = re.compile(r"(s3|gs|az)://[^/@:#\s]+(/[^/#]+)*/?")
@@ -82,7 +82,7 @@ _FROM_PROFILE = {
     "region": ("AWS_REGION", "AWS_DEFAULT_REGION"),
     "endpoint_url": ("AWS_ENDPOINT_URL", "AWS_ENDPOINT_URL_S3"),
 }
-"""Settings in the files of the AWS tools, and the variables that come first."""
+"""Maps each setting that we read from `~/.aws` to the environment variables that override it."""
 
 _BUCKET_MISSING = re.compile(r"NoSuchBucket|ContainerNotFound|bucket does not exist")
 # Without credentials, obstore asks the metadata service of a cloud machine.
@@ -105,18 +105,20 @@ _CREDENTIALS = {
 
 @dataclass(frozen=True, slots=True)
 class Connection:
-    """The clients for one endpoint of a bucket, which all threads of a process share."""
+    """The HTTP clients for one endpoint of a bucket. All threads of a process share them."""
 
     store: ObjectStore
     upload_store: ObjectStore
-    """For large uploads: obstore counts the time of sending as silence of the service."""
+    """A client with a long read timeout, since obstore counts upload time against that timeout."""
     breaker: CircuitBreaker
 
 
 class BucketStorage:
-    """The files below a prefix: `s3://BUCKET/PREFIX`, `gs://BUCKET/PREFIX` or `az://CONTAINER/PREFIX`.
+    """A `Storage` that keeps its files under a prefix in a cloud bucket.
 
-    Each call is one request, or one for every 1,000 files. Raises Usage for an invalid URL.
+    `url` is `s3://BUCKET/PREFIX`, `gs://BUCKET/PREFIX` or `az://CONTAINER/PREFIX`; an invalid one
+    raises Usage. Reading or writing a file takes one request. Listing or deleting takes one for
+    every 1,000 files.
     """
 
     def __init__(self, url: str, policy: RetryPolicy = PATIENT) -> None:
@@ -125,7 +127,7 @@ class BucketStorage:
         self._connection = random.choice(connect(url, policy))  # to spread the load
 
     def get(self, name: str, *, limit: int) -> bytes | None:
-        """Return the content of a file, or None."""
+        """Download a file, or return None if it is missing. Raises Corrupt above `limit` bytes."""
         with self._request():
             try:
                 response = obstore.get(self._connection.store, check_key(name))
@@ -137,14 +139,14 @@ class BucketStorage:
             return bytes(response.bytes())
 
     def put(self, name: str, content: bytes) -> None:
-        """Write a file. The service keeps it only if all of it arrives."""
+        """Upload a file atomically: the service discards an incomplete upload."""
         is_large = len(content) > MAX_SMALL_UPLOAD
         store = self._connection.upload_store if is_large else self._connection.store
         with self._request():
             obstore.put(store, check_key(name), content, use_multipart=False)
 
     def overwrite(self, name: str, content: bytes) -> None:
-        """Write a file in place of an existing one, which is what the service always does."""
+        """Upload a file, replacing any existing one. In a bucket, this is the same as `put`."""
         self.put(name, content)
 
     def list(self, folder: str) -> dict[str, FileInfo]:
@@ -157,10 +159,10 @@ class BucketStorage:
         }
 
     def sweep(self, folder: str) -> None:
-        """Do nothing, because the service keeps no part of a failed upload."""
+        """Do nothing: failed uploads leave no temporary files to clean up in a bucket."""
 
     def delete(self, names: Collection[str]) -> None:
-        """Remove the files that exist."""
+        """Delete the named files, ignoring those that don't exist."""
         with self._request():
             try:
                 obstore.delete(self._connection.store, [check_key(name) for name in names])
@@ -173,7 +175,7 @@ class BucketStorage:
 
     @contextmanager
     def _request(self) -> Iterator[None]:
-        """Surround a request, and replace the errors of obstore by a PyvcsError."""
+        """Guard a request with the circuit breaker, and convert obstore's errors to PyvcsError."""
         with self._connection.breaker.attempt():
             try:
                 yield
@@ -183,10 +185,10 @@ class BucketStorage:
 
 @cache  # a server opens its repository for each request
 def connect(url: str, policy: RetryPolicy = PATIENT) -> tuple[Connection, ...]:
-    """Return a connection through each endpoint of a URL.
+    """Return the connections for a bucket URL, one for each endpoint of the service.
 
-    `?endpoint=https://HOST` names the service, and may be repeated if it has several addresses.
-    Raises Usage for an invalid URL.
+    To choose an endpoint, append `?endpoint=https://HOST` to the URL. The parameter may be repeated
+    if the service has several addresses. Raises Usage for an invalid URL.
     """
     address, _, query = url.partition("?")
     options = parse_qs(query)
@@ -208,7 +210,7 @@ def connect(url: str, policy: RetryPolicy = PATIENT) -> tuple[Connection, ...]:
 def _connect_through(
     address: str, endpoint: str, policy: RetryPolicy, idle_seconds: float
 ) -> ObjectStore:
-    """Connect to a bucket. If `endpoint` is "", use the configured one, or the default."""
+    """Create a client for a bucket. An empty `endpoint` selects the configured or default one."""
     config: dict[str, Any] = _aws_profile(os.environ) if address.startswith("s3:") else {}
     endpoint = endpoint or config.pop("endpoint_url", "")
     if endpoint:
@@ -241,9 +243,9 @@ def _connect_through(
 
 
 def _aws_profile(environ: Mapping[str, str]) -> dict[str, str]:
-    """Return the settings in the files of the AWS tools that no environment variable overrides.
+    """Read the credentials, region and endpoint from `~/.aws/config` and `~/.aws/credentials`.
 
-    `AWS_PROFILE` chooses a profile.
+    `AWS_PROFILE` selects the profile. Settings that an environment variable overrides are left out.
     """
     home = Path(environ.get("HOME", "~")).expanduser() / ".aws"
     profile = environ.get("AWS_PROFILE", "default")
@@ -268,12 +270,11 @@ def _aws_profile(environ: Mapping[str, str]) -> dict[str, str]:
 
 
 def _credentials_hint(address: str) -> str:
-    """Return how to set credentials for the service at an address."""
     return _CREDENTIALS.get(address.partition("://")[0], _CREDENTIALS["s3"])
 
 
 def _is_missing_key(error: FileNotFoundError) -> bool:
-    """Return whether only the key is missing, not the whole bucket."""
+    """Return whether a "not found" error is about one file, rather than the whole bucket."""
     return not _BUCKET_MISSING.search(str(error))
 
 
@@ -311,21 +312,21 @@ def _explained(name: str, error: Exception) -> PyvcsError:
 
 
 def _cause(text: str) -> str:
-    """Return the last part of the first line, which names the cause."""
+    """Extract the root cause from the end of the first line of an obstore error message."""
     return _without_prefix(text.partition("\n")[0].rpartition(" - ")[2].strip())[:200]
 
 
 def _without_prefix(text: str) -> str:
-    """Remove what obstore puts before each message."""
+    """Strip boilerplate such as "Generic S3 error: " from the start of an error message."""
     return _PREFIX.sub("", text)
 
 
 class CircuitBreaker:
-    """Stops asking a service that is down, so that requests in a queue don't time out one by one.
+    """Fails fast while a service is down, so that queued requests don't time out one by one.
 
-    It repeats a ConnectionLost for `pause_seconds`, without a new request. Threads may share it.
-    `now` returns the time in seconds; tests pass their own. The idea is from Michael Nygard's
-    "Release It!".
+    After a request raises ConnectionLost, all attempts in the next `pause_seconds` raise it again
+    without contacting the service. Threads may share one instance. `now` returns the time in
+    seconds; tests pass their own clock. The idea is from Michael Nygard's "Release It!".
     """
 
     def __init__(self, pause_seconds: float, now: Callable[[], float] = time.monotonic) -> None:
@@ -336,7 +337,10 @@ class CircuitBreaker:
 
     @contextmanager
     def attempt(self) -> Iterator[None]:
-        """Surround one request. Raises ConnectionLost at once if another one has just failed."""
+        """Run one request in a `with` block, and remember if it fails with ConnectionLost.
+
+        Raises ConnectionLost immediately if a request failed that way in the last `pause_seconds`.
+        """
         if self._now() < self._paused_until:
             raise ConnectionLost(self._message, hint="try again in a few seconds")
         try:

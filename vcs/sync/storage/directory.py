@@ -1,7 +1,7 @@
-"""A storage in a directory: on a stick, on a network drive, or in a folder that a tool copies.
+"""Implement `Storage` for a directory, such as a USB drive, a network share or a Dropbox folder.
 
-It uses only what FAT and exFAT have: no links, locks or permissions, and names in lower case. A
-file is written under a temporary name, flushed, and renamed.
+To work on FAT and exFAT, it uses lower-case names, and no links, locks or permissions. Each file is
+written under a temporary name, flushed to disk, and then renamed.
 """
 
 from __future__ import annotations
@@ -28,10 +28,10 @@ _ABSENT = (FileNotFoundError, NotADirectoryError)
 
 
 class DirectoryStorage:
-    """The files below a directory that exists.
+    """A `Storage` that keeps its files in an existing directory. Use `create` to make a new one.
 
-    The constructor and all methods raise NotFound if the directory is gone, as after an unmount.
-    Only `create` makes it. A drive that comes back may need a new object.
+    The constructor and all methods raise NotFound if the directory is missing, for example because
+    its drive was unmounted. After the drive is mounted again, you may need a new instance.
     """
 
     def __init__(self, path: str | os.PathLike[str]) -> None:
@@ -43,17 +43,20 @@ class DirectoryStorage:
 
     @classmethod
     def create(cls, path: str | os.PathLike[str]) -> DirectoryStorage:
-        """Make a directory and its parents, unless they exist, and return its storage."""
+        """Create the directory and its parents if needed, and return a storage for it."""
         os.makedirs(path, exist_ok=True)
         _flush(os.path.dirname(os.path.abspath(path)))
         return cls(path)
 
     def is_empty(self) -> bool:
-        """Return whether the directory has nothing but files that are still being written."""
+        """Return whether the directory is empty, ignoring pyvcs's own temporary files."""
         return all(name.startswith(_TEMPORARY) for name in os.listdir(self.name))
 
     def get(self, name: str, *, limit: int) -> bytes | None:
-        """Return the content of a regular file, or None. Raises UnsafeFile for a link or a FIFO."""
+        """Return the content of a file, or None if it doesn't exist.
+
+        Raises Corrupt if it is larger than `limit` bytes, and UnsafeFile for a link or a FIFO.
+        """
         with (
             self._using(self._folder.path(check_key(name))),
             suppress(*_ABSENT, IsADirectoryError),
@@ -65,11 +68,11 @@ class DirectoryStorage:
         return None
 
     def put(self, name: str, content: bytes) -> None:
-        """Write a file unless it exists, and flush it and its name to disk."""
+        """Write a file unless it exists, and flush both the file and its directory to disk."""
         self._put(name, content, overwrite=False)
 
     def overwrite(self, name: str, content: bytes) -> None:
-        """Write a file in place of an existing one, and flush it and its name to disk."""
+        """Write or replace a file, and flush both the file and its directory to disk."""
         self._put(name, content, overwrite=True)
 
     def _put(self, name: str, content: bytes, *, overwrite: bool) -> None:
@@ -91,7 +94,11 @@ class DirectoryStorage:
         return {prefix + name: files[name] for name in files if not name.startswith(_TEMPORARY)}
 
     def delete(self, names: Collection[str]) -> None:
-        """Remove the files that exist, and what killed writers left beside them a day ago."""
+        """Delete the named files, ignoring those that don't exist.
+
+        Temporary files that crashed writers left in the same folders are also deleted, once they
+        are more than a day old.
+        """
         with self._using(self.name):
             for folder in set(map(folder_of, names)):
                 doomed = [check_key(name) for name in names if folder_of(name) == folder]
@@ -102,7 +109,7 @@ class DirectoryStorage:
                     _flush(os.path.join(self.name, folder))
 
     def sweep(self, folder: str) -> None:
-        """Remove the temporary files in a folder, however new they are."""
+        """Delete all of pyvcs's temporary files in `folder`, even those still being written."""
         with self._using(os.path.join(self.name, folder)):
             for name in self._files(folder):
                 if name.startswith(_TEMPORARY):
@@ -126,7 +133,10 @@ class DirectoryStorage:
 
     @contextmanager
     def _using(self, path: str) -> Iterator[None]:
-        """Check that the directory is there before and after a block; name `path` in errors."""
+        """Raise NotFound if the directory is missing or unmounted before or after a `with` block.
+
+        An OSError from the block is raised again with `path` as its file name.
+        """
         self._check_present()
         try:
             yield
@@ -145,7 +155,7 @@ class DirectoryStorage:
 
 
 def _device_of(directory: str) -> int | None:
-    """Return the number of the device that has a directory, or None if there is no directory."""
+    """Return the device number (`st_dev`) of a directory, or None if there is no such directory."""
     try:
         status = os.stat(directory)
     except _ABSENT:
@@ -154,14 +164,14 @@ def _device_of(directory: str) -> int | None:
 
 
 def _write(folder: Folder, name: str, content: bytes, *, overwrite: bool) -> None:
-    """Write a file under a temporary name, and rename it."""
+    """Write a file atomically, by writing a temporary file and renaming it."""
     temporary = posixpath.join(folder_of(name), f"{_TEMPORARY}{os.urandom(8).hex()}.tmp")
     try:
         with open(temporary, "xb", opener=folder.open) as file:
             file.write(content)
             file.flush()
             flush_file(file.fileno())
-        # Of two machines that create a storage, the first sets its id.
+        # If two machines create a storage at once, the first `format` file must win.
         if not overwrite and os.path.isfile(folder.path(name)):
             folder.remove(temporary)
         else:
@@ -173,7 +183,7 @@ def _write(folder: Folder, name: str, content: bytes, *, overwrite: bool) -> Non
 
 
 def _flush(folder: str) -> None:
-    """Flush the names in a folder to disk. Some network drives can't."""
+    """Flush a directory's entries to disk, if supported. Some network drives don't support it."""
     try:
         flush_folder(folder)
     except OSError as error:

@@ -1,6 +1,7 @@
-"""Segments: what one push adds to a storage, and which of them a compaction replaces.
+"""Define segments, the immutable files that pushes add to a folder or bucket remote.
 
-Format: docs/formats/storage.md.
+This module encodes and decodes their headers, and chooses which segments to compact into one when
+there are too many. docs/formats/storage.md specifies the format.
 """
 
 from __future__ import annotations
@@ -25,20 +26,23 @@ PACK_NAME = re.compile(rf"{PACKS}/{HASH}")
 MAX_NUMBER = 10**12 - 1
 
 MAX_INLINE_BYTES = 64 * 1024
-"""Up to this many bytes of blocks follow the header of a segment. More go into packs."""
+"""Object data up to this size is stored in the segment file itself. Larger data goes into packs."""
 
 MAX_REWRITE_BYTES = 32 * 1024 * 1024
-"""A compaction replaces at most this much, so that no push takes much longer than it must."""
+"""The most data that one compaction rewrites, so that it doesn't delay a push for long."""
 
 
 @dataclass(frozen=True, slots=True)
 class Header:
-    """The first line of a segment.
+    """The first line of a segment file, which describes one push to a folder or bucket remote.
 
-    The segment has all objects that `heads` reach, except those that `needs` reach. These are in
-    segments below its `level`. `refs` are the branches and tags that changed. `packs` are the files
-    with its blocks, in order and with their sizes. It has all commits and refs of the segments that
-    it `replaces`.
+    level       its place in the dependency order: it only depends on segments of lower levels
+    refs        the branches and tags that changed
+    heads       its newest commits and tags. It contains all objects reachable from them, except
+                those reachable from `needs`
+    needs       the commits and tags that a reader must get from other segments first
+    packs       the name and size of each file that holds its objects, in order
+    replaces    the names of older segments whose commits and refs it includes
     """
 
     level: int
@@ -51,10 +55,10 @@ class Header:
 
 @dataclass(frozen=True)
 class Segment:
-    """A file in `segments/`: its name, its size in bytes, and its header.
+    """The file that one push adds to a folder or bucket remote: its name, byte size and header.
 
-    A busy folder has hundreds of replaced segments, of which a sync only needs the header's `packs`
-    and `replaces`. So these two are repeated here, and the header is decoded at first use.
+    The header is decoded lazily, because a busy remote has hundreds of obsolete segments. A sync
+    only needs the header fields `packs` and `replaces` of those, so these two are duplicated here.
     """
 
     name: str
@@ -75,22 +79,25 @@ class Segment:
 
     @property
     def number(self) -> int:
-        """The number in its name."""
+        """The sequence number in the segment's file name, `segments/NUMBER-HASH`."""
         return number_of(self.name)
 
     @property
     def total_size(self) -> int:
-        """Its size with that of its packs."""
+        """The combined size in bytes of the segment file and its pack files."""
         return self.size + sum(self.packs.values())
 
 
 def number_of(name: str) -> int:
-    """Return the number in the name of a segment."""
+    """Extract the sequence number from a file name of the form `segments/NUMBER-HASH`."""
     return int(name.removeprefix(f"{SEGMENTS}/").partition("-")[0])
 
 
 def by_level(segments: Iterable[Segment]) -> list[Segment]:
-    """Sort segments by level. A replacement comes before the segments that it replaces."""
+    """Sort segments by ascending level, so that each comes after the ones it depends on.
+
+    Within a level, the newest is first, so a compacted segment precedes the ones it replaces.
+    """
     return sorted(
         segments, key=lambda segment: (segment.header.level, -segment.number, segment.name)
     )
@@ -110,7 +117,10 @@ def encode_header(header: Header) -> bytes:
 
 
 def decode_segment(name: str, size: int, line: bytes) -> Segment:
-    """Return the segment with this header. Ignores unknown fields; raises one of DECODE_ERRORS."""
+    """Build a `Segment` from a file's name, its size, and its first line, the JSON header.
+
+    Unknown fields are ignored. Raises one of DECODE_ERRORS if the header is invalid.
+    """
     header = _decode_header(line)
     if header.level > number_of(name):
         raise ValueError("the level is above the number")
@@ -140,10 +150,12 @@ def _checked_name(pattern: re.Pattern[str], name: Any) -> str:
 
 
 def compaction_start(sizes: Sequence[int]) -> int:
-    """Return where the run of segments begins that a compaction would replace.
+    """Choose which segment files to compact into one, and return the index of the first.
 
-    `sizes` are those of all segments, by level. The run is the longest at the end whose first is at
-    most twice the size of the rest. So a byte is written again only when its segment grows by half.
+    `sizes` lists the size of every segment, lowest level (oldest data) first. The choice is the
+    longest suffix whose first segment is at most twice as large as the rest together, up to a total
+    of MAX_REWRITE_BYTES. This avoids rewriting a large segment just to add a little data to it.
+    Returns `len(sizes)` if there is nothing to compact.
 
     >>> compaction_start([900, 40, 10, 10, 10]), compaction_start([900, 10])
     (1, 2)
