@@ -1,7 +1,7 @@
 """Suggest the clean merge by lines of a JSON document whose values conflict.
 
 Lines show what values don't, such as that a key was only renamed. But they depend on the layout,
-so they don't decide a merge of JSON, except in the git driver (docs/reference/guarantees.md 6).
+so they don't decide a merge of JSON, except in the git driver (docs/internals/guarantees.md 6).
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""The laws of diff and diff3 on drawn sequences (docs/reference/guarantees.md 5)."""
+"""The laws of diff and diff3 on drawn sequences (docs/internals/guarantees.md 5)."""
 
 from __future__ import annotations
 
