@@ -1,7 +1,8 @@
-"""Commit given contents to a branch, without the working tree.
+"""Commit file contents supplied by the caller to a branch, without using the working tree.
 
-An edit of an older version becomes one more head of its branch, as if a sync had brought it. Live
-documents work that way. `Repository.save` merges such an edit into the tip instead; see save.py.
+If an edit is based on an older commit, it becomes an additional head of the branch, as if it had
+arrived through a sync. Live documents rely on this. `Repository.save` creates an explicit merge
+commit instead; see for_programs/save.py.
 """
 
 from __future__ import annotations
@@ -35,10 +36,10 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class NewEdit:
-    """The `changed` files of a new commit, by path. None removes a file.
+    """A commit to create from contents in memory.
 
-    `onto` is its parent, by default the tip of `branch`, which by default is the current one.
-    For the other fields, see `CommitInfo`.
+    `changed` maps paths to their new content, or to None for a deletion. `branch` defaults to the
+    current branch, and the parent, `onto`, to its tip. `CommitInfo` describes the other fields.
     """
 
     message: str
@@ -53,7 +54,10 @@ class NewEdit:
 
 
 def existing_branch(refs: Refs, branch: str | None) -> str:
-    """Return the branch to commit to, by default the current one, which may still be empty."""
+    """Return `branch`, or the current branch if it is None.
+
+    Raises RevisionUnknown if it doesn't exist. The current branch need not have commits yet.
+    """
     if branch not in (None, refs.position.branch, *refs.tips):
         raise RevisionUnknown(
             f"there is no branch {branch!r}", hint="`Repository.create_branch` creates it"
@@ -70,7 +74,8 @@ def _branch_or_current(refs: Refs, branch: str | None) -> str:
 def commit_one(replica: Replica, tx: Transaction, edit: NewEdit, *, command: str = "") -> Oid:
     """Commit one edit in a transaction, and return its commit.
 
-    `command` names the operation. By default it is a commit, whose `undo` changes no files.
+    `command` is the text for the operation log. Without it, the edit is logged as an ordinary
+    commit, so undoing it leaves the working tree unchanged.
     """
     [result] = _commit_in(replica, tx, [edit], command)
     if isinstance(result, PyvcsError):
@@ -79,9 +84,9 @@ def commit_one(replica: Replica, tx: Transaction, edit: NewEdit, *, command: str
 
 
 def commit_together(replica: Replica, edits: Sequence[NewEdit]) -> list[Oid | PyvcsError]:
-    """Commit several edits that don't know of each other, with one merge and one operation.
+    """Commit several independent edits in one transaction, merging each branch only once.
 
-    Return for each its commit, or the error that `put_edit` has raised for it.
+    Returns one result for each edit: its commit, or the error that prevented it.
     """
     with replica.transaction("commit") as tx:
         return _commit_in(replica, tx, edits)
@@ -90,7 +95,7 @@ def commit_together(replica: Replica, edits: Sequence[NewEdit]) -> list[Oid | Py
 def _commit_in(
     replica: Replica, tx: Transaction, edits: Sequence[NewEdit], command: str = ""
 ) -> list[Oid | PyvcsError]:
-    """Write the edits into one pack, and log one operation. A failed edit doesn't stop others."""
+    """Commit `edits` in the transaction `tx`. Return the commit id, or the error, for each edit."""
     results: list[Oid | PyvcsError] = []
     commits: dict[Oid, Commit] = {}
     new_heads: dict[str, list[Oid]] = {}
@@ -122,10 +127,11 @@ def _commit_in(
 
 
 def put_edit(replica: Replica, writer: StoreWriter, edit: NewEdit, tip: Oid | None) -> Commit:
-    """Add the files of an edit to a pack, and return its commit.
+    """Write the files and trees of an edit to `writer`, and return its commit, not yet stored.
 
-    Raises NothingToCommit, PathUnknown if a file to remove doesn't exist, and Refused if a new file
-    would replace a folder, or a folder a file, unless the edit removes the old files.
+    Raises NothingToCommit if nothing changes, and PathUnknown if a file to delete doesn't exist.
+    Raises Refused if a file would replace a folder or vice versa, unless the edit also deletes the
+    old files.
     """
     store = replica.store
     onto = edit.onto
@@ -156,9 +162,9 @@ def put_edit(replica: Replica, writer: StoreWriter, edit: NewEdit, tip: Oid | No
 
 
 def _exists(store: ObjectStore, commit: Commit) -> bool:
-    """Return whether an equal edit already made this commit, maybe in another process.
+    """Return whether an identical commit is already stored.
 
-    Time can't tell them apart within a millisecond, or a second if a peer's clock is ahead.
+    This happens when two processes make the same edit at almost the same time.
     """
     return store.has(codec.oid_of(codec.encode(commit)))
 
@@ -166,9 +172,10 @@ def _exists(store: ObjectStore, commit: Commit) -> bool:
 def checked_contents(
     replica: Replica, parent: Oid | None, changed: Mapping[Any, object]
 ) -> dict[bytes, bytes | None]:
-    """Return a program's files as bytes by path. A dict or list becomes JSON, formatted as before.
+    """Validate the files passed to `Repository.save`, and convert them to {path: bytes or None}.
 
-    Raises TypeError for a wrong path or content.
+    A dict or list is serialized as JSON, in the style of the existing file in `parent`. Raises
+    TypeError if a path or content has the wrong type.
     """
     contents: dict[bytes, bytes | None] = {}
     for path, content in changed.items():
@@ -200,7 +207,11 @@ def _as_json(store: ObjectStore, parent: Oid | None, path: bytes, value: Json) -
 def _check_paths(
     store: ObjectReader, parent: Commit | None, changed: Mapping[bytes, File | bytes | None]
 ) -> None:
-    """Raise an error if a change removes no file, replaces other files, or has a Windows path."""
+    """Raise an error if a path in `changed` can't be written or deleted.
+
+    A path to delete must be an existing file. A new path must not contain a backslash, or collide
+    with a file or folder that remains.
+    """
     for path, content in changed.items():
         entry = None if parent is None else entry_at(store, parent.tree, path)
         if entry is not None and entry.mode is not Mode.TREE:
@@ -225,7 +236,7 @@ def _check_paths(
 def _check_replaced(
     store: ObjectReader, tree: Oid, path: bytes, changed: Mapping[bytes, object]
 ) -> None:
-    """Raise Refused if a new file at `path` would replace others that `changed` does not remove."""
+    """Raise Refused if `path` collides with a file or folder that `changed` doesn't delete."""
     for old_file in _replaced_files(store, tree, path):
         is_removed = old_file in changed and changed[old_file] is None
         if not is_removed:
@@ -237,7 +248,7 @@ def _check_replaced(
 
 
 def _replaced_files(store: ObjectReader, tree: Oid, path: bytes) -> Iterator[bytes]:
-    """Yield the files that a new file at `path` would replace."""
+    """Yield the files that collide with a new file: for `a/b`, a file `a` or anything in `a/b/`."""
     entry = entry_at(store, tree, path)
     if entry is not None and entry.mode is Mode.TREE:
         yield from (below for below, _ in files_of(store, entry.oid, path + b"/"))

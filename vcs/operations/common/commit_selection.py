@@ -1,7 +1,7 @@
-"""Select what a commit takes from the staging area and from the working tree.
+"""Select the staged and unstaged changes that go into a commit.
 
-`taken_changes` says which changes any commit may take. This module narrows them down to what the
-user has asked for, with paths and options.
+`taken_changes` first excludes files that should not be committed, such as new private keys. This
+module narrows the remaining changes down according to the paths and options that the user gave.
 """
 
 from __future__ import annotations
@@ -36,23 +36,26 @@ from pyvcs.worktree.skipped import (
 
 
 class Take(Enum):
-    """Which changes a commit takes. Paths narrow them down, and can name a new file."""
+    """Which changes a commit includes, for example only the staged ones or all of them."""
 
     WORKTREE = auto()
-    """All changes, whatever is staged. A merge leaves out the edits from before it began."""
+    """All changes on disk, ignoring the staging area. A merge commit omits pre-merge edits."""
     NOTHING = auto()
     """No changes, so that `--amend --only` changes only the message or the author."""
     STAGED = auto()
     """What is staged, and the resolutions of conflicts, so that `resolve` needs no `add`."""
     TRACKED = auto()
-    """What is staged, and all further changes except new files: `commit -a`."""
+    """Staged changes, and unstaged changes to tracked files: `commit -a`."""
     ALL = auto()
-    """What is staged, and all further changes: `commit -A`."""
+    """Staged and unstaged changes, including untracked files: `commit -A`."""
 
 
 @dataclass(frozen=True, slots=True)
 class Selected:
-    """A commit takes the `staged` files, and on top of them these `changes` of the `scan`."""
+    """The contents of a commit: the `staged` files, plus `changes` from the working tree.
+
+    `skipped` lists the paths that were left out, each with the reason.
+    """
 
     scan: WorktreeScan
     staged: Changes
@@ -68,10 +71,10 @@ def select(
     resolves: Collection[OpenConflict],
     forced: Collection[bytes],
 ) -> Selected:
-    """Scan the working tree, and return what a commit takes at the paths, by default everywhere.
+    """Scan the working tree, and return the changes to commit under `paths` (default: all).
 
-    Raises PathUnknown, NothingToCommit for a path that commits leave out, and Refused if a commit
-    of what is staged would pass over the conflict of an uncommitted edit.
+    Raises PathUnknown for an unknown path, and NothingToCommit if the paths are ignored or skipped.
+    Raises Refused if the commit would leave out an unresolved local conflict, as after `stash pop`.
     """
     if take is Take.WORKTREE:
         scan = WorktreeScan(replica, refs.position.commit, paths, forced)
@@ -106,7 +109,10 @@ def select(
 
 
 def _resolved_paths(replica: Replica, scan: WorktreeScan) -> set[bytes]:
-    """Return the paths of the committed conflicts whose conflict files you have changed."""
+    """Return the paths whose conflicts the user has resolved since the last commit, even partly.
+
+    They are recognized by a change to the conflict file, which lists a file's open conflicts.
+    """
     if scan.cache.commit is None or not any(map(parse_conflict_name, scan.changes)):
         return set()
     conflicts = conflicts_without_pointers(replica, scan.cache.commit)
@@ -114,7 +120,10 @@ def _resolved_paths(replica: Replica, scan: WorktreeScan) -> set[bytes]:
 
 
 def check_no_new_conflict(changes: Iterable[ChangedFile], *, resolved: Collection[bytes]) -> None:
-    """Raise Refused for an uncommitted conflict, or half of a popped stash would be committed."""
+    """Raise Refused if a file has an uncommitted conflict, and is not listed in `resolved`.
+
+    After a conflicting `stash pop`, for example, a commit would otherwise omit part of the stash.
+    """
     for change in changes:
         name = parse_conflict_name(change.path)
         if name and change.before is None and name.subject not in resolved:
@@ -125,7 +134,10 @@ def check_no_new_conflict(changes: Iterable[ChangedFile], *, resolved: Collectio
 
 
 def unconfirmed_paths(replica: Replica, paths: Collection[bytes]) -> Skipped:
-    """Return all that stops a commit of `paths`. The error lists it, and --force includes it."""
+    """Return the new paths that the user must confirm before committing, each with the reason.
+
+    Examples are private keys and very large folders. `--force` confirms them all.
+    """
     found: dict[bytes, SkipReason] = {}
     while True:  # The next scan looks into a large folder or bare repository, which may have a key.
         scan = WorktreeScan(replica, compared_commit(replica), paths, forced=found)
@@ -139,7 +151,7 @@ def unconfirmed_paths(replica: Replica, paths: Collection[bytes]) -> Skipped:
 def check_confirmed(
     replica: Replica, paths: Collection[bytes], skipped: Skipped, *, staging: bool = False
 ) -> None:
-    """Raise UnconfirmedFiles if a person must decide about any of the `skipped` paths."""
+    """Raise UnconfirmedFiles if a skipped path, such as a private key, needs confirmation."""
     if STOPS_COMMIT.isdisjoint(skipped.values()):
         return
     reasons = unconfirmed_paths(replica, paths)
@@ -158,7 +170,7 @@ def check_confirmed(
 
 
 def warn_of_skipped(replica: Replica, skipped: Skipped) -> None:
-    """Tell a person what a commit skips, and what to do about it."""
+    """Warn about the files that were left out of a commit, and say what to do about them."""
     for warning in skipped_warnings(skipped):
         replica.warn(warning)
 
@@ -166,7 +178,10 @@ def warn_of_skipped(replica: Replica, skipped: Skipped) -> None:
 def _taken_at(
     replica: Replica, scan: WorktreeScan, paths: Collection[bytes], *, staged: Collection[bytes]
 ) -> Selection:
-    """Return what is taken and skipped at or below the paths, by default everywhere."""
+    """Return the changes to commit and the skipped files under `paths` (default: all).
+
+    Unlike `changes_at`, this raises PathUnknown for a path that doesn't exist.
+    """
     if not paths:
         return _without_earlier_edits(replica.refs, taken_changes(replica, scan))
     selection = changes_at(replica, scan, paths)
@@ -181,7 +196,7 @@ def _taken_at(
 
 
 def changes_at(replica: Replica, scan: WorktreeScan, paths: Collection[bytes]) -> Selection:
-    """Return what is taken and skipped at or below the paths, which need not exist."""
+    """Return the changes to commit and the skipped files under `paths`, which need not exist."""
     changes, skipped = taken_changes(replica, scan)
     worktree = scan.worktree
     all_spellings = [*paths, *_case_renames(worktree, changes, paths)]
@@ -190,7 +205,7 @@ def changes_at(replica: Replica, scan: WorktreeScan, paths: Collection[bytes]) -
         for change in changes
         if is_selected(change.path, all_spellings) or subject_of(change.path) in all_spellings
     ]
-    # To name a file releases it from a large folder, but not from a folder that the scan skips.
+    # A file in a large folder can be committed by name, but not one in a folder the scan skips.
     new = [path for path in paths if not scan.is_committed(path)]
     above = {folder for folder in worktree.skipped if any(is_within(path, folder) for path in new)}
     skipped_here = {
@@ -204,9 +219,9 @@ def changes_at(replica: Replica, scan: WorktreeScan, paths: Collection[bytes]) -
 def _case_renames(
     worktree: Worktree, changes: list[ChangedFile], paths: Collection[bytes]
 ) -> set[bytes]:
-    """Return both spellings of each of the `paths` that was renamed, as from `a` to `A`.
+    """Return the old and new name of each path whose case was changed, as from `a` to `A`.
 
-    A commit can't have both, so whoever commits the new one must also remove the old one.
+    On a case-insensitive file system, committing `A` must also commit the removal of `a`.
     """
     renames = {worktree.clash(change.path) for change in changes if change.found is None}
     spellings: set[bytes] = set()
@@ -217,7 +232,7 @@ def _case_renames(
 
 
 def _without_earlier_edits(refs: Refs, selection: Selection) -> Selection:
-    """Leave out what you had changed before a merge in progress began, as git does."""
+    """During a merge, exclude the files that were already modified before it began, as git does."""
     if refs.merging is None:
         return selection
     earlier = refs.merging.edited
@@ -228,7 +243,7 @@ def _without_earlier_edits(refs: Refs, selection: Selection) -> Selection:
 
 
 def _check_none_is_left_out(scan: WorktreeScan, paths: Collection[bytes]) -> None:
-    """Raise NothingToCommit with the reason if commits leave out one of these unchanged paths."""
+    """Raise NothingToCommit, with an explanation, if a path is ignored or in a skipped folder."""
     new = [path for path in paths if not scan.is_committed(path)]
     for path in new:
         for folder, reason in scan.worktree.skipped.items():

@@ -1,4 +1,4 @@
-"""Say that pyvcs doesn't convert files as `.gitattributes` asks, when such a rule first appears."""
+"""Warn about new `.gitattributes` rules that pyvcs ignores: filters and line ending conversion."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ ATTRIBUTES = b".gitattributes"
 
 
 def warn_of_new_rules(replica: Replica, *, before: Oid | None, after: Oid) -> None:
-    """Warn of the filters and rules for line ends that one commit has, and an earlier one lacks."""
+    """Warn if the commit `after` adds `.gitattributes` rules that pyvcs doesn't support."""
     known = before if before and replica.store.has(before) else None
     for path, old, new in commit_differences(replica.store, known, after):
         if path.rpartition(b"/")[2] == ATTRIBUTES:

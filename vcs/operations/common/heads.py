@@ -1,4 +1,9 @@
-"""Compute the heads and the tip of a branch, and publish the objects that they need."""
+"""Move, delete and merge branches, and store the merge commits that this requires.
+
+Unlike in git, a branch can have several *heads*, when replicas commit to it concurrently. Its *tip*
+is then their automatic ("canonical") merge, which every replica computes identically. Heads are
+kept *flattened*: none is such a merge, and none is an ancestor of another.
+"""
 
 from __future__ import annotations
 
@@ -19,34 +24,35 @@ from pyvcs.refs.ref import MAX_DELETED, Ref, Refs
 from pyvcs.replica import Replica
 
 MAX_NAMED = 64
-"""Commits of a deleted branch that its deletion lists, at most."""
+"""How many of a branch's newest commits are recorded as deleted when the branch is deleted."""
 
 
 def with_heads(replica: Replica, refs: Refs, branch: str, heads: Collection[Oid]) -> Refs:
-    """Return `refs` with new heads for a branch, and their canonical merge as its tip.
+    """Return `refs` with the branch set to `heads`. Several heads are merged to form its tip.
 
-    Canonical merges among the heads are replaced by their parents first. If one of them is better
-    than the merge that this replica computes, it stays the tip.
+    An automatic merge in `heads` is replaced by the commits that it merges. It is still used as the
+    tip if it outranks our own merge, for example because a newer pyvcs computed it.
     """
     moved = refs.branch(branch).moved(_flattened(replica, heads))
     return with_ref(replica, refs, branch, moved, merges=heads)
 
 
 def rewritten(replica: Replica, refs: Refs, branch: str, heads: Collection[Oid]) -> Refs:
-    """Return `refs` with new heads for a branch, which need not descend from the old ones.
+    """Return `refs` with the history of a branch rewritten to `heads`, as by an amend or reset.
 
-    Raises Refused if the branch loses a commit that another replica has had on it. The commits that
-    leave get no tombstone, so a rewrite never removes anything from another replica.
+    Raises Refused if that drops a commit that another replica has had on this branch. Dropped
+    commits are not recorded as deleted, so a rewrite never removes anything from another replica.
     """
     replica.shared.check_rewrite(branch, old=refs.shared(branch), new_heads=heads)
     return with_heads(replica, refs, branch, heads)
 
 
 def with_branch_reset(replica: Replica, refs: Refs, branch: str, target: Oid) -> Refs:
-    """Return `refs` with a branch moved to a commit that a person has chosen.
+    """Return `refs` with a branch moved to `target`, for `reset` and `switch -C`.
 
-    Raises Refused as `rewritten` does, and if the current branch would lose commits that aren't
-    checked out yet. For example, `HEAD~1` must not also drop what a program has saved after HEAD.
+    Raises Refused if the branch would lose shared commits, or if the current branch would lose
+    commits that are not checked out yet. For example, a reset to `HEAD~1` must not also drop a
+    commit that a program has added after HEAD.
     """
     moved = rewritten(replica, refs, branch, [target])
     if replica.has_worktree and branch == refs.position.branch:
@@ -64,11 +70,13 @@ def with_branch_reset(replica: Replica, refs: Refs, branch: str, target: Oid) ->
 
 
 def without_branch(replica: Replica, refs: Refs, branch: str) -> Refs:
-    """Return `refs` with a branch deleted. An unshared one leaves no trace.
+    """Return `refs` with a branch deleted.
 
-    The deletion lists the newest commits that only this branch has, and their parents, because a
-    replica with an older state of the branch may never receive the newer commits.
-    Raises Refused if the branch has more heads than a deletion can list.
+    A shared branch leaves a record of its deleted commits, which syncs pass on. Besides the heads,
+    it lists the branch's recent commits and their parents, so that a replica with an older state of
+    the branch also recognizes the deletion. An unshared branch needs no record.
+
+    Raises Refused if the branch has more heads than the record can list.
     """
     if branch in refs.unshared:
         return refs.with_branch(branch, refs.shared(branch), None)
@@ -92,13 +100,13 @@ def _check_deletable(branch: str, ref: Ref) -> None:
 
 
 def restored(replica: Replica, ref: Ref, heads: Collection[Oid]) -> Ref:
-    """Return a branch with these heads added, so that no known deletion removes them again."""
+    """Return `ref` with `heads` added back, overriding any earlier deletion of those commits."""
     here = _commits_here(replica, {*ref.heads, *heads})
     return ref.restored({*_flattened(replica, here), *(ref.heads.keys() - here)})
 
 
 def renamed(replica: Replica, refs: Refs, old: str, new: str) -> Refs:
-    """Return `refs` with a branch under an unused name. It stays shared or not, and current."""
+    """Return `refs` with the branch `old` renamed to `new`, which must not exist yet."""
     moved = refs
     if old in refs.tips:
         heads = (*refs.branch(old).oids, refs.tips[old])
@@ -111,7 +119,10 @@ def renamed(replica: Replica, refs: Refs, old: str, new: str) -> Refs:
 
 
 def with_shared(refs: Refs, branch: str) -> Refs:
-    """Return `refs` with an unshared branch shared, which supersedes deletions of its name."""
+    """Return `refs` with a branch marked as shared, so that syncs send it.
+
+    If a shared branch of the same name was deleted earlier, that deletion doesn't affect this one.
+    """
     ref = refs.branch(branch)
     shared = refs.with_branch(branch, ref.restored(ref.heads), refs.tips[branch])
     return replace(shared, unshared=refs.unshared - {branch})
@@ -120,12 +131,14 @@ def with_shared(refs: Refs, branch: str) -> Refs:
 def with_ref(
     replica: Replica, refs: Refs, branch: str, ref: Ref, *, merges: Iterable[Oid] = ()
 ) -> Refs:
-    """Return `refs` with a new ref for a branch, and its tip. The heads must be flattened.
+    """Return `refs` with a branch set to `ref`, and with its tip recomputed.
 
-    On a server, heads that merge cleanly are replaced by their server merge first. The tip that
-    came with `ref`, or any of `merges`, is used if it is a better merge of the heads.
+    The heads of `ref` must not include automatic merges, or ancestors of each other. If there are
+    several, the tip is their best merge (see `best_tip`) among our own, `ref.tip` and `merges`.
 
-    A server with a check keeps no deletion that could take effect later, unseen by the check.
+    A server first replaces the heads that merge cleanly by one merge commit. If it validates
+    pushes, it also overrides deletions of commits that it hasn't received: they could otherwise
+    remove a head later, without being validated.
     """
     candidates = [*merges, ref.tip]
     ref = replace(ref, tip=None)
@@ -138,7 +151,10 @@ def with_ref(
 
 
 def _has_pending_deletion(replica: Replica, ref: Ref) -> bool:
-    """Return whether a deleted commit that we lack may turn out to descend from a head."""
+    """Return whether `ref` records the deletion of a commit that we haven't received yet.
+
+    Deleting a commit also deletes its ancestors, so its arrival could remove a current head.
+    """
     if ref.is_deleted:
         return False
     first_epoch = min(ref.heads.values())
@@ -147,7 +163,7 @@ def _has_pending_deletion(replica: Replica, ref: Ref) -> bool:
 
 
 def _with_server_merge(replica: Replica, ref: Ref) -> Ref:
-    """Return the ref with its heads replaced by their server merge, if they have one."""
+    """Return `ref` with the heads that merge without conflicts replaced by one merge commit."""
     # Most commands have one head, and needn't load the engine.
     from pyvcs.history.virtual_base_cache import VirtualBaseCache
     from pyvcs.merge.server_merge import server_merge
@@ -164,10 +180,11 @@ def _with_server_merge(replica: Replica, ref: Ref) -> Ref:
 
 
 def merge_branch(replica: Replica, ours: Ref, theirs: Ref) -> Ref:
-    """Merge the heads that two replicas have of a branch, without ancestors and deleted ones.
+    """Combine two replicas' states of the same branch.
 
-    Commits that are not in the store stay as they are. Of their tips, the better one stays, if it
-    is a merge of the resulting heads.
+    The result has the heads of both, except those that were deleted or are ancestors of other
+    heads. Heads that are not stored here are kept. If either side's tip merges exactly the
+    resulting heads, the better such tip is kept as well.
     """
     if ours == theirs:
         return ours
@@ -176,7 +193,10 @@ def merge_branch(replica: Replica, ours: Ref, theirs: Ref) -> Ref:
 
 
 def best_tip(replica: Replica, heads: Collection[Oid], tips: Iterable[Oid | None]) -> Oid | None:
-    """Return the best of these tips that is here and is a merge of the heads, or None."""
+    """Return the best of `tips` that is a stored automatic merge of exactly `heads`, or None.
+
+    A merge by a newer merge engine is preferred, and then one that could read more of the files.
+    """
     if len(heads) < 2:
         return None
     stored_tips = _commits_here(replica, filter(None, tips))
@@ -186,7 +206,7 @@ def best_tip(replica: Replica, heads: Collection[Oid], tips: Iterable[Oid | None
 
 
 def _merge_heads(replica: Replica, ours: Ref, theirs: Ref) -> Ref:
-    """Join two refs, and drop the heads that are ancestors of others."""
+    """Combine the heads of two states of a branch, dropping deleted and superseded ones."""
     theirs = _with_flattened_heads(replica, theirs)
     stored = _commits_here(replica, {*ours.heads, *theirs.heads, *ours.deleted, *theirs.deleted})
 
@@ -207,9 +227,9 @@ def _merge_heads(replica: Replica, ours: Ref, theirs: Ref) -> Ref:
 
 
 def _with_flattened_heads(replica: Replica, ref: Ref) -> Ref:
-    """Return a ref of another replica, with canonical merges replaced by the heads behind them.
+    """Return a received ref with each automatic merge among its heads replaced by its parents.
 
-    The heads of a correct replica never contain any.
+    Only a faulty replica sends an automatic merge as a head.
     """
     heads: dict[Oid, int] = {}
     for oid, epoch in ref.heads.items():
@@ -225,7 +245,7 @@ def _commits_here(replica: Replica, oids: Iterable[Oid]) -> set[Oid]:
 
 
 def _flattened(replica: Replica, heads: Collection[Oid]) -> tuple[Oid, ...]:
-    """Replace canonical merges by the commits that they merge, and drop ancestors of others."""
+    """Replace automatic merges by the commits they merge, then drop ancestors of other heads."""
     if not any(map(replica.history.graph.is_automatic, heads)):
         return replica.history.heads(set(heads))
     return flatten(replica.store, replica.history, heads)
@@ -237,9 +257,10 @@ def choose_tip(
     current_tip: Oid | None,
     candidates: Collection[Oid | None],
 ) -> Oid | None:
-    """Return the tip of flattened heads: their best merge if there are several, None for none.
+    """Return the tip for a branch with these heads: None, the only head, or their merge.
 
-    Our own merge competes with the `current_tip`, and with the `candidates` of other replicas.
+    Replicas with different pyvcs versions can merge the same heads differently. So `best_tip`
+    chooses among our own merge, the `current_tip`, and the `candidates` from other replicas.
     """
     if len(heads) < 2:
         replica.history.graph.extend(heads)
@@ -257,7 +278,7 @@ def choose_tip(
 
 
 def publish_merge(replica: Replica, heads: tuple[Oid, ...]) -> Oid:
-    """Store the canonical merge of flattened heads, and return it; or the only head."""
+    """Compute, store and return the automatic merge of `heads`. A single head is returned as is."""
     if len(heads) == 1:
         return heads[0]
     # Most commands have one head, and needn't load the engine.
@@ -274,7 +295,7 @@ def publish_merge(replica: Replica, heads: tuple[Oid, ...]) -> Oid:
 
 
 def publish(replica: Replica, overlay: OverlayStore, commit: Oid) -> None:
-    """Store a commit of an overlay with the objects it needs, and add it to the commit graph."""
+    """Copy a commit and its objects from the in-memory `overlay` into the repository."""
     with StoreWriter(replica.store) as writer:
         overlay.keep(commit, writer)
         writer.publish()
@@ -290,7 +311,7 @@ def publish_object(replica: Replica, value: codec.Object) -> Oid:
 
 
 def reachable_heads(refs: Refs) -> Iterable[Oid]:
-    """Yield every commit and tag that the refs name. `gc` keeps all that they reach."""
+    """Yield every commit and tag object that `refs` points to: the roots for garbage collection."""
     for ref in refs.all_refs():
         yield from ref.heads
     yield from refs.tips.values()

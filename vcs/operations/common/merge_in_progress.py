@@ -1,7 +1,7 @@
-"""A merge in progress: a merge, cherry-pick, revert or rebase by hand that has met a conflict.
+"""Manage a merge, cherry-pick, revert or rebase that is waiting for you to resolve a conflict.
 
-Idea.        The result is stored as a *draft*: a commit with conflict files that no branch has. The
-             working tree is on it, so `status`, `diff`, `resolve` and `restore` see only your
+Idea.        The result is stored as a *draft*: a commit, on no branch, with the conflicts. The
+             draft is checked out, so `status`, `diff`, `resolve` and `restore` see only your
              resolution. Your commit replaces the draft, as `--amend` would.
              `Refs.merging` is the only record. As a part of the refs, it changes atomically with
              the files, and `undo` restores it.
@@ -9,10 +9,10 @@ Invariant.   Your branch moves only at the end, to a commit without new conflict
              `Transaction` refuses to move HEAD for any other command.
 
     begin            checks out a draft
-    replace_draft    takes your commit instead; that is the end, unless picks are left
-    skip             drops the draft of a pick
-    finished         moves the branch, after the last pick
-    abort            goes back to before the first draft
+    replace_draft    replaces the draft with the commit that resolves its conflicts
+    skip             drops the conflicting commit of a cherry-pick, revert or rebase
+    finished         moves the branch, once all commits are applied
+    abort            returns to the state before the command began
 """
 
 from __future__ import annotations
@@ -52,11 +52,13 @@ def begin(
     ours: Oid,
     theirs: Collection[Oid],
 ) -> None:
-    """Check out the draft of `merging`, in which `ours` and `theirs` conflict, and log `command`.
+    """Pause a merge at a conflict, and check out its draft: the commit with the conflicts.
 
-    Raises WouldOverwrite if the draft or a later pick touches an edited file. You could not tell
-    that edit from your resolution, and an abort would drop it. Raises Refused if there is no
-    working tree to resolve it in.
+    `ours` and `theirs` are the conflicting commits. `command` is the text for the operation log.
+
+    Raises WouldOverwrite if the draft, or a commit still to be applied, touches a file with
+    uncommitted changes: they would get mixed up with the resolution, and an abort would discard
+    them. Raises Refused in a bare repository.
     """
     from pyvcs.conflicts.ours.note_sides import note_merge  # Most commits needn't load the engine.
 
@@ -88,7 +90,7 @@ def begin(
 
 
 def check_nothing_staged(replica: Replica, command: str) -> None:
-    """Raise WouldOverwrite if staged changes would get into the commit at which `command` stops."""
+    """Raise WouldOverwrite if changes are staged, since they would end up in a merge's commit."""
     if replica.is_staging and (staged := staged_files(replica.store, replica.refs)):
         raise WouldOverwrite(
             f"staged changes would get into the {command}: {some_in_quotes(sorted(staged))}",
@@ -97,15 +99,16 @@ def check_nothing_staged(replica: Replica, command: str) -> None:
 
 
 def edited_paths(replica: Replica, scan: WorktreeScan) -> frozenset[bytes]:
-    """Return the files and folders that you have changed so far, for `Merging.edited`."""
+    """Return the paths with uncommitted changes, so that a merge can omit them from its commit."""
     changes, skipped = taken_changes(replica, scan)
     return frozenset(change.path for change in changes).union(skipped)
 
 
 def replace_draft(replica: Replica, refs: Refs, commit: Oid) -> Refs:
-    """Return the refs with a commit in place of the draft. A pick that is empty now is dropped.
+    """Return `refs` with the user's resolution, `commit`, in place of the conflicted draft commit.
 
-    Raises Refused if the commit still has a new conflict.
+    If `commit` is not a merge and changes nothing, it is dropped. Raises Refused if it still
+    contains a conflict that the merge in progress introduced.
     """
     merging = in_progress(refs)
     if conflicts := new_conflicts(replica, commit):
@@ -117,9 +120,10 @@ def replace_draft(replica: Replica, refs: Refs, commit: Oid) -> Refs:
 
 
 def skip(replica: Replica) -> Oid:
-    """Drop the draft of a pick, and return the commit that it applied. Other picks may be left.
+    """Skip the conflicting commit of a cherry-pick, revert or rebase, and return its id.
 
-    Raises Refused if no pick has stopped, or if it is a merge: that would drop a whole side.
+    `resume` applies the remaining commits. Raises Refused if there is no conflicting commit, or if
+    it is a merge, since skipping that would lose all the work of one parent.
     """
     with replica.transaction("skip") as tx:
         merging = in_progress(tx.refs)
@@ -132,7 +136,7 @@ def skip(replica: Replica) -> Oid:
 
 
 def abort(replica: Replica) -> Merging:
-    """Go back to before the merge, and return its record. Raises Refused if there is none."""
+    """Abort the merge in progress, and return its last state. Raises Refused if there is none."""
     with replica.transaction("abort") as tx:
         merging = in_progress(tx.refs)
         position = Position(tx.refs.position.branch, merging.before)
@@ -144,10 +148,10 @@ def abort(replica: Replica) -> Merging:
 
 
 def finished(replica: Replica, refs: Refs, commit: Oid, *, replaces: Oid | None = None) -> Refs:
-    """Return the refs with `commit` on the current branch, checked out, and nothing in progress.
+    """Return the refs that end a merge or rebase, with `commit` as HEAD and on the current branch.
 
-    A rebase `replaces` the old tip. Heads that have arrived since then stay.
-    Raises Refused if that takes shared commits off the branch.
+    A rebase passes the old tip as `replaces`, to remove it from the branch. Commits that a sync has
+    added in the meantime are kept. Raises Refused if the branch would lose shared commits.
     """
     branch = refs.position.branch
     ended = replace(refs, position=Position(branch, commit), merging=None)
@@ -167,7 +171,10 @@ def finished(replica: Replica, refs: Refs, commit: Oid, *, replaces: Oid | None 
 
 
 def check_rewrite(replica: Replica, refs: Refs, branch: str, heads: Collection[Oid]) -> None:
-    """Raise Refused if new `heads` take shared commits off a branch, with a hint that works now."""
+    """Raise Refused if moving a branch to `heads` would drop commits that other replicas have.
+
+    During a rebase, the error's hint explains how to abort it.
+    """
     try:
         replica.shared.check_rewrite(branch, old=refs.shared(branch), new_heads=heads)
     except Refused as error:
@@ -187,7 +194,10 @@ def in_progress(refs: Refs) -> Merging:
 
 
 def just_finished(replica: Replica) -> str | None:
-    """Return the command, such as `rebase`, that the last operation has finished, if any."""
+    """Return "merge", "rebase" etc. if the last operation completed such a paused command.
+
+    Returns None after any other operation, including an abort.
+    """
     refs = replica.refs
     last = next(replica.ref_store.operations(), None)
     if last is None or refs.merging is not None:
@@ -200,7 +210,7 @@ def just_finished(replica: Replica) -> str | None:
 
 
 def is_where_it_stopped(replica: Replica) -> bool:
-    """Return whether HEAD is the commit of an `edit`, and no commit or reset has moved it since."""
+    """Return whether HEAD is still the commit at which `rebase -i` paused for an `edit` step."""
     for kind, _, after in _moves_of_head(replica):
         if kind not in (OperationKind.COMMIT, OperationKind.UNDO, OperationKind.REDO):
             return after == replica.refs.position.commit
@@ -208,7 +218,7 @@ def is_where_it_stopped(replica: Replica) -> bool:
 
 
 def _moves_of_head(replica: Replica) -> Iterator[tuple[OperationKind, Oid | None, Oid | None]]:
-    """Yield the steps of the merge in progress, newest first: kind, old commit and new commit."""
+    """Yield (kind, old HEAD, new HEAD) for each step of the merge in progress, newest first."""
     for operation in replica.ref_store.operations():
         if "head" not in operation.before:
             continue
@@ -235,7 +245,10 @@ def _still_in_conflict(
 
 
 def _after_draft(replica: Replica, refs: Refs, result: Oid) -> Refs:
-    """Return the refs at the commit that the draft has become."""
+    """Return the refs with HEAD at `result`, after a conflicting commit was resolved or skipped.
+
+    If no work remains, this also ends the merge in progress and moves the branch.
+    """
     merging = in_progress(refs)
     if len(merging.todo) <= 1 and not merging.verbs:
         old_tip = merging.todo[0] if merging.command == "rebase" else None
@@ -245,7 +258,11 @@ def _after_draft(replica: Replica, refs: Refs, result: Oid) -> Refs:
 
 
 def after_pick(merging: Merging, result: Oid) -> Merging:
-    """Return the record after the first commit of its `todo` has led to `result`."""
+    """Advance a cherry-pick or rebase by one step, and return its new state.
+
+    The first commit of `merging.todo` is removed from the list, and recorded as replaced by
+    `result`.
+    """
     source, *todo = merging.todo
     replaced = {**merging.replaced, source: result}
     after = replace(merging, draft=None, todo=tuple(todo), replaced=replaced)
@@ -263,7 +280,10 @@ def after_pick(merging: Merging, result: Oid) -> Merging:
 
 
 def _discard_draft(replica: Replica, tx: Transaction, refs: Refs, command: str) -> None:
-    """Check out new refs. The files in conflict lose your edits; `undo` gives them back."""
+    """Abandon a conflicted merge result and check out `refs`, for `--abort` and `--skip`.
+
+    Edits to the conflicted files are discarded with a warning. `undo` restores them.
+    """
     before, after = tx.refs.position.commit, refs.position.commit
     draft = in_progress(tx.refs).draft
     in_conflict = _paths_in_conflict(replica, draft) if draft else set()
@@ -290,9 +310,9 @@ def _discard_draft(replica: Replica, tx: Transaction, refs: Refs, command: str) 
 
 
 def _created_meanwhile(replica: Replica) -> set[bytes]:
-    """Return the new files that your own commits have taken during the merge in progress.
+    """Return the files that the user's own commits added during the merge or rebase in progress.
 
-    A commit of everything also takes the notes that lie around. An abort must not remove them.
+    `commit -A` may have picked up unrelated untracked files, which an abort must not delete.
     """
     created: set[bytes] = set()
     for kind, before, after in _moves_of_head(replica):

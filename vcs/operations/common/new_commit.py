@@ -1,4 +1,4 @@
-"""Create commits by people, and write them with their files."""
+"""Build and store commits that have an author, as opposed to automatic merges."""
 
 from __future__ import annotations
 
@@ -32,12 +32,12 @@ from pyvcs.worktree.files import Worktree, WorktreeEntry
 
 @dataclass(frozen=True, slots=True)
 class CommitInfo:
-    """The data of a new commit, except its files.
+    """The metadata of a new commit.
 
-    `onto` is the commit that its files are based on, or None for no files. `time` is when
-    the changes were made, by default now. `committer` is by default the author. `extra` are
-    additional fields. `request_ms` is the time of the request that a server makes the commit for.
-    A commit `may_change_nothing` if it replaces a draft, or records the request of a save.
+    The changed files are applied to the tree of the commit `onto`, or to an empty tree if it is
+    None. `time` is the author date, by default now. `committer` defaults to the author. `extra` are
+    additional header fields. A server that commits for a client sets `request_ms` to the time of
+    the request. `may_change_nothing` allows an empty commit.
     """
 
     parents: tuple[Oid, ...]
@@ -52,7 +52,7 @@ class CommitInfo:
 
 
 def new_commit(replica: Replica, info: CommitInfo, tree: Oid) -> Commit:
-    """Return a commit of `tree`, created here and now."""
+    """Build a commit object for `tree` from `info`, without storing it."""
     if info.request_ms is not None:
         return _commit_of_request(replica, info, tree, info.request_ms)
     now = replica.timestamp()
@@ -72,9 +72,10 @@ def new_commit(replica: Replica, info: CommitInfo, tree: Oid) -> Commit:
 
 
 def _commit_of_request(replica: Replica, info: CommitInfo, tree: Oid, time_ms: int) -> Commit:
-    """Return the commit that every server makes for a request, so that it has one effect.
+    """Build the commit for a client's request, without using this machine's clock or id.
 
-    It has nothing of this machine: neither its time nor its replica id.
+    If the client retries at another server, that server builds the identical commit, so the edit is
+    applied only once.
     """
     last = max((replica.store.commit(oid).clock for oid in info.parents), default=Clock(0, 0))
     return Commit(
@@ -96,10 +97,10 @@ def write_commit(
     contents: Mapping[bytes, WorktreeEntry | File | bytes | None],
     worktree: Worktree | None,
 ) -> tuple[Oid, Changes]:
-    """Write one pack with the files, the folders above them and the commit.
+    """Store a new commit with its blobs and trees. Return its id and the changed tree entries.
 
-    Return the commit, and the files as they are in its tree. Files of the working tree are read
-    from `worktree`; a `File` is in the store. Raises NothingToCommit if there is nothing to record.
+    Each value of `contents` is a file to read from `worktree`, an already stored `File`, bytes, or
+    None for a deletion. No branch moves. Raises NothingToCommit if the commit would be empty.
     """
     with StoreWriter(replica.store) as writer:
         commit, files = put_commit(replica, writer, info, contents, worktree)
@@ -118,7 +119,10 @@ def put_commit(
     contents: Mapping[bytes, WorktreeEntry | File | bytes | None],
     worktree: Worktree | None,
 ) -> tuple[Commit, Changes]:
-    """Add the files and folders of a new commit to a pack; see `write_commit`."""
+    """Write the blobs and trees of a new commit to `writer`.
+
+    Returns the commit object, which the caller must store, and the changed tree entries.
+    """
     store = replica.store
     before = None if info.onto is None else store.commit(info.onto)
     tree = None if before is None else before.tree
@@ -139,7 +143,11 @@ def put_files(
     contents: Mapping[bytes, WorktreeEntry | File | bytes | None],
     worktree: Worktree | None,
 ) -> Changes:
-    """Add new versions of the files of `tree` to a pack."""
+    """Write `contents` as blobs, and return the mode and id of each file (None for a deletion).
+
+    Content given as bytes keeps the mode that its file has in `tree`. Raises InvalidRules if
+    `.pyvcs.toml` is changed and invalid.
+    """
     files: dict[bytes, File | None] = {}
     for number, (path, content) in enumerate(contents.items()):
         replica.progress("recording files", number, len(contents))
@@ -160,14 +168,17 @@ def put_files(
 
 
 def _in_place_of_merge(replica: Replica, commit: Commit, merge: Commit, files: Changes) -> Commit:
-    """Return a commit that finishes or amends a merge, and names what either has resolved."""
+    """Return `commit`, which finishes or amends `merge`, with its list of resolved files added.
+
+    The list includes the files whose conflicts `merge` had already resolved.
+    """
     trees = OverlayStore(replica.store)  # The pack with the new trees can't be read yet.
     apply_changes(trees, trees, merge.tree, files)
     return with_resolved_paths(trees, commit, conflicted=merge.tree, earlier=merge.resolved_paths)
 
 
 def _check_new_rules(replica: Replica, content: WorktreeEntry | bytes) -> None:
-    """Raise InvalidRules for retired rules, and for an invalid file, which merges would ignore."""
+    """Raise InvalidRules if a new `.pyvcs.toml` is invalid, or uses a discontinued merge rule."""
     # Most commits change no rules, and needn't load their parser.
     from pyvcs.merge.rules.rules_file import MAX_RULES_BYTES, check_no_retired_rules, read_rules
 
@@ -186,8 +197,9 @@ def _check_new_rules(replica: Replica, content: WorktreeEntry | bytes) -> None:
 
 
 def warn_of_unfit_rules(replica: Replica, oid: Oid, changed: Iterable[bytes] | None = None) -> None:
-    """Warn of merge rules that can't apply, if `oid` changes them or adds their first document.
+    """Warn about merge rules that don't fit the files of commit `oid`, as after a typo.
 
+    A rule is checked when a commit changes the rules, or adds the first document that it covers.
     Pass the `changed` paths if you know them, because comparing large folders is slow.
     """
     store = replica.store
@@ -202,7 +214,7 @@ def warn_of_unfit_rules(replica: Replica, oid: Oid, changed: Iterable[bytes] | N
 
 
 def nothing_to_commit() -> NothingToCommit:
-    """Return the error of a commit that records nothing."""
+    """Build the error for an attempt to commit when nothing has changed."""
     return NothingToCommit(
         "nothing to commit: no changes since the last commit",
         hint="`pyvcs status` shows what changed",

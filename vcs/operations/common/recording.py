@@ -25,7 +25,10 @@ Contents: TypeAlias = Mapping[bytes, WorktreeEntry | bytes | None]
 
 
 def warn_of_secrets(replica: Replica, scan: WorktreeScan, changes: list[ChangedFile]) -> None:
-    """Warn of the secrets that were forced or named, since `pyvcs commit *` names them, too."""
+    """Warn about new files that look like secrets, but were forced or listed explicitly.
+
+    Listing a file is not always deliberate: the shell does it for `pyvcs commit *`.
+    """
     confirmed = scan.skips.named | scan.forced
     relevant = [change for change in changes if change.path in confirmed or not change.found]
     if secrets := new_secrets(scan.worktree, scan.cache, relevant):
@@ -46,7 +49,10 @@ def check_no_markers_left(
 
 
 def update_cache(cache: StatCache, recorded: Mapping[bytes, object], files: Changes) -> None:
-    """Put the committed files into the cache, with a stat if they were recorded as found."""
+    """Update the stat cache for files that were just committed or staged.
+
+    Size and timestamps are cached only for files whose recorded content was read from disk.
+    """
     for path, source in recorded.items():
         file = files[path]
         if file is None:
@@ -56,10 +62,10 @@ def update_cache(cache: StatCache, recorded: Mapping[bytes, object], files: Chan
 
 
 def follow_renames(replica: Replica, scan: WorktreeScan, changes: Iterable[ChangedFile]) -> Changes:
-    """Plan the moves that keep conflict files beside the files that `changes` rename.
+    """Plan to move the conflict files of each renamed file, so that they stay beside it.
 
-    Return each conflict file under its new path, and None under its old one. This changes no
-    working file, but saves some to the store, so the repository must be locked.
+    Returns {new path: file, old path: None} for each one. The working tree is not changed, but
+    blobs may be stored, so the caller must hold the repository lock.
     """
     ordinary = [change for change in changes if not parse_conflict_name(change.path)]
     ordinary.sort(key=lambda change: change.path)

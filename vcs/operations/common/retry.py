@@ -1,4 +1,4 @@
-"""Start again if another program saves a file while a command reads it."""
+"""Retry an operation if another program modifies a file while the operation is reading it."""
 
 from __future__ import annotations
 
@@ -14,9 +14,9 @@ _MAX_RETRIES = 2
 
 
 def retry_if_file_changes(attempt: Callable[[], _Result]) -> _Result:
-    """Return the result of `attempt`, which must leave files and refs unchanged if it fails.
+    """Call `attempt` and return its result, retrying if a file changes while it is being read.
 
-    Raises ChangedWhileRead if a file keeps changing.
+    A failed attempt must leave files and refs unchanged. The third failure raises ChangedWhileRead.
     """
     for _ in range(_MAX_RETRIES):
         with suppress(ChangedWhileRead):

@@ -1,4 +1,4 @@
-"""Merge commits in memory, and store the result as a merge by a person."""
+"""Merge commits in memory, so that the caller can inspect the result before committing it."""
 
 from __future__ import annotations
 
@@ -16,9 +16,9 @@ from pyvcs.replica import Replica
 
 @dataclass(frozen=True, slots=True)
 class TrialMerge:
-    """The merged `tree` of some parents. Until it is committed, only `objects` has it.
+    """An uncommitted merge of `parents`. Its `tree` exists only in the in-memory store `objects`.
 
-    `lacks_versions` is true if the merge has missed YAML files, because libyaml is missing.
+    `lacks_versions` is true if YAML files could not be merged, because libyaml is missing.
     """
 
     parents: tuple[Oid, ...]
@@ -38,13 +38,13 @@ def trial_merge(replica: Replica, parents: tuple[Oid, ...]) -> TrialMerge:
 
 
 def commit_trial(replica: Replica, trial: TrialMerge, info: CommitInfo) -> Oid:
-    """Store a trial merge as a commit, and return it. No branch moves."""
+    """Store an in-memory merge as a commit, and return its id. No branch moves."""
     oid = trial.objects.put(new_commit(replica, info, trial.tree))
     publish(replica, trial.objects, oid)
     return oid
 
 
 def commit_merge(replica: Replica, trial: TrialMerge, message: str, author: Identity | None) -> Oid:
-    """Store a merge as a commit by `author`, who is by default the person in the settings."""
+    """Store an in-memory merge as a commit by `author`, by default the configured user."""
     info = CommitInfo(trial.parents, message, author or replica.identity())
     return commit_trial(replica, trial, info)

@@ -1,8 +1,9 @@
-"""Check the merge rules of a new commit against its files.
+"""Check that the merge rules in `.pyvcs.toml` match the files of a new commit.
 
-A mistyped rule does nothing, so a counter would lose increments without a word. A commit that
-changes the rules checks them all. But an app sets its rules before it has documents, so each
-`[[file]]` is also checked by the commit that adds its first document.
+A rule with a mistyped path silently has no effect: a value meant to merge as a counter, for
+example, would lose increments. All rules are checked when a commit changes them. Since apps often
+set rules before they have any data, each `[[file]]` section is also checked when a commit adds the
+first document that it matches.
 """
 
 from __future__ import annotations
@@ -27,7 +28,11 @@ from pyvcs.paths import folders_above
 def unfit_rules_warnings(
     store: ObjectReader, commit: Commit, changed: Iterable[bytes] | None
 ) -> Iterator[str]:
-    """Yield a sentence for each rule that can't apply, among those that a commit has to check."""
+    """Yield a warning for each merge rule that doesn't fit the files of `commit`.
+
+    If the commit changes the rules, all are checked. Otherwise, a rule is checked only if the
+    commit adds the first document that it covers.
+    """
     rules_file = file_at(store, commit.tree, RULES_PATH)
     parents = (store.commit(parent).tree for parent in commit.parents)
     with_same_rules = [tree for tree in parents if file_at(store, tree, RULES_PATH) == rules_file]
@@ -82,7 +87,7 @@ def _added_file_warnings(
 def _find_document(
     store: ObjectReader, rules: Rules, table: PathRule, tree: Oid, paths: Iterable[bytes]
 ) -> bytes | None:
-    """Return the first of some paths that a `[[file]]` matches, and that merges by value."""
+    """Return the first of `paths` that matches `table` and is merged as data, such as JSON."""
     for path in paths:
         if path != RULES_PATH and table.matches(path):
             file = file_at(store, tree, path)
@@ -93,9 +98,9 @@ def _find_document(
 
 
 def _paths_near(store: ObjectReader, tree: Oid, path: bytes) -> Iterator[bytes]:
-    """Yield all paths of a tree, beginning with the folder of `path`. Some come more than once.
+    """Yield all paths in `tree`, those closest to `path` first. Paths may be repeated.
 
-    Documents of one kind are usually neighbours, so a search for one ends early in any large tree.
+    Similar documents are usually in the same folder, so this order finds one quickly.
     """
     for folder in folders_above(path):
         entry = entry_at(store, tree, folder)
