@@ -21,18 +21,23 @@ DAY_MS = 24 * 60 * 60 * 1000
 
 
 def request_key(request: str, author: Identity) -> bytes:
-    """Return 32 hex digits for a request. They differ by author, so no user can block another."""
+    """Hash a request id and its author into 32 hex digits, by which a retried save is recognized.
+
+    The author is included so that one user's request ids can't collide with another's.
+    """
     parts = (part.encode(errors="surrogatepass") for part in (request, str(author)))
     return blake3(b"".join(blake3(part).digest() for part in parts)).hexdigest(16).encode()
 
 
 class RecentRequests:
-    """An index of the requests that were saved within a day. Use it only in a transaction.
+    """An index from request keys to the commits of the last 24 hours, to detect retried saves.
 
-    Idea.        A client that sends its request again has the same `onto`, so its first attempt is
-                 among the commits since then. But a program that reads, adds 50 and saves has
-                 already read its first attempt when it retries. For that, we also search a day.
-    Cost.        The first call of each day reads the commits of a day, and the others the new ones.
+    Use it only inside a transaction.
+
+    Idea.        A retry usually has the same base commit, `onto`, so we search the commits after
+                 that. But a program that reads the data again before retrying has a base that
+                 already includes its first attempt. So we also search the last 24 hours.
+    Cost.        One call a day reads 24 hours of commits. Other calls read only the new commits.
     """
 
     def __init__(self) -> None:
@@ -41,7 +46,7 @@ class RecentRequests:
         self._expires_ms = 0
 
     def find(self, replica: Replica, key: bytes, *, tip: Oid, onto: Oid | None) -> Oid | None:
-        """Return the commit with a `request_key` in the history of `tip`, or None."""
+        """Return the commit in the history of `tip` that has this request key, or None."""
         self._catch_up(replica, tip)
         if onto is not None and not _is_recent(replica, onto):
             self._add(replica, replica.history.missing(wants=[tip], haves=[onto]))
@@ -52,7 +57,7 @@ class RecentRequests:
         return None
 
     def _catch_up(self, replica: Replica, tip: Oid) -> None:
-        """Index the recent ancestors of `tip`. Once a day, start again, to free the old entries."""
+        """Add the new commits up to `tip` to the index. Rebuild it daily, to drop old entries."""
         history, indexed, now_ms = replica.history, self._indexed_tip, replica.now_ms()
         if indexed is not None and now_ms < self._expires_ms and replica.store.has(indexed):
             self._add(replica, history.missing(wants=[tip], haves=[indexed]))

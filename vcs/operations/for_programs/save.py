@@ -1,4 +1,4 @@
-"""Save the changes of a program, and merge them with the commits that it hasn't read.
+"""Implement `Repository.save`: commit a program's changes, and merge them with concurrent ones.
 
 Idea.        The changes become a commit, called *our* commit, on top of the version that the
              program has read. If the branch has moved since, a second commit by the same author
@@ -7,8 +7,8 @@ Invariant.   The first parent of the new tip is the old tip, so following first 
              versions that readers of the branch have seen. Our commit stays in the history, so a
              program can go on editing its own copy, and base its next save on it.
 Not handled. Live documents don't use this module. Their edits become further heads of the branch
-             (commit_contents.py), because every server has to make the same commit for an edit,
-             whatever its tip is.
+             (common/commit_contents.py), because all servers must make the same commit for an edit,
+             whatever their tips are.
 """
 
 from __future__ import annotations
@@ -41,11 +41,12 @@ from pyvcs.replica import Replica
 
 @dataclass(frozen=True, slots=True)
 class SavePolicy:
-    """What the caller decides about a save. Both functions refuse it by raising an error.
+    """The callbacks and options that control a save. Either callback can reject it by raising.
 
-    `resolve` gets the new commit, and returns the changes that close its new conflicts. `check`
-    gets the tip that the branch is about to have. With `only_creates`, no file may exist yet.
-    `has_choices` says that `resolve` applies the answers to the conflicts of a refused attempt.
+    `resolve` receives the new commit, and returns the file changes that resolve its new conflicts.
+    `check` validates the new tip before the branch moves. `only_creates` forbids overwriting
+    existing files. `has_choices` is true if the caller has supplied resolutions for the conflicts
+    that made an earlier attempt fail.
     """
 
     resolve: Callable[[Oid], Changes]
@@ -56,9 +57,11 @@ class SavePolicy:
 
 @dataclass(frozen=True, slots=True)
 class SavedCommits:
-    """The result of a save: `merged` is a tip that readers saw, and `ours` has the files as sent.
+    """The commits that result from a save.
 
-    `ours` is None if an earlier attempt has saved other files, from another version.
+    `ours` contains the files exactly as the program passed them. `merged` is the resulting tip of
+    the branch, which also includes concurrent changes. `ours` is None for a retry that is based on
+    a different commit than the attempt that was saved.
     """
 
     merged: Oid
@@ -73,10 +76,11 @@ def commit_save(
     request: str | None,
     recent: RecentRequests,
 ) -> SavedCommits:
-    """Commit an edit to its branch, unless `recent` finds that this `request` was saved already.
+    """Commit an edit to its branch, and merge it with any commits made since `edit.onto`.
 
-    The edit may have any paths and values that `checked_contents` takes. Without an `onto`, it is
-    based on the tip. Raises RevisionUnknown if `onto` is not in the history of the branch.
+    If a save with the same `request` id has already succeeded, its result is returned instead.
+    `edit.onto` defaults to the tip, and `edit.changed` may include dicts and lists, which become
+    JSON. Raises RevisionUnknown if `edit.onto` is not in the history of the branch.
     """
     with replica.transaction("commit") as tx:
         branch = existing_branch(tx.refs, edit.branch)
@@ -115,7 +119,10 @@ def commit_save(
 
 
 def _check_in_branch(replica: Replica, onto: Oid | None, branch: str, tip: Oid | None) -> None:
-    """Refuse a version from elsewhere, with which a client could publish a private branch."""
+    """Raise RevisionUnknown unless the base commit `onto` is in the history of the branch.
+
+    Otherwise, a client could publish a private branch by basing a save on one of its commits.
+    """
     if onto is None or onto == tip:
         return
     if tip is None or not is_included(replica, onto, tips=[tip]):
@@ -126,9 +133,9 @@ def _check_in_branch(replica: Replica, onto: Oid | None, branch: str, tip: Oid |
 
 
 def _check_are_new(replica: Replica, tip: Oid, paths: Iterable[bytes]) -> None:
-    """Raise Refused if a save that has read no commit would replace one of these files.
+    """Raise Refused if one of `paths` already exists in `tip`.
 
-    Such a save has no base, so it could never get a conflict, whatever it overwrites.
+    A save without a base commit can't detect concurrent changes, so it may only create files.
     """
     for path in paths:
         if entry_at(replica.store, replica.store.commit(tip).tree, path) is not None:
@@ -141,9 +148,9 @@ def _check_are_new(replica: Replica, tip: Oid, paths: Iterable[bytes]) -> None:
 def _save_on_tip(
     replica: Replica, edit: NewEdit, tip: Oid | None, key: bytes, policy: SavePolicy
 ) -> Oid:
-    """Store a save that needs no merge as one commit."""
+    """Store an edit that is based on the current tip, and so needs no merge. Return its commit."""
     saved = _write_edit(replica, replace(edit, extra=((SAVE, key),)) if key else edit, tip)
-    policy.resolve(saved)  # There is no conflict, so this only refuses the answers to earlier ones.
+    policy.resolve(saved)  # Nothing conflicts, so this only rejects outdated resolutions.
     return saved
 
 
@@ -157,12 +164,15 @@ def _write_edit(replica: Replica, edit: NewEdit, tip: Oid | None) -> Oid:
 
 
 def _merge_info(edit: NewEdit, author: Identity, tip: Oid, ours: Oid, key: bytes) -> CommitInfo:
-    """Describe the merge like our commit, because it stands for the save in the history."""
+    """Build the metadata of the commit that merges a saved edit into the tip.
+
+    It reuses the edit's message and author, because the log shows the merge in place of the edit.
+    """
     return CommitInfo((tip, ours), edit.message, author, time=edit.time, extra=((SAVE, key),))
 
 
 def _merge_into_tip(replica: Replica, info: CommitInfo, policy: SavePolicy) -> Oid:
-    """Store the merge of a save, with the resolutions that the caller has for its conflicts."""
+    """Merge a saved edit with the tip, let `policy` resolve conflicts, and return the commit."""
     draft = commit_trial(replica, trial_merge(replica, info.parents), info)
     resolutions = policy.resolve(draft)
     if not resolutions:
@@ -175,7 +185,7 @@ def _merge_into_tip(replica: Replica, info: CommitInfo, policy: SavePolicy) -> O
 def _check_same_choices(
     replica: Replica, policy: SavePolicy, first_attempt: Oid, author: Identity
 ) -> None:
-    """Raise Refused unless the choices of a retry give the files that its first attempt saved."""
+    """Raise Refused if a retried save resolves its conflicts differently from the first attempt."""
     saved = replica.store.commit(first_attempt)
     if not policy.has_choices or not saved.is_merged_save:
         return
@@ -190,11 +200,14 @@ def _check_same_choices(
 
 
 def _ours_of_retry(replica: Replica, edit: NewEdit, first_attempt: Oid) -> Oid | None:
-    """Return our commit of the first attempt, or None if the program has read again since.
+    """For a retried save, return the commit with the first attempt's files, before any merge.
 
-    Raises Refused if this can't be a retry: it has other contents for the same version, such as a
-    form that was changed after Back, or it has none of the files that the first attempt changed.
-    If that changed nothing, its commit names no files, so a retry must have equal contents.
+    Returns None if the retry is based on a different commit, because the program has read the data
+    again.
+
+    Raises Refused if the request id was evidently reused for another edit: the contents differ
+    although the base is the same, or the two edits have no file in common. If the first attempt
+    changed nothing, the retry must have the same contents.
     """
     store = replica.store
     saved = store.commit(first_attempt)

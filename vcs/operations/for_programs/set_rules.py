@@ -18,15 +18,16 @@ from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
 
 _Table: TypeAlias = MutableMapping[str, Any]
-"""The keys of one `[[file.place]]`."""
+"""One `[[file.place]]` table of `.pyvcs.toml`: a JSON pointer and its merge rule."""
 
 
 def set_rules(
     replica: Replica, pattern: str, rules: Mapping[str, Any], *, author: Identity | None
 ) -> Oid:
-    """Commit `rules` for the files of `pattern`, unless they are set already. Return the tip.
+    """Commit merge rules for the files that match `pattern` to `.pyvcs.toml`. Return the tip.
 
-    Raises InvalidRules if the pattern, a rule or the committed file is invalid.
+    Nothing is committed if the rules are already set. Raises InvalidRules if the pattern, a rule or
+    the existing file is invalid.
     """
     # Check the arguments first, so that an error names them, and not the file.
     path_matcher(pattern)
@@ -57,7 +58,7 @@ def _table_to_store(pointer: str, rule: Any) -> _Table:
 
 
 def _rules_file(replica: Replica, tip: Oid | None) -> bytes:
-    """Return the valid rules file of a commit, or one without rules if it has none."""
+    """Read and validate `.pyvcs.toml` in `tip`. If it is missing, return a file without rules."""
     content = f"version = {VERSION}\n".encode()
     if tip is not None:
         with suppress(PathUnknown):
@@ -72,10 +73,10 @@ def _rules_file(replica: Replica, tip: Oid | None) -> bytes:
 
 
 def _with_tables(content: bytes, pattern: str, tables: Sequence[_Table]) -> bytes:
-    """Return a rules file that has `tables` for `pattern`.
+    """Return the `.pyvcs.toml` text `content`, with the rules in `tables` set for `pattern`.
 
-    Existing tables change where they are, so that their comments stay with them. New ones go into
-    a `[[file]]` at the end.
+    Existing rules are updated in place, to preserve their comments. New rules are appended in a new
+    `[[file]]` section.
     """
     import tomlkit  # It is slow to import, and most programs set no rules.
 
@@ -100,7 +101,7 @@ def _with_tables(content: bytes, pattern: str, tables: Sequence[_Table]) -> byte
 
 
 def _replace_keys(table: Any, wanted: _Table) -> None:
-    """Change a table of tomlkit. The comment beside a removed key moves to the table's header."""
+    """Update a TOML table in place to equal `wanted`. Comments on removed keys go to its header."""
     for key in sorted(set(table).difference(wanted)):
         if comment := table.value.item(key).trivia.comment:
             table.comment(f"{table.trivia.comment} {comment}".strip())
@@ -111,7 +112,7 @@ def _replace_keys(table: Any, wanted: _Table) -> None:
 
 
 def _tables_to_append(existing: Sequence[_Table], wanted: Sequence[_Table]) -> Sequence[_Table]:
-    """Return the wanted tables from the first one on that is missing or out of order.
+    """Return the rules to append to `.pyvcs.toml` so that all `wanted` ones apply, in order.
 
     Later rules win. So if a program puts a new "/*" before its old "/price", the rule for "/price"
     has to be repeated after it. The order of two pointers without a `*` doesn't matter.
