@@ -3,13 +3,13 @@
 `_merge` has the steps, all in one transaction:
 
     1. Find the parents: your tip, and the named commits.
-    2. Merge their trees in memory, and store a merge commit (trial_merge.py), unless one parent
-       contains all others.
-    3. Move the branch to the result, and check it out (`Transaction.move_head`). If a person merges
-       and there are new conflicts, check it out only as a draft (merge_in_progress.py).
+    2. Merge their trees in memory, and store a merge commit (common/trial_merge.py), unless one
+       parent contains all others.
+    3. Move the branch to the result, and check it out (`Transaction.move_head`). If an interactive
+       merge has conflicts, the branch waits for their resolution (common/merge_in_progress.py).
 
-outcome.py then accepts suggestions, writes markers and runs the checks. A `pyvcs merge` that
-names nothing is another operation: own_heads.py.
+outcome.py then accepts suggestions, writes markers and runs the checks. For `pyvcs merge` without
+arguments, see own_heads.py.
 """
 
 from __future__ import annotations
@@ -51,7 +51,10 @@ FastForward: TypeAlias = Literal["only", "never", "if-possible"] | None
 
 @dataclass(frozen=True, slots=True)
 class _Request:
-    """What to merge, and how; see `merge`. If it `stops_at_conflict`, it stays in progress then."""
+    """The arguments of a call to `merge`.
+
+    With `stops_at_conflict`, a conflict pauses the merge, as in git, instead of being committed.
+    """
 
     others: Sequence[str]
     message: str | None
@@ -82,16 +85,16 @@ def merge(
     markers: bool = False,
     fast_forward: FastForward = None,
 ) -> MergeOutcome:
-    """Merge branches (all their heads) or commits into the current branch or a detached HEAD.
+    """Merge branches or commits into the current branch or a detached HEAD.
 
-    This makes a merge commit by `author`, whose first parent is the old tip. Without a message,
-    there are two exceptions: a commit that is ahead simply becomes the tip, and a merge that missed
-    a file is automatic. Conflicts are not an error: they are recorded in the merge, and a
-    later commit resolves them.
+    Creates a merge commit by `author`, whose first parent is the old tip. Without a `message`, it
+    fast-forwards if possible. Also without one, a merge that could not read a file is stored as an
+    automatic merge, which another replica can replace with a complete one.
 
-    Pass `markers` if a person merges: the working files with new conflicts then get markers, and
-    the merge stays in progress (merge_in_progress.py), unless sync.conflicts is set to `continue`.
-    `accept` names suggestions (docs/reference/merging.md) to accept and commit.
+    By default, conflicts are recorded in the merge commit, for a later commit to resolve. Pass
+    `markers` for interactive use: conflicted files then get conflict markers, and the merge pauses
+    as in git, unless `sync.conflicts` is `continue`. `accept` lists the kinds of suggested
+    resolutions to apply and commit (see docs/reference/merging.md).
 
     Returns the kind of the merge, the new tip, and its conflicts. Before anything changes, this
     raises RevisionUnknown for an unknown name, Refused if a merge is in progress, WouldOverwrite if
@@ -149,7 +152,7 @@ def _our_tip(refs: Refs) -> Oid | None:
 
 
 def _heads_of(replica: Replica, refs: Refs, revision: str) -> tuple[Oid, ...]:
-    """Return the commit that a revision names, and for a branch also its heads."""
+    """Resolve a revision to its commit. For a branch, return its heads as well as its tip."""
     commit = resolve_revision(replica, refs, revision)
     branch = branch_named(refs, revision)
     if branch is None:
@@ -158,13 +161,16 @@ def _heads_of(replica: Replica, refs: Refs, revision: str) -> tuple[Oid, ...]:
 
 
 def _contains_all(replica: Replica, tip: Oid, commits: Collection[Oid]) -> bool:
-    """Return whether `tip` has all the work in `commits`. Canonical merges add none."""
+    """Return whether all `commits` are already merged into `tip`.
+
+    An automatic merge has no changes of its own, so it counts as merged if its parents are.
+    """
     heads = flatten(replica.store, replica.history, commits)
     return all(replica.history.is_ancestor(head, tip) for head in heads)
 
 
 def _already_merged(replica: Replica, tx: Transaction, request: _Request, tip: Oid) -> MergeOutcome:
-    """Finish a merge that adds nothing to the `tip`. Your files may still be behind it."""
+    """Handle a merge with nothing new to merge: just update the working tree if it is outdated."""
     if branch := tx.refs.position.branch:
         return update_to_tip(
             replica, tx, branch, request.command, author=request.author, merge_edits=False
@@ -175,7 +181,10 @@ def _already_merged(replica: Replica, tx: Transaction, request: _Request, tip: O
 def _merge_parents(
     replica: Replica, refs: Refs, ours: Oid | None, others: Sequence[str]
 ) -> tuple[Oid, ...]:
-    """Return our tip, if any, and then the named commits that no other one contains."""
+    """Return the parents for a merge commit: `ours`, then the commits of `others`.
+
+    A commit of `others` is omitted if it is an ancestor of another parent.
+    """
     first = () if ours is None else (ours,)
     named = dict.fromkeys(resolve_revision(replica, refs, revision) for revision in others)
     heads = replica.history.heads({*first, *named})
@@ -185,7 +194,10 @@ def _merge_parents(
 def _join(
     replica: Replica, request: _Request, parents: tuple[Oid, ...], *, into: str
 ) -> tuple[MergeKind, Oid | None]:
-    """Return the kind of merge that joins the parents, and its commit if it needs one of ours."""
+    """Decide how to merge `parents`, and return the kind of merge and the new merge commit.
+
+    The commit is None for a fast-forward, and for an automatic merge, which is computed later.
+    """
     is_ahead = any(_contains_all(replica, parent, parents) for parent in parents)
     if len(parents) == 1 or (is_ahead and not request.wants_commit):
         return MergeKind.FAST_FORWARD, None
@@ -201,7 +213,10 @@ def _join(
 
 
 def _name_for_message(replica: Replica, revision: str) -> str:
-    """Return a revision as it was typed, unless it is an id that a git host wouldn't know."""
+    """Return how to refer to `revision` in a merge message.
+
+    A name is kept as typed. A commit id is translated to its git id, if a remote is a git host.
+    """
     commit = resolve_revision(replica, replica.refs, revision)
     if full_name(replica.refs, revision) is None and str(commit).startswith(revision):
         return id_for_message(replica, commit)[: len(revision)]
@@ -209,7 +224,7 @@ def _name_for_message(replica: Replica, revision: str) -> str:
 
 
 def _advance(replica: Replica, refs: Refs, commits: Collection[Oid]) -> tuple[Refs, Oid]:
-    """Return the refs in which the current branch also has `commits`, and the tip to check out.
+    """Add `commits` to the current branch, and return the new refs and the tip to check out.
 
     The tip is the commit that contains all the others, or else their automatic merge. If HEAD is
     detached, the refs stay as they are.
@@ -225,20 +240,20 @@ def _advance(replica: Replica, refs: Refs, commits: Collection[Oid]) -> tuple[Re
 
 
 def _begin(replica: Replica, tx: Transaction, draft: Oid, command: str) -> MergeOutcome:
-    """Check out a merge commit as the draft of a merge in progress. No branch moves."""
+    """Check out the conflicted merge commit `draft` for the user to resolve. No branch moves."""
     ours, *theirs = replica.store.commit(draft).parents
     merging = Merging("merge", before=tx.refs.position.commit or ours, draft=draft)
     begin(replica, tx, merging, command, ours=ours, theirs=theirs)
     return MergeOutcome.at(replica, MergeKind.IN_PROGRESS, before=ours, tip=draft)
 
 
-# -- the merges that a sync by hand begins ---------------------------------------------------------
+# -- the merges that `pyvcs sync` begins -----------------------------------------------------------
 
 
 def merge_pulled(replica: Replica, theirs: Oid) -> MergeOutcome:
-    """Merge their tip of the current branch, which a sync by hand has left out for its conflict.
+    """Merge a remote's tip of the current branch, after `pyvcs sync` found that it conflicts.
 
-    The result and the errors are those of `merge`.
+    The merge pauses for the user to resolve the conflict. See `merge` for the result and errors.
     """
     message = concurrent_merge_message(replica.refs.position.branch)
     request = _Request([str(theirs)], message, None, "if-possible", stops_at_conflict=True)
@@ -248,10 +263,11 @@ def merge_pulled(replica: Replica, theirs: Oid) -> MergeOutcome:
 
 
 def merge_other_heads(replica: Replica) -> MergeOutcome | None:
-    """Begin to merge your commit with the heads that arrived before you made it.
+    """Start an interactive merge if HEAD conflicts with concurrent commits on the same branch.
 
-    Returns None, and changes nothing, unless the checked out commit is a head of its branch, and
-    conflicts with the others. The errors are those of `merge`.
+    This happens when you commit after a sync has moved the branch without updating your files.
+    Returns None, and changes nothing, if there is no conflict, or if HEAD is not one of the
+    branch's heads. See `merge` for the errors.
     """
     with replica.transaction("merge") as tx:
         branch, ours = tx.refs.position.branch, tx.refs.position.commit
@@ -268,5 +284,5 @@ def merge_other_heads(replica: Replica) -> MergeOutcome | None:
 
 
 def concurrent_merge_message(branch: str | None) -> str:
-    """Return the message for a person's merge of the heads of one branch."""
+    """Return the default commit message for merging concurrent commits on the same branch."""
     return f"Merge concurrent changes on {branch or 'no branch'}"

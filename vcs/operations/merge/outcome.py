@@ -24,7 +24,10 @@ if TYPE_CHECKING:
 
 
 class MergeKind(Enum):
-    """The kind of a result, as in `--json`."""
+    """How a merge ended. The values appear in `--json` output.
+
+    `CANONICAL` is an automatic merge, which has no author. `AUTHORED` is an ordinary merge commit.
+    """
 
     UP_TO_DATE = "up-to-date"
     FAST_FORWARD = "fast-forward"
@@ -37,11 +40,12 @@ class MergeKind(Enum):
 class MergeOutcome:
     """The result of a merge: the tip before and after, and the conflicts of the new tip.
 
-    `describe_conflicts` returns the values of these conflicts. If suggestions were `accepted`,
-    the tip is the commit that has them: the merge, or its child. `notes` are warnings.
-    `merged_edits` are the paths whose uncommitted edits were merged with the new commits, and
-    `edit_conflict_files` the conflict files that they got. `faulty_files` failed a check.
-    `marked` are the files that got markers. The tip of a merge in progress is its draft.
+    If the merge is paused at a conflict, `tip` is its temporary draft commit. `accepted` lists the
+    suggested resolutions that were applied, and `notes` are warnings for the user.
+
+    The other fields are paths. `merged_edits` had uncommitted changes that were merged with the new
+    commits, and `edit_conflict_files` record the conflicts that this caused. `faulty_files` failed
+    a check after the merge, and `marked` received conflict markers.
     """
 
     kind: MergeKind
@@ -67,7 +71,11 @@ class MergeOutcome:
 
 
 def with_accepted(replica: Replica, merged: MergeOutcome, names: Collection[str]) -> MergeOutcome:
-    """Commit the suggestions of these names on top of a merge, or finish it with them."""
+    """Apply and commit the suggested resolutions of a merge's conflicts. Return the new outcome.
+
+    Only the kinds of suggestion in `names` are applied. A paused merge is committed only if they
+    resolve all its conflicts.
+    """
     if not names or merged.is_clean or merged.kind is MergeKind.UP_TO_DATE:
         return merged
     # This loads the readers of documents, which a clean merge may not need.
@@ -87,7 +95,7 @@ def with_accepted(replica: Replica, merged: MergeOutcome, names: Collection[str]
 
 
 def with_new_conflicts_marked(replica: Replica, merged: MergeOutcome) -> MergeOutcome:
-    """Write markers into the files in which the merge has brought a conflict."""
+    """Write conflict markers for the conflicts that this merge introduced. Return the outcome."""
     # This loads the readers of documents, which a clean merge may not need.
     from pyvcs.conflicts.local_markers import write_markers
 
@@ -102,7 +110,7 @@ def with_new_conflicts_marked(replica: Replica, merged: MergeOutcome) -> MergeOu
 
 
 def with_our_conflicts_marked(replica: Replica, merged: MergeOutcome) -> MergeOutcome:
-    """Write markers into the files in which a conflict, new or old, has a side of ours."""
+    """Write conflict markers for all open conflicts that involve the user's own changes."""
     in_files = open_conflicts(replica)
     if not in_files:
         return merged
@@ -116,9 +124,10 @@ def with_our_conflicts_marked(replica: Replica, merged: MergeOutcome) -> MergeOu
 
 
 def checked(replica: Replica, merged: MergeOutcome, merge_commit: Oid) -> MergeOutcome:
-    """Warn of the files that look wrong after `merge_commit`, unless you had that commit before.
+    """Run the post-merge checks, warn about files that fail, and add them to the outcome.
 
-    The tip may be its child, which has accepted suggestions.
+    Nothing is checked if `merge_commit` was already the tip. Files are read from `merged.tip`,
+    which may be a later commit with accepted suggestions.
     """
     if merge_commit == merged.before:
         return merged

@@ -1,4 +1,4 @@
-"""Merge the heads of the current branch, and bring your files to its tip: a bare `pyvcs merge`."""
+"""`pyvcs merge` without arguments: check out the commits that syncs added to the branch."""
 
 from __future__ import annotations
 
@@ -36,13 +36,13 @@ def merge_heads(
 ) -> MergeOutcome:
     """Update the working tree to the tip of its branch, which other replicas may have moved.
 
-    Edits are merged as after a sync, and held files are updated, too. If the branch has more heads
-    than a tip can merge, merge commits by `author` combine them first. With a `message`, this
-    commits this replica's own merge of the heads: that replaces a tip that another replica has
-    offered, everywhere.
+    Uncommitted edits are merged with the new commits, and files that an earlier sync couldn't
+    update are tried again. If the branch has too many heads for one automatic merge, merge commits
+    by `author` combine them first. With a `message`, the heads are merged here into an ordinary
+    commit, which supersedes the automatic merge on all replicas.
 
-    With `markers`, the files in which a conflict has a side of ours get markers. `accept` names
-    suggestions (docs/reference/merging.md) to accept and commit.
+    With `markers`, conflicts that involve your own changes get conflict markers. `accept` lists the
+    kinds of suggested resolutions to apply and commit (see docs/reference/merging.md).
 
     Raises Usage if you are on no branch, or if it has no commits, and Refused if a merge is in
     progress.
@@ -71,9 +71,10 @@ def update_to_tip(
     author: Identity | None,
     merge_edits: bool,
 ) -> MergeOutcome:
-    """Merge the heads of the branch again, update the files to the tip, and log `command`.
+    """Recompute the tip of a branch from its heads, and check it out.
 
-    If the tip changes an edited file, this raises WouldOverwrite, unless you pass `merge_edits`.
+    `command` is the text for the operation log. If the checkout would change a file with
+    uncommitted edits, this raises WouldOverwrite, unless `merge_edits` is true.
     """
     refs = tx.refs
     ref = refs.branch(branch)
@@ -111,7 +112,7 @@ def update_to_tip(
 
 
 def _branch_to_merge(refs: Refs, message: str | None) -> str:
-    """Return the current branch, or raise the error that says why its heads can't be merged."""
+    """Return the current branch, after checking that `pyvcs merge` without arguments can run."""
     refs.check_not_merging()
     branch = refs.position.branch
     if branch is None:
@@ -125,14 +126,14 @@ def _branch_to_merge(refs: Refs, message: str | None) -> str:
 
 
 def on_no_branch() -> Usage:
-    """Return the error for a merge that needs a current branch."""
+    """Build the error for a merge that can't run because HEAD is detached."""
     return Usage("you are on no branch", hint="name what to merge, or switch to a branch")
 
 
 def _reduce_heads(
     replica: Replica, heads: tuple[Oid, ...], branch: str, author: Identity | None
 ) -> tuple[Oid, ...]:
-    """Combine heads until at most MAX_HEADS are left, so that a tip merges all of them."""
+    """Merge heads in batches until at most MAX_HEADS remain, the limit of an automatic merge."""
     total = len(heads)
     while len(heads) > MAX_HEADS:
         message = f"Merge {MAX_HEADS} concurrent commits on {branch}"
@@ -143,7 +144,10 @@ def _reduce_heads(
 
 
 def _with_held_files(replica: Replica, merged: MergeOutcome) -> MergeOutcome:
-    """Update the held files, too. A sync that stops at their conflicts never would."""
+    """Update the files that earlier syncs left at an old version, even if that causes conflicts.
+
+    A sync that is configured to stop at conflicts would never update them.
+    """
     following = update_worktree(replica, stop_on_conflict=False)
     return replace(
         merged,
