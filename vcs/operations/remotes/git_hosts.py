@@ -1,4 +1,4 @@
-"""Notice the commits that a git host drops, and find them on our branches."""
+"""Detect commits that a forced push removed from a git host, so that syncs don't resend them."""
 
 from __future__ import annotations
 
@@ -13,10 +13,11 @@ from pyvcs.state.remote import Git
 
 
 def record_host(replica: Replica, address: str, theirs: Refs, *, sent: Collection[str]) -> None:
-    """Record the branches that a host has now. We have just moved those in `sent` ourselves.
+    """Record the branch tips of a git host, and the commits that forced pushes have removed there.
 
-    Deleting a branch drops nothing, since that is how a pull request ends. But we remember the tip
-    of one that we share, because it may come back with fewer commits.
+    `sent` lists the branches that we have just pushed ourselves. The commits of a deleted branch
+    don't count as removed, since branches are routinely deleted after a pull request. We still
+    remember the tip of a deleted shared branch, in case it is recreated with fewer commits.
     """
     key, only_in, ours = host_key(address), replica.shared.compare.only_in, replica.refs
     tips = {name: ref.oids[0] for name, ref in {**theirs.branches, **theirs.pushed}.items()}
@@ -51,7 +52,7 @@ def has_seen_host(replica: Replica) -> bool:
 def dropped_by_host(
     replica: Replica, *, ours: Collection[Oid], theirs: Collection[Oid]
 ) -> list[Oid]:
-    """Return the commits that only our heads reach, and that we saw a git host drop."""
+    """Return the commits in `theirs..ours` that a forced push has removed from a git host."""
     dropped = {oid for host in GIT_HOSTS.read(replica.backend).values() for oid in host.dropped}
     only_here = replica.shared.compare.only_in(ours, theirs) if dropped else ()
     return [oid for oid in only_here if oid in dropped]

@@ -1,12 +1,13 @@
-"""Keep the branches that others push here without sharing them, and recognize rewrites of those.
+"""Store the unshared branches that others push to this repository, and detect forced pushes.
 
 Idea.        A *shared* branch syncs everywhere, and is never rewritten. Any other branch works as
              in git: `push` sets it at one remote, which keeps it in `Refs.pushed`, and others fetch
              it as `origin/NAME`. Your own copy is an unshared branch with an upstream.
 Invariant.   `offered_refs` and `merge_refs` leave out pushed branches, so no sync passes one on.
-Pushes.      A push names its new tip as the only head, and the heads that it replaces as deleted.
-             A repository takes it only if it still has exactly those, and keeps only the new tip.
-Not handled. A storage can't refuse. If two pushes cross there, `origin/NAME` is the merge of both.
+Pushes.      A push sends its new tip as the only head, and lists the heads it replaces as deleted.
+             The receiver accepts it only if those are still its heads (compare-and-swap).
+Not handled. A folder or bucket remote can't reject a push. After two concurrent pushes to one,
+             `origin/NAME` is the merge of both.
 """
 
 from __future__ import annotations
@@ -23,9 +24,10 @@ from pyvcs.state.remote_state import RemoteState
 
 
 def with_pushed_branches(replica: Replica, refs: Refs, pushed: Mapping[str, Ref]) -> Refs:
-    """Return our refs with these pushed branches set or deleted. Their commits must be here.
+    """Return `refs` after applying a push that sets or deletes the unshared branches in `pushed`.
 
-    A pushed branch ends once a shared branch of its name has all its commits.
+    Their commits must already be stored. A pushed branch is removed once a shared branch of the
+    same name contains all its commits.
     """
     for name, ref in pushed.items():
         if ref != Ref():  # Otherwise, the sender has lost its commits.
@@ -40,7 +42,7 @@ def with_pushed_branches(replica: Replica, refs: Refs, pushed: Mapping[str, Ref]
 
 
 def copy_pushed_branches(replica: Replica, theirs: Refs) -> None:
-    """Take over the pushed branches of a remote, for a bare clone or the cache of a bucket."""
+    """Copy the unshared branches that were pushed to a remote, for a bare clone or bucket cache."""
     ours = replica.refs
     if with_pushed_branches(replica, ours, theirs.pushed) != ours:  # Else we need no lock.
         with replica.transaction("sync") as tx:
@@ -52,11 +54,11 @@ def copy_pushed_branches(replica: Replica, theirs: Refs) -> None:
 def dropped_commits(
     replica: Replica, remote: RemoteState | None, branch: str, *, ours: Collection[Oid]
 ) -> list[Oid]:
-    """Return the commits below our heads that a forced push has taken off a remote's branch."""
+    """Return the commits reachable from `ours` that a forced push removed from a remote branch."""
     if remote is None or branch not in remote.tips or not remote.dropped.get(branch):
         return []
     dropped = set(remote.dropped[branch])
-    # If a shared branch has only taken its name, the pushed one still has its commits.
+    # A pushed branch is renamed if a shared one gets its name. Its commits are not lost then.
     displaced = [
         tip for name, tip in remote.tips.items() if name.startswith(branch + PUSHED_SUFFIX)
     ]
@@ -65,15 +67,15 @@ def dropped_commits(
 
 
 def has_rewritten(replica: Replica, branch: str, theirs: Collection[Oid]) -> bool:
-    """Return whether their heads reach a commit that you have taken off your branch."""
+    """Return whether the remote still has commits that were amended, rebased or reset away here."""
     only_there = replica.shared.compare.only_in(theirs, replica.refs.branch(branch).oids)
     return len(never_on_branch(replica, branch, theirs)) < len(only_there)
 
 
 def never_on_branch(replica: Replica, branch: str, heads: Collection[Oid]) -> tuple[Oid, ...]:
-    """Return the commits below `heads` that our branch hasn't had since you created it.
+    """Return the commits reachable from `heads` that have never been on the local `branch`.
 
-    Git asks the reflog for this; we ask the operation log.
+    The branch's earlier states come from the operation log, where git would use the reflog.
     """
     earlier_heads = set(replica.refs.branch(branch).heads)
     for operation in replica.ref_store.operations():

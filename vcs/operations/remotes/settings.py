@@ -1,4 +1,4 @@
-"""Remotes: names for other replicas, stored in the settings."""
+"""Add, rename, remove and look up remotes, which are stored in the `remote.NAME.*` settings."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def find_remote(replica: Replica, name_or_address: str) -> Remote:
 
 
 def add_remote(replica: Replica, name: str, url: str) -> None:
-    """Add a remote to the settings. A relative path starts at this repository.
+    """Add a remote to the settings. A relative path is relative to this repository.
 
     Raises Refused if the name is taken, and Usage if it is invalid or the URL contains a secret.
     """
@@ -65,9 +65,9 @@ def _existing_remote(replica: Replica, name: str) -> Remote:
 
 
 def remove_remote(replica: Replica, name: str) -> None:
-    """Remove a remote, its token and its path of pyvcs. Raises NotFound for an unknown name.
+    """Remove a remote's `url`, `token` and `pyvcs` settings. Raises NotFound if it is unknown.
 
-    Its key stays in the settings: it may be the only copy, and nobody can issue it again.
+    Its encryption key stays in the settings, because it may be the only copy.
     """
     forget_remote(replica.backend, _existing_remote(replica, name).state_key)
     replica.config.unset(f"remote.{name}.url")
@@ -79,7 +79,7 @@ def remove_remote(replica: Replica, name: str) -> None:
 
 
 def rename_remote(replica: Replica, old: str, new: str) -> None:
-    """Rename a remote. It keeps its settings, and the branches that pull from it.
+    """Rename a remote, moving its settings and updating the branches that track it.
 
     Raises NotFound for an unknown remote, and Refused if the new name has settings already.
     """
@@ -105,10 +105,11 @@ def rename_remote(replica: Replica, old: str, new: str) -> None:
 
 
 def set_remote_url(replica: Replica, name: str, url: str) -> None:
-    """Change the address of a remote. It keeps its key, and what we know of its branches.
+    """Change the URL of a remote, keeping its encryption key and remote-tracking branches.
 
-    Its token is removed unless the server stays the same. Raises NotFound for an unknown remote,
-    Usage if the URL contains a secret, and Refused if it would end the encryption.
+    The access token is removed if the URL is on a different server. Raises NotFound for an unknown
+    remote, and Usage if the URL contains a secret. Raises Refused if the remote is encrypted, and
+    the new URL doesn't support encryption.
     """
     old, config = _existing_remote(replica, name), replica.config
     check_no_secret(url)
@@ -137,7 +138,7 @@ def _server_of(url: str) -> list[str]:
 
 
 def _move_state(replica: Replica, old: str, new: str, *, in_use: set[str]) -> None:
-    """Move the record of a remote to its new address, so that a forced push is still noticed."""
+    """Move a remote's last known state to its new URL, so that forced pushes are still detected."""
     state = RemoteState.load(replica.backend, old)
     if state is None or old == new:
         return
@@ -157,7 +158,10 @@ def set_upstream(replica: Replica, branch: str, remote: str | None) -> None:
 
 
 def shares_more_than(replica: Replica, folder: FilePath, remote: Remote) -> bool:
-    """Return whether this is the first sync with a remote, and `folder` is below the top."""
+    """Return whether a first sync with `remote` is being started from a subfolder.
+
+    The user may then expect to share only `folder`, although a sync sends the whole repository.
+    """
     if replica.root is None:
         return False
     if os.path.realpath(os.fsdecode(folder)) == os.path.realpath(replica.root):
@@ -166,9 +170,10 @@ def shares_more_than(replica: Replica, folder: FilePath, remote: Remote) -> bool
 
 
 def open_remote(replica: Replica, remote: LocalPath) -> Replica:
-    """Open the repository at a path. Raises NotARepository if none is there now.
+    """Open a remote that is a local path. Raises NotARepository if there is no repository there.
 
-    It is a `ForeignReplica`, whoever owns it, unless safe.directory lists its path.
+    Unless `safe.directory` lists the path, the result is an untrusted `ForeignReplica`, which gives
+    access only to objects and refs.
     """
     path = remote.address
     folder = peer_folder(path, replica.environ)
@@ -195,7 +200,7 @@ def open_remote(replica: Replica, remote: LocalPath) -> Replica:
 
 
 def check_not_git(path: str) -> None:
-    """Raise NotARepository if a path leads to a git repository, and say how to use that."""
+    """Raise NotARepository if `path` is a git repository, with a hint to use a `file://` URL."""
     if is_git_folder(path):
         raise NotARepository(
             f"{path} is a git repository, and git would run its hooks",
@@ -211,7 +216,7 @@ def remote_name(remote: Remote | Replica) -> str:
 
 
 def url_hint(path: str) -> str:
-    """Return a hint for a path that doesn't exist if it looks like HOST:PORT, and otherwise "".
+    """Suggest an `http://` URL if `path` looks like HOST:PORT. Otherwise return "".
 
     >>> url_hint("localhost:8080"), url_hint("../notes")
     ('write http://localhost:8080/', '')
@@ -222,9 +227,10 @@ def url_hint(path: str) -> str:
 
 
 def address_text(name: str, address: FilePath) -> str:
-    """Return an address as text. `name` is that of the argument in a TypeError.
+    """Convert a remote's URL or path to a string. `name` identifies the argument in a TypeError.
 
-    A path object never means HOST:PATH. `Path("./a:b")` drops its `./`, so this adds it again.
+    `Path("./a:b")` loses its `./`, and would then be read as the SSH address HOST:PATH. So the
+    prefix is added back for path objects.
     """
     text = os.fsdecode(path_bytes(name, address))
     if isinstance(address, os.PathLike) and isinstance(parse_remote(text), Ssh | Git):

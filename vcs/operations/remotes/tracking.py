@@ -1,4 +1,4 @@
-"""Record what a remote has, and compare our branches with that, without using the network."""
+"""Record the last known refs of each remote, and compare local branches with them offline."""
 
 from __future__ import annotations
 
@@ -32,8 +32,9 @@ from pyvcs.state.remote_state import Negotiation, RemoteState, TagTargets
 class AheadBehind:
     """How far a branch is ahead of and behind a remote, as of the last sync.
 
-    `ahead` counts commits that only the local branch has, `behind` those that only the remote has;
-    None if they are unknown here. `is_there`: whether the remote has this branch.
+    `ahead` counts the commits that only the local branch has. `behind` counts those that only the
+    remote has, and is None if they haven't all been fetched. `is_there` says whether the remote has
+    the branch at all.
     """
 
     remote: str
@@ -42,16 +43,16 @@ class AheadBehind:
     ahead: int
     behind: int | None
     is_rewritten_here: bool = False
-    """Whether you have taken commits that the remote still has off your unshared branch."""
+    """Whether you have rewritten your unshared branch, while the remote has the old commits."""
     is_rewritten_there: bool = False
-    """Whether a forced push has taken commits that you still have off the remote's branch."""
+    """Whether a forced push has rewritten the remote's branch, while you have the old commits."""
     dropped: tuple[Oid, ...] = ()
-    """The commits of your shared branch that a git host has dropped. No sync sends them again."""
+    """Local commits that a forced push removed from a git host. Syncs don't resend them."""
 
 
 @dataclass(frozen=True, slots=True)
 class IncompleteSync:
-    """The last sync with a storage had to skip commits. `notes` say why, and what to do."""
+    """A folder or bucket remote whose last sync had to skip commits. `notes` explain why."""
 
     remote: str
     notes: tuple[str, ...]
@@ -68,10 +69,11 @@ def record_remote(
     has_pushed: bool = True,
     only_named: Collection[Oid] = (),
 ) -> None:
-    """Record that the remote at a URL or absolute path has the refs `theirs` now.
+    """Save `theirs` as the last known refs of the remote at `address`, updating `origin/NAME`.
 
-    Without `has_pushed`, we haven't asked for its pushed branches, and keep what we knew of them.
-    We have the heads `only_named` from elsewhere, so they don't move `origin/NAME`.
+    Pass `has_pushed=False` if the remote wasn't asked for its unshared (pushed) branches; their
+    previous state is then kept. `only_named` are heads that the remote advertised, but that we got
+    from elsewhere. They don't move `origin/NAME`.
     """
     old = RemoteState.load(replica.backend, address) or RemoteState(0, {}, {})
     if not has_pushed:
@@ -111,9 +113,10 @@ def record_remote(
 def _dropped_since(
     replica: Replica, old: RemoteState, tips: Mapping[str, Oid]
 ) -> dict[str, tuple[Oid, ...]]:
-    """Return all commits that each of these branches, if it has moved, has lost so far.
+    """Return, for each remote branch that has moved, all commits removed by forced pushes so far.
 
-    Their heads alone wouldn't do: a gc may take those, and leave older ones on our own branch.
+    Recording only the old tips is not enough: `gc` may delete them while their ancestors are still
+    on a local branch.
     """
     only_in = replica.shared.compare.only_in
     return {
@@ -126,9 +129,10 @@ def _dropped_since(
 def _new_tips(
     replica: Replica, theirs: Refs, *, known: Mapping[str, Oid], only_named: Collection[Oid]
 ) -> dict[str, Oid]:
-    """Return the tips of their branches that may have moved, if we have received or sent them.
+    """Return the new value of `origin/NAME` for each remote branch that may have moved.
 
-    After a push alone, the remote has only named its other heads, and those may be private here.
+    A branch is skipped unless we have sent or received all its heads. A head that the remote has
+    merely advertised could be the id of one of our private commits.
     """
     moved = {
         name: ref
@@ -149,9 +153,9 @@ def _new_tips(
 
 
 def check_related(replica: Replica, revisions: Iterable[str]) -> None:
-    """Raise RemoteMismatch if one of these is `origin/NAME`, and has no commit of our history.
+    """Raise RemoteMismatch if a revision like `origin/main` has no common history with HEAD.
 
-    A fetch refuses another project, but it can't if it comes before your first commit.
+    A fetch normally rejects an unrelated project, but can't detect one before your first commit.
     """
     ours = replica.refs.position.commit
     fetched = remote_branches(replica)
@@ -182,7 +186,7 @@ def remote_warnings(replica: Replica, name: str) -> list[str]:
 
 
 def lost_there(names: Iterable[str]) -> str:
-    """Return the message about branches and tags that the other side has left out."""
+    """Return the warning that a remote has lost commits of these branches or tags."""
     return (
         f"the other side had lost commits of {', '.join(names)}: a sync from a replica that has"
         " them restores them, or `pyvcs fsck --repair --from REPOSITORY` there"
@@ -257,7 +261,7 @@ def _compare(
 
 
 def _count(replica: Replica, wants: tuple[Oid, ...], haves: set[Oid] | tuple[Oid, ...]) -> int:
-    """Return how many commits `wants` reach and `haves` don't, without canonical merges."""
+    """Count the commits reachable from `wants` but not from `haves`, except automatic merges."""
     known = [oid for oid in haves if replica.store.has(oid)]
     missing = replica.history.missing(wants=wants, haves=known)
     return sum(1 for oid in missing if not replica.history.graph.is_automatic(oid))
