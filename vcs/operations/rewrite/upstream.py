@@ -19,9 +19,10 @@ from pyvcs.replica import Replica
 
 
 def already_upstream(replica: Replica, commits: Collection[Oid], *, base: Oid) -> list[Oid]:
-    """Return those of the `commits` that `base` has a copy of, parents first.
+    """Return the `commits` whose changes are already in the history of `base`, parents first.
 
-    Each copy counts once. So if you revert a change and make it again, the second one is kept.
+    Each upstream commit matches at most one of them. So if you make a change, revert it and make it
+    again, a rebase still keeps the last commit.
     """
     if not commits:
         return []
@@ -65,9 +66,11 @@ def _lines(replica: Replica, blob: Oid) -> list[bytes]:
 
 
 def _is_copy(replica: Replica, candidate: Oid, *, of: Oid) -> bool:
-    """Return whether a pick would make the `candidate`, and would add nothing on top of it.
+    """Return whether the commit `candidate` makes the same change as the commit `of`.
 
-    Without the second test, you would lose your increment of a counter to someone else's.
+    Cherry-picking `of` onto the candidate's parent must reproduce the candidate, and cherry-picking
+    it onto the candidate must change nothing. The second test matters for values that merge as
+    counters: two people's increments look identical, but both must count.
     """
     commit, patch = replica.store.commit(candidate), patch_of(replica, of)
     results = (pick(replica, patch, onto=onto) for onto in (commit.parents, (candidate,)))
