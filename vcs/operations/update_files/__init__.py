@@ -1,10 +1,11 @@
-"""Bring your files to the tip after their branch has moved. Start with update_worktree.py.
+"""Update the working tree after a sync has moved its branch. Start with update_worktree.py.
 
 There are three outcomes:
 
-    all files follow     update_worktree.py also merges your uncommitted edits
-    none does            behind.py says why: a file is in the way, or conflicts/stop.py applies
-    all but a few do     choose_held.py chooses the held files, and list_held.py lists them
+    all files are updated   update_worktree.py also merges your uncommitted edits
+    no file is updated      behind.py says why, such as a conflict or a file in the way
+    a few files are *held*  choose_held.py chooses them, and list_held.py lists them
 
-Only a watcher begins to hold files. worktree/held_files.py has the rules for reading them.
+A held file stays at its old version for now, for example because a program has it open. Only
+`pyvcs watch` starts holding files. worktree/held_files.py explains how other commands treat them.
 """

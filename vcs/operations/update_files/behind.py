@@ -18,10 +18,10 @@ from pyvcs.path_text import some_paths
 
 
 class BehindReason(Enum):
-    """Why the working tree is behind its branch, if no conflict has stopped it."""
+    """The reasons, other than conflicts, why a working tree was not updated to its branch's tip."""
 
     NEEDS_MERGE = auto()
-    """No file is in the way: the branch has moved, and `pyvcs merge` would follow it."""
+    """Nothing blocks the update: the user only has to run `pyvcs merge`."""
     IN_USE = auto()
     """A program has files open that would be replaced."""
     IN_THE_WAY = auto()
@@ -32,8 +32,8 @@ class BehindReason(Enum):
 class Behind:
     """Why the working tree is behind its branch, and the files to which this reason applies.
 
-    `local_only` are those of the `paths` that commits leave out, such as ignored files. You have to
-    move them, because a commit can't clear the way.
+    `local_only` is the subset of `paths` that commits skip, such as ignored files. The user has to
+    move those away, since committing won't unblock the update.
     """
 
     reason: BehindReason | StopReason
@@ -42,18 +42,18 @@ class Behind:
 
     @property
     def stop(self) -> Stop | None:
-        """The conflicts, if they are the reason."""
+        """The conflicts that block the update of the working tree, if any."""
         return Stop(self.reason, self.paths) if isinstance(self.reason, StopReason) else None
 
     @property
     def blocking_paths(self) -> tuple[bytes, ...]:
-        """The files that are in the way or in use, if they are the reason."""
+        """The files that block the update, because they are open or would be overwritten."""
         return () if self.stop else self.paths
 
     def explain(self, opening: str) -> str:
-        """Complete a sentence about "your files" with the reason and the next step.
+        """Return `opening`, followed by why the files were not updated and what to do next.
 
-        If there is a `stop`, this doesn't name its conflicts: `Stop.sentence` does.
+        If conflicts are the reason, they are not listed. Use `Stop.sentence` for that.
 
         >>> Behind(BehindReason.NEEDS_MERGE).explain("your files are behind main")
         'your files are behind main; run `pyvcs merge` to update them'

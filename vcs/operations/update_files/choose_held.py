@@ -37,11 +37,13 @@ from pyvcs.worktree.update.plan_update import UpdatePlan
 
 
 class HeldPathPlanner:
-    """Collects the paths that are `held` after a checkout of `tip`.
+    """Decides which files a checkout of `tip` must *hold*, that is, leave at their old version.
 
-    Only the watcher `may_start` to hold a path. For other commands, only paths that are held
-    already can stay so, and other open files are listed in `in_use`, which stops the checkout.
-    The methods return whether they held more paths, in which case you must plan again.
+    A file is held if it can't be replaced now, for example because it is open. Only `pyvcs watch`
+    passes `may_start`. Without it, only files that are already held can stay held, and any other
+    open file is added to `in_use`, which blocks the whole checkout.
+
+    The `add_` methods return True if they held more files. The checkout must then be planned again.
     """
 
     def __init__(self, replica: Replica, tip: Oid, *, may_start: bool) -> None:
@@ -58,7 +60,10 @@ class HeldPathPlanner:
         self._hold(self._blocked(incoming))
 
     def add_for_plan(self, update: UpdatePlan) -> bool:
-        """Hold what is in the way of a plan, and the edits whose merge can't be written."""
+        """Exclude from the checkout the files that block `update`, or that it could not write.
+
+        Returns whether more files were excluded, in which case the caller must plan again.
+        """
         self._merged_paths = update.merged_paths
         if update.blocking_paths:
             return self._hold(filter(self._keeps_blocking, update.blocking_paths))
@@ -70,7 +75,7 @@ class HeldPathPlanner:
         return self._avoid(self._blocked(side_effects))
 
     def add_for_error(self, error: OSError) -> bool:
-        """Hold the file of the working tree that could not be read or written."""
+        """Exclude the file that caused `error` from the checkout. Return whether to try again."""
         path = self._worktree.failed_path(error)
         if path is None:
             return False
@@ -79,7 +84,7 @@ class HeldPathPlanner:
         return self._avoid([path])
 
     def _avoid(self, paths: list[bytes]) -> bool:
-        """Hold the incoming paths because of which the checkout would change these files."""
+        """Postpone the incoming changes that write to `paths`. Return whether any was found."""
         if self._hold(paths):
             return True
         # Merging an edit can change a file that no incoming path is tied to. If you have moved
@@ -96,7 +101,10 @@ class HeldPathPlanner:
         return [path for path, size in sizes.items() if size >= sizes[failed]]
 
     def _blocked(self, wanted: list[Difference]) -> list[bytes]:
-        """Return the paths with an obstacle, and add to `in_use` the open ones that can't wait."""
+        """Return the paths in `wanted` that can't be written now.
+
+        Open files whose update we are not allowed to postpone are also added to `in_use`.
+        """
         obstacles = find_obstacles(self._worktree, self._cache, wanted)
         for path, obstacle in obstacles.items():
             if obstacle is Obstacle.IN_USE and not self._may_hold(path):
@@ -104,9 +112,10 @@ class HeldPathPlanner:
         return list(obstacles)
 
     def _keeps_blocking(self, path: bytes) -> bool:
-        """Return whether a blocking file would still block after the next commit.
+        """Return whether a file that blocks the checkout would still do so after the next commit.
 
-        Other edits are not held, because then they could not be committed.
+        Only such files are held at their old version. An ordinary edit should be committed instead,
+        which is impossible while its file is held.
         """
         is_untracked = self._cache.get(path) is None
         if is_untracked or path in self._held_before:
@@ -117,18 +126,21 @@ class HeldPathPlanner:
         return self._may_start or path in self._held_before
 
     def _hold(self, paths: Iterable[bytes]) -> bool:
-        """Hold the incoming paths that are tied to these; return whether any of them is new."""
+        """Postpone the update of `paths`, and of the files that must be updated along with them.
+
+        Returns whether any path was added to `held`.
+        """
         new = tied_among(self._incoming.keys() - self.held.keys(), filter(self._may_hold, paths))
         self.held.update({path: self._cache.commit_of(path) for path in new})
         return bool(new)
 
 
 def hold_old_copies(replica: Replica, tx: Transaction, tip: Oid) -> None:
-    """Before the first checkout, hold each old copy on the commit that wrote its content.
+    """Before the first checkout into a non-empty folder, recognize outdated copies of files.
 
-    An old copy is a file that was in the folder already, and equals an earlier version on the
-    branch. Once held, it no longer counts as an edit, so the checkout updates or removes it.
-    At worst, this compares each commit of the branch with its first parent.
+    A file that equals an earlier version on the branch is recorded as checked out from ("held on")
+    the commit that wrote that version. The checkout then updates or removes it, instead of treating
+    it as a local edit. At worst, this compares each commit of the branch with its first parent.
     """
     store = replica.store
     unmatched = _files_unlike(replica, tip)
@@ -153,7 +165,7 @@ def hold_old_copies(replica: Replica, tx: Transaction, tip: Oid) -> None:
 
 
 def _files_unlike(replica: Replica, tip: Oid) -> dict[bytes, Oid]:
-    """Return the oids of the new files whose content is not that of the tip."""
+    """Return {path: content hash} for the files on disk that differ from `tip` or are not in it."""
     scan = WorktreeScan(replica, None)
     files = {}
     for path, change in scan.changes.items():

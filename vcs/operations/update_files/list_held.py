@@ -16,7 +16,7 @@ from pyvcs.worktree.obstacles import Obstacle, find_obstacles
 
 
 def held_files(replica: Replica) -> dict[bytes, str]:
-    """Return the held paths in order, each with the reason why it is not updated."""
+    """Return the files that a sync had to leave at an old version, sorted, each with the reason."""
     cache = replica.stat_cache(replica.refs.position.commit)
     waiting = base_differences(replica.store, cache.base, WorktreeBase(cache.commit, {})).found
     obstacles = find_obstacles(replica.worktree, cache, waiting)
@@ -27,6 +27,6 @@ def held_files(replica: Replica) -> dict[bytes, str]:
 
 
 def held_warning(replica: Replica) -> str:
-    """Return a line that names the held files, with their reasons. There must be some."""
+    """Return a warning that lists the files not updated yet, and why. At least one must exist."""
     names = [f"{in_quotes(path)} ({reason})" for path, reason in held_files(replica).items()]
     return f"not updated yet: {some_of(names)}"

@@ -48,10 +48,10 @@ class FollowResult:
 
     `commit` is the new commit, or None if the working tree stayed on its commit.
     `merged_edits` are edited files that were merged with the new commit, and are still uncommitted.
-    `edit_conflict_files` are the conflict files that they got.
+    `edit_conflict_files` record the conflicts between those edits and the new commit.
     `behind` says why the files were not updated, if they were not.
     `changed` has the old and new version of each file that was written or removed.
-    `marked` are the files that got markers, because a sync by hand has begun a merge.
+    `marked` are the files that got conflict markers, because `pyvcs sync` has started a merge.
     """
 
     commit: Oid | None = None
@@ -63,7 +63,7 @@ class FollowResult:
 
     @property
     def stop(self) -> Stop | None:
-        """The conflicts because of which the files were not updated."""
+        """The conflicts that prevented the update of the working tree, if any."""
         return self.behind.stop if self.behind else None
 
 
@@ -78,18 +78,17 @@ def update_worktree(
     spare_edits: bool = False,
     hold: bool = False,
 ) -> FollowResult:
-    """Update the working tree to the tip of its branch, under the lock, and keep edits.
+    """Update the working tree to the tip of its branch, keeping uncommitted edits.
 
-    Edited files that the tip changed, too, are merged, and stay uncommitted. If they conflict,
-    they get uncommitted conflict files. If a file can't be merged at all, such as an ignored one,
-    nothing changes: the working tree stays on its commit, and the next commit there becomes another
-    head of the branch. It also stays while a merge is in progress.
+    Edits are merged with the incoming changes, and stay uncommitted, as do any resulting conflicts.
+    Nothing is updated during a merge in progress, or if a file is in the way that can't be merged,
+    such as an ignored one. The next commit then becomes an additional head of the branch.
 
-    With `stop_on_conflict`, it stays if the tip has a conflict, or if an edit would get one. By
-    default, the setting sync.conflicts decides. With `spare_edits`, it stays only for an edit.
+    With `spare_edits`, nothing is updated if an uncommitted edit would conflict. `stop_on_conflict`
+    extends this to conflicts in the tip itself, and defaults to the `sync.conflicts` setting.
 
-    With `hold`, a file that is in use, unwritable or local-only delays no other file. Files that
-    were held before are released if they are free, with or without `hold`.
+    With `hold`, a file that is open, unwritable or ignored is left at its old version while the
+    others are updated. Files left behind earlier are always tried again.
     """
     if not replica.has_worktree:
         return UP_TO_DATE
@@ -108,7 +107,7 @@ def update_worktree(
 
 
 def check_out_tip(replica: Replica) -> None:
-    """Check out the tip of the branch in a new repository, however many heads it has."""
+    """Do the first checkout in a new repository, of the tip of the current branch."""
     with replica.transaction("follow") as tx:
         branch = tx.refs.position.branch
         if tip := tx.refs.tips.get(branch or ""):
@@ -116,9 +115,9 @@ def check_out_tip(replica: Replica) -> None:
 
 
 def follow_if_allowed(replica: Replica) -> None:
-    """Update the working tree after another replica synced to this one, if its owner allows it.
+    """Update the working tree after receiving a sync, if the `sync.follow` setting is true.
 
-    Raises no errors: the commits are already received, and `status` shows that files are behind.
+    Errors are ignored: the commits have arrived, and `status` will show that the files are behind.
     """
     if replica.has_worktree and replica.config.get(FOLLOW_KEY) is True:
         with suppress(PyvcsError, OSError):
@@ -144,7 +143,7 @@ def why_behind(replica: Replica, *, stop_on_conflict: bool = False) -> Behind | 
 
 
 def waiting_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenConflict]:
-    """Return the new conflicts that `merge` would bring to `paths`. This changes no files."""
+    """Return the conflicts at `paths` that updating to the branch's tip would add, as a dry run."""
     refs = replica.refs
     tip = refs.current_tip
     if tip is None or not replica.has_worktree or not _has_old_files(refs):
@@ -172,19 +171,25 @@ def waiting_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenCo
 def plan_follow(
     replica: Replica, before: Oid | None, tip: Oid, *, held: Held | None = None
 ) -> UpdatePlan:
-    """Plan to check out the tip and to merge edits, which may get conflicts."""
+    """Plan a checkout of `tip` that merges in the uncommitted edits, even if they conflict."""
     return replica.planner.plan_follow(before, tip, origin=uncommitted_origin(replica), held=held)
 
 
 def find_stop(replica: Replica, branch: str, tip: Oid) -> Stop | None:
-    """Return why a sync that stops at conflicts must not send this tip. This changes no files."""
+    """Return the conflicts that block a `sync --stop-on-conflict` from sending `tip`, or None.
+
+    They are either in `tip` itself, or between `tip` and uncommitted edits. No file is changed.
+    """
     if stop := stop_at_tip(replica, tip):
         return stop
     return stop_at_update(replica, branch, tip)
 
 
 def stop_at_update(replica: Replica, branch: str, tip: Oid) -> Stop | None:
-    """Return the stop if an edit would conflict with this tip of a branch. No file changes."""
+    """Return the conflicts that checking out `tip` would cause with uncommitted edits, or None.
+
+    This is a dry run. The result is always None if `branch` is not the current branch.
+    """
     position = replica.refs.position
     if not replica.has_worktree or position.branch != branch or position.commit == tip:
         return None
@@ -195,7 +200,7 @@ def stop_at_update(replica: Replica, branch: str, tip: Oid) -> Stop | None:
 def _follow(
     replica: Replica, tx: Transaction, *, stop_on_conflict: bool, spare_edits: bool, hold: bool
 ) -> FollowResult:
-    """Do the work of `update_worktree`. A file that fails is held, and the rest tried again."""
+    """Implement `update_worktree`. If a file can't be written and may wait, retry without it."""
     refs = tx.refs
     branch = refs.position.branch
     tip = refs.tips.get(branch or "")
@@ -227,7 +232,10 @@ def _follow(
 def _check_out(
     replica: Replica, tx: Transaction, tip: Oid, planner: HeldPathPlanner, *, stop_on_conflict: bool
 ) -> FollowResult:
-    """Plan until no more files need to be held, and apply the plan unless a file blocks it."""
+    """Check out `tip`, except for the files whose update `planner` postpones.
+
+    If another file blocks the checkout, nothing changes, and the result says why.
+    """
     old = tx.refs.position
     while True:
         update = plan_follow(replica, old.commit, tip, held=dict(planner.held))
@@ -255,7 +263,7 @@ def _check_out(
 def _reason_to_stay(
     replica: Replica, update: UpdatePlan, *, stop_on_conflict: bool
 ) -> Behind | None:
-    """Return why a planned update must not be applied, or None."""
+    """Return what blocks a working tree update (files in the way, or conflicts), or None."""
     if paths := update.blocking_paths:
         cache = replica.stat_cache(replica.refs.position.commit)
         is_local_only = local_only_test(replica.worktree, cache)
