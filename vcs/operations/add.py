@@ -52,11 +52,14 @@ def add(
     force: bool = False,
     choose: Callable[[list[ChangedFile]], Contents] | None = None,
 ) -> Sequence[OpenConflict]:
-    """Stage the changes at or below `paths`, and return the conflicts that this resolves.
+    """Stage the changes at or below `paths`, and return the conflicts this marks as resolved.
 
-    `force` includes what would stop a commit, and the ignored files that you name. `choose` may
-    select parts of the changes. Raises PathUnknown for a path that no commit would have, and the
-    errors of `resolve` and of a commit.
+    `force` also stages ignored files listed in `paths`, and new files that normally need
+    confirmation, such as private keys. The `choose` callback can select parts of the changes, as in
+    `git add -p`.
+
+    Raises PathUnknown if a path doesn't exist or is ignored. The errors of `resolve` and
+    `commit_worktree` can also occur.
     """
     replica.recover_checkout()
     forced = unconfirmed_paths(replica, paths) if force else {}
@@ -88,10 +91,11 @@ def add(
 
 
 def _files_to_resolve(replica: Replica, scan: WorktreeScan, paths: Sequence[bytes]) -> set[bytes]:
-    """Return the files in conflict that `paths` stand for.
+    """Return the conflicted files that `pyvcs add PATHS` should mark as resolved.
 
-    A folder stands for the conflicts of a merge in progress, and those whose markers you have
-    removed. Any other conflict may be news to you, so you have to name its file.
+    A file listed explicitly always counts. Adding a folder resolves only the conflicts of the merge
+    in progress, and those whose markers the user has removed. Other conflicts may have arrived
+    through a sync, so the user may not have seen them yet.
     """
     files = {conflict.path for conflict in conflicts_in_worktree(scan, with_pointers=False)}
     edited = [conflict.path for conflict in edited_conflicts(replica, paths)]
@@ -99,7 +103,7 @@ def _files_to_resolve(replica: Replica, scan: WorktreeScan, paths: Sequence[byte
 
 
 def _is_seen(scan: WorktreeScan, path: bytes) -> bool:
-    """Return whether the scan has a file at or below a path, or the path is an empty folder."""
+    """Return whether `path` is or contains a tracked or new file, or is an empty folder."""
     if not path or path in scan.changes or scan.is_committed(path):
         return True
     is_empty = scan.worktree.is_folder(path) and not os.listdir(scan.worktree.absolute(path))
@@ -107,7 +111,10 @@ def _is_seen(scan: WorktreeScan, path: bytes) -> bool:
 
 
 def _ignored_files(scan: WorktreeScan, paths: Sequence[bytes], *, force: bool) -> Contents:
-    """Return files that the scan hasn't seen. Raises PathUnknown, unless you `force` them."""
+    """Return the ignored files at `paths`, so that `add --force` can stage them.
+
+    Raises PathUnknown if a path is not a file, or if `force` is false.
+    """
     files = {}
     for path in paths:
         if scan.worktree.is_free(path):
@@ -123,7 +130,10 @@ def _ignored_files(scan: WorktreeScan, paths: Sequence[bytes], *, force: bool) -
 
 
 def _stage_contents(replica: Replica, scan: WorktreeScan, contents: Contents) -> None:
-    """Record contents in the staging area, with the checks of a commit. `scan` is of the index."""
+    """Write `contents` to the staging area, after checking for secrets and conflict markers.
+
+    `scan` must have compared the working tree with the index, not with HEAD.
+    """
     changes = [change for path, change in scan.changes.items() if path in contents]
     warn_of_secrets(replica, scan, changes)
     with replica.transaction("add") as tx:
@@ -144,10 +154,11 @@ def _stage_contents(replica: Replica, scan: WorktreeScan, contents: Contents) ->
 
 
 def unstage(replica: Replica, paths: Sequence[bytes], source: Oid | None = None) -> None:
-    """Stage files as they are in a commit, by default HEAD. The working tree stays as it is.
+    """Reset the staged versions of `paths` to `source` (default: HEAD), like `git reset PATH`.
 
-    Raises PathUnknown, and Refused for a file at which the merge in progress has stopped, or if an
-    ignored file that you haven't named would become a change.
+    The working tree is not changed. Raises PathUnknown for an unknown path. Raises Refused if the
+    merge in progress has a conflict in one of the files, or if the reset would start tracking an
+    ignored file that is not listed in `paths`.
     """
     with replica.transaction("reset") as tx:
         refs = tx.refs

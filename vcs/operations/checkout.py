@@ -1,7 +1,7 @@
 """Restore files as `git checkout PATH` does.
 
 For `checkout --ours` and `--theirs`, git reads the sides of a conflict from its index. We read them
-from the commits that the merge in progress combines: see merge_in_progress.py.
+from the commits that the merge in progress combines: see common/merge_in_progress.py.
 """
 
 from __future__ import annotations
@@ -30,10 +30,12 @@ _OTHER_CONFLICTS = "`pyvcs conflicts` shows the sides of any conflict, and how t
 def check_out_files(
     replica: Replica, paths: Sequence[bytes], *, source: Oid | None = None
 ) -> list[Restored]:
-    """Restore files from a commit, and stage them; by default from the index. None is removed.
+    """Restore files as `git checkout [SOURCE] -- PATHS` does. No file is deleted.
 
-    Raises the errors of `overlay`, and Refused if you name no commit for a file in which the merge
-    in progress has a conflict: it would get one side, and you couldn't tell which.
+    Files come from the index by default. If they come from a `source` commit, they are also staged.
+
+    Raises PathUnknown if a path doesn't exist there. Without `source`, raises Refused for a file
+    that is conflicted in the merge in progress, since restoring it would silently pick one side.
     """
     if source is None and (unmerged := conflicts_of_merge(replica, paths)):
         raise Refused(
@@ -44,11 +46,11 @@ def check_out_files(
 
 
 def check_out_side(replica: Replica, paths: Sequence[bytes], *, theirs: bool) -> list[Restored]:
-    """Resolve the files in conflict to their whole version on one side of the merge in progress.
+    """Resolve conflicted files by taking one side whole, like `git checkout --ours/--theirs`.
 
-    The sides are git's: ours is HEAD, so in a rebase, your own commit is theirs. Raises Refused
-    for any other conflict, which has no such commits, and for a file that has moved. Raises
-    PathUnknown if that side has deleted a file.
+    As in git, "ours" is HEAD, so during a rebase your own commit is "theirs". Raises Refused if a
+    conflict is not part of the merge in progress, or if the file was renamed. Raises PathUnknown if
+    the chosen side has deleted the file.
     """
     merging = replica.refs.merging
     files = conflicts_of_merge(replica, paths)
@@ -65,14 +67,14 @@ def check_out_side(replica: Replica, paths: Sequence[bytes], *, theirs: bool) ->
     _check_same_names(replica, files, side)
     with replica.ref_store.one_command(command_text("checkout", files)):
         restored = overlay(replica, files, side)
-        # That side may be the one that the file shows anyway. A commit would then see no decision.
+        # If the file already had that side, it is unchanged, so mark it as resolved explicitly.
         if still_open := {conflict.path for conflict in open_conflicts(replica, paths=files)}:
             resolve(replica, *sorted(still_open))
     return restored
 
 
 def _check_same_names(replica: Replica, files: Collection[bytes], side: Oid) -> None:
-    """Raise Refused if `side` has one of the files under another name, or the names conflict."""
+    """Raise Refused if a conflicted file has another path in `side`, or has a rename conflict."""
     tree = replica.store.commit(side).tree
     for conflict in draft_conflicts(replica):
         if conflict.path not in files or conflict.kind is ConflictKind.MODIFY_DELETE:
@@ -85,7 +87,7 @@ def _check_same_names(replica: Replica, files: Collection[bytes], side: Oid) -> 
 
 
 def _sides(replica: Replica, merging: Merging) -> tuple[Oid, ...]:
-    """Return the commits that the draft combines, with HEAD first."""
+    """Return the commits that the merge, cherry-pick, revert or rebase combines, HEAD first."""
     assert merging.draft is not None
     parents = replica.store.commit(merging.draft).parents
     if len(parents) > 1:  # A merge, or a rebase that repeats one.
@@ -98,6 +100,6 @@ def _sides(replica: Replica, merging: Merging) -> tuple[Oid, ...]:
 
 
 def conflicts_of_merge(replica: Replica, paths: Collection[bytes]) -> list[bytes]:
-    """Return the files at or below `paths` at which the merge in progress has stopped."""
+    """Return the files at or below `paths` in which the merge in progress found a conflict."""
     files = {conflict.path for conflict in draft_conflicts(replica)}
     return sorted(file for file in files if is_selected(file, paths))

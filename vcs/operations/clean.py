@@ -13,7 +13,7 @@ from pyvcs.replica import Replica
 
 
 def clean(replica: Replica, patterns: Sequence[bytes], *, folders: bool) -> list[Restored]:
-    """Remove the `files_to_clean`, and return them. They are saved to the store, for `undo`."""
+    """Delete untracked files that match `patterns`, and return them. `undo` can restore them."""
     with replica.transaction("clean") as tx:
         files = dict.fromkeys(files_to_clean(replica, patterns, folders=folders))
         if not files:
@@ -24,9 +24,10 @@ def clean(replica: Replica, patterns: Sequence[bytes], *, folders: bool) -> list
 
 
 def files_to_clean(replica: Replica, patterns: Sequence[bytes], *, folders: bool) -> list[bytes]:
-    """Return the untracked files that match, and with `folders` also those in untracked folders.
+    """Return the untracked files matching `patterns` that `pyvcs clean` would delete.
 
-    This leaves out files in conflict, and all that a commit skips, such as a new secret.
+    With `folders`, untracked folders are searched as well, as in `git clean -d`. Conflicted files
+    are never included, nor are files that commits skip, such as a new private key.
     """
     scan = WorktreeScan(replica, replica.refs.index)
     in_conflict = {subject_of(path) for path in scan.changes if parse_conflict_name(path)}

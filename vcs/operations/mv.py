@@ -31,16 +31,15 @@ from pyvcs.worktree.update.replace_files import Replacement
 def move(
     replica: Replica, sources: Iterable[FilePath], target: FilePath
 ) -> list[tuple[bytes, bytes]]:
-    """Move files and folders into the folder `target`, or one of them to the new path `target`.
+    """Move or rename files and folders, like `git mv`. Return the old and new path of each.
 
-    Returns the old and new path of each.
+    If `target` is a folder, the sources are moved into it. Otherwise, the single source is renamed
+    to `target`. Files keep their uncommitted edits and unresolved conflicts. Ignored files move
+    with their folder, but `undo` doesn't move them back.
 
-    Edits and conflict files move along.
-
-    Raises WouldOverwrite if a new path exists, PathUnknown if an old path has no
-    files that pyvcs records, and Refused if a folder would be moved into itself, or a file can't be
-    checked out here; then nothing was moved. Ignored files move with their folder. `undo` moves
-    all other files back, and leaves the ignored ones at the new path.
+    Raises WouldOverwrite if a new path exists, and PathUnknown if a source is missing or ignored.
+    Raises Refused if a folder would be moved into itself, or if a file can't be checked out on this
+    system. After an error, nothing has been moved.
     """
     selected = replica.paths(sources)
     target = replica.path(target, "target")
@@ -71,14 +70,14 @@ def move(
 def _moves_to_stage(
     scan: WorktreeScan, moves: Iterable[tuple[bytes, bytes]]
 ) -> dict[bytes, File | None]:
-    """Return the changes that move the tracked files. As in git, their edits stay unstaged."""
+    """Return the changes to stage for a move. As in git, edits of moved files stay unstaged."""
     targets = {
         path: new + path.removeprefix(old) for old, new in moves for path in scan.committed(old)
     }
     files: dict[bytes, File | None] = {}
     for path in without_local_deletions(scan, targets):
         if becomes_secret(scan.worktree, path, targets[path]):
-            continue  # Once it is staged, no commit would stop at the password that it gets.
+            continue  # Staging it would bypass the check for secrets in new files.
         files[path] = None
         files[targets[path]] = base_file(scan.store, scan.cache.commit, {}, path)
     return files
@@ -90,9 +89,9 @@ def _plan_moves(
     moves: Sequence[tuple[bytes, bytes]],
     paths: Iterable[bytes],
 ) -> UpdatePlan:
-    """Plan to move files or folders to free paths. `paths` are all files in them.
+    """Plan the working tree update for `moves`. `paths` lists every file that they affect.
 
-    For the journal and for `undo`, each file is removed at its old path and created at the new one.
+    For crash recovery and `undo`, each move is recorded as a deletion and a creation.
     """
     removals = replica.planner.plan_overwrite(commit, dict.fromkeys(paths)).replacements
     replacements = []
@@ -111,7 +110,7 @@ def _plan_moves(
 def _moves_of_conflict_files(
     scan: WorktreeScan, moves: Mapping[bytes, bytes]
 ) -> dict[bytes, bytes]:
-    """Return the new paths of the conflict files that would stay behind, by their old paths."""
+    """Return the extra moves, {old: new}, that keep conflict files beside the files being moved."""
     following = {}
     for conflict in conflicts_in_worktree(scan):
         target = moved_conflict_path(conflict.file, moves)
@@ -146,7 +145,7 @@ def _plan_targets(
 
 
 def _check_move(worktree: Worktree, source: bytes, target: bytes, *, is_only_source: bool) -> None:
-    """Raise an error if a move is impossible, or would overwrite a file or another move."""
+    """Raise an error if `target` is invalid, already exists, or is the target of another move."""
     spelling_on_disk = worktree.on_disk(target) or target
     if is_within(target, source) or is_within(folder_of(spelling_on_disk), source):
         raise Refused(f"{in_quotes(source)} can't be moved into itself")

@@ -1,4 +1,4 @@
-"""Restore files from the staging area or a commit. Replaced edits can be brought back."""
+"""Restore files from the staging area or a commit. `undo` recovers the overwritten edits."""
 
 from __future__ import annotations
 
@@ -31,7 +31,10 @@ from pyvcs.worktree.held_files import base_file, tied_among
 
 @dataclass(frozen=True, slots=True)
 class Restored:
-    """A restored or removed file. `kept` is the blob with the edits that were there, if any."""
+    """A file that was overwritten or removed, for example by `restore` or `rm`.
+
+    If it had uncommitted changes, `kept` is the id of the blob in which they were saved.
+    """
 
     path: bytes
     kept: Oid | None
@@ -47,11 +50,15 @@ def restore(
 ) -> list[Restored]:
     """Restore the files at or below `paths` from a revision, and return those that changed.
 
-    Uncommitted content is saved to the store first, as `kept`. New files are removed only if
-    `paths` names them. Raises PathUnknown if a path exists neither in the revision nor in the
-    working tree. The default is the `compared_commit`, which also restores the conflict files of a
-    file. A held file is released. During a merge in progress, a file gets its markers back, since
-    the draft shows only one side, which may be theirs. `stages` also stages the files.
+    The default source is the index if the user works with `add`, and otherwise HEAD. With `stages`,
+    the files are also staged. Overwritten edits are first saved as blobs (`Restored.kept`). An
+    untracked file is deleted only if it is itself listed in `paths`.
+
+    Restoring a file from the default source also undoes an uncommitted conflict resolution. During
+    a merge, the conflict markers are written again. A file that a sync had to leave at an old
+    version is brought up to date.
+
+    Raises PathUnknown if a path exists neither in the revision nor in the working tree.
     """
     selected = replica.paths(paths)
     with replica.ref_store.one_command(), replica.transaction("restore") as tx:
@@ -70,9 +77,9 @@ def restore(
 def overlay(
     replica: Replica, paths: Sequence[bytes], revision: Oid | None, *, stages: bool = False
 ) -> list[Restored]:
-    """Restore files as `git checkout` does: like `restore`, but remove none, and write no markers.
+    """Restore files like `restore`, but never delete a file or write conflict markers.
 
-    Raises PathUnknown unless the revision has each path.
+    This is how `git checkout PATH` behaves. Raises PathUnknown if a path is not in the revision.
     """
     with replica.transaction("restore") as tx:
         _, restored = _restore(
@@ -90,7 +97,7 @@ def _restore(
     removes: bool,
     stages: bool,
 ) -> tuple[Collection[bytes], list[Restored]]:
-    """Write the files of a revision. Return all their paths, and the files that changed."""
+    """Restore `paths` from a revision. Return the paths considered, and the files that changed."""
     refs = tx.refs
     base = refs.index if stages else compared_commit(replica)
     name = (base or "HEAD") if revision is None else revision
@@ -107,7 +114,7 @@ def _restore(
         files = {path: file for path, file in files.items() if file is not None}
     held = {path: commit for path, commit in refs.held.items() if path not in released}
     update = replica.planner.plan_overwrite(refs.position.commit, files)
-    if stages or (revision is None and base != refs.index):  # That takes back an `rm` or `mv`.
+    if stages or (revision is None and base != refs.index):  # Undo a staged `rm` or `mv`.
         refs = with_staged(replica.store, refs, files)
     tx.commit(replace(refs, held=held), command_text("restore", paths), update)
     changed = {path: file for path, file in update.old_files.items() if file != files[path]}
@@ -128,7 +135,7 @@ def describe_replaced(
     before: Mapping[bytes, File | None],
     after: Mapping[bytes, File | None],
 ) -> list[Restored]:
-    """Describe each replaced file, with the blob of its old content if that was uncommitted."""
+    """Build a `Restored` for each overwritten file, noting the blob with any uncommitted edits."""
     replaced = []
     for path, file in before.items():
         known = scan.cache.get(path)
@@ -139,7 +146,10 @@ def describe_replaced(
 
 
 def _held_to_restore(scan: WorktreeScan, paths: Collection[bytes]) -> set[bytes]:
-    """Return the held paths that `restore` releases. Your own new file must be named itself."""
+    """Return the files at `paths` that a sync left outdated, and that `restore` now updates.
+
+    If an untracked file occupies such a path, it is overwritten only if it is itself in `paths`.
+    """
     chosen = set(paths).intersection(scan.cache.held)
     for path in scan.cache.held:
         is_new_file = not scan.is_committed(path) and not scan.worktree.is_free(path)
@@ -151,7 +161,7 @@ def _held_to_restore(scan: WorktreeScan, paths: Collection[bytes]) -> set[bytes]
 def _files_to_restore(
     replica: Replica, scan: WorktreeScan, source: Oid, paths: Collection[bytes]
 ) -> dict[bytes, File | None]:
-    """Return the versions in `source` of the files at `paths` that may differ on disk."""
+    """Return {path: version in `source`} for the files that `restore` may have to overwrite."""
     # A file may differ because it is edited, or because `source` is not the checked out commit.
     target = {path: change.before for path, change in scan.changes.items()}
     commit = scan.cache.commit
@@ -180,7 +190,7 @@ def _files_to_restore(
 
 
 def _nothing_to_restore(replica: Replica, source: Oid, path: bytes) -> PathUnknown:
-    """Return the error for a path that `source` lacks, with the way to its last version."""
+    """Build the error for a path that is not in `source`, with a hint on how to recover it."""
     if source == replica.refs.index and path in staged_files(replica.store, replica.refs):
         return PathUnknown(
             f"the removal of {in_quotes(path)} is staged",

@@ -44,11 +44,13 @@ from pyvcs.worktree.local_deletions import is_ignored_only_here
 def remove(
     replica: Replica, paths: Iterable[FilePath], *, recursive: bool = False, force: bool = False
 ) -> list[Restored]:
-    """Remove files at `paths`, or below them if `recursive`, and return what was removed.
+    """Delete tracked files and stage their removal, like `git rm`. Return the removed files.
 
-    New files below them stay. Raises WouldOverwrite if a file has edits, unless `force` is set,
-    which saves the edits to the store; and PathUnknown if a path doesn't exist. Then nothing was
-    removed. `undo` restores the files.
+    A folder requires `recursive`, and untracked files in it are kept. `undo` restores the files.
+
+    Raises PathUnknown if a path is not tracked, and WouldOverwrite if a file has uncommitted
+    changes. Nothing is removed in either case. With `force`, the changes are saved as blobs
+    instead.
     """
     selected = replica.paths(paths)
     with replica.transaction("rm") as tx:
@@ -75,7 +77,10 @@ def remove(
 
 
 def without_local_deletions(scan: WorktreeScan, paths: Iterable[bytes]) -> list[bytes]:
-    """Return the paths whose removal may be staged; see worktree/local_deletions.py."""
+    """Return `paths` without the files that are ignored only on this machine.
+
+    Staging their removal would delete them for everyone else; see worktree/local_deletions.py.
+    """
     here = worktree_ignore(scan.worktree)
     shared = committed_ignore(scan.store, scan.cache.commit)
     return [
@@ -98,7 +103,11 @@ def stage_removal(replica: Replica, paths: Sequence[bytes], *, recursive: bool) 
 
 
 def must_untrack_now(replica: Replica, paths: Sequence[bytes]) -> bool:
-    """Return whether a staged removal would not do: a watcher ignores it, and conflicts stay."""
+    """Return whether `rm --cached` must commit the removal at once, instead of staging it.
+
+    Staging is not enough in a folder that uses `pyvcs watch`, which ignores the staging area. Nor
+    is it enough if a file has a conflict, or if a merge has brought back an ignored file.
+    """
     commit = replica.refs.position.commit
     return bool(
         read_watcher(replica.backend, replica.directory).has_run
@@ -111,7 +120,7 @@ def must_untrack_now(replica: Replica, paths: Sequence[bytes]) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class Untracked:
-    """The commit of `untrack`, and the update of the working tree, if it needed one."""
+    """The result of `untrack`: the new commit, and any resulting update of the working tree."""
 
     commit: Oid
     following: FollowResult = UP_TO_DATE
@@ -120,10 +129,11 @@ class Untracked:
 def untrack(replica: Replica, paths: Iterable[FilePath], *, recursive: bool = False) -> Untracked:
     """Commit the removal of the files at `paths`, but keep them on disk.
 
-    A conflict of such a file ends. Its conflict file goes, and the file stays as it is.
+    Any conflicts in these files are resolved, without changing the files' contents.
 
-    Raises Refused if no committed rule ignores a file: only such a rule makes other replicas keep
-    their copy, and keeps the file out of the next commit. Also refuses during a merge in progress.
+    The files must be covered by a committed ignore rule. Otherwise, other replicas would delete
+    their copies, and the next commit would add the files again. Raises Refused if there is no such
+    rule, or during a merge.
     """
     replica.refs.check_not_merging()
     selected = replica.paths(paths)
@@ -148,7 +158,7 @@ def untrack(replica: Replica, paths: Iterable[FilePath], *, recursive: bool = Fa
 def _untrack_here(
     replica: Replica, message: str, paths: Collection[bytes], *, recursive: bool
 ) -> Untracked:
-    """Commit the removal onto the commit that is checked out."""
+    """Stop tracking `paths` with a new commit on top of HEAD."""
 
     def only_removals(_changes: object, _skipped: object) -> Contents:
         scan = WorktreeScan(replica, replica.refs.position.commit)
@@ -163,7 +173,10 @@ def _untrack_here(
 def _untrack_at_tip(
     replica: Replica, message: str, paths: Collection[bytes], *, recursive: bool
 ) -> Untracked:
-    """Commit the removal onto the tip, with which a removal on an older commit would conflict."""
+    """Stop tracking `paths` with a new commit on the branch's tip, and update the working tree.
+
+    This is used when a removal on top of HEAD would conflict with newer commits on the branch.
+    """
 
     tip = replica.refs.current_tip
     assert tip is not None
@@ -185,7 +198,11 @@ def _untrack_at_tip(
 def _remove_conflict_files(
     replica: Replica, paths: Collection[bytes], uncommitted: Collection[bytes]
 ) -> None:
-    """Remove conflict files from disk. An `uncommitted` one may have the only copy of an edit."""
+    """Delete the conflict files at `paths` from the working tree.
+
+    Those in `uncommitted` may contain the only copy of an edit, so the user is told where they were
+    saved.
+    """
     if paths := [path for path in sorted(paths) if replica.worktree.look(path)]:
         with replica.transaction("rm") as tx:
             update = replica.planner.plan_overwrite(tx.refs.position.commit, dict.fromkeys(paths))
@@ -196,7 +213,10 @@ def _remove_conflict_files(
 def _checked_removals(
     replica: Replica, commit: Oid | None, files: Mapping[bytes, list[bytes]]
 ) -> dict[bytes, None]:
-    """Return the changes that untrack `files`, which are listed by the path that selected them."""
+    """Return {file: None} for the files to untrack. Raises Refused unless `commit` ignores them.
+
+    `files` maps each path that the user gave to the files at or below it.
+    """
     removals = {file: None for below in files.values() for file in below}
     # An ignore file that is removed, too, protects nothing.
     shared = committed_ignore(replica.store, commit, removals)
@@ -206,7 +226,10 @@ def _checked_removals(
 
 
 def _check_can_untrack(shared: Ignore, path: bytes, files: Collection[bytes]) -> None:
-    """Raise Refused unless every replica would keep these `files`, which are at or below `path`."""
+    """Raise Refused unless the committed ignore rules, `shared`, cover all `files`.
+
+    Without such a rule, other replicas would delete their copies. `path` is used for the hint.
+    """
     for file in files:
         if shared.is_ignored(file, is_dir=False):
             continue
@@ -220,7 +243,7 @@ def _check_can_untrack(shared: Ignore, path: bytes, files: Collection[bytes]) ->
 
 
 def _files_to_remove(scan: WorktreeScan, path: bytes, *, recursive: bool) -> list[bytes]:
-    """Return the committed files that removing a path affects."""
+    """Return the tracked files at or below `path`. A folder requires `recursive`."""
     files = scan.committed(path)
     if not files:
         raise scan.unknown(path)
