@@ -6,7 +6,7 @@ module narrows the remaining changes down according to the paths and options tha
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass
 from enum import Enum, auto
 
@@ -15,10 +15,10 @@ from pyvcs.conflicts.open_conflicts import (
 )
 from pyvcs.errors import NothingToCommit, Refused, UnconfirmedFiles
 from pyvcs.merge.conflicts.conflict import OpenConflict
-from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
+from pyvcs.merge.conflicts.names import parse_conflict_name, path_before_aside, subject_of
 from pyvcs.objects.store.tree_files import Changes
 from pyvcs.path_text import in_quotes, path_argument, path_text
-from pyvcs.paths import is_selected, is_within
+from pyvcs.paths import folders_above, is_selected, is_within
 from pyvcs.queries.taken_changes import Selection, compared_commit, taken_changes
 from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
 from pyvcs.refs.ref import Refs
@@ -116,7 +116,24 @@ def _resolved_paths(replica: Replica, scan: WorktreeScan) -> set[bytes]:
     if scan.cache.commit is None or not any(map(parse_conflict_name, scan.changes)):
         return set()
     conflicts = conflicts_without_pointers(replica, scan.cache.commit)
-    return {path for each in conflicts if each.file in scan.changes for path in each.paths}
+    paths = {path for each in conflicts if each.file in scan.changes for path in each.paths}
+    return paths.union(_moved_aside(scan, paths))
+
+
+def _moved_aside(scan: WorktreeScan, resolved: Collection[bytes]) -> Iterator[bytes]:
+    """Yield both paths of each tracked file that `resolve` has moved out of the way, or back.
+
+    If you choose the file `plan` over a folder of that name, `plan/monday` becomes
+    `plan (aside 3f2a9c1e00)/monday`. A commit without the new path would delete that file.
+    """
+    for path, change in scan.changes.items():
+        for aside in (path, *folders_above(path)):
+            if former := path_before_aside(aside):
+                other = scan.changes.get(former + path.removeprefix(aside))
+                # Anyone can send a file with such a name, which must not publish an untracked one.
+                has_moved_back = change.found is None and former in resolved
+                if other and (other.before or has_moved_back):
+                    yield from (other.path, path)
 
 
 def check_no_new_conflict(changes: Iterable[ChangedFile], *, resolved: Collection[bytes]) -> None:
