@@ -58,7 +58,7 @@ def restore(
     a merge, the conflict markers are written again. A file that a sync had to leave at an old
     version is brought up to date.
 
-    Raises PathUnknown if a path exists neither in the revision nor in the working tree.
+    Raises PathUnknown if the revision lacks one of `paths`, unless that is a new, uncommitted file.
     """
     selected = replica.paths(paths)
     with replica.ref_store.one_command(), replica.transaction("restore") as tx:
@@ -108,7 +108,9 @@ def _restore(
     # A held file is on an older commit. It is either released and restored, or left alone.
     files = {path: file for path, file in files.items() if path not in refs.held}
     files |= {path: base_file(replica.store, source, {}, path) for path in sorted(released)}
-    if not removes:
+    if removes:
+        _check_existed_then(replica, source, filter(scan.is_committed, paths))
+    else:
         _check_in_commit(replica, source, paths)
         released -= {path for path, file in files.items() if file is None}
         files = {path: file for path, file in files.items() if file is not None}
@@ -119,6 +121,22 @@ def _restore(
     tx.commit(replace(refs, held=held), command_text("restore", paths), update)
     changed = {path: file for path, file in update.old_files.items() if file != files[path]}
     return files.keys(), describe_replaced(scan, changed, files)
+
+
+def _check_existed_then(replica: Replica, source: Oid, paths: Iterable[bytes]) -> None:
+    """Raise PathUnknown if a committed file or folder has no version in `source` to restore.
+
+    git deletes such a path. But our `log` follows renames, so it offers commits in which a file had
+    another name, and `pyvcs watch` would send the deletion to every machine within seconds.
+    """
+    head = replica.refs.position.commit
+    for path in filter(None, paths):
+        if head and find_entry(replica, head, path) and not find_entry(replica, source, path):
+            raise PathUnknown(
+                f"{in_quotes(path)} is not in {source.short()}, so nothing was restored",
+                hint="if it was renamed since, restore its old name;"
+                " `pyvcs log --name-status --diff-filter=R` lists the renames",
+            )
 
 
 def _check_in_commit(replica: Replica, commit: Oid, paths: Iterable[bytes]) -> None:
