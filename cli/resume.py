@@ -18,7 +18,7 @@ from pyvcs.queries.commit_files import read_commit
 from pyvcs.replica import Replica
 
 
-def continue_after_commit(replica: Replica, *, quiet: bool = False) -> int:
+def resume_and_report(replica: Replica, *, quiet: bool = False) -> int:
     """Apply the remaining commits of a rebase, cherry-pick or revert, and return the exit code.
 
     A sync may have added commits to the branch in the meantime. Warns if they conflict with yours.

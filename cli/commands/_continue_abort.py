@@ -11,7 +11,7 @@ from pyvcs.cli.exit_codes import DONE
 from pyvcs.cli.output import write
 from pyvcs.cli.parser.parameters import F
 from pyvcs.cli.pick_report import report_dropped
-from pyvcs.cli.resume import continue_after_commit
+from pyvcs.cli.resume import resume_and_report
 from pyvcs.errors import Usage
 from pyvcs.hooks import Hooks
 from pyvcs.operations.common.merge_in_progress import abort, in_progress, just_finished, skip
@@ -47,7 +47,7 @@ def run_action(replica: Replica, action: str, *, has_arguments: bool) -> int:
     if action == "skip":
         with Hooks(replica).after_merging():
             report_dropped(replica, skip(replica), "you have skipped it")
-            return continue_after_commit(replica)
+            return resume_and_report(replica)
     if command := just_finished(replica):  # In git, you commit first, and then continue.
         write(f"The {command} is finished already")
         return DONE
