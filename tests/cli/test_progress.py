@@ -110,17 +110,3 @@ def test_short_work_shows_nothing(capsys: pytest.CaptureFixture[str]) -> None:
     progress("receiving objects", 5, 10)
     progress.clear()
     assert capsys.readouterr().err == ""
-
-
-@pytest.mark.slow
-@pytest.mark.git
-@pytest.mark.posix
-def test_an_export_and_an_import_show_their_steps_and_those_of_git(terminal: Terminal) -> None:
-    lines = screen(terminal, "git", "export", "../git")
-    assert has_bar(lines, "exporting commits", "2"), lines
-    assert has_bar(lines, "git: receiving objects", "206"), lines
-    assert has_bar(lines, "git: compressing objects", r"\d+"), lines
-    assert sorted(os.listdir(terminal.folder.parent / "git" / "objects")) == ["info", "pack"]
-    lines = screen(terminal, "git", "import", "../git", "../again")
-    assert has_bar(lines, "importing commits", "2"), lines
-    assert has_bar(lines, "packing objects", "206"), lines

@@ -36,8 +36,6 @@ MAX_SUGGESTIONS = 10
     "git",
     cls=LazyGroup,
     modules={
-        "import": "git.import_export",
-        "export": "git.import_export",
         "install-driver": "git.install_driver",
         "driver-status": "git.install_driver",
         "uninstall-driver": "git.install_driver",
@@ -45,11 +43,11 @@ MAX_SUGGESTIONS = 10
     },
 )
 def git_command() -> None:
-    """Import and export git repositories, or merge for git.
+    """Let git merge with pyvcs.
 
     \b
     Example:
-      pyvcs git import ../project project
+      pyvcs git install-driver
     """
 
 

@@ -11,11 +11,11 @@ from typing import Any
 import pyvcs
 import pyvcs.errors
 import pyvcs.merge
-from pyvcs.ext import git, live, server, watch
+from pyvcs.ext import live, server, watch
 
 PUBLIC = {
     f"{door.__name__}.{name}": getattr(door, name)
-    for door in (pyvcs, pyvcs.merge, pyvcs.errors, git, live, server, watch)
+    for door in (pyvcs, pyvcs.merge, pyvcs.errors, live, server, watch)
     for name in getattr(door, "__all__", dir(door))
     if not name.startswith("_")
 }
@@ -80,6 +80,6 @@ def test_every_public_function_and_method_has_an_example() -> None:
 
 
 def test_no_submodule_hides_a_public_name() -> None:
-    for package in (pyvcs, pyvcs.merge, git, live, server, watch):
+    for package in (pyvcs, pyvcs.merge, live, server, watch):
         modules = {module.name for module in pkgutil.iter_modules(package.__path__)}
         assert modules.intersection(package.__all__) <= {"errors", "merge"}

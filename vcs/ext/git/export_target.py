@@ -17,15 +17,13 @@ from pyvcs.state.trust import REPOSITORY_FOLDERS, is_listed, trust_command
 
 
 def open_target(path: str, *, start: str) -> GitRepository:
-    """Open the repository at a path. If the folder is missing or empty, create a bare one.
+    """Open the repository at a path.
 
     Raises Refused if a commit could have changed the repository, or the way to it. The links
     that lead to the folder `start` are your own.
     """
     check_output_path(path, start=start)
-    if not os.path.isdir(path) or not os.listdir(path):
-        _check_git_folder(path)  # before it is created
-    target = GitRepository.init(path)
+    target = GitRepository.at(path)
     # A linked working tree takes its hooks and settings from the common folder.
     common = os.fsdecode(target.run("rev-parse", "--git-common-dir").removesuffix(b"\n"))
     common = os.path.realpath(os.path.join(target.folder, common))
@@ -40,9 +38,9 @@ def _check_git_folder(folder: str) -> None:
     top = next(filter(_has_checkout, projects_around(folder)), None)
     if top is not None and not is_listed(folder, os.environ):
         raise Refused(
-            f"can't export to {folder}: it is in the working tree {top},"
+            f"can't use {folder}: it is in the working tree {top},"
             " where a commit could add hooks to it",
-            hint="export to a folder outside, or if you trust everyone who commits there,"
+            hint="use a folder outside, or if you trust everyone who commits there,"
             f" run `{trust_command(folder, os.environ)}`",
         )
 

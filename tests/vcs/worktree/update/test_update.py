@@ -14,8 +14,6 @@ import pytest
 
 from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.errors import ChangedWhileRead, PyvcsError, WouldOverwrite
-from pyvcs.ext.git.import_git import import_git
-from pyvcs.ext.git.run_git import GitRepository
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.tree_files import File, file_at
 from pyvcs.operations.branch import switch
@@ -35,7 +33,6 @@ from pyvcs.sync.clone import clone
 from pyvcs.sync.repair import repair
 from pyvcs.sync.sync import sync
 from pyvcs.worktree.update import replace_files
-from support.generators.git_histories import GitHistory
 from support.people import commit, files_in, new_repository, write
 from support.unwritable import unwritable_or_skip
 
@@ -332,19 +329,6 @@ def test_what_took_the_place_of_a_removed_file_blocks_no_command(
     assert files_in(tmp_path / "here") == after
     _, interrupted, *_ = repository.ref_store.operations()
     assert interrupted.files_before().keys() == {b"a", b"d/b", b"d/c"}
-
-
-@pytest.mark.git
-@CAN_FORK
-def test_an_import_from_git_restores_the_files_of_a_killed_command(
-    repository: Replica, tmp_path: Path
-) -> None:
-    history = GitHistory(tmp_path / "git")
-    history.commit({"theirs": b"1"}, "theirs")
-    before = files_in(tmp_path / "here")
-    replace_and_die(repository, dict.fromkeys([b"a", b"d/b"]))
-    import_git(repository, GitRepository.at(os.fspath(history.folder)), allow_unrelated=True)
-    assert files_in(tmp_path / "here") == before
 
 
 @CAN_FORK
