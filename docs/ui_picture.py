@@ -11,7 +11,6 @@ from pathlib import Path
 from playwright.sync_api import Browser, sync_playwright
 
 import pyvcs
-from pyvcs.ext.live import open_document
 
 HERE = Path(__file__).parent
 PYVCS = (sys.executable, "-m", "pyvcs")
@@ -26,9 +25,9 @@ def take_history(folder: Path, browser: Browser) -> None:
         fees = notes.save({"fees.csv": b""}, "List the fees", author=bob)
         notes.create_tag("v1.0", at=fees.merged)
         for number in range(12):
-            board = open_document(notes, "board.json", author=(ada, bob)[number % 2])
-            board["boats"] += 1
-            board.flush()
+            notes.save(
+                {"board.json": {"boats": number + 1}}, "Count", author=(ada, bob)[number % 2]
+            )
         laptop = pyvcs.Repository.in_memory()
         laptop.sync(notes)
         for store, author, plan in (

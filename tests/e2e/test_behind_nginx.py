@@ -136,7 +136,7 @@ def test_live_events_arrive(store: Repository, url: str, token: str) -> None:
     headers = {"authorization": f"Bearer {token}"}
     with httpx.stream(
         "GET",
-        f"{url}api/events?branch=main",
+        f"{url}api/events/a.json",
         headers=headers,
         timeout=PATIENCE_SECONDS,
         trust_env=False,

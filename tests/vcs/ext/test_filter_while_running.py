@@ -9,7 +9,6 @@ import httpx
 import pytest
 
 from pyvcs import PyvcsError, Repository
-from pyvcs.ext.live import open_document
 from support.leaks import SECRET, Team, leaking_team, own_files_with, run_filter
 from support.people import ADA
 from support.processes import STOPPABLE_PYVCS, ask_to_stop
@@ -40,21 +39,6 @@ def test_an_open_repository_stops_returning_the_content(team: Team) -> None:
     app.save({"d.json": {"key": "new"}}, "later", author=ADA)
     assert own_files_with(team.hub) == []
     team.hub.run("fsck")
-
-
-def test_an_open_document_does_not_write_the_text_again(team: Team) -> None:
-    app = Repository.open(team.hub.folder)
-    app.save({"d.json": {"key": SECRET, "count": 0}}, "document", author=ADA)
-    stale = open_document(app, "d.json", author=ADA)
-    with open_document(app, "d.json", author=ADA) as polled:
-        run_filter(team.hub, "--text", texts=SECRET)
-        polled.poll()
-        polled["count"] = 2
-    stale["count"] = 3
-    with pytest.raises(PyvcsError):
-        stale.close()
-    assert app.read_json("d.json") == {"key": "REMOVED", "count": 2}
-    assert own_files_with(team.hub) == []
 
 
 @pytest.mark.slow

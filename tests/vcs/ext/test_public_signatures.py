@@ -23,7 +23,6 @@ WITH_OPERATIONS = (
     pyvcs.Repository,
     pyvcs.merge.Merged,
     pyvcs.Config,
-    live.Document,
 )
 """The classes that do something. The others are values."""
 
