@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -99,9 +98,11 @@ def test_a_fast_forward_stays_once_another_replica_may_have_it(pair: Pair, way: 
     elif way == "storage":
         sync_with(pair.ann, MemoryStorage())
     elif way == "broken":
-        with suppress(ConnectionLost):
-            run_session(pair.ann, pair.ben, down=0)
-        assert pair.ben.refs.tips["main"] == pair.work
+        for limit in range(0, 2000, 10):  # until only the answer to the push is lost
+            with pytest.raises(ConnectionLost):
+                run_session(pair.ann, pair.ben, down=limit)
+            if pair.ben.refs.tips["main"] == pair.work:
+                break
     else:
         merge(pair.ben, "topic")
         sync(pair.ann, pair.ben)

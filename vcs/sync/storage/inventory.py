@@ -47,8 +47,6 @@ class SegmentFile:
     """The name of the segment that replaces it."""
     damage: str | None = None
     """A message that says why it can't be read."""
-    is_too_large: bool = False
-    """Whether it was skipped because our disk is full. Then it doesn't count as whole."""
 
 
 class Inventory:
@@ -97,10 +95,9 @@ class Inventory:
                 file.replaced_by = damaged.replaced_by
 
     def forget_failures(self) -> None:
-        """Let the next pull retry the files that were damaged, or didn't fit on the local disk."""
+        """Let the next pull retry the files that were damaged."""
         for file in self.files.values():
             file.damage = None
-            file.is_too_large = False
 
     def is_whole(self, name: str) -> bool:
         """Return whether all files of the segment `name` are on the remote and seem intact."""
