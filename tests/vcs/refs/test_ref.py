@@ -161,7 +161,7 @@ def test_refs_come_back_from_their_bytes(refs: list[Ref], number: int) -> None:
 
 def test_refs_of_a_newer_format_are_named_as_such() -> None:
     content = remove_checksum(encode_refs(Refs(Position("main"))))
-    content = add_checksum(content.replace(b'"format": 1', b'"format": 5'))
+    content = add_checksum(content.replace(b'"format": 4', b'"format": 5'))
     with pytest.raises(UnsupportedFormat, match="format 5"):
         decode_refs(content)
 
