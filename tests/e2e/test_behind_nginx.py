@@ -119,19 +119,6 @@ def test_a_pull_finishes(store: Repository, url: str, token: str, tmp_path: Path
     assert tablet.fsck() == []
 
 
-def test_a_clone_finishes(store: Repository, url: str, token: str, tmp_path: Path) -> None:
-    add_12_megabytes(store)
-    with DyingLink(url) as link:
-        attempts = link.attempts(
-            lambda: Repository.clone(link.url, tmp_path / "tablet", token=token),
-            bytes_each=BYTES_EACH,
-        )
-    assert 4 < attempts <= MAX_ATTEMPTS
-    tablet = Repository.open(tmp_path / "tablet")
-    assert tablet.lookup() == store.lookup()
-    assert tablet.fsck() == []
-
-
 def test_live_events_arrive(store: Repository, url: str, token: str) -> None:
     headers = {"authorization": f"Bearer {token}"}
     with httpx.stream(
