@@ -66,8 +66,7 @@ def install_driver_command(
 
     Changes git's configuration and .gitattributes (with --global, your own attributes file), so
     that merge, rebase, cherry-pick and stash pop use pyvcs. Your own lines are kept, and take
-    precedence. Merge rules are read from .pyvcs.toml in the repository. Unless you have set git's
-    merge.accept, it becomes `changelog`: changelogs keep the entries of both sides. Running it
+    precedence. Merge rules are read from .pyvcs.toml in the repository. Running it
     again keeps your earlier options, and leaves your files alone.
 
     \b

@@ -2,7 +2,7 @@
 
     branches.py    `pyvcs merge topic` merges other branches or commits into the current branch
     own_heads.py   `pyvcs merge` without arguments merges what a sync has added to that branch
-    outcome.py     the final steps of both: accept suggestions, write conflict markers, run checks
+    outcome.py     the final steps of both: write conflict markers, run checks
 
 Start with branches.py. The algorithms themselves are in the top-level package merge/.
 """

@@ -8,7 +8,7 @@
     3. Move the branch to the result, and check it out (`Transaction.move_head`). If an interactive
        merge has conflicts, the branch waits for their resolution (common/merge_in_progress.py).
 
-outcome.py then accepts suggestions, writes markers and runs the checks. For `pyvcs merge` without
+outcome.py then writes markers and runs the checks. For `pyvcs merge` without
 arguments, see own_heads.py.
 """
 
@@ -32,7 +32,6 @@ from pyvcs.operations.merge.outcome import (
     MergeKind,
     MergeOutcome,
     checked,
-    with_accepted,
     with_new_conflicts_marked,
 )
 from pyvcs.operations.merge.own_heads import on_no_branch, update_to_tip
@@ -81,7 +80,6 @@ def merge(
     *more: Revision,
     message: str | None = None,
     author: Identity | None = None,
-    accept: Collection[str] = (),
     markers: bool = False,
     fast_forward: FastForward = None,
 ) -> MergeOutcome:
@@ -93,8 +91,7 @@ def merge(
 
     By default, conflicts are recorded in the merge commit, for a later commit to resolve. Pass
     `markers` for interactive use: conflicted files then get conflict markers, and the merge pauses
-    as in git, unless `sync.conflicts` is `continue`. `accept` lists the kinds of suggested
-    resolutions to apply and commit (see docs/reference/merging.md).
+    as in git, unless `sync.conflicts` is `continue`.
 
     Returns the kind of the merge, the new tip, and its conflicts. Before anything changes, this
     raises RevisionUnknown for an unknown name, Refused if a merge is in progress, WouldOverwrite if
@@ -105,11 +102,10 @@ def merge(
     stops = is_by_hand and configured_policy(replica.config) is not ConflictPolicy.CONTINUE
     request = _Request(others, message, author, fast_forward, stops_at_conflict=stops)
     with replica.ref_store.one_command():
-        merged = _merge(replica, request, OperationKind.MERGE)
-        outcome = with_accepted(replica, merged, accept)
+        outcome = _merge(replica, request, OperationKind.MERGE)
         if is_by_hand and outcome.conflicts:
             outcome = with_new_conflicts_marked(replica, outcome)
-    return checked(replica, outcome, merged.tip)
+    return checked(replica, outcome)
 
 
 def _merge(replica: Replica, request: _Request, log_as: OperationKind) -> MergeOutcome:
@@ -259,7 +255,7 @@ def merge_pulled(replica: Replica, theirs: Oid) -> MergeOutcome:
     request = _Request([str(theirs)], message, None, "if-possible", stops_at_conflict=True)
     # If the merge is clean after all, `undo` must know that it has brought the commits of others.
     merged = _merge(replica, request, OperationKind.SYNC)
-    return checked(replica, with_new_conflicts_marked(replica, merged), merged.tip)
+    return checked(replica, with_new_conflicts_marked(replica, merged))
 
 
 def merge_other_heads(replica: Replica) -> MergeOutcome | None:
@@ -280,7 +276,7 @@ def merge_other_heads(replica: Replica) -> MergeOutcome | None:
         if trial.lacks_versions or not new_conflicts(replica, draft):
             return None
         merged = _begin(replica, tx, draft, "merge")
-    return checked(replica, with_new_conflicts_marked(replica, merged), draft)
+    return checked(replica, with_new_conflicts_marked(replica, merged))
 
 
 def concurrent_merge_message(branch: str | None) -> str:

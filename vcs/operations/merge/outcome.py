@@ -6,21 +6,15 @@ branches.py and own_heads.py call these steps in the order of this file. Each ta
 
 from __future__ import annotations
 
-from collections.abc import Collection
 from dataclasses import dataclass, replace
 from enum import Enum
-from typing import TYPE_CHECKING
 
 from pyvcs.conflicts.check_merge import check_merge
 from pyvcs.conflicts.open_conflicts import conflicts, open_conflicts
 from pyvcs.conflicts.stop import new_conflicts
-from pyvcs.errors import IdentityUnknown
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.objects.oid import Oid
 from pyvcs.replica import Replica
-
-if TYPE_CHECKING:
-    from pyvcs.operations.resolve.by_suggestion import Acceptance
 
 
 class MergeKind(Enum):
@@ -40,8 +34,7 @@ class MergeKind(Enum):
 class MergeOutcome:
     """The result of a merge: the tip before and after, and the conflicts of the new tip.
 
-    If the merge is paused at a conflict, `tip` is its temporary draft commit. `accepted` lists the
-    suggested resolutions that were applied, and `notes` are warnings for the user.
+    If the merge is paused at a conflict, `tip` is its temporary draft commit.
 
     The other fields are paths. `merged_edits` had uncommitted changes that were merged with the new
     commits, and `edit_conflict_files` record the conflicts that this caused. `faulty_files` failed
@@ -52,8 +45,6 @@ class MergeOutcome:
     before: Oid | None
     tip: Oid
     conflicts: tuple[OpenConflict, ...]
-    accepted: tuple[Acceptance, ...] = ()
-    notes: tuple[str, ...] = ()
     merged_edits: tuple[bytes, ...] = ()
     edit_conflict_files: tuple[bytes, ...] = ()
     faulty_files: tuple[bytes, ...] = ()
@@ -68,30 +59,6 @@ class MergeOutcome:
     def is_clean(self) -> bool:
         """Whether there are no conflicts."""
         return not self.conflicts
-
-
-def with_accepted(replica: Replica, merged: MergeOutcome, names: Collection[str]) -> MergeOutcome:
-    """Apply and commit the suggested resolutions of a merge's conflicts. Return the new outcome.
-
-    Only the kinds of suggestion in `names` are applied. A paused merge is committed only if they
-    resolve all its conflicts.
-    """
-    if not names or merged.is_clean or merged.kind is MergeKind.UP_TO_DATE:
-        return merged
-    # This loads the readers of documents, which a clean merge may not need.
-    from pyvcs.operations.resolve.by_suggestion import commit_accepted
-
-    try:
-        accepted, tip = commit_accepted(replica, names)
-    except IdentityUnknown as error:
-        return replace(merged, notes=(f"no suggestion is accepted: {error.message}",))
-    if tip is None:
-        left = open_conflicts(replica) if accepted else merged.conflicts
-        return replace(merged, conflicts=left, accepted=tuple(accepted))
-    kind = MergeKind.AUTHORED if merged.kind is MergeKind.IN_PROGRESS else merged.kind
-    return replace(
-        merged, kind=kind, tip=tip, conflicts=conflicts(replica, tip), accepted=tuple(accepted)
-    )
 
 
 def with_new_conflicts_marked(replica: Replica, merged: MergeOutcome) -> MergeOutcome:
@@ -123,13 +90,12 @@ def with_our_conflicts_marked(replica: Replica, merged: MergeOutcome) -> MergeOu
     return replace(merged, conflicts=in_files, marked=tuple(marked))
 
 
-def checked(replica: Replica, merged: MergeOutcome, merge_commit: Oid) -> MergeOutcome:
+def checked(replica: Replica, merged: MergeOutcome) -> MergeOutcome:
     """Run the post-merge checks, warn about files that fail, and add them to the outcome.
 
-    Nothing is checked if `merge_commit` was already the tip. Files are read from `merged.tip`,
-    which may be a later commit with accepted suggestions.
+    Nothing is checked if the tip has not changed.
     """
-    if merge_commit == merged.before:
+    if merged.tip == merged.before:
         return merged
-    faulty_files = check_merge(replica, merge_commit, result=merged.tip)
+    faulty_files = check_merge(replica, merged.tip)
     return replace(merged, faulty_files=tuple(faulty_files))

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
 from dataclasses import replace
 
 from pyvcs.conflicts.open_conflicts import open_conflicts
@@ -17,7 +16,6 @@ from pyvcs.operations.merge.outcome import (
     MergeKind,
     MergeOutcome,
     checked,
-    with_accepted,
     with_our_conflicts_marked,
 )
 from pyvcs.operations.update_files.update_worktree import plan_follow, update_worktree
@@ -31,7 +29,6 @@ def merge_heads(
     *,
     message: str | None = None,
     author: Identity | None = None,
-    accept: Collection[str] = (),
     markers: bool = False,
 ) -> MergeOutcome:
     """Update the working tree to the tip of its branch, which other replicas may have moved.
@@ -41,8 +38,7 @@ def merge_heads(
     by `author` combine them first. With a `message`, the heads are merged here into an ordinary
     commit, which supersedes the automatic merge on all replicas.
 
-    With `markers`, conflicts that involve your own changes get conflict markers. `accept` lists the
-    kinds of suggested resolutions to apply and commit (see docs/reference/merging.md).
+    With `markers`, conflicts that involve your own changes get conflict markers.
 
     Raises Usage if you are on no branch, or if it has no commits, and Refused if a merge is in
     progress.
@@ -55,10 +51,9 @@ def merge_heads(
             )
         if replica.refs.held:
             merged = _with_held_files(replica, merged)
-        outcome = with_accepted(replica, merged, accept)
         if markers and replica.has_worktree:
-            outcome = with_our_conflicts_marked(replica, outcome)
-    return checked(replica, outcome, merged.tip)
+            merged = with_our_conflicts_marked(replica, merged)
+    return checked(replica, merged)
 
 
 def update_to_tip(
