@@ -9,7 +9,7 @@ it: people also edit while they merge. pyvcs is *worse* if it stops where git is
 
 The other tables count the conflicts of the files at which pyvcs stops, by format and by the name of
 their suggestion. A suggestion is *as committed* if people have its value at its pointer, or its
-lines between the same neighbours. A changelog has one conflict, which is about the whole file.
+lines between the same neighbours.
 
 With `KEEP=FOLDER`, you get all versions of the files that differ or are worse, and each suggestion
 that differs.
@@ -42,7 +42,6 @@ from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.merged_file import FileConflict, MergedFile
 from pyvcs.merge.rules.rules import BUILTIN, rules_for_path
 from pyvcs.merge.suggestions.checks import with_checks
-from pyvcs.merge.suggestions.names import is_changelog
 from pyvcs.merge.suggestions.suggest_file import accept_suggestions, with_suggestions
 from pyvcs.merge.text.lines import split_lines
 
@@ -83,8 +82,6 @@ class RealMerge:
         suffix = self.path.rpartition(b".")[2]
         if is_lock_file(self.path):
             return "lock files"
-        if is_changelog(self.path):
-            return "changelogs"
         if suffix in _CODE:
             return "code"
         if suffix == b"md":
@@ -155,7 +152,7 @@ def _by_pyvcs(merge: RealMerge) -> dict[str, MergedFile]:
 def _merge_and_suggest(merge: RealMerge, rules: FileRules) -> MergedFile:
     path, base, ours, theirs = merge.path, merge.base, merge.ours, merge.theirs
     merged = merge_versions(path, base=base, ours=ours, theirs=theirs, rules=rules)
-    checked = with_checks(path, merged, base=base, ours=ours, theirs=theirs)
+    checked = with_checks(path, merged, ours=ours, theirs=theirs)
     return with_suggestions(path, checked, rules, base=base, ours=ours, theirs=theirs)
 
 

@@ -10,7 +10,6 @@ import click
 from pyvcs.cli.exit_codes import DONE
 from pyvcs.cli.format.suggestion import (
     accepted_line,
-    check_hints,
     check_lines,
     location_text,
     suggestion_line,
@@ -152,7 +151,6 @@ def _hints(path: bytes, result: MergedForGit) -> Iterator[str]:
     """Yield what you should do next, or change in your settings."""
     conflicts = result.merged.conflicts
     yield from (f"pyvcs: {error}" for error in result.errors)
-    yield from (f"{hint}, then `git add` it" for hint in check_hints(path, conflicts))
     suggestions = [conflict.suggestion for conflict in conflicts if conflict.suggestion]
     if suggestions:
         them = "it" if len(suggestions) == 1 else f"all {len(suggestions)}"

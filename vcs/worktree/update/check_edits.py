@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from pyvcs.merge.file_format import REFRESH
+from pyvcs.merge.file_format import REFRESH, is_lock_file
 from pyvcs.merge.merged_file import FileConflict
-from pyvcs.merge.suggestions.checks import failed_checks, has_checks
+from pyvcs.merge.suggestions.checks import failed_checks
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import File
 from pyvcs.path_text import path_text, printable, some_of
@@ -21,15 +21,14 @@ def failed_check_warnings(objects: ObjectReader, merges: Iterable[EditMerge]) ->
         return None if file is None else objects.blob(file.oid)
 
     for merge in merges:
-        if not has_checks(merge.path):
+        if not is_lock_file(merge.path):
             continue
         ours = content(merge.ours)
         theirs = content(merge.theirs)
         merged = content(merge.merged)
         if ours is None or theirs is None or merged is None:
             continue
-        base = content(merge.base)
-        if failed := failed_checks(merge.path, merged, base=base, sides=[ours, theirs]):
+        if failed := failed_checks(merge.path, merged, sides=[ours, theirs]):
             yield f"failed check: {describe_failed(merge.path, failed)}"
 
 

@@ -6,7 +6,6 @@ one changes the working tree, as `pyvcs resolve` does. Resolving the last one fi
 
 from __future__ import annotations
 
-from pyvcs.conflicts.describe import describe_conflicts
 from pyvcs.conflicts.plan_resolutions import SideChoice
 from pyvcs.errors import Usage
 from pyvcs.ext.server.documents import Documents
@@ -35,9 +34,7 @@ def resolve_in_draft(replica: Replica, draft: Oid, fingerprint: str, take: Json)
     """
     conflict = find_conflict(replica, draft, fingerprint)
     if take == "suggestion":
-        [details] = describe_conflicts(replica, [conflict], draft)
-        hunk_id = None if details.suggests_whole_file else conflict.hunk.id
-        accept_suggestions(replica, conflict.path, hunk_id=hunk_id)
+        accept_suggestions(replica, conflict.path, hunk_id=conflict.hunk.id)
     elif type(take) is int:
         resolve(replica, conflict.path, hunk_id=conflict.hunk.id, take=take)
     elif isinstance(take, str) and take in _CHOICES:
