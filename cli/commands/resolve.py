@@ -308,7 +308,7 @@ def _accept_in_git(
 
 
 def _acceptance_line(outcome: Acceptance) -> str:
-    location = location_text(outcome.path, outcome.pointer, outcome.number)
+    location = location_text(outcome.path, outcome.pointer)
     if outcome.accepted:
         return accepted_line(location, outcome.accepted)
     if outcome.why_open:

@@ -53,12 +53,10 @@ def test_each_file_and_each_conflict_gets_its_verdict(tmp_path: Path) -> None:
     }
     assert [path.read_bytes() for path in tmp_path.glob("kept/differs-*/pyvcs")] == [b"A\nB\n"]
     assert counts.conflicts["code"] == {
-        "conflicts": 3,
-        "as committed": 1,
-        "differs": 1,
+        "conflicts": 1,
         "no suggestion": 1,
     }
     assert counts.suggestions["higher-version"] == {"conflicts": 2, "as committed": 1, "differs": 1}
-    [kept] = tmp_path.glob("kept/*a.py/suggestion-*")
-    assert kept.name == "suggestion-2-words"
-    assert b"@@ suggested\ng(3, 4)\n" in kept.read_bytes()
+    [kept] = tmp_path.glob("kept/*package.json/suggestion-*")
+    assert kept.name == "suggestion-2-higher-version"
+    assert b"@@ suggested\n'1.2'\n" in kept.read_bytes()

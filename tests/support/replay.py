@@ -8,8 +8,7 @@ that people committed. If it is neither that nor git's result, it *differs*, and
 it: people also edit while they merge. pyvcs is *worse* if it stops where git is clean.
 
 The other tables count the conflicts of the files at which pyvcs stops, by format and by the name of
-their suggestion. A suggestion is *as committed* if people have its value at its pointer, or its
-lines between the same neighbours.
+their suggestion. A suggestion is *as committed* if people have its value at its pointer.
 
 With `KEEP=FOLDER`, you get all versions of the files that differ or are worse, and each suggestion
 that differs.
@@ -43,7 +42,6 @@ from pyvcs.merge.merged_file import FileConflict, MergedFile
 from pyvcs.merge.rules.rules import BUILTIN, rules_for_path
 from pyvcs.merge.suggestions.checks import with_checks
 from pyvcs.merge.suggestions.suggest_file import accept_suggestions, with_suggestions
-from pyvcs.merge.text.lines import split_lines
 
 FILE_COLUMNS = ("files", "git stops", "both stop", "as git", "as committed", "differs", "worse")
 CONFLICT_COLUMNS = ("conflicts", "no suggestion", "as committed", "differs")
@@ -51,8 +49,6 @@ CONFLICT_COLUMNS = ("conflicts", "no suggestion", "as committed", "differs")
 MAX_BYTES = 250_000
 """Larger files are left out. Most of them are generated, and they would take most of the time."""
 
-NEIGHBOURS = 2
-"""The lines above and below a suggestion by which it is found in the committed text."""
 
 _DOCUMENTS = {"json": "JSON", "yaml": "YAML", "toml": "TOML"}
 _CODE = frozenset(
@@ -177,30 +173,15 @@ def _verdict(merge: RealMerge, merged: MergedFile, by_git: bytes | None) -> str:
 def _suggestion_verdicts(merge: RealMerge, merged: MergedFile) -> Iterator[str]:
     """Yield a verdict for each conflict of a file."""
     accepted, _ = accept_suggestions(merge.path, merged, like=(merge.ours, merge.theirs))
-    for index, conflict in enumerate(merged.conflicts):
+    for conflict in merged.conflicts:
         if conflict.suggestion is None:
             yield "no suggestion"
             continue
-        if isinstance(conflict.ours, bytes):
-            above, below = _neighbours(merged, index)
-            is_committed = above + conflict.suggestion.value + below in merge.committed
-        elif conflict.pointer is not None:
+        if conflict.pointer is not None:
             is_committed = _has_committed_value(merge, accepted.content, conflict.pointer)
         else:
             is_committed = _are_equal(merge.format, accepted.content, merge.committed)
         yield "as committed" if is_committed else "differs"
-
-
-def _neighbours(merged: MergedFile, index: int) -> tuple[bytes, bytes]:
-    """Return the last lines above the conflict of a text with this index, and the first below."""
-    between = [b""]
-    for part in merged.text:
-        if isinstance(part, bytes):
-            between[-1] += part
-        else:
-            between.append(b"")
-    above, below = map(split_lines, between[index : index + 2])
-    return b"".join(above[-NEIGHBOURS:]), b"".join(below[:NEIGHBOURS])
 
 
 def _has_committed_value(merge: RealMerge, content: bytes, pointer: str) -> bool:
@@ -217,10 +198,7 @@ def _describe(merged: MergedFile, index: int) -> bytes:
     assert conflict.suggestion is not None
     parts = {"base": conflict.base, "ours": conflict.ours, "theirs": conflict.theirs}
     parts["suggested"] = conflict.suggestion.value
-    if isinstance(conflict.ours, bytes):
-        parts["above"], parts["below"] = _neighbours(merged, index)
-    else:
-        parts["pointer"] = conflict.pointer
+    parts["pointer"] = conflict.pointer
     return b"".join(_section(name, part) for name, part in parts.items())
 
 

@@ -14,7 +14,6 @@ Not handled. Conflicts that come from an uncommitted edit, a stash, or a merge o
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Sequence
 from dataclasses import replace
 
 from pyvcs.conflicts.file_rules import rules_of_file
@@ -26,7 +25,6 @@ from pyvcs.merge.json.value_conflict import ValueConflicts
 from pyvcs.merge.result import ConflictKind, Suggestion
 from pyvcs.merge.suggestions.suggest_lines import suggest_lines
 from pyvcs.merge.versions import Versions
-from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import content_at
 from pyvcs.queries.revision import commits_of_side
 from pyvcs.replica import Replica
@@ -44,7 +42,7 @@ def line_suggestion(
     is_json = (file.format or format_of(path, content)) in JSON_FORMATS
     if not is_json or commit is None or content is None:
         return None
-    versions = versions_of_writers(replica, path, file)
+    versions = _versions_of_writers(replica, path, file)
     if versions is None or not versions.base:
         return None
     base, ours, theirs = versions
@@ -63,7 +61,7 @@ def line_suggestion(
     return replace(suggestion, value=with_later_edits.content)
 
 
-def versions_of_writers(
+def _versions_of_writers(
     replica: Replica, path: bytes, file: ConflictFile
 ) -> Versions[bytes] | None:
     """Recover the base, ours and theirs versions of a conflicted file from history, or None.
@@ -72,21 +70,10 @@ def versions_of_writers(
     """
     sides = {side for hunk in file.hunks for side in hunk.sides}
     writers = {commit for side in sides for commit in commits_of_side(replica, side)}
-    return versions_in(replica, path, replica.history.heads(writers))
-
-
-def versions_in(
-    replica: Replica, path: bytes, heads: Sequence[Oid], *, bases: Sequence[Oid] | None = None
-) -> Versions[bytes] | None:
-    """Return a file's content in two commits and their merge base, which `bases` can override.
-
-    The base content is empty if both commits added the file. Returns None unless there are exactly
-    two `heads`, both containing the file, and exactly one base.
-    """
+    heads = replica.history.heads(writers)
     if len(heads) != 2:
         return None
-    if bases is None:
-        bases = replica.history.merge_bases(heads[:1], heads[1:])
+    bases = replica.history.merge_bases(heads[:1], heads[1:])
     if len(bases) != 1:
         return None
     trees = (replica.store.commit(commit).tree for commit in (*bases, *heads))

@@ -22,7 +22,6 @@ from pyvcs.cli.parser.parameters import number
 from pyvcs.cli.session import Session
 from pyvcs.ext.git.merge_driver import IN_CONFLICT, MergedForGit, merge_for_git, new_hints
 from pyvcs.merge.json.lists.renumbered_records import renumbering_note
-from pyvcs.merge.merged_file import FileConflict
 from pyvcs.merge.text.conflict_markers import STYLES, Style
 from pyvcs.path_text import some_of
 from pyvcs.state.atomic_write import replace_file
@@ -134,17 +133,13 @@ def _result_lines(path: str, result: MergedForGit) -> Iterator[str]:
         yield f"failed check: {line}"
     for conflict in result.accepted:
         assert conflict.suggestion is not None
-        yield accepted_line(_location(name, conflict), conflict.suggestion)
+        yield accepted_line(location_text(name, conflict.pointer), conflict.suggestion)
     suggestions = [
-        f"{_location(name, conflict)}: suggested {suggestion_line(conflict.suggestion)}"
+        f"{location_text(name, conflict.pointer)}: suggested {suggestion_line(conflict.suggestion)}"
         for conflict in conflicts
         if conflict.suggestion
     ]
     yield from suggestions[:MAX_SUGGESTIONS]
-
-
-def _location(path: bytes, conflict: FileConflict) -> str:
-    return location_text(path, conflict.pointer, conflict.number)
 
 
 def _hints(path: bytes, result: MergedForGit) -> Iterator[str]:

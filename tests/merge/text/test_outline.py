@@ -10,11 +10,8 @@ import pytest
 from hypothesis import assume, given
 from hypothesis import strategies as st
 
-import pyvcs.merge
 from pyvcs.merge.json.value_rules import Driver, FileRules
-from pyvcs.merge.suggestions.suggest_file import with_suggestions
 from support.file_merges import merge_file, merge_note, text_with_side
-from support.heads import add_head
 
 both_drivers = pytest.mark.parametrize("driver", ["sentences", "words"])
 
@@ -198,46 +195,6 @@ def test_a_conflict_about_a_heading_is_no_larger_than_by_lines() -> None:
     merged = merge_file("a.md", base=base, ours=ours, theirs=theirs, rules=rules)
     assert text_with_side(merged, "ours") == b"x\nb\nc\n# C\ny\n"
     assert text_with_side(merged, "theirs") == b"x\nb\n# B\nnew\nc\n# C\ny\n"
-
-
-def test_the_merge_that_misplaces_a_line_is_not_suggested() -> None:
-    """The rule `adjacent` would put the new sub-item under another item."""
-    sides = {"base": b"- a\n- b\n", "ours": b"- a\n", "theirs": b"- a\n- b\n  - c\n"}
-    rules = FileRules(driver="sentences")
-    merged = merge_file("a.md", rules=rules, **sides)
-    [conflict] = with_suggestions(b"a.md", merged, rules, **sides).conflicts
-    assert conflict.suggestion is None
-
-
-WITH_OTHER_WORDS = {
-    "base": b"# A\na\n# B\nb\none two three\nc\n",
-    "ours": b"# A\na\nb\n1 two three\nc\n",
-    "theirs": b"# A\na\n# B\nb\none two 3\nc\nnew\n",
-}
-"""Ours deletes the heading of a new line, and the sides change different words of another line."""
-
-
-@pytest.mark.parametrize(("driver", "is_suggested"), [("sentences", False), ("auto", True)])
-def test_only_in_a_note_a_suggestion_has_to_keep_lines_under_their_parents(
-    driver: Driver, is_suggested: bool
-) -> None:
-    rules = FileRules(driver=driver)
-    merged = merge_file("a.md", rules=rules, **WITH_OTHER_WORDS)
-    [conflict] = with_suggestions(b"a.md", merged, rules, **WITH_OTHER_WORDS).conflicts
-    assert (conflict.suggestion is not None) == is_suggested
-
-
-def test_a_stored_conflict_gets_no_suggestion_that_misplaces_a_line() -> None:
-    """In the lines of the conflict alone, the new heading looks like a harmless title."""
-    repository = pyvcs.Repository.in_memory()
-    rules = b'version = 1\n[[file]]\npath = "*.md"\ndriver = "sentences"\n'
-    start = repository.save(
-        {".pyvcs.toml": rules, "a.md": b"# A\na\nb\none two three\nc\n"}, "a"
-    ).merged
-    for side in (b"# A\na\nb\n# B\n1 two three\nc\n", b"# A\na\nb\none two 3\nnew\nc\n"):
-        add_head(repository, {"a.md": side}, "edit", onto=start)
-    [conflict] = repository.conflicts()
-    assert pyvcs.merge.suggest(conflict) is None
 
 
 PREFIXES = ("# ", "## ", "- [ ] ", "  - ", "    - ")
