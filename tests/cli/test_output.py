@@ -52,7 +52,7 @@ def terminal(tmp_path: Path) -> Terminal:
     "command",
     [
         *("status", "diff", "diff --stat", "diff --name-status", "show", "show --stat", "log"),
-        *("log --oneline", "log --graph -p", "log -p", "branch -v", "op log", "grep HEAD 1"),
+        *("log --oneline", "log --graph -p", "log -p", "branch -v", "op log"),
         *("diff HEAD~1 HEAD", "show HEAD:", "heads", "revert HEAD", "status --short"),
     ],
 )

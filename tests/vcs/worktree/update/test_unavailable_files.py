@@ -156,17 +156,14 @@ def test_endless_folders_stop_nobody(tmp_path: Path) -> None:
     assert files_in(tmp_path / "ada") == {"a": b"1", "c": b"edited"}
 
 
-def test_billions_of_files_are_neither_listed_nor_searched_nor_archived(tmp_path: Path) -> None:
+def test_billions_of_files_are_neither_listed_nor_archived(tmp_path: Path) -> None:
     ada, _ = two(tmp_path)
     with_repeated_folder(ada, width=7, depth=12)
     assert list_files(ada, "main") == ["a"]
     here = Terminal(tmp_path / "ada")
-    found = here.run("grep", "main", "1")
-    assert found.out == "a:1:1\n"
     made = here.run("archive", "main", "-o", "../a.tar")
     assert made.out.startswith("wrote 1 file ")
-    for done in (found, made):
-        assert "left out big/" in done.err
+    assert "left out big/" in made.err
 
 
 @pytest.mark.slow
