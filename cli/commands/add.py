@@ -8,14 +8,13 @@ import click
 
 from pyvcs.cli.choose_changes import choose_changes
 from pyvcs.cli.commands.resolve import print_resolved
-from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
 from pyvcs.operations.add import add
 
 
 @click.command("add")
-@click.argument("paths", nargs=-1, metavar="[PATH]...", shell_complete=complete("changed", "paths"))
+@click.argument("paths", nargs=-1, metavar="[PATH]...")
 @click.option("-A", "--all", "everything", is_flag=True, help="Without PATH, add all files.")
 @click.option("-u", "--update", is_flag=True, help="Like -A, but leave out new files.")
 @click.option("-p", "--patch", is_flag=True, help="Ask about each change: lines, or JSON values.")

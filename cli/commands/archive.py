@@ -9,7 +9,6 @@ import click
 
 from pyvcs.cli.format.text import counted, left_out_lines
 from pyvcs.cli.output import info, write
-from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import CommandWithPaths
 from pyvcs.cli.parser.revisions_and_paths import commit_and_paths
 from pyvcs.cli.session import Session
@@ -19,9 +18,7 @@ from pyvcs.queries.commit_files import left_out
 
 
 @click.command("archive", cls=CommandWithPaths)
-@click.argument(
-    "words", nargs=-1, metavar="[REVISION] [PATH]...", shell_complete=complete("revisions", "paths")
-)
+@click.argument("words", nargs=-1, metavar="[REVISION] [PATH]...")
 @click.option(
     "-o",
     "--output",

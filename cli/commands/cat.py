@@ -8,7 +8,6 @@ import re
 import click
 
 from pyvcs.cli.output import write_bytes
-from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.session import Session
 from pyvcs.errors import PathUnknown, RevisionUnknown
 from pyvcs.objects.oid import Oid
@@ -21,7 +20,7 @@ _TIME_IN_BRACES = re.compile(r"[^:]*@\{[^}]*\}")
 
 
 @click.command("cat")
-@click.argument("what", metavar="REV:PATH|OID", shell_complete=complete("revisions"))
+@click.argument("what", metavar="REV:PATH|OID")
 @click.pass_obj
 def cat_command(session: Session, what: str) -> None:
     """Print a file or an object as it is stored.

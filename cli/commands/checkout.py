@@ -9,7 +9,6 @@ import click
 
 from pyvcs.cli.commands.restore import print_restored
 from pyvcs.cli.commands.switch import switch_command
-from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import CommandWithPaths, quiet_option
 from pyvcs.cli.parser.revisions_and_paths import commit_and_paths, is_path
 from pyvcs.cli.session import Session
@@ -23,9 +22,7 @@ from pyvcs.replica import Replica
 
 
 @click.command("checkout", cls=CommandWithPaths)
-@click.argument(
-    "words", nargs=-1, metavar="[REV] [[--] PATH...]", shell_complete=complete("branches", "paths")
-)
+@click.argument("words", nargs=-1, metavar="[REV] [[--] PATH...]")
 @click.option("-b", "create", metavar="NAME", help="Create the branch NAME at REV.")
 @click.option("-B", "force_create", metavar="NAME", help="Like -b, but move NAME if it exists.")
 @click.option("--detach", is_flag=True, help="Check out REV without a branch.")

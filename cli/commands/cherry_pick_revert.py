@@ -8,7 +8,6 @@ import click
 
 from pyvcs.cli.commands._continue_abort import merging_options, run_action
 from pyvcs.cli.output import info
-from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import F, git_defaults, number
 from pyvcs.cli.pick_report import report_picks
 from pyvcs.cli.session import Session
@@ -26,9 +25,7 @@ _json_option = click.option(
 
 def _picking_options(command: F) -> F:
     """Add what `cherry-pick` and `revert` both take."""
-    revisions = click.argument(
-        "revisions", nargs=-1, metavar="REV...", shell_complete=complete("revisions")
-    )
+    revisions = click.argument("revisions", nargs=-1, metavar="REV...")
     parent = click.option(
         "-m", "--parent", type=number(1), metavar="N", help="For a merge: compare it with parent N."
     )

@@ -6,7 +6,6 @@ import click
 
 from pyvcs.cli.commands.restore import print_restored
 from pyvcs.cli.output import write
-from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import quiet_option
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
@@ -15,7 +14,7 @@ from pyvcs.path_text import path_text
 
 
 @click.command("clean")
-@click.argument("paths", nargs=-1, metavar="[PATH]...", shell_complete=complete("paths"))
+@click.argument("paths", nargs=-1, metavar="[PATH]...")
 @click.option("-f", "--force", is_flag=True, help="Remove the files.")
 @click.option("-n", "--dry-run", is_flag=True, help="Only list the files.")
 @click.option("-d", "folders", is_flag=True, help="Include the files in untracked folders.")

@@ -9,7 +9,6 @@ import click
 
 from pyvcs.cli.exit_codes import ANSWER_IS_NO, DONE
 from pyvcs.cli.output import info, write, write_json
-from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import git_defaults
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
@@ -21,7 +20,7 @@ _MAX_DIGITS = 18
 
 
 @click.command("config")
-@click.argument("key", required=False, shell_complete=complete("settings"))
+@click.argument("key", required=False)
 @click.argument("value", required=False)
 @click.option(
     "--global", "is_global", is_flag=True, help="Use your own settings, for all repositories."

@@ -13,7 +13,6 @@ from pathlib import Path
 import click
 
 from pyvcs.cli.output import flush, write
-from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.session import Session
 from pyvcs.errors import Refused
 
@@ -23,7 +22,7 @@ _DESCRIPTION = "High and low water for small harbours"
 
 
 @click.command("demo")
-@click.argument("directory", required=False, shell_complete=complete("paths"))
+@click.argument("directory", required=False)
 @click.pass_obj
 def demo_command(session: Session, directory: str | None) -> None:
     """Show two replicas edit, merge and converge.

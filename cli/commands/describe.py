@@ -5,14 +5,13 @@ from __future__ import annotations
 import click
 
 from pyvcs.cli.output import write
-from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import git_defaults
 from pyvcs.cli.session import Session
 from pyvcs.operations.tag import describe
 
 
 @click.command("describe")
-@click.argument("revision", default="HEAD", shell_complete=complete("revisions"))
+@click.argument("revision", default="HEAD")
 @click.option("--always", is_flag=True, help="Without a tag, print the short id.")
 @git_defaults("--tags")
 @click.pass_obj

@@ -8,7 +8,6 @@ from pyvcs.cli.exit_codes import CORRUPT, DONE
 from pyvcs.cli.format.json import JsonObject, oid_shape
 from pyvcs.cli.format.text import counted
 from pyvcs.cli.output import info, write, write_json
-from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import git_defaults
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
@@ -19,9 +18,7 @@ from pyvcs.sync.storage.check import check_storage
 
 
 @click.command("fsck")
-@click.argument(
-    "storage", metavar="[REMOTE]", required=False, shell_complete=complete("remotes", "folders")
-)
+@click.argument("storage", metavar="[REMOTE]", required=False)
 @click.option("--repair", is_flag=True, help="Restore what is damaged, as far as possible.")
 @click.option("--from", "source", metavar="REMOTE", help="Copy missing objects from REMOTE.")
 @click.option("--json", "as_json", is_flag=True, help="Print the problems as JSON.")

@@ -6,7 +6,6 @@ import click
 
 from pyvcs.cli.format.json import commit_shape, oid_shape
 from pyvcs.cli.output import write, write_json
-from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.session import Session
 from pyvcs.errors import RevisionUnknown, Usage
 from pyvcs.operations.tag import tags_at
@@ -15,7 +14,7 @@ from pyvcs.queries.commit_files import read_commit
 
 
 @click.command("heads")
-@click.argument("branch", required=False, shell_complete=complete("branches"))
+@click.argument("branch", required=False)
 @click.option("--json", "as_json", is_flag=True, help="Print branch, tip and heads as JSON.")
 @click.pass_obj
 def heads_command(session: Session, branch: str | None, as_json: bool) -> None:

@@ -6,7 +6,6 @@ import click
 
 from pyvcs.cli.format.json import path_shape
 from pyvcs.cli.output import write, write_json
-from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.session import Session
 from pyvcs.objects.store.tree_files import commit_differences
 from pyvcs.path_text import path_text
@@ -14,7 +13,7 @@ from pyvcs.paths import matches_any
 
 
 @click.command("ls-files")
-@click.argument("paths", nargs=-1, metavar="[PATH]...", shell_complete=complete("paths"))
+@click.argument("paths", nargs=-1, metavar="[PATH]...")
 @click.option("--json", "as_json", is_flag=True, help="Print the paths as JSON.")
 @click.pass_obj
 def ls_files_command(session: Session, paths: tuple[str, ...], as_json: bool) -> None:

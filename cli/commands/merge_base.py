@@ -6,7 +6,6 @@ import click
 
 from pyvcs.cli.exit_codes import ANSWER_IS_NO, DONE
 from pyvcs.cli.output import write, write_json
-from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
 from pyvcs.queries.revision import (
@@ -18,9 +17,7 @@ from pyvcs.queries.revision import (
 
 
 @click.command("merge-base")
-@click.argument(
-    "revisions", nargs=-1, required=True, metavar="A B...", shell_complete=complete("revisions")
-)
+@click.argument("revisions", nargs=-1, required=True, metavar="A B...")
 @click.option("-a", "--all", "show_all", is_flag=True, help="Print all merge bases, not only one.")
 @click.option(
     "--is-ancestor",

@@ -5,17 +5,14 @@ from __future__ import annotations
 import click
 
 from pyvcs.cli.output import write
-from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.session import Session
 from pyvcs.operations.mv import move
 from pyvcs.path_text import path_text
 
 
 @click.command("mv")
-@click.argument(
-    "sources", nargs=-1, required=True, metavar="PATH...", shell_complete=complete("paths")
-)
-@click.argument("target", metavar="TARGET", shell_complete=complete("paths"))
+@click.argument("sources", nargs=-1, required=True, metavar="PATH...")
+@click.argument("target", metavar="TARGET")
 @click.pass_obj
 def mv_command(session: Session, sources: tuple[str, ...], target: str) -> None:
     """Move or rename files and folders.

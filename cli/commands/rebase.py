@@ -9,7 +9,6 @@ import click
 from pyvcs.cli.commands._continue_abort import merging_options, run_action
 from pyvcs.cli.commit_message import reworded_message
 from pyvcs.cli.output import write
-from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import git_defaults, quiet_option
 from pyvcs.cli.pick_report import report_picks
 from pyvcs.cli.session import Session
@@ -23,14 +22,13 @@ from pyvcs.queries.revision import resolve_commit
 
 
 @click.command("rebase")
-@click.argument("upstream", required=False, shell_complete=complete("revisions"))
-@click.argument("branch", required=False, shell_complete=complete("branches"))
+@click.argument("upstream", required=False)
+@click.argument("branch", required=False)
 @click.option("-i", "--interactive", is_flag=True, help="Reorder, edit, squash or drop commits.")
 @click.option("--autosquash", is_flag=True, help="Add each `commit --fixup` to its commit.")
 @click.option(
     "--onto",
     metavar="REV",
-    shell_complete=complete("revisions"),
     help="Put the commits after UPSTREAM on REV instead.",
 )
 @merging_options("continue", "skip", "abort")

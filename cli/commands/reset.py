@@ -6,7 +6,6 @@ import click
 
 from pyvcs.cli.commands.checkout import is_revision, names_paths
 from pyvcs.cli.output import write
-from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import CommandWithPaths, git_defaults, quiet_option
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
@@ -16,9 +15,7 @@ from pyvcs.queries.revision import resolve_commit
 
 
 @click.command("reset", cls=CommandWithPaths)
-@click.argument(
-    "words", nargs=-1, metavar="[REV] [[--] PATH...]", shell_complete=complete("revisions")
-)
+@click.argument("words", nargs=-1, metavar="[REV] [[--] PATH...]")
 @click.option("--soft", is_flag=True, help="Stage what the dropped commits changed.")
 @click.option("--hard", is_flag=True, help="Also reset your files, and give up a merge.")
 @quiet_option

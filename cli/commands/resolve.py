@@ -19,7 +19,6 @@ from pyvcs.cli.format.json import JsonObject, conflict_shape, path_shape
 from pyvcs.cli.format.suggestion import accepted_line, location_text, suggestion_shape
 from pyvcs.cli.format.text import refresh_hints
 from pyvcs.cli.output import info, write, write_json
-from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import number
 from pyvcs.cli.session import Session
 from pyvcs.conflicts.choose_sides import Writer
@@ -96,7 +95,7 @@ def _number_or_name(word: str) -> int | Writer:
 
 
 @click.command("resolve")
-@click.argument("paths", nargs=-1, metavar="PATH...", shell_complete=complete("conflicted"))
+@click.argument("paths", nargs=-1, metavar="PATH...")
 @click.option("--ours", is_flag=True, help="Take our side.")
 @click.option("--theirs", is_flag=True, help="Take their side.")
 @click.option(

@@ -9,7 +9,6 @@ import click
 from pyvcs.cli.conflict_report import report_conflicts
 from pyvcs.cli.format.text import kept_note
 from pyvcs.cli.output import write
-from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import quiet_option
 from pyvcs.cli.session import Session
 from pyvcs.conflicts.open_conflicts import open_conflicts
@@ -19,16 +18,13 @@ from pyvcs.queries.revision import resolve_commit
 
 
 @click.command("restore")
-@click.argument(
-    "paths", nargs=-1, required=True, metavar="PATH...", shell_complete=complete("changed", "paths")
-)
+@click.argument("paths", nargs=-1, required=True, metavar="PATH...")
 @click.option(
     "-s",
     "--source",
     "revision",
     metavar="REV",
     help="The commit to take them from (default: as staged, or HEAD).",
-    shell_complete=complete("revisions"),
 )
 @quiet_option
 @click.option("-S", "--staged", is_flag=True, help="Restore what is staged, and not the files.")

@@ -6,7 +6,6 @@ import click
 
 from pyvcs.cli.commands.cat import names_a_file, oid_at
 from pyvcs.cli.output import write
-from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import git_defaults
 from pyvcs.cli.session import Session
 from pyvcs.errors import RevisionUnknown, Usage
@@ -18,9 +17,7 @@ from pyvcs.queries.revision import (
 
 
 @click.command("rev-parse")
-@click.argument(
-    "revisions", nargs=-1, required=True, metavar="REV...", shell_complete=complete("revisions")
-)
+@click.argument("revisions", nargs=-1, required=True, metavar="REV...")
 @click.option("--git", "in_git", is_flag=True, help="Print the id that each commit has in git.")
 @click.option("--abbrev-ref", is_flag=True, help="Print the name of the branch or tag instead.")
 @git_defaults("--verify")

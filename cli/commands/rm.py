@@ -7,7 +7,6 @@ import click
 from pyvcs.cli.conflict_report import merged_edits_line
 from pyvcs.cli.format.text import kept_note
 from pyvcs.cli.output import info, write
-from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import quiet_option
 from pyvcs.cli.session import Session
 from pyvcs.hooks import Hooks
@@ -16,9 +15,7 @@ from pyvcs.path_text import path_text
 
 
 @click.command("rm")
-@click.argument(
-    "paths", nargs=-1, required=True, metavar="PATH...", shell_complete=complete("paths")
-)
+@click.argument("paths", nargs=-1, required=True, metavar="PATH...")
 @click.option("-r", "recursive", is_flag=True, help="Remove folders, too.")
 @click.option("-f", "--force", is_flag=True, help="Remove edited files, too; the edits are saved.")
 @click.option("--cached", is_flag=True, help="Stop tracking the files, but keep them.")

@@ -15,7 +15,6 @@ from pyvcs.cli.format.log import LogPrinter, commit_options
 from pyvcs.cli.format.text import conflict_lines, time_text
 from pyvcs.cli.output import write, write_exact_json
 from pyvcs.cli.pager import pager
-from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import CommandWithPaths, git_defaults
 from pyvcs.cli.parser.revisions_and_paths import commit_and_paths
 from pyvcs.cli.session import Session
@@ -29,12 +28,7 @@ from pyvcs.replica import Replica
 
 
 @click.command("show", cls=CommandWithPaths)
-@click.argument(
-    "arguments",
-    nargs=-1,
-    metavar="[REVISION] [-- PATH...]",
-    shell_complete=complete("revisions", "paths"),
-)
+@click.argument("arguments", nargs=-1, metavar="[REVISION] [-- PATH...]")
 @diff_options
 @commit_options
 @click.option("-s", "--no-patch", is_flag=True, help="Don't show the changes.")

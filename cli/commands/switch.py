@@ -7,7 +7,6 @@ import click
 from pyvcs.cli.commands.branch import current_branch
 from pyvcs.cli.format.text import counted
 from pyvcs.cli.output import info, write
-from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import quiet_option
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage, WouldOverwrite
@@ -23,8 +22,8 @@ from pyvcs.replica import Replica
 
 
 @click.command("switch")
-@click.argument("name", required=False, shell_complete=complete("branches"))
-@click.argument("start", required=False, shell_complete=complete("revisions"))
+@click.argument("name", required=False)
+@click.argument("start", required=False)
 @click.option("-c", "--create", is_flag=True, help="Create the branch NAME at START.")
 @click.option("-C", "--force-create", is_flag=True, help="Like -c, but move NAME if it exists.")
 @click.option("-d", "--detach", is_flag=True, help="Check out the commit NAME, without a branch.")

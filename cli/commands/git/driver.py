@@ -16,7 +16,6 @@ from pyvcs.cli.format.suggestion import (
 )
 from pyvcs.cli.format.text import order_hints, refresh_hints
 from pyvcs.cli.output import info
-from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.groups import LazyGroup
 from pyvcs.cli.parser.parameters import number
 from pyvcs.cli.session import Session
@@ -50,9 +49,9 @@ def git_command() -> None:
 
 
 @git_command.command("driver", hidden=True)
-@click.argument("base", shell_complete=complete("paths"))
-@click.argument("ours", shell_complete=complete("paths"))
-@click.argument("theirs", shell_complete=complete("paths"))
+@click.argument("base")
+@click.argument("ours")
+@click.argument("theirs")
 @click.option("--path", required=True, help="The path of the file in the repository (%P).")
 @click.option(
     "--marker-size",
