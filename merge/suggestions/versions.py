@@ -78,16 +78,6 @@ def requirement(text: str) -> Constraint:
     return pep440(str(parsed.specifier))._replace(source=source)
 
 
-def is_raised(parse: Parse, *, old: object, new: object) -> bool:
-    """Return whether `new` is a higher version than `old`; False if one of them is no version.
-
-    >>> is_raised(pep440, old="2.0rc9", new="2.0rc10"), is_raised(semver, old="<2", new="<3")
-    (True, False)
-    """
-    before, after = _parsed(parse, old), _parsed(parse, new)
-    return before is not None and after is not None and _is_above(after, before)
-
-
 def supersedes(parse: Parse, *, base: object, winner: object, loser: object) -> bool:
     """Return whether one side can stand for both, because it raised a version further.
 
@@ -262,12 +252,6 @@ def versions_at(path: bytes, pointer: str) -> VersionFields | None:
         if is_for_file and _matches(f"{row.dependencies} {row.own}", path, pointer):
             return row
     return None
-
-
-def is_dependency(row: VersionFields, path: bytes, pointer: str) -> bool:
-    """Return whether a value is a dependency as a whole, and not only its version."""
-    is_version = pointer.endswith(("/version", ".version"))
-    return _matches(row.dependencies, path, pointer) and not is_version
 
 
 def _matches(patterns: str, path: bytes, pointer: str) -> bool:

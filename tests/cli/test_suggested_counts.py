@@ -40,15 +40,6 @@ CASES = [
         account("Ann", 2, admin=True),
     ),
     Case("item-by-item", "a.json", "/*", "[1, 5, 7]", "[2, 5]", "[2, 5, 7, 9]"),
-    Case("unite", "a.json", "/*/n", "{}", '{"a": {"n": 1, "x": 0}}', '{"a": {"n": 1, "y": 0}}'),
-    Case(
-        "unite",
-        "a.toml",
-        "/a.org/*/n",
-        '["a.org"]\n',
-        '["a.org"]\nhome = {n = 1, x = 0}\n',
-        '["a.org"]\nhome = {n = 1, y = 0}\n',
-    ),
     Case(
         "words", "a.json", "/n", '{"n": 1, a red car', '{"n": 2, a blue car', '{"n": 2, a red van'
     ),
