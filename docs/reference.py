@@ -33,7 +33,7 @@ TEXT_OR_CODE = re.compile(r"(`[^`]*`)")
 
 
 def every_command() -> dict[str, click.Command]:
-    """Return all visible commands by the name that people type: `commit`, `bisect start`."""
+    """Return all visible commands by the name that people type: `commit`, `stash pop`."""
     context = click.Context(root, info_name="pyvcs")
     found: dict[str, click.Command] = {}
     for name in COMMANDS:

@@ -1,4 +1,4 @@
-"""`blame`, `grep` and `archive` as people type them."""
+"""`blame` and `archive` as people type them."""
 
 from __future__ import annotations
 
