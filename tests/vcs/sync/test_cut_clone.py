@@ -53,7 +53,7 @@ def test_the_first_sync_of_a_watcher_resumes(link: DyingLink, tmp_path: Path) ->
 
 
 def test_a_clone_that_is_cut_leaves_nothing(link: DyingLink, tmp_path: Path) -> None:
-    assert "resumes" not in cut_clone(link, tmp_path / "clone")
+    assert "starts from zero" in cut_clone(link, tmp_path / "clone")
     assert not (tmp_path / "clone").exists()
 
 
