@@ -11,7 +11,6 @@ import httpx
 import pytest
 from playwright.sync_api import expect
 
-from support.browsers import open_browser
 from support.project_files import ROOT
 from support.replication.servers import running
 from support.waiting import wait_until
@@ -32,10 +31,10 @@ def app(tmp_path: Path) -> Iterator[httpx.Client]:
 
 
 @pytest.fixture
-def forms(app: httpx.Client) -> Iterator[list[Any]]:
+def forms(browser: Any, app: httpx.Client) -> Iterator[list[Any]]:
     """Two windows that show the form."""
-    with open_browser() as browser:
-        pages = [browser.new_page() for _ in range(2)]
+    with browser.new_context() as context:
+        pages = [context.new_page() for _ in range(2)]
         for page in pages:
             page.goto(str(app.base_url))
             is_saved(page)
