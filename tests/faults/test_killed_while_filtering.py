@@ -23,7 +23,7 @@ pytestmark = pytest.mark.skipif(not hasattr(os, "fork"), reason="the worker need
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("error", "step"), [(0, 1), (errno.ENOSPC, 3)])
+@pytest.mark.parametrize(("error", "step"), [(0, 5), (errno.ENOSPC, 7)])
 def test_the_same_command_finishes_the_job(tmp_path: Path, error: int, step: int) -> None:
     ann, ben, _ = leaking_team(tmp_path / "team", "--folder")
     ben.commit("only in the folder", {"large": os.urandom(100_000)})

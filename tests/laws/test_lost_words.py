@@ -7,7 +7,6 @@ and done. This check never merges, so it shares no mistake with the engine.
 from __future__ import annotations
 
 import json
-import os
 import re
 from collections import Counter
 from collections.abc import Iterator
@@ -24,9 +23,9 @@ from pyvcs.merge.conflicts.take_sides import take_sides
 from pyvcs.merge.result import ConflictKind
 from pyvcs.objects.oid import Oid
 from support.generators.pasts import Past
-from support.seeds import seed_range
+from support.seeds import IS_EXHAUSTIVE, seed_range
 
-HISTORIES = 150 if os.environ.get("PYVCS_EXHAUSTIVE") else 8
+HISTORIES = 150 if IS_EXHAUSTIVE else 8
 RULES = 'version = 1\n[[file]]\npath = "*.md"\ndriver = "sentences"\n'
 SECTION = "## {}\n\nWe met {}. It was {}.\n\n- [ ] buy {}\n- [ ] call {}\n- [ ] book {}\n"
 

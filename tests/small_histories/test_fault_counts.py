@@ -5,7 +5,6 @@ To see the histories of a command, run `python -m small_histories COMMAND --show
 
 from __future__ import annotations
 
-import os
 from collections import Counter
 
 import pytest
@@ -13,7 +12,7 @@ import pytest
 from small_histories.faults import KINDS
 from small_histories.shapes import SHAPES
 from small_histories.survey import Row, parse_options, survey
-from support.seeds import SEED
+from support.seeds import IS_EXHAUSTIVE, SEED
 
 NEVER = {"crash", "lost", "closed", "undone", "swap"}
 NEVER_IN_FOUR_COMMITS = KINDS.keys() - {"stale"}
@@ -24,9 +23,7 @@ VARIANT = SEED + 2
 MAX_BACK = 330
 """This limit is for the histories of five commits, of which there are about 69,000."""
 
-exhaustive = pytest.mark.skipif(
-    not os.environ.get("PYVCS_EXHAUSTIVE"), reason="takes minutes; `make fuzz` runs it"
-)
+exhaustive = pytest.mark.skipif(not IS_EXHAUSTIVE, reason="takes minutes; `make fuzz` runs it")
 
 
 def checked_rows(command: str, *, forbidden: set[str]) -> list[Row]:

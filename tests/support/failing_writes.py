@@ -7,6 +7,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+from support.seeds import IS_EXHAUSTIVE
 from support.terminals.terminal import NO_BYTECODE, Terminal
 
 WORKER = """
@@ -49,7 +50,10 @@ def tried(folder: Path, command: str, error: int, step: int) -> list[Path]:
     """Copies of a repository, in each of which the command failed at another change of a file.
 
     `error` is the number of an OSError, or 0 for a kill. The copy `NAME-0` had no failure.
+    An ordinary run tries every `step`-th change, and `make fuzz` tries all.
     """
+    if IS_EXHAUSTIVE:
+        step = 1
     arguments = [os.fspath(folder), str(error), str(step), *command.split()]
     words = [sys.executable, "-c", WORKER, *arguments]
     subprocess.run(

@@ -1,7 +1,7 @@
-"""The folder for the temporary files of `make test` and the simulation. This file prints it.
+"""The folder for the temporary files of most tests and the simulation. This file prints it.
 
 The tests make thousands of small repositories, and pyvcs flushes all that it writes. A file system
-in memory saves them that wait. The other targets run on the disk.
+in memory saves them that wait. `make test-disk` runs the tests that need a real disk.
 """
 
 from __future__ import annotations

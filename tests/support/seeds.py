@@ -5,6 +5,8 @@ from __future__ import annotations
 import os
 
 SEED = int(os.environ.get("PYVCS_SEED", "0"))
+IS_EXHAUSTIVE = bool(os.environ.get("PYVCS_EXHAUSTIVE"))
+"""Whether to try all cases where an ordinary run takes a sample. `make fuzz` does."""
 
 
 def seed_range(count: int) -> range:

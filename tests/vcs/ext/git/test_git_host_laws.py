@@ -21,7 +21,7 @@ import pytest
 
 from pyvcs import Repository
 from support.generators.git_histories import ENVIRON
-from support.seeds import seed_range
+from support.seeds import IS_EXHAUSTIVE, seed_range
 
 pytestmark = [
     pytest.mark.git,
@@ -30,7 +30,7 @@ pytestmark = [
     pytest.mark.filterwarnings("ignore::UserWarning"),
 ]
 
-RUNS = 60 if "PYVCS_EXHAUSTIVE" in os.environ else 4
+RUNS = 60 if IS_EXHAUSTIVE else 4
 STEPS = 40
 MAX_ROUNDS = 8
 FILE = "d.json"
