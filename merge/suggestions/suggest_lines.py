@@ -11,7 +11,9 @@ from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.merge_document import trusted_line_merge
 from pyvcs.merge.result import Suggestion
 from pyvcs.merge.rules.rules import merge_format
-from pyvcs.merge.suggestions.names import LINES
+
+LINES = "lines"
+"""The name of this suggestion."""
 
 _WHY = "the sides changed different lines, and git would merge them"
 
