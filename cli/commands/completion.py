@@ -14,8 +14,8 @@ from pyvcs.cli.root import root
 def completion_command(shell: str) -> None:
     """Print a script that completes commands in your shell.
 
-    It completes commands, options, revisions, paths and remotes. For bash, add this line to
-    ~/.bashrc: eval "$(pyvcs completion bash)". For zsh, add this to ~/.zshrc, after `autoload
+    It completes commands, options, branches, tags, remotes and file names. For bash, add this line
+    to ~/.bashrc: eval "$(pyvcs completion bash)". For zsh, add this to ~/.zshrc, after `autoload
     -Uz compinit && compinit`: eval "$(pyvcs completion zsh)". For fish, write the script to a
     file.
 

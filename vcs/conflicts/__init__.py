@@ -8,9 +8,8 @@ A conflict is represented by a different type at each stage. The first three are
     ConflictDetails   adds our side, the authors and a suggested resolution (describe.py)
     pyvcs.Conflict    the public type, with plain Python values (api/conflicts.py)
 
-messages.py formats a conflict as a sentence, or for `--json`. line_suggestion.py
-suggests resolutions for a whole file, using the merge rules from
-file_rules.py.
+messages.py formats a conflict as a sentence, or for `--json`. line_suggestion.py suggests
+resolutions for a whole file, using the merge rules from file_rules.py.
 
 The other parts follow the life of a conflict, which docs/guides/conflicts.md shows in a diagram:
 
