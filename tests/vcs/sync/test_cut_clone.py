@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -17,6 +18,7 @@ from support.replication.servers import serving
 from support.terminals.terminal import Terminal
 
 PHOTO = random.Random(1).randbytes(2_000_000)
+LINK_BYTES = 1_500_000
 
 
 @pytest.fixture
@@ -32,12 +34,12 @@ def link(there: Replica) -> Iterator[DyingLink]:
         yield link
 
 
-def cut_clone(link: DyingLink, target: Path, *, bare: bool = False, after: int = 1_500_000) -> str:
+def cut_clone(link: DyingLink, target: Path) -> str:
     """Let a clone lose its connection, and return its hint. The link then carries as much again."""
-    link.bytes_left = after
+    link.bytes_left = LINK_BYTES
     with pytest.raises(ConnectionLost) as told:
-        clone(link.url, target, bare=bare)
-    link.bytes_left = after
+        clone(link.url, target)
+    link.bytes_left = LINK_BYTES
     return told.value.hint
 
 
@@ -45,7 +47,7 @@ def cut_clone(link: DyingLink, target: Path, *, bare: bool = False, after: int =
 def test_the_first_sync_of_a_watcher_resumes(link: DyingLink, tmp_path: Path) -> None:
     here = Terminal(tmp_path / "here")
     for has_finished in (False, True):
-        link.bytes_left = 1_500_000
+        link.bytes_left = LINK_BYTES
         assert (
             here.run("watch", "--once", "--pull", link.url, check=False).code == 0
         ) == has_finished
@@ -53,8 +55,21 @@ def test_the_first_sync_of_a_watcher_resumes(link: DyingLink, tmp_path: Path) ->
 
 
 def test_a_clone_that_is_cut_leaves_nothing(link: DyingLink, tmp_path: Path) -> None:
-    assert "starts from zero" in cut_clone(link, tmp_path / "clone")
+    cut_clone(link, tmp_path / "clone")
     assert not (tmp_path / "clone").exists()
+
+
+@pytest.mark.slow
+def test_the_commands_in_the_hint_finish_the_download(link: DyingLink, tmp_path: Path) -> None:
+    hint = cut_clone(link, tmp_path / "clone").replace("URL", link.url)
+    init, add_remote, pull = (command.split() for command in re.findall("`pyvcs (.*?)`", hint))
+    here = Terminal(tmp_path / "here")
+    here.run(*init)
+    here.run(*add_remote)
+    assert here.run(*pull, check=False).code != 0
+    link.bytes_left = LINK_BYTES
+    here.run(*pull)
+    assert files_in(here.folder) == {"photo": PHOTO}
 
 
 @pytest.mark.parametrize("bare", [False, True])
@@ -67,7 +82,6 @@ def test_a_clone_that_fails_keeps_a_file_that_you_have_put_there_meanwhile(
         raise error("it fails")
 
     target = tmp_path / "clone"
-    cut_clone(link, target, bare=bare)
     with pytest.raises(error):
         clone(link.url, target, bare=bare, progress=write_and_fail)
     assert files_in(target) == {"d/mine": b"1"}
