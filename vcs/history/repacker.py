@@ -52,7 +52,7 @@ class Repacker:
         mergeable = {key: size for key, size in sizes.items() if size <= MAX_MERGED_OBJECTS}
         small = packs_to_merge(mergeable, max_packs=MANY_PACKS)
         inflated = [key for key, pack in packs.items() if pack.index.order == PackOrder.INFLATED]
-        self._merge({*small, *inflated}, may_copy=set(small).difference(inflated))
+        self.merge({*small, *inflated}, may_copy=set(small).difference(inflated))
 
     def repack(self) -> None:
         """Merge as few packs as needed, so that all are sorted, and closures cover the heads."""
@@ -60,12 +60,12 @@ class Repacker:
         chain = _start_without(closures_within(self.store, self.history, self.heads), keys)
         if self.heads:
             keys = [key for key, pack in self.store.packs.items() if pack not in chain]
-        self._merge(keys)
+        self.merge(keys)
         if chain and not self._are_heads_covered():
             # The heads reach objects that were private when a pack of the chain was written.
-            self._merge(list(self.store.packs))
+            self.merge(list(self.store.packs))
 
-    def _merge(self, keys: Collection[str], *, may_copy: Collection[str] = ()) -> None:
+    def merge(self, keys: Collection[str], *, may_copy: Collection[str] = ()) -> None:
         """Merge some packs into one that continues the chain. For `may_copy`, see `merge_packs`."""
         if not keys:
             return
