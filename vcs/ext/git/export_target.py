@@ -1,6 +1,6 @@
-"""Open the git repository that an export writes to, after checking that this is safe.
+"""Open a git repository on this machine as a remote, after checking that this is safe.
 
-During an export, git runs the hooks of that repository, and the programs that its settings name. If
+During a push, git runs the hooks of that repository, and the programs that its settings name. If
 the repository lies inside a working tree, anyone who can commit there could add a hook. So we
 refuse such a target, unless you have listed it in safe.directory. We also refuse a path that leads
 through a symlink which could have come from a commit.
