@@ -348,7 +348,7 @@ def _stat_of(path: bytes, name: bytes, directory: int | None) -> FileStat | None
 def _rename(staged: bytes, path: bytes, name: bytes, directory: int | None) -> None:
     """Rename a new file into place. Removes empty directories there."""
     try:
-        _move(staged, name, directory)
+        move_into_place(staged, name, directory)
     except (IsADirectoryError, PermissionError):  # the second one on Windows
         if not _is_directory(name, directory):
             raise
@@ -361,7 +361,7 @@ def _rename(staged: bytes, path: bytes, name: bytes, directory: int | None) -> N
                 f"{in_quotes(path)} is a folder, but a file should be written there",
                 hint="move the folder away, or commit its files first",
             ) from None
-        _move(staged, name, directory)
+        move_into_place(staged, name, directory)
 
 
 def _is_directory(name: bytes, directory: int | None) -> bool:
@@ -371,7 +371,7 @@ def _is_directory(name: bytes, directory: int | None) -> bool:
         return False
 
 
-def _move(staged: bytes, name: bytes, directory: int | None) -> None:
+def move_into_place(staged: bytes, name: bytes, directory: int | None) -> None:
     """Replace a file in one step, also on another drive that is mounted in the working tree."""
     try:
         retry_if_in_use(os.replace, staged, name, dst_dir_fd=directory)
