@@ -53,6 +53,8 @@ class Record:
     """The files that were ignored here when they were found to be deleted."""
     large: frozenset[bytes] = frozenset()
     """The files and folders that the watcher has skipped for their size."""
+    ignored_outside: frozenset[bytes] = frozenset()
+    """The files and folders that an enclosing repository ignored before our first commit."""
 
 
 def _to_json(record: Record) -> dict[str, Any]:
@@ -61,6 +63,7 @@ def _to_json(record: Record) -> dict[str, Any]:
         "inodes": {path_str(path): inode for path, inode in record.inodes.items()},
         "deletions": sorted(map(path_str, record.deletions)),
         "large": sorted(map(path_str, record.large)),
+        "ignored_outside": sorted(map(path_str, record.ignored_outside)),
     }
 
 
@@ -72,6 +75,7 @@ def _from_json(document: dict[str, Any]) -> Record:
         inodes={_path_of(path): int(inode) for path, inode in inodes.items()},
         deletions=frozenset(map(_path_of, document.get("deletions", ()))),
         large=frozenset(map(_path_of, document.get("large", ()))),
+        ignored_outside=frozenset(map(_path_of, document.get("ignored_outside", ()))),
     )
 
 
@@ -105,6 +109,7 @@ class SkipTracker:
         """The deletions to record, with any new files in their place."""
         self.large: set[bytes] = set()
         """What this scan skips for its size."""
+        self.ignored_outside: set[bytes] = set()
         self._formerly_ignored: set[bytes] = set()
         self._released: set[bytes] = set()
         self._inodes: dict[bytes, int] = {}
@@ -191,6 +196,7 @@ class SkipTracker:
                 inodes={**_without(record.inodes, forgotten), **self._inodes},
                 deletions=(record.deletions - restored) | self.deletions,
                 large=record.large | self.large,
+                ignored_outside=record.ignored_outside | self.ignored_outside,
             )
 
         if updated(self.record) != self.record:
@@ -216,6 +222,9 @@ class SkipTracker:
         outdated = self.record.inodes.keys() - self._inodes.keys()
         declined = set(filter(self._is_released, uncommitted))
         ended_deletions = self.record.deletions.difference(self.deletions, uncommitted)
+        # A path that is on disk, and no longer new, has been committed or ignored.
+        not_new = self.record.ignored_outside.difference(*map(path_prefixes, uncommitted))
+        decided = {path for path in not_new if not self._worktree.is_free(path)}
 
         def updated(record: Record) -> Record:
             released = self.named.union(filter(self._is_released, record.formerly_ignored))
@@ -226,6 +235,7 @@ class SkipTracker:
                 inodes=_without(record.inodes, outdated - formerly_ignored),
                 deletions=record.deletions - ended_deletions,
                 large=record.large - (self.record.large - self.large),
+                ignored_outside=record.ignored_outside - decided,
             )
 
         self._update(updated)

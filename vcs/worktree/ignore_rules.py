@@ -9,7 +9,7 @@ folder are always ignored.
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from functools import partial
 
@@ -19,7 +19,8 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import entry_at
 from pyvcs.objects.tree import is_own_folder
-from pyvcs.paths import base_name, folder_of
+from pyvcs.paths import base_name, folder_of, path_prefixes
+from pyvcs.state.trust import is_trusted
 from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.git_excludes import (
     content_or_empty,
@@ -50,14 +51,17 @@ class Ignore:
     """The ignore rules of a working tree.
 
     `read` returns the content of a file in it, or None if there is no such file. `excludes` returns
-    the contents of this machine's ignore files, by absolute path.
+    the contents of this machine's ignore files, by absolute path. Rules that ignore the whole
+    folder `inner` are left out.
     """
 
     def __init__(
         self,
         read: Callable[[bytes], bytes | None],
         excludes: Callable[[], Mapping[bytes, bytes | None]] = dict,
+        inner: bytes = b"",
     ) -> None:
+        self._inner = inner
         self._read = read
         self._excludes = excludes
         self._rules_by_folder: dict[bytes, list[_FolderRules]] = {}
@@ -107,9 +111,9 @@ class Ignore:
             inherited = self._rules_for(folder_of(folder))
         else:
             prefix = b""
-            inherited = [_FolderRules(prefix, self._excludes())]
+            inherited = [_FolderRules(prefix, self._excludes(), self._inner)]
         paths = [prefix + name for name in IGNORE_FILES]
-        own = _FolderRules(prefix, {path: self._read(path) for path in paths})
+        own = _FolderRules(prefix, {path: self._read(path) for path in paths}, self._inner)
         self._rules_by_folder[folder] = [rules for rules in (own, *inherited) if rules.lines]
         return self._rules_by_folder[folder]
 
@@ -117,7 +121,7 @@ class Ignore:
 class _FolderRules:
     """The patterns in the ignore `files` of one folder. `prefix` is its path, with a final `/`."""
 
-    def __init__(self, prefix: bytes, files: Mapping[bytes, bytes | None]) -> None:
+    def __init__(self, prefix: bytes, files: Mapping[bytes, bytes | None], inner: bytes) -> None:
         self._prefix = prefix
         self.lines: list[IgnoreRule] = []
         for source, content in files.items():
@@ -126,6 +130,12 @@ class _FolderRules:
             for number, line in enumerate(content.removeprefix(_BYTE_ORDER_MARK).split(b"\n"), 1):
                 if pattern := parse_line(line):
                     self.lines.append(IgnoreRule(source, number, line.removesuffix(b"\r"), pattern))
+        if inner and inner.startswith(prefix):
+            any_file = inner.removeprefix(prefix) + b"/\0\0"  # Only rules like `data/*` match it.
+            for path in path_prefixes(any_file):
+                is_dir = path != any_file
+                while rule := self.last_match(prefix + path, base_name(path), is_dir=is_dir):
+                    self.lines.remove(rule)
 
     def last_match(self, path: bytes, name: bytes, *, is_dir: bool) -> IgnoreRule | None:
         """Return the last line that matches the path, or None."""
@@ -151,10 +161,37 @@ def local_excludes(worktree: Worktree) -> dict[bytes, bytes]:
     return {path: content_or_empty(path) for path in paths}
 
 
+def ignored_outside(worktree: Worktree, files: Iterable[bytes]) -> set[bytes]:
+    """Return the `files`, or their topmost folders, that a working tree around this one ignores.
+
+    A rule for our whole folder, such as `data/` or `data/*`, says nothing about what is private.
+    """
+    root = top = os.path.realpath(worktree.root)
+    while top == root or not _is_working_tree(os.fsdecode(top)):
+        if top == os.path.dirname(top):
+            return set()
+        top = os.path.dirname(top)
+    inner = os.path.relpath(root, top).replace(os.fsencode(os.sep), b"/")
+    excludes = partial(local_excludes, Worktree(top, os.path.join(top, b".pyvcs")))
+    ignore = Ignore(lambda path: content_or_empty(os.path.join(top, path)), excludes, inner)
+    found = set()
+    for file in files:
+        for path in path_prefixes(file):
+            if ignore.rule_for(inner + b"/" + path, is_dir=path != file):
+                found.add(path)
+                break
+    return found
+
+
+def _is_working_tree(folder: str) -> bool:
+    paths = (os.path.join(folder, name) for name in (".git", ".pyvcs"))
+    return any(os.path.exists(path) and is_trusted(path, folder, os.environ) for path in paths)
+
+
 def is_allowed_here(worktree: Worktree, path: bytes) -> bool:
     """Return whether a `!` line matches a file itself in `.pyvcs/exclude`, which no sync writes."""
     own = _exclude_path(worktree)
-    rules = _FolderRules(b"", {own: content_or_empty(own)})
+    rules = _FolderRules(b"", {own: content_or_empty(own)}, inner=b"")
     rule = rules.last_match(path, base_name(path), is_dir=False)
     return rule is not None and not rule.pattern.ignores
 

@@ -1,0 +1,75 @@
+"""A new repository inside another one doesn't publish what the outer one ignores."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from support.terminals.terminal import Terminal
+
+pytestmark = pytest.mark.slow
+
+FILES = {"plan": "plan\n", "hr/pay.csv": "100\n"}
+
+
+def inside(tmp_path: Path, rules: str, source: str = ".gitignore") -> Terminal:
+    """Return a new repository with `FILES`, in the folder work/team of another one."""
+    outer = Terminal.init(tmp_path / "outer")
+    outer.write(source, rules.replace(" ", "\n"))
+    for path, text in FILES.items():
+        outer.write(f"work/team/{path}", text)
+    return Terminal.init(outer.folder / "work/team")
+
+
+def committed(ann: Terminal) -> set[str]:
+    return set(ann.run("ls-files").out.split()) - {".pyvcs.toml"}
+
+
+@pytest.mark.parametrize(
+    ("source", "rules", "listed"),
+    [
+        (".gitignore", "*.csv", "hr/pay.csv"),
+        (".gitignore", "*.csv work/ *", "hr/pay.csv"),
+        ("work/.pyvcsignore", "/team/hr/", "hr"),
+        (".pyvcs/exclude", "pay.*", "hr/pay.csv"),
+        (".git/info/exclude", "hr", "hr"),
+    ],
+)
+def test_the_first_commit_stops(tmp_path: Path, source: str, rules: str, listed: str) -> None:
+    ann = inside(tmp_path, rules, source)
+    refused = ann.run("commit", "-m", "all", check=False)
+    assert f"  {listed} (ignored by the repository around this folder)" in refused.err
+    ann.run("commit", "-m", "all", ".", listed)
+    assert committed(ann) == set(FILES)
+
+
+@pytest.mark.parametrize("rules", ["*", "/*", "team/", "work/**", "work/team/* !.gitkeep", "* !*/"])
+def test_a_rule_for_the_whole_folder_does_not_count(tmp_path: Path, rules: str) -> None:
+    ann = inside(tmp_path, rules)
+    ann.run("commit", "-m", "all")
+    assert committed(ann) == set(FILES)
+
+
+@pytest.mark.parametrize("source", [".gitignore", ".pyvcs/exclude"])
+def test_your_own_rule_can_allow_a_file(tmp_path: Path, source: str) -> None:
+    ann = inside(tmp_path, "*.csv")
+    ann.commit("all", {source: "!*.csv\n"})
+    assert "hr/pay.csv" in committed(ann)
+
+
+@pytest.mark.parametrize("rules", ["*.csv", "hr/"])
+def test_later_the_outer_rules_mean_nothing(tmp_path: Path, rules: str) -> None:
+    ann = inside(tmp_path, rules)
+    ann.run("commit", "-m", "all", "--force")
+    (ann.folder / "hr/pay.csv").rename(ann.folder / "hr/wages.csv")
+    ann.commit("more", {"hr/new.csv": "new\n"})
+    assert committed(ann) == {"plan", "hr/wages.csv", "hr/new.csv"}
+
+
+def test_what_the_watcher_left_out_stays_out(tmp_path: Path) -> None:
+    ann = inside(tmp_path, "*.csv")
+    for folder in ("hr", "hr", "people"):
+        (ann.folder / "hr").rename(ann.folder / folder)
+        ann.run("watch", "--once", str(tmp_path / "share"), check=False)
+        assert committed(ann) == {"plan"}
