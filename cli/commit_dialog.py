@@ -2,69 +2,59 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
-from pyvcs.cli.commit_message import (
-    written_message,
-)
+from pyvcs.cli.commit_message import written_message
 from pyvcs.errors import NothingToCommit
 from pyvcs.hooks import Hooks
-from pyvcs.operations.common.commit_selection import warn_of_skipped
+from pyvcs.operations.commit import CommitOptions, CommitPlan
+from pyvcs.operations.common.commit_selection import Take
+from pyvcs.operations.common.new_commit import nothing_to_commit
 from pyvcs.operations.common.recording import Contents
 from pyvcs.queries.renames import uncommitted_renames
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile
-from pyvcs.worktree.skipped import Skipped
+from pyvcs.worktree.skipped import skipped_warnings
+
+
+def ask_about_changes(replica: Replica, changes: list[ChangedFile]) -> Contents:
+    """Return what `commit --patch` should record."""
+    from pyvcs.cli.choose_changes import choose_changes  # loads the merge engine
+
+    contents = choose_changes(replica, changes)
+    if changes and not contents:
+        raise NothingToCommit("nothing to commit: you left out all changes")
+    return contents
 
 
 @dataclass
 class CommitDialog:
-    """Asks the user and the hooks what to record, and with which message.
-
-    `commit_worktree` calls `choose`, and then `message`. `text` is the message, once there is one.
-    `skipped` is what no commit takes unless you name it.
-    """
+    """Gets the message for a `plan`. Without a `text`, it opens an editor, but only once."""
 
     replica: Replica
     hooks: Hooks
     text: str | None
-    patch: bool
-    amend: bool
-    verbose: bool
-    takes_staged: bool
-    paths: Collection[bytes]
-    skipped: Skipped = field(default_factory=dict)
+    verbose: bool = False
+    plan: CommitPlan | None = None
 
-    def choose(self, changes: list[ChangedFile], skipped: Skipped) -> Contents:
-        """Return what to record. Warns of what is skipped."""
-        replica = self.replica
-        contents: Contents = {change.path: change.found for change in changes}
-        if self.patch:
-            from pyvcs.cli.choose_changes import choose_changes  # loads the merge engine
-
-            contents = choose_changes(replica, changes)
-            if changes and not contents:
-                raise NothingToCommit("nothing to commit: you left out all changes")
-            changes = [change for change in changes if change.path in contents]
-        warn_of_skipped(replica, skipped)
-        self.skipped = skipped
+    def message(self, options: CommitOptions, plan: CommitPlan) -> str:
+        """Return the message, after the hook commit-msg. Warns of what is skipped."""
+        self.plan = plan
+        for warning in skipped_warnings(plan.selection.skipped):
+            self.replica.warn(warning)
         if self.text is None:
-            self.ask_for_message(changes)
-        return contents
+            self.text = self._ask(options, plan)
+        return self.hooks.checked_message(self.text)
 
-    def ask_for_message(self, changes: list[ChangedFile]) -> None:
-        """Open the editor."""
+    def _ask(self, options: CommitOptions, plan: CommitPlan) -> str:
         from pyvcs.queries.worktree_diff import diff_staged  # A commit with -m needs no diffs.
 
-        replica = self.replica
-        staged = diff_staged(replica, paths=self.paths) if self.takes_staged else ()
+        replica, changes, amend = self.replica, plan.changes, options.amend
+        if not (changes or plan.selection.staged or plan.resolves or amend or plan.refs.merging):
+            raise nothing_to_commit()
+        takes_staged = replica.is_staging and options.take not in (Take.WORKTREE, Take.NOTHING)
+        staged = diff_staged(replica, paths=options.paths) if takes_staged else ()
         renames = uncommitted_renames(replica, changes)
-        self.text = written_message(
-            replica, changes, renames, amend=self.amend, verbose=self.verbose, staged=staged
+        return written_message(
+            replica, changes, renames, amend=amend, verbose=self.verbose, staged=staged
         )
-
-    def message(self) -> str:
-        """Return the message, after the hook commit-msg."""
-        assert self.text is not None
-        return self.hooks.checked_message(self.text)

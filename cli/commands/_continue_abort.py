@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 import click
 
-from pyvcs.cli.commands.commit import commit_command
+from pyvcs.cli.commands.commit import continue_merging
 from pyvcs.cli.exit_codes import DONE
 from pyvcs.cli.output import write
 from pyvcs.cli.parser.parameters import F
@@ -52,4 +52,4 @@ def run_action(replica: Replica, action: str, *, has_arguments: bool) -> int:
         write(f"The {command} is finished already")
         return DONE
     in_progress(replica.refs)
-    return int(click.get_current_context().invoke(commit_command, no_edit=True))
+    return continue_merging(replica)

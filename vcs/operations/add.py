@@ -11,7 +11,6 @@ from pyvcs.errors import PathUnknown, Refused
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import commit_differences
 from pyvcs.operations.checkout import conflicts_of_merge
 from pyvcs.operations.common.commit_selection import (
@@ -20,7 +19,7 @@ from pyvcs.operations.common.commit_selection import (
     check_no_new_conflict,
     unconfirmed_paths,
 )
-from pyvcs.operations.common.new_commit import put_files
+from pyvcs.operations.common.new_commit import store_files
 from pyvcs.operations.common.recording import (
     Contents,
     check_no_markers_left,
@@ -59,7 +58,7 @@ def add(
     `git add -p`.
 
     Raises PathUnknown if a path doesn't exist or is ignored. The errors of `resolve` and
-    `commit_worktree` can also occur.
+    `prepare_commit` can also occur.
     """
     replica.recover_checkout()
     forced = unconfirmed_paths(replica, paths) if force else {}
@@ -142,10 +141,7 @@ def _stage_contents(replica: Replica, scan: WorktreeScan, contents: Contents) ->
         check_not_held(tx.refs.held, contents)
         check_no_markers_left(replica, changes, contents)
         moves = follow_renames(replica, scan, changes)
-        with StoreWriter(replica.store) as writer:
-            tree = tx.refs.index and replica.store.commit(tx.refs.index).tree
-            files = put_files(replica, writer, tree, {**contents, **moves}, scan.worktree)
-            writer.publish()
+        files = store_files(replica, tx.refs.index, {**contents, **moves}, scan.worktree)
         update = replica.planner.plan_overwrite(tx.refs.position.commit, moves) if moves else None
         tx.commit(with_staged(replica.store, tx.refs, files), "add", update, replaces_staged=True)
         update_cache(scan.cache, {**contents, **moves}, files)

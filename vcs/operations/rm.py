@@ -15,7 +15,7 @@ from pyvcs.errors import Refused, WouldOverwrite
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import commit_differences
-from pyvcs.operations.commit import commit_worktree
+from pyvcs.operations.commit import CommitOptions, commit
 from pyvcs.operations.common.commit_contents import NewEdit, commit_one
 from pyvcs.operations.common.recording import Contents
 from pyvcs.operations.restore import Restored, describe_replaced
@@ -160,14 +160,15 @@ def _untrack_here(
 ) -> Untracked:
     """Stop tracking `paths` with a new commit on top of HEAD."""
 
-    def only_removals(_changes: object, _skipped: object) -> Contents:
+    def only_removals(_changes: object) -> Contents:
         scan = WorktreeScan(replica, replica.refs.position.commit)
         files = {path: _files_to_remove(scan, path, recursive=recursive) for path in paths}
         removals = _checked_removals(replica, scan.cache.commit, files)
         conflict_files = [file for file in scan.committed(b"") if subject_of(file) in removals]
         return removals | dict.fromkeys(conflict_files)
 
-    return Untracked(commit_worktree(replica, message, choose=only_removals, partial=True))
+    options = CommitOptions(choose=only_removals, skip_unconfirmed=True)
+    return Untracked(commit(replica, options, lambda _plan: message))
 
 
 def _untrack_at_tip(

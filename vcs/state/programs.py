@@ -60,6 +60,13 @@ def split_words(text: str) -> list[str]:
         return []
 
 
+def hook_variable(name: str, pyvcs_dir: str | None) -> str:
+    """Return an environment variable if a hook of this repository started us, and otherwise ""."""
+    of_hook = os.environ.get("PYVCS_DIR")
+    is_ours = of_hook and pyvcs_dir and os.path.realpath(of_hook) == os.path.realpath(pyvcs_dir)
+    return os.environ.get(name, "") if is_ours else ""
+
+
 def find_program(name: str, environ: Mapping[str, str] = os.environ) -> str | None:
     """Return the path of a program, or None if it is not installed."""
     folders = [""] if os.path.dirname(name) else _folders(environ)

@@ -31,7 +31,6 @@ from pyvcs.worktree.skipped import (
     STOPS_COMMIT,
     Skipped,
     SkipReason,
-    skipped_warnings,
 )
 
 
@@ -184,12 +183,6 @@ def check_confirmed(
         hint=f"check each path: {IGNORE_OR_NAME}; --force shares them all",
         python='check each path: list it in .gitignore, or share it with `paths=[".", PATH]`',
     )
-
-
-def warn_of_skipped(replica: Replica, skipped: Skipped) -> None:
-    """Warn about the files that were left out of a commit, and say what to do about them."""
-    for warning in skipped_warnings(skipped):
-        replica.warn(warning)
 
 
 def _taken_at(

@@ -29,6 +29,8 @@ from pyvcs.state.machine import machine_name
 from pyvcs.worktree.changes import store_file
 from pyvcs.worktree.files import Worktree, WorktreeEntry
 
+NewFiles = Mapping[bytes, WorktreeEntry | File | bytes | None]
+
 
 @dataclass(frozen=True, slots=True)
 class CommitInfo:
@@ -94,7 +96,7 @@ def _commit_of_request(replica: Replica, info: CommitInfo, tree: Oid, time_ms: i
 def write_commit(
     replica: Replica,
     info: CommitInfo,
-    contents: Mapping[bytes, WorktreeEntry | File | bytes | None],
+    contents: NewFiles,
     worktree: Worktree | None,
 ) -> tuple[Oid, Changes]:
     """Store a new commit with its blobs and trees. Return its id and the changed tree entries.
@@ -116,7 +118,7 @@ def put_commit(
     replica: Replica,
     writer: StoreWriter,
     info: CommitInfo,
-    contents: Mapping[bytes, WorktreeEntry | File | bytes | None],
+    contents: NewFiles,
     worktree: Worktree | None,
 ) -> tuple[Commit, Changes]:
     """Write the blobs and trees of a new commit to `writer`.
@@ -136,11 +138,22 @@ def put_commit(
     return commit, files
 
 
+def store_files(
+    replica: Replica, onto: Oid | None, contents: NewFiles, worktree: Worktree
+) -> Changes:
+    """Like `put_files`, but publish the blobs. Modes come from the commit `onto`."""
+    with StoreWriter(replica.store) as writer:
+        tree = onto and replica.store.commit(onto).tree
+        files = put_files(replica, writer, tree, contents, worktree)
+        writer.publish()
+    return files
+
+
 def put_files(
     replica: Replica,
     writer: StoreWriter,
     tree: Oid | None,
-    contents: Mapping[bytes, WorktreeEntry | File | bytes | None],
+    contents: NewFiles,
     worktree: Worktree | None,
 ) -> Changes:
     """Write `contents` as blobs, and return the mode and id of each file (None for a deletion).
