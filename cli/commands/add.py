@@ -11,6 +11,7 @@ from pyvcs.cli.commands.resolve import print_resolved
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
 from pyvcs.operations.add import add
+from pyvcs.operations.common.recording import begin_staging
 
 
 @click.command("add")
@@ -38,7 +39,7 @@ def add_command(
     Example:
       pyvcs add settings.json
     """
-    session.begin_staging()  # even if it fails, or the next commit would take everything
+    begin_staging(session.replica)  # even if it fails, or the next commit would take everything
     if not (paths or everything or update or patch):
         raise Usage("name a PATH, or use -A")
     resolved = add(

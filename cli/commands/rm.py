@@ -10,6 +10,7 @@ from pyvcs.cli.output import info, write
 from pyvcs.cli.parser.parameters import quiet_option
 from pyvcs.cli.session import Session
 from pyvcs.hooks import Hooks
+from pyvcs.operations.common.recording import begin_staging
 from pyvcs.operations.rm import must_untrack_now, remove, stage_removal, untrack
 from pyvcs.path_text import path_text
 
@@ -37,7 +38,7 @@ def rm_command(
       pyvcs rm old.json
     """
     if cached and not must_untrack_now(session.replica, session.paths(paths)):
-        session.begin_staging()
+        begin_staging(session.replica)
         for path in stage_removal(session.replica, session.paths(paths), recursive=recursive):
             write(f"the next commit stops tracking {path_text(path)}")
         return
