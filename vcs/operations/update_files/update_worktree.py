@@ -29,6 +29,7 @@ from pyvcs.operations.update_files.behind import Behind, BehindReason
 from pyvcs.paths import is_selected
 from pyvcs.refs.operation_log import FileChanges, LoggedCommand, OperationKind
 from pyvcs.refs.ref import Held, Position, Refs
+from pyvcs.refs.stage import unstaged_by
 from pyvcs.replica import Replica
 from pyvcs.state.config import stops_on_conflict
 from pyvcs.transaction import Transaction
@@ -82,7 +83,7 @@ def update_worktree(
 
     Edits are merged with the incoming changes, and stay uncommitted, as do any resulting conflicts.
     Nothing is updated during a merge in progress, or if a file is in the way that can't be merged,
-    such as an ignored one. The next commit then becomes an additional head of the branch.
+    such as an ignored or a staged one. The next commit then becomes another head of the branch.
 
     With `spare_edits`, nothing is updated if an uncommitted edit would conflict. `stop_on_conflict`
     extends this to conflicts in the tip itself, and defaults to the `sync.conflicts` setting.
@@ -271,6 +272,9 @@ def _reason_to_stay(
         return Behind(BehindReason.IN_THE_WAY, paths, local_only=local_only)
     if stop_on_conflict and (stop := stop_at_edits(update.edit_conflict_files)):
         return Behind(stop.reason, stop.paths)
+    refs = replica.refs
+    if replica.is_staging and (staged := unstaged_by(replica.store, refs, refs.current_tip)):
+        return Behind(BehindReason.IN_THE_WAY, tuple(sorted(staged)))
     return None
 
 
