@@ -25,14 +25,14 @@ def undo_command(session: Session) -> None:
 
     Repeat it to go further back; `pyvcs redo` goes forward again. Undoing a commit leaves your
     files as they are. What a sync brought comes back with the next sync. You can't undo your own
-    commit after it was shared: use `pyvcs revert`.
+    commit after it was shared, or go back past a save by a program or a server: use `pyvcs revert`.
 
     \b
     Example:
       pyvcs undo
     """
     before = session.replica.refs
-    undone = undo(session.replica)
+    undone = undo(session.replica, keep_saves=True)
     operation = undone.main_operation
     write(f"Undid {_describe(operation)}")
     if _position_text(undone.refs) != _position_text(before):
