@@ -8,11 +8,12 @@ commit instead; see for_programs/save.py.
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
 from pyvcs.arguments import path_str
+from pyvcs.conflicts.stop import draft_conflicts
 from pyvcs.errors import PathUnknown, PyvcsError, Refused, RevisionUnknown, Usage
 from pyvcs.identity import Identity
 from pyvcs.objects import codec
@@ -25,6 +26,7 @@ from pyvcs.objects.store.tree_files import File, content_at, entry_at, files_of
 from pyvcs.operations.common.heads import with_heads
 from pyvcs.operations.common.new_commit import CommitInfo, put_commit
 from pyvcs.paths import display, folder_of
+from pyvcs.queries.revision import is_included
 from pyvcs.refs.operation_log import LoggedCommand, OperationKind
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
@@ -104,7 +106,7 @@ def _commit_in(
         for edit in edits:
             try:
                 branch = _branch_or_current(refs, edit.branch)
-                commit = put_edit(replica, writer, edit, refs.tips.get(branch))
+                commit = put_edit(replica, writer, edit, refs)
             except PyvcsError as error:
                 results.append(error)
             else:
@@ -126,18 +128,22 @@ def _commit_in(
     return results
 
 
-def put_edit(replica: Replica, writer: StoreWriter, edit: NewEdit, tip: Oid | None) -> Commit:
+def put_edit(replica: Replica, writer: StoreWriter, edit: NewEdit, refs: Refs) -> Commit:
     """Write the files and trees of an edit to `writer`, and return its commit, not yet stored.
 
     Raises NothingToCommit if nothing changes, and PathUnknown if a file to delete doesn't exist.
     Raises Refused if a file would replace a folder or vice versa, unless the edit also deletes the
-    old files.
+    old files. Raises MergeInProgress if the edit has to wait for a merge or rebase, and
+    RevisionUnknown if its base is not on the branch.
     """
     store = replica.store
+    branch = _branch_or_current(refs, edit.branch)
+    _check_not_being_merged(replica, refs, branch, edit.changed)
+    _check_in_branch(replica, refs, branch, edit.onto)
     onto = edit.onto
     # A request must give the same commit on every server, so it can't depend on our tip.
     if onto is None and edit.request_ms is None:
-        onto = tip
+        onto = refs.tips.get(branch)
     parent = None if onto is None else store.commit(onto)
     files = edit.changed
     _check_paths(store, parent, edit.changed)
@@ -159,6 +165,36 @@ def put_edit(replica: Replica, writer: StoreWriter, edit: NewEdit, tip: Oid | No
         info = replace(info, extra=(*info.extra, nonce))
         commit, _ = put_commit(replica, writer, info, files, worktree=None)
     return commit
+
+
+def _check_not_being_merged(
+    replica: Replica, refs: Refs, branch: str, paths: Collection[bytes]
+) -> None:
+    """Raise MergeInProgress if the branch is being rebased, or a merge has stopped at `paths`.
+
+    A new commit would keep the commits that the rebase removes. In a merge, the user would resolve
+    the conflict without seeing the edit, which would then override their choice.
+    """
+    if refs.merging is None or branch != refs.position.branch:
+        return
+    in_conflict = {path for conflict in draft_conflicts(replica) for path in conflict.paths}
+    if refs.merging.command == "rebase" or in_conflict.intersection(paths):
+        refs.check_not_merging()
+
+
+def _check_in_branch(replica: Replica, refs: Refs, branch: str, onto: Oid | None) -> None:
+    """Raise RevisionUnknown unless the base commit `onto` is in the history of the branch.
+
+    Otherwise, an edit could publish a private branch, or a commit that an amend has dropped.
+    """
+    tip = refs.tips.get(branch)
+    if onto is None or onto == tip:
+        return
+    if tip is None or not is_included(replica, onto, tips=[tip, *refs.branch(branch).oids]):
+        raise RevisionUnknown(
+            f"{onto.short()} is not in the history of {branch}",
+            python="as `onto`, pass a commit that you have read from this branch",
+        )
 
 
 def _exists(store: ObjectStore, commit: Commit) -> bool:

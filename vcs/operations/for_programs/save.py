@@ -18,7 +18,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from pyvcs.arguments import path_str
-from pyvcs.errors import NothingToCommit, Refused, RevisionUnknown, WouldConflict
+from pyvcs.errors import NothingToCommit, Refused, WouldConflict
 from pyvcs.identity import Identity
 from pyvcs.objects.commit import SAVE
 from pyvcs.objects.oid import Oid
@@ -34,8 +34,8 @@ from pyvcs.operations.common.heads import with_heads
 from pyvcs.operations.common.new_commit import CommitInfo, write_commit
 from pyvcs.operations.common.trial_merge import commit_trial, trial_merge
 from pyvcs.operations.for_programs.idempotency import RecentRequests, request_key
-from pyvcs.queries.revision import is_included
 from pyvcs.refs.operation_log import LoggedCommand, OperationKind
+from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 
 
@@ -80,12 +80,11 @@ def commit_save(
 
     If a save with the same `request` id has already succeeded, its result is returned instead.
     `edit.onto` defaults to the tip, and `edit.changed` may include dicts and lists, which become
-    JSON. Raises RevisionUnknown if `edit.onto` is not in the history of the branch.
+    JSON. Raises the errors of `put_edit`.
     """
     with replica.transaction("commit") as tx:
         branch = existing_branch(tx.refs, edit.branch)
         tip = tx.refs.tips.get(branch)
-        _check_in_branch(replica, edit.onto, branch, tip)
         onto = edit.onto or tip
         author = edit.author or replica.identity()
         edit = replace(edit, author=author, changed=checked_contents(replica, onto, edit.changed))
@@ -102,9 +101,9 @@ def commit_save(
 
         try:
             if tip is None or onto == tip:
-                ours = saved = _save_on_tip(replica, edit, tip, key, policy)
+                ours = saved = _save_on_tip(replica, edit, tx.refs, key, policy)
             else:
-                ours = _write_edit(replica, edit, tip)
+                ours = _write_edit(replica, edit, tx.refs)
                 saved = _merge_into_tip(replica, _merge_info(edit, author, tip, ours, key), policy)
         except NothingToCommit:
             if tip is None:
@@ -116,20 +115,6 @@ def commit_save(
         message = edit.message.rstrip("\n")
         tx.commit(moved, LoggedCommand(f"commit {message}", OperationKind.COMMIT))
         return SavedCommits(moved.tips[branch], ours)
-
-
-def _check_in_branch(replica: Replica, onto: Oid | None, branch: str, tip: Oid | None) -> None:
-    """Raise RevisionUnknown unless the base commit `onto` is in the history of the branch.
-
-    Otherwise, a client could publish a private branch by basing a save on one of its commits.
-    """
-    if onto is None or onto == tip:
-        return
-    if tip is None or not is_included(replica, onto, tips=[tip]):
-        raise RevisionUnknown(
-            f"{onto.short()} is not in the history of {branch}",
-            python="as `onto`, pass a commit that you have read from this branch",
-        )
 
 
 def _check_are_new(replica: Replica, tip: Oid, paths: Iterable[bytes]) -> None:
@@ -146,17 +131,17 @@ def _check_are_new(replica: Replica, tip: Oid, paths: Iterable[bytes]) -> None:
 
 
 def _save_on_tip(
-    replica: Replica, edit: NewEdit, tip: Oid | None, key: bytes, policy: SavePolicy
+    replica: Replica, edit: NewEdit, refs: Refs, key: bytes, policy: SavePolicy
 ) -> Oid:
     """Store an edit that is based on the current tip, and so needs no merge. Return its commit."""
-    saved = _write_edit(replica, replace(edit, extra=((SAVE, key),)) if key else edit, tip)
+    saved = _write_edit(replica, replace(edit, extra=((SAVE, key),)) if key else edit, refs)
     policy.resolve(saved)  # Nothing conflicts, so this only rejects outdated resolutions.
     return saved
 
 
-def _write_edit(replica: Replica, edit: NewEdit, tip: Oid | None) -> Oid:
+def _write_edit(replica: Replica, edit: NewEdit, refs: Refs) -> Oid:
     with StoreWriter(replica.store) as writer:
-        commit = put_edit(replica, writer, edit, tip)
+        commit = put_edit(replica, writer, edit, refs)
         oid = writer.put(commit)
         writer.publish()
     replica.history.graph.extend([oid], {oid: commit.facts})

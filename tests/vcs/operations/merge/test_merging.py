@@ -152,16 +152,6 @@ def test_no_peer_and_no_program_gets_the_conflict(bob: Terminal, command: str) -
         repository.commit("by a program")
 
 
-def test_a_push_that_arrives_meanwhile_survives_abort(bob: Terminal) -> None:
-    bob.run("clone", ".", "../cy")
-    stop(bob, "merge theirs")
-    cy = bob.at(bob.folder.parent / "cy")
-    cy.commit("cy", {"b": "cy\n"})
-    cy.run("push")
-    bob.run("merge", "--abort")
-    assert bob.run("cat", "main:b").out == "cy\n"
-
-
 def test_a_conflict_without_markers_must_be_resolved(ann: Terminal, bob: Terminal) -> None:
     ann.commit("binary", {"b": b"\0ann"})
     bob.commit("binary", {"b": b"\0bob"})
@@ -862,8 +852,7 @@ def test_the_hint_works_if_a_peer_gets_the_commits_of_a_rebase(bob: Terminal, mo
 
 def test_a_rebase_says_that_a_commit_from_meanwhile_keeps_the_old_ones(bob: Terminal) -> None:
     stop(bob, "rebase theirs")
-    with Repository.open(bob.folder) as repository:
-        repository.save({"b": b"program\n"}, "saved")
+    push_to(bob, {"b": "cy\n"})
     assert "got new commits during the rebase" in bob.run("rebase", "--skip", check=False).err
 
 
