@@ -13,6 +13,7 @@ from support.terminals.hosts import LOAD, loaded, new_admin, new_host, set_deplo
 pytestmark = pytest.mark.posix
 
 
+@pytest.mark.slow
 def test_it_runs_until_it_has_succeeded_for_the_commit(tmp_path: Path) -> None:
     host = new_host(new_admin(tmp_path))
     host.write("../busy", "")

@@ -64,6 +64,7 @@ def test_commands_escape_what_others_wrote(terminal: Terminal, command: str) -> 
     assert "\nerror: x" not in shown
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 @pytest.mark.parametrize("command", ["diff", "show", "log -p", "log --graph -p", "branch -v"])
 @pytest.mark.parametrize("no_colour", ["", "1"])

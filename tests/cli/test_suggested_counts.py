@@ -86,6 +86,7 @@ def test_no_caller_suggests_to_drop_an_increment(tmp_path: Path, case: Case) -> 
     assert names == dict.fromkeys(names)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("case", CASES[:-1], ids=lambda case: f"{case.suggestion} in {case.path}")
 def test_a_counter_elsewhere_takes_no_suggestion_away(tmp_path: Path, case: Case) -> None:
     names = suggested_by_each_caller(tmp_path, case, "/total")

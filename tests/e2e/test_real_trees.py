@@ -52,6 +52,7 @@ def is_same(original: Path, copy: Path) -> bool:
     return has_same_mode and filecmp.cmp(original, copy, shallow=False)
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not (ROOT / ".gitignore").exists(), reason="would include .venv and build")
 def test_a_clone_of_our_own_source_has_what_git_stores(tmp_path: Path) -> None:
     check_round_trip(ROOT, tmp_path)

@@ -37,6 +37,7 @@ def assert_is_refused(error: type[Exception], read: Callable[..., object], *give
     assert process.exitcode == 0
 
 
+@pytest.mark.slow
 def test_a_revision_with_many_steps_is_refused(tmp_path: Path) -> None:
     replica = new_repository(tmp_path)
     revision = "main" + "~" * LENGTH + "x"

@@ -132,6 +132,7 @@ def test_no_cache_changes_a_merge_over_resolving_merges(seed: int) -> None:
         commits.append(menu.finish(tip, files) if is_in_merge else menu.commit(files, tip))
 
 
+@pytest.mark.slow
 def test_parents_are_not_merged_again_if_the_histories_have_resolved_other_files() -> None:
     past = Past()
     main = topic = past.commit({"f": "0\n", "g": "0\n"})

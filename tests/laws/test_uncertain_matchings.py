@@ -105,6 +105,7 @@ def test_you_can_resolve_in_either_order(
         assert json.loads(repository.read_bytes("a.json")) == taken_apart(name, *parts)
 
 
+@pytest.mark.slow
 @each_doubt
 def test_the_review_outlasts_the_markers_of_another_record(tmp_path: Path, doubt: Versions) -> None:
     parts = doubt, UNDISPUTED, UNRELATED["value"]

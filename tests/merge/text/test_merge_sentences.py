@@ -152,6 +152,7 @@ def test_a_new_task_fits_between_changed_ones(
 EDITS = ("- [ ] task {0}/", "- [x] task {0}/", "", "- [ ] task {0}/- [ ] new {0}/")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("driver", ["sentences", "words"])
 @given(st.lists(st.tuples(st.sampled_from(EDITS), st.booleans()), max_size=8))
 def test_edits_of_different_tasks_merge(driver: Driver, edits: list[tuple[str, bool]]) -> None:

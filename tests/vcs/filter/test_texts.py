@@ -39,6 +39,7 @@ def test_the_pieces_decide_nothing(typed: bytes, data: st.DataObject, cuts: list
     assert text.is_in(in_pieces(content, cuts).pieces()) == (whole != content)
 
 
+@pytest.mark.slow
 @given(few_letters(b"abc", max_size=5), few_letters(b"cde", max_size=8), st.data())
 def test_texts_that_do_not_overlap_go_in_either_order(
     one: bytes, other: bytes, data: st.DataObject

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -34,6 +35,7 @@ def stored(
     return replica, list(oids.values())
 
 
+@pytest.mark.slow
 @given(
     histories(max_size=10), st.integers(START, START + 10), st.sampled_from(["", "f"]), st.data()
 )
@@ -60,6 +62,7 @@ def test_since_reads_no_older_commit() -> None:
     assert calls["commit"] < 10
 
 
+@pytest.mark.slow
 @given(histories(max_size=8), st.integers(0, 4), st.integers(1, 5), st.data())
 def test_some_lines_are_blamed_as_in_the_whole_file(
     history: History, start: int, stop: int, data: st.DataObject
@@ -70,6 +73,7 @@ def test_some_lines_are_blamed_as_in_the_whole_file(
     assert blame_lines(replica, "f", oids[-1], numbers=numbers) == whole[start:stop]
 
 
+@pytest.mark.slow
 @given(histories(max_size=12), st.sets(st.integers(0, 11), min_size=1), st.data())
 def test_a_filtered_graph_connects_what_it_shows_as_the_history_does(
     history: dict[int, tuple[int, ...]], selected: set[int], data: st.DataObject

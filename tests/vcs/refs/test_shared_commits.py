@@ -156,6 +156,7 @@ def test_a_record_of_0_7_0_counts_for_every_branch(pair: Pair) -> None:
     assert_kept(pair.ann)
 
 
+@pytest.mark.slow
 def test_a_filter_keeps_the_record_of_each_branch(pair: Pair) -> None:
     ann = Terminal(root_of(pair.ann))
     ann.commit("sent", {"secret": "1", "b": "1"})
@@ -193,6 +194,7 @@ def test_you_can_drop_a_fast_forward_to_a_fetched_branch(pair: Pair, drop: str) 
     assert pair.ann.refs.tips == pair.ben.refs.tips == {"main": pair.base, "topic": pair.work}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("drop", ["reset --hard HEAD~1", "undo"])
 def test_you_can_drop_the_merge_of_a_pull_until_you_push_it(pair: Pair, drop: str) -> None:
     ann = Terminal(root_of(pair.ann))

@@ -31,6 +31,7 @@ def test_you_can_force_after_resolving_a_conflict_in_a_rebase(ann: Terminal) -> 
     assert ann.run("-C", "../hub", "show", "topic:a").out == "both\n"
 
 
+@pytest.mark.slow
 def test_an_aborted_rebase_onto_their_commit_does_not_let_you_drop_it(
     ann: Terminal, tmp_path: Path
 ) -> None:

@@ -167,6 +167,7 @@ def test_a_folder_that_comes_back_to_a_name_without_its_rule_exposes_nothing(
     assert "pay" not in new_files(here)
 
 
+@pytest.mark.slow
 def test_what_you_ignore_again_comes_in_when_you_remove_that_rule(here: Terminal) -> None:
     receive(here, "rm", "app/.gitignore")
     here.commit("ignore it again", {"app/.gitignore": "local.json\n"})

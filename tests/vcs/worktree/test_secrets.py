@@ -133,6 +133,7 @@ def test_a_committed_secret_may_move_but_no_template_becomes_one(
     assert (ann.run("cat", f"main:{new}", check=False).code == 0) == is_taken
 
 
+@pytest.mark.slow
 def test_an_equal_incoming_secret_does_not_publish_your_later_edits(ann: Terminal) -> None:
     ann.run("clone", ".", "../ben")
     ben = ann.at(ann.folder.parent / "ben")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -19,6 +20,7 @@ VALUES = st.recursive(
 )
 
 
+@pytest.mark.slow
 @given(st.lists(VALUES, min_size=1, max_size=4))
 def test_each_copy_of_a_wanted_container_is_counted(values: list[Json]) -> None:
     document: Json = {"list": values, "object": dict(zip("abc", values, strict=False))}

@@ -114,6 +114,7 @@ def test_a_binary_file_that_was_pushed_to_our_branch_is_ours_in_a_merge(
     assert take_ours(ann, "c.bin") == ours
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("ours", "theirs"), [("a", "b"), ("b", "a")])
 def test_our_rebased_value_stays_ours_if_its_rival_is_reverted(
     tmp_path: Path, ours: str, theirs: str
@@ -173,6 +174,7 @@ def test_damaged_notes_leave_a_conflict_open(tmp_path: Path) -> None:
     assert not resolve(replica, take="theirs").done
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", ["c.bin", "c.txt", "c.json"])
 @pytest.mark.parametrize(("ours", "theirs"), [("a", "z"), ("z", "a")])
 def test_theirs_replaces_all_our_rebased_versions(

@@ -190,6 +190,7 @@ def test_only_tiny_parts_count_against_the_rate(there: Replica) -> None:
         assert [put(url, token, b"x") for _ in range(2)] == [200, 429]
 
 
+@pytest.mark.slow
 def test_any_sync_deletes_the_parts_that_are_a_week_old(
     here: Replica, there: Replica, url: str
 ) -> None:

@@ -75,6 +75,7 @@ def history(person: Terminal) -> list[str]:
     return [commit["message"].splitlines()[0] for commit in commits]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", COMMANDS[:3])
 def test_a_resolved_merge_is_one_commit(bob: Terminal, command: str) -> None:
     mine = oid(bob, "main")
@@ -94,6 +95,7 @@ def test_a_resolved_merge_is_one_commit(bob: Terminal, command: str) -> None:
     assert bob.read("a") == "bob\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", COMMANDS)
 def test_abort_gives_back_all_and_can_be_undone(bob: Terminal, command: str) -> None:
     bob.write("notes", "unrelated\n")
@@ -112,6 +114,7 @@ def test_abort_gives_back_all_and_can_be_undone(bob: Terminal, command: str) -> 
     bob.run("fsck")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", COMMANDS)
 def test_ours_is_what_your_file_had(bob: Terminal, command: str) -> None:
     stop(bob, command)
@@ -120,6 +123,7 @@ def test_ours_is_what_your_file_had(bob: Terminal, command: str) -> None:
     assert bob.read("a") == "bob\n"
 
 
+@pytest.mark.slow
 def test_other_commands_refuse(bob: Terminal) -> None:
     stop(bob, "pull")
     others = [
@@ -135,6 +139,7 @@ def test_other_commands_refuse(bob: Terminal) -> None:
         assert "a merge is in progress" in refuses(bob, command)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", COMMANDS)
 def test_no_peer_and_no_program_gets_the_conflict(bob: Terminal, command: str) -> None:
     stop(bob, command)
@@ -152,6 +157,7 @@ def test_no_peer_and_no_program_gets_the_conflict(bob: Terminal, command: str) -
         repository.commit("by a program")
 
 
+@pytest.mark.slow
 def test_a_conflict_without_markers_must_be_resolved(ann: Terminal, bob: Terminal) -> None:
     ann.commit("binary", {"b": b"\0ann"})
     bob.commit("binary", {"b": b"\0bob"})
@@ -170,6 +176,7 @@ def test_no_merge_begins_in_an_edited_file(bob: Terminal, command: str) -> None:
     assert "in progress" not in bob.run("status").out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["sync --pull", "sync"])
 def test_a_sync_that_meets_an_edit_moves_no_branch_and_no_file(
     ann: Terminal, bob: Terminal, command: str
@@ -186,6 +193,7 @@ def test_a_sync_that_meets_an_edit_moves_no_branch_and_no_file(
     assert (len(history(bob)), oid(bob, "HEAD~1")) == (4, mine)
 
 
+@pytest.mark.slow
 def test_a_rebase_stops_at_each_conflict_and_leaves_none(bob: Terminal) -> None:
     bob.commit("clean", {"b": "bob\n"})
     bob.commit("again", {"a": "bob again\n"})
@@ -198,6 +206,7 @@ def test_a_rebase_stops_at_each_conflict_and_leaves_none(bob: Terminal) -> None:
     assert bob.run("cat", "HEAD~2:a").out == "both\n"
 
 
+@pytest.mark.slow
 def test_a_commit_that_its_resolution_empties_is_dropped(bob: Terminal) -> None:
     stop(bob, "rebase theirs")
     bob.run("resolve", "a", "--theirs")
@@ -205,6 +214,7 @@ def test_a_commit_that_its_resolution_empties_is_dropped(bob: Terminal) -> None:
     assert history(bob) == ["theirs", "first"]
 
 
+@pytest.mark.slow
 def test_a_cherry_pick_goes_on_with_the_rest(bob: Terminal) -> None:
     bob.run("switch", "theirs")
     bob.commit("more", {"b": "more\n"})
@@ -246,6 +256,7 @@ def test_two_resolutions_conflict_only_if_they_differ(
     assert bob.run("conflicts", check=False).code == int(first != second)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("again", ["both\n", "other\n"])
 def test_a_resolved_merge_can_be_rebased(bob: Terminal, again: str) -> None:
     stop(bob, "merge theirs")
@@ -259,6 +270,7 @@ def test_a_resolved_merge_can_be_rebased(bob: Terminal, again: str) -> None:
     assert bob.read("a") == "both\n"
 
 
+@pytest.mark.slow
 def test_a_conflict_that_has_travelled_stops_nobody(ann: Terminal, bob: Terminal) -> None:
     bob.run("clone", ".", "../cy")
     cy = bob.at(bob.folder.parent / "cy")
@@ -269,6 +281,7 @@ def test_a_conflict_that_has_travelled_stops_nobody(ann: Terminal, bob: Terminal
     assert ann.run("cat", "main:b").out == "cy\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", COMMANDS)
 def test_status_says_what_is_in_progress(bob: Terminal, command: str) -> None:
     assert json.loads(bob.run("status", "--json").out)["merging"] is None
@@ -280,6 +293,7 @@ def test_status_says_what_is_in_progress(bob: Terminal, command: str) -> None:
     assert f"`pyvcs {name} --abort`" in bob.run("status").out
 
 
+@pytest.mark.slow
 def test_the_editor_opens_with_the_message_of_the_merge(bob: Terminal) -> None:
     stop(bob, "merge theirs")
     bob.write("a", "both\n")
@@ -288,6 +302,7 @@ def test_the_editor_opens_with_the_message_of_the_merge(bob: Terminal) -> None:
     assert history(bob)[0] == "Merge theirs into main"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["repository", "folder"])
 def test_an_aborted_pull_can_be_repeated(ann: Terminal, bob: Terminal, kind: str) -> None:
     remote = "../ann"
@@ -307,6 +322,7 @@ def test_an_aborted_pull_can_be_repeated(ann: Terminal, bob: Terminal, kind: str
     assert ann.read("a") == "both\n"
 
 
+@pytest.mark.slow
 def test_abort_works_after_you_have_restored_all_files(bob: Terminal) -> None:
     before = state(bob)
     stop(bob, "pull")
@@ -316,6 +332,7 @@ def test_abort_works_after_you_have_restored_all_files(bob: Terminal) -> None:
     assert state(bob) == before
 
 
+@pytest.mark.slow
 def test_an_edit_of_an_incoming_file_is_saved_and_named_by_abort(bob: Terminal) -> None:
     stop(bob, "pull")
     bob.write("new", "hours of work\n")
@@ -334,6 +351,7 @@ def test_a_resolution_outlives_the_operation_log(bob: Terminal, command: str) ->
     bob.run("fsck")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", COMMANDS)
 def test_one_undo_reopens_a_finished_merge(bob: Terminal, command: str) -> None:
     stop(bob, command)
@@ -344,6 +362,7 @@ def test_one_undo_reopens_a_finished_merge(bob: Terminal, command: str) -> None:
     assert state(bob) == resolved
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["merge", "cherry-pick", "rebase"])
 @pytest.mark.parametrize("keeps", [True, False])
 def test_you_can_commit_a_file_that_one_side_deleted_or_its_deletion(
@@ -361,6 +380,7 @@ def test_you_can_commit_a_file_that_one_side_deleted_or_its_deletion(
     assert bob.run("status", "--short").out == ""
 
 
+@pytest.mark.slow
 def test_a_deletion_that_has_travelled_needs_resolve_and_commit_says_so(bob: Terminal) -> None:
     bob.run("rm", "a")
     bob.run("commit", "-a", "--amend", "--no-edit")
@@ -368,6 +388,7 @@ def test_a_deletion_that_has_travelled_needs_resolve_and_commit_says_so(bob: Ter
     assert "pyvcs resolve FILE" in refuses(bob, "commit -m keep")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["cherry-pick", "rebase"])
 def test_a_conflict_without_markers_stops_continue(bob: Terminal, command: str) -> None:
     bob.write("a", b"\0bob")
@@ -376,6 +397,7 @@ def test_a_conflict_without_markers_stops_continue(bob: Terminal, command: str) 
     assert "still has a conflict in 'a'" in refuses(bob, f"{command} --continue")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "layout", "broken"),
     [
@@ -412,6 +434,7 @@ def test_you_can_keep_a_side_that_was_no_valid_document(ann: Terminal) -> None:
     ann.commit("merged", {"d.json": '{\n "n": {{ n or 2 }}\n}\n'})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_last", [False, True])
 def test_skip_drops_one_commit(bob: Terminal, is_last: bool) -> None:
     later = [] if is_last else ["clean"]
@@ -424,11 +447,13 @@ def test_skip_drops_one_commit(bob: Terminal, is_last: bool) -> None:
     assert bob.run("status", "--short").out == ""
 
 
+@pytest.mark.slow
 def test_a_merge_can_not_be_skipped(bob: Terminal) -> None:
     stop(bob, "merge theirs")
     assert "no commit to skip" in refuses(bob, "rebase --skip")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_last", [False, True])
 def test_continue_succeeds_after_the_commit_that_has_finished_a_rebase(
     bob: Terminal, is_last: bool
@@ -446,6 +471,7 @@ def test_continue_succeeds_after_the_commit_that_has_finished_a_rebase(
     assert state(bob) == finished
 
 
+@pytest.mark.slow
 def test_a_rebase_does_not_begin_if_a_later_commit_touches_an_edited_file(bob: Terminal) -> None:
     bob.commit("add", {"b": "bob\n"})
     bob.commit("take back", {"b": "base\n"})
@@ -453,6 +479,7 @@ def test_a_rebase_does_not_begin_if_a_later_commit_touches_an_edited_file(bob: T
     assert "commit or stash" in refuses(bob, "rebase theirs")
 
 
+@pytest.mark.slow
 def test_the_hint_works_if_an_edit_stops_the_next_pick(bob: Terminal) -> None:
     bob.run("switch", "theirs")
     bob.commit("more", {"b": "more\n"})
@@ -468,6 +495,7 @@ def test_the_hint_works_if_an_edit_stops_the_next_pick(bob: Terminal) -> None:
     assert history(bob) == ["more", "theirs", "bob", "first"]
 
 
+@pytest.mark.slow
 def test_a_conflict_on_another_branch_waits_until_you_switch_to_it(bob: Terminal) -> None:
     mine = oid(bob, "main")
     bob.run("switch", "theirs")
@@ -489,6 +517,7 @@ def behind(ann: Terminal, tmp_path: Path) -> Terminal:
     return ann
 
 
+@pytest.mark.slow
 def test_a_pull_whose_merge_turns_out_clean_can_be_undone(ann: Terminal, bob: Terminal) -> None:
     """Rarely, all heads together have a conflict, but your tip and theirs have none."""
     stop(bob, "pull")
@@ -501,6 +530,7 @@ def test_a_pull_whose_merge_turns_out_clean_can_be_undone(ann: Terminal, bob: Te
     assert state(bob) == before
 
 
+@pytest.mark.slow
 def test_a_sync_merges_your_commit_with_one_that_was_pushed_before(behind: Terminal) -> None:
     mine = oid(behind, "HEAD")
     stop(behind, "sync ../cy")
@@ -513,6 +543,7 @@ def test_a_bare_merge_begins_no_merge_in_progress(behind: Terminal) -> None:
     assert "in progress" not in behind.run("status").out
 
 
+@pytest.mark.slow
 def test_a_sync_in_a_watched_folder_does_not_stop_the_watcher(bob: Terminal) -> None:
     bob.run("init", "--bare", "../backup")
     once = ("watch", "--once", "--every", "0.01", "../backup")
@@ -523,6 +554,7 @@ def test_a_sync_in_a_watched_folder_does_not_stop_the_watcher(bob: Terminal) -> 
     assert bob.run("cat", "main:notes").out == "later\n"
 
 
+@pytest.mark.slow
 def test_a_merge_of_a_branch_stops_in_a_watched_folder_too(ann: Terminal, bob: Terminal) -> None:
     bob.run("init", "--bare", "../backup")
     bob.run("watch", "--once", "../backup")
@@ -531,6 +563,7 @@ def test_a_merge_of_a_branch_stops_in_a_watched_folder_too(ann: Terminal, bob: T
     assert history(ann.at(ann.folder.parent / "backup")) == ["bob", "first"]
 
 
+@pytest.mark.slow
 def test_the_sync_of_a_program_leaves_your_merge_alone(ann: Terminal, bob: Terminal) -> None:
     stop(bob, "pull")
     before, theirs = state(bob), oid(ann, "main")
@@ -539,6 +572,7 @@ def test_the_sync_of_a_program_leaves_your_merge_alone(ann: Terminal, bob: Termi
     assert (state(bob), oid(ann, "main")) == (before, theirs)
 
 
+@pytest.mark.slow
 def test_a_conflict_that_you_have_committed_yourself_is_not_sent(ann: Terminal) -> None:
     ann.run("clone", "--bare", ".", "../hub")
     ann.run("rm", "a")
@@ -552,6 +586,7 @@ def test_a_conflict_that_you_have_committed_yourself_is_not_sent(ann: Terminal) 
     ann.run("sync", "../hub")
 
 
+@pytest.mark.slow
 def test_a_rebase_stops_if_it_makes_concurrent_commits_conflict(ann: Terminal) -> None:
     """Both sides of a merge made the same change, and you resolve their picks differently."""
     ann.run("branch", "onto")
@@ -596,6 +631,7 @@ def test_merge_and_pull_give_the_same_short_report_on_a_lock_file(
     assert ("take either side" in done.err) == conflicts
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 @pytest.mark.parametrize(
     ("command", "hook"), [("pull", "post-merge"), ("rebase theirs", "post-rewrite")]
@@ -616,6 +652,7 @@ def test_a_bare_repository_refuses_a_pick_with_a_conflict(bob: Terminal) -> None
     assert (done.code, "do that in a clone" in done.err) == (5, True)
 
 
+@pytest.mark.slow
 def test_a_side_that_you_take_after_a_restore_resolves_no_other_conflict(ann: Terminal) -> None:
     def document(value: int) -> dict[str, str]:
         return {"d.json": f'{{\n "a": {value},\n "x": 0,\n "b": {value}\n}}\n'}
@@ -631,6 +668,7 @@ def test_a_side_that_you_take_after_a_restore_resolves_no_other_conflict(ann: Te
     assert "still has conflict markers" in refuses(ann, "merge --continue")
 
 
+@pytest.mark.slow
 def test_a_repack_keeps_the_commits_that_you_have_not_merged(ann: Terminal, bob: Terminal) -> None:
     ann.run("init", "--folder", "../usb")
     ann.run("sync", "../usb")
@@ -639,6 +677,7 @@ def test_a_repack_keeps_the_commits_that_you_have_not_merged(ann: Terminal, bob:
     assert history(ann.at(ann.folder.parent / "cy")) == ["ann", "first"]
 
 
+@pytest.mark.slow
 def test_a_reset_waits_until_you_abort(ann: Terminal, bob: Terminal) -> None:
     stop(bob, "merge theirs")
     assert "a merge is in progress" in refuses(bob, "sync --reset")
@@ -647,6 +686,7 @@ def test_a_reset_waits_until_you_abort(ann: Terminal, bob: Terminal) -> None:
     assert state(bob) == state(ann)
 
 
+@pytest.mark.slow
 def test_revert_stops_and_goes_on_as_cherry_pick_does(ann: Terminal) -> None:
     for message, files in (("one", {"b": "1\n"}), ("two", {"a": "2\n"}), ("three", {"a": "3\n"})):
         ann.commit(message, files)
@@ -656,6 +696,7 @@ def test_revert_stops_and_goes_on_as_cherry_pick_does(ann: Terminal) -> None:
     assert history(ann)[:3] == ['Revert "one"', 'Revert "two"', "three"]
 
 
+@pytest.mark.slow
 def test_a_detached_rebase_can_be_finished(bob: Terminal) -> None:
     bob.run("switch", "--detach", "main")
     mine = oid(bob, "main")
@@ -664,6 +705,7 @@ def test_a_detached_rebase_can_be_finished(bob: Terminal) -> None:
     assert (history(bob), oid(bob, "main")) == (["resolved", "theirs", "first"], mine)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_edited", [False, True])
 def test_the_markers_of_an_aborted_merge_resolve_nothing_in_the_next(
     bob: Terminal, is_edited: bool
@@ -706,6 +748,7 @@ def test_restore_gives_the_markers_back_and_never_just_their_side(
     history(bob)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["merge", "rebase"])
 @pytest.mark.parametrize(("mine", "other"), [(b"\0one", b"\0two"), (b"\0two", b"\0one")])
 def test_you_are_told_whose_version_of_a_binary_file_is_at_its_path(
@@ -725,6 +768,7 @@ def test_you_are_told_whose_version_of_a_binary_file_is_at_its_path(
     assert (ann.folder / "b").read_bytes() == mine
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("keeps", [True, False])
 def test_continue_takes_a_file_that_one_side_deleted_as_it_is(bob: Terminal, keeps: bool) -> None:
     bob.commit("second", {"a": "bob again\n", "b": "bob\n"})
@@ -745,6 +789,7 @@ def test_continue_takes_a_file_that_one_side_deleted_as_it_is(bob: Terminal, kee
     assert ("b" in bob.run("cat", "main:").out.split()) == keeps
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["merge theirs", "rebase theirs"])
 def test_a_resolution_is_not_shown_as_the_deletion_of_a_conflict_file(
     bob: Terminal, command: str
@@ -758,6 +803,7 @@ def test_a_resolution_is_not_shown_as_the_deletion_of_a_conflict_file(
         assert ".conflict" not in bob.run(*words.split()).out
 
 
+@pytest.mark.slow
 def test_resolve_says_whose_side_it_takes_in_a_rebase(bob: Terminal) -> None:
     stop(bob, "rebase theirs")
     assert "dropped that of your commit" in bob.run("resolve", "a", "--theirs").err
@@ -789,6 +835,7 @@ def test_abort_removes_a_conflict_file_that_you_have_moved(bob: Terminal) -> Non
     assert bob.run("status", "--short").out == "?? moved\n"
 
 
+@pytest.mark.slow
 def test_abort_says_what_it_drops_of_your_work(bob: Terminal) -> None:
     bob.commit("again", {"a": "bob again\n"})
     stop(bob, "rebase theirs")
@@ -802,6 +849,7 @@ def test_abort_says_what_it_drops_of_your_work(bob: Terminal) -> None:
     assert "dropped the commits that the rebase had made; `pyvcs undo`" in commits
 
 
+@pytest.mark.slow
 def test_the_commit_names_an_earlier_edit_that_it_leaves_out(bob: Terminal) -> None:
     bob.write("notes", "earlier\n")
     stop(bob, "merge theirs")
@@ -816,6 +864,7 @@ def test_a_sync_points_to_the_options_of_merge(ann: Terminal, words: str) -> Non
     assert f"`pyvcs merge {option}`" in ann.run(command, option, check=False).err
 
 
+@pytest.mark.slow
 def test_a_pick_that_conflicts_with_a_push_that_your_files_lack_is_refused(bob: Terminal) -> None:
     bob.run("switch", "-c", "topic")
     bob.commit("topic", {"b": "topic\n"})
@@ -826,6 +875,7 @@ def test_a_pick_that_conflicts_with_a_push_that_your_files_lack_is_refused(bob: 
     stop(bob, "cherry-pick topic")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("words", ["branch x", "tag x", "tag -m note x"])
 def test_no_branch_and_no_tag_gets_the_draft(bob: Terminal, words: str) -> None:
     stop(bob, "merge theirs")
@@ -833,6 +883,7 @@ def test_no_branch_and_no_tag_gets_the_draft(bob: Terminal, words: str) -> None:
     bob.run(*words.split(), "HEAD")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("more", [0, 1])
 def test_the_hint_works_if_a_peer_gets_the_commits_of_a_rebase(bob: Terminal, more: int) -> None:
     for _ in range(more):
@@ -850,12 +901,14 @@ def test_the_hint_works_if_a_peer_gets_the_commits_of_a_rebase(bob: Terminal, mo
     assert bob.run("cat", "done:a").out == ("both\n" if more else "ann\n")
 
 
+@pytest.mark.slow
 def test_a_rebase_says_that_a_commit_from_meanwhile_keeps_the_old_ones(bob: Terminal) -> None:
     stop(bob, "rebase theirs")
     push_to(bob, {"b": "cy\n"})
     assert "got new commits during the rebase" in bob.run("rebase", "--skip", check=False).err
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["merge theirs", "cherry-pick theirs"])
 def test_finishing_reports_a_conflict_with_a_push_from_meanwhile(
     bob: Terminal, command: str

@@ -39,6 +39,7 @@ def test_a_finished_merge_names_its_files_also_when_it_is_amended(tmp_path: Path
     assert head_of(terminal).resolved_paths == {b"menu"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", ["menu", "card"])
 def test_a_rebased_merge_names_its_files_where_they_are_now(tmp_path: Path, path: str) -> None:
     terminal = with_resolved_merge(tmp_path / "r")

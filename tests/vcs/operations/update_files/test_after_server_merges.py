@@ -82,6 +82,7 @@ def test_log_marks_it_and_ranges_and_amend_leave_it_alone(server: Replica) -> No
     assert terminal.run("cherry-pick", "main^1..main").code == 0  # one parent, and the merge
 
 
+@pytest.mark.slow
 def test_a_server_merge_takes_in_new_heads_although_another_head_conflicts_with_all() -> None:
     server = Replica.in_memory()
     server.makes_server_merges = True

@@ -29,6 +29,7 @@ def bucket() -> MotoBucket:
     return moto_bucket()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("status", "code", "error", "message"),
     [

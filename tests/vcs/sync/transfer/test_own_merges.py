@@ -50,6 +50,7 @@ def sync_as_program(person: Terminal) -> None:
         repository.sync("origin")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("hub_kind", ["--bare", "--folder"])
 def test_a_later_clone_knows_the_id_that_you_published(team: list[Terminal]) -> None:
     ann, bob, cy = team
@@ -60,6 +61,7 @@ def test_a_later_clone_knows_the_id_that_you_published(team: list[Terminal]) -> 
     assert clone(ann, "later").run("cat", f"{oid(bob)}:bob").out == "bob"
 
 
+@pytest.mark.slow
 def test_a_program_merges_automatically_and_your_merge_keeps_its_id(team: list[Terminal]) -> None:
     _, bob, cy = team
     bob.run("config", "sync.conflicts", "resolve")
@@ -69,6 +71,7 @@ def test_a_program_merges_automatically_and_your_merge_keeps_its_id(team: list[T
     assert oid(cy, "HEAD^2") == oid(bob)
 
 
+@pytest.mark.slow
 def test_the_heads_of_a_replaced_merge_stay_in_the_history(team: list[Terminal]) -> None:
     ann, bob, cy = team
     sync_as_program(bob)
@@ -78,6 +81,7 @@ def test_the_heads_of_a_replaced_merge_stay_in_the_history(team: list[Terminal])
     later.run("rev-parse", oid(bob, "main^1"), oid(bob, "main^2"))
 
 
+@pytest.mark.slow
 def test_a_tag_keeps_an_automatic_merge(team: list[Terminal]) -> None:
     ann, bob, cy = team
     sync_as_program(bob)
@@ -87,6 +91,7 @@ def test_a_tag_keeps_an_automatic_merge(team: list[Terminal]) -> None:
     assert oid(clone(ann, "later"), "built") == oid(bob)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "setting", ["sync.conflicts continue", "sync.conflicts stop", "sync.push false"]
 )
@@ -97,6 +102,7 @@ def test_some_settings_keep_the_merge_automatic(team: list[Terminal], setting: s
     assert has_automatic_tip(bob)
 
 
+@pytest.mark.slow
 def test_you_do_not_become_the_author_of_a_merge_of_other_people(team: list[Terminal]) -> None:
     reader = clone(team[0], "reader")
     reader.run("sync", "../bob")
@@ -111,6 +117,7 @@ def test_a_commit_that_only_a_backup_has_still_gets_your_merge(team: list[Termin
     assert not has_automatic_tip(bob)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["sync --pull", "pull"])
 def test_revert_of_the_merge_leads_you_to_your_commit(team: list[Terminal], command: str) -> None:
     ann, bob, _ = team

@@ -44,6 +44,7 @@ def two(folder: Path) -> tuple[Replica, Replica]:
     return ada, clone(os.fspath(folder / "ada"), os.fspath(folder / "bob"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", [LONG, f"d/{LONG}", f"{LONG}/d"])
 def test_a_name_that_is_too_long_stops_nobody(tmp_path: Path, path: str) -> None:
     with suppress(OSError):
@@ -86,6 +87,7 @@ def with_repeated_folder(replica: Replica, *, width: int, depth: int, empty: boo
         tx.commit(with_heads(replica, refs, "main", [new]), "commit big")
 
 
+@pytest.mark.slow
 def test_repeated_folders_do_not_fail_a_commit_of_rules(
     tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
