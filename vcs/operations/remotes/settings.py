@@ -12,6 +12,7 @@ from pyvcs.arguments import FilePath, path_bytes
 from pyvcs.errors import Corrupt, NotARepository, NotFound, Refused, Usage
 from pyvcs.objects.backends.folder import ForeignFolder
 from pyvcs.queries.remotes import (
+    as_known,
     remote_urls,
     remotes,
     upstream,
@@ -34,7 +35,7 @@ def remote_called(replica: Replica, name: str) -> Remote | None:
 def find_remote(replica: Replica, name_or_address: str) -> Remote:
     """Return the remote with this name, or else the one at this path or URL."""
     named = remote_called(replica, name_or_address)
-    return named or parse_remote(name_or_address)
+    return named or as_known(replica, parse_remote(name_or_address))
 
 
 def add_remote(replica: Replica, name: str, url: str) -> None:
