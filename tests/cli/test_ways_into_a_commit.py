@@ -164,6 +164,15 @@ def late_file(story: Story) -> bool:
     return not story.committed("late")
 
 
+def file_behind_the_hook(story: Story) -> bool:
+    """Each time that the hook has looked at the files, another one arrives."""
+    story.set_hook("ls > ../seen; test -e late && echo later > later; echo late > late")
+    story.commit()
+    assert story.committed("notes") == "edited\n"
+    taken = filter(story.committed, ("late", "later"))
+    return all(path in story.ann.read("../seen").split() for path in taken)
+
+
 def rename_stays_whole(story: Story) -> bool:
     (story.ann.folder / "logins").rename(story.ann.folder / "users")
     story.commit("users")
@@ -175,7 +184,8 @@ IN_CONFLICT = (markers_left, broken_resolution, conflict_is_closed)
 GUARDS = (
     *(ignored, formerly_ignored, ignored_outside, secret, filtered, temporary_file),
     *IN_CONFLICT,
-    *(hook_can_stop_it, hook_sees_it, status_showed_it, late_file, rename_stays_whole),
+    *(hook_can_stop_it, hook_sees_it, file_behind_the_hook),
+    *(status_showed_it, late_file, rename_stays_whole),
 )
 
 EXCEPTIONS = {

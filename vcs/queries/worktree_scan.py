@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 
 from pyvcs.errors import PathUnknown, PyvcsError, WouldOverwrite
 from pyvcs.objects.oid import Oid
 from pyvcs.path_text import in_quotes
 from pyvcs.paths import is_within
 from pyvcs.replica import Replica
-from pyvcs.worktree.changes import changes
+from pyvcs.worktree.changes import ChangedFile, ChangeKind, changes
+from pyvcs.worktree.files import WorktreeEntry
 from pyvcs.worktree.formerly_ignored import SkipTracker
 
 
@@ -37,6 +38,15 @@ class WorktreeScan:
         )
         self.changes = {change.path: change for change in changed}
         self.cache.save(replica.backend)
+
+    def include_ignored(self, paths: Iterable[bytes]) -> dict[bytes, WorktreeEntry]:
+        """Add the ignored files among `paths` to `changes`, and return them."""
+        found = {}
+        for path in sorted(set(paths) - self.changes.keys()):
+            if not self.is_committed(path) and (entry := self.worktree.look(path)):
+                found[path] = self.worktree.with_mode(entry, committed=None)
+                self.changes[path] = ChangedFile(path, ChangeKind.ADDED, None, found[path])
+        return found
 
     def is_edited(self, path: bytes) -> bool:
         """Return whether there is a file at a path whose content is not committed."""
