@@ -85,6 +85,8 @@ class Story:
         self.ann.write(path, text)
         told = self.commit(path)
         assert self.committed("notes") == "edited\n" or path in told, told
+        if path == ".env" and self.way in (WAYS["-p"], WAYS["watch"]):  # These name it, and go on.
+            assert (self.committed("notes"), path in told) == ("edited\n", True), told
         return self.committed(path) != text and self.ann.read(path) == text
 
     def set_hook(self, script: str) -> None:

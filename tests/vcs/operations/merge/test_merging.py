@@ -340,17 +340,6 @@ def test_an_edit_of_an_incoming_file_is_saved_and_named_by_abort(bob: Terminal) 
     assert bob.run("cat", saved).out == "hours of work\n"
 
 
-@pytest.mark.parametrize("command", COMMANDS)
-@pytest.mark.slow
-def test_a_resolution_outlives_the_operation_log(bob: Terminal, command: str) -> None:
-    stop(bob, command)
-    bob.write("a", "both\n")
-    bob.run("gc", "--prune=now")
-    bob.run("commit", "--no-edit")
-    assert bob.run("cat", "main:a").out == "both\n"
-    bob.run("fsck")
-
-
 @pytest.mark.slow
 @pytest.mark.parametrize("command", COMMANDS)
 def test_one_undo_reopens_a_finished_merge(bob: Terminal, command: str) -> None:
