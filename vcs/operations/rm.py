@@ -33,7 +33,7 @@ from pyvcs.path_text import (
 )
 from pyvcs.paths import is_selected, is_within
 from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
-from pyvcs.refs.operation_log import command_text
+from pyvcs.refs.operation_log import LoggedCommand, command_text
 from pyvcs.refs.stage import staged_files, with_staged
 from pyvcs.replica import Replica
 from pyvcs.state.watcher import read_watcher
@@ -192,7 +192,7 @@ def _untrack_at_tip(
     with_conflict_files = {file: None for file in tracked if subject_of(file) in removals}
     with replica.transaction("rm") as tx:
         edit = NewEdit(message, with_conflict_files, onto=tip)
-        oid = commit_one(replica, tx, edit, command="rm --cached")
+        oid = commit_one(replica, tx, edit, command=LoggedCommand("rm --cached"))
     return Untracked(oid, update_worktree(replica))
 
 

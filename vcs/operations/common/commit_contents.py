@@ -73,11 +73,13 @@ def _branch_or_current(refs: Refs, branch: str | None) -> str:
     raise Usage("there is no branch to commit to", hint="switch to one first")
 
 
-def commit_one(replica: Replica, tx: Transaction, edit: NewEdit, *, command: str = "") -> Oid:
+def commit_one(
+    replica: Replica, tx: Transaction, edit: NewEdit, *, command: LoggedCommand | str = ""
+) -> Oid:
     """Commit one edit in a transaction, and return its commit.
 
-    `command` is the text for the operation log. Without it, the edit is logged as an ordinary
-    commit, so undoing it leaves the working tree unchanged.
+    `command` is the entry for the operation log. If it is only a text, or is left out, the edit
+    is logged as a commit, by which `undo` recognizes a save.
     """
     [result] = _commit_in(replica, tx, [edit], command)
     if isinstance(result, PyvcsError):
@@ -95,7 +97,7 @@ def commit_together(replica: Replica, edits: Sequence[NewEdit]) -> list[Oid | Py
 
 
 def _commit_in(
-    replica: Replica, tx: Transaction, edits: Sequence[NewEdit], command: str = ""
+    replica: Replica, tx: Transaction, edits: Sequence[NewEdit], command: LoggedCommand | str = ""
 ) -> list[Oid | PyvcsError]:
     """Commit `edits` in the transaction `tx`. Return the commit id, or the error, for each edit."""
     results: list[Oid | PyvcsError] = []
@@ -123,8 +125,9 @@ def _commit_in(
         moved = with_heads(replica, moved, branch, {*refs.branch(branch).oids, *oids})
     messages = dict.fromkeys(commit.message.rstrip("\n") for commit in commits.values())
     are_live = all(commit.is_live_edit for commit in commits.values())
-    as_commit = LoggedCommand(f"commit {', '.join(messages)}", OperationKind.COMMIT)
-    tx.commit(moved, command or as_commit, in_run=are_live)
+    if isinstance(command, str):
+        command = LoggedCommand(command or f"commit {', '.join(messages)}", OperationKind.COMMIT)
+    tx.commit(moved, command, in_run=are_live)
     return results
 
 
