@@ -26,6 +26,8 @@ class BehindReason(Enum):
     """A program has files open that would be replaced."""
     IN_THE_WAY = auto()
     """Files would be overwritten, and can't be merged."""
+    STAGED = auto()
+    """The update would unstage files."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,6 +78,11 @@ class Behind:
                 return (
                     f"{opening}, because of edits in {names};"
                     " commit or move them, then `pyvcs merge`"
+                )
+            case BehindReason.STAGED:
+                return (
+                    f"{opening}, because of staged edits in {names};"
+                    " commit or unstage them, then `pyvcs merge`"
                 )
             case StopReason():
                 return (

@@ -274,7 +274,7 @@ def _reason_to_stay(
         return Behind(stop.reason, stop.paths)
     refs = replica.refs
     if replica.is_staging and (staged := unstaged_by(replica.store, refs, refs.current_tip)):
-        return Behind(BehindReason.IN_THE_WAY, tuple(sorted(staged)))
+        return Behind(BehindReason.STAGED, tuple(sorted(staged)))
     return None
 
 
