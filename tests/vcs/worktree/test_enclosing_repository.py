@@ -73,3 +73,10 @@ def test_what_the_watcher_left_out_stays_out(tmp_path: Path) -> None:
         (ann.folder / "hr").rename(ann.folder / folder)
         ann.run("watch", "--once", str(tmp_path / "share"), check=False)
         assert committed(ann) == {"plan"}
+
+
+def test_an_outer_rule_for_dotfiles_does_not_hold_back_your_ignore_rules(tmp_path: Path) -> None:
+    ann = inside(tmp_path, ".*")
+    ann.write(".gitignore", "hr\n")
+    ann.run("watch", "--once", "../share")
+    assert committed(ann) == {".gitignore", "plan"}
