@@ -38,7 +38,7 @@ from pyvcs.refs.stage import staged_files
 from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction
 from pyvcs.worktree.conflict_notes import CONFLICT_NOTES
-from pyvcs.worktree.held_files import base_file
+from pyvcs.worktree.held_files import WorktreeBase, base_file, still_held
 
 _UNDO = "`pyvcs undo` brings them back"
 
@@ -290,7 +290,8 @@ def _discard_draft(replica: Replica, tx: Transaction, refs: Refs, command: str) 
     # An ignored file is no change, so it stays. No conflict file was changed before `begin`.
     changes = WorktreeScan(replica, before).changes
     paths = [path for path in changes if path in in_conflict or parse_conflict_name(path)]
-    wanted = {path: base_file(replica.store, after, {}, path) for path in paths}
+    held = still_held(replica.store, WorktreeBase(before, tx.refs.held), after)
+    wanted = {path: base_file(replica.store, after, held, path) for path in paths}
     known = replica.planner.plan_overwrite(before, wanted).logged
     created = _created_meanwhile(replica)
     differences = commit_differences(replica.store, before, after)
