@@ -9,6 +9,7 @@ from pyvcs.errors import Usage
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.pack_list import MIN_PREFIX_DIGITS
 from pyvcs.operations.rewrite.interactive import Step
+from pyvcs.path_text import printable
 from pyvcs.queries.commit_files import read_commit
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.refs.ref import Verb
@@ -39,7 +40,7 @@ def choose_steps(
     if not (edit and steps):
         return steps
     text = "".join(
-        f"{verb.value} {oid.short()} {read_commit(replica, oid).shown_subject}\n"
+        f"{verb.value} {oid.short()} {printable(read_commit(replica, oid).shown_subject)}\n"
         for verb, oid in steps
     )
     lines = map(str.strip, edited_todo_list(replica, text + _INSTRUCTIONS).split("\n"))
