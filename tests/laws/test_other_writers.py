@@ -586,17 +586,9 @@ class Known(NamedTuple):
     reason: str
 
 
-_PEERS = (("push_in", "file"), ("sync_in", "value"), ("sync_followed", "file"))
 _WATCHERS = (("watch_running", "file"), ("watch_starting", "value"))
-_STUCK = "stuck: rebase --continue"
-_SENT = "a sync sends the commits that a rebase is replacing, and then they can't be replaced"
 _WATCHED = "a watcher sends every edit whose file has no conflict markers, staged or not"
 KNOWN = {
-    **{
-        ("edit", *writer): Known({"published: PASSWORD_", _STUCK}, _SENT)
-        for writer in (("watch_running", "file"), ("library_sync", "file"), *_PEERS)
-    },
-    **{("rebase", *writer): Known({_STUCK}, _SENT) for writer in _PEERS},
     **{("staged", *writer): Known({"published: UNSTAGED_"}, _WATCHED) for writer in _WATCHERS},
     **{("pop", *writer): Known({"published: STASHED_"}, _WATCHED) for writer in _WATCHERS},
 }

@@ -11,6 +11,7 @@ from simulation.checks.command import Outcome
 from simulation.checks.sharing import (
     by_people,
     check_pushed_branches_stay,
+    may_hold_back,
     on_branch,
     on_pushed_branch,
     stored,
@@ -57,6 +58,9 @@ def check_fetched(world: World, name: str, remote: str, theirs: State) -> None:
     }
     served = served_branches(world, theirs)
     expected = {f"{remote}/{branch}": commits for branch, commits in served.items()}
+    if may_hold_back(theirs):
+        allowed = set().union(*served.values())
+        expected = {ref: commits & allowed for ref, commits in found.items()}
     if wrong := sorted(ref for ref in {*found, *expected} if found.get(ref) != expected.get(ref)):
         world.fault("wrong-fetch", wrong)
 
@@ -67,7 +71,7 @@ def check_pulled(world: World, outcome: Outcome, theirs: State, branch: str | No
     moved = {name for name, _ in before.tips.items() ^ after.tips.items()}
     if moved - {before.position.branch} or before.unshared != after.unshared:
         world.fault("wrong-fetch", f"pull changed {sorted(moved)}, or what is shared")
-    if outcome.done.code != DONE:
+    if outcome.done.code != DONE or may_hold_back(theirs):
         return
     had, has = (by_people(world, filter(None, [each.current_tip])) for each in (before, after))
     incoming = served_branches(world, theirs).get(branch or "", set())
@@ -116,7 +120,7 @@ def check_pushed(
     heads |= {oid for ref in unshared for oid in before.refs.pushed_branch(ref).oids}
     if not behind and "so pull first" in outcome.done.err and stored(name, heads) == heads:
         world.fault("wrong-push", f"it is not behind: {outcome.done.err}")
-    if not outcome.has_run:
+    if not outcome.has_run or may_hold_back(before):
         return
     if behind:
         world.fault("wrong-push", f"it is behind on {behind}")

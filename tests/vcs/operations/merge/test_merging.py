@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import shutil
 from pathlib import Path
 
 import pytest
@@ -148,11 +149,12 @@ def test_no_peer_and_no_program_gets_the_conflict(bob: Terminal, command: str) -
     bob.write("notes", "meanwhile\n")
     bob.run("clone", ".", "../cy")
     cy = bob.at(bob.folder.parent / "cy")
-    assert history(cy) == ["bob", "first"]
+    is_rebase = "rebase" in command  # It also hides the commits that it is replacing.
+    assert history(cy) == (["first"] if is_rebase else ["bob", "first"])
     draft = json.loads(bob.run("status", "--json").out)["commit"]
     assert cy.run("show", draft, check=False).code == 4
     assert draft not in bob.run("log", "--all").out
-    assert not any(".conflict" in name for name in cy.run("cat", "copy:").out.split())
+    assert ".conflict" not in cy.run("cat", "copy:", check=not is_rebase).out
     with Repository.open(bob.folder) as repository, pytest.raises(Refused, match="in progress"):
         repository.commit("by a program")
 
@@ -874,13 +876,13 @@ def test_no_branch_and_no_tag_gets_the_draft(bob: Terminal, words: str) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("more", [0, 1])
-def test_the_hint_works_if_a_peer_gets_the_commits_of_a_rebase(bob: Terminal, more: int) -> None:
+def test_the_hint_works_if_a_copy_shares_the_commits_of_a_rebase(bob: Terminal, more: int) -> None:
     for _ in range(more):
         bob.commit("again", {"a": "bob again\n"})
-    bob.run("init", "--bare", "../empty")
+    shutil.copytree(bob.folder, bob.folder.with_name("copy"))
     before = state(bob)
     stop(bob, "rebase theirs")
-    bob.run("-C", "../empty", "pull", "../bob")
+    bob.run("-C", "../copy", "push", "../bob")
     bob.write("a", "both\n")
     done = bob.run("rebase", "--continue", check=False)
     assert (done.code, "give it up with `pyvcs rebase --abort`" in done.err) == (5, True)
@@ -893,7 +895,12 @@ def test_the_hint_works_if_a_peer_gets_the_commits_of_a_rebase(bob: Terminal, mo
 @pytest.mark.slow
 def test_a_rebase_says_that_a_commit_from_meanwhile_keeps_the_old_ones(bob: Terminal) -> None:
     stop(bob, "rebase theirs")
-    push_to(bob, {"b": "cy\n"})
+    bob.run("clone", ".", "../cy")
+    cy = bob.at(bob.folder.parent / "cy")
+    cy.commit("cy", {"b": "cy\n"})
+    assert "is being rebased there" in cy.run("push", check=False).err
+    cy.run("sync")
+    assert "bob" not in history(cy)
     assert "got new commits during the rebase" in bob.run("rebase", "--skip", check=False).err
 
 
