@@ -24,7 +24,7 @@ def record_host(replica: Replica, address: str, theirs: Refs, *, sent: Collectio
     fetched = fetched_tips(replica, Git(address))
 
     def updated(hosts: Mapping[str, SeenHost]) -> Mapping[str, SeenHost]:
-        old = hosts.get(key, SeenHost())
+        old = hosts.get(key, SeenHost(fetched))  # `remote set-url` keeps what we have fetched.
         lost: set[Oid] = set()
         regained: set[Oid] = set()
         for name, seen in old.tips.items():
@@ -49,10 +49,15 @@ def has_seen_host(replica: Replica) -> bool:
     return bool(GIT_HOSTS.read(replica.backend))
 
 
+def dropped_by_hosts(replica: Replica) -> set[Oid]:
+    """Return all commits that we saw forced pushes remove from git hosts."""
+    return {oid for host in GIT_HOSTS.read(replica.backend).values() for oid in host.dropped}
+
+
 def dropped_by_host(
     replica: Replica, *, ours: Collection[Oid], theirs: Collection[Oid]
 ) -> list[Oid]:
     """Return the commits in `theirs..ours` that a forced push has removed from a git host."""
-    dropped = {oid for host in GIT_HOSTS.read(replica.backend).values() for oid in host.dropped}
+    dropped = dropped_by_hosts(replica)
     only_here = replica.shared.compare.only_in(ours, theirs) if dropped else ()
     return [oid for oid in only_here if oid in dropped]

@@ -87,12 +87,16 @@ def record_remote(
         name: ref.oids for name, ref in theirs.branches.items() if ref.heads or not ref.deleted
     }
     tips = {name: tip for name, tip in old.tips.items() if name in branches}
-    dropped = {name: oids for name, oids in old.dropped.items() if name in branches}
+    is_git = isinstance(parse_remote(address), Git)
+    # On a git host, dropped commits outlast their branch, so that no other one restores them.
+    dropped = {
+        name: oids for name, oids in old.dropped.items() if name in branches or (is_git and oids)
+    }
     with suppress(OSError, PyvcsError):  # A full disk or a damaged object must not fail a sync.
         moved = _new_tips(replica, theirs, known=tips, only_named=only_named)
         tips |= {name: tip for name, tip in moved.items() if has_pushed or name not in pushed}
         if is_complete:  # Otherwise, a branch may look older than it is.
-            forceable = old.branches if isinstance(parse_remote(address), Git) else old.pushed
+            forceable = old.branches if is_git else old.pushed
             dropped |= _dropped_since(
                 replica, old, {name: tips[name] for name in tips.keys() & forceable}
             )
