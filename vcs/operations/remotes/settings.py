@@ -65,17 +65,15 @@ def _existing_remote(replica: Replica, name: str) -> Remote:
 
 
 def remove_remote(replica: Replica, name: str) -> None:
-    """Remove a remote's `url`, `token` and `pyvcs` settings. Raises NotFound if it is unknown.
+    """Remove a remote's settings. Raises NotFound if it is unknown.
 
     Its encryption key stays in the settings, because it may be the only copy.
     """
     forget_remote(replica.backend, _existing_remote(replica, name).state_key)
     replica.config.unset(f"remote.{name}.url")
-    with suppress(NotFound):
-        # Otherwise a new remote with this name would send the old token to another server.
-        replica.config.unset(f"remote.{name}.token")
-    with suppress(NotFound):
-        replica.config.unset(f"remote.{name}.pyvcs")
+    for field in ("token", "pyvcs", "watch"):
+        with suppress(NotFound):  # A new remote with this name must not get the old token.
+            replica.config.unset(f"remote.{name}.{field}")
 
 
 def rename_remote(replica: Replica, old: str, new: str) -> None:
@@ -86,7 +84,7 @@ def rename_remote(replica: Replica, old: str, new: str) -> None:
     _existing_remote(replica, old)
     _check_new_name(replica, new)
     config = replica.config
-    fields = ("key", "token", "pyvcs", "url")  # In this order, no URL is ever without its key.
+    fields = ("key", "token", "pyvcs", "watch", "url")  # So no URL is ever without its key.
     values = {field: config.get(f"remote.{old}.{field}") for field in fields}
     for field, value in values.items():
         setting = f"remote.{new}.{field}"

@@ -1,0 +1,101 @@
+"""Decide who receives your commits if you name no remote. outgoing.py decides what they get.
+
+Idea.        A second remote may be your backup, or a public template that you only pull from. We
+             can't tell which, so watchers skip it with a warning until you set remote.NAME.watch.
+Invariant.   While you push a shared branch elsewhere, origin gets nothing unless you ask for it.
+             Syncs don't go to that branch's upstream instead, because after `remote rename origin
+             upstream`, that is the public repository.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from shlex import quote
+
+from pyvcs.errors import NoRemote
+from pyvcs.operations.remotes.settings import find_remote, remote_called
+from pyvcs.queries.remotes import DEFAULT_REMOTE, remote_urls, remotes, upstream
+from pyvcs.replica import Replica
+from pyvcs.state.location import is_same_location
+from pyvcs.state.remote import Remote
+
+
+def default_remote(
+    replica: Replica, command: str, *, sends: bool, branches: Collection[str] = ()
+) -> str:
+    """Return "origin" for a `command` that names no remote, or raise NoRemote if that is a guess.
+
+    `branches` are those that the command sends besides the shared ones.
+    """
+    hint = naming_hint(replica, command)
+    origin = remote_called(replica, DEFAULT_REMOTE)
+    if origin is None:
+        message = f"there is no remote {DEFAULT_REMOTE!r} to sync with"
+    elif sends and (reason := _reason_to_skip(replica, origin, branches)):
+        message = f"nothing was sent to {DEFAULT_REMOTE}, because {reason}"
+    else:
+        return DEFAULT_REMOTE
+    raise NoRemote(message, hint=hint, python="pass the name or address of a remote")
+
+
+def naming_hint(replica: Replica, command: str) -> str:
+    """Return a hint on how to run `command` with the name of a remote."""
+    if names := remote_urls(replica):
+        return "run " + " or ".join(f"`pyvcs {command} {quote(name)}`" for name in names)
+    return f"name one, or run `pyvcs remote add {DEFAULT_REMOTE} PATH`"
+
+
+def watched_remotes(replica: Replica) -> list[Remote]:
+    """Return the remotes that watchers and servers sync with, if you name none."""
+    return [remote for remote in remotes(replica) if _is_watched(replica, remote)]
+
+
+def unwatched_warnings(replica: Replica) -> list[str]:
+    """Return a warning for each remote that watchers skip, unless you have excluded it yourself."""
+    warnings = []
+    for remote in remotes(replica):
+        if not _is_watched(replica, remote) and replica.config.get(_key(remote)) is not False:
+            reason = _reason_to_skip(replica, remote) or "its setting is neither true nor false"
+            warnings.append(
+                f"the watcher skips {remote.name}, because {reason}; `pyvcs config"
+                f" {quote(_key(remote))} true` includes it, and `false` ends this warning"
+            )
+    return warnings
+
+
+def keep_watching(replica: Replica, name: str) -> None:
+    """Make later watchers use the remote `name`, too. Do nothing for a path or URL."""
+    remote = remote_called(replica, name)
+    if remote is None or replica.config.get(_key(remote)) is True:
+        return
+    # On origin, a needless setting would override a later `push -u`, and survive a rename.
+    if name != DEFAULT_REMOTE or not _is_watched(replica, remote):
+        replica.config.set(_key(remote), True)
+
+
+def _key(remote: Remote) -> str:
+    return f"remote.{remote.name}.watch"
+
+
+def _is_watched(replica: Replica, remote: Remote) -> bool:
+    setting = replica.config.get(_key(remote))
+    if setting is None:
+        return _reason_to_skip(replica, remote) is None
+    return setting is True
+
+
+def _reason_to_skip(replica: Replica, remote: Remote, branches: Collection[str] = ()) -> str | None:
+    """Return why `remote` must not get the shared branches and `branches` unasked, or None."""
+    if remote.name != DEFAULT_REMOTE and len(remote_urls(replica)) > 1:
+        from pyvcs.sync.peer.allowed_peers import peer_addresses  # Most commands needn't load it.
+
+        return None if remote.address in peer_addresses(replica) else "you haven't chosen it"
+    if not replica.may_send:
+        return None
+    refs = replica.refs
+    for branch in sorted((refs.tips.keys() - refs.unshared).union(branches)):
+        other = upstream(replica, branch)
+        if other and not is_same_location(find_remote(replica, other).address, remote.address):
+            way_back = f"pyvcs push -u {quote(remote.name)} {quote(branch)}"
+            return f"you push {branch} to {other} (`{way_back}` changes that)"
+    return None
