@@ -88,7 +88,7 @@ def print_commit(
         return
     current = head(replica)
     branch = current.branch
-    write(f"[{branch or 'detached'} {oid.short()}] {commit.subject}")
+    write(f"[{branch or 'detached'} {replica.short_id(oid)}] {commit.subject}")
     counts = [summary] if (summary := _summary(replica, before, oid)) else []
     if resolved:
         counts.append(f"{counted(len(resolved), 'conflict')} resolved")

@@ -14,8 +14,8 @@ from pyvcs.cli.format.text import (
 from pyvcs.cli.output import info, write
 from pyvcs.cli.session import Session
 from pyvcs.path_text import some_of
-from pyvcs.queries.id_in_git import IdInGit
 from pyvcs.refs.ref import BranchUpdate
+from pyvcs.replica import Replica
 from pyvcs.sync.outcome import Refusal, StepResult, TagUpdate
 
 
@@ -45,7 +45,7 @@ def received_shape(received: StepResult) -> JsonObject:
 
 
 def print_transfer(
-    received: StepResult, *, verb: str, where: str, prefix: str = "", git_id: IdInGit | None = None
+    replica: Replica, received: StepResult, *, verb: str, where: str, prefix: str = ""
 ) -> None:
     """Print the commits, branches and tags that one side has received. `prefix` is for branches."""
     if received.commits:
@@ -53,17 +53,14 @@ def print_transfer(
     else:
         write(f"{verb} {where}")
     for move in received.moved:
-        write(f"  {prefix}{_move_line(move, git_id)}")
+        write(f"  {prefix}{_move_line(replica, move)}")
     for change in TagUpdate:
         if names := received.names(change):
             write(f"  {change.value} {'tag' if len(names) == 1 else 'tags'}: {some_of(names)}")
 
 
-def _move_line(move: BranchUpdate, git_id: IdInGit | None) -> str:
+def _move_line(replica: Replica, move: BranchUpdate) -> str:
     if move.after is None:
         return f"{move.branch}: deleted"
-    before = "new" if move.before is None else move.before.short()
-    after = move.after.short()
-    if git_id and (in_git := git_id(move.after)):
-        after += f" (git: {in_git[: len(after)]})"
-    return f"{move.branch}: {before} -> {after}"
+    before = "new" if move.before is None else replica.short_id(move.before)
+    return f"{move.branch}: {before} -> {replica.short_id(move.after)}"

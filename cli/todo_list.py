@@ -40,7 +40,8 @@ def choose_steps(
     if not (edit and steps):
         return steps
     text = "".join(
-        f"{verb.value} {oid.short()} {printable(read_commit(replica, oid).shown_subject)}\n"
+        f"{verb.value} {replica.short_id(oid)} "
+        f"{printable(read_commit(replica, oid).shown_subject)}\n"
         for verb, oid in steps
     )
     lines = map(str.strip, edited_todo_list(replica, text + _INSTRUCTIONS).split("\n"))
@@ -68,7 +69,7 @@ def _autosquashed(replica: Replica, commits: Sequence[Oid]) -> list[Step]:
     group_of: dict[Oid, list[Step]] = {}
     for oid in commits:
         subject = read_commit(replica, oid).subject
-        if target := _target(subject, earlier=subjects):
+        if target := _target(replica, subject, earlier=subjects):
             group_of[oid] = group_of[target]
             group_of[oid].append(Step(Verb(subject.partition("!")[0]), oid))
         else:
@@ -78,16 +79,17 @@ def _autosquashed(replica: Replica, commits: Sequence[Oid]) -> list[Step]:
     return [step for group in groups for step in group]
 
 
-def _target(subject: str, *, earlier: Mapping[Oid, str]) -> Oid | None:
+def _target(replica: Replica, subject: str, *, earlier: Mapping[Oid, str]) -> Oid | None:
     """Return the commit that a fixup names: by its subject, its id, or the start of its subject."""
     name = subject
     while name.startswith(("fixup! ", "squash! ")):
         name = name.partition(" ")[2].lstrip()
     if name in (subject, ""):
         return None
+    ids = ((oid, text) for oid in earlier for text in (str(oid), replica.shown_id(oid)))
     matches = (
         [oid for oid in earlier if earlier[oid] == name]
-        or [oid for oid in earlier if len(name) >= MIN_PREFIX_DIGITS and str(oid).startswith(name)]
+        or [oid for oid, text in ids if len(name) >= MIN_PREFIX_DIGITS and text.startswith(name)]
         or [oid for oid in earlier if earlier[oid].startswith(name)]
     )
     return matches[0] if matches else None

@@ -42,7 +42,7 @@ def run_action(replica: Replica, action: str, *, has_arguments: bool) -> int:
         raise Usage(f"--{action} can't be used with other arguments")
     if action == "abort":
         aborted = abort(replica)
-        write(f"Aborted the {aborted.command}; back at {aborted.before.short()}")
+        write(f"Aborted the {aborted.command}; back at {replica.short_id(aborted.before)}")
         return DONE
     if action == "skip":
         with Hooks(replica).after_merging():

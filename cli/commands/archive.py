@@ -62,4 +62,4 @@ def archive_command(
     for line in left_out_lines(left_out(replica, commit)):
         info(line)
     say = info if output == "-" else write
-    say(f"wrote {counted(count, 'file')} of {commit.short()} to {output}")
+    say(f"wrote {counted(count, 'file')} of {replica.short_id(commit)} to {output}")

@@ -88,5 +88,5 @@ def rebase_command(
     code = report_picks(replica, rewritten, as_json=as_json)
     if not (rewritten.created or as_json or replica.refs.merging):
         state = "Already up to date" if rewritten.tip == rewritten.before else "Now at"
-        write(f"{state} {rewritten.tip.short()}")
+        write(f"{state} {replica.short_id(rewritten.tip)}")
     return code

@@ -49,4 +49,4 @@ def reset_command(
         unstage(replica, session.paths([*(words[1:] if source else words), *(after or ())]), source)
         return
     commit = reset_branch(replica, words[0] if words else "HEAD", hard=hard, soft=soft)
-    write(f"Now at {commit.short()} {session.replica.store.commit(commit).subject}".rstrip())
+    write(f"Now at {replica.short_id(commit)} {replica.store.commit(commit).subject}".rstrip())

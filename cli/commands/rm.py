@@ -45,7 +45,8 @@ def rm_command(
     if cached:
         untracked = untrack(session.replica, session.paths(paths), recursive=recursive)
         oid, following = untracked.commit, untracked.following
-        write(f"Committed {oid.short()}: {session.replica.store.commit(oid).subject}")
+        subject = session.replica.store.commit(oid).subject
+        write(f"Committed {session.replica.short_id(oid)}: {subject}")
         if following.merged_edits:
             info(merged_edits_line(following.merged_edits, following.edit_conflict_files))
         if following.behind:

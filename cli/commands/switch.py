@@ -78,7 +78,7 @@ def switch_command(
         else:
             error.set_hint(f"{error.hint}; or use --merge to take your edits along")
         raise
-    at_commit = "" if oid is None else f" at {oid.short()}"
+    at_commit = "" if oid is None else f" at {replica.short_id(oid)}"
     if detach:
         write(f"Detached{at_commit}")
     else:

@@ -12,6 +12,7 @@ from pyvcs.cli.output import info, write, write_json
 from pyvcs.cli.parser.groups import Group
 from pyvcs.cli.parser.parameters import CommandWithCount, number
 from pyvcs.cli.session import Session
+from pyvcs.objects.oid import Oid
 from pyvcs.operations.undo import operation_log, redo, restore_operation, undo
 from pyvcs.refs.operation_log import LoggedOperation, OperationKind
 from pyvcs.refs.ref import Refs
@@ -35,7 +36,7 @@ def undo_command(session: Session) -> None:
     undone = undo(session.replica, keep_saves=True)
     operation = undone.main_operation
     write(f"Undid {_describe(operation)}")
-    if _position_text(undone.refs) != _position_text(before):
+    if _position_text(session.replica, undone.refs) != _position_text(session.replica, before):
         _print_position(session.replica, undone.refs)
     if operation.kind is OperationKind.SYNC:
         sync = (
@@ -60,16 +61,16 @@ def _command_text(operation: LoggedOperation) -> str:
 def _print_position(replica: Replica, refs: Refs) -> None:
     """Print the current branch and its commit, if there is a working tree."""
     if replica.root is not None:
-        write(f"Now on {_position_text(refs)}")
+        write(f"Now on {_position_text(replica, refs)}")
 
 
-def _position_text(refs: Refs) -> str:
+def _position_text(replica: Replica, refs: Refs) -> str:
     position = refs.position
     tip = refs.tips.get(position.branch or "", position.commit)  # the files may be behind it
     branch = position.branch or "no branch"
     if tip is None:
         return f"{branch}, which has no commits"
-    return f"{branch} at {tip.short()}"
+    return f"{branch} at {replica.short_id(tip)}"
 
 
 @click.command("redo")
@@ -86,7 +87,7 @@ def redo_command(session: Session) -> None:
     before = session.replica.refs
     redone = redo(session.replica)
     write(f"Redid {_describe(redone.main_operation)}")
-    if _position_text(redone.refs) != _position_text(before):
+    if _position_text(session.replica, redone.refs) != _position_text(session.replica, before):
         _print_position(session.replica, redone.refs)
 
 
@@ -112,7 +113,7 @@ def log_command(session: Session, max_count: int | None, as_json: bool) -> None:
             continue
         when = when_text(operation.milliseconds)
         write(f"{operation.number}  {when}  {_command_text(operation)}")
-        for line in _moves(operation):
+        for line in _moves(session.replica, operation):
             write(f"      {line}")
 
 
@@ -125,13 +126,13 @@ def restore_command(session: Session, number: int) -> None:
     _print_position(session.replica, refs)
 
 
-def _moves(operation: LoggedOperation) -> list[str]:
+def _moves(replica: Replica, operation: LoggedOperation) -> list[str]:
     """Return a line like `main 480a34a1 -> 93c1b2e4` for each branch whose tip changed."""
     tips_before = operation.before.get("tips", {})
     tips_after = operation.after.get("tips", {})
     lines = []
     for branch in sorted({*tips_before, *tips_after}):
-        before = tips_before.get(branch) or "nothing"
-        after = tips_after.get(branch) or "nothing"
+        tips = tips_before.get(branch), tips_after.get(branch)
+        before, after = (replica.shown_id(Oid.from_hex(tip)) if tip else "nothing" for tip in tips)
         lines.append(f"{branch} {before[:8]} -> {after[:8]}")
     return lines

@@ -29,13 +29,25 @@ def ann(host: GitHistory, tmp_path: Path) -> Terminal:
     return ann
 
 
-def test_push_log_and_show_print_the_id_that_the_host_gets(host: GitHistory, ann: Terminal) -> None:
-    announced = ann.run("rev-parse", "--git", "HEAD").out.strip()
-    assert f"(git: {announced[:12]})" in ann.run("push").out
-    assert host.git("rev-parse", "main") == announced
-    for command in ("log", "show"):
-        assert f"\nGit:    {announced}\n" in ann.run(command).out
-    assert ann.run("rev-parse", announced) == ann.run("rev-parse", "HEAD")
+def test_people_see_the_id_that_the_host_gets(host: GitHistory, ann: Terminal) -> None:
+    own = ann.run("rev-parse", "HEAD").out
+    commands = "log", "log --oneline", "blame soup", "describe --always", "branch", "reflog", "push"
+    for said in [ann.run(*command.split()).out for command in commands]:
+        assert host.git("rev-parse", "main")[:8] in said
+        assert own[:8] not in said
+    assert ann.run("rev-parse", host.git("rev-parse", "main")).out == own
+
+
+def test_scripts_get_the_same_id_everywhere(ann: Terminal) -> None:
+    own = ann.run("rev-parse", "HEAD").out.strip()
+    for command in ("log --json", "log --format=%H", "merge-base HEAD HEAD"):
+        assert own in ann.run(*command.split()).out
+
+
+def test_a_backup_in_git_changes_no_id(host: GitHistory, ann: Terminal) -> None:
+    ann.run("remote", "remove", "origin")
+    ann.run("remote", "add", "backup", host.folder.as_uri())
+    assert ann.run("rev-parse", "HEAD").out[:12] in ann.run("log", "--oneline").out
 
 
 def test_a_revert_names_a_commit_that_the_host_knows(host: GitHistory, ann: Terminal) -> None:
