@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+import json
+import re
 from pathlib import Path
 
 import pytest
 
+from pyvcs.state.git_hosts import delete_mirrors
 from support.generators.git_histories import GitHistory
+from support.terminals.teams import add_pre_push
 from support.terminals.terminal import Terminal
 
 pytestmark = [pytest.mark.git, pytest.mark.slow]
@@ -70,3 +74,112 @@ def test_without_a_git_remote_only_rev_parse_prints_the_id(ann: Terminal) -> Non
     ann.run("revert", "HEAD")
     assert in_git not in ann.run("log").out
     assert "names a file" in ann.run("rev-parse", "--git", "HEAD:soup", check=False).err
+
+
+def shown_id(person: Terminal) -> str:
+    return person.run("log", "-1", "--format=%h").out.strip()
+
+
+def own_id(person: Terminal, revision: str = "HEAD") -> str:
+    return person.run("rev-parse", revision).out.strip()
+
+
+def clone(source: str | Path, folder: Path) -> Terminal:
+    person = Terminal(folder)
+    person.run("clone", str(source), ".")
+    return person
+
+
+def test_replicas_with_and_without_git_compute_the_same_conflict(
+    ann: Terminal, tmp_path: Path
+) -> None:
+    bob = clone(ann.folder, tmp_path / "bob")
+    for person in (ann, bob):
+        person.commit("change", {"soup": person.folder.name})
+        person.run("clone", "--bare", ".", f"{person.folder}-copy")
+    ann.run("sync", "--pull", "--no-stop-on-conflict", "../bob-copy", check=False)
+    bob.run("sync", "--pull", "--no-stop-on-conflict", "../ann-copy", check=False)
+    assert list(ann.folder.glob("*.conflict"))
+    assert shown_id(ann) != shown_id(bob)
+    assert own_id(ann, shown_id(ann)) == own_id(bob, shown_id(ann)) == own_id(bob)
+
+
+@pytest.mark.parametrize("commands", [["undo", "gc"], ["pull --rebase"]])
+def test_a_printed_id_works_after_its_commit_has_left_the_branch(
+    host: GitHistory, ann: Terminal, commands: list[str]
+) -> None:
+    shown, own = shown_id(ann), own_id(ann)
+    host.commit({"bread": b"rye"})
+    for command in commands:
+        ann.run(*command.split())
+    assert own_id(ann, shown) == own != own_id(ann)
+
+
+@pytest.mark.parametrize("lost", ["mirror", "cache", "mirror and cache", "objects and cache"])
+def test_a_printed_id_depends_on_no_cache(ann: Terminal, lost: str) -> None:
+    shown, directory = shown_id(ann), ann.folder / ".pyvcs"
+    if "mirror" in lost:
+        delete_mirrors(str(directory))
+    if "objects" in lost:
+        for folder in list(directory.glob("git-mirrors/*/objects/*")):
+            folder.rename(f"{folder}-lost")
+    for revision in (shown, "HEAD"):
+        if "cache" in lost:
+            (directory / "git-hashes").unlink()
+        assert ann.run("log", "--oneline", revision).out.startswith(shown)
+
+
+def test_a_printed_id_works_on_the_host_and_in_its_clones(
+    host: GitHistory, ann: Terminal, tmp_path: Path
+) -> None:
+    ann.commit("second", {"bread/rye": "1"})
+    shown = shown_id(ann)
+    ann.run("push")
+    assert host.git("rev-parse", shown) == host.git("rev-parse", "main")
+    assert own_id(clone(host.folder.as_uri(), tmp_path / "bob"), shown) == own_id(ann)
+
+
+@pytest.mark.parametrize("branch", ["main", "topic"])
+def test_a_printed_id_works_on_a_hub_and_in_its_clones(
+    ann: Terminal, tmp_path: Path, branch: str
+) -> None:
+    ann.run("init", "--bare", "../hub")
+    ann.run("push", "../hub", "main")
+    ann.run("switch", "-C", branch)
+    ann.commit("second", {"bread": "rye"})
+    ann.run("push", "../hub", branch)
+    for person in (clone(tmp_path / "hub", tmp_path / "bob"), ann.at(tmp_path / "hub")):
+        assert own_id(person, shown_id(ann)) == own_id(ann)
+
+
+def test_rev_parse_agrees_with_json_and_between_machines(ann: Terminal, tmp_path: Path) -> None:
+    bob = clone(ann.folder, tmp_path / "bob")
+    [main] = json.loads(ann.run("branch", "--json").out)
+    assert own_id(ann) == own_id(bob) == main["tip"]
+
+
+def test_a_pre_push_hook_recognizes_head(ann: Terminal) -> None:
+    add_pre_push(ann, 'read _ id _; [ "$id" = "$(pyvcs rev-parse HEAD)" ] && touch ../checked')
+    ann.run("push")
+    assert (ann.folder.parent / "checked").exists()
+
+
+def test_a_stash_stores_no_git_id_and_is_found_after_a_drop(ann: Terminal) -> None:
+    ann.write("soup", "pea")
+    assert f"WIP after {own_id(ann)[:12]}" in ann.run("stash").out
+    [dropped] = re.findall(r"it was (\w+)", ann.run("stash", "drop").err)
+    assert ann.run("cat", f"{dropped}:soup").out == "pea"
+
+
+def test_a_todo_list_and_a_fixup_can_name_git_ids(ann: Terminal) -> None:
+    ann.commit(f"fixup! {shown_id(ann)}", {"soup": "onions"})
+    ann.environ["PYVCS_SEQUENCE_EDITOR"] = f"grep -q 'fixup {shown_id(ann)}'"
+    ann.run("rebase", "-i", "--autosquash", "origin/main")
+    assert ann.run("log", "--format=%s", "origin/main..").out == "onion\n"
+
+
+def test_a_mistyped_id_converts_nothing_in_a_project_without_git(tmp_path: Path) -> None:
+    ann = Terminal.init(tmp_path / "ann")
+    ann.commit("first", {"soup": "leek"})
+    assert ann.run("show", "0123456789ab", check=False).code == 4
+    assert not (ann.folder / ".pyvcs/git-hashes").exists()
