@@ -6,11 +6,14 @@ the fields, and the rest is the text, unchanged.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterable
 
 from pyvcs.errors import InvalidObject
 
 Field = tuple[str, bytes]
+
+_FIELD_END = re.compile(rb"\n(?! )")
 
 
 def check_extra(fields: Iterable[Field], own: Collection[str]) -> None:
@@ -34,19 +37,8 @@ def decode_fields(body: bytes) -> tuple[list[Field], bytes]:
     if not separator:
         raise InvalidObject("the fields do not end with an empty line")
     if b"\n " in head:
-        return [_field(line) for line in _unfolded(head)], text
+        return [_field(line.replace(b"\n ", b"\n")) for line in _FIELD_END.split(head)], text
     return [_field(line) for line in head.split(b"\n")], text
-
-
-def _unfolded(head: bytes) -> list[bytes]:
-    """Return the lines of `head`, with continuation lines joined to the line before."""
-    lines: list[bytes] = []
-    for line in head.split(b"\n"):
-        if line.startswith(b" ") and lines:
-            lines[-1] += b"\n" + line[1:]
-        else:
-            lines.append(line)
-    return lines
 
 
 def _field(line: bytes) -> Field:
