@@ -113,7 +113,7 @@ def _number_or_name(word: str) -> int | Writer:
 @click.option("--id", "hunk_id", metavar="ID", help="Only the conflict with this id.")
 @click.option("--value", metavar="JSON", help="Set the value in conflict to this one.")
 @click.option("--tool", metavar="CMD", help="Run a merge tool on $BASE $OURS $THEIRS $MERGED.")
-@click.option("--edit", is_flag=True, help="Write markers into the file, with ours on top.")
+@click.option("--edit", is_flag=True, help="Write markers into the file.")
 @click.option("--json", "as_json", is_flag=True, help="Print the resolved conflicts as JSON.")
 @click.pass_obj
 def resolve_command(session: Session, /, paths: tuple[str, ...], **typed: Any) -> int:

@@ -93,7 +93,8 @@ def test_a_git_user_edits_resolves_and_commits(tmp_path: Path, command: str, min
         commit_worktree(replica, "mine", amend=command == "rebase topic")  # It picks each commit.
     before = files_in(tmp_path)
     assert terminal.run(*command.split(), check=False).code == 1
-    assert [block.ours for block in blocks(tmp_path / "f")] == [f"{mine}\n".encode()]
+    [block] = blocks(tmp_path / "f")
+    assert (block.theirs if "rebase" in command else block.ours) == f"{mine}\n".encode()
     marked = files_in(tmp_path)
     undo(replica)
     assert files_in(tmp_path) == before
@@ -269,7 +270,7 @@ def test_the_hints_of_a_rebase_leave_no_conflict_in_any_commit(tmp_path: Path, m
     done = terminal.run("rebase", "main", check=False)
     for ours, second in ((f"{mine}\n", "middle"), (f"{mine}!\n", "both")):
         assert "until its markers are gone, and commit" in done.err
-        assert [block.ours.decode() for block in blocks(tmp_path / "f")] == [ours]
+        assert [block.theirs.decode() for block in blocks(tmp_path / "f")] == [ours]
         done = terminal.commit("resolved", files("both", second), check=False)
     assert done.code == 0
     for expected in (files("both", "both"), files("both", "middle"), files("middle", "middle")):

@@ -119,7 +119,8 @@ def test_abort_gives_back_all_and_can_be_undone(bob: Terminal, command: str) -> 
 @pytest.mark.parametrize("command", COMMANDS)
 def test_ours_is_what_your_file_had(bob: Terminal, command: str) -> None:
     stop(bob, command)
-    assert bob.read("a").index("bob\n") < bob.read("a").index("ann\n")
+    is_below = bob.read("a").index("bob\n") > bob.read("a").index("ann\n")
+    assert is_below == ("rebase" in command)
     bob.run("resolve", "a", "--ours")
     assert bob.read("a") == "bob\n"
 
