@@ -46,7 +46,7 @@ def checkout_command(
     With PATHs, this is `pyvcs restore`, but it removes no file. Otherwise it is `pyvcs switch`.
 
     --ours and --theirs take the whole file, and mean what they do in git: in a rebase, your commit
-    is theirs. `pyvcs resolve` takes only the part in conflict, and always calls your work ours.
+    is theirs. `pyvcs resolve` takes only the part in conflict.
 
     \b
     Example:

@@ -126,6 +126,7 @@ def resolve_command(session: Session, /, paths: tuple[str, ...], **typed: Any) -
 
     --side takes the same writer's side in the whole file, and leaves conflicts between others
     open. A number stands for the writer of that side in the file's first conflict that has it.
+    In a rebase, use `--side yours` or `--side upstream` instead of --ours and --theirs.
 
     With --suggested, PATH is optional, and conflicts without a suggestion keep their markers. This
     also works while git is in the middle of a merge, rebase or cherry-pick: files without
@@ -146,10 +147,10 @@ def resolve_command(session: Session, /, paths: tuple[str, ...], **typed: Any) -
     if options.edit:
         _print_markers(session.replica, edit_conflicts(session.replica, *session.paths(paths)))
         return DONE
+    if session.replica.refs.is_rebasing:
+        options = _in_rebase(options)
     resolved = _resolve(session.replica, session.paths(paths), options)
     print_resolved(session.replica, resolved.done, as_json=options.as_json)
-    if resolved.done:
-        _print_side_in_rebase(session.replica, options)
     _print_still_open(session.replica, resolved.left, resolved.missing_sides)
     return CONFLICTS if resolved.left else DONE
 
@@ -191,16 +192,15 @@ def print_resolved(replica: Replica, resolved: Sequence[OpenConflict], *, as_jso
             info(hint)
 
 
-def _print_side_in_rebase(replica: Replica, options: _ResolveOptions) -> None:
-    """Say whose side was taken, because git swaps the two words in a rebase."""
-    merging = replica.refs.merging
-    if merging is None or merging.command != "rebase":
-        return
-    if options.ours:
-        info("took the side of your commit, which git calls --theirs")
-    elif options.theirs:
-        info("took the side that you are rebasing onto, and dropped that of your commit")
-        info("hint: if you meant yours, as in git, run `pyvcs undo`, and use --ours")
+def _in_rebase(options: _ResolveOptions) -> _ResolveOptions:
+    """Translate `--side yours` and `--side upstream`. Raises Usage for --ours and --theirs."""
+    if options.ours or options.theirs:
+        raise Usage(
+            "--ours and --theirs are ambiguous in a rebase, because git swaps their meanings",
+            hint="`--side yours` keeps the side of your commit, and `--side upstream` the other",
+        )
+    side = options.side
+    return replace(options, ours=side == Writer("yours"), theirs=side == Writer("upstream"))
 
 
 def _print_still_open(

@@ -261,7 +261,8 @@ def _decide(story: Story, end: str) -> None:
     """Resolve the conflicts in a.json. Ann overrules only the values that she is shown."""
     shown = words_in(story.run("conflicts a.json").out)
     in_file = re.findall('"k".*', story.ann.read("a.json"))
-    how = "--ours" if end == "ours" else '--pointer /k --value "CHOSEN_"'
+    ours = "--side yours" if story.refs.is_rebasing else "--ours"
+    how = ours if end == "ours" else '--pointer /k --value "CHOSEN_"'
     if shown and story.run(f"resolve a.json {how}").code == 0:
         story.replaces([shown, in_file], json.loads(story.ann.read("a.json"))["k"])
 

@@ -104,7 +104,7 @@ def test_a_git_user_edits_resolves_and_commits(tmp_path: Path, command: str, min
         assert "still has conflict markers" in terminal.run(*refused.split(), check=False).err
     why = "still has conflict markers" if command == "stash pop" else "is in progress"
     assert why in terminal.run("stash", check=False).err
-    terminal.run("resolve", "f", "--ours")
+    terminal.run("resolve", "f", "--side=yours" if "rebase" in command else "--ours")
     assert files_in(tmp_path) == {"f": f"{mine}\n".encode()}
     undo(replica)
     terminal.write("f", "both\n")

@@ -20,7 +20,11 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
 
-from pyvcs.conflicts.open_conflicts import command_to_resolve, conflicts_without_pointers
+from pyvcs.conflicts.open_conflicts import (
+    command_to_resolve,
+    conflicts_without_pointers,
+    side_options,
+)
 from pyvcs.conflicts.stop import new_conflicts
 from pyvcs.errors import Refused, WouldOverwrite
 from pyvcs.merge.conflicts.conflict import OpenConflict
@@ -238,9 +242,10 @@ def _still_in_conflict(
     versions = whose_versions(replica, [each for each in conflicts if each.path == paths[0]])
     sides = "; ".join(versions.values()) or "`pyvcs conflicts` shows the sides"
     command = command_to_resolve(paths[0])
+    yours, _ = side_options(is_rebasing=merging.command == "rebase")
     return Refused(
         f"the {merging.command} still has a conflict in {some_in_quotes(paths)}",
-        hint=f"{sides}; `{command} --ours` takes yours, and `{command}` keeps the file as it is",
+        hint=f"{sides}; `{command} {yours}` takes yours, and `{command}` keeps the file as it is",
     )
 
 

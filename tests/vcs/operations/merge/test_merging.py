@@ -121,7 +121,7 @@ def test_ours_is_what_your_file_had(bob: Terminal, command: str) -> None:
     stop(bob, command)
     is_below = bob.read("a").index("bob\n") > bob.read("a").index("ann\n")
     assert is_below == ("rebase" in command)
-    bob.run("resolve", "a", "--ours")
+    bob.run("resolve", "a", "--side=yours" if "rebase" in command else "--ours")
     assert bob.read("a") == "bob\n"
 
 
@@ -212,7 +212,7 @@ def test_a_rebase_stops_at_each_conflict_and_leaves_none(bob: Terminal) -> None:
 @pytest.mark.slow
 def test_a_commit_that_its_resolution_empties_is_dropped(bob: Terminal) -> None:
     stop(bob, "rebase theirs")
-    bob.run("resolve", "a", "--theirs")
+    bob.run("resolve", "a", "--side=upstream")
     assert "dropped" in bob.run("rebase", "--continue").err
     assert history(bob) == ["theirs", "first"]
 
@@ -753,10 +753,11 @@ def test_you_are_told_whose_version_of_a_binary_file_is_at_its_path(
     report = ann.run(command, "topic", check=False).err
     whose = "your" if (ann.folder / "b").read_bytes() == mine else "their"
     ann.write("a", "both\n")
+    yours = "--side yours" if command == "rebase" else "--ours"
     for text in (report, ann.run("status").out, refuses(ann, "commit --no-edit")):
         assert f"b got {whose} version" in text
-        assert "`pyvcs resolve b --ours` takes yours" in text
-    ann.run("resolve", "b", "--ours")
+        assert f"`pyvcs resolve b {yours}` takes yours" in text
+    ann.run("resolve", "b", *yours.split())
     assert (ann.folder / "b").read_bytes() == mine
 
 
@@ -796,15 +797,6 @@ def test_a_resolution_is_not_shown_as_the_deletion_of_a_conflict_file(
 
 
 @pytest.mark.slow
-def test_resolve_says_whose_side_it_takes_in_a_rebase(bob: Terminal) -> None:
-    stop(bob, "rebase theirs")
-    assert "dropped that of your commit" in bob.run("resolve", "a", "--theirs").err
-    assert bob.read("a") == "ann\n"
-    bob.run("undo")
-    assert "took the side of your commit" in bob.run("resolve", "a", "--ours").err
-    assert bob.read("a") == "bob\n"
-
-
 def test_abort_keeps_an_ignored_file_at_the_old_path_of_a_rename(ann: Terminal) -> None:
     ann.run("switch", "-c", "topic")
     ann.run("mv", "notes", "theirs")
