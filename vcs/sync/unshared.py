@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from shlex import quote
 
-from pyvcs.queries.remotes import follows_shared, is_private
+from pyvcs.queries.remotes import follows_shared, gone_from, is_private
 from pyvcs.replica import Replica
 
 
@@ -16,6 +16,8 @@ def not_sent_note(replica: Replica) -> str | None:
     branch = replica.refs.position.branch
     if branch is None or branch not in replica.refs.unshared:
         return None
+    if remote := gone_from(replica, branch):
+        return f"{branch} is gone from {remote}, so it was not sent"
     share = f"`pyvcs sync -b {quote(branch)}`"
     if is_private(replica, branch):
         return f"{branch} is private, so it was not sent; {share} shares it"
@@ -35,7 +37,8 @@ def no_updates_note(replica: Replica) -> str | None:
     if branch is None or branch not in replica.refs.unshared or follows_shared(replica, branch):
         return None
     if is_private(replica, branch):
-        return f"{branch} is private, so no updates come; `pyvcs switch BRANCH` goes back"
+        state = "gone from its remote" if gone_from(replica, branch) else "private"
+        return f"{branch} is {state}, so no updates come; `pyvcs switch BRANCH` goes back"
     return (
         f"{branch} is not shared, so no updates come; use `pyvcs pull` here,"
         f" or run `pyvcs sync -b {quote(branch)}` where you work on it"

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from contextlib import ExitStack
 from dataclasses import dataclass
 from pathlib import Path
@@ -84,7 +85,8 @@ def fails(terminal: Terminal, *command: str, code: int = 5) -> str:
 
 
 def is_private(terminal: Terminal, branch: str) -> bool:
-    return "(private)" in terminal.run("branch", "--list", branch).out
+    listed = json.loads(terminal.run("branch", "--json").out)
+    return any(each["private"] for each in listed if each["name"] == branch)
 
 
 def add_pre_push(terminal: Terminal, script: str) -> None:
