@@ -158,8 +158,7 @@ def test_a_commit_that_a_protected_main_refuses_arrives_by_a_pull_request(team: 
     ann.run("push", "-u", "origin", "fix")
     ann.run("commit", "--amend", "-m", "after the review")
     ann.run("push", "--force-with-lease")
-    ann.run("switch", "main")
-    ann.run("reset", "--hard", "origin/main")
+    ann.run("switch", "-C", "main", "origin/main")
     team.merge_pull_request("fix", "squash")
     ann.run("sync")
     assert ann.read("a") == "a"
