@@ -27,8 +27,8 @@ def diff_driver_command(session: Session, words: tuple[str, ...], color: str | N
     path, old, _, old_mode, new, _, new_mode, *renamed = words
     special = {"100755": Mode.EXECUTABLE, "120000": Mode.SYMLINK}
     before, after = (special.get(mode, Mode.FILE) for mode in (old_mode, new_mode))
-    new_path = renamed[0] if renamed else path
-    if file_diff := diff_files(old, new, names=(path, new_path), modes=(before, after)):
-        print_files([file_diff], OutputFormat(), paint_for(session, color or "never"))
-    elif renamed:
-        write(f"diff --git a/{path} b/{new_path}\nrename from {path}\nrename to {new_path}")
+    names = (path, renamed[0] if renamed else path)
+    file_diff = diff_files(old, new, names=names, modes=(before, after), is_rename=bool(renamed))
+    if file_diff:
+        output = OutputFormat(patch_option="--no-ext-diff")
+        print_files([file_diff], output, paint_for(session, color or "never"))
