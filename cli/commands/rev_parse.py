@@ -9,6 +9,7 @@ from pyvcs.cli.output import write
 from pyvcs.cli.parser.parameters import git_defaults
 from pyvcs.cli.session import Session
 from pyvcs.errors import RevisionUnknown, Usage
+from pyvcs.objects.oid import Oid
 from pyvcs.queries.id_in_git import git_id_lookup
 from pyvcs.queries.revision import (
     resolve_commit,
@@ -19,11 +20,12 @@ from pyvcs.queries.revision import (
 @click.command("rev-parse")
 @click.argument("revisions", nargs=-1, required=True, metavar="REV...")
 @click.option("--git", "in_git", is_flag=True, help="Print the id that each commit has in git.")
+@click.option("--short", is_flag=True, help="Print the short id that `log --oneline` shows.")
 @click.option("--abbrev-ref", is_flag=True, help="Print the name of the branch or tag instead.")
 @git_defaults("--verify")
 @click.pass_obj
 def rev_parse_command(
-    session: Session, revisions: tuple[str, ...], in_git: bool, abbrev_ref: bool
+    session: Session, revisions: tuple[str, ...], in_git: bool, short: bool, abbrev_ref: bool
 ) -> None:
     """Print the full id of each revision, or of a file: REV:PATH.
 
@@ -31,21 +33,23 @@ def rev_parse_command(
     Example:
       pyvcs rev-parse main HEAD~2
     """
-    id_of = _git_id if in_git else _own_id
-    ids = [id_of(session, word) for word in revisions]
-    for word, full_id in zip(revisions, ids, strict=True):
-        write(short_ref_name(session.replica, word) if abbrev_ref else full_id)
+    ids = [_id_text(session, word, in_git=in_git, short=short) for word in revisions]
+    for word, id_text in zip(revisions, ids, strict=True):
+        write(short_ref_name(session.replica, word) if abbrev_ref else id_text)
 
 
-def _own_id(session: Session, word: str) -> str:
+def _id_text(session: Session, word: str, *, in_git: bool, short: bool) -> str:
     oid = oid_at(session, word) if names_a_file(word) else resolve_commit(session.replica, word)
-    return str(oid)
+    if in_git:
+        git_id = _git_id(session, word, oid)
+        return git_id[: len(oid.short())] if short else git_id
+    return session.replica.short_id(oid) if short else str(oid)
 
 
-def _git_id(session: Session, word: str) -> str:
+def _git_id(session: Session, word: str, oid: Oid) -> str:
     if names_a_file(word):
         raise Usage(f"--git takes commits, but {word!r} names a file")
-    in_git = git_id_lookup(session.replica)(resolve_commit(session.replica, word))
+    in_git = git_id_lookup(session.replica)(oid)
     if in_git is None:
         raise RevisionUnknown(
             f"{word!r} can't be converted to a git commit", hint="`pyvcs fsck` looks for damage"

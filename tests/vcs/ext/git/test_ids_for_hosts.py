@@ -183,3 +183,11 @@ def test_a_mistyped_id_converts_nothing_in_a_project_without_git(tmp_path: Path)
     ann.commit("first", {"soup": "leek"})
     assert ann.run("show", "0123456789ab", check=False).code == 4
     assert not (ann.folder / ".pyvcs/git-hashes").exists()
+
+
+def test_rev_parse_short_prints_the_id_that_lists_show(ann: Terminal) -> None:
+    in_git, file = shown_id(ann), own_id(ann, "HEAD:soup")[:12]
+    assert ann.run("rev-parse", "--short", "HEAD:soup", "HEAD").out.split() == [file, in_git]
+    ann.run("remote", "remove", "origin")
+    assert ann.run("rev-parse", "--short", "HEAD").out.strip() == shown_id(ann) != in_git
+    assert ann.run("rev-parse", "--short", "--git", "HEAD").out.strip() == in_git
