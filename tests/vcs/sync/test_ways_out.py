@@ -393,3 +393,26 @@ def test_the_hints_for_a_dropped_commit_work_as_printed(
     run(ada, command)
     assert (ada.folder / "work").exists()
     assert has_arrived(scene, "push") == keeps
+
+
+@pytest.mark.parametrize("is_key_exported", [True, False])
+def test_the_hint_for_a_second_remote_keeps_encrypting(
+    tmp_path: Path, is_key_exported: bool
+) -> None:
+    ada = Terminal.init(tmp_path / "ada")
+    ada.commit("first", {"menu": "water\n"})
+    ada.environ["PYVCS_KEY"] = ada.run("init", "--folder", "--encrypt", "../safe").out.strip()
+    ada.run(*WATCH, "../safe")
+    if not is_key_exported:
+        del ada.environ["PYVCS_KEY"]
+
+    refusal = ada.run(*WATCH, "../backup", check=False).err
+    assert "set PYVCS_KEY to the new key" in refusal
+    [command] = re.findall("`pyvcs (.*?)`", refusal)
+    ada.environ["PYVCS_KEY"] = ada.run(*shlex.split(command)).out.strip()
+    ada.run(*WATCH, "../backup")
+
+    ada.commit("second", {"menu": "tea\n"})
+    ada.run(*WATCH)
+    ada.run("clone", "../backup", "../restored")
+    assert (tmp_path / "restored/menu").read_text() == "tea\n"
