@@ -8,11 +8,12 @@ Not handled. Other remotes still accept it on another branch. Their shared branc
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 from shlex import join
 
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.remotes.git_hosts import dropped_by_hosts
+from pyvcs.queries.remotes import remotes
 from pyvcs.refs.names import TAGS
 from pyvcs.refs.ref import TAG_PREFIX, Refs
 from pyvcs.replica import Replica
@@ -34,6 +35,8 @@ class DroppedCommits:
         self._gone: set[Oid] = set()
         """Those that no ref of a git host has any more."""
         if isinstance(remote, Git):
+            for name, oids in self._gone_from_git_remotes():
+                self._by_branch.setdefault(name, set()).update(oids)
             by_hosts = dropped_by_hosts(replica)
             self._by_branch |= dict.fromkeys(theirs.branches, by_hosts)
             if dropped := by_hosts.union(*self._by_branch.values()):
@@ -64,6 +67,14 @@ class DroppedCommits:
             if new and new != old and all(map(self._replica.store.has, new)):
                 dropped.setdefault(name, set()).update(self._only_in(old, new))
         return {name: oids for name, oids in dropped.items() if not self._theirs.branch(name).heads}
+
+    def _gone_from_git_remotes(self) -> Iterator[tuple[str, set[Oid]]]:
+        """Yield what each branch of any git remote has lost: a host can have several addresses."""
+        for remote in remotes(self._replica):
+            state = RemoteState.load(self._replica.backend, remote.state_key)
+            if state and isinstance(remote, Git):
+                for name, oids in state.dropped.items():
+                    yield name, set(oids).intersection(self._only_in(oids, state.tips.values()))
 
     def _heads(self, name: str) -> tuple[Oid, ...]:
         return self._theirs.branch(name).oids or self._theirs.pushed_branch(name).oids

@@ -38,6 +38,7 @@ forced_off_topic  hub,folder .    .   O    O     .     .    .     .      .      
 merged_and_forced git        .    .   .    .     F     .    .     .      .       -     -     -
 merged_and_forced hub,folder O    .   O    O     F     O    O     O      O       R     R     R
 purged_and_gone   git        .    .   .    .     F     .    .     .      .       -     -     -
+purged_respelled  git        .    .   .    .     F     .    .     .      .       -     -     -
 pre_push          any        .    .   .    .     .     .    H     H      H       R     R     R
 only_pulls        any        .    .   .    .     .     .    .     .      .       .     P     P
 unfinished_merge  any        .    .   N    N     .     .    .     .      .       R     R     R
@@ -141,6 +142,10 @@ class Scene:
         run(self.ada, "commit -a --amend -m clean", "push -f", "switch two")
         self.ada.type_line("git -C ../there branch -M one main")
         run(self.ada, "fetch", "config branch.two.remote origin", "branch -D one")
+
+    def purged_respelled(self) -> None:
+        self.purged_and_gone()
+        self.typed = [f"{self.there}/"]
 
     def stopped_rebase(self) -> None:
         self.no_guard()
