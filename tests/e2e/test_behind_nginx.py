@@ -128,7 +128,8 @@ def test_live_events_arrive(store: Repository, url: str, token: str) -> None:
         timeout=PATIENCE_SECONDS,
         trust_env=False,
     ) as stream:
-        events = (line for line in stream.iter_lines() if line.startswith("data: "))
+        data = (line for line in stream.iter_lines() if line.startswith("data: "))
+        events = (line for line in data if not line.startswith('data: {"people"'))
         assert store.lookup().id in next(events)
         store.save({"a.json": {"n": 2}}, "edit", author=ADA)
         assert store.lookup().id in next(events)
