@@ -339,6 +339,15 @@ def test_a_watcher_names_the_remote_that_it_skips(scene_for: Scenes, choice: str
     assert has_arrived(scene, "watch") == (choice == "true")
 
 
+def test_watching_with_pull_does_not_choose_a_receiver(scene_for: Scenes) -> None:
+    scene = scene_for("unwatched_backup", "folder")
+    scene.ada.run(*WATCH, "--pull", "backup", check=False)
+    assert scene.ada.run("config", "sync.push").out.strip() == "false"
+    run(scene.ada, "config sync.push true")
+    assert "skips backup" in scene.ada.run(*WATCH, check=False).err
+    assert not has_arrived(scene, "watch")
+
+
 def test_the_only_remote_is_watched_under_any_name(scene_for: Scenes) -> None:
     scene = scene_for("no_guard", "hub")
     run(scene.ada, "remote rename origin nas")
