@@ -288,7 +288,7 @@ def _git_root(session: Session) -> str | None:
     """Return the working tree of git, if the conflicts to resolve are git's."""
     if session.has_repository():
         return None
-    from pyvcs.ext.git.run_git import git_worktree  # `resolve` works without the extension
+    from pyvcs.git.run_git import git_worktree  # `resolve` works without the extension
 
     return git_worktree(session.folder)
 

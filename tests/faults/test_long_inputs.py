@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 from pyvcs.errors import InvalidObject, RevisionUnknown
-from pyvcs.ext.git.git_objects import git_tree_pieces, read_tree
+from pyvcs.git.git_objects import git_tree_pieces, read_tree
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.store.untrusted_objects import decode_untrusted
 from pyvcs.queries.revision import resolve_commit

@@ -6,13 +6,13 @@ import os
 from pathlib import Path
 from typing import NamedTuple
 
-from pyvcs.ext.git.import_git import importing, rename_notes
-from pyvcs.ext.git.mirror import Mirror
-from pyvcs.ext.git.run_git import GitRepository
+from pyvcs.git.run_git import GitRepository
 from pyvcs.operations.common.heads import with_heads
 from pyvcs.refs.names import HEADS, TAGS
 from pyvcs.refs.ref import Ref
 from pyvcs.replica import Replica
+from pyvcs.sync.git.import_git import importing, rename_notes
+from pyvcs.sync.git.mirror import Mirror
 
 
 class Converted(NamedTuple):

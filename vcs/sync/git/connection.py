@@ -15,9 +15,6 @@ from dataclasses import replace
 from shlex import quote
 
 from pyvcs.errors import Usage
-from pyvcs.ext.git.attributes import renamed_file, unconverted_file
-from pyvcs.ext.git.host_merge import next_tip
-from pyvcs.ext.git.mirror import Mirror, open_mirror
 from pyvcs.history.notices import Notice
 from pyvcs.history.remerge import Remerger
 from pyvcs.objects.oid import Oid
@@ -32,6 +29,9 @@ from pyvcs.state.remote import Remote
 from pyvcs.state.remote_state import RemoteState
 from pyvcs.sync.connection import Connection, ConnectOptions, Incoming, Sent
 from pyvcs.sync.dropped import DroppedCommits
+from pyvcs.sync.git.attributes import renamed_file, unconverted_file
+from pyvcs.sync.git.host_merge import next_tip
+from pyvcs.sync.git.mirror import Mirror, open_mirror
 from pyvcs.sync.outcome import (
     HoldReason,
     LeftOut,

@@ -12,7 +12,7 @@ from hashlib import file_digest
 from io import BufferedRandom
 from struct import pack
 
-from pyvcs.ext.git.git_objects import ObjectHash, Sha
+from pyvcs.git.git_objects import ObjectHash, Sha
 
 _KINDS = {"commit": 1, "tree": 2, "blob": 3, "tag": 4}
 _LEVEL = 1  # git compresses everything again

@@ -14,16 +14,16 @@ import os
 import re
 from collections.abc import Iterable, Iterator
 
-from pyvcs.ext.git.git_commits import claimed_overrides, claimed_sha
-from pyvcs.ext.git.git_objects import Sha
-from pyvcs.ext.git.mirror import Mirror
-from pyvcs.ext.git.run_git import GitRepository
+from pyvcs.git.git_commits import claimed_overrides, claimed_sha
+from pyvcs.git.git_objects import Sha
+from pyvcs.git.run_git import GitRepository
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import entry_at
 from pyvcs.operations.common.git_attributes import ATTRIBUTES
 from pyvcs.path_text import quoted_path
+from pyvcs.sync.git.mirror import Mirror
 
 _MODULES = b".gitmodules"
 _RULE_FILES = (ATTRIBUTES, _MODULES)

@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 
 from pyvcs.errors import InvalidObject
-from pyvcs.ext.git.git_hashes import GitHashes
-from pyvcs.ext.git.run_git import GitRepository
+from pyvcs.git.git_hashes import GitHashes
+from pyvcs.git.run_git import GitRepository
 from pyvcs.identity import Identity
 from pyvcs.objects.commit import RESOLVED
 from pyvcs.objects.tree import MAX_DEPTH

@@ -14,7 +14,7 @@ from collections.abc import Collection
 from contextlib import suppress
 
 from pyvcs.errors import IdentityUnknown
-from pyvcs.ext.git.git_commits import MergedParent, author_of_merge, message_of_merge
+from pyvcs.git.git_commits import MergedParent, author_of_merge, message_of_merge
 from pyvcs.merge.engine import ENGINE
 from pyvcs.objects.commit import SERVER_MERGE, Commit
 from pyvcs.objects.oid import Oid

@@ -11,7 +11,7 @@ from __future__ import annotations
 import os
 
 from pyvcs.errors import Refused
-from pyvcs.ext.git.run_git import GitRepository, git_worktree
+from pyvcs.git.run_git import GitRepository, git_worktree
 from pyvcs.state.links import check_output_path, projects_around
 from pyvcs.state.trust import REPOSITORY_FOLDERS, is_listed, trust_command
 

@@ -17,8 +17,8 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from pyvcs.errors import InvalidObject
-from pyvcs.ext.git.git_ids import FIELD as SHA
-from pyvcs.ext.git.git_objects import (
+from pyvcs.git.git_ids import FIELD as SHA
+from pyvcs.git.git_objects import (
     GITLINK,
     GitCommit,
     Sha,
@@ -28,7 +28,7 @@ from pyvcs.ext.git.git_objects import (
     write_commit,
     write_person,
 )
-from pyvcs.ext.git.git_trees import TreeOverride, TreePair
+from pyvcs.git.git_trees import TreeOverride, TreePair
 from pyvcs.identity import Identity
 from pyvcs.merge.canonical import MESSAGE
 from pyvcs.objects import codec

@@ -18,7 +18,7 @@ from typing import NamedTuple, TypeAlias, TypeVar
 from blake3 import blake3
 
 from pyvcs.errors import InvalidObject
-from pyvcs.ext.git.git_objects import (
+from pyvcs.git.git_objects import (
     EXECUTABLE,
     FILE,
     SYMLINK,
@@ -28,7 +28,7 @@ from pyvcs.ext.git.git_objects import (
     git_tree_pieces,
     read_tree,
 )
-from pyvcs.ext.git.run_git import GitReader
+from pyvcs.git.run_git import GitReader
 from pyvcs.objects import codec
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid

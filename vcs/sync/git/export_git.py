@@ -10,13 +10,13 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from tempfile import TemporaryFile
 
-from pyvcs.ext.git.export_trees import TreeExport
-from pyvcs.ext.git.git_hashes import GitHashes
-from pyvcs.ext.git.git_objects import Sha
-from pyvcs.ext.git.git_pack import PackStream
-from pyvcs.ext.git.git_tags import tag_to_git
-from pyvcs.ext.git.git_trees import TreePair
-from pyvcs.ext.git.run_git import GitRepository
+from pyvcs.git.export_trees import TreeExport
+from pyvcs.git.git_hashes import GitHashes
+from pyvcs.git.git_objects import Sha
+from pyvcs.git.git_pack import PackStream
+from pyvcs.git.git_tags import tag_to_git
+from pyvcs.git.git_trees import TreePair
+from pyvcs.git.run_git import GitRepository
 from pyvcs.objects.oid import Oid
 from pyvcs.replica import Replica
 

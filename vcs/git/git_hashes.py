@@ -27,8 +27,8 @@ from pyvcs.errors import (
     PyvcsError,
     UnfitOverrides,
 )
-from pyvcs.ext.git.export_trees import TreeExport, names_submodule
-from pyvcs.ext.git.git_commits import (
+from pyvcs.git.export_trees import TreeExport, names_submodule
+from pyvcs.git.git_commits import (
     MergedParent,
     claimed_commit,
     claimed_overrides,
@@ -37,10 +37,10 @@ from pyvcs.ext.git.git_commits import (
     to_git,
     to_ours,
 )
-from pyvcs.ext.git.git_ids import GitIds
-from pyvcs.ext.git.git_objects import GITLINK, Sha, object_hash, read_commit
-from pyvcs.ext.git.git_trees import TreeOverride, TreePair
-from pyvcs.ext.git.run_git import GitReader, GitRepository
+from pyvcs.git.git_ids import GitIds
+from pyvcs.git.git_objects import GITLINK, Sha, object_hash, read_commit
+from pyvcs.git.git_trees import TreeOverride, TreePair
+from pyvcs.git.run_git import GitReader, GitRepository
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid

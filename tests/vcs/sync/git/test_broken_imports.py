@@ -13,8 +13,8 @@ from pathlib import Path
 import pytest
 
 from pyvcs.errors import GitFailed, ObjectMissing
-from pyvcs.ext.git.git_hashes import GitHashes
-from pyvcs.ext.git.run_git import GitReader, GitRepository
+from pyvcs.git.git_hashes import GitHashes
+from pyvcs.git.run_git import GitReader, GitRepository
 from pyvcs.objects.progress import Progress
 from pyvcs.operations.gc import collect
 from pyvcs.queries.branches import tip
@@ -94,7 +94,7 @@ def test_a_git_that_is_killed_is_told_and_what_came_is_kept(
     pack_objects: int,
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr("pyvcs.ext.git.import_git._MAX_PACK_OBJECTS", pack_objects)
+    monkeypatch.setattr("pyvcs.sync.git.import_git._MAX_PACK_OBJECTS", pack_objects)
     replica, source = new(tmp_path / "ours"), Watched(os.fspath(git.folder))
     replica.progress = at_commit(7, lambda: source.reader.process.kill())
     with pytest.raises(GitFailed, match="git was killed by signal 9") as caught:

@@ -10,12 +10,12 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 
 from pyvcs.errors import FilterMismatch, InvalidObject, ObjectMissing
-from pyvcs.ext.git.git_commits import MergedParent, is_canonical, to_ours
-from pyvcs.ext.git.git_hashes import GitHashes
-from pyvcs.ext.git.git_objects import GitCommit, Sha, read_commit, read_sha
-from pyvcs.ext.git.git_tags import tag_to_ours
-from pyvcs.ext.git.git_trees import TreeImport, TreePair
-from pyvcs.ext.git.run_git import GitReader, GitRepository
+from pyvcs.git.git_commits import MergedParent, is_canonical, to_ours
+from pyvcs.git.git_hashes import GitHashes
+from pyvcs.git.git_objects import GitCommit, Sha, read_commit, read_sha
+from pyvcs.git.git_tags import tag_to_ours
+from pyvcs.git.git_trees import TreeImport, TreePair
+from pyvcs.git.run_git import GitReader, GitRepository
 from pyvcs.history.notices import Notice
 from pyvcs.objects.clock import Clock
 from pyvcs.objects.commit import Commit, CommitFacts

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from pyvcs.errors import Ambiguous, RevisionUnknown
-from pyvcs.ext.git.git_hashes import GitHashes
-from pyvcs.ext.git.git_ids import HASHES_KEY, IDS_PREFIX, GitIds
+from pyvcs.git.git_hashes import GitHashes
+from pyvcs.git.git_ids import HASHES_KEY, IDS_PREFIX, GitIds
 from pyvcs.operations.gc import collect
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.replica import Replica

@@ -10,8 +10,8 @@ from tempfile import TemporaryFile
 import pytest
 
 from pyvcs.errors import InvalidObject
-from pyvcs.ext.git.git_pack import PackStream
-from pyvcs.ext.git.run_git import GitRepository
+from pyvcs.git.git_pack import PackStream
+from pyvcs.git.run_git import GitRepository
 from pyvcs.objects.tree import MAX_DEPTH
 from pyvcs.replica import Replica
 from support.generators.git_histories import GitHistory

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from pyvcs.conflicts.open_conflicts import conflicts
-from pyvcs.ext.git.run_git import GitRepository
+from pyvcs.git.run_git import GitRepository
 from pyvcs.queries.branches import heads, tip
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica

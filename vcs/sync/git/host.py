@@ -11,12 +11,12 @@ from typing import NamedTuple
 from urllib.parse import unquote
 
 from pyvcs.errors import ConnectionLost, NotARepository, Refused
-from pyvcs.ext.git.export_target import open_target
-from pyvcs.ext.git.git_objects import Sha
-from pyvcs.ext.git.run_git import GitRepository, GitResult, git_environment, try_git
+from pyvcs.git.git_objects import Sha
+from pyvcs.git.run_git import GitRepository, GitResult, git_environment, try_git
 from pyvcs.objects.progress import Progress
 from pyvcs.refs.names import HEADS, TAGS
 from pyvcs.state.location import is_git_folder
+from pyvcs.sync.git.export_target import open_target
 
 _SETTINGS = ("protocol.ext.allow=never", "http.lowSpeedLimit=1", "http.lowSpeedTime=120")
 _FETCH = (

@@ -13,11 +13,8 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from pyvcs.errors import FilterMismatch, InvalidObject, ObjectMissing, Refused, Usage
-from pyvcs.ext.git.export_git import exporting
-from pyvcs.ext.git.git_objects import Sha
-from pyvcs.ext.git.host import Host, url_for_git
-from pyvcs.ext.git.import_git import importing, rename_notes
-from pyvcs.ext.git.run_git import GitRepository
+from pyvcs.git.git_objects import Sha
+from pyvcs.git.run_git import GitRepository
 from pyvcs.objects.backends.folder import Folder
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
@@ -27,6 +24,9 @@ from pyvcs.replica import Replica
 from pyvcs.state.git_hosts import MIRROR_LOCK, delete_git_folder, host_key
 from pyvcs.state.location import MIRRORS
 from pyvcs.state.lock import lock
+from pyvcs.sync.git.export_git import exporting
+from pyvcs.sync.git.host import Host, url_for_git
+from pyvcs.sync.git.import_git import importing, rename_notes
 
 _TIPS = "refs/tips/"
 

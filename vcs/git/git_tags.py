@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from pyvcs.errors import InvalidObject
-from pyvcs.ext.git.git_objects import (
+from pyvcs.git.git_objects import (
     Sha,
     message_of,
     read_commit,

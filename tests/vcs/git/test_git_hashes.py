@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 
 from pyvcs.errors import RevisionUnknown
-from pyvcs.ext.git.git_commits import to_git
-from pyvcs.ext.git.git_ids import GitIds
+from pyvcs.git.git_commits import to_git
+from pyvcs.git.git_ids import GitIds
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import create_branch

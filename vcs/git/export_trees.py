@@ -6,9 +6,9 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 
 from pyvcs.errors import UnfitOverrides
-from pyvcs.ext.git.git_objects import Row, Sha, object_hash, rank
-from pyvcs.ext.git.git_pack import PackStream
-from pyvcs.ext.git.git_trees import (
+from pyvcs.git.git_objects import Row, Sha, object_hash, rank
+from pyvcs.git.git_pack import PackStream
+from pyvcs.git.git_trees import (
     GIT_MODES,
     Converted,
     TreeOverride,
@@ -21,7 +21,7 @@ from pyvcs.ext.git.git_trees import (
     mode_from_git,
     overrides_inside,
 )
-from pyvcs.ext.git.run_git import GitReader
+from pyvcs.git.run_git import GitReader
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.partial_decode import MAX_PIECES, entries_from, entry_of, tree_pieces
