@@ -288,7 +288,7 @@ def _git_root(session: Session) -> str | None:
     """Return the working tree of git, if the conflicts to resolve are git's."""
     if session.has_repository():
         return None
-    from pyvcs.git.run_git import git_worktree  # `resolve` works without the extension
+    from pyvcs.git.run_git import git_worktree  # Our own conflicts needn't load it.
 
     return git_worktree(session.folder)
 
@@ -300,7 +300,7 @@ def _accept_in_git(
         option = "--id" if pointer is None else "--pointer"
         raise Usage(f"{option} doesn't work in a merge of git", hint="name only the file")
     show_paths_from(session.folder, os.fsencode(git_root))
-    # `resolve` works without the extension.
+    # Our own conflicts needn't load the merge driver.
     from pyvcs.ext.git.resolve_in_git import accept_suggestions_in_git
 
     return accept_suggestions_in_git(session.folder, paths)

@@ -1,1 +1,1 @@
-"""Extensions: `git`, `live`, `server` and `watch`. They use the core, which runs without them."""
+"""Applications built on the core: the merge driver for `git`, `live`, `server` and `watch`."""

@@ -277,7 +277,7 @@ def commit_by_git_id(replica: Replica, digits: str, tips: Collection[Oid] = ()) 
     A commit that was made in pyvcs doesn't record its hash. So if nothing matches, this computes
     the hashes of `tips` and their ancestors, unless the repository has nothing to do with git.
 
-    The core calls this through an entry point. Raises Ambiguous if several match.
+    Raises Ambiguous if several match.
     """
     ids = GitIds(replica.store)
     with GitHashes(replica.store, progress=replica.progress, ids=ids) as hashes:
@@ -296,10 +296,7 @@ def commit_by_git_id(replica: Replica, digits: str, tips: Collection[Oid] = ()) 
 
 
 def git_id_lookup(replica: Replica) -> Callable[[Oid], Sha | None]:
-    """Return a function that computes the git hash of a commit, or None if it can't.
-
-    The core calls this through an entry point.
-    """
+    """Return a function that computes the git hash of a commit, or None if it can't."""
     store, ids = replica.store, GitIds(replica.store)
     hashes = GitHashes(store, progress=replica.progress, ids=ids)
     is_damaged = False

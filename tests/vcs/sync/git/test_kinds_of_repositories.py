@@ -11,7 +11,7 @@ from threading import Thread
 
 import pytest
 
-from pyvcs.state.remote import parse_remote
+from pyvcs.state.remote import Git, parse_remote
 from support.generators.git_histories import ENVIRON, GitHistory
 from support.terminals.terminal import Terminal
 
@@ -63,7 +63,7 @@ def test_the_hint_for_a_clone_of_git_works(tmp_path: Path, source: str) -> None:
 
 @pytest.mark.parametrize("url", ["git@host:soup", "ada@host:soup.git", "https://host/a/soup.git"])
 def test_a_git_url_is_recognized_without_a_network(url: str) -> None:
-    assert parse_remote(url).kind_now() == "git"
+    assert isinstance(parse_remote(url), Git)
 
 
 @pytest.mark.parametrize("line", ["-C d status", "status"])

@@ -1,0 +1,80 @@
+"""Open the right kind of `Connection` for a remote."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import AbstractContextManager, contextmanager
+
+from pyvcs.errors import FilterMismatch
+from pyvcs.history.notices import Notice
+from pyvcs.replica import Replica
+from pyvcs.state.address_secrets import check_no_secret
+from pyvcs.state.remote import Git, LocalPath, Remote
+from pyvcs.sync.connection import Connection, ConnectOptions
+from pyvcs.sync.filter_mismatch import explain_mismatch
+from pyvcs.sync.keys import check_may_be_unencrypted
+
+
+@contextmanager
+def connect(
+    replica: Replica, remote: Remote | Replica, options: ConnectOptions
+) -> Iterator[Connection]:
+    """Yield a connection to a remote, and update `origin/NAME` if the `with` block succeeds."""
+    with _open(replica, remote, options) as connection:
+        yield connection
+        connection.record()
+
+
+def probe(replica: Replica, remote: Remote, options: ConnectOptions) -> None:
+    """Check that a remote is readable and has a related history, without changing any refs.
+
+    If it isn't, raise the error that `sync` would raise.
+    """
+    with _open(replica, remote, options) as connection:
+        connection.list_refs()
+
+
+def notices_at(replica: Replica, remote: Remote, *, token: str | None = None) -> list[Notice]:
+    """Ask a remote which `pyvcs filter` rewrites its history has been through.
+
+    No commits are downloaded or uploaded.
+    """
+    with _open(replica, remote, ConnectOptions(token=token)) as connection:
+        return connection.notices()
+
+
+@contextmanager
+def _open(
+    replica: Replica, remote: Remote | Replica, options: ConnectOptions
+) -> Iterator[Connection]:
+    is_storage = False
+    if isinstance(remote, Remote):
+        check_no_secret(remote.address)
+        is_storage = remote.is_storage_now()
+    try:
+        with _open_by_kind(replica, remote, options, is_storage=is_storage) as connection:
+            # This comes after opening, so that an unplugged drive is reported as missing.
+            if isinstance(remote, LocalPath | Git) and not is_storage:
+                check_may_be_unencrypted(replica, remote)
+            yield connection
+    except FilterMismatch as error:
+        if isinstance(remote, Remote):
+            raise explain_mismatch(error, replica, remote) from None
+        raise
+
+
+def _open_by_kind(
+    replica: Replica, remote: Remote | Replica, options: ConnectOptions, *, is_storage: bool
+) -> AbstractContextManager[Connection]:
+    # A sync needs only one kind, and loading another would add about 5 % to its time.
+    if isinstance(remote, Git):
+        from pyvcs.sync.git import connection as git
+
+        return git.open_connection(replica, remote, options)
+    if isinstance(remote, Remote) and is_storage:
+        from pyvcs.sync.storage import connection as storage
+
+        return storage.open_connection(replica, remote, options)
+    from pyvcs.sync.peer import client
+
+    return client.open_connection(replica, remote, options)
