@@ -18,7 +18,7 @@ def find_replica(path: FilePath, *, search: bool = True, repair_format: bool = F
     """
     remote = parse_remote(path) if isinstance(path, str) else None
     if isinstance(remote, Bucket):
-        from pyvcs.sync.bucket_repository import open_bucket  # slow to import
+        from pyvcs.bucket.bucket_repository import open_bucket  # slow to import
 
         return open_bucket(remote)
     if isinstance(path, str) and "://" in path:
@@ -47,3 +47,13 @@ def open_or_create(path: FilePath, *, branch: str, bare: bool) -> Replica:
         with suppress(NotARepository):
             return Replica.open(path, search=False)  # Another process was faster.
         raise
+
+
+def open_replica(address: str) -> Replica:
+    """Open the repository in a folder, or at an address in object storage."""
+    remote = parse_remote(address)
+    if not isinstance(remote, Bucket):
+        return Replica.open(address, search=False)
+    from pyvcs.bucket.bucket_repository import BucketReplica  # A sync over ssh needn't load it.
+
+    return BucketReplica(remote)

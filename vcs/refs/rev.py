@@ -5,7 +5,7 @@ merge of a branch's heads. Each machine computes this commit in its own cache, a
 keeps the heads permanently, so another machine may not have it.
 
 The rev of such a merge is therefore `ID-ENGINE-HEAD-HEAD...`. It adds the version of the merge
-engine and the short ids of the heads, from which sync/recompute_merge.py can compute the commit
+engine and the short ids of the heads, from which bucket/recompute_merge.py can compute the commit
 again. docs/formats/storage.md specifies the format.
 """
 

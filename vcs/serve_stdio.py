@@ -1,4 +1,4 @@
-"""Open a repository for serving, and implement `pyvcs serve --stdio`."""
+"""`pyvcs serve --stdio`: the other end of a sync over ssh."""
 
 from __future__ import annotations
 
@@ -6,23 +6,12 @@ import os
 
 from pyvcs.arguments import FilePath, path_bytes
 from pyvcs.errors import PyvcsError
+from pyvcs.find_replica import open_replica
 from pyvcs.objects.backends.directory import write_all
-from pyvcs.replica import Replica
-from pyvcs.state.remote import Bucket, parse_remote
 from pyvcs.sync.peer.push_rules import ALL_RIGHTS, READ_ONLY
 from pyvcs.sync.peer.transports.pipe import serve_pipe
 from pyvcs.sync.protocol.messages import failure_of
 from pyvcs.sync.protocol.session import Role, SyncSession
-
-
-def open_replica(address: str) -> Replica:
-    """Open the repository in a folder, or at an address in object storage."""
-    remote = parse_remote(address)
-    if not isinstance(remote, Bucket):
-        return Replica.open(address, search=False)
-    from pyvcs.sync.bucket_repository import BucketReplica  # A sync over ssh needn't load it.
-
-    return BucketReplica(remote)
 
 
 def serve_stdio(

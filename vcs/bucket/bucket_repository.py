@@ -24,6 +24,7 @@ from typing import Any
 
 from blake3 import blake3
 
+from pyvcs.bucket.recompute_merge import recompute_merge
 from pyvcs.errors import FilterMismatch, Refused
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.oid import Oid
@@ -41,7 +42,6 @@ from pyvcs.sync.clone import choose_branch
 from pyvcs.sync.connection import Incoming
 from pyvcs.sync.integrate import integrate
 from pyvcs.sync.keys import key_for
-from pyvcs.sync.recompute_merge import recompute_merge
 from pyvcs.sync.storage.connection import remarks_on
 from pyvcs.sync.storage.files import StorageFiles, nothing_there
 from pyvcs.sync.storage.open_storage import open_files

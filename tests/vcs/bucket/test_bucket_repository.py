@@ -22,13 +22,12 @@ from pyvcs.errors import (
     WouldConflict,
 )
 from pyvcs.ext.server.tokens import add_token, find_client, hash_of, list_tokens, revoke_token
-from pyvcs.find_replica import find_replica
+from pyvcs.find_replica import find_replica, open_replica
 from pyvcs.operations.undo import undo
 from pyvcs.queries.branches import tip
 from pyvcs.queries.commit_files import list_files
 from pyvcs.replica import Replica
 from pyvcs.state.lock import lock
-from pyvcs.sync.open_replica import open_replica
 from pyvcs.sync.storage.bucket import BucketStorage
 from pyvcs.sync.storage.files import new_key
 from pyvcs.sync.storage.open_storage import init_folder
@@ -107,7 +106,7 @@ def test_programs_on_two_machines_share_it(machines: Machines) -> None:
 def test_a_guarded_save_sees_what_another_machine_has_just_confirmed(
     machines: Machines, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("pyvcs.sync.bucket_repository.FRESH_SECONDS", 3600)
+    monkeypatch.setattr("pyvcs.bucket.bucket_repository.FRESH_SECONDS", 3600)
     one, two, three = (Repository(machines.open(name)) for name in ("one", "two", "three"))
     seen = one.lookup()
     one.save({"seats/1": b"Ann"}, "book", author=ADA)

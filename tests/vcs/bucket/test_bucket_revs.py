@@ -16,6 +16,7 @@ import pytest
 
 from pyvcs import Commit, Repository
 from pyvcs.api.repository import replica_of
+from pyvcs.bucket.bucket_repository import BucketReplica
 from pyvcs.errors import ConnectionLost, RevisionUnknown
 from pyvcs.ext.live.document_version import DocumentReader
 from pyvcs.ext.server.documents import Documents
@@ -28,7 +29,6 @@ from pyvcs.objects.oid import Oid
 from pyvcs.refs.rev import Rev
 from pyvcs.replica import Replica
 from pyvcs.state import remote
-from pyvcs.sync.bucket_repository import BucketReplica
 from pyvcs.sync.peer.push_rules import Rights
 from pyvcs.sync.storage.open_storage import open_files
 from pyvcs.sync.storage.remote import StorageRemote
@@ -193,7 +193,7 @@ def test_a_listing_during_a_compaction_is_no_rollback(bucket: Bucket) -> None:
 def test_a_rev_is_in_its_branch_while_another_process_pulls_it(
     bucket: Bucket, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("pyvcs.sync.bucket_repository.FRESH_SECONDS", 3600)
+    monkeypatch.setattr("pyvcs.bucket.bucket_repository.FRESH_SECONDS", 3600)
     machine = bucket.new_machine()
     new = bucket.push("c")
     cache = Replica.open(str(replica_of(machine).directory))
@@ -236,7 +236,7 @@ def test_a_check_reads_revs_that_its_machine_lacks(bucket: Bucket) -> None:
 def test_a_request_that_two_servers_have_begun_counts_once(
     bucket: Bucket, monkeypatch: pytest.MonkeyPatch, method: str, path: bytes
 ) -> None:
-    monkeypatch.setattr("pyvcs.sync.bucket_repository.FRESH_SECONDS", 3600)
+    monkeypatch.setattr("pyvcs.bucket.bucket_repository.FRESH_SECONDS", 3600)
     one, two = bucket.new_machine(), bucket.new_machine()
     operation = {"op": "add", "path": "/n", "value": 1}
     body: Any = {"id": "1", "rev": one.lookup().rev, "ops": [operation], "value": {}}

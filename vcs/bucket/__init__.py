@@ -1,0 +1,5 @@
+"""A repository that lives in object storage, with a local cache. Start with bucket_repository.py.
+
+recompute_merge.py rebuilds an automatic merge that a client names, but the cache lacks. For a
+bucket that is only a remote, see sync/storage/.
+"""
