@@ -21,6 +21,7 @@ from pyvcs.operations.merge.outcome import (
 from pyvcs.operations.update_files.update_worktree import plan_follow, update_worktree
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
+from pyvcs.state.config import ConflictPolicy
 from pyvcs.transaction import Transaction
 
 
@@ -143,7 +144,7 @@ def _with_held_files(replica: Replica, merged: MergeOutcome) -> MergeOutcome:
 
     A sync that is configured to stop at conflicts would never update them.
     """
-    following = update_worktree(replica, stop_on_conflict=False)
+    following = update_worktree(replica, ConflictPolicy.CONTINUE)
     return replace(
         merged,
         conflicts=open_conflicts(replica),

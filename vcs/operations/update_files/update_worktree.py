@@ -31,7 +31,7 @@ from pyvcs.refs.operation_log import FileChanges, LoggedCommand, OperationKind
 from pyvcs.refs.ref import Held, Position, Refs
 from pyvcs.refs.stage import unstaged_by
 from pyvcs.replica import Replica
-from pyvcs.state.config import stops_on_conflict
+from pyvcs.state.config import ConflictPolicy, unattended_policy
 from pyvcs.transaction import Transaction
 from pyvcs.worktree.held_files import TiedPaths
 from pyvcs.worktree.obstacles import local_only_test
@@ -73,11 +73,7 @@ UP_TO_DATE = FollowResult()
 
 
 def update_worktree(
-    replica: Replica,
-    *,
-    stop_on_conflict: bool | None = None,
-    spare_edits: bool = False,
-    hold: bool = False,
+    replica: Replica, conflicts: ConflictPolicy | None = None, *, hold: bool = False
 ) -> FollowResult:
     """Update the working tree to the tip of its branch, keeping uncommitted edits.
 
@@ -85,8 +81,7 @@ def update_worktree(
     Nothing is updated during a merge in progress, or if a file is in the way that can't be merged,
     such as an ignored or a staged one. The next commit then becomes another head of the branch.
 
-    With `spare_edits`, nothing is updated if an uncommitted edit would conflict. `stop_on_conflict`
-    extends this to conflicts in the tip itself, and defaults to the `sync.conflicts` setting.
+    `conflicts` says which conflicts prevent the update. It defaults to the `unattended_policy`.
 
     With `hold`, a file that is open, unwritable or ignored is left at its old version while the
     others are updated. Files left behind earlier are always tried again.
@@ -97,14 +92,9 @@ def update_worktree(
         return UP_TO_DATE  # Only its owner updates the files, and sees that they are behind.
     if not _has_old_files(replica.refs):
         return UP_TO_DATE
-    if stop_on_conflict is None:
-        stop_on_conflict = stops_on_conflict(replica.config)
+    conflicts = conflicts or unattended_policy(replica.config)
     with replica.transaction("follow") as tx:
-        return retry_if_file_changes(
-            lambda: _follow(
-                replica, tx, stop_on_conflict=stop_on_conflict, spare_edits=spare_edits, hold=hold
-            )
-        )
+        return retry_if_file_changes(lambda: _follow(replica, tx, conflicts, hold=hold))
 
 
 def check_out_tip(replica: Replica) -> None:
@@ -125,10 +115,12 @@ def follow_if_allowed(replica: Replica) -> None:
             update_worktree(replica)
 
 
-def why_behind(replica: Replica, *, stop_on_conflict: bool = False) -> Behind | None:
+def why_behind(
+    replica: Replica, conflicts: ConflictPolicy = ConflictPolicy.CONTINUE
+) -> Behind | None:
     """Return why the working tree is behind its branch, or None if it isn't. This changes no files.
 
-    With `stop_on_conflict`, a conflict that the files would get is a reason, too. The reason is
+    `conflicts` says which conflicts count as a reason, as in `update_worktree`. The reason is
     never IN_USE, because only `update_worktree` notices that a program has a file open.
     """
     refs = replica.refs
@@ -136,9 +128,9 @@ def why_behind(replica: Replica, *, stop_on_conflict: bool = False) -> Behind | 
     if tip is None or not replica.has_worktree or not refs.is_behind:
         return None
     update = retry_if_file_changes(lambda: plan_follow(replica, refs.position.commit, tip))
-    if behind := _reason_to_stay(replica, update, stop_on_conflict=stop_on_conflict):
+    if behind := _reason_to_stay(replica, update, conflicts):
         return behind
-    if stop_on_conflict and (stop := stop_at_tip(replica, tip)):
+    if conflicts is ConflictPolicy.STOP and (stop := stop_at_tip(replica, tip)):
         return Behind(stop.reason, stop.paths)
     return Behind(BehindReason.NEEDS_MERGE)
 
@@ -199,7 +191,7 @@ def stop_at_update(replica: Replica, branch: str, tip: Oid) -> Stop | None:
 
 
 def _follow(
-    replica: Replica, tx: Transaction, *, stop_on_conflict: bool, spare_edits: bool, hold: bool
+    replica: Replica, tx: Transaction, conflicts: ConflictPolicy, *, hold: bool
 ) -> FollowResult:
     """Implement `update_worktree`. If a file can't be written and may wait, retry without it."""
     refs = tx.refs
@@ -212,7 +204,7 @@ def _follow(
     # so checking it out would take your work out of your files.
     if len(heads) > MAX_HEADS:
         return FollowResult(behind=Behind(BehindReason.NEEDS_MERGE))
-    if stop_on_conflict and (stop := stop_at_tip(replica, tip)):
+    if conflicts is ConflictPolicy.STOP and (stop := stop_at_tip(replica, tip)):
         return FollowResult(behind=Behind(stop.reason, stop.paths))
     # A sync that brings nothing needn't load the planner.
     from pyvcs.operations.update_files.choose_held import HeldPathPlanner, hold_old_copies
@@ -222,16 +214,14 @@ def _follow(
     planner = HeldPathPlanner(replica, tip, may_start=hold)
     while True:
         try:
-            return _check_out(
-                replica, tx, tip, planner, stop_on_conflict=stop_on_conflict or spare_edits
-            )
+            return _check_out(replica, tx, tip, planner, conflicts)
         except OSError as error:  # the transaction has restored the files
             if not planner.add_for_error(error):
                 raise
 
 
 def _check_out(
-    replica: Replica, tx: Transaction, tip: Oid, planner: HeldPathPlanner, *, stop_on_conflict: bool
+    replica: Replica, tx: Transaction, tip: Oid, planner: HeldPathPlanner, conflicts: ConflictPolicy
 ) -> FollowResult:
     """Check out `tip`, except for the files whose update `planner` postpones.
 
@@ -244,7 +234,7 @@ def _check_out(
             break
     if planner.in_use:
         return FollowResult(behind=Behind(BehindReason.IN_USE, tuple(sorted(planner.in_use))))
-    if behind := _reason_to_stay(replica, update, stop_on_conflict=stop_on_conflict):
+    if behind := _reason_to_stay(replica, update, conflicts):
         return FollowResult(behind=behind)
     refs = replace(tx.refs, position=Position(old.branch, tip))
     tx.commit(refs, _follow_command(old.branch), update)
@@ -262,7 +252,7 @@ def _check_out(
 
 
 def _reason_to_stay(
-    replica: Replica, update: UpdatePlan, *, stop_on_conflict: bool
+    replica: Replica, update: UpdatePlan, conflicts: ConflictPolicy
 ) -> Behind | None:
     """Return what blocks a working tree update (files in the way, or conflicts), or None."""
     if paths := update.blocking_paths:
@@ -270,7 +260,8 @@ def _reason_to_stay(
         is_local_only = local_only_test(replica.worktree, cache)
         local_only = tuple(filter(is_local_only, paths))
         return Behind(BehindReason.IN_THE_WAY, paths, local_only=local_only)
-    if stop_on_conflict and (stop := stop_at_edits(update.edit_conflict_files)):
+    spares_edits = conflicts is not ConflictPolicy.CONTINUE
+    if spares_edits and (stop := stop_at_edits(update.edit_conflict_files)):
         return Behind(stop.reason, stop.paths)
     refs = replica.refs
     if replica.is_staging and (staged := unstaged_by(replica.store, refs, refs.current_tip)):
