@@ -14,6 +14,7 @@ from pyvcs.cli.format.text import (
 from pyvcs.cli.output import info, write
 from pyvcs.cli.session import Session
 from pyvcs.path_text import some_of
+from pyvcs.queries.id_in_git import short_shown_id
 from pyvcs.refs.ref import BranchUpdate
 from pyvcs.replica import Replica
 from pyvcs.sync.outcome import Refusal, StepResult, TagUpdate
@@ -62,5 +63,5 @@ def print_transfer(
 def _move_line(replica: Replica, move: BranchUpdate) -> str:
     if move.after is None:
         return f"{move.branch}: deleted"
-    before = "new" if move.before is None else replica.short_id(move.before)
-    return f"{move.branch}: {before} -> {replica.short_id(move.after)}"
+    before = "new" if move.before is None else short_shown_id(replica, move.before)
+    return f"{move.branch}: {before} -> {short_shown_id(replica, move.after)}"

@@ -11,6 +11,7 @@ from pyvcs.objects.store.pack_list import MIN_PREFIX_DIGITS
 from pyvcs.operations.rewrite.interactive import Step
 from pyvcs.path_text import printable
 from pyvcs.queries.commit_files import read_commit
+from pyvcs.queries.id_in_git import short_shown_id, shown_id
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.refs.ref import Verb
 from pyvcs.replica import Replica
@@ -40,7 +41,7 @@ def choose_steps(
     if not (edit and steps):
         return steps
     text = "".join(
-        f"{verb.value} {replica.short_id(oid)} "
+        f"{verb.value} {short_shown_id(replica, oid)} "
         f"{printable(read_commit(replica, oid).shown_subject)}\n"
         for verb, oid in steps
     )
@@ -86,7 +87,7 @@ def _target(replica: Replica, subject: str, *, earlier: Mapping[Oid, str]) -> Oi
         name = name.partition(" ")[2].lstrip()
     if name in (subject, ""):
         return None
-    ids = ((oid, text) for oid in earlier for text in (str(oid), replica.shown_id(oid)))
+    ids = ((oid, text) for oid in earlier for text in (str(oid), shown_id(replica, oid)))
     matches = (
         [oid for oid in earlier if earlier[oid] == name]
         or [oid for oid, text in ids if len(name) >= MIN_PREFIX_DIGITS and text.startswith(name)]

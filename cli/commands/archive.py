@@ -15,6 +15,7 @@ from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
 from pyvcs.operations.archive import archive
 from pyvcs.queries.commit_files import left_out
+from pyvcs.queries.id_in_git import short_shown_id
 
 
 @click.command("archive", cls=CommandWithPaths)
@@ -62,4 +63,4 @@ def archive_command(
     for line in left_out_lines(left_out(replica, commit)):
         info(line)
     say = info if output == "-" else write
-    say(f"wrote {counted(count, 'file')} of {replica.short_id(commit)} to {output}")
+    say(f"wrote {counted(count, 'file')} of {short_shown_id(replica, commit)} to {output}")

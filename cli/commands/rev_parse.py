@@ -10,7 +10,7 @@ from pyvcs.cli.parser.parameters import git_defaults
 from pyvcs.cli.session import Session
 from pyvcs.errors import RevisionUnknown, Usage
 from pyvcs.objects.oid import Oid
-from pyvcs.queries.id_in_git import git_id_lookup
+from pyvcs.queries.id_in_git import git_id_lookup, short_shown_id
 from pyvcs.queries.revision import (
     resolve_commit,
     short_ref_name,
@@ -43,7 +43,7 @@ def _id_text(session: Session, word: str, *, in_git: bool, short: bool) -> str:
     if in_git:
         git_id = _git_id(session, word, oid)
         return git_id[: len(oid.short())] if short else git_id
-    return session.replica.short_id(oid) if short else str(oid)
+    return short_shown_id(session.replica, oid) if short else str(oid)
 
 
 def _git_id(session: Session, word: str, oid: Oid) -> str:

@@ -13,6 +13,7 @@ from pyvcs.hooks import Hooks
 from pyvcs.operations.common.recording import begin_staging
 from pyvcs.operations.rm import must_untrack_now, remove, stage_removal, untrack
 from pyvcs.path_text import path_text
+from pyvcs.queries.id_in_git import short_shown_id
 
 
 @click.command("rm")
@@ -46,7 +47,7 @@ def rm_command(
         untracked = untrack(session.replica, session.paths(paths), recursive=recursive)
         oid, following = untracked.commit, untracked.following
         subject = session.replica.store.commit(oid).subject
-        write(f"Committed {session.replica.short_id(oid)}: {subject}")
+        write(f"Committed {short_shown_id(session.replica, oid)}: {subject}")
         if following.merged_edits:
             info(merged_edits_line(following.merged_edits, following.edit_conflict_files))
         if following.behind:

@@ -17,6 +17,7 @@ from pyvcs.operations.branch import (
     switch,
 )
 from pyvcs.queries.branches import head
+from pyvcs.queries.id_in_git import short_shown_id
 from pyvcs.queries.revision import previous_branch
 from pyvcs.replica import Replica
 
@@ -78,7 +79,7 @@ def switch_command(
         else:
             error.set_hint(f"{error.hint}; or use --merge to take your edits along")
         raise
-    at_commit = "" if oid is None else f" at {replica.short_id(oid)}"
+    at_commit = "" if oid is None else f" at {short_shown_id(replica, oid)}"
     if detach:
         write(f"Detached{at_commit}")
     else:

@@ -14,6 +14,7 @@ from pyvcs.cli.parser.parameters import CommandWithCount, number
 from pyvcs.cli.session import Session
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.undo import operation_log, redo, restore_operation, undo
+from pyvcs.queries.id_in_git import short_shown_id, shown_id
 from pyvcs.refs.operation_log import LoggedOperation, OperationKind
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
@@ -70,7 +71,7 @@ def _position_text(replica: Replica, refs: Refs) -> str:
     branch = position.branch or "no branch"
     if tip is None:
         return f"{branch}, which has no commits"
-    return f"{branch} at {replica.short_id(tip)}"
+    return f"{branch} at {short_shown_id(replica, tip)}"
 
 
 @click.command("redo")
@@ -133,6 +134,6 @@ def _moves(replica: Replica, operation: LoggedOperation) -> list[str]:
     lines = []
     for branch in sorted({*tips_before, *tips_after}):
         tips = tips_before.get(branch), tips_after.get(branch)
-        before, after = (replica.shown_id(Oid.from_hex(tip)) if tip else "nothing" for tip in tips)
+        before, after = (shown_id(replica, Oid.from_hex(tip)) if tip else "nothing" for tip in tips)
         lines.append(f"{branch} {before[:8]} -> {after[:8]}")
     return lines
