@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from pyvcs.cli.format.json import (
     JsonObject,
     oid_shape,
@@ -17,6 +19,7 @@ from pyvcs.path_text import some_of
 from pyvcs.queries.id_in_git import short_shown_id
 from pyvcs.refs.ref import BranchUpdate
 from pyvcs.replica import Replica
+from pyvcs.state.remote import Remote
 from pyvcs.sync.outcome import Refusal, StepResult, TagUpdate
 
 
@@ -65,3 +68,14 @@ def _move_line(replica: Replica, move: BranchUpdate) -> str:
         return f"{move.branch}: deleted"
     before = "new" if move.before is None else short_shown_id(replica, move.before)
     return f"{move.branch}: {before} -> {short_shown_id(replica, move.after)}"
+
+
+def step_shape(remote: Remote, key: str, result: StepResult, notes: Sequence[str]) -> JsonObject:
+    """Return a fetch or push as JSON. `key` is "fetched" or "pushed"."""
+    has_skipped = key == "fetched" and result.skipped  # A push doesn't need those files.
+    return {
+        "remote": remote.name_or_address,
+        key: received_shape(result),
+        "complete": not (result.lost or has_skipped or result.refusal),
+        "notes": list(notes),
+    }

@@ -109,3 +109,7 @@ def unrelated_option(verb: str) -> Callable[[F], F]:
         is_flag=True,
         help=f"{verb} even if there is no common commit.",
     )
+
+
+remote_argument = click.argument("remote_name", required=False, metavar="[REMOTE]")
+"""The name of a remote, or its address."""
