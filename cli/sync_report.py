@@ -11,7 +11,7 @@ from pyvcs.cli.format.json import (
 from pyvcs.cli.format.text import (
     FIX_UPSTREAM,
     counted,
-    is_host,
+    is_pull_only,
 )
 from pyvcs.cli.output import info, write
 from pyvcs.cli.session import Session
@@ -27,7 +27,7 @@ def print_refusals(session: Session, *refusals: Refusal) -> None:
     """Say why one side did not take the refs of the other."""
     for refusal in refusals:
         info(f"error: {refusal.message}")
-        if hint := FIX_UPSTREAM if is_host(session.replica) else refusal.hint:
+        if hint := FIX_UPSTREAM if is_pull_only(session.replica) else refusal.hint:
             info(f"hint: {hint}")
 
 
