@@ -45,13 +45,13 @@ def rm_command(
         return
     if cached:
         untracked = untrack(session.replica, session.paths(paths), recursive=recursive)
-        oid, following = untracked.commit, untracked.following
+        oid, update = untracked.commit, untracked.update
         subject = session.replica.store.commit(oid).subject
         write(f"Committed {short_shown_id(session.replica, oid)}: {subject}")
-        if following.merged_edits:
-            info(merged_edits_line(following.merged_edits, following.edit_conflict_files))
-        if following.behind:
-            info(following.behind.explain("hint: your files were not updated"))
+        if update.merged_edits:
+            info(merged_edits_line(update.merged_edits, update.edit_conflict_files))
+        if update.behind:
+            info(update.behind.explain("hint: your files were not updated"))
         Hooks(session.replica).after("post-commit", str(oid))
         return
     done = remove(session.replica, session.paths(paths), recursive=recursive, force=force)

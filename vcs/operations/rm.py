@@ -21,7 +21,7 @@ from pyvcs.operations.common.recording import Contents
 from pyvcs.operations.restore import Restored, describe_replaced
 from pyvcs.operations.update_files.update_worktree import (
     UP_TO_DATE,
-    FollowResult,
+    UpdateResult,
     update_worktree,
     waiting_conflicts,
 )
@@ -123,7 +123,7 @@ class Untracked:
     """The result of `untrack`: the new commit, and any resulting update of the working tree."""
 
     commit: Oid
-    following: FollowResult = UP_TO_DATE
+    update: UpdateResult = UP_TO_DATE
 
 
 def untrack(replica: Replica, paths: Iterable[FilePath], *, recursive: bool = False) -> Untracked:

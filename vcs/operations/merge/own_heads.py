@@ -18,7 +18,7 @@ from pyvcs.operations.merge.outcome import (
     checked,
     with_our_conflicts_marked,
 )
-from pyvcs.operations.update_files.update_worktree import plan_follow, update_worktree
+from pyvcs.operations.update_files.update_worktree import plan_update_to_tip, update_worktree
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
 from pyvcs.state.config import ConflictPolicy
@@ -90,7 +90,7 @@ def update_to_tip(
         tx.move_head(moved, Position(branch, tip), command)
         return MergeOutcome.at(replica, kind, before=checked_out, tip=tip)
     if merge_edits:
-        update = plan_follow(replica, checked_out, tip)
+        update = plan_update_to_tip(replica, checked_out, tip)
     else:
         update = replica.planner.plan_checkout(checked_out, tip)
     tx.commit(replace(moved, position=Position(branch, tip)), command, update)
@@ -144,10 +144,10 @@ def _with_held_files(replica: Replica, merged: MergeOutcome) -> MergeOutcome:
 
     A sync that is configured to stop at conflicts would never update them.
     """
-    following = update_worktree(replica, ConflictPolicy.CONTINUE)
+    update = update_worktree(replica, ConflictPolicy.CONTINUE)
     return replace(
         merged,
         conflicts=open_conflicts(replica),
-        merged_edits=merged.merged_edits + following.merged_edits,
-        edit_conflict_files=merged.edit_conflict_files + following.edit_conflict_files,
+        merged_edits=merged.merged_edits + update.merged_edits,
+        edit_conflict_files=merged.edit_conflict_files + update.edit_conflict_files,
     )

@@ -44,7 +44,7 @@ FOLLOW_KEY = "sync.follow"
 
 
 @dataclass(frozen=True, slots=True)
-class FollowResult:
+class UpdateResult:
     """Result of updating the working tree after its branch moved.
 
     `commit` is the new commit, or None if the working tree stayed on its commit.
@@ -68,13 +68,13 @@ class FollowResult:
         return self.behind.stop if self.behind else None
 
 
-UP_TO_DATE = FollowResult()
+UP_TO_DATE = UpdateResult()
 """No files were changed, and none were in the way."""
 
 
 def update_worktree(
     replica: Replica, conflicts: ConflictPolicy | None = None, *, hold: bool = False
-) -> FollowResult:
+) -> UpdateResult:
     """Update the working tree to the tip of its branch, keeping uncommitted edits.
 
     Edits are merged with the incoming changes, and stay uncommitted, as do any resulting conflicts.
@@ -127,7 +127,7 @@ def why_behind(
     tip = refs.current_tip
     if tip is None or not replica.has_worktree or not refs.is_behind:
         return None
-    update = retry_if_file_changes(lambda: plan_follow(replica, refs.position.commit, tip))
+    update = retry_if_file_changes(lambda: plan_update_to_tip(replica, refs.position.commit, tip))
     if behind := _reason_to_stay(replica, update, conflicts):
         return behind
     if conflicts is ConflictPolicy.STOP and (stop := stop_at_tip(replica, tip)):
@@ -141,7 +141,9 @@ def waiting_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenCo
     tip = refs.current_tip
     if tip is None or not replica.has_worktree or not _has_old_files(refs):
         return []
-    update = retry_if_file_changes(lambda: plan_follow(replica, refs.position.commit, tip, held={}))
+    update = retry_if_file_changes(
+        lambda: plan_update_to_tip(replica, refs.position.commit, tip, held={})
+    )
     edits = {path: after for path, (_, after) in update.logged.items()}
     assert update.checkout is not None
     overlay = update.checkout.overlay
@@ -161,11 +163,13 @@ def waiting_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenCo
     ]
 
 
-def plan_follow(
+def plan_update_to_tip(
     replica: Replica, before: Oid | None, tip: Oid, *, held: Held | None = None
 ) -> UpdatePlan:
     """Plan a checkout of `tip` that merges in the uncommitted edits, even if they conflict."""
-    return replica.planner.plan_follow(before, tip, origin=uncommitted_origin(replica), held=held)
+    return replica.planner.plan_update_to_tip(
+        before, tip, origin=uncommitted_origin(replica), held=held
+    )
 
 
 def find_stop(replica: Replica, branch: str, tip: Oid) -> Stop | None:
@@ -186,13 +190,13 @@ def stop_at_update(replica: Replica, branch: str, tip: Oid) -> Stop | None:
     position = replica.refs.position
     if not replica.has_worktree or position.branch != branch or position.commit == tip:
         return None
-    update = retry_if_file_changes(lambda: plan_follow(replica, position.commit, tip))
+    update = retry_if_file_changes(lambda: plan_update_to_tip(replica, position.commit, tip))
     return stop_at_edits(update.edit_conflict_files)
 
 
 def _follow(
     replica: Replica, tx: Transaction, conflicts: ConflictPolicy, *, hold: bool
-) -> FollowResult:
+) -> UpdateResult:
     """Implement `update_worktree`. If a file can't be written and may wait, retry without it."""
     refs = tx.refs
     branch = refs.position.branch
@@ -203,9 +207,9 @@ def _follow(
     # The tip merges only the oldest heads. If you commit beside 130 others, it lacks your commit,
     # so checking it out would take your work out of your files.
     if len(heads) > MAX_HEADS:
-        return FollowResult(behind=Behind(BehindReason.NEEDS_MERGE))
+        return UpdateResult(behind=Behind(BehindReason.NEEDS_MERGE))
     if conflicts is ConflictPolicy.STOP and (stop := stop_at_tip(replica, tip)):
-        return FollowResult(behind=Behind(stop.reason, stop.paths))
+        return UpdateResult(behind=Behind(stop.reason, stop.paths))
     # A sync that brings nothing needn't load the planner.
     from pyvcs.operations.update_files.choose_held import HeldPathPlanner, hold_old_copies
 
@@ -222,20 +226,20 @@ def _follow(
 
 def _check_out(
     replica: Replica, tx: Transaction, tip: Oid, planner: HeldPathPlanner, conflicts: ConflictPolicy
-) -> FollowResult:
+) -> UpdateResult:
     """Check out `tip`, except for the files whose update `planner` postpones.
 
     If another file blocks the checkout, nothing changes, and the result says why.
     """
     old = tx.refs.position
     while True:
-        update = plan_follow(replica, old.commit, tip, held=dict(planner.held))
+        update = plan_update_to_tip(replica, old.commit, tip, held=dict(planner.held))
         if not planner.add_for_plan(update):
             break
     if planner.in_use:
-        return FollowResult(behind=Behind(BehindReason.IN_USE, tuple(sorted(planner.in_use))))
+        return UpdateResult(behind=Behind(BehindReason.IN_USE, tuple(sorted(planner.in_use))))
     if behind := _reason_to_stay(replica, update, conflicts):
-        return FollowResult(behind=behind)
+        return UpdateResult(behind=behind)
     refs = replace(tx.refs, position=Position(old.branch, tip))
     tx.commit(refs, _follow_command(old.branch), update)
     if any(parse_conflict_name(file.path) for file in update.replacements):
@@ -243,7 +247,7 @@ def _check_out(
 
         note_update(replica, update, before=old.commit)
     new_commit = None if tip == old.commit else tip
-    return FollowResult(
+    return UpdateResult(
         new_commit,
         changed=update.changed_files,
         merged_edits=update.edited_paths,

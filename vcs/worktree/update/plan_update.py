@@ -124,11 +124,11 @@ class UpdatePlanner:
     A *checkout* moves the working tree from the commit `before` to `after`. It has one of five
     policies, which say what happens to an edited file that the new commit changes, too:
 
-        plan_checkout   it blocks the checkout                  merge TOPIC, switch, cherry-pick
-        plan_carry      it is merged; a conflict blocks         switch --merge, rebase, stash pop
-        plan_follow     it is merged, even with a conflict      sync, watch, a bare merge
-        plan_undo       it is merged; a conflict displaces it   undo, redo, --abort, --skip
-        plan_reset      it is displaced                         reset --hard, op restore
+        plan_checkout       it blocks the checkout                  merge TOPIC, switch, cherry-pick
+        plan_carry          it is merged; a conflict blocks         switch --merge, rebase, stash
+        plan_update_to_tip  it is merged, even with a conflict      sync, watch, a bare merge
+        plan_undo           it is merged; a conflict displaces it   undo, redo, --abort, --skip
+        plan_reset          it is displaced                         reset --hard, op restore
 
     To *displace* an edit is to save it to the store, replace it, and tell you where it is. Held
     files (../held_files.py) stay as they are, unless you pass the paths that are `held` afterwards.
@@ -153,7 +153,7 @@ class UpdatePlanner:
         """Plan a checkout that carries your edits along, if they merge without a conflict."""
         return UpdatePlan.of_checkout(self._plan(before, after, OnEdit.MERGE))
 
-    def plan_follow(
+    def plan_update_to_tip(
         self, before: Oid | None, after: Oid, *, origin: Origin, held: Held | None = None
     ) -> UpdatePlan:
         """Plan a checkout of incoming commits. An edit that conflicts gets a conflict file.

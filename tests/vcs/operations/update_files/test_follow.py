@@ -21,7 +21,7 @@ from pyvcs.operations.commit import commit_worktree
 from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.operations.status import status
 from pyvcs.operations.undo import redo, undo
-from pyvcs.operations.update_files.update_worktree import FollowResult, update_worktree
+from pyvcs.operations.update_files.update_worktree import UpdateResult, update_worktree
 from pyvcs.queries.branches import tip
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
@@ -53,9 +53,9 @@ def test_edits_elsewhere_in_the_file_stay_edits_on_top_of_what_came(tmp_path: Pa
     )
     report = sync(here, there)
     assert report.followed
-    changed = report.following.changed
+    changed = report.update.changed
     assert {b"a", b"d.json"} <= changed.keys()
-    assert report.following == FollowResult(tip, changed=changed, merged_edits=(b"a", b"d.json"))
+    assert report.update == UpdateResult(tip, changed=changed, merged_edits=(b"a", b"d.json"))
     assert here.refs.position.commit == tip
     assert files_in(tmp_path / "here") == {
         "a": LINES.replace("one", "ONE").replace("seven", "SEVEN").encode(),
@@ -206,10 +206,10 @@ def test_nothing_that_was_not_committed_is_ever_lost(
         assert (after, here.refs.position.commit) == (before, position)
         return
     assert here.refs.position.commit == tip(here)
-    for name in edited - {path.decode() for path in report.following.merged_edits}:
+    for name in edited - {path.decode() for path in report.update.merged_edits}:
         assert after.get(name) == before.get(name)
     left = {change.path.decode() for change in status(here).changes}
-    assert left <= edited | {path.decode() for path in report.following.merged_edits}
+    assert left <= edited | {path.decode() for path in report.update.merged_edits}
 
 
 def test_a_crash_while_edits_are_carried_can_be_gone_on_from(tmp_path: Path) -> None:
@@ -248,7 +248,7 @@ def test_a_file_saved_while_a_sync_writes_is_merged_too(tmp_path: Path) -> None:
             write(tmp_path / "here", {"a": saved})
 
     here.progress = save
-    assert sync(here, there).following.merged_edits == (b"a",)
+    assert sync(here, there).update.merged_edits == (b"a",)
     assert files_in(tmp_path / "here") == {"a": saved.replace("one", "ONE").encode(), "b": b"B"}
 
 
