@@ -19,7 +19,7 @@ from pyvcs.refs.ref import TAG_PREFIX, Refs
 from pyvcs.replica import Replica
 from pyvcs.state.remote import Git, Remote
 from pyvcs.state.remote_state import RemoteState
-from pyvcs.sync.outcome import HoldReason, NotSent
+from pyvcs.sync.outcome import NotSent, NotSentReason
 from pyvcs.sync.transfer.merge_refs import wants_of
 
 
@@ -52,7 +52,7 @@ class DroppedCommits:
             if commits := [oid for oid in new if oid in dropped]:
                 commit = self._replica.store.commit
                 restoring[name] = NotSent(
-                    HoldReason.DROPPED,
+                    NotSentReason.DROPPED,
                     dropped=tuple(f"{oid.short()} {commit(oid).byline}" for oid in commits),
                     how_to_drop=self._how_to_drop(name, commits),
                     how_to_keep=self._how_to_keep(name, ref.oids),

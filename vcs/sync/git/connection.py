@@ -33,9 +33,9 @@ from pyvcs.sync.git.attributes import renamed_file, unconverted_file
 from pyvcs.sync.git.host_merge import next_tip
 from pyvcs.sync.git.mirror import Mirror, open_mirror
 from pyvcs.sync.outcome import (
-    HoldReason,
     LeftOut,
     NotSent,
+    NotSentReason,
     Refusal,
     Said,
     StepResult,
@@ -109,7 +109,7 @@ class GitConnection(Connection):
         """Push the refs, except those with a file that git would have converted."""
         self.has_lost_race = False
         if behind := sorted(refs.branches.keys() & self.theirs.pushed.keys()):
-            return Sent(_refused(behind, *why_not_sent(behind[0], NotSent(HoldReason.BEHIND))))
+            return Sent(_refused(behind, *why_not_sent(behind[0], NotSent(NotSentReason.BEHIND))))
         updates, refs = leaving_out_lost(self._replica.store, refs, self._export)
         result = StepResult(outcomes=lost_outcomes(refs))
         for name, oid in list(updates.items()):
@@ -159,13 +159,13 @@ class GitConnection(Connection):
         """Return the shared branches that we can join, and the tags that we never had."""
         replica, ours, theirs = self._replica, self._replica.refs, self.theirs
         to_join = Refs(ours.position, {name: ours.branch(name) for name in theirs.branches})
-        held_back = DroppedCommits(replica, self._remote, theirs).restored_by(to_join)
-        branches = {name: ref for name, ref in theirs.branches.items() if name not in held_back}
-        replica.shared.allow_rewrite(held_back)
+        not_sent = DroppedCommits(replica, self._remote, theirs).restored_by(to_join)
+        branches = {name: ref for name, ref in theirs.branches.items() if name not in not_sent}
+        replica.shared.allow_rewrite(not_sent)
         # The host may have renamed our branch. A sync that also sends reports that when it does.
         if (theirs.branches or theirs.pushed) and not self._options.will_send:
             for name in (self._shared & {ours.position.branch}) - theirs.branches.keys():
-                held_back[name] = NotSent(HoldReason.NOT_THERE)
+                not_sent[name] = NotSent(NotSentReason.NOT_THERE)
         _warn_of_false_merges(replica, heads_of(theirs), known=heads_of(self._received))
         self._received = theirs
         tags = {name: tag for name, tag in theirs.tags.items() if name not in ours.tags}
@@ -173,7 +173,7 @@ class GitConnection(Connection):
         if not self._options.wants_pushed:  # A hub would serve the history below any tag.
             unwanted = replica.shared.unpublished_tag_heads(refs, also_shared=ours.shared_heads())
             refs = without_tag_heads(refs, unwanted)
-        return Incoming(refs, held_back=held_back)
+        return Incoming(refs, not_sent=not_sent)
 
     def _export(self, refs: Refs) -> dict[str, Oid | None]:
         """Return what has to change on the host, and give the mirror the objects for that."""
