@@ -18,7 +18,7 @@ from pyvcs.cli.pager import pager
 from pyvcs.cli.parser.parameters import CommandWithPaths, git_defaults
 from pyvcs.cli.parser.revisions_and_paths import commit_and_paths
 from pyvcs.cli.session import Session
-from pyvcs.conflicts.open_conflicts import conflicts
+from pyvcs.conflicts.open_conflicts import conflicts_in_commit
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.tag import read_tag, tags_at
 from pyvcs.queries.branches import branches_at
@@ -95,7 +95,7 @@ def _print_tag(replica: Replica, name: str) -> None:
 
 
 def _print_conflicts(replica: Replica, oid: Oid) -> None:
-    unresolved = conflicts(replica, oid)
+    unresolved = conflicts_in_commit(replica, oid)
     if unresolved:
         write()
     for line in conflict_lines(replica, unresolved, oid):
@@ -105,7 +105,7 @@ def _print_conflicts(replica: Replica, oid: Oid) -> None:
 def _shape(replica: Replica, oid: Oid, paths: Sequence[bytes]) -> JsonObject:
     commit = read_commit(replica, oid)
     shape = commit_shape(oid, commit, branches_at(replica, oid), tags_at(replica, oid))
-    unresolved = conflicts(replica, oid)
+    unresolved = conflicts_in_commit(replica, oid)
     shape["conflicts"] = [conflict_shape(conflict) for conflict in unresolved]
     shape["files"] = [file_diff_shape(file) for file in show(replica, oid, paths=paths)]
     return shape

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from pyvcs.conflicts.open_conflicts import conflicts, open_conflicts
+from pyvcs.conflicts.open_conflicts import conflicts_in_commit, open_conflicts
 from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.operations.undo import undo
 from pyvcs.queries.commit_files import read_file
@@ -41,9 +41,9 @@ def test_no_edit_or_move_closes_a_conflict(tmp_path: Path, versions: Versions) -
     base, ours, theirs = versions
     with merged_branches(tmp_path, {"f": base}, {"f": ours}, {"f": theirs}) as replica:
         commit(replica, {"f": base})
-        assert len(conflicts(replica)) == 1
+        assert len(conflicts_in_commit(replica)) == 1
         commit(replica, {"f": None, "folder/g": base})
-        assert len(conflicts(replica)) == 1
+        assert len(conflicts_in_commit(replica)) == 1
 
 
 def test_quoted_markers_are_no_conflict(tmp_path: Path) -> None:

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from pyvcs.conflicts.open_conflicts import conflicts
+from pyvcs.conflicts.open_conflicts import conflicts_in_commit
 from pyvcs.operations.branch import switch
 from pyvcs.operations.commit import commit_worktree
 from pyvcs.operations.rewrite.cherry_pick import revert_on_tip
@@ -67,7 +67,7 @@ def test_replicas_agree_without_the_original_of_a_copied_commit(
     sync(bob, ann)
 
     assert tip(ann, "main") == tip(bob, "main")
-    [conflict] = conflicts(bob)
+    [conflict] = conflicts_in_commit(bob)
     assert {b'"water"', b'"cider"', b'"soup"'} <= set(conflict.hunk.contents)
 
 
@@ -89,5 +89,5 @@ def test_replicas_agree_whichever_commit_an_edited_conflict_file_names(
     sync(bob, ann)
 
     assert tip(ann, "main") == tip(bob, "main")
-    [conflict] = conflicts(bob)
+    [conflict] = conflicts_in_commit(bob)
     assert set(conflict.hunk.contents) == {b'"water"', b'"soup"'}  # Each writer went on.

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from pyvcs.conflicts.open_conflicts import conflicts, open_conflicts
+from pyvcs.conflicts.open_conflicts import conflicts_in_commit, open_conflicts
 from pyvcs.conflicts.plan_resolutions import SideChoice
 from pyvcs.errors import Refused, WouldOverwrite
 from pyvcs.operations.branch import switch
@@ -250,7 +250,7 @@ def test_neither_an_edit_nor_rm_closes_a_conflict(tmp_path: Path) -> None:
     replica = with_two_blocks(tmp_path, "alpha")
     commit(replica, {"f": "rewritten\n"})
     remove(replica, ["f"])
-    assert len(conflicts(replica, commit_worktree(replica, "gone"))) == 2
+    assert len(conflicts_in_commit(replica, commit_worktree(replica, "gone"))) == 2
 
 
 @pytest.mark.slow

@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from pyvcs.conflicts.open_conflicts import conflicts
+from pyvcs.conflicts.open_conflicts import conflicts_in_commit
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
 from pyvcs.sync.sync import SyncPolicy, sync
@@ -26,12 +26,12 @@ def test_a_conflict_stays_resolved_when_another_person_moves_its_item() -> None:
     commit_changes(bo, "three", berths(3))
     sync(bo, ada)
     shown = json.loads(read_file(bo, "main", "boats.json"))[1]["berth"]
-    assert [conflict.pointer for conflict in conflicts(bo)] == ["/1/berth"]
+    assert [conflict.pointer for conflict in conflicts_in_commit(bo)] == ["/1/berth"]
     commit_changes(ada, "settled", {**berths(4), "boats.json.conflict": None})
     commit_changes(bo, "a new boat", berths(shown, "Skua"))
-    assert [conflict.pointer for conflict in conflicts(bo)] == ["/2/berth"]
+    assert [conflict.pointer for conflict in conflicts_in_commit(bo)] == ["/2/berth"]
     sync(bo, ada)
-    assert conflicts(bo) == ()
+    assert conflicts_in_commit(bo) == ()
     assert read_file(bo, "main", "boats.json") == berths(4, "Skua")["boats.json"]
 
 
@@ -50,7 +50,7 @@ def test_a_conflict_stays_resolved_when_another_person_has_a_merge_with_more_hea
         sync(bo, cy)
         commit_changes(ada, "settled", {**berths(4), "boats.json.conflict": None})
         commit_changes(bo, "elsewhere", {"notes.txt": b"moored"})
-        assert len(conflicts(bo)) == 1
+        assert len(conflicts_in_commit(bo)) == 1
         sync(bo, ada)
-        assert conflicts(bo) == ()
+        assert conflicts_in_commit(bo) == ()
         assert read_file(bo, "main", "boats.json") == berths(4, f"Skua {number}")["boats.json"]

@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from enum import Enum
 
 from pyvcs.conflicts.check_merge import check_merge
-from pyvcs.conflicts.open_conflicts import conflicts, open_conflicts
+from pyvcs.conflicts.open_conflicts import conflicts_in_commit, open_conflicts
 from pyvcs.conflicts.stop import new_conflicts
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.objects.oid import Oid
@@ -53,7 +53,7 @@ class MergeOutcome:
     @classmethod
     def at(cls, replica: Replica, kind: MergeKind, *, before: Oid | None, tip: Oid) -> MergeOutcome:
         """Return the outcome of a merge that has led to `tip`, with the conflicts there."""
-        return cls(kind, before, tip, conflicts(replica, tip))
+        return cls(kind, before, tip, conflicts_in_commit(replica, tip))
 
     @property
     def is_clean(self) -> bool:
@@ -69,7 +69,7 @@ def with_new_conflicts_marked(replica: Replica, merged: MergeOutcome) -> MergeOu
     if merged.kind is MergeKind.IN_PROGRESS:
         new = new_conflicts(replica, merged.tip)
     else:
-        old = conflicts(replica, merged.before) if merged.before else ()
+        old = conflicts_in_commit(replica, merged.before) if merged.before else ()
         new = tuple(set(merged.conflicts) - set(old))
     with replica.transaction("merge") as tx:
         marked = write_markers(replica, tx, new)

@@ -13,7 +13,7 @@ import pytest
 from playwright import sync_api
 
 from pyvcs import Identity, Repository
-from pyvcs.conflicts.open_conflicts import conflicts
+from pyvcs.conflicts.open_conflicts import conflicts_in_commit
 from pyvcs.ext.server.tokens import TokenStore
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import switch
@@ -245,7 +245,7 @@ def test_typing_on_after_a_lost_response_applies_no_edit_twice(
     sees_failure(ada, "does not respond")
     ada.field("/timeout").fill("121")
     ada.save()
-    assert (settings(replica)["timeout"], conflicts(replica)) == (121, ())
+    assert (settings(replica)["timeout"], conflicts_in_commit(replica)) == (121, ())
 
 
 def test_what_you_type_during_a_save_is_the_next_draft(ada: Person, replica: Replica) -> None:

@@ -15,7 +15,7 @@ from hypothesis import strategies as st
 
 from pyvcs.api.results import sync_warnings
 from pyvcs.cli.format.attention import attention_lines
-from pyvcs.conflicts.open_conflicts import conflicts
+from pyvcs.conflicts.open_conflicts import conflicts_in_commit
 from pyvcs.objects.codec import encode, oid_of
 from pyvcs.operations.commit import commit_worktree
 from pyvcs.operations.resolve.in_worktree import resolve
@@ -95,7 +95,7 @@ def test_an_edit_that_conflicts_gets_a_conflict_file(
     report = sync(here, there)
     assert report.followed
     assert len(report.conflicts) == 1
-    assert not conflicts(here)
+    assert not conflicts_in_commit(here)
     undo(here)
     assert (here.refs.position, files_in(tmp_path / "here")) == (before, standing)
     redo(here)
@@ -103,7 +103,7 @@ def test_an_edit_that_conflicts_gets_a_conflict_file(
     files = files_in(tmp_path / "here")
     assert [files.get(name) for name in edit] == [standing.get(name) for name in edit]
     assert files["other"].decode() == LINES.replace("one", "1").replace("seven", "7")
-    assert not conflicts(here, commit(here, {}))
+    assert not conflicts_in_commit(here, commit(here, {}))
 
 
 def test_an_ignored_file_in_the_way_keeps_everything_as_it_was(tmp_path: Path) -> None:

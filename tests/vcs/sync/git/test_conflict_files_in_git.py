@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from pyvcs.conflicts.open_conflicts import conflicts
+from pyvcs.conflicts.open_conflicts import conflicts_in_commit
 from pyvcs.git.run_git import GitRepository
 from pyvcs.queries.branches import heads, tip
 from pyvcs.queries.commit_files import read_file
@@ -65,7 +65,7 @@ def in_conflict(folder: Path) -> tuple[Replica, Replica]:
     commit_changes(ada, "ada", ADAS, author=ADA)
     commit_changes(bob, "bob", BOBS, author=ADA)
     sync(ada, bob)
-    assert len(conflicts(ada)) >= 5
+    assert len(conflicts_in_commit(ada)) >= 5
     return ada, bob
 
 
@@ -75,7 +75,7 @@ def assert_same_elsewhere(replica: Replica, git: GitRepository, folder: Path) ->
     import_git(eve, git)
     assert tip(eve) == tip(replica)
     assert set(heads(eve)) == set(heads(replica))
-    assert conflicts(eve) == conflicts(replica)
+    assert conflicts_in_commit(eve) == conflicts_in_commit(replica)
     report = sync(eve, replica)
     assert (report.pulled.commits, report.pushed.commits) == (0, 0)
     assert_whole([eve])
