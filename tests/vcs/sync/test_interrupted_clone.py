@@ -34,7 +34,7 @@ def link(there: Replica) -> Iterator[DyingLink]:
         yield link
 
 
-def cut_clone(link: DyingLink, target: Path) -> str:
+def interrupted_clone(link: DyingLink, target: Path) -> str:
     """Let a clone lose its connection, and return its hint. The link then carries as much again."""
     link.bytes_left = LINK_BYTES
     with pytest.raises(ConnectionLost) as told:
@@ -55,13 +55,13 @@ def test_the_first_sync_of_a_watcher_resumes(link: DyingLink, tmp_path: Path) ->
 
 
 def test_a_clone_that_is_cut_leaves_nothing(link: DyingLink, tmp_path: Path) -> None:
-    cut_clone(link, tmp_path / "clone")
+    interrupted_clone(link, tmp_path / "clone")
     assert not (tmp_path / "clone").exists()
 
 
 @pytest.mark.slow
 def test_the_commands_in_the_hint_finish_the_download(link: DyingLink, tmp_path: Path) -> None:
-    hint = cut_clone(link, tmp_path / "clone").replace("URL", link.url)
+    hint = interrupted_clone(link, tmp_path / "clone").replace("URL", link.url)
     init, add_remote, pull = (command.split() for command in re.findall("`pyvcs (.*?)`", hint))
     here = Terminal(tmp_path / "here")
     here.run(*init)
