@@ -1,12 +1,22 @@
 """List, describe and resolve conflicts. Start with open_conflicts.py.
 
-A conflict is represented by a different type at each stage. The first three are in `pyvcs.merge`:
+Suppose that Ann and Bob both change "port" in app.json. Their conflict takes this route:
 
-    FileConflict      found by the merge of one file, in memory
-    ConflictHunk      stored in a conflict file, with the same bytes on every replica
-    OpenConflict      a stored conflict with its current path and pointer (open_conflicts.py)
-    ConflictDetails   adds our side, the authors and a suggested resolution (describe.py)
-    pyvcs.Conflict    the public type, with plain Python values (api/conflicts.py)
+1. The merge of the values finds a `ValueConflict`, with the path and both values
+   (merge/json/merge_json.py).
+2. merge/tree/new_hunks.py turns it into a `NewHunk`, whose address still finds the value after
+   other edits. It then adds who wrote each side, which makes it a `ConflictHunk`.
+3. merge/tree/new_conflicts.py writes that hunk to app.json.conflict, with the same bytes on every
+   replica. app.json stays valid, and shows one side.
+4. open_conflicts.py reads it back as an `OpenConflict`: the hunk, with its current path and the
+   pointer /port.
+5. To show it, describe.py adds which side is ours, the authors and a suggestion
+   (`ConflictDetails`). Programs get a `pyvcs.Conflict` with plain values (api/conflicts.py).
+6. For `resolve`, plan_resolutions.py puts the chosen value into app.json
+   (merge/conflicts/take_sides.py), and removes the hunk. The conflict file goes with its last hunk.
+
+A `FileConflict` is never stored. It describes a merge of one file in memory, as for `merge-file`,
+git's merge driver and suggestions.
 
 messages.py formats a conflict as a sentence, or for `--json`. line_suggestion.py suggests
 resolutions for a whole file, using the merge rules from file_rules.py.
