@@ -15,6 +15,7 @@ from dataclasses import replace
 from shlex import quote
 
 from pyvcs.errors import Usage
+from pyvcs.git.git_ids import index_packs
 from pyvcs.history.notices import Notice
 from pyvcs.history.remerge import Remerger
 from pyvcs.objects.oid import Oid
@@ -101,6 +102,7 @@ class GitConnection(Connection):
             with replica.transaction("sync"):  # Otherwise a clone is five times as large.
                 commits = replica.store.commits_of(heads_of(self.theirs))
                 replace(replica.repacker, heads=commits).repack()
+                index_packs(replica.store)  # or the first `show GIT_ID` would read every commit
         for name, ref in self.theirs.branches.items():
             warn_of_new_rules(replica, before=self._last.tips.get(name), after=ref.oids[0])
         return self._incoming()
