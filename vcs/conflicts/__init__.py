@@ -19,7 +19,8 @@ A `FileConflict` is never stored. It describes a merge of one file in memory, as
 git's merge driver and suggestions.
 
 messages.py formats a conflict as a sentence, or for `--json`. line_suggestion.py suggests
-resolutions for a whole file, using the merge rules from file_rules.py.
+resolutions for a whole file, using the merge rules from file_rules.py. identity_rules.py finds a
+rule that would have avoided many conflicts.
 
 The other parts follow the life of a conflict, which docs/guides/conflicts.md shows in a diagram:
 

@@ -42,7 +42,7 @@ def line_suggestion(
     is_json = (file.format or format_of(path, content)) in JSON_FORMATS
     if not is_json or commit is None or content is None:
         return None
-    versions = _versions_of_writers(replica, path, file)
+    versions = versions_of_writers(replica, path, file)
     if versions is None or not versions.base:
         return None
     base, ours, theirs = versions
@@ -61,7 +61,7 @@ def line_suggestion(
     return replace(suggestion, value=with_later_edits.content)
 
 
-def _versions_of_writers(
+def versions_of_writers(
     replica: Replica, path: bytes, file: ConflictFile
 ) -> Versions[bytes] | None:
     """Recover the base, ours and theirs versions of a conflicted file from history, or None.

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import os
+import shlex
 from collections.abc import Iterator
 
 import click
 
 from pyvcs.cli.exit_codes import DONE
+from pyvcs.cli.format.identity_rule import identity_rule_hints
 from pyvcs.cli.format.suggestion import (
     accepted_line,
     check_lines,
@@ -19,7 +21,13 @@ from pyvcs.cli.output import info
 from pyvcs.cli.parser.groups import LazyGroup
 from pyvcs.cli.parser.parameters import number
 from pyvcs.cli.session import Session
-from pyvcs.ext.git.merge_driver import IN_CONFLICT, MergedForGit, merge_for_git, new_hints
+from pyvcs.ext.git.merge_driver import (
+    IN_CONFLICT,
+    RULES_FILE,
+    MergedForGit,
+    merge_for_git,
+    new_hints,
+)
 from pyvcs.merge.json.lists.renumbered_records import renumbering_note
 from pyvcs.merge.text.conflict_markers import STYLES, Style
 from pyvcs.path_text import some_of
@@ -102,7 +110,8 @@ def driver_command(
         replace_file(session.output(output or ours), result.content)
     for line in _result_lines(path, result):
         info(f"pyvcs: {line}")
-    for hint in new_hints(list(_hints(os.fsencode(path), result)), session.folder):
+    hints = new_hints(list(_hints(os.fsencode(path), result)), session.folder)
+    for hint in hints + _identity_hints(path, result, session.folder):
         info(hint)
     return DONE if result.is_clean else IN_CONFLICT
 
@@ -139,6 +148,16 @@ def _result_lines(path: str, result: MergedForGit) -> Iterator[str]:
         if conflict.suggestion
     ]
     yield from suggestions[:MAX_SUGGESTIONS]
+
+
+def _identity_hints(path: str, result: MergedForGit, top: str) -> list[str]:
+    """Return the missing `identity` rules, and how to make git run the driver again."""
+    pathspec = shlex.quote(f":(top,literal){path}")
+    return identity_rule_hints(
+        {os.fsencode(path): result.identities},
+        f"add this to {RULES_FILE}, and merge again with `git checkout --merge {pathspec}`",
+        has_rules_file=os.path.isfile(os.path.join(top, RULES_FILE)),
+    )
 
 
 def _hints(path: bytes, result: MergedForGit) -> Iterator[str]:

@@ -1,0 +1,52 @@
+"""An error names the `identity` rule that avoids its conflicts, and no rule that doesn't."""
+
+from __future__ import annotations
+
+import json
+from ast import literal_eval
+from typing import Any
+
+import pytest
+
+from pyvcs.errors import Unresolved
+from pyvcs.merge import Merged, merge_file, merge_json
+
+
+def _versions(rows: list[Any], their_field: str = "b") -> dict[str, Any]:
+    base = [row | {"a": 0, "b": 0} for row in rows]
+    ours, theirs = ([row | edit for row in base] for edit in ({"a": 1}, {their_field: 2}))
+    return {"base": {"rows": base}, "ours": {"rows": ours}, "theirs": {"rows": theirs}}
+
+
+def _named_rules(merged: Merged[Any]) -> Any:
+    with pytest.raises(Unresolved) as raised:
+        _ = merged.value
+    return literal_eval(str(raised.value).partition("rules=")[2] or "None")
+
+
+def test_a_rule_of_your_own_is_not_questioned() -> None:
+    versions = _versions([{"code": f"C{n}"} for n in range(6)])
+    assert _named_rules(merge_json(**versions, rules={"/rows": {"whole": True}})) is None
+
+
+@pytest.mark.parametrize("is_nested", [False, True])
+def test_the_named_rule_avoids_the_conflicts(is_nested: bool) -> None:
+    rows = [{"kind": "town", "code": f"C{n}"} for n in range(6)]
+    versions = _versions([{"about": row} if is_nested else row for row in rows])
+    assert merge_json(**versions, rules=_named_rules(merge_json(**versions))).is_clean
+    texts = {name: json.dumps(value).encode() for name, value in versions.items()}
+    rules = _named_rules(merge_file("a.yaml", **texts, rules=None))
+    assert merge_file("a.yaml", **texts, rules=rules).is_clean
+
+
+@pytest.mark.parametrize(
+    "versions",
+    [
+        _versions([{"code": f"C{n}"} for n in range(4)]),
+        _versions([{"code": f"C{n // 2}", "rank": n} for n in range(6)]),
+        _versions([{"name": f"C{n}"} for n in range(6)], their_field="a"),
+    ],
+    ids=["few", "only a number is unique", "true conflicts"],
+)
+def test_no_rule_is_named(versions: dict[str, Any]) -> None:
+    assert _named_rules(merge_json(**versions)) is None
