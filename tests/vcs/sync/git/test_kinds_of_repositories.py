@@ -89,7 +89,9 @@ def test_git_is_suggested_if_a_web_server_is_not_pyvcs(tmp_path: Path, web: str)
     server_in(tmp_path).git("clone", "--quiet", "--bare", ".", "../soup")
     sh(person_in(tmp_path / "soup"), "git update-server-info")
     person = person_in(tmp_path / "home")
-    clone_as_hinted(person, f"{web}/soup")
+    refused = person.run("clone", f"{web}/soup", check=False)
+    assert f"hint: for a git repository, write git+{web}/soup;" in refused.err
+    person.run("clone", f"git+{web}/soup")
     assert person.read("soup/d/a") == "1\n"
     assert "responded with 501" in person.run("clone", f"{web}/nothing", check=False).err
     assert os.listdir(person.folder) == ["soup"]
