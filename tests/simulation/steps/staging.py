@@ -22,6 +22,11 @@ def add(world: World, name: str) -> None:
     may_be_killed(world)
     outcome = checked(world, name, "add", path)
     expected = before.index.files | {path: before.files[path]}
+    if not before.is_staging:  # The first `add` stages remembered paths as they are on disk.
+        remembered = {
+            each for each, _ in before.index.files.items() ^ before.committed.files.items()
+        }
+        expected |= {each: before.files[each] for each in remembered & before.files.keys()}
     if outcome.done.code == DONE and outcome.after.index.files.get(path) != expected[path]:
         world.fault("wrong-stage", f"add {path}")
     if outcome.after.index.files.items() - before.index.files.items() - expected.items():
