@@ -144,9 +144,8 @@ def test_a_card_that_moved_to_another_list_can_be_there_twice() -> None:
     assert merged.take("ours") == {"todo": [edited_card], "done": [card]}
 
 
-def test_a_small_record_without_an_id_can_be_there_twice() -> None:
-    milk = {"text": "milk", "done": False}
-    ours = [milk | {"done": True}, {"text": "eggs", "done": False}]
-    theirs = [milk | {"done": True, "litres": 2}, {"text": "jam", "done": False}]
-    taken = merge_json(base=[milk], ours=ours, theirs=theirs).take("ours")
-    assert [task["text"] for task in taken].count("milk") == 2
+def test_a_record_that_was_rewritten_and_moved_can_be_there_twice() -> None:
+    milk, eggs = {"text": "milk"}, {"text": "eggs"}
+    ours = [eggs, {"title": "milk"}]
+    taken = merge_json(base=[milk, eggs], ours=ours, theirs=[milk | {"n": 2}, eggs]).take("theirs")
+    assert sum("milk" in task.values() for task in taken) == 2

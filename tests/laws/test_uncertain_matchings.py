@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+from itertools import permutations
 from pathlib import Path
 from typing import Any
 
@@ -18,6 +19,7 @@ from support.terminals.terminal import Terminal
 Versions = dict[str, list[Any]]
 
 ANN, BOB, CID = (Identity(name, f"{name}@example.org") for name in ("Ann", "Bob", "Cid"))
+SIDES = (ANN, "ours"), (BOB, "theirs")
 
 
 def versions(base: list[Any], ours: list[Any], theirs: list[Any]) -> Versions:
@@ -47,6 +49,9 @@ UNDISPUTED = versions(
     [{"wall": 0}, note("gate") | {"room": "hall"}, {"fence": 0}],
     [{"wall": 0}, note("door") | {"room": "hall"}, {"fence": 0}],
 )
+MIGRATED = versions(
+    [{"p": 1}, {"p": 2}], [{"P": 1}, {"P": 2}, {"P": 3}], [{"p": 1}, {"p": 2, "seen": True}]
+)
 each_doubt = pytest.mark.parametrize("doubt", DOUBTS.values(), ids=list(DOUBTS))
 each_unrelated = pytest.mark.parametrize("unrelated", UNRELATED.values(), ids=list(UNRELATED))
 
@@ -67,6 +72,14 @@ def kinds(*parts: Versions) -> list[str]:
 def files(path: str, *parts: Versions) -> dict[str, Any]:
     write = yaml.safe_dump if path.endswith(".yaml") else json.dumps
     return {side: write(items, indent=2).encode() for side, items in joined(*parts).items()}
+
+
+def in_conflict(contents: dict[str, Any]) -> Repository:
+    repository = Repository.in_memory()
+    base = repository.save({"a.json": contents["base"]}, "base", author=CID).merged
+    for author, name in SIDES:
+        add_head(repository, {"a.json": contents[name]}, "edit", onto=base, author=author)
+    return repository
 
 
 @pytest.mark.slow
@@ -92,11 +105,8 @@ def test_you_can_resolve_in_either_order(
 ) -> None:
     parts = doubt, UNDISPUTED, unrelated
     contents = files("a.json", *parts)
-    for author, name in ((ANN, "ours"), (BOB, "theirs")):
-        repository = Repository.in_memory()
-        base = repository.save({"a.json": contents["base"]}, "base", author=CID).merged
-        add_head(repository, {"a.json": contents["ours"]}, "edit", onto=base, author=ANN)
-        add_head(repository, {"a.json": contents["theirs"]}, "edit", onto=base, author=BOB)
+    for author, name in SIDES:
+        repository = in_conflict(contents)
         for is_review in (review_first, not review_first):
             [conflict] = [c for c in repository.conflicts() if (c.kind == "review") == is_review]
             [side] = [side for side in conflict.sides if side.author == author]
@@ -136,6 +146,37 @@ def test_one_review_covers_two_doubts() -> None:
         assert merge_json(**joined(*parts)).take(side) == taken_apart(side, *parts)
 
 
+@each_doubt
+def test_the_conflict_about_a_migration_takes_no_question_away(doubt: Versions) -> None:
+    for parts in ((doubt, UNDISPUTED, MIGRATED), (MIGRATED, UNDISPUTED, doubt)):
+        assert kinds(*parts) == ["value"]
+        for side in ("ours", "theirs"):
+            assert merge_json(**joined(*parts)).take(side) == taken_apart(side, *parts)
+
+
+@pytest.mark.slow
+@each_unrelated
+@pytest.mark.parametrize("list_first", [False, True], ids=["list last", "list first"])
+def test_other_conflicts_beside_a_migration_have_their_own_answers(
+    unrelated: Versions, list_first: bool
+) -> None:
+    contents = files("a.json", MIGRATED, UNDISPUTED, unrelated)
+    for (author, name), (other_author, other_name) in permutations(SIDES):
+        repository = in_conflict(contents)
+        for is_list in (list_first, not list_first):
+            [conflict] = [
+                each
+                for each in repository.conflicts()
+                if (each.kind == "value" and each.pointer == "") == is_list
+            ]
+            chosen = author if is_list else other_author
+            [side] = [side for side in conflict.sides if side.author == chosen]
+            repository.resolve(conflict, side=side, author=CID)
+        expected = taken_apart(name, MIGRATED, UNDISPUTED) + taken_apart(other_name, unrelated)
+        assert not repository.conflicts()
+        assert json.loads(repository.read_bytes("a.json")) == expected
+
+
 @pytest.mark.parametrize(
     ("ours", "theirs"),
     [
@@ -162,4 +203,6 @@ def test_two_new_lists_are_not_united_silently_beside_a_conflict() -> None:
 def test_no_review_swallows_your_choice_about_a_twin() -> None:
     [b0, c0] = bills("b0 c0")
     paid = b0 | {"paid": True}
-    assert kinds(versions([c0, b0, b0], [b0, paid], [c0, paid])) == ["value/delete"]
+    merged = merge_json(base=[c0, b0, b0], ours=[b0, paid], theirs=[c0, paid])
+    assert len(merged.conflicts) == 1
+    assert (merged.take("ours"), merged.take("theirs")) == ([b0, paid], [paid])

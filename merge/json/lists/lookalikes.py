@@ -18,7 +18,7 @@ from collections.abc import Hashable, Iterator, Mapping
 from itertools import repeat
 
 from pyvcs.merge.json.equality import ValueKeys, all_differ
-from pyvcs.merge.json.lists.match_items import ListVersion, can_be_id, identity_of
+from pyvcs.merge.json.lists.match_items import ListVersion, can_be_id, identity_of, is_record
 from pyvcs.merge.json.value import Json
 
 
@@ -39,7 +39,7 @@ def lookalikes(
     for index in without_id:
         old = base.items[index]
         versions = old, ours.get(index, old), theirs.get(index, old)
-        if not _is_record(old) or not all_differ(*versions):
+        if not is_record(old) or not all_differ(*versions):
             continue
         if _keeps_identity(versions, keys) and holders[identity_of(old, keys)] == 1:
             continue
@@ -52,13 +52,6 @@ def _keeps_identity(versions: tuple[Json, Json, Json], keys: ValueKeys) -> bool:
     """Return whether all versions of a record have the same id, or else the same name."""
     base, ours, theirs = (identity_of(version, keys) for version in versions)
     return base is not None and base == ours == theirs
-
-
-def _is_record(item: Json) -> bool:
-    """Return whether an item is an object or the row of a table. Numbers alone are a vector."""
-    if isinstance(item, list):
-        return any(isinstance(cell, (str, bool)) for cell in item)
-    return isinstance(item, dict)
 
 
 def _possible_ids(value: Json, keys: ValueKeys) -> Iterator[Hashable]:

@@ -52,15 +52,20 @@ def test_a_small_record_is_recognised_beside_a_deleted_one() -> None:
     assert merged.take("theirs") == [milk | {"n": 3}]
 
 
-@pytest.mark.xfail(
-    raises=AssertionError, strict=True, reason="the edited record is matched with the deleted one"
-)
 def test_a_side_keeps_a_small_record_that_both_sides_have() -> None:
     tea, milk = {"item": "tea", "n": 3}, {"item": "milk", "n": 2}
     merged = merge_json(
         base=[tea, milk], ours=[tea], theirs=[{"item": "ham", "n": 2}, tea | {"n": 1}]
     )
     assert "tea" in [record["item"] for record in merged.take("ours")]
+
+
+def test_a_side_has_a_small_record_once() -> None:
+    milk = {"text": "milk", "done": False}
+    ours = [milk | {"done": True}, {"text": "eggs", "done": False}]
+    theirs = [milk | {"done": True, "litres": 2}, {"text": "jam", "done": False}]
+    taken = merge_json(base=[milk], ours=ours, theirs=theirs).take("ours")
+    assert [task["text"] for task in taken].count("milk") == 1
 
 
 def test_a_side_keeps_a_new_record_if_a_value_went_to_another_name() -> None:
