@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from itertools import islice, product
 
 import pytest
 
@@ -19,6 +20,12 @@ def numbered(numbers: Iterable[int]) -> list[str]:
     return [f"s{number}" for number in numbers]
 
 
+def named(count: int) -> list[str]:
+    """Return names without digits, and of different lengths."""
+    words = product(("a", "bo", "cid", "dora", "e", "fu", "gil"), repeat=4)
+    return ["-".join(word) for word in islice(words, count)]
+
+
 def services(layout: str, names: Iterable[str]) -> dict[str, str]:
     return {path: f"# {path}\n{TEMPLATE}" for path in map(layout.format, names)}
 
@@ -31,6 +38,30 @@ def follow_edit(base: dict[str, str], ours: dict[str, str], edited: str) -> str:
         return "conflict"
     [path] = [path for path, text in drawing.files(result.tree).items() if EDIT in str(text)]
     return path
+
+
+@pytest.mark.parametrize("size", SIZES)
+@pytest.mark.parametrize("new", [NEW, "{}/env.txt", "old/{}/etc/env.txt", "old/{}/app.conf"])
+def test_an_edit_follows_its_moved_file(new: str, size: int) -> None:
+    for names in (numbered(range(size)), named(size)):
+        base, ours = services(OLD, names), services(new, names)
+        assert follow_edit(base, ours, OLD.format(names[7])) == new.format(names[7])
+
+
+@pytest.mark.parametrize("size", SIZES)
+def test_a_new_file_does_not_inherit_the_edit_of_a_deleted_one(size: int) -> None:
+    names = named(size + 1)
+    base, ours = services(OLD, names[:-1]), services(NEW, names[1:])
+    assert follow_edit(base, ours, OLD.format(names[0])) == "conflict"
+    assert follow_edit(base, ours, OLD.format(names[7])) == NEW.format(names[7])
+
+
+@pytest.mark.parametrize("size", SIZES)
+def test_an_edit_conflicts_if_two_folders_may_have_moved_either_way(size: int) -> None:
+    names = named(size)
+    base = services("aaa/{}/env.txt", names) | services("bbb/{}/env.txt", names)
+    ours = services("yyy/{}/env.txt", names) | services("zzz/{}/env.txt", names)
+    assert follow_edit(base, ours, f"aaa/{names[7]}/env.txt") == "conflict"
 
 
 @pytest.mark.parametrize("size", SIZES)
@@ -55,3 +86,9 @@ def test_an_edit_follows_a_renumbered_file_that_keeps_a_line_of_its_own(size: in
 
     base, ours = with_owners(OLD, first=0), with_owners(NEW, first=1)
     assert follow_edit(base, ours, OLD.format("s7")) == NEW.format("s8")
+
+
+def test_a_number_in_the_name_of_the_moved_folder_is_no_renumbering() -> None:
+    names = numbered(range(40))
+    base, ours = services("v1/{}/env.txt", names), services("v2/{}/env.txt", names)
+    assert follow_edit(base, ours, "v1/s7/env.txt") == "v2/s7/env.txt"
