@@ -8,10 +8,9 @@ from itertools import islice, product
 import pytest
 
 from pyvcs.merge.tree.renames.similarity import COMMON
-from support.generators.drawn_trees import Drawing
+from support.followed_edits import follow_edit
 
 TEMPLATE = "".join(f"setting{n} = default\n" for n in range(12))
-EDIT = "debug = yes\n"
 OLD, NEW = "old/{}/env.txt", "new/{}/env.txt"
 SIZES = [10, COMMON, COMMON + 1, 120, pytest.param(2_000, marks=pytest.mark.slow)]
 
@@ -28,16 +27,6 @@ def named(count: int) -> list[str]:
 
 def services(layout: str, names: Iterable[str]) -> dict[str, str]:
     return {path: f"# {path}\n{TEMPLATE}" for path in map(layout.format, names)}
-
-
-def follow_edit(base: dict[str, str], ours: dict[str, str], edited: str) -> str:
-    """Merge ours with an edit of one file. Return the path that has the edit, or "conflict"."""
-    drawing = Drawing()
-    result = drawing.merge(base, ours, {**base, edited: base[edited] + EDIT})
-    if drawing.outline(result):
-        return "conflict"
-    [path] = [path for path, text in drawing.files(result.tree).items() if EDIT in str(text)]
-    return path
 
 
 @pytest.mark.parametrize("size", SIZES)
