@@ -1,0 +1,33 @@
+"""Records whose names and texts were all rewritten leave nothing to recognize them by."""
+
+from __future__ import annotations
+
+import pytest
+
+from pyvcs.merge import merge_json
+
+ENGLISH = [
+    {"name": "tea", "text": "hot and green"},
+    {"name": "soup", "text": "made of leek"},
+    {"name": "rice", "text": "white grains"},
+]
+GERMAN = [
+    {"name": "Tee", "text": "heiß und grün"},
+    {"name": "Suppe", "text": "aus Lauch"},
+    {"name": "Reis", "text": "weiße Körner"},
+]
+FREE = {"": {"order": "free"}}
+
+
+def test_a_deletion_conflicts_with_the_translation() -> None:
+    assert not merge_json(base=ENGLISH, ours=GERMAN, theirs=ENGLISH[::2]).is_clean
+
+
+@pytest.mark.xfail(raises=AssertionError, strict=True, reason="known limit: all count as new")
+def test_a_deletion_conflicts_with_the_translation_if_the_order_is_free() -> None:
+    assert not merge_json(base=ENGLISH, ours=GERMAN, theirs=ENGLISH[::2], rules=FREE).is_clean
+
+
+def test_ids_reveal_the_conflict_if_the_order_is_free() -> None:
+    base, ours = ([{"id": n, **row} for n, row in enumerate(rows)] for rows in (ENGLISH, GERMAN))
+    assert not merge_json(base=base, ours=ours, theirs=base[::2], rules=FREE).is_clean
