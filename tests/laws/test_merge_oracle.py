@@ -11,6 +11,7 @@ from collections import Counter
 
 import pytest
 
+from support.generators.bulk_edits import BULK_FAMILIES
 from support.generators.edited_documents import FAMILIES
 from support.generators.merge_oracle import judge
 from support.generators.true_merges import Contradiction, Node, fits, true_merge
@@ -77,6 +78,18 @@ def test_equal_or_renumbered_records_rarely_mislead_a_merge(family: str) -> None
     assert counts["asymmetric"] == 0, faults
     assert counts["wrong"] <= 0.03 * counts["merges"], faults  # under 1 %
     assert counts["right"] >= 0.2 * counts["mergeable"], faults
+
+
+@pytest.mark.slow
+@pytest.mark.git
+@pytest.mark.parametrize("family", BULK_FAMILIES)
+def test_a_bulk_edit_is_never_merged_wrongly_and_rarely_has_a_bad_side(family: str) -> None:
+    """The seed is fixed, since the limits are tight. `make oracle` tries other seeds."""
+    counts, faults = judge(family, merges=32, seed="1")
+    assert counts["asymmetric"] == 0, faults
+    assert counts["wrong"] == 0, faults
+    assert counts["bad side"] <= 1, faults
+    assert counts["right"] > counts["git right"], faults
 
 
 def test_the_true_merge_follows_identities_and_leaves_open_what_no_side_decided() -> None:

@@ -10,6 +10,7 @@ to give it the identities of the sides is good.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Hashable
 from typing import Any, TypeAlias
 
@@ -34,7 +35,10 @@ class _Judge:
             if identity in self._other or self._is_changed(located)
         }
         deleted = self._base.keys() - self._taken.keys()
-        self._allowed = (self._taken.keys() | self._other.keys()) - deleted
+        self._allowed_at: dict[tuple[Hashable, str | None], set[Hashable]] = defaultdict(set)
+        for identity in (self._taken.keys() | self._other.keys()) - deleted:
+            for position in self._positions(identity):
+                self._allowed_at[position].add(identity)
 
     def ways_to_read(self, value: Any, identity: Hashable) -> _Ways:
         """Return the ways in which a plain value can be the node with this identity."""
@@ -47,11 +51,13 @@ class _Judge:
         for key, inner in value.items() if isinstance(value, dict) else ((None, x) for x in value):
             inner_ways = self._ways_to_read_child(inner, parent=identity, key=key)
             ways = {way | more for way in ways for more in inner_ways if way.isdisjoint(more)}
+            if not ways:
+                return set()
         parts = set.intersection(*map(_children, nodes))
         return {way for way in ways if parts <= way}
 
     def _ways_to_read_child(self, value: Any, *, parent: Hashable, key: str | None) -> _Ways:
-        children = [each for each in self._allowed if (parent, key) in self._positions(each)]
+        children = self._allowed_at[parent, key]
         return {way for child in children for way in self.ways_to_read(value, child)}
 
     def _scalars(self, identity: Hashable, nodes: list[Node]) -> list[Any]:
