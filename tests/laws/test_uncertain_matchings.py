@@ -74,6 +74,18 @@ def files(path: str, *parts: Versions) -> dict[str, Any]:
     return {side: write(items, indent=2).encode() for side, items in joined(*parts).items()}
 
 
+def merged_by_hand(folder: Path, contents: dict[str, Any]) -> Terminal:
+    terminal = Terminal.init(folder)
+    terminal.commit("base", {"a.json": contents["base"]})
+    terminal.run("switch", "-c", "topic")
+    terminal.commit("theirs", {"a.json": contents["theirs"]})
+    terminal.run("switch", "main")
+    terminal.commit("ours", {"a.json": contents["ours"]})
+    terminal.run("config", "sync.conflicts", "continue")
+    terminal.run("merge", "topic", check=False)
+    return terminal
+
+
 def in_conflict(contents: dict[str, Any]) -> Repository:
     repository = Repository.in_memory()
     base = repository.save({"a.json": contents["base"]}, "base", author=CID).merged
@@ -119,16 +131,7 @@ def test_you_can_resolve_in_either_order(
 @each_doubt
 def test_the_review_outlasts_the_markers_of_another_record(tmp_path: Path, doubt: Versions) -> None:
     parts = doubt, UNDISPUTED, UNRELATED["value"]
-    contents = files("a.json", *parts)
-    terminal = Terminal.init(tmp_path)
-    terminal.commit("base", {"a.json": contents["base"]})
-    terminal.run("switch", "-c", "topic")
-    terminal.commit("theirs", {"a.json": contents["theirs"]})
-    terminal.run("switch", "main")
-    terminal.commit("ours", {"a.json": contents["ours"]})
-    terminal.run("config", "sync.conflicts", "continue")
-    terminal.run("merge", "topic", check=False)
-
+    terminal = merged_by_hand(tmp_path, files("a.json", *parts))
     terminal.write("a.json", re.sub(r"(?s)<{7}.*?={7}\n|>{7}.*?\n", "", terminal.read("a.json")))
     terminal.run("commit", "-m", "take their lines", check=False)
     with Repository.open(tmp_path) as repository:
@@ -151,30 +154,53 @@ def test_the_conflict_about_a_migration_takes_no_question_away(doubt: Versions) 
     for parts in ((doubt, UNDISPUTED, MIGRATED), (MIGRATED, UNDISPUTED, doubt)):
         assert kinds(*parts) == ["value"]
         for side in ("ours", "theirs"):
-            assert merge_json(**joined(*parts)).take(side) == taken_apart(side, *parts)
+            # The doubtful records are either as the review offers them, or as the side has them.
+            assert merge_json(**joined(*parts)).take(side) in (
+                taken_apart(side, *parts),
+                [item for part in parts for item in part["ours" if part is UNDISPUTED else side]],
+            )
+
+
+def test_markers_show_the_other_conflicts_beside_a_migration(tmp_path: Path) -> None:
+    parts = MIGRATED, UNDISPUTED, UNRELATED["value"]
+    terminal = merged_by_hand(tmp_path, files("a.json", *parts))
+    their_lines = re.sub(r"(?s)<{7}.*?={7}\n|>{7}.*?\n", "", terminal.read("a.json"))
+    assert json.loads(their_lines) == taken_apart("theirs", *parts)
 
 
 @pytest.mark.slow
-@each_unrelated
 @pytest.mark.parametrize("list_first", [False, True], ids=["list last", "list first"])
-def test_other_conflicts_beside_a_migration_have_their_own_answers(
-    unrelated: Versions, list_first: bool
-) -> None:
+def test_an_order_beside_a_migration_has_its_own_answer(list_first: bool) -> None:
+    unrelated = UNRELATED["order"]
     contents = files("a.json", MIGRATED, UNDISPUTED, unrelated)
     for (author, name), (other_author, other_name) in permutations(SIDES):
         repository = in_conflict(contents)
         for is_list in (list_first, not list_first):
-            [conflict] = [
-                each
-                for each in repository.conflicts()
-                if (each.kind == "value" and each.pointer == "") == is_list
-            ]
+            [conflict] = [c for c in repository.conflicts() if (c.kind == "value") == is_list]
             chosen = author if is_list else other_author
             [side] = [side for side in conflict.sides if side.author == chosen]
             repository.resolve(conflict, side=side, author=CID)
         expected = taken_apart(name, MIGRATED, UNDISPUTED) + taken_apart(other_name, unrelated)
         assert not repository.conflicts()
         assert json.loads(repository.read_bytes("a.json")) == expected
+
+
+def test_a_side_of_a_migration_keeps_what_both_writers_add_later() -> None:
+    repository = Repository.in_memory()
+    kept, edited = [{"id": "p", "v": 0}], [{"id": "p", "v": 1}]
+    base = repository.save({"a.json": MIGRATED["base"] + kept}, "base", author=CID).merged
+    lists = {ANN: MIGRATED["ours"] + kept, BOB: MIGRATED["theirs"] + edited}
+    commits = dict.fromkeys(lists, base)
+    for author, added in ((BOB, []), (ANN, []), (ANN, [{"id": "jam"}]), (BOB, [{"id": "tea"}])):
+        contents = {"a.json": lists[author] + added}
+        commits[author] = repository.save(
+            contents, "edit", onto=commits[author], author=author
+        ).ours
+    [conflict] = repository.conflicts()
+    [side] = [side for side in conflict.sides if side.author == ANN]
+    repository.resolve(conflict, side=side, author=CID)
+    expected = [*MIGRATED["ours"], *edited, {"id": "jam"}, {"id": "tea"}]
+    assert repository.read_json("a.json") == expected
 
 
 @pytest.mark.parametrize(

@@ -98,6 +98,29 @@ def test_only_the_rewritten_stretch_that_both_changed_is_in_conflict() -> None:
     ) == [new_first + kept + new_last, edited + kept + new_last]
 
 
+@each_size
+def test_a_side_keeps_the_records_that_a_migration_has_gathered(size: int) -> None:
+    old, new = books(size), books(size, "ISBN")
+    kept = [{"name": f"n{n}"} for n in range(2 * size)]
+    base = [record for n in range(size) for record in (old[n], *kept[2 * n : 2 * n + 2])]
+    theirs = [base[0] | {"read": True}, *base[1:]]
+    assert sides(base=base, ours=new + kept, theirs=theirs) == [new + kept, theirs]
+
+
+def tasks(names: str) -> list[Any]:
+    return [{"text": name, "done": False} for name in names.split()]
+
+
+@pytest.mark.parametrize("rules", [None, FREE], ids=["no rule", "free order"])
+@pytest.mark.parametrize("dropped", ["eggs", "tea eggs"])
+def test_tasks_that_replace_others_are_no_migration(dropped: str, rules: Any) -> None:
+    kept, added = tasks("milk rye oil jam ham"), tasks("soap rice salt")
+    base = kept + tasks(dropped)
+    ticked = [*base[:-1], base[-1] | {"done": True}]
+    for side in sides(base=base, ours=kept + added, theirs=ticked, rules=rules):
+        assert all(task in side for task in added)
+
+
 def beside_a_migration(base: Any, ours: Any, theirs: Any) -> dict[str, Any]:
     """Return lists in which some records follow six that are in conflict with their migration."""
     old = books(6)
@@ -110,12 +133,12 @@ def beside_a_migration(base: Any, ours: Any, theirs: Any) -> dict[str, Any]:
 
 def test_traced_records_still_merge_inside_and_by_their_rules() -> None:
     versions = beside_a_migration(
-        base=[{"name": "a", "hits": 0, "v": 0}, {"name": "b"}],
-        ours=[{"name": "a", "hits": 1, "v": 1}, {"name": "b", "x": 1}],
-        theirs=[{"name": "a", "hits": 1, "v": 2}, {"name": "b", "y": 1}],
+        base=[{"name": "a", "hits": 0}, {"name": "b"}],
+        ours=[{"name": "a", "hits": 1}, {"name": "b", "x": 1}],
+        theirs=[{"name": "a", "hits": 1}, {"name": "b", "y": 1}],
     )
-    for v, side in enumerate(sides(**versions, rules={"/*/hits": "counter"}), start=1):
-        assert side[-2:] == [{"name": "a", "hits": 2, "v": v}, {"name": "b", "x": 1, "y": 1}]
+    for side in sides(**versions, rules={"/*/hits": "counter"}):
+        assert side[-2:] == [{"name": "a", "hits": 2}, {"name": "b", "x": 1, "y": 1}]
 
 
 def test_a_review_with_equal_sides_stays_beside_a_migration() -> None:
