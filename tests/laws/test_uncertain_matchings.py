@@ -203,6 +203,22 @@ def test_a_side_of_a_migration_keeps_what_both_writers_add_later() -> None:
     assert repository.read_json("a.json") == expected
 
 
+def test_a_writer_still_replaces_their_side_after_an_edit_beside_it() -> None:
+    repository = Repository.in_memory()
+
+    def save(lines: str, onto: Any, author: Identity) -> Any:
+        contents = {"a.json": {"text": "\n".join(lines)}}
+        return repository.save(contents, "edit", onto=onto, author=author).ours
+
+    base = save("abcde", None, CID)
+    save("Abcde", base, ANN)
+    bobs = save("Bbcde", base, BOB)
+    save("abcdE", base, CID)
+    save("Xbcde", bobs, BOB)
+    [conflict] = repository.conflicts()
+    assert sorted(side.value[0] for side in conflict.sides) == ["A", "X"]
+
+
 @pytest.mark.parametrize(
     ("ours", "theirs"),
     [
