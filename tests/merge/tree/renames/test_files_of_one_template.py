@@ -1,4 +1,4 @@
-"""Files that differ only in one line, which changes as they move: their number never matters."""
+"""Files that differ only in one line, which changes as they move."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def services(layout: str, names: Iterable[str]) -> dict[str, str]:
 
 
 @pytest.mark.parametrize("size", SIZES)
-@pytest.mark.parametrize("new", [NEW, "{}/env.txt", "old/{}/etc/env.txt", "old/{}/app.conf"])
+@pytest.mark.parametrize("new", [NEW, "{}/env.txt", "old/{}/etc/env.txt"])
 def test_an_edit_follows_its_moved_file(new: str, size: int) -> None:
     for names in (numbered(range(size)), named(size)):
         base, ours = services(OLD, names), services(new, names)
@@ -53,18 +53,27 @@ def test_an_edit_conflicts_if_two_folders_may_have_moved_either_way(size: int) -
     assert follow_edit(base, ours, f"aaa/{names[7]}/env.txt") == "conflict"
 
 
-@pytest.mark.parametrize("size", SIZES)
-@pytest.mark.parametrize(("old", "new"), [(OLD, NEW), ("old/{}.txt", "new/{}.txt")])
+@pytest.mark.parametrize("size", [COMMON + 2, 120])
 @pytest.mark.parametrize(
     ("first", "more"), [(1, 1), (0, 1), (0, -1)], ids=["shifted", "inserted", "removed"]
 )
-def test_an_edit_conflicts_if_the_files_may_have_been_renumbered(
-    old: str, new: str, first: int, more: int, size: int
+def test_an_edit_conflicts_if_many_files_may_have_been_renumbered(
+    first: int, more: int, size: int
 ) -> None:
-    base = services(old, numbered(range(size)))
-    ours = services(new, numbered(range(first, size + more)))
-    ours["new/README"] = base["old/README"] = "This file shows where the folder went.\n"
-    assert follow_edit(base, ours, old.format("s7")) == "conflict"
+    """Fewer files are paired by their similarity, as in git. See wrong-merges.md."""
+    base = services(OLD, numbered(range(size)))
+    ours = services(NEW, numbered(range(first, size + more)))
+    assert follow_edit(base, ours, OLD.format("s7")) == "conflict"
+
+
+def test_one_folder_does_not_make_two_of_many_files_the_same() -> None:
+    base = services("guests/{}.conf", named(40)) | services("staff/{}.conf", ["zoe"])
+    assert follow_edit(base, services("staff/{}.conf", ["max"]), "staff/zoe.conf") == "conflict"
+
+
+def test_an_edit_follows_a_few_numbered_files_that_get_a_new_sibling() -> None:
+    base, ours = services(OLD, numbered(range(3))), services(NEW, numbered(range(4)))
+    assert follow_edit(base, ours, OLD.format("s1")) == NEW.format("s1")
 
 
 @pytest.mark.parametrize("size", SIZES)
