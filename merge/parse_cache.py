@@ -1,0 +1,58 @@
+"""Let the steps of one command share the large documents that they have parsed.
+
+A merge writes a file, and three later steps read it again, to list and to mark its conflicts.
+The key is the content itself, so an entry is never out of date. But all callers get the same
+values, and must not change them. That is why the cache is off by default: a program that uses the
+library may do what it likes with its values.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Hashable, Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
+from typing import Any, TypeAlias, TypeVar
+
+T = TypeVar("T")
+
+MIN_BYTES = 10_000
+"""Smaller documents are parsed again, so that they don't push the large ones out."""
+
+MAX_BYTES = 2_000_000
+"""The text of all documents but the latest. Parsed, they take about 40 times as much memory."""
+
+MAX_DOCUMENTS = 8
+
+_Documents: TypeAlias = dict[tuple[Hashable, bytes], Any]
+"""Parsed documents by parser and content, oldest first."""
+
+_cache: ContextVar[_Documents | None] = ContextVar("parsed documents", default=None)
+
+
+@contextmanager
+def caching_parses() -> Iterator[None]:
+    """Turn the cache on in this thread. Inside the block, nothing may change a parsed value."""
+    token = _cache.set({})
+    try:
+        yield
+    finally:
+        _cache.reset(token)
+
+
+def cached_parse(parser: Hashable, content: bytes, parse: Callable[[], T]) -> T:
+    """Return `parse()`, or its earlier result for the same parser and content."""
+    documents = _cache.get()
+    if documents is None or len(content) < MIN_BYTES:
+        return parse()
+    key = (parser, content)
+    if key not in documents:
+        while _is_full(documents):
+            del documents[next(iter(documents))]
+        documents[key] = parse()
+    document: T = documents[key]
+    return document
+
+
+def _is_full(documents: _Documents) -> bool:
+    total_bytes = sum(len(content) for _, content in documents)
+    return len(documents) >= MAX_DOCUMENTS or total_bytes > MAX_BYTES
