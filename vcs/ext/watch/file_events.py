@@ -2,8 +2,8 @@
 
 Events are only a hint: what is committed always comes from scans. Some changes cause no event in
 the working tree. Each round compares those that are cheap to read: the checked-out commit, this
-machine's ignore files, and the mounts. A scan each minute finds the others, such as a write through
-a memory map, or through a hard link elsewhere.
+machine's ignore files, git's settings, and the mounts. A scan each minute finds the others, such as
+a write through a memory map, or through a hard link elsewhere.
 """
 
 from __future__ import annotations
@@ -21,6 +21,8 @@ from watchdog.observers import Observer
 
 from pyvcs.replica import Replica
 from pyvcs.state.location import RepositoryLocation
+from pyvcs.worktree.files import Worktree
+from pyvcs.worktree.git_excludes import content_or_empty, settings_paths
 from pyvcs.worktree.ignore_rules import local_excludes
 from pyvcs.worktree.stat_scan import QuietFolders
 
@@ -61,6 +63,7 @@ class FileEvents(events.FileSystemEventHandler):
         self._was_written = False
         self._location: object = None
         self._scan_inputs: object = None
+        self._rule_files: dict[bytes, bytes] = {}
         self._scanned_ms = 0
 
     @property
@@ -81,7 +84,7 @@ class FileEvents(events.FileSystemEventHandler):
             self._scanned_ms = -MAX_SCAN_AGE_MS  # Nobody listened for a moment.
 
         refs = replica.refs
-        inputs = (location, refs.position, refs.held, local_excludes(replica.worktree))
+        inputs = (location, refs.position, refs.held)
         now_ms = replica.now_ms()
         is_recent = 0 <= now_ms - self._scanned_ms < MAX_SCAN_AGE_MS
         is_listening = any(emitter.is_alive() for emitter in self._observer.emitters)
@@ -90,8 +93,9 @@ class FileEvents(events.FileSystemEventHandler):
         if not (is_listening and is_recent):
             self._quiet.forget()
             self._scanned_ms = now_ms
-        elif not self._was_written and inputs == self._scan_inputs:
+        elif not self._was_written and inputs == self._scan_inputs and self._has_same_rules():
             return False
+        self._rule_files = _rule_files(replica.worktree)
         self._written.clear()
         self._scan_inputs = inputs
         return True
@@ -109,6 +113,9 @@ class FileEvents(events.FileSystemEventHandler):
             self._quiet.written.update(map(os.path.dirname, paths))
             self._written.set()
 
+    def _has_same_rules(self) -> bool:
+        return all(content_or_empty(path) == old for path, old in self._rule_files.items())
+
     def _listen(self, mounts: list[Mount]) -> None:
         self.close()
         self._observer = Observer()
@@ -122,6 +129,16 @@ class FileEvents(events.FileSystemEventHandler):
             self._observer.start()
         except OSError as error:
             _warn_of_polling(error.strerror or str(error))
+
+
+def _rule_files(worktree: Worktree) -> dict[bytes, bytes]:
+    """Return this machine's ignore files, and git's settings that may name one, by path.
+
+    This can start git, so an idle round only reads the same files again.
+    """
+    # Read the settings first, or we could miss a change that comes just after git's answer.
+    settings = {path: content_or_empty(path) for path in settings_paths(worktree.root)}
+    return settings | local_excludes(worktree)
 
 
 def _warn_of_polling(reason: str) -> None:

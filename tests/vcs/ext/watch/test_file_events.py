@@ -15,6 +15,7 @@ import pytest
 
 from pyvcs.ext.watch.file_events import MAX_SCAN_AGE_MS, FileEvents, parse_mounts
 from pyvcs.find_replica import find_replica
+from support.counted_work import counted_calls
 from support.terminals.terminal import Terminal
 from support.waiting import wait_until
 
@@ -203,6 +204,57 @@ def test_a_scan_is_due_each_minute_and_when_the_clock_goes_back(here: Terminal) 
 
     with closing(FileEvents(os.fspath(here.folder))) as events:
         assert list(filter(needs_scan_at, [0, 0.5, 1, 1.9, 2, 0.1])) == [0, 1, 2, 0.1]
+
+
+@pytest.fixture
+def git_settings(here: Terminal, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Let git's settings name an excludes file, and include a file that doesn't exist yet."""
+    here.write("../ignore", "draft\n")
+    here.write("../settings", "[core]\nexcludesFile = ../ignore\n[include]\npath = included\n")
+    monkeypatch.setenv("GIT_CONFIG_GLOBAL", os.fspath(here.folder.parent / "settings"))
+
+
+@pytest.mark.git
+@pytest.mark.usefixtures("git_settings")
+@pytest.mark.parametrize(
+    ("path", "content"),
+    [
+        ("../ignore", ""),
+        ("../settings", ""),
+        ("../included", "[core]\nexcludesFile = ../other\n"),
+    ],
+)
+def test_an_idle_round_notices_other_rules_without_starting_git(
+    here: Terminal, path: str, content: str
+) -> None:
+    replica = find_replica(os.fspath(here.folder))
+    with closing(FileEvents(os.fspath(here.folder))) as events:
+        assert events.needs_scan(replica)
+        with counted_calls() as calls:
+            assert not events.needs_scan(replica)
+        assert calls["git_settings"] == 0
+        here.write(path, content)
+        assert events.needs_scan(replica)
+        assert not events.needs_scan(replica)
+
+
+@pytest.mark.slow
+@pytest.mark.git
+def test_a_running_watcher_follows_git_to_another_excludes_file(here: Terminal) -> None:
+    here.write("draft", "1\n")
+    here.write("../first", "draft\n")
+    here.write("../second", "private\n")
+    here.write("../settings", "[core]\nexcludesFile = ../first\n")
+    with watching(here, "env", f"GIT_CONFIG_GLOBAL={here.folder.parent / 'settings'}") as watcher:
+        watcher.wait_until_idle()
+        assert "Edit draft" not in watcher.log.read_text()
+        here.write("../settings", "[core]\nexcludesFile = ../second\n")
+        here.write("private", "1\n")
+        watcher.wait_for_log("Edit draft")
+        watcher.wait_until_idle()
+        assert "private" not in here.run("ls-files").out
+        here.write("../second", "")
+        watcher.wait_for_log("Edit private")
 
 
 def test_only_the_first_write_after_a_quiet_round_is_urgent(here: Terminal) -> None:
