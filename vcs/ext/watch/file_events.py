@@ -13,6 +13,7 @@ import os
 import re
 import warnings
 from dataclasses import dataclass
+from functools import lru_cache
 from pathlib import Path, PurePosixPath
 from threading import Event
 
@@ -116,7 +117,7 @@ class FileEvents(events.FileSystemEventHandler):
     def _has_same_rules(self) -> bool:
         return all(content_or_empty(path) == old for path, old in self._rule_files.items())
 
-    def _listen(self, mounts: list[Mount]) -> None:
+    def _listen(self, mounts: tuple[Mount, ...]) -> None:
         self.close()
         self._observer = Observer()
         if shared := next((mount for mount in mounts if mount.is_shared), None):
@@ -159,7 +160,7 @@ class Mount:
         return _SHARED_TYPES.fullmatch(self.type) is not None
 
 
-def _mounts_of(folder: str) -> list[Mount]:
+def _mounts_of(folder: str) -> tuple[Mount, ...]:
     """Return the mount that has `folder`, and those inside it. Only Linux lists any.
 
     No file event says that a drive was mounted or unmounted.
@@ -167,17 +168,18 @@ def _mounts_of(folder: str) -> list[Mount]:
     try:
         table = Path("/proc/self/mounts").read_bytes()
     except OSError:
-        return []
+        return ()
     return parse_mounts(table, PurePosixPath(folder))
 
 
-def parse_mounts(table: bytes, folder: PurePosixPath) -> list[Mount]:
+@lru_cache(maxsize=4)  # Each round asks, and the table rarely changes.
+def parse_mounts(table: bytes, folder: PurePosixPath) -> tuple[Mount, ...]:
     """Return the mounts of `folder` from a table in the format of fstab(5)."""
     mounts = [_parse_mount(os.fsdecode(line)) for line in table.split(b"\n") if line]
     above = [mount for mount in mounts if folder.is_relative_to(mount.path)]
     above.sort(key=lambda mount: len(mount.path.parts))
     inside = [mount for mount in mounts if folder in mount.path.parents]
-    return [*above[-1:], *inside]
+    return (*above[-1:], *inside)
 
 
 def _parse_mount(line: str) -> Mount:
