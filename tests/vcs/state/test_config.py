@@ -14,7 +14,9 @@ from hypothesis import strategies as st
 
 from pyvcs.errors import IdentityUnknown, InvalidConfig, NotFound, Usage
 from pyvcs.identity import Identity
-from pyvcs.state.config import Config, identity, load_config, user_path
+from pyvcs.replica import Replica
+from pyvcs.state.config import Config, author_in_git, identity, load_config, user_path
+from support.counted_work import counted_calls
 
 
 def config_in(folder: Path) -> Config:
@@ -171,19 +173,23 @@ def no_git(folder: Path) -> dict[str, str]:
     return {"PATH": str(folder / "nowhere"), "XDG_CONFIG_HOME": str(folder / "xdg")}
 
 
+def author(config: Config, environ: dict[str, str]) -> Identity:
+    return identity(config, environ, lambda: author_in_git(environ, None, ()))
+
+
 def test_the_environment_comes_before_the_settings(tmp_path: Path) -> None:
     config = config_in(tmp_path)
     config.set("user.name", "Ada")
     config.set("user.email", "ada@example.org")
     environ = no_git(tmp_path)
-    assert identity(config, environ) == Identity("Ada", "ada@example.org")
-    assert identity(config, environ | {"PYVCS_AUTHOR_NAME": "Bo"}).name == "Bo"
-    assert identity(config, environ | {"PYVCS_AUTHOR_EMAIL": "b@x"}).email == "b@x"
+    assert author(config, environ) == Identity("Ada", "ada@example.org")
+    assert author(config, environ | {"PYVCS_AUTHOR_NAME": "Bo"}).name == "Bo"
+    assert author(config, environ | {"PYVCS_AUTHOR_EMAIL": "b@x"}).email == "b@x"
 
 
 def test_nobody_known_is_an_error_that_says_what_to_run(tmp_path: Path) -> None:
     with pytest.raises(IdentityUnknown) as caught:
-        identity(config_in(tmp_path), no_git(tmp_path))
+        author(config_in(tmp_path), no_git(tmp_path))
     assert "user.name" in caught.value.hint
     assert "user.email" in caught.value.hint
 
@@ -203,9 +209,56 @@ def test_git_is_asked_for_what_nothing_else_says(
     for key, value in (("user.name", "Gitta Ü"), ("user.email", "gitta@example.org")):
         subprocess.run(["git", "config", "--global", key, value], env=environ, check=True)
     config = config_in(tmp_path)
-    assert identity(config, environ) == Identity("Gitta Ü", "gitta@example.org")
+    assert author(config, environ) == Identity("Gitta Ü", "gitta@example.org")
     config.set("user.name", "Ada")
-    assert identity(config, environ) == Identity("Ada", "gitta@example.org")
+    assert author(config, environ) == Identity("Ada", "gitta@example.org")
+
+
+@pytest.fixture
+def open_for_long(tmp_path: Path) -> Replica:
+    """A replica whose clock stands still, and whose author is only in git's settings."""
+    (tmp_path / "settings").write_text("[user]\nname = Ann\nemail = home@example.org\n")
+    replica = Replica.init(tmp_path / "notes")
+    replica.now_ms = lambda: 0
+    replica.environ = {
+        "PATH": os.environ["PATH"],
+        "HOME": str(tmp_path),
+        "GIT_CONFIG_GLOBAL": str(tmp_path / "settings"),
+    }
+    return replica
+
+
+@pytest.mark.git
+def test_git_is_asked_once_a_second(open_for_long: Replica, tmp_path: Path) -> None:
+    with counted_calls() as calls:
+        assert {open_for_long.identity().email for _ in range(3)} == {"home@example.org"}
+    assert calls["git_settings"] == 1
+    (tmp_path / "settings").write_text("[user]\nname = Ann\nemail = new@example.org\n")
+    open_for_long.now_ms = lambda: 1000
+    assert open_for_long.identity().email == "new@example.org"
+
+
+@pytest.mark.git
+def test_a_new_remote_or_setting_changes_the_author_at_once(
+    open_for_long: Replica, tmp_path: Path
+) -> None:
+    (tmp_path / "work").write_text("[user]\nemail = work@example.org\n")
+    with (tmp_path / "settings").open("a") as file:
+        file.write('[includeIf "hasconfig:remote.*.url:https://work.example/**"]\npath = work\n')
+    assert open_for_long.identity().email == "home@example.org"
+    open_for_long.config.set("remote.origin.url", "https://work.example/notes.git")
+    assert open_for_long.identity().email == "work@example.org"
+    open_for_long.config.set("user.email", "own@example.org")
+    assert open_for_long.identity().email == "own@example.org"
+
+
+@pytest.mark.git
+def test_git_is_asked_again_if_it_knew_nobody(open_for_long: Replica, tmp_path: Path) -> None:
+    (tmp_path / "settings").rename(tmp_path / "away")
+    with pytest.raises(IdentityUnknown):
+        open_for_long.identity()
+    (tmp_path / "away").rename(tmp_path / "settings")
+    assert open_for_long.identity().name == "Ann"
 
 
 @pytest.mark.skipif(os.name == "nt", reason="permissions of POSIX")
