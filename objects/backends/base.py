@@ -100,8 +100,11 @@ class Backend(Protocol):
     def sweep(self) -> int:
         """Remove temporary files of killed processes, and return their number."""
 
-    def delete(self, key: str) -> None:
-        """Remove `key`, if it exists. On Windows, raises EBUSY if another program has it open."""
+    def delete(self, key: str, *, durable: bool = True) -> None:
+        """Remove `key`, if it exists. On Windows, raises EBUSY if another program has it open.
+
+        Without `durable`, a power cut may bring the key back, until its folder is next flushed.
+        """
 
     def delete_together(self, folder: str, keys: Collection[str]) -> None:
         """Remove some keys of a folder in one step.

@@ -154,13 +154,14 @@ class DirectoryBackend:
         if is_new and durable:
             self.flush_folder(os.path.dirname(path))
 
-    def delete(self, key: str) -> None:
+    def delete(self, key: str, *, durable: bool = True) -> None:
         """Remove `key` if it exists."""
         path = self._path(key)
         with suppress(*_ABSENT):
             self.folder.remove(key)
-        with suppress(*_ABSENT):
-            self.flush_folder(os.path.dirname(path))
+        if durable:
+            with suppress(*_ABSENT):
+                self.flush_folder(os.path.dirname(path))
 
     def delete_together(self, folder: str, keys: Collection[str]) -> None:
         """Move the files into a subfolder, which is listed, too, and then rename that away."""
