@@ -86,6 +86,20 @@ def test_a_small_closure_is_sorted_again(
         assert [pack.index.order for pack in there.store.packs.values()] == [order]
 
 
+@pytest.mark.parametrize(("lacking", "order"), [(0, PackOrder.AS_WRITTEN), (1, PackOrder.BY_PATH)])
+def test_a_closure_of_many_small_objects_is_copied(
+    request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch, lacking: int, order: PackOrder
+) -> None:
+    team, there = with_secret()
+    [old] = there.store.packs.values()
+    request.getfixturevalue("copied_packs")
+    monkeypatch.setattr("pyvcs.objects.store.repack.MIN_COPIED_BYTES", len(TEXT))
+    monkeypatch.setattr("pyvcs.objects.store.repack.MIN_COPIED_OBJECTS", len(old.index) + lacking)
+    team.commit(0, {"new": b"1"})
+    assert [pack.index.order for pack in there.store.packs.values()] == [order]
+    assert_whole([there])
+
+
 @pytest.mark.xfail(
     raises=AssertionError,
     strict=True,
