@@ -5,8 +5,9 @@ from __future__ import annotations
 import shutil
 from pathlib import Path
 
-from long_history import write_git_history
+from long_history import FILES, write_git_history
 from measure import Row, Scale, check, run, size_in_kib
+from sample_data import text_files
 
 WITH_HUB = "pyvcs with a hub"
 
@@ -15,7 +16,7 @@ def benchmark(folder: Path, scale: Scale) -> list[Row]:
     """Measure with a host on this machine, so that its work counts for both programs."""
     commits = scale.size(5_000)
     host = folder / "host.git"
-    write_git_history(host, commits)
+    write_git_history(host, text_files(FILES), commits)
     run(host, "git", "repack", "-adf")  # fast-import finds few deltas
     clone = Row(f"clone {commits:,} commits from a git host")
     space = Row(f"space for {commits:,} commits from a git host", unit="KiB")

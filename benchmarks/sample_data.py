@@ -10,6 +10,8 @@ from typing import Any
 FILES_IN_A_FOLDER = 50
 LINES_IN_A_FILE = 40
 WORDS = ["".join(Random(seed).choices(ascii_lowercase, k=2 + seed % 8)) for seed in range(2000)]
+COMMON_LINES = (b"\n", b"\n", b"\n", b"}\n", b"else:\n", b"return None\n")
+COMMON_SHARE = 1 / 4
 
 Files = dict[str, bytes]
 """The contents of files, by their relative paths."""
@@ -18,6 +20,14 @@ Files = dict[str, bytes]
 def text_line(random: Random) -> bytes:
     """Return a line of eight words."""
     return " ".join(random.choices(WORDS, k=8)).encode() + b"\n"
+
+
+def source_lines(random: Random, count: int) -> list[bytes]:
+    """Return lines like those of a program: about a quarter of them are not unique."""
+    return [
+        random.choice(COMMON_LINES) if random.random() < COMMON_SHARE else text_line(random)
+        for _ in range(count)
+    ]
 
 
 def text_files(count: int) -> Files:
