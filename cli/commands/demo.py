@@ -7,7 +7,6 @@ import shlex
 import subprocess
 import sys
 import tempfile
-from importlib.resources import files
 from pathlib import Path
 
 import click
@@ -16,9 +15,17 @@ from pyvcs.cli.output import flush, write
 from pyvcs.cli.session import Session
 from pyvcs.errors import Refused
 
-DOCUMENTS = ("en.json", "harbours.json", "notes.txt", "package.json", "tides.ipynb")
-_AGREED = "Tides and the sun for small harbours"
-_DESCRIPTION = "High and low water for small harbours"
+_MENU = """\
+[
+  {"id": "soup", "price": 4, "vegan": false},
+  {"id": "tea", "price": 2, "vegan": true}
+]
+"""
+_HOURS = """\
+opens: 8  # The bread arrives at 6.
+closes: 17
+"""
+_FILES = {"menu.json": _MENU, "hours.yaml": _HOURS}
 
 
 @click.command("demo")
@@ -32,7 +39,7 @@ def demo_command(session: Session, directory: str | None) -> None:
 
     \b
     Example:
-      pyvcs demo /tmp/tides
+      pyvcs demo /tmp/cafe
     """
     if directory is None:
         with tempfile.TemporaryDirectory(prefix="pyvcs-demo-") as folder:
@@ -81,117 +88,76 @@ class Person:
             raise Refused(f"`pyvcs {arguments[0]}` exited with {done.returncode}, not {expect}")
         return done.stdout
 
-    def takes(self, version: str) -> None:
-        """Write one version of the documents into the working tree."""
-        source = files("pyvcs.cli") / "demo" / version
-        for name in DOCUMENTS:
-            (self.folder / name).write_bytes((source / name).read_bytes())
+    def edits(self, name: str, old: str, new: str) -> None:
+        """Replace a piece of text in a file."""
+        path = self.folder / name
+        path.write_bytes(path.read_bytes().replace(old.encode(), new.encode()))
 
-    def describes(self, description: str, *, old: str = _DESCRIPTION) -> None:
-        """Edit the description in the package manifest."""
-        path = self.folder / "package.json"
-        text = path.read_text(encoding="utf-8")
-        path.write_text(text.replace(old, description), encoding="utf-8")
-        write(f'  ({self.name} sets the description in package.json to "{description}")')
-
-    def replaces_markers(self, line: str) -> None:
-        """Show the marked conflict in the package manifest, and replace it with one line."""
-        path = self.folder / "package.json"
-        text = path.read_text(encoding="utf-8")
-        marked = text[text.index("<<<<<<<") : text.index("\n", text.index(">>>>>>>"))]
-        path.write_text(text.replace(marked, line), encoding="utf-8")
-        write(f"  ({self.name} opens package.json, and finds these lines)")
-        for marked_line in marked.splitlines():
-            write(f"    {marked_line}")
-        write(f"  ({self.name} replaces them with this one)")
-        write(f"    {line}")
+    def reads(self, name: str) -> None:
+        """Show a file as it is in this person's folder."""
+        write(f"{self.name.lower()}$ cat {name}")
+        for line in (self.folder / name).read_text(encoding="utf-8").splitlines():
+            write(f"  {line}")
 
 
 def demonstrate(folder: Path) -> None:
     """Run the whole demonstration in an empty folder. Raises Refused if anything goes wrong."""
     alice, bob = Person("Alice", folder / "alice"), Person("Bob", folder / "bob")
     _begin(folder, alice, bob)
-    _edit_at_once(alice, bob)
-    _conflict(alice, bob)
-    _open_conflict(alice, bob)
-    _finish(alice, bob)
+    _merge_edits(alice, bob)
+    _resolve_conflict(alice, bob)
+    _compare(alice, bob)
 
 
 def _begin(folder: Path, alice: Person, bob: Person) -> None:
-    _chapter("Alice starts a repository with five documents; Bob clones it.")
-    alice.runs("init", "alice", at=folder)
-    alice.takes("start")
-    alice.runs("commit", "-m", "a tide table for small harbours")
-    bob.runs("clone", "alice", "bob", at=folder)
+    write("== Alice commits menu.json and hours.yaml, and Bob clones her repository.")
+    alice.runs("init", "-q", "alice", at=folder)
+    for name, text in _FILES.items():
+        (alice.folder / name).write_bytes(text.encode())
+    alice.runs("commit", "-qm", "Open the cafe")
+    bob.runs("clone", "-q", "alice", "bob", at=folder)
 
 
-def _edit_at_once(alice: Person, bob: Person) -> None:
-    _chapter("Both edit all five documents at the same time, and commit.")
-    for person in (alice, bob):
-        person.takes(person.name.lower())
-        person.runs("diff", "--name-status")
-        person.runs("commit", "-m", f"changes by {person.name}")
-    _chapter("They sync. Neighbouring keys, moved records, notebook cells: no conflicts.")
-    bob.runs("sync")
-    _same_tip(alice, bob)
-    _chapter("The sync has moved Alice's branch, but not her files. She updates them herself.")
-    alice.runs("status")
-    alice.runs("merge")
-    bob.runs("cat", "main:harbours.json")
-    bob.runs("log", "--oneline")
+def _merge_edits(alice: Person, bob: Person) -> None:
+    write("\n== Both edit the same line of menu.json, and neighbouring lines of hours.yaml.")
+    alice.edits("menu.json", '"price": 4', '"price": 5')
+    alice.edits("hours.yaml", "opens: 8", "opens: 7")
+    alice.runs("diff", "menu.json")
+    alice.runs("commit", "-qm", "Soup costs 5, and we open at 7")
+    bob.edits("menu.json", '"vegan": false', '"vegan": true')
+    bob.edits("hours.yaml", "closes: 17", "closes: 18")
+    bob.runs("diff", "menu.json")
+    bob.runs("commit", "-qm", "Soup is vegan, and we close at 18")
+
+    write(
+        "\n== Git would report two conflicts. pyvcs merges all four edits, and keeps the comment."
+    )
+    bob.runs("sync", "-q")
+    bob.reads("menu.json")
+    bob.reads("hours.yaml")
+
+    write("\n== The sync has also sent the merge to Alice. She updates her files.")
+    alice.runs("merge", "-q")
 
 
-def _conflict(alice: Person, bob: Person) -> None:
-    _chapter("A real conflict: both change the description of the package.")
-    alice.describes("Tides for small harbours")
-    alice.runs("commit", "-m", "say tides")
-    bob.describes("High and low water, and the sun")
-    bob.runs("commit", "-m", "name the sun")
-    bob.runs("sync", expect=1)
-    _chapter("The conflict stays with Bob. He resolves it as in git: edit, commit, sync.")
-    bob.replaces_markers(f'  "description": "{_AGREED}",')
-    bob.runs("commit", "-m", "say both")
-    bob.runs("sync")
-    _same_tip(alice, bob)
-    alice.runs("merge")
+def _resolve_conflict(alice: Person, bob: Person) -> None:
+    write("\n== Now both change the same price. That is a conflict, and Bob resolves it.")
+    for person, price in ((alice, 3), (bob, 1)):
+        person.edits("menu.json", '"price": 2', f'"price": {price}')
+        person.runs("commit", "-qm", f"Tea costs {price}")
+    bob.runs("sync", "-q", expect=1)
+    bob.runs("conflicts", expect=1)
+    bob.runs("resolve", "--theirs", "menu.json")
+    bob.runs("commit", "-qm", "Agree that tea costs 3")
+    bob.runs("sync", "-q")
 
 
-def _open_conflict(alice: Person, bob: Person) -> None:
-    _chapter("A conflict can also sync, as with `watch` and the library. The replicas still agree.")
-    bob.runs("config", "sync.conflicts", "continue")
-    alice.describes("Tides for sailors", old=_AGREED)
-    alice.runs("commit", "-m", "think of sailors")
-    bob.describes("Tides for swimmers", old=_AGREED)
-    bob.runs("commit", "-m", "think of swimmers")
-    bob.runs("sync", expect=1)
-    _same_tip(alice, bob)
-    _chapter("The document stays valid, and a conflict file beside it has both values.")
-    alice.runs("cat", "main:package.json.conflict")
-    _chapter("Anybody can resolve it, for everyone.")
-    bob.runs("resolve", "package.json", "--value", f'"{_AGREED}"')
-    bob.runs("commit", "-m", "keep what we agreed on")
-    alice.runs("sync", str(os.path.join(os.pardir, "bob")))
-    _same_tip(alice, bob)
-    alice.runs("conflicts")
-
-
-def _finish(alice: Person, bob: Person) -> None:
-    _chapter("Both repositories are undamaged, and have the same documents, byte for byte.")
-    for person in (alice, bob):
-        person.runs("fsck")
-    for name in DOCUMENTS:
-        if (alice.folder / name).read_bytes() != (bob.folder / name).read_bytes():
-            raise Refused(f"{name} is not the same on both replicas")
-    write("  (compared: " + ", ".join(DOCUMENTS) + ")")
-
-
-def _same_tip(alice: Person, bob: Person) -> None:
-    tips = {person.runs("rev-parse", "main") for person in (alice, bob)}
+def _compare(alice: Person, bob: Person) -> None:
+    write("\n== Alice updates her files again. Both now have the same commit, and the same files.")
+    alice.runs("merge", "-q")
+    tips = {person.runs("log", "-1", "--format", "%h %s") for person in (alice, bob)}
     if len(tips) != 1:
-        raise Refused("the two replicas have different tips")
-    write("  -> the same tip on both replicas")
-
-
-def _chapter(title: str) -> None:
-    write()
-    write(f"== {title}")
+        raise Refused("Alice and Bob have different commits")
+    for name in _FILES:
+        if (alice.folder / name).read_bytes() != (bob.folder / name).read_bytes():
+            raise Refused(f"Alice and Bob have different versions of {name}")
