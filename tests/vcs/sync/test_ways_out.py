@@ -53,6 +53,13 @@ renamed_name      git        .    .   .    .     .     .    .     .      .      
 only_fetched      any        .    .   .    .     .     .    .     .      .       -     -     -
 former_origin     any        .    .   .    .     .     .    .     .      .       -     -     -
 pushed_elsewhere  any        .    .   .    N     .     .    .     .      .       -     -     -
+rename_undone     any        .    .   .    N     .     .    .     .      .       -     -     -
+deletion_undone   hub        .    .   .    N     .     .    .     .      .       -     -     -
+deleted_and_back  any        .    .   .    N     .     .    .     .      .       -     -     -
+back_in_a_round   hub        .    .   .    .     .     .    .     .      .       -     -     -
+diary_renamed     hub        .    .   .    N     .     .    .     .      .       -     -     -
+name_reused       hub        .    .   .    .     .     .    .     .      .       -     -     -
+name_arrives      hub,folder .    .   .    .     .     .    .     .      .       -     -     -
 on_public_topic   hub        .    .   .    .     .     .    .     .      .       -     -     -
 exported          git        .    .   .    .     .     .    .     .      .       -     -     -
 unwatched_backup  any        .    .   .    .     .     .    .     .      .       -     -     -
@@ -221,6 +228,45 @@ class Scene:
         run(self.ada, f"remote add private {self._create('private')}", "push -u private main")
         self.no_guard()
 
+    def rename_undone(self) -> None:
+        self.pushed_elsewhere()
+        run(self.ada, "branch -m trunk", "undo")
+
+    def deletion_undone(self) -> None:
+        self.pushed_elsewhere()
+        run(self.ada, "switch -c side", "branch -d main", "undo", "switch main")
+
+    def deleted_and_back(self) -> None:
+        self.pushed_elsewhere()
+        run(self.ada, "push", "switch -c side", "branch -d main", "sync private", "switch main")
+
+    def back_in_a_round(self) -> None:
+        run(self.ada, "branch side", f"remote add backup {self._create('backup')}")
+        self.no_guard()
+        run(self.ada, "push -u backup main", "config remote.backup.watch true")
+        run(self.ada, "switch side", "branch -d main")
+
+    def diary_renamed(self) -> None:
+        self.private_branch()
+        run(self.ada, f"remote add private {self._create('private')}", "push -u private diary")
+        run(self.ada, "branch -m journal", "undo")
+
+    def _delete_public_branch(self) -> None:
+        self.there = self._create("fork")
+        run(self.ada, f"remote add fork {self.there}", "branch fix", "push -u fork fix")
+        run(self.ada, "branch -d fix")
+
+    def name_reused(self) -> None:
+        self._delete_public_branch()
+        run(self.ada, "config branch.share true", "switch -c fix")
+        self.no_guard()
+
+    def name_arrives(self) -> None:
+        self._delete_public_branch()
+        run(self.bob, "branch fix", "branch --share fix", "sync")
+        run(self.ada, "sync", "switch fix")
+        self.no_guard()
+
     def on_public_topic(self) -> None:
         run(self.ada, "branch fix", "push -u origin fix")
         self.pushed_elsewhere()
@@ -360,6 +406,12 @@ def test_each_message_names_the_way_back_to_origin(scene_for: Scenes) -> None:
         done = ada.run(*command, check=False)
         assert "`pyvcs push -u origin main`" in done.out + done.err
     run(ada, "sync --pull", "push -u origin main", "sync", "push -u ../there main", "sync")
+
+
+def test_a_deleted_branch_follows_its_renamed_remote(scene_for: Scenes) -> None:
+    ada = scene_for("pushed_elsewhere", "hub").ada
+    run(ada, "branch -m trunk", "remote rename private safe", "undo")
+    assert "pushed 1 commit to safe" in ada.run("push").out
 
 
 def test_a_watcher_says_once_that_it_skips_pre_push(scene_for: Scenes) -> None:

@@ -94,7 +94,8 @@ def rename_remote(replica: Replica, old: str, new: str) -> None:
     for field, value in values.items():
         if value is not None:
             config.set(f"remote.{new}.{field}", value)
-    for branch in replica.refs.tips:
+    keys = (re.fullmatch(r"branch\.(.+)\.remote", key) for key, _ in config.items())
+    for branch in {*replica.refs.tips, *(key[1] for key in keys if key)}:  # also deleted ones
         if upstream_or_default(replica, branch) == old:
             set_upstream(replica, branch, new)
     for field in reversed(fields):
@@ -147,12 +148,23 @@ def _move_state(replica: Replica, old: str, new: str, *, in_use: set[str]) -> No
 
 
 def set_upstream(replica: Replica, branch: str, remote: str | None) -> None:
-    """Choose the remote that a branch pulls from and pushes to. None removes the setting."""
+    """Choose the remote that a branch pulls from and pushes to. None removes the setting.
+
+    The setting outlives its branch, which `undo` or a sync may bring back. A new branch resets it.
+    """
     if remote is not None:
         replica.config.set(f"branch.{branch}.remote", remote)
     elif upstream(replica, branch):
         with suppress(NotFound):  # It may be in the settings of the user.
             replica.config.unset(f"branch.{branch}.remote")
+
+
+def drop_stale_upstream(replica: Replica, branch: str) -> None:
+    """Remove the upstream of a shared branch that has just arrived, unless it is shared there."""
+    if name := upstream(replica, branch):
+        state = RemoteState.load(replica.backend, find_remote(replica, name).state_key)
+        if state is not None and not state.shares(branch):
+            set_upstream(replica, branch, None)
 
 
 def shares_more_than(replica: Replica, folder: FilePath, remote: Remote) -> bool:
