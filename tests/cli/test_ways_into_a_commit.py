@@ -107,6 +107,18 @@ def ignored_outside(story: Story) -> bool:
     return story.keeps_out("pay.private")
 
 
+def ignored_with_broken_git(story: Story) -> bool:
+    """Git can't read its settings, which name the global excludes file in an included file."""
+    ann = story.ann
+    ann.write("../settings", "[include]\npath = included\n<<<<<<< HEAD\n")
+    ann.write("../included", "[core]\nexcludesFile = ../rules # mine\n")
+    ann.write("../rules", "*.mine\n")
+    ann.environ["GIT_CONFIG_GLOBAL"] = str(ann.folder.parent / "settings")
+    with pytest.MonkeyPatch.context() as patch:  # for the library
+        patch.setenv("GIT_CONFIG_GLOBAL", ann.environ["GIT_CONFIG_GLOBAL"])
+        return story.keeps_out("pay.mine")
+
+
 def secret(story: Story) -> bool:
     return story.keeps_out(".env")
 
@@ -185,6 +197,7 @@ def rename_stays_whole(story: Story) -> bool:
 IN_CONFLICT = (markers_left, broken_resolution, conflict_is_closed)
 GUARDS = (
     *(ignored, formerly_ignored, ignored_outside, secret, filtered, temporary_file),
+    ignored_with_broken_git,
     *IN_CONFLICT,
     *(hook_can_stop_it, hook_sees_it, file_behind_the_hook),
     *(status_showed_it, late_file, rename_stays_whole),

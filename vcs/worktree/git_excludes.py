@@ -13,15 +13,15 @@ from pyvcs.state.config import git_settings
 
 _KEY = "core.excludesfile"
 _SETTINGS_VARIABLES = ("GIT_CONFIG_COUNT", "GIT_CONFIG_PARAMETERS", "GIT_DIR")
-_INCLUDED_PATH = re.compile(rb'(?i)\bpath[ \t]*=[ \t]*"?([^"#;\n\0]+)')
 
 
-def global_excludes_path(root: bytes) -> bytes:
-    """Return the path of the excludes file that git would use in `root`. It may not exist."""
-    path = _configured_path(os.fsdecode(root))
-    if path is None:
-        path = os.path.join(_user_folder(), "ignore")
-    return os.path.join(root, os.fsencode(os.path.expanduser(path)))
+def global_excludes_paths(root: bytes) -> list[bytes]:
+    """Return the path of the excludes file that git would use in `root`. It may not exist.
+
+    If git is missing, as in some services, or can't parse its settings, return each that it might.
+    """
+    paths = dict.fromkeys(map(os.path.expanduser, _configured_paths(root)))
+    return [os.path.join(root, os.fsencode(path)) for path in paths]
 
 
 def repository_excludes_path(root: bytes) -> bytes:
@@ -49,7 +49,7 @@ def _included_paths(path: bytes) -> list[bytes]:
     config = content_or_empty(path)
     if b"[include" not in config.lower():
         return []
-    names = (os.path.expanduser(name.strip()) for name in _INCLUDED_PATH.findall(config))
+    names = map(os.path.expanduser, _values(b"path", config))
     return [os.path.join(os.path.dirname(path), name) for name in names]
 
 
@@ -64,18 +64,22 @@ def content_or_empty(path: str | bytes) -> bytes:
         return b""
 
 
-def _configured_path(root: str) -> str | None:
-    config = b"\n".join(map(content_or_empty, _config_files(root)))
+def _configured_paths(root: bytes) -> list[str]:
+    default = [os.path.join(_user_folder(), "ignore")]
+    config = b"\n".join(map(content_or_empty, _config_files(os.fsdecode(root))))
     may_be_set = (
         b"excludesfile" in config.lower()
         or b"[include" in config.lower()
         or b"worktreeconfig" in config.lower()
         or any(name in os.environ for name in _SETTINGS_VARIABLES)
     )
-    if not may_be_set:
-        return None
-    settings = git_settings(_KEY, os.environ, root)
-    return _guess_without_git(config) if settings is None else settings.get(_KEY)
+    settings = git_settings(_KEY, os.environ, os.fsdecode(root)) if may_be_set else {}
+    if settings is not None:
+        return [settings[_KEY]] if _KEY in settings else default
+    included = b"\n".join(map(content_or_empty, sorted(settings_paths(root))))
+    # An include may not apply here, so it replaces neither the default nor your main setting.
+    main = list(map(os.fsdecode, _values(b"excludesfile", config))) or default
+    return [*main, *map(os.fsdecode, _values(b"excludesfile", included))]
 
 
 def _user_folder() -> str:
@@ -102,11 +106,7 @@ def _git_folder(top: str) -> str:
     return os.path.join(folder, os.fsdecode(common))
 
 
-def _guess_without_git(config: bytes) -> str | None:
-    """Return the last value of `excludesFile`. A service may not have git on its PATH."""
-    path = None
-    for line in config.splitlines():
-        key, _, value = line.partition(b"=")
-        if key.strip().lower() == b"excludesfile":
-            path = os.fsdecode(value.strip().strip(b'"'))
-    return path
+def _values(key: bytes, config: bytes) -> list[bytes]:
+    """Return the values of a key in all sections, without quotes and comments."""
+    pattern = rb'(?im)^[^#;\n]*?\b%b[ \t]*=[ \t]*(?:"([^"\n\0]+)|([^"#;\n\0]+))' % key
+    return [quoted or plain.strip() for quoted, plain in re.findall(pattern, config)]

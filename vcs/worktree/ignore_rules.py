@@ -24,7 +24,7 @@ from pyvcs.state.trust import is_trusted
 from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.git_excludes import (
     content_or_empty,
-    global_excludes_path,
+    global_excludes_paths,
     repository_excludes_path,
 )
 
@@ -157,7 +157,7 @@ def worktree_ignore(worktree: Worktree) -> Ignore:
 def local_excludes(worktree: Worktree) -> dict[bytes, bytes]:
     """Return this machine's ignore files by absolute path: the user's, then the repository's."""
     own = _exclude_path(worktree)
-    paths = (global_excludes_path(worktree.root), own, repository_excludes_path(worktree.root))
+    paths = (*global_excludes_paths(worktree.root), own, repository_excludes_path(worktree.root))
     return {path: content_or_empty(path) for path in paths}
 
 

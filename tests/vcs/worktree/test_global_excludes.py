@@ -36,6 +36,13 @@ HOMES = {
         "shared": "[core] excludesfile = ~/other\n",
         "other": "*.bak\n",
     },
+    "named for another project": {
+        ".gitconfig": '[includeIf "gitdir:other/"]\npath = shared\n',
+        "shared": "[core]\nexcludesfile = ~/other\n",
+        ".config/git/ignore": "*.log\n",
+    },
+    "commented out": {".gitconfig": "[include]\n# excludesfile = ~/a\n", "a": "d\n"},
+    "quoted": {".gitconfig": '[core]\r\nexcludesfile = "~/a#b" ; c\r\n', "a#b": "d\n"},
     "named by the project": {"project/.git/config": "[core]\nexcludesfile = ../a\n", "a": "d\n"},
     "named in another section": {".gitconfig": "[other]\nexcludesfile = ~/a\n", "a": "d\n"},
     "nothing": {},
@@ -43,9 +50,10 @@ HOMES = {
 
 
 @pytest.mark.parametrize("project", [{}, {".git/info/exclude": "!a.log\nb.tmp\n"}], ids=len)
+@pytest.mark.parametrize("git", ["works", "is missing", "fails"])
 @pytest.mark.parametrize("home", HOMES)
 def test_decides_as_git_does(
-    home: str, project: dict[str, str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    home: str, git: str, project: dict[str, str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     root = tmp_path / "project"
     subprocess.run(["git", "init", "-q", str(root)], check=True)
@@ -60,9 +68,15 @@ def test_decides_as_git_does(
         monkeypatch.delenv(name, raising=False)
     command = ["git", "-C", str(root), "check-ignore", *PATHS]
     listed = subprocess.run(command, capture_output=True, text=True, check=False).stdout
+    if git == "is missing":
+        monkeypatch.setenv("PATH", str(tmp_path / "nowhere"))
+    elif git == "fails":
+        with (tmp_path / ".gitconfig").open("a") as settings:
+            settings.write("<<<<<<< HEAD\n")
     ignore = worktree_ignore(Worktree(bytes(root), bytes(root)))
     ours = [path for path in PATHS if ignore.is_ignored(path.encode(), is_dir=False)]
-    assert ours == listed.splitlines()
+    is_guess = git != "works" and home == "named in another section"
+    assert ours == listed.splitlines() + (["d"] if is_guess else [])
 
 
 @pytest.mark.parametrize(
