@@ -107,6 +107,11 @@ def ignored_outside(story: Story) -> bool:
     return story.keeps_out("pay.private")
 
 
+def ignored_outside_after_pull(story: Story) -> bool:
+    """Ann has pulled all her commits, and has made none in this working tree."""
+    return story.keeps_out("pay.private")
+
+
 def ignored_with_broken_git(story: Story) -> bool:
     """Git can't read its settings, which name the global excludes file in an included file."""
     ann = story.ann
@@ -197,7 +202,7 @@ def rename_stays_whole(story: Story) -> bool:
 IN_CONFLICT = (markers_left, broken_resolution, conflict_is_closed)
 GUARDS = (
     *(ignored, formerly_ignored, ignored_outside, secret, filtered, temporary_file),
-    ignored_with_broken_git,
+    *(ignored_outside_after_pull, ignored_with_broken_git),
     *IN_CONFLICT,
     *(hook_can_stop_it, hook_sees_it, file_behind_the_hook),
     *(status_showed_it, late_file, rename_stays_whole),
@@ -206,7 +211,7 @@ GUARDS = (
 EXCEPTIONS = {
     "naming a file is how you release it": (
         ["name"],
-        [formerly_ignored, ignored_outside, secret, filtered],
+        [formerly_ignored, ignored_outside, ignored_outside_after_pull, secret, filtered],
     ),
     "you may have chosen only a part of the resolution": (["-p"], [conflict_is_closed]),
     "a program may have written over the markers": (["watch", "library"], [conflict_is_closed]),
@@ -243,6 +248,17 @@ def begin(ann: Terminal) -> None:
         ann.commit(branch, {"menu.json": f'{{\n "n": {number}\n}}\n'})
 
 
+def pulled_from(source: Terminal) -> Terminal:
+    """Return a new repository inside another one, with both branches of `source`."""
+    ann = Terminal.init(source.folder.parent / "outer/ann")
+    ann.write("../.git/info/exclude", "*.private\n")
+    source.run("branch", "--share", "topic")
+    ann.run("sync", "../../ann")
+    for command in ("switch -c own", "branch -D main", "branch -m main"):  # so that she can rebase
+        ann.run(*command.split())
+    return ann
+
+
 @pytest.fixture(scope="module")
 def template(tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("template")
@@ -256,6 +272,8 @@ def test_each_way_has_each_guard(
     template: Path, tmp_path: Path, way: str, guard: Callable[[Story], bool]
 ) -> None:
     ann = Terminal(shutil.copytree(template, tmp_path / "all") / "ann")
+    if guard is ignored_outside_after_pull:
+        ann = pulled_from(ann)
     ann.environ["PYVCS_EDITOR"] = "echo work >"
     if guard is status_showed_it:
         ann.commit("oops", {"logins": SECRET, "ignored": SECRET, ".gitignore": ""})

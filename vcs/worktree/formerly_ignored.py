@@ -27,6 +27,7 @@ from functools import cached_property
 from typing import Any
 
 from pyvcs.arguments import path_str
+from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.paths import base_name, folder_of, folders_above, is_within, path_prefixes
 from pyvcs.state.state_file import StateFile
@@ -55,6 +56,8 @@ class Record:
     """The files and folders that the watcher has skipped for their size."""
     ignored_outside: frozenset[bytes] = frozenset()
     """The files and folders that an enclosing repository ignored before our first commit."""
+    is_new: bool = False
+    """True from `init` until the first commit of these files. A pull or a save doesn't end it."""
 
 
 def _to_json(record: Record) -> dict[str, Any]:
@@ -64,6 +67,7 @@ def _to_json(record: Record) -> dict[str, Any]:
         "deletions": sorted(map(path_str, record.deletions)),
         "large": sorted(map(path_str, record.large)),
         "ignored_outside": sorted(map(path_str, record.ignored_outside)),
+        "new": record.is_new,
     }
 
 
@@ -76,6 +80,7 @@ def _from_json(document: dict[str, Any]) -> Record:
         deletions=frozenset(map(_path_of, document.get("deletions", ()))),
         large=frozenset(map(_path_of, document.get("large", ()))),
         ignored_outside=frozenset(map(_path_of, document.get("ignored_outside", ()))),
+        is_new=document.get("new") is True,
     )
 
 
@@ -91,6 +96,11 @@ _RECORD = StateFile[Record](
     repair_hint="stop `pyvcs watch`, delete .pyvcs/kept-ignored, and check `pyvcs status` for"
     " files that must not be committed",
 )
+
+
+def mark_as_new(backend: Backend) -> None:
+    """Record that `init` has created this working tree. A clone starts without files of yours."""
+    _RECORD.update(backend, lambda record: replace(record, is_new=True))
 
 
 class SkipTracker:
@@ -197,6 +207,7 @@ class SkipTracker:
                 deletions=(record.deletions - restored) | self.deletions,
                 large=record.large | self.large,
                 ignored_outside=record.ignored_outside | self.ignored_outside,
+                is_new=record.is_new,
             )
 
         if updated(self.record) != self.record:
@@ -236,6 +247,7 @@ class SkipTracker:
                 deletions=record.deletions - ended_deletions,
                 large=record.large - (self.record.large - self.large),
                 ignored_outside=record.ignored_outside - decided,
+                is_new=False,
             )
 
         self._update(updated)

@@ -6,6 +6,8 @@ from pathlib import Path
 
 import pytest
 
+from pyvcs import Repository
+from support.people import ADA
 from support.terminals.terminal import Terminal
 
 pytestmark = pytest.mark.slow
@@ -80,3 +82,26 @@ def test_an_outer_rule_for_dotfiles_does_not_hold_back_your_ignore_rules(tmp_pat
     ann.write(".gitignore", "hr\n")
     ann.run("watch", "--once", "../share")
     assert committed(ann) == {".gitignore", "plan"}
+
+
+@pytest.mark.parametrize("start", ["clone", "pull", "pull with 0.9.0", "save"])
+def test_only_a_commit_of_your_own_files_ends_the_outer_rules(tmp_path: Path, start: str) -> None:
+    Terminal.init(tmp_path / "source").commit("first", {"old.csv": "1\n"})
+    ann = inside(tmp_path, "*.csv")
+    if start == "clone":
+        ann.run("clone", str(tmp_path / "source"), "../copy")
+        ann = ann.at(ann.folder.parent / "copy")
+    elif start == "save":
+        with Repository.open(ann.folder) as repository:
+            repository.save({"old.csv": b"1\n"}, "first", author=ADA)
+        ann.run("merge")
+    else:
+        ann.run("sync", str(tmp_path / "source"))
+    if start == "pull with 0.9.0":
+        ann.write(".pyvcs/kept-ignored", '{"format": 1, "paths": []}')
+    ann.commit("mine", {"new.csv": "2\n"}, check=False)
+    assert ("new.csv" in committed(ann)) == (start in ("clone", "pull with 0.9.0"))
+    ann.write("plan", "edited\n")
+    ann.run("commit", "--force", "-m", "mine")
+    ann.commit("more", {"later.csv": "3\n"})
+    assert {"old.csv", "new.csv", "later.csv"} <= committed(ann)
