@@ -175,6 +175,21 @@ def status_showed_it(story: Story) -> bool:
     return is_shown or SECRET not in story.committed("logins") + story.committed("ignored")
 
 
+def untracked_stays_out(story: Story) -> bool:
+    """Ann has removed and ignored `logins`, as a squash may do. Her own copy has a password."""
+    story.ann.write("logins", SECRET)
+    story.commit()
+    assert story.committed("notes") == "edited\n"
+    return story.committed("logins") != SECRET and story.ann.read("logins") == SECRET
+
+
+def tracked_stays_in(story: Story) -> bool:
+    """Ann has moved `logins` to a name that she ignores."""
+    story.commit("ignored")
+    assert story.committed("notes") == "edited\n"
+    return "nobody\n" in (story.committed("logins"), story.committed("ignored"))
+
+
 def late_file(story: Story) -> bool:
     """A file that appears while Ann writes her message was shown neither to her nor to a hook."""
     story.ann.environ["PYVCS_EDITOR"] = "echo late > late; echo work >"
@@ -205,6 +220,7 @@ GUARDS = (
     *(ignored_outside_after_pull, ignored_with_broken_git),
     *IN_CONFLICT,
     *(hook_can_stop_it, hook_sees_it, file_behind_the_hook),
+    *(untracked_stays_out, tracked_stays_in),
     *(status_showed_it, late_file, rename_stays_whole),
 )
 
@@ -217,6 +233,7 @@ EXCEPTIONS = {
     "a program may have written over the markers": (["watch", "library"], [conflict_is_closed]),
     "it refuses, and asks you to resolve first": (["stash"], [conflict_is_closed]),
     "as in git, the new name is a new file; a warning names it": (["-a"], [rename_stays_whole]),
+    "the stash keeps your copy, on this machine": (["stash"], [untracked_stays_out]),
     "a stash stays on this machine": (["stash"], [hook_can_stop_it, hook_sees_it]),
     "the library starts no programs": (["library"], [hook_can_stop_it, hook_sees_it]),
 }
@@ -292,5 +309,10 @@ def test_each_way_has_each_guard(
         assert "<<<<<<<" in ann.read("menu.json")
     elif stops:
         ann.write("menu.json", RESOLVED)
+    if guard is untracked_stays_out:
+        ann.run("rm", "logins")
+        ann.write(".gitignore", "ignored\nlogins\n")
+    elif guard is tracked_stays_in:
+        ann.run("mv", "logins", "ignored")
     reasons = [why for why, (ways, guards) in EXCEPTIONS.items() if way in ways and guard in guards]
     assert guard(Story(ann, WAYS[way])) != bool(reasons), reasons

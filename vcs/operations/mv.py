@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import posixpath
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import replace
 
 from pyvcs.arguments import FilePath
 from pyvcs.conflicts.open_conflicts import conflicts_in_worktree
@@ -19,10 +20,12 @@ from pyvcs.path_text import (
 from pyvcs.paths import folder_of, is_within
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.refs.operation_log import command_text
+from pyvcs.refs.ref import Refs
 from pyvcs.refs.stage import with_staged
 from pyvcs.replica import Replica
 from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.held_files import base_file
+from pyvcs.worktree.ignore_rules import worktree_ignore
 from pyvcs.worktree.unwanted_files import becomes_secret
 from pyvcs.worktree.update.plan_update import UpdatePlan, check_spellings
 from pyvcs.worktree.update.replace_files import Replacement
@@ -62,15 +65,13 @@ def move(
         update = _plan_moves(
             replica, refs.position.commit, [*moves, *following.items()], [*paths, *following]
         )
-        refs = with_staged(replica.store, refs, _moves_to_stage(scan, [*moves, *following.items()]))
+        refs = _with_moves(scan, refs, [*moves, *following.items()])
         tx.commit(refs, command_text("mv", (*selected, target)), update)
     return moves
 
 
-def _moves_to_stage(
-    scan: WorktreeScan, moves: Iterable[tuple[bytes, bytes]]
-) -> dict[bytes, File | None]:
-    """Return the changes to stage for a move. As in git, edits of moved files stay unstaged."""
+def _with_moves(scan: WorktreeScan, refs: Refs, moves: Iterable[tuple[bytes, bytes]]) -> Refs:
+    """Return `refs` with the moves staged. As in git, edits of moved files stay unstaged."""
     targets = {
         path: new + path.removeprefix(old) for old, new in moves for path in scan.committed(old)
     }
@@ -80,7 +81,11 @@ def _moves_to_stage(
             continue  # Staging it would bypass the check for secrets in new files.
         files[path] = None
         files[targets[path]] = base_file(scan.store, scan.cache.commit, {}, path)
-    return files
+    ignored = worktree_ignore(scan.worktree).ignored_files
+    new = [path for path in targets if not base_file(scan.store, refs.position.commit, {}, path)]
+    left_out = ignored(new) - refs.force_added  # You have ignored them since they were staged.
+    forced = refs.force_added | ignored(targets[path] for path in targets.keys() - left_out)
+    return with_staged(scan.store, replace(refs, force_added=forced), files)
 
 
 def _plan_moves(

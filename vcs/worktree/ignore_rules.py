@@ -78,6 +78,10 @@ class Ignore:
         folder = path if is_dir else folder_of(path)
         return any(map(is_own_folder, folder.split(b"/")))
 
+    def ignored_files(self, paths: Iterable[bytes]) -> set[bytes]:
+        """Return the files among `paths` that are ignored."""
+        return {path for path in paths if self.is_ignored(path, is_dir=False)}
+
     def rule_for(self, path: bytes, *, is_dir: bool) -> IgnoreRule | None:
         """Return the rule that ignores a path or a folder above it, or None."""
         if is_dir:
@@ -152,6 +156,12 @@ class _FolderRules:
 def worktree_ignore(worktree: Worktree) -> Ignore:
     """Return the ignore rules of the files on disk, together with those of this machine."""
     return Ignore(worktree.read, partial(local_excludes, worktree))
+
+
+def global_ignore(worktree: Worktree) -> Ignore:
+    """Return the rules of the user's global excludes file alone."""
+    path = global_excludes_path(worktree.root)
+    return Ignore(lambda _: None, lambda: {path: content_or_empty(path)})
 
 
 def local_excludes(worktree: Worktree) -> dict[bytes, bytes]:
