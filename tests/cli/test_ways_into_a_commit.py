@@ -38,6 +38,7 @@ WAYS = {
     "plain": Way("commit -m work"),
     "editor": Way("commit"),
     "staged": Way("add .; commit -m work"),
+    "staged by the setting": Way("config commit.all false; add .; commit -m work"),
     "-a": Way("commit -am work"),
     "-A": Way("commit -Am work"),
     "staged -A": Way("add notes; commit -Am work"),

@@ -22,7 +22,8 @@ def add(world: World, name: str) -> None:
     may_be_killed(world)
     outcome = checked(world, name, "add", path)
     expected = before.index.files | {path: before.files[path]}
-    if not before.is_staging:  # The first `add` stages remembered paths as they are on disk.
+    # The first `add` stages remembered paths as they are on disk.
+    if before.refs.is_stage_hidden or not before.is_staging:
         remembered = {
             each for each, _ in before.index.files.items() ^ before.committed.files.items()
         }

@@ -78,7 +78,8 @@ def select(
     if take is Take.WORKTREE:
         scan = WorktreeScan(replica, refs.position.commit, paths, forced)
         return Selected(scan, {}, *_taken_at(replica, scan, paths, staged=()))
-    scan = WorktreeScan(replica, compared_commit(replica), paths, forced)
+    is_hidden = refs.is_stage_hidden or not replica.is_staging
+    scan = WorktreeScan(replica, refs.position.commit if is_hidden else refs.index, paths, forced)
     if take is Take.NOTHING:
         return Selected(scan, {}, [], {})
     staged = {
@@ -86,19 +87,18 @@ def select(
         for path, file in staged_files(replica.store, refs).items()
         if is_selected(path, paths) or subject_of(path) in paths
     }
-    tracked = {path for path, change in scan.changes.items() if change.before}
-    if not replica.is_staging:
-        tracked.update(staged)
-        staged = {}  # `status` doesn't show these, so they must pass the checks for new files.
+    wanted = {path for path, each in scan.changes.items() if each.before and take is Take.TRACKED}
+    if is_hidden:
+        wanted.update(staged)
+        staged = {}  # `status` didn't show these, so they must pass the checks for new files.
     changes, skipped = (
         _taken_at(replica, scan, paths, staged=staged) if paths else taken_changes(replica, scan)
     )
     if take is Take.ALL:
         return Selected(scan, staged, changes, skipped)
-    wanted = {*paths, *(conflict.path for conflict in resolves), *_resolved_paths(replica, scan)}
-    check_no_new_conflict(changes, resolved=wanted)
-    if take is Take.TRACKED:
-        wanted |= tracked
+    resolved = {*paths, *(conflict.path for conflict in resolves), *_resolved_paths(replica, scan)}
+    check_no_new_conflict(changes, resolved=resolved)
+    wanted |= resolved
     return Selected(
         scan,
         staged,

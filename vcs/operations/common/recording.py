@@ -35,10 +35,9 @@ def begin_staging(replica: Replica) -> None:
     `mv`, `rm` and `reset --soft` may have staged versions that `status` never showed, such as one
     with a password that you have deleted since. Their paths are staged again, as they are on disk.
     """
-    is_hook = hook_variable("PYVCS_HOOK", replica.directory)
-    if replica.is_staging or is_hook or not replica.has_worktree:
+    if hook_variable("PYVCS_HOOK", replica.directory) or not replica.has_worktree:
         return
-    if replica.refs.stage:
+    if replica.refs.stage and (replica.refs.is_stage_hidden or not replica.is_staging):
         with replica.transaction("add") as tx:
             scan = WorktreeScan(replica, tx.refs.position.commit)
             # A file in conflict may have markers, so it has to pass the checks of its own `add`.
@@ -47,7 +46,10 @@ def begin_staging(replica: Replica) -> None:
             shown = taken_changes(replica, scan).changes
             contents = {change.path: change.found for change in shown if change.path in paths}
             files = store_files(replica, tx.refs.position.commit, contents, scan.worktree)
-            tx.commit(with_staged(replica.store, replace(tx.refs, stage=None), files), "add")
+            empty = replace(tx.refs, stage=None, is_stage_hidden=False)
+            tx.commit(with_staged(replica.store, empty, files), "add", replaces_staged=True)
+    if replica.is_staging:
+        return
     replica.config.set("commit.all", False)
     replica.warn(
         "set commit.all to false: from now on, a commit here takes only what you add;"
