@@ -160,8 +160,8 @@ def worktree_ignore(worktree: Worktree) -> Ignore:
 
 def global_ignore(worktree: Worktree) -> Ignore:
     """Return the rules of the user's global excludes file alone."""
-    path = global_excludes_path(worktree.root)
-    return Ignore(lambda _: None, lambda: {path: content_or_empty(path)})
+    paths = global_excludes_paths(worktree.root)
+    return Ignore(lambda _: None, lambda: {path: content_or_empty(path) for path in paths})
 
 
 def local_excludes(worktree: Worktree) -> dict[bytes, bytes]:
