@@ -18,9 +18,9 @@ def find_replica(path: FilePath, *, search: bool = True, repair_format: bool = F
     """
     remote = parse_remote(path) if isinstance(path, str) else None
     if isinstance(remote, Bucket):
-        from pyvcs.bucket.bucket_repository import open_bucket  # slow to import
-
-        return open_bucket(remote)
+        replica = open_replica(str(path))
+        replica.ref_store.read()  # This pulls what is new.
+        return replica
     if isinstance(path, str) and "://" in path:
         raise Usage(
             f"{remote} is on another machine",

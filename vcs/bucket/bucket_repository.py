@@ -117,13 +117,6 @@ class BucketReplica(Replica):
             yield
 
 
-def open_bucket(bucket: Bucket) -> Replica:
-    """Open the repository at an address in object storage, and pull what is new."""
-    replica = BucketReplica(bucket)
-    replica.ref_store.read()
-    return replica
-
-
 def _cache_folder(address: str, files: StorageFiles) -> str:
     """Return the path of a bucket's local cache, which depends on its URL and encryption key."""
     home = os.environ.get("XDG_CACHE_HOME") or Path("~/.cache").expanduser()
