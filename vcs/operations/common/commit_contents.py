@@ -180,8 +180,8 @@ def _check_not_being_merged(
     """
     if refs.merging is None or branch != refs.position.branch:
         return
-    in_conflict = {path for conflict in draft_conflicts(replica) for path in conflict.paths}
-    if refs.merging.command == "rebase" or in_conflict.intersection(paths):
+    conflicts = () if refs.is_rebasing else draft_conflicts(replica)
+    if refs.is_rebasing or any(path in paths for each in conflicts for path in each.paths):
         refs.check_not_merging()
 
 
