@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import Any
 
 import pytest
@@ -30,7 +31,7 @@ def test_a_new_field_in_every_record_merges_with_another_new_field(size: int) ->
     assert merge_json(base=base, ours=ours, theirs=theirs).value == expected
 
 
-COLLEAGUES = {
+COLLEAGUES: dict[str, Callable[[list[Any]], list[Any]]] = {
     "edits": lambda base: [*base[:3], base[3] | {"read": True}, *base[4:]],
     "deletes": lambda base: base[:3] + base[4:],
     "migrates too": lambda base: books(len(base) + 2, "number"),
