@@ -79,7 +79,8 @@ def _configured_paths(root: bytes) -> list[str]:
     included = b"\n".join(map(content_or_empty, sorted(settings_paths(root))))
     # An include may not apply here, so it replaces neither the default nor your main setting.
     main = list(map(os.fsdecode, _values(b"excludesfile", config))) or default
-    return [*main, *map(os.fsdecode, _values(b"excludesfile", included))]
+    others = map(os.fsdecode, _values(b"excludesfile", included))
+    return [*(path for path in others if path not in main), *main]  # The last rule wins.
 
 
 def _user_folder() -> str:

@@ -41,6 +41,12 @@ HOMES = {
         "shared": "[core]\nexcludesfile = ~/other\n",
         ".config/git/ignore": "*.log\n",
     },
+    "negated for another project": {
+        ".gitconfig": '[includeIf "gitdir:other/"]\npath = shared\n',
+        "shared": "[core]\nexcludesfile = ~/other\n",
+        "other": "!*.log\n",
+        ".config/git/ignore": "*.log\n",
+    },
     "commented out": {".gitconfig": "[include]\n# excludesfile = ~/a\n", "a": "d\n"},
     "quoted": {".gitconfig": '[core]\r\nexcludesfile = "~/a#b" ; c\r\n', "a#b": "d\n"},
     "named by the project": {"project/.git/config": "[core]\nexcludesfile = ../a\n", "a": "d\n"},
