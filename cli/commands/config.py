@@ -63,13 +63,13 @@ def config_command(
     scope: Literal["user", "repository"] = "user" if is_global else "repository"
     if unset:
         config.unset(key, scope)
-        return DONE
-    if value is None:
+    elif value is None:
         return _get(config, key, as_json)
-    config.set(key, _parsed(value), scope)
+    else:
+        config.set(key, _parsed(value), scope)
     if key == "commit.all" and not is_global and session.replica.is_staging:
         begin_staging(session.replica)  # Later edits must stay unstaged.
-    if not _is_known(key):
+    if not (unset or _is_known(key)):
         _note_unused(key)
     return DONE
 
