@@ -115,8 +115,17 @@ def ignored_outside_after_pull(story: Story) -> bool:
 
 def ignored_with_broken_git(story: Story) -> bool:
     """Git can't read its settings, which name the global excludes file in an included file."""
+    return _ignored_globally(story, "[include]\npath = included\n<<<<<<< HEAD\n")
+
+
+def ignored_by_condition(story: Story) -> bool:
+    """Git includes that file only for repositories in this folder, but Ann's is not one of git."""
+    return _ignored_globally(story, '[includeIf "gitdir:ann/"]\npath = included\n')
+
+
+def _ignored_globally(story: Story, settings: str) -> bool:
     ann = story.ann
-    ann.write("../settings", "[include]\npath = included\n<<<<<<< HEAD\n")
+    ann.write("../settings", settings)
     ann.write("../included", "[core]\nexcludesFile = ../rules # mine\n")
     ann.write("../rules", "*.mine\n")
     ann.environ["GIT_CONFIG_GLOBAL"] = str(ann.folder.parent / "settings")
@@ -218,7 +227,7 @@ def rename_stays_whole(story: Story) -> bool:
 IN_CONFLICT = (markers_left, broken_resolution, conflict_is_closed)
 GUARDS = (
     *(ignored, formerly_ignored, ignored_outside, secret, filtered, temporary_file),
-    *(ignored_outside_after_pull, ignored_with_broken_git),
+    *(ignored_outside_after_pull, ignored_with_broken_git, ignored_by_condition),
     *IN_CONFLICT,
     *(hook_can_stop_it, hook_sees_it, file_behind_the_hook),
     *(untracked_stays_out, tracked_stays_in),

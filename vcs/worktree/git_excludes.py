@@ -8,20 +8,26 @@ from __future__ import annotations
 
 import os
 import re
+from codecs import BOM_UTF8
 
-from pyvcs.state.config import git_settings
+from pyvcs.state.config import git_settings, git_settings_in_clone, is_address_key, load_config
 
 _KEY = "core.excludesfile"
 _SETTINGS_VARIABLES = ("GIT_CONFIG_COUNT", "GIT_CONFIG_PARAMETERS", "GIT_DIR")
 
 
-def global_excludes_paths(root: bytes) -> list[bytes]:
-    """Return the path of the excludes file that git would use in `root`. It may not exist.
+def global_excludes(root: bytes) -> dict[bytes, bytes]:
+    """Return the rules of the excludes file that git would use in `root`, by the file's path.
 
     If git is missing, as in some services, or can't parse its settings, return each that it might.
+    A `!` line in the wrong file must not cancel the right one, so it then counts as a comment.
     """
-    paths = dict.fromkeys(map(os.path.expanduser, _configured_paths(root)))
-    return [os.path.join(root, os.fsencode(path)) for path in paths]
+    names = map(os.path.expanduser, _configured_paths(root))
+    paths = [os.path.join(root, os.fsencode(name)) for name in names]
+    files = {path: content_or_empty(path).removeprefix(BOM_UTF8) for path in paths}
+    if sum(map(bool, files.values())) < 2:
+        return files
+    return {path: re.sub(rb"(?m)^!", b"#", rules) for path, rules in files.items()}
 
 
 def repository_excludes_path(root: bytes) -> bytes:
@@ -73,14 +79,22 @@ def _configured_paths(root: bytes) -> list[str]:
         or b"worktreeconfig" in config.lower()
         or any(name in os.environ for name in _SETTINGS_VARIABLES)
     )
-    settings = git_settings(_KEY, os.environ, os.fsdecode(root)) if may_be_set else {}
+    settings = _ask_git(os.fsdecode(root)) if may_be_set else {}
     if settings is not None:
         return [settings[_KEY]] if _KEY in settings else default
     included = b"\n".join(map(content_or_empty, sorted(settings_paths(root))))
-    # An include may not apply here, so it replaces neither the default nor your main setting.
-    main = list(map(os.fsdecode, _values(b"excludesfile", config))) or default
-    others = map(os.fsdecode, _values(b"excludesfile", included))
-    return [*(path for path in others if path not in main), *main]  # The last rule wins.
+    named = list(map(os.fsdecode, _values(b"excludesfile", included)))
+    # An include may not apply here, so only your main setting replaces the default.
+    return named if _values(b"excludesfile", config) else named + default
+
+
+def _ask_git(root: str) -> dict[str, str] | None:
+    if "GIT_DIR" in os.environ or _git_top(root):
+        return git_settings(_KEY, os.environ, root)
+    directory = os.path.join(root, ".pyvcs")
+    own_settings = load_config(directory, os.environ).items()
+    urls = [str(value) for key, value in own_settings if is_address_key(key)]
+    return git_settings_in_clone(_KEY, os.environ, directory, urls)
 
 
 def _user_folder() -> str:
@@ -92,10 +106,17 @@ def _config_files(root: str) -> list[str]:
     personal = [os.path.join(_user_folder(), "config"), os.path.expanduser("~/.gitconfig")]
     if chosen := os.environ.get("GIT_CONFIG_GLOBAL"):
         personal = [chosen]
-    top = root
-    while not os.path.lexists(os.path.join(top, ".git")) and top != os.path.dirname(top):
-        top = os.path.dirname(top)
-    return [system, *personal, os.path.join(_git_folder(top), "config")]
+    return [system, *personal, os.path.join(_git_folder(_git_top(root) or root), "config")]
+
+
+def _git_top(folder: str) -> str | None:
+    """Return the top of the git project that has this folder, or None."""
+    folder = os.path.realpath(folder)
+    while not os.path.lexists(os.path.join(folder, ".git")):
+        if folder == os.path.dirname(folder):
+            return None
+        folder = os.path.dirname(folder)
+    return folder
 
 
 def _git_folder(top: str) -> str:
@@ -109,5 +130,5 @@ def _git_folder(top: str) -> str:
 
 def _values(key: bytes, config: bytes) -> list[bytes]:
     """Return the values of a key in all sections, without quotes and comments."""
-    pattern = rb'(?im)^[^#;\n]*?\b%b[ \t]*=[ \t]*(?:"([^"\n\0]+)|([^"#;\n\0]+))' % key
-    return [quoted or plain.strip() for quoted, plain in re.findall(pattern, config)]
+    pattern = rb'(?im)^[^#;\n]*?\b%b[ \t]*=[ \t]*((?:"[^"\n\0]*"?|[^"#;\n\0])+)' % key
+    return [value.strip().replace(b'"', b"") for value in re.findall(pattern, config)]

@@ -9,6 +9,7 @@ folder are always ignored.
 from __future__ import annotations
 
 import os
+from codecs import BOM_UTF8
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from functools import partial
@@ -22,19 +23,13 @@ from pyvcs.objects.tree import is_own_folder
 from pyvcs.paths import base_name, folder_of, path_prefixes
 from pyvcs.state.trust import is_trusted
 from pyvcs.worktree.files import Worktree
-from pyvcs.worktree.git_excludes import (
-    content_or_empty,
-    global_excludes_paths,
-    repository_excludes_path,
-)
+from pyvcs.worktree.git_excludes import content_or_empty, global_excludes, repository_excludes_path
 
 IGNORE_FILES = (b".gitignore", b".pyvcsignore")
 """The ignore files of a folder. Later ones take precedence."""
 
 EXCLUDE_KEY = "exclude"
 """The ignore file in the repository's own folder, which is not synced."""
-
-_BYTE_ORDER_MARK = b"\xef\xbb\xbf"
 
 
 @dataclass(frozen=True, slots=True)
@@ -131,7 +126,7 @@ class _FolderRules:
         for source, content in files.items():
             if not content:
                 continue
-            for number, line in enumerate(content.removeprefix(_BYTE_ORDER_MARK).split(b"\n"), 1):
+            for number, line in enumerate(content.removeprefix(BOM_UTF8).split(b"\n"), 1):
                 if pattern := parse_line(line):
                     self.lines.append(IgnoreRule(source, number, line.removesuffix(b"\r"), pattern))
         if inner and inner.startswith(prefix):
@@ -160,15 +155,13 @@ def worktree_ignore(worktree: Worktree) -> Ignore:
 
 def global_ignore(worktree: Worktree) -> Ignore:
     """Return the rules of the user's global excludes file alone."""
-    paths = global_excludes_paths(worktree.root)
-    return Ignore(lambda _: None, lambda: {path: content_or_empty(path) for path in paths})
+    return Ignore(lambda _: None, partial(global_excludes, worktree.root))
 
 
 def local_excludes(worktree: Worktree) -> dict[bytes, bytes]:
     """Return this machine's ignore files by absolute path: the user's, then the repository's."""
-    own = _exclude_path(worktree)
-    paths = (*global_excludes_paths(worktree.root), own, repository_excludes_path(worktree.root))
-    return {path: content_or_empty(path) for path in paths}
+    paths = (_exclude_path(worktree), repository_excludes_path(worktree.root))
+    return global_excludes(worktree.root) | {path: content_or_empty(path) for path in paths}
 
 
 def ignored_outside(worktree: Worktree, files: Iterable[bytes]) -> set[bytes]:

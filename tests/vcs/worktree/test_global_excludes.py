@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import subprocess
 from pathlib import Path
 
@@ -47,6 +48,13 @@ HOMES = {
         "other": "!*.log\n",
         ".config/git/ignore": "*.log\n",
     },
+    "negated in the unused default": {
+        ".gitconfig": "[include]\npath = shared\n",
+        "shared": "[core]\nexcludesfile = ~/other\n",
+        "other": "*.log\n",
+        ".config/git/ignore": "\N{BYTE ORDER MARK}!a.log\n!kept.log\n",
+    },
+    "partly quoted": {".gitconfig": '[core]\nexcludesfile = ~/"a b"\n', "a b": "d\n"},
     "commented out": {".gitconfig": "[include]\n# excludesfile = ~/a\n", "a": "d\n"},
     "quoted": {".gitconfig": '[core]\r\nexcludesfile = "~/a#b" ; c\r\n', "a#b": "d\n"},
     "named by the project": {"project/.git/config": "[core]\nexcludesfile = ../a\n", "a": "d\n"},
@@ -68,10 +76,11 @@ def test_decides_as_git_does(
     for folder, files in ((tmp_path, HOMES[home]), (root, project)):
         for name, text in files.items():
             (folder / name).parent.mkdir(parents=True, exist_ok=True)
-            (folder / name).write_text(text)
+            (folder / name).write_text(text, encoding="utf-8")
     monkeypatch.setenv("HOME", str(tmp_path))
     for name in ("XDG_CONFIG_HOME", "GIT_CONFIG_GLOBAL"):
         monkeypatch.delenv(name, raising=False)
+    monkeypatch.setenv("GIT_CONFIG", os.devnull)  # Only `git config` obeys it.
     command = ["git", "-C", str(root), "check-ignore", *PATHS]
     listed = subprocess.run(command, capture_output=True, text=True, check=False).stdout
     if git == "is missing":
@@ -105,3 +114,31 @@ def test_finds_the_settings_of_git_in_any_layout(folder: str, file: str, tmp_pat
     root = tmp_path / folder
     subprocess.run(["git", "check-ignore", "a.key"], cwd=root, check=True)
     assert worktree_ignore(Worktree(bytes(root), bytes(root))).is_ignored(b"a.key", is_dir=False)
+
+
+@pytest.mark.parametrize(
+    ("condition", "applies"),
+    [
+        ("gitdir:work/", True),
+        ("gitdir:home/", False),
+        ("hasconfig:remote.*.url:https://work.example/**", True),
+        ("hasconfig:remote.*.url:https://home.example/**", False),
+    ],
+)
+def test_a_conditional_include_counts_without_a_git_repository(
+    condition: str, applies: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (tmp_path / "settings").write_text(f'[includeIf "{condition}"]\npath = included\n')
+    (tmp_path / "included").write_text("[core]\nexcludesFile = ../rules\n")
+    monkeypatch.setenv("GIT_CONFIG_GLOBAL", str(tmp_path / "settings"))
+    url = "https://work.example/app.git"
+    in_git, ours = tmp_path / "work/git", tmp_path / "work/ours"
+    (ours / ".pyvcs").mkdir(parents=True)
+    (ours / ".pyvcs/config").write_text(f'[remote.origin]\nurl = "{url}"\n')
+    (tmp_path / "work/rules").write_text("*.key\n")
+    subprocess.run(["git", "init", "-q", in_git], check=True)
+    subprocess.run(["git", "remote", "add", "origin", url], cwd=in_git, check=True)
+    witness = subprocess.run(["git", "check-ignore", "a.key"], cwd=in_git, check=False)
+    ignore = worktree_ignore(Worktree(bytes(ours), bytes(ours / ".pyvcs")))
+    assert ignore.is_ignored(b"a.key", is_dir=False) == (witness.returncode == 0) == applies
+    assert not any(ours.glob(".pyvcs/.git*"))

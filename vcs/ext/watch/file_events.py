@@ -139,7 +139,7 @@ def _rule_files(worktree: Worktree) -> dict[bytes, bytes]:
     """
     # Read the settings first, or we could miss a change that comes just after git's answer.
     settings = {path: content_or_empty(path) for path in settings_paths(worktree.root)}
-    return settings | local_excludes(worktree)
+    return settings | {path: content_or_empty(path) for path in local_excludes(worktree)}
 
 
 def _warn_of_polling(reason: str) -> None:
