@@ -5,12 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from pyvcs.cli.format.json import commit_shape, skipped_shape
-from pyvcs.cli.format.text import (
-    behind_line,
-    conflict_line,
-    conflict_lines,
-    counted,
-)
+from pyvcs.cli.format.text import behind_line, conflict_line, conflict_lines, counted
 from pyvcs.cli.output import info, write, write_json
 from pyvcs.conflicts.open_conflicts import conflicts_without_pointers
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict

@@ -4,13 +4,9 @@ from __future__ import annotations
 
 from functools import partial
 
-from pyvcs.cli.commit_message import (
-    reworded_message,
-)
+from pyvcs.cli.commit_message import reworded_message
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
-from pyvcs.cli.format.text import (
-    conflict_lines,
-)
+from pyvcs.cli.format.text import conflict_lines
 from pyvcs.cli.output import info
 from pyvcs.conflicts.stop import new_conflicts
 from pyvcs.hooks import Hooks

@@ -4,15 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from pyvcs.cli.format.json import (
-    JsonObject,
-    oid_shape,
-)
-from pyvcs.cli.format.text import (
-    FIX_UPSTREAM,
-    counted,
-    is_pull_only,
-)
+from pyvcs.cli.format.json import JsonObject, oid_shape
+from pyvcs.cli.format.text import FIX_UPSTREAM, counted, is_pull_only
 from pyvcs.cli.output import info, write
 from pyvcs.cli.session import Session
 from pyvcs.path_text import some_of

@@ -28,10 +28,7 @@ from pyvcs.merge.json.toml_keys import TomlKeys
 from pyvcs.merge.json.value import ABSENT, Json
 from pyvcs.merge.json.value_conflict import ValueConflict
 from pyvcs.merge.json.value_rules import NO_RULE, FileRules, PointerPattern, ValueRule
-from pyvcs.merge.merged_file import (
-    FileConflict,
-    MergedFile,
-)
+from pyvcs.merge.merged_file import FileConflict, MergedFile
 from pyvcs.merge.result import ConflictKind, SideName
 from pyvcs.merge.text.merge_text import merge_text
 

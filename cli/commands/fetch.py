@@ -17,10 +17,7 @@ from pyvcs.cli.parser.parameters import (
 from pyvcs.cli.session import Session
 from pyvcs.cli.sync_report import print_transfer, step_shape
 from pyvcs.errors import Usage
-from pyvcs.queries.remotes import (
-    remotes,
-    upstream,
-)
+from pyvcs.queries.remotes import remotes, upstream
 from pyvcs.state.remote import Remote
 from pyvcs.sync.fetch import fetch, fetched_tip
 from pyvcs.sync.outcome import StepResult

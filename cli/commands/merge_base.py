@@ -8,12 +8,7 @@ from pyvcs.cli.exit_codes import ANSWER_IS_NO, DONE
 from pyvcs.cli.output import write, write_json
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
-from pyvcs.queries.revision import (
-    is_ancestor,
-    merge_bases,
-    relation,
-    resolve_commit,
-)
+from pyvcs.queries.revision import is_ancestor, merge_bases, relation, resolve_commit
 
 
 @click.command("merge-base")

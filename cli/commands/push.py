@@ -24,10 +24,7 @@ from pyvcs.hooks import Hooks
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.remotes.settings import set_upstream
 from pyvcs.queries.pushed_branches import refs_to_push
-from pyvcs.queries.remotes import (
-    DEFAULT_REMOTE,
-    upstream,
-)
+from pyvcs.queries.remotes import DEFAULT_REMOTE, upstream
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.refs.names import HEADS, TAGS, full_name
 from pyvcs.refs.ref import TAG_PREFIX, Refs

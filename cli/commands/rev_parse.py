@@ -11,10 +11,7 @@ from pyvcs.cli.session import Session
 from pyvcs.errors import RevisionUnknown, Usage
 from pyvcs.objects.oid import Oid
 from pyvcs.queries.id_in_git import git_id_lookup, short_shown_id
-from pyvcs.queries.revision import (
-    resolve_commit,
-    short_ref_name,
-)
+from pyvcs.queries.revision import resolve_commit, short_ref_name
 
 
 @click.command("rev-parse")

@@ -12,10 +12,7 @@ from pyvcs.cli.session import Session
 from pyvcs.errors import Usage, WouldOverwrite
 from pyvcs.hooks import Hooks
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.branch import (
-    count_unreachable,
-    switch,
-)
+from pyvcs.operations.branch import count_unreachable, switch
 from pyvcs.queries.branches import head
 from pyvcs.queries.id_in_git import short_shown_id
 from pyvcs.queries.revision import previous_branch

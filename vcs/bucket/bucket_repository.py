@@ -28,9 +28,7 @@ from pyvcs.bucket.recompute_merge import recompute_merge
 from pyvcs.errors import FilterMismatch, Refused
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.remotes.pushed_branches import (
-    copy_pushed_branches,
-)
+from pyvcs.operations.remotes.pushed_branches import copy_pushed_branches
 from pyvcs.refs.operation_log import LoggedCommand
 from pyvcs.refs.ref import Refs, pushed_updates
 from pyvcs.refs.ref_store import RefStore

@@ -12,10 +12,7 @@ from pyvcs.errors import PathUnknown
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File, commit_differences
-from pyvcs.path_text import (
-    in_quotes,
-    path_argument,
-)
+from pyvcs.path_text import in_quotes, path_argument
 from pyvcs.paths import is_within
 from pyvcs.queries.commit_files import find_entry
 from pyvcs.queries.log import last_commit_with

@@ -25,12 +25,7 @@ from pyvcs.operations.update_files.update_worktree import (
     update_worktree,
     waiting_conflicts,
 )
-from pyvcs.path_text import (
-    in_quotes,
-    printable,
-    quoted_path,
-    some_of,
-)
+from pyvcs.path_text import in_quotes, printable, quoted_path, some_of
 from pyvcs.paths import is_selected, is_within
 from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
 from pyvcs.refs.operation_log import LoggedCommand, command_text

@@ -14,14 +14,9 @@ from pyvcs.objects.oid import Oid
 from pyvcs.operations.merge.branches import merge
 from pyvcs.operations.merge.outcome import MergeOutcome
 from pyvcs.operations.remotes.git_hosts import dropped_by_host
-from pyvcs.operations.remotes.pushed_branches import (
-    dropped_commits,
-)
+from pyvcs.operations.remotes.pushed_branches import dropped_commits
 from pyvcs.queries.commit_files import some_commits
-from pyvcs.queries.remotes import (
-    DEFAULT_REMOTE,
-    upstream,
-)
+from pyvcs.queries.remotes import DEFAULT_REMOTE, upstream
 from pyvcs.refs.names import REMOTES
 from pyvcs.replica import Replica
 from pyvcs.state.remote import Git, Remote

@@ -10,12 +10,7 @@ import click
 
 from pyvcs.cli.exit_codes import DONE
 from pyvcs.cli.format.identity_rule import identity_rule_hints
-from pyvcs.cli.format.suggestion import (
-    accepted_line,
-    check_lines,
-    location_text,
-    suggestion_line,
-)
+from pyvcs.cli.format.suggestion import accepted_line, check_lines, location_text, suggestion_line
 from pyvcs.cli.format.text import order_hints, refresh_hints
 from pyvcs.cli.output import info
 from pyvcs.cli.parser.groups import LazyGroup

@@ -10,9 +10,7 @@ from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass
 from enum import Enum, auto
 
-from pyvcs.conflicts.open_conflicts import (
-    conflicts_without_pointers,
-)
+from pyvcs.conflicts.open_conflicts import conflicts_without_pointers
 from pyvcs.errors import NothingToCommit, Refused, UnconfirmedFiles
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.conflicts.names import parse_conflict_name, path_before_aside, subject_of
@@ -26,12 +24,7 @@ from pyvcs.refs.stage import staged_files
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.files import Worktree
-from pyvcs.worktree.skipped import (
-    IGNORE_OR_NAME,
-    STOPS_COMMIT,
-    Skipped,
-    SkipReason,
-)
+from pyvcs.worktree.skipped import IGNORE_OR_NAME, STOPS_COMMIT, Skipped, SkipReason
 
 
 class Take(Enum):

@@ -15,13 +15,7 @@ from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.store_writer import StoreWriter
-from pyvcs.objects.store.tree_files import (
-    Changes,
-    File,
-    apply_changes,
-    entry_at,
-    file_at,
-)
+from pyvcs.objects.store.tree_files import Changes, File, apply_changes, entry_at, file_at
 from pyvcs.operations.common.git_attributes import ATTRIBUTES, warn_of_new_rules
 from pyvcs.path_text import in_quotes
 from pyvcs.replica import Replica

@@ -11,13 +11,7 @@ from shlex import quote
 from pyvcs.arguments import FilePath, path_bytes
 from pyvcs.errors import Corrupt, NotARepository, NotFound, Refused, Usage
 from pyvcs.objects.backends.folder import ForeignFolder
-from pyvcs.queries.remotes import (
-    as_known,
-    remote_urls,
-    remotes,
-    upstream,
-    upstream_or_default,
-)
+from pyvcs.queries.remotes import as_known, remote_urls, remotes, upstream, upstream_or_default
 from pyvcs.refs.ref import check_ref_name
 from pyvcs.replica import ForeignReplica, Replica
 from pyvcs.state.address_secrets import check_no_secret

@@ -22,13 +22,7 @@ from typing import TypeAlias
 from pyvcs.errors import RemoteProtocolError
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.packs.block import (
-    AFTER,
-    BLOCK,
-    MAX_BLOCK_BYTES,
-    StoredBlock,
-    block_lengths,
-)
+from pyvcs.objects.packs.block import AFTER, BLOCK, MAX_BLOCK_BYTES, StoredBlock, block_lengths
 
 SHORT_OID_BYTES = 8
 """Length of short oids. If two oids share one, the sync fails, but objects are never confused."""

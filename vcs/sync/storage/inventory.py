@@ -25,12 +25,7 @@ from pyvcs.replica import Replica
 from pyvcs.sync.storage.base import FileInfo
 from pyvcs.sync.storage.contents import lacking
 from pyvcs.sync.storage.segment import Segment, by_level
-from pyvcs.sync.transfer.merge_refs import (
-    branch_heads,
-    heads_of,
-    merge_known,
-    with_valid_tips,
-)
+from pyvcs.sync.transfer.merge_refs import branch_heads, heads_of, merge_known, with_valid_tips
 from pyvcs.sync.transfer.visible_store import VisibleStore
 
 
