@@ -9,7 +9,9 @@ from __future__ import annotations
 import os
 import re
 from codecs import BOM_UTF8
+from contextlib import suppress
 
+from pyvcs.errors import InvalidConfig
 from pyvcs.state.config import git_settings, git_settings_in_clone, is_address_key, load_config
 
 _KEY = "core.excludesfile"
@@ -17,10 +19,10 @@ _SETTINGS_VARIABLES = ("GIT_CONFIG_COUNT", "GIT_CONFIG_PARAMETERS", "GIT_DIR")
 
 
 def global_excludes(root: bytes) -> dict[bytes, bytes]:
-    """Return the rules of the excludes file that git would use in `root`, by the file's path.
+    """Return the rules of each excludes file that git might use in `root`, by the file's path.
 
-    If git is missing, as in some services, or can't parse its settings, return each that it might.
-    A `!` line in the wrong file must not cancel the right one, so it then counts as a comment.
+    There can be several if git is missing, as in some services, if it can't parse its settings, or
+    if `includeIf` chooses one. So that none cancels another, `!` lines then count as comments.
     """
     names = map(os.path.expanduser, _configured_paths(root))
     paths = [os.path.join(root, os.fsencode(name)) for name in names]
@@ -79,22 +81,28 @@ def _configured_paths(root: bytes) -> list[str]:
         or b"worktreeconfig" in config.lower()
         or any(name in os.environ for name in _SETTINGS_VARIABLES)
     )
-    settings = _ask_git(os.fsdecode(root)) if may_be_set else {}
+    settings = git_settings(_KEY, os.environ, os.fsdecode(root)) if may_be_set else {}
     if settings is not None:
-        return [settings[_KEY]] if _KEY in settings else default
+        chosen = _chosen_by_condition(os.fsdecode(root)) if b"[include" in config.lower() else []
+        # Git would use only the chosen file, but a watcher would then publish what 0.9.0 ignored.
+        return ([settings[_KEY]] if _KEY in settings else default) + chosen
     included = b"\n".join(map(content_or_empty, sorted(settings_paths(root))))
     named = list(map(os.fsdecode, _values(b"excludesfile", included)))
     # An include may not apply here, so only your main setting replaces the default.
     return named if _values(b"excludesfile", config) else named + default
 
 
-def _ask_git(root: str) -> dict[str, str] | None:
-    if "GIT_DIR" in os.environ or _git_top(root):
-        return git_settings(_KEY, os.environ, root)
+def _chosen_by_condition(root: str) -> list[str]:
+    """Return the file that git would use if `root`, which is in no git project, became one."""
+    if _git_top(root):
+        return []
     directory = os.path.join(root, ".pyvcs")
-    own_settings = load_config(directory, os.environ).items()
-    urls = [str(value) for key, value in own_settings if is_address_key(key)]
-    return git_settings_in_clone(_KEY, os.environ, directory, urls)
+    urls = []
+    with suppress(OSError, InvalidConfig):  # This may be someone else's repository around ours.
+        own_settings = load_config(directory, os.environ).items()
+        urls = [str(value) for key, value in own_settings if is_address_key(key)]
+    settings = git_settings_in_clone(_KEY, os.environ, directory, urls) or {}
+    return [settings[_KEY]] if _KEY in settings else []
 
 
 def _user_folder() -> str:

@@ -142,3 +142,38 @@ def test_a_conditional_include_counts_without_a_git_repository(
     ignore = worktree_ignore(Worktree(bytes(ours), bytes(ours / ".pyvcs")))
     assert ignore.is_ignored(b"a.key", is_dir=False) == (witness.returncode == 0) == applies
     assert not any(ours.glob(".pyvcs/.git*"))
+
+
+@pytest.mark.parametrize("own_settings", ["", "<<<<<<< HEAD\n"])
+def test_a_conditional_include_releases_no_file(
+    own_settings: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """0.9.0 used only the general file. The own settings may be those of an outer repository."""
+    files = {
+        "settings": '[core]\nexcludesFile = ../general\n[includeIf "gitdir:ours/"]\npath = work\n',
+        "work": "[core]\nexcludesFile = ../chosen\n",
+        "general": "*.private\n",
+        "chosen": "*.key\n",
+        "ours/.pyvcs/config": own_settings,
+    }
+    root = tmp_path / "ours"
+    (root / ".pyvcs").mkdir(parents=True)
+    for name, text in files.items():
+        (tmp_path / name).write_text(text)
+    monkeypatch.setenv("GIT_CONFIG_GLOBAL", str(tmp_path / "settings"))
+    ignore = worktree_ignore(Worktree(bytes(root), bytes(root / ".pyvcs")))
+    assert ignore.ignored_files([b"a.private", b"a.key", b"a.txt"]) == {b"a.private", b"a.key"}
+
+
+def test_an_include_for_your_address_changes_no_rule(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    settings = '[core]\nexcludesFile = ../general\n[includeIf "gitdir:ours/"]\npath = work\n'
+    (tmp_path / "settings").write_text(settings)
+    (tmp_path / "work").write_text("[user]\nemail = ann@work.example\n")
+    (tmp_path / "general").write_text("*.log\n!kept.log\n")
+    root = tmp_path / "ours"
+    (root / ".pyvcs").mkdir(parents=True)
+    monkeypatch.setenv("GIT_CONFIG_GLOBAL", str(tmp_path / "settings"))
+    ignore = worktree_ignore(Worktree(bytes(root), bytes(root / ".pyvcs")))
+    assert ignore.ignored_files([b"a.log", b"kept.log"]) == {b"a.log"}
