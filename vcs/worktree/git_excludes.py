@@ -13,6 +13,7 @@ from contextlib import suppress
 
 from pyvcs.errors import InvalidConfig
 from pyvcs.state.config import git_settings, git_settings_in_clone, is_address_key, load_config
+from pyvcs.state.trust import upwards
 
 _KEY = "core.excludesfile"
 _SETTINGS_VARIABLES = ("GIT_CONFIG_COUNT", "GIT_CONFIG_PARAMETERS", "GIT_DIR")
@@ -119,12 +120,10 @@ def _config_files(root: str) -> list[str]:
 
 def _git_top(folder: str) -> str | None:
     """Return the top of the git project that has this folder, or None."""
-    folder = os.path.realpath(folder)
-    while not os.path.lexists(os.path.join(folder, ".git")):
-        if folder == os.path.dirname(folder):
-            return None
-        folder = os.path.dirname(folder)
-    return folder
+    for top in upwards(os.path.realpath(os.fsencode(folder))):
+        if os.path.lexists(os.path.join(top, b".git")):
+            return os.fsdecode(top)
+    return None
 
 
 def _git_folder(top: str) -> str:
