@@ -139,6 +139,7 @@ def _rule_files(worktree: Worktree) -> dict[bytes, bytes]:
     """
     # Read the settings first, or we could miss a change that comes just after git's answer.
     settings = {path: content_or_empty(path) for path in settings_paths(worktree.root)}
+    # `local_excludes` may edit the rules, but an idle round compares them with the disk.
     return settings | {path: content_or_empty(path) for path in local_excludes(worktree)}
 
 
