@@ -58,8 +58,7 @@ def benchmark(folder: Path, scale: Scale) -> list[Row]:
 def _create_branches(tree: Path, program: str, count: int) -> None:
     def commit(side: str) -> None:
         write_files(tree, _lock_file(count, side))
-        if program == "git":
-            run(tree, "git", "add", ".")
+        run(tree, program, "add", ".")
         run(tree, program, "commit", "-m", side)
 
     tree.mkdir()

@@ -9,7 +9,7 @@ from measure import Row, Scale, check, run
 from sample_data import write_files
 
 PROGRAMS = ("pyvcs", "git")
-COMMIT = {"pyvcs": "pyvcs commit -m edit", "git": "git add . && git commit -m edit"}
+COMMIT = {"pyvcs": "pyvcs commit -Am edit", "git": "git add . && git commit -m edit"}
 SYNC = {"pyvcs": "pyvcs sync", "git": "git pull --no-rebase --no-edit && git push"}
 CLONE = {"pyvcs": ("pyvcs", "clone"), "git": ("git", "clone", "--no-local")}
 

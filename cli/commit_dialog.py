@@ -52,8 +52,7 @@ class CommitDialog:
         replica, changes, amend = self.replica, plan.changes, options.amend
         if not (changes or plan.selection.staged or plan.resolves or amend or plan.refs.merging):
             raise nothing_to_commit()
-        takes_staged = replica.is_staging and options.take not in (Take.WORKTREE, Take.NOTHING)
-        staged = diff_staged(replica, paths=options.paths) if takes_staged else ()
+        staged = () if options.take is Take.NOTHING else diff_staged(replica, paths=options.paths)
         renames = uncommitted_renames(replica, changes)
         return written_message(
             replica, changes, renames, amend=amend, verbose=self.verbose, staged=staged

@@ -19,16 +19,16 @@ PICTURE = Path(__file__).with_name("terminal.svg")
 
 BEFORE = """
 pyvcs init ada; cd ada
-printf '{\\n  "title": "Soup",\\n  "serves": 4\\n}\\n' > soup.json; pyvcs commit -m "a soup"
+printf '{\\n  "title": "Soup",\\n  "serves": 4\\n}\\n' > soup.json; pyvcs commit -Am "a soup"
 pyvcs clone . ../ben
-sed -i 's/"Soup"/"Leek soup"/' soup.json; pyvcs commit -m "it is leek"
+sed -i 's/"Soup"/"Leek soup"/' soup.json; pyvcs commit -Am "it is leek"
 sed -i 's/4/6/' ../ben/soup.json
 """
 """Ada and Ben changed neighbouring lines. The picture starts in Ben's folder."""
 
 SHOWN = (
     "pyvcs diff",
-    'pyvcs commit -m "more guests"',
+    'pyvcs commit -Am "more guests"',
     "pyvcs sync",
     "cat soup.json",
     "pyvcs log --graph --oneline",

@@ -106,7 +106,7 @@ def play(folder: Path, browser: Browser, pictures: Path | None) -> None:
     run("pyvcs", "init", at=server)
     (server / "board.json").write_text(json.dumps(BOARD, indent=2) + "\n")
     (server / ".pyvcs.toml").write_text('version = 1\nlive = ["board.json"]\n')
-    run("pyvcs", "commit", "-m", "a board", at=server)
+    run("pyvcs", "commit", "-Am", "a board", at=server)
     tokens = [run("pyvcs", "token", "add", name, at=server).strip() for name in ("Ada", "Bob")]
     run("pyvcs", "clone", "server", "cleo", at=folder)
     with (

@@ -11,7 +11,6 @@ from pyvcs.cli.commands.resolve import print_resolved
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
 from pyvcs.operations.add import add
-from pyvcs.operations.common.recording import begin_staging
 
 
 @click.command("add")
@@ -31,15 +30,13 @@ def add_command(
 ) -> None:
     """Choose what the next commit takes, as in git.
 
-    The first `add` in a repository sets commit.all to false. From then on, `pyvcs commit` records
-    what you have staged, and `pyvcs commit -A` everything. Adding a file in conflict marks it as
-    resolved.
+    `pyvcs commit` records what you have staged, and `pyvcs commit -A` everything. Adding a file in
+    conflict marks it as resolved.
 
     \b
     Example:
       pyvcs add settings.json
     """
-    begin_staging(session.replica)  # even if it fails, or the next commit would take everything
     if not (paths or everything or update or patch):
         raise Usage("name a PATH, or use -A")
     resolved = add(

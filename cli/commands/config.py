@@ -12,7 +12,6 @@ from pyvcs.cli.output import info, write, write_json
 from pyvcs.cli.parser.parameters import git_defaults
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
-from pyvcs.operations.common.recording import begin_staging
 from pyvcs.state.address_secrets import without_secret
 from pyvcs.state.config import KNOWN_KEYS, Config, Setting, is_address_key, user_config
 
@@ -67,8 +66,6 @@ def config_command(
         return _get(config, key, as_json)
     else:
         config.set(key, _parsed(value), scope)
-    if key == "commit.all" and not is_global and session.replica.is_staging:
-        begin_staging(session.replica)  # Later edits must stay unstaged.
     if not (unset or _is_known(key)):
         _note_unused(key)
     return DONE

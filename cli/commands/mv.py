@@ -18,7 +18,7 @@ def mv_command(session: Session, sources: tuple[str, ...], target: str) -> None:
     """Move or rename files and folders.
 
     TARGET is an existing folder, or a new path; no file is overwritten. You can also move files
-    with any other tool: a commit recognizes renames. `pyvcs undo` moves them back.
+    with any other tool: `pyvcs commit -A` recognizes renames. `pyvcs undo` moves them back.
 
     \b
     Example:

@@ -10,7 +10,6 @@ from pyvcs.cli.parser.parameters import CommandWithPaths, git_defaults, quiet_op
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
 from pyvcs.operations.add import unstage
-from pyvcs.operations.common.recording import begin_staging
 from pyvcs.operations.reset import reset_branch
 from pyvcs.queries.id_in_git import short_shown_id
 from pyvcs.queries.revision import resolve_commit
@@ -46,7 +45,6 @@ def reset_command(
         source = (
             resolve_commit(replica, words[0]) if words and is_revision(replica, words[0]) else None
         )
-        begin_staging(replica)
         unstage(replica, session.paths([*(words[1:] if source else words), *(after or ())]), source)
         return
     commit = reset_branch(replica, words[0] if words else "HEAD", hard=hard, soft=soft)

@@ -12,7 +12,6 @@ from pyvcs.cli.output import write
 from pyvcs.cli.parser.parameters import quiet_option
 from pyvcs.cli.session import Session
 from pyvcs.conflicts.open_conflicts import open_conflicts
-from pyvcs.operations.common.recording import begin_staging
 from pyvcs.operations.restore import Restored, restore
 from pyvcs.path_text import path_text
 from pyvcs.queries.revision import resolve_commit
@@ -47,7 +46,6 @@ def restore_command(
     if staged and not worktree:
         from pyvcs.operations.add import unstage  # loads the merge engine
 
-        begin_staging(replica)
         unstage(replica, selected, resolve_commit(replica, revision) if revision else None)
         return
     if staged:

@@ -10,7 +10,6 @@ from pyvcs.cli.output import info, write
 from pyvcs.cli.parser.parameters import quiet_option
 from pyvcs.cli.session import Session
 from pyvcs.hooks import Hooks
-from pyvcs.operations.common.recording import begin_staging
 from pyvcs.operations.rm import must_untrack_now, remove, stage_removal, untrack
 from pyvcs.path_text import path_text
 from pyvcs.queries.id_in_git import short_shown_id
@@ -29,7 +28,7 @@ def rm_command(
     """Remove files from the working tree.
 
     Files with uncommitted edits are kept, unless you use --force. You can also delete files
-    with any other tool: the next commit records it. `pyvcs undo` brings them back.
+    with any other tool: `pyvcs commit -a` records it. `pyvcs undo` brings them back.
 
     With --cached, the files stay on this machine, and on the others if you commit a rule that
     ignores them. In a watched folder, or to end a conflict, it commits at once.
@@ -39,7 +38,6 @@ def rm_command(
       pyvcs rm old.json
     """
     if cached and not must_untrack_now(session.replica, session.paths(paths)):
-        begin_staging(session.replica)
         for path in stage_removal(session.replica, session.paths(paths), recursive=recursive):
             write(f"the next commit stops tracking {path_text(path)}")
         return

@@ -36,7 +36,7 @@ def test_an_editor_gets_names_only_in_its_file(me: Terminal) -> None:
     me.write("../editor", 'echo "$@" > ../arguments; cp "$1" ../text; echo message > "$1"')
     me.environ["PYVCS_EDITOR"] = "sh ../editor"
     me.write(NAME, "1")
-    me.run("commit")
+    me.run("commit", "-A")
     assert "touch ran" in me.read("../text")
     assert re.fullmatch(r".*/pyvcs-\w+/message\.txt\n", me.read("../arguments"))
 

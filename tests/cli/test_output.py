@@ -75,7 +75,7 @@ def test_on_a_terminal_nobody_else_sets_colours(
     terminal.commit("\x1b[32msubject\x1b[m", {"tide": "low\r\n"})
     terminal.write("tide", f"low\r\n\x1b[31m{TITLE}high\r\n")
     if command != "diff":
-        terminal.run("commit", "-m", "\x1b[31mred\x1b[m")
+        terminal.run("commit", "-A", "-m", "\x1b[31mred\x1b[m")
     _, shown = on_a_terminal(terminal, *command.split(), PAGER="cat", NO_COLOR=no_colour)
     assert "\\x1b[31m" in shown
     assert not {"\x07", "\x1b]"}.intersection(re.findall(r"\x07|\x1b\]", shown))

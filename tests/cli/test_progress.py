@@ -30,7 +30,7 @@ def terminal(tmp_path: Path) -> Terminal:
         for number in range(100):
             made.write(f"{folder}/{number}", os.urandom(2000))
         if folder != "c":
-            made.run("commit", "-m", folder)
+            made.run("commit", "-A", "-m", folder)
     return made
 
 
@@ -58,7 +58,7 @@ def has_bar(lines: list[str], step: str, total: str) -> bool:
 @pytest.mark.parametrize(
     ("command", "totals"),
     [
-        ("commit -m c", {"recording files": "100"}),
+        ("commit -A -m c", {"recording files": "100"}),
         ("fsck", {"checking objects": "206"}),
         ("gc", {"packing objects": "206"}),
         ("clone . ../clone", {"receiving objects": "206", "writing files": "200"}),
@@ -83,7 +83,7 @@ def test_both_ends_of_a_sync_know_the_total(terminal: Terminal) -> None:
     assert has_bar(screen(terminal, "sync", "../pushed"), "sending objects", "206")
     pull = ["-C", "../pulls", "sync", "../source"]
     assert has_bar(screen(terminal, *pull), "receiving objects", "206")
-    terminal.run("commit", "-m", "c")
+    terminal.run("commit", "-A", "-m", "c")
     assert has_bar(screen(terminal, *pull), "receiving objects", "103")
 
 

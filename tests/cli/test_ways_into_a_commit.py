@@ -35,21 +35,18 @@ class Way:
 
 
 WAYS = {
-    "plain": Way("commit -m work"),
-    "editor": Way("commit"),
+    "editor": Way("commit -A"),
     "staged": Way("add .; commit -m work"),
-    "staged by the setting": Way("config commit.all false; add .; commit -m work"),
     "-a": Way("commit -am work"),
     "-A": Way("commit -Am work"),
     "staged -A": Way("add notes; commit -Am work"),
-    "folder": Way("commit -m work ."),
+    "folder": Way("commit -Am work ."),
     "name": Way("commit -m work notes PATH"),
-    "-p": Way("commit -pm work"),
+    "-p": Way("commit -Apm work"),
     "--amend": Way("commit --amend -Am work"),
-    "merge": Way("merge --continue", stops="merge topic"),
-    "staged merge": Way("add .; merge --continue", stops="merge topic"),
-    "rebase": Way("rebase --continue", stops="rebase topic"),
-    "cherry-pick": Way("cherry-pick --continue", stops="cherry-pick topic"),
+    "merge": Way("add .; merge --continue", stops="merge topic"),
+    "rebase": Way("add .; rebase --continue", stops="rebase topic"),
+    "cherry-pick": Way("add .; cherry-pick --continue", stops="cherry-pick topic"),
     "squash": Way("commit -Am work", stops="merge --squash topic"),
     "stash": Way("stash -u", target="stash/1"),
     "watch": Way("watch --once ../share"),
@@ -242,7 +239,7 @@ EXCEPTIONS = {
     "you may have chosen only a part of the resolution": (["-p"], [conflict_is_closed]),
     "a program may have written over the markers": (["watch", "library"], [conflict_is_closed]),
     "it refuses, and asks you to resolve first": (["stash"], [conflict_is_closed]),
-    "as in git, the new name is a new file; a warning names it": (["-a"], [rename_stays_whole]),
+    "as in git, the new name is a new file": (["-a"], [rename_stays_whole]),
     "the stash keeps your copy, on this machine": (["stash"], [untracked_stays_out]),
     "a stash stays on this machine": (["stash"], [hook_can_stop_it, hook_sees_it]),
     "the library starts no programs": (["library"], [hook_can_stop_it, hook_sees_it]),
@@ -304,7 +301,7 @@ def test_each_way_has_each_guard(
     ann.environ["PYVCS_EDITOR"] = "echo work >"
     if guard is status_showed_it:
         ann.commit("oops", {"logins": SECRET, "ignored": SECRET, ".gitignore": ""})
-        ann.run("reset", "--soft", "HEAD~1")
+        ann.run("reset", "HEAD~1")
         ann.write("logins", "nobody\n")
         ann.write(".gitignore", "ignored\n")
     if stops := WAYS[way].stops:

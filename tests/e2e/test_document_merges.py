@@ -16,7 +16,7 @@ services:
   web:
     image: nginx
     ports: ["80:80"]   # public
-$ pyvcs commit -qm "a shop"
+$ pyvcs commit -A -qm "a shop"
 $ pyvcs switch -qc cache
 $ cat > compose.yaml
 services:
@@ -24,7 +24,7 @@ services:
     image: caddy
     ports: ["80:80"]   # public
   cache: {image: redis}
-$ pyvcs commit -qm "a cache"
+$ pyvcs commit -A -qm "a cache"
 $ pyvcs switch -q main
 $ cat > compose.yaml
 services:
@@ -32,7 +32,7 @@ services:
     image: nginx
     ports: ["443:443"]   # public
   db: {image: postgres}
-$ pyvcs commit -qm "a database"
+$ pyvcs commit -A -qm "a database"
 $ pyvcs merge -q cache
 $ cat compose.yaml
 services:
@@ -58,14 +58,14 @@ def test_a_merge_names_the_command_that_updates_a_lock_file(tmp_path: Path) -> N
     ada.write("app/Cargo.lock", start)
     ada.write("uv.lock", start)
     ada.type_line("pyvcs init")
-    ada.type_line("pyvcs commit -m start")
+    ada.type_line("pyvcs commit -A -m start")
     ada.type_line("pyvcs switch -c topic")
     ada.write("app/Cargo.lock", start + package.format("z"))
     ada.write("uv.lock", start + package.format("z"))
-    ada.type_line("pyvcs commit -m theirs")
+    ada.type_line("pyvcs commit -A -m theirs")
     ada.type_line("pyvcs switch main")
     ada.write("app/Cargo.lock", package.format("a") + start)
-    ada.type_line("pyvcs commit -m ours")
+    ada.type_line("pyvcs commit -A -m ours")
     done = ada.type_line("pyvcs merge topic")
     assert done.code == 0
     assert done.err == "hint: `cargo check` updates the merged app/Cargo.lock\n"
@@ -78,13 +78,13 @@ def test_a_lock_file_in_conflict_starts_again_from_one_side(tmp_path: Path) -> N
     package = '[[package]]\nname = "{0}"\nversion = "1.0"\nsource = "s"\nchecksum = "{0}"\n\n'
     ada.write("uv.lock", package.format("b"))
     ada.type_line("pyvcs init")
-    ada.type_line("pyvcs commit -m start")
+    ada.type_line("pyvcs commit -A -m start")
     ada.type_line("pyvcs switch -c topic")
     ada.write("uv.lock", package.format("b").replace("1.0", "1.1"))
-    ada.type_line("pyvcs commit -m theirs")
+    ada.type_line("pyvcs commit -A -m theirs")
     ada.type_line("pyvcs switch main")
     ada.write("uv.lock", package.format("b").replace("1.0", "2.0"))
-    ada.type_line("pyvcs commit -m ours")
+    ada.type_line("pyvcs commit -A -m ours")
     done = ada.type_line("pyvcs merge topic")
     assert done.code == 1
     assert "hint: take either side of uv.lock, then `uv lock` updates it; " in done.err

@@ -35,8 +35,8 @@ def check_round_trip(tree: Path, scratch: Path) -> None:
         (you.folder / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(tree / name, you.folder / name, follow_symlinks=False)
 
-    if you.run("commit", "-m", "all", check=False).code:
-        you.run("commit", "-m", "all", "--force")
+    if you.run("commit", "-A", "-m", "all", check=False).code:
+        you.run("commit", "-A", "-m", "all", "--force")
     you.run("clone", ".", "../clone")
 
     clone = scratch / "clone"

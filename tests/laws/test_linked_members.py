@@ -205,7 +205,7 @@ def test_removing_the_markers_leaves_the_review_open(
 
     their_lines = re.sub(r"(?s)<{7}.*?={7}\n|>{7}.*?\n", "", terminal.read(layout.path))
     terminal.write(layout.path, their_lines)
-    terminal.run("commit", "-m", "take their lines", check=False)
+    terminal.run("commit", "-A", "-m", "take their lines", check=False)
     with Repository.open(tmp_path) as repository:
         assert [conflict.kind for conflict in repository.conflicts()] == ["review"]
 

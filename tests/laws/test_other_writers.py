@@ -122,7 +122,7 @@ class Story:
 
     def commit(self, word: str, place: str = "value", who: Terminal | None = None) -> None:
         self.edit(word, place, who)
-        self.run("commit -m edit", who)
+        self.run("commit -A -m edit", who)
 
     def note(self, word: str, *, private: bool = True) -> None:
         """Let Ann edit a file that no other writer touches."""
@@ -192,7 +192,7 @@ def from_hub(command: str, story: Story) -> None:
 def _two_commits(story: Story, word: str) -> None:
     story.commit(word)
     story.note("SECOND_", private=False)
-    story.run("commit -m second")
+    story.run("commit -A -m second")
 
 
 def editing(story: Story) -> None:
@@ -230,7 +230,7 @@ def away(switch: str, story: Story, *, is_pushed: bool = False) -> None:
     if is_pushed:
         story.run("push -u origin topic")
     story.note("SECOND_")
-    story.run("commit -m second")
+    story.run("commit -A -m second")
 
 
 def behind(story: Story) -> None:
@@ -249,7 +249,7 @@ def in_conflict(story: Story) -> None:
 def only_pulling(story: Story) -> None:
     story.run("config sync.push false")
     story.note("HOTFIX_")
-    story.run("commit -m hotfix")
+    story.run("commit -A -m hotfix")
     story.edit("LOCAL_")
     story.private.add("LOCAL_")
 
@@ -298,7 +298,7 @@ def end_edits(story: Story, end: str) -> None:
     if "STASHED_" not in story.on_disk() and story.refs.stashes:
         story.kept -= edits
     _decide(story, end)
-    story.must("commit -m done")
+    story.must("commit -A -m done")
     story.private -= edits
 
 
@@ -307,7 +307,7 @@ def end_staged(story: Story, end: str) -> None:
         story.must("reset")
         return
     story.private.discard("EDIT_")
-    done = story.run("commit -m staged")
+    done = story.run("commit -A -m staged")
     is_named = done.code or "a.json" in done.out + done.err
     if not is_named and "EDIT_" not in story.run("log -p").out:
         story.faults.append("unstaged: EDIT_")
@@ -316,7 +316,7 @@ def end_staged(story: Story, end: str) -> None:
 def end_away(story: Story, end: str) -> None:
     """Return to main. Without a merge, the edits stay where they were made."""
     if end == "undo":
-        story.run("commit -m again")
+        story.run("commit -A -m again")
     there = story.refs.position.branch or story.refs.position.commit
     story.must("switch main")
     if end == "abort":
@@ -558,7 +558,7 @@ def play(folder: Path, state: str, writer: str, place: str) -> Iterator[tuple[st
 def _sync_and_check(story: Story) -> None:
     if story.run("sync").code == 1 and "PASSWORD_" in story.private:
         _decide(story, "continue")
-        story.run("commit -m again")
+        story.run("commit -A -m again")
         story.run("sync")
     story.check_private()
     if story.kept - story.on_disk():  # The rest may be with Ben, or wait for uncommitted edits.

@@ -133,7 +133,7 @@ def test_the_review_outlasts_the_markers_of_another_record(tmp_path: Path, doubt
     parts = doubt, UNDISPUTED, UNRELATED["value"]
     terminal = merged_by_hand(tmp_path, files("a.json", *parts))
     terminal.write("a.json", re.sub(r"(?s)<{7}.*?={7}\n|>{7}.*?\n", "", terminal.read("a.json")))
-    terminal.run("commit", "-m", "take their lines", check=False)
+    terminal.run("commit", "-A", "-m", "take their lines", check=False)
     with Repository.open(tmp_path) as repository:
         assert [conflict.kind for conflict in repository.conflicts()] == ["review"]
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import posixpath
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import replace
 
 from pyvcs.arguments import FilePath
 from pyvcs.conflicts.open_conflicts import conflicts_in_worktree
@@ -23,7 +22,6 @@ from pyvcs.refs.stage import with_staged
 from pyvcs.replica import Replica
 from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.held_files import base_file
-from pyvcs.worktree.ignore_rules import worktree_ignore
 from pyvcs.worktree.unwanted_files import becomes_secret
 from pyvcs.worktree.update.plan_update import UpdatePlan, check_spellings
 from pyvcs.worktree.update.replace_files import Replacement
@@ -79,11 +77,7 @@ def _with_moves(scan: WorktreeScan, refs: Refs, moves: Iterable[tuple[bytes, byt
             continue  # Staging it would bypass the check for secrets in new files.
         files[path] = None
         files[targets[path]] = base_file(scan.store, scan.cache.commit, {}, path)
-    ignored = worktree_ignore(scan.worktree).ignored_files
-    new = [path for path in targets if not base_file(scan.store, refs.position.commit, {}, path)]
-    left_out = ignored(new) - refs.force_added  # You have ignored them since they were staged.
-    forced = refs.force_added | ignored(targets[path] for path in targets.keys() - left_out)
-    return with_staged(scan.store, replace(refs, force_added=forced), files)
+    return with_staged(scan.store, refs, files)
 
 
 def _plan_moves(

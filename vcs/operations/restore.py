@@ -17,7 +17,6 @@ from pyvcs.paths import is_within
 from pyvcs.queries.commit_files import find_entry
 from pyvcs.queries.log import last_commit_with
 from pyvcs.queries.revision import Revision, resolve_revision, revision_text
-from pyvcs.queries.taken_changes import compared_commit
 from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
 from pyvcs.refs.operation_log import command_text
 from pyvcs.refs.stage import staged_files, with_staged
@@ -96,10 +95,9 @@ def _restore(
 ) -> tuple[Collection[bytes], list[Restored]]:
     """Restore `paths` from a revision. Return the paths considered, and the files that changed."""
     refs = tx.refs
-    base = refs.index if stages else compared_commit(replica)
-    name = (base or "HEAD") if revision is None else revision
+    name = (refs.index or "HEAD") if revision is None else revision
     source = resolve_revision(replica, refs, revision_text("revision", name))
-    scan = WorktreeScan(replica, base)
+    scan = WorktreeScan(replica, refs.index)
     files = _files_to_restore(replica, scan, source, paths)
     released = _held_to_restore(scan, paths)
     # A held file is on an older commit. It is either released and restored, or left alone.
@@ -113,7 +111,7 @@ def _restore(
         files = {path: file for path, file in files.items() if file is not None}
     held = {path: commit for path, commit in refs.held.items() if path not in released}
     update = replica.planner.plan_overwrite(refs.position.commit, files)
-    if stages or (revision is None and base != refs.index):  # Undo a staged `rm` or `mv`.
+    if stages:
         refs = with_staged(replica.store, refs, files)
     tx.commit(replace(refs, held=held), command_text("restore", paths), update)
     changed = {path: file for path, file in update.old_files.items() if file != files[path]}

@@ -153,11 +153,6 @@ def worktree_ignore(worktree: Worktree) -> Ignore:
     return Ignore(worktree.read, partial(local_excludes, worktree))
 
 
-def global_ignore(worktree: Worktree) -> Ignore:
-    """Return the rules of the user's global excludes file alone."""
-    return Ignore(lambda _: None, partial(global_excludes, worktree.root))
-
-
 def local_excludes(worktree: Worktree) -> dict[bytes, bytes]:
     """Return this machine's ignore files by absolute path: the user's, then the repository's."""
     paths = (_exclude_path(worktree), repository_excludes_path(worktree.root))

@@ -27,11 +27,11 @@ def terminal(tmp_path: Path) -> Terminal:
     os.chmod(terminal.folder / "bin/run", 0o755)
     (terminal.folder / "link").symlink_to("old")
     terminal.write("bytes", b"\0two\0")
-    terminal.run("commit", "-m", "first", "--date", "2020-01-01 12:00 +0000")
+    terminal.run("commit", "-A", "-m", "first", "--date", "2020-01-01 12:00 +0000")
     (terminal.folder / "old").rename(terminal.folder / "new")
     terminal.write("new", "one\nTWO\nthree\nfour\n")
     terminal.write("soup.json", '{"title": "Leek soup", "serves": 4}\n')
-    terminal.run("commit", "-m", "second", "--author", "Bob <b@example.org>")
+    terminal.run("commit", "-A", "-m", "second", "--author", "Bob <b@example.org>")
     return terminal
 
 

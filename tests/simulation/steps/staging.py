@@ -22,12 +22,6 @@ def add(world: World, name: str) -> None:
     may_be_killed(world)
     outcome = checked(world, name, "add", path)
     expected = before.index.files | {path: before.files[path]}
-    # The first `add` stages remembered paths as they are on disk.
-    if before.refs.is_stage_hidden or not before.is_staging:
-        remembered = {
-            each for each, _ in before.index.files.items() ^ before.committed.files.items()
-        }
-        expected |= {each: before.files[each] for each in remembered & before.files.keys()}
     if outcome.done.code == DONE and outcome.after.index.files.get(path) != expected[path]:
         world.fault("wrong-stage", f"add {path}")
     if outcome.after.index.files.items() - before.index.files.items() - expected.items():
@@ -51,7 +45,7 @@ def commit_staged(world: World, name: str) -> None:
     add(world, name)
     edit(world, name)
     before = world.state(name)
-    if not before.is_staging or _has_conflicts(before):
+    if _has_conflicts(before):
         return
     # Half of a move is a deletion, or a copy.
     world.model.removed |= before.committed.held - before.index.held

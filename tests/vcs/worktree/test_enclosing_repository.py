@@ -40,16 +40,16 @@ def committed(ann: Terminal) -> set[str]:
 )
 def test_the_first_commit_stops(tmp_path: Path, source: str, rules: str, listed: str) -> None:
     ann = inside(tmp_path, rules, source)
-    refused = ann.run("commit", "-m", "all", check=False)
+    refused = ann.run("commit", "-A", "-m", "all", check=False)
     assert f"  {listed} (ignored by the repository around this folder)" in refused.err
-    ann.run("commit", "-m", "all", ".", listed)
+    ann.run("commit", "-A", "-m", "all", ".", listed)
     assert committed(ann) == set(FILES)
 
 
 @pytest.mark.parametrize("rules", ["*", "/*", "team/", "work/**", "work/team/* !.gitkeep", "* !*/"])
 def test_a_rule_for_the_whole_folder_does_not_count(tmp_path: Path, rules: str) -> None:
     ann = inside(tmp_path, rules)
-    ann.run("commit", "-m", "all")
+    ann.run("commit", "-A", "-m", "all")
     assert committed(ann) == set(FILES)
 
 
@@ -63,7 +63,7 @@ def test_your_own_rule_can_allow_a_file(tmp_path: Path, source: str) -> None:
 @pytest.mark.parametrize("rules", ["*.csv", "hr/"])
 def test_later_the_outer_rules_mean_nothing(tmp_path: Path, rules: str) -> None:
     ann = inside(tmp_path, rules)
-    ann.run("commit", "-m", "all", "--force")
+    ann.run("commit", "-A", "-m", "all", "--force")
     (ann.folder / "hr/pay.csv").rename(ann.folder / "hr/wages.csv")
     ann.commit("more", {"hr/new.csv": "new\n"})
     assert committed(ann) == {"plan", "hr/wages.csv", "hr/new.csv"}
@@ -102,6 +102,6 @@ def test_only_a_commit_of_your_own_files_ends_the_outer_rules(tmp_path: Path, st
     ann.commit("mine", {"new.csv": "2\n"}, check=False)
     assert ("new.csv" in committed(ann)) == (start in ("clone", "pull with 0.9.0"))
     ann.write("plan", "edited\n")
-    ann.run("commit", "--force", "-m", "mine")
+    ann.run("commit", "-A", "--force", "-m", "mine")
     ann.commit("more", {"later.csv": "3\n"})
     assert {"old.csv", "new.csv", "later.csv"} <= committed(ann)

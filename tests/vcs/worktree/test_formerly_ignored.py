@@ -25,7 +25,7 @@ def receive(here: Terminal, *command: str) -> str:
     """Run a command in the other repository, and return the warnings of the next sync."""
     there = here.at(here.folder.parent / "there")
     there.run(*command)
-    there.run("commit", "-m", "change")
+    there.run("commit", "-A", "-m", "change")
     return here.run("sync", "../there").err
 
 
@@ -37,7 +37,7 @@ def test_a_file_that_its_ignore_file_leaves_behind_needs_to_be_named(here: Termi
     receive(here, "mv", "app", "shop")
     assert "app/local.json (was ignored" in here.run("status").out
     for paths in ([], ["."], ["app"]):
-        assert "nothing to commit" in here.run("commit", "-m", "x", *paths, check=False).err
+        assert "nothing to commit" in here.run("commit", "-Am", "x", *paths, check=False).err
     here.run("commit", "-m", "add", "app/local.json")
     assert here.run("cat", "main:app/local.json").out == "secret\n"
 
@@ -46,7 +46,7 @@ def test_a_folder_stays_ignored_until_it_is_named_itself(here: Terminal) -> None
     receive(here, "rm", ".gitignore")
     here.run("diff", "app/cache/a")
     assert new_files(here) == ""
-    assert "2 files added" in here.run("commit", "-m", "all", "app/cache").out
+    assert "2 files added" in here.run("commit", "-Am", "all", "app/cache").out
     here.write("app/cache/c", "")
     assert new_files(here) == "?? app/cache/c\n"
 
@@ -67,7 +67,7 @@ def test_a_folder_that_gets_committed_files_keeps_yours_out(here: Terminal, fold
         here.run("status")
         (here.folder / "app/cache").rename(here.folder / folder)
     here.write(f"{folder}/sample", "2\n")
-    assert f"{folder}/a, {folder}/b (was ignored" in here.run("commit", "-m", "x", folder).err
+    assert f"{folder}/a, {folder}/b (was ignored" in here.run("commit", "-Am", "x", folder).err
     here.commit("later", {f"{folder}/new": "3\n"})
     assert here.run("cat", f"main:{folder}/new").out == "3\n"
     assert "secret" not in here.run("log", "-p").out
@@ -97,7 +97,7 @@ def test_files_that_move_away_from_their_rule_stay_ignored(here: Terminal) -> No
         here.run("mv", old, new)
         assert here.read(f"{new}/cache/a") == "secret\n"
         assert "cache" not in new_files(here)
-        here.run("commit", "-m", "rename")
+        here.run("commit", "-A", "-m", "rename")
 
 
 def test_a_rule_that_you_remove_yourself_is_gone_but_adds_no_secret(here: Terminal) -> None:
@@ -112,7 +112,7 @@ def test_an_update_keeps_out_only_what_it_stops_ignoring(here: Terminal) -> None
     here.write("../there/app/.gitignore", "local.json\n!local.json\n")
     receive(here, "status")
     here.write(".gitignore", "/app/cache/\n!cache/\n")
-    assert "2 files added (app/cache/a, app/cache/b)" in here.run("commit", "-m", "cache").out
+    assert "2 files added (app/cache/a, app/cache/b)" in here.run("commit", "-A", "-m", "cache").out
 
 
 def test_a_formerly_ignored_file_stays_out_where_it_was_once_ignored(here: Terminal) -> None:
@@ -126,7 +126,7 @@ def test_a_formerly_ignored_file_stays_out_where_it_was_once_ignored(here: Termi
 def test_a_renamed_folder_exposes_nothing_and_keeps_its_namesakes(here: Terminal) -> None:
     here.commit("more", {"app/code/cache/lru.py": "2\n"})
     (here.folder / "app").rename(here.folder / "shop")
-    assert "not committed: shop/cache (" in here.run("commit", "-m", "rename").err
+    assert "not committed: shop/cache (" in here.run("commit", "-A", "-m", "rename").err
     assert here.run("cat", "main:shop/code/cache/lru.py").out == "2\n"
 
 
@@ -150,7 +150,7 @@ def test_a_formerly_ignored_file_follows_its_folder(here: Terminal) -> None:
     receive(here, "rm", "app/.gitignore")
     for old, new in (("app", "shop"), ("shop", "store")):
         (here.folder / old).rename(here.folder / new)
-        here.run("commit", "-m", "rename")
+        here.run("commit", "-A", "-m", "rename")
     assert "secret" not in here.run("log", "-p").out
 
 

@@ -44,12 +44,12 @@ def test_a_conflict_with_a_stash_is_listed(tmp_path: Path) -> None:
 @pytest.mark.slow
 def test_an_incoming_resolution_removes_the_conflict_file(tmp_path: Path) -> None:
     ann, bob = ann_and_bob(tmp_path, "f.json", '{"a": "%s"}')
-    bob.run("commit", "-m", "edit")
+    bob.run("commit", "-A", "-m", "edit")
     bob.run("config", "sync.conflicts", "continue")
     bob.run("sync", check=False)
     ann.run("merge", check=False)
     ann.run("resolve", "--ours", "f.json")
-    ann.run("commit", "-m", "resolve")
+    ann.run("commit", "-A", "-m", "resolve")
     bob.run("sync")
     assert not (bob.folder / "f.json.conflict").exists()
 

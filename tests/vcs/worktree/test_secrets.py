@@ -88,28 +88,27 @@ def test_force_takes_all_secrets_below_the_paths_but_no_ignored_one(ann: Termina
     refused = ann.commit("all", {**keys, "web/.env": "PASSWORD=hunter2\n"}, check=False)
     assert "web/.env" in refused.err
     assert "web/.env" in ann.run("status").out
-    assert "9 files added" in ann.run("commit", "-m", "keys", "--force", "tests").out
+    assert "9 files added" in ann.run("commit", "-Am", "keys", "--force", "tests").out
     ann.write(".gitignore", ".env\n")
-    ann.run("commit", "-m", "the rest", "--force")
+    ann.run("commit", "-A", "-m", "the rest", "--force")
     assert "hunter2" not in ann.run("log", "-p").out
 
 
 def test_the_stop_also_lists_a_secret_in_a_bare_repository(ann: Terminal) -> None:
     ann.run("init", "--bare", "hub")
     assert "  hub/.env (" in ann.commit("all", {"hub/.env": "A=1\n"}, check=False).err
-    assert "private keys: hub/.env" in ann.run("commit", "-m", "all", "--force").err
+    assert "private keys: hub/.env" in ann.run("commit", "-A", "-m", "all", "--force").err
 
 
 def test_what_no_commit_takes_is_no_change(ann: Terminal) -> None:
     ann.write(".env", "A=1\n")
     assert ann.run("status", "--porcelain").out == ann.run("diff").out == ""
-    assert ".env" in ann.run("diff", ".env").out
 
 
 def test_only_an_exception_of_this_machine_allows_secrets(ann: Terminal) -> None:
     rules = {".gitignore": "!.env\n", ".pyvcs/exclude": "!/tests/**\n"}
     ann.commit("second", {**rules, ".env": "A=1\n", "tests/keys/id_rsa": KEY}, check=False)
-    ann.run("commit", "-m", "keys", "tests")
+    ann.run("commit", "-Am", "keys", "tests")
     assert ann.run("cat", "main:tests/keys/id_rsa").out == KEY
     assert ann.run("cat", "main:.env", check=False).code != 0
 
@@ -160,4 +159,4 @@ def test_if_you_join_with_another_key_it_is_neither_merged_nor_sent(ann: Termina
     ben = Terminal.init(ann.folder.parent / "ben")
     ben.write(".env", "HOST=a\nPASSWORD=hunter2\n")
     assert "in the way: .env" in ben.run("sync", "../ann", check=False).err
-    assert ben.run("commit", "-m", "mine", check=False).code != 0
+    assert ben.run("commit", "-A", "-m", "mine", check=False).code != 0

@@ -17,7 +17,7 @@ from pyvcs.merge.conflicts.names import parse_conflict_name, path_before_aside, 
 from pyvcs.objects.store.tree_files import Changes
 from pyvcs.path_text import in_quotes, path_argument, path_text
 from pyvcs.paths import folders_above, is_selected, is_within
-from pyvcs.queries.taken_changes import Selection, compared_commit, taken_changes
+from pyvcs.queries.taken_changes import Selection, taken_changes
 from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
 from pyvcs.refs.ref import Refs
 from pyvcs.refs.stage import staged_files
@@ -31,7 +31,7 @@ class Take(Enum):
     """Which changes a commit includes, for example only the staged ones or all of them."""
 
     WORKTREE = auto()
-    """All changes on disk, ignoring the staging area. A merge commit omits pre-merge edits."""
+    """The files on disk, for `watch`, pages and the library. A merge omits pre-merge edits."""
     NOTHING = auto()
     """No changes, so that `--amend --only` changes only the message or the author."""
     STAGED = auto()
@@ -71,8 +71,7 @@ def select(
     if take is Take.WORKTREE:
         scan = WorktreeScan(replica, refs.position.commit, paths, forced)
         return Selected(scan, {}, *_taken_at(replica, scan, paths, staged=()))
-    is_hidden = refs.is_stage_hidden or not replica.is_staging
-    scan = WorktreeScan(replica, refs.position.commit if is_hidden else refs.index, paths, forced)
+    scan = WorktreeScan(replica, refs.index, paths, forced)
     if take is Take.NOTHING:
         return Selected(scan, {}, [], {})
     staged = {
@@ -81,9 +80,6 @@ def select(
         if is_selected(path, paths) or subject_of(path) in paths
     }
     wanted = {path for path, each in scan.changes.items() if each.before and take is Take.TRACKED}
-    if is_hidden:
-        wanted.update(staged)
-        staged = {}  # `status` didn't show these, so they must pass the checks for new files.
     changes, skipped = (
         _taken_at(replica, scan, paths, staged=staged) if paths else taken_changes(replica, scan)
     )
@@ -92,11 +88,12 @@ def select(
     resolved = {*paths, *(conflict.path for conflict in resolves), *_resolved_paths(replica, scan)}
     check_no_new_conflict(changes, resolved=resolved)
     wanted |= resolved
+    named = wanted.union(*map(folders_above, paths))
     return Selected(
         scan,
         staged,
         [change for change in changes if wanted & {change.path, subject_of(change.path)}],
-        {path: reason for path, reason in skipped.items() if path in wanted},
+        {path: reason for path, reason in skipped.items() if path in named},
     )
 
 
@@ -149,7 +146,7 @@ def unconfirmed_paths(replica: Replica, paths: Collection[bytes]) -> Skipped:
     """
     found: dict[bytes, SkipReason] = {}
     while True:  # The next scan looks into a large folder or bare repository, which may have a key.
-        scan = WorktreeScan(replica, compared_commit(replica), paths, forced=found)
+        scan = WorktreeScan(replica, replica.refs.index, paths, forced=found)
         skipped = changes_at(replica, scan, paths).skipped
         new = {path: reason for path, reason in skipped.items() if reason in STOPS_COMMIT}
         if not new:

@@ -86,16 +86,14 @@ def begin(
             hint="commit or stash them, and try again",
         )
     check_nothing_staged(replica, merging.command)
-    refs = replace(
-        tx.refs, merging=replace(merging, edited=edited_paths(replica, scan)), stage=None
-    )
+    refs = replace(tx.refs, merging=replace(merging, edited=edited_paths(replica, scan)))
     tx.move_head(refs, Position(position.branch, merging.draft), command)
     note_merge(replica, ours=ours, theirs=theirs, before=ours, after=merging.draft)
 
 
 def check_nothing_staged(replica: Replica, command: str) -> None:
     """Raise WouldOverwrite if changes are staged, since they would end up in a merge's commit."""
-    if replica.is_staging and (staged := staged_files(replica.store, replica.refs)):
+    if staged := staged_files(replica.store, replica.refs):
         raise WouldOverwrite(
             f"staged changes would get into the {command}: {some_in_quotes(sorted(staged))}",
             hint="commit or stash them, and try again",

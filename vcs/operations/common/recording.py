@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import replace
 from typing import TypeAlias
 
 from pyvcs.conflicts.open_conflicts import (
@@ -13,13 +12,9 @@ from pyvcs.conflicts.open_conflicts import (
 )
 from pyvcs.merge.conflicts.names import moved_conflict_path, parse_conflict_name
 from pyvcs.objects.store.tree_files import Changes
-from pyvcs.operations.common.new_commit import store_files
 from pyvcs.path_text import some_paths
-from pyvcs.queries.taken_changes import taken_changes
 from pyvcs.queries.worktree_scan import WorktreeScan
-from pyvcs.refs.stage import staged_files, with_staged
 from pyvcs.replica import Replica
-from pyvcs.state.programs import hook_variable
 from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.files import WorktreeEntry
 from pyvcs.worktree.stat_cache import StatCache
@@ -27,34 +22,6 @@ from pyvcs.worktree.unwanted_files import new_secrets
 
 Contents: TypeAlias = Mapping[bytes, WorktreeEntry | bytes | None]
 """What to record, by path: a file of the working tree, other content, or None for a deletion."""
-
-
-def begin_staging(replica: Replica) -> None:
-    """Make commits take only what is staged, and say so the first time. A hook can't do that.
-
-    `mv`, `rm` and `reset --soft` may have staged versions that `status` never showed, such as one
-    with a password that you have deleted since. Their paths are staged again, as they are on disk.
-    """
-    if hook_variable("PYVCS_HOOK", replica.directory) or not replica.has_worktree:
-        return
-    if replica.refs.stage and (replica.refs.is_stage_hidden or not replica.is_staging):
-        with replica.transaction("add") as tx:
-            scan = WorktreeScan(replica, tx.refs.position.commit)
-            # A file in conflict may have markers, so it has to pass the checks of its own `add`.
-            in_conflict = {each.path for each in conflicts_in_worktree(scan, with_pointers=False)}
-            paths = staged_files(replica.store, tx.refs).keys() - in_conflict - tx.refs.held.keys()
-            shown = taken_changes(replica, scan).changes
-            contents = {change.path: change.found for change in shown if change.path in paths}
-            files = store_files(replica, tx.refs.position.commit, contents, scan.worktree)
-            empty = replace(tx.refs, stage=None, is_stage_hidden=False)
-            tx.commit(with_staged(replica.store, empty, files), "add", replaces_staged=True)
-    if replica.is_staging:
-        return
-    replica.config.set("commit.all", False)
-    replica.warn(
-        "set commit.all to false: from now on, a commit here takes only what you add;"
-        " `pyvcs commit -A` takes everything"
-    )
 
 
 def warn_of_secrets(replica: Replica, scan: WorktreeScan, changes: list[ChangedFile]) -> None:

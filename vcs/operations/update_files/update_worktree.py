@@ -268,7 +268,7 @@ def _reason_to_stay(
     if spares_edits and (stop := stop_at_edits(update.edit_conflict_files)):
         return Behind(stop.reason, stop.paths)
     refs = replica.refs
-    if replica.is_staging and (staged := unstaged_by(replica.store, refs, refs.current_tip)):
+    if staged := unstaged_by(replica.store, refs, refs.current_tip):
         return Behind(BehindReason.STAGED, tuple(sorted(staged)))
     return None
 

@@ -166,9 +166,9 @@ def test_a_conflict_without_markers_must_be_resolved(ann: Terminal, bob: Termina
     bob.commit("binary", {"b": b"\0bob"})
     stop(bob, "pull")
     bob.write("a", "both\n")
-    assert "still has a conflict in 'b'" in refuses(bob, "commit -m merged")
+    assert "still has a conflict in 'b'" in refuses(bob, "commit -A -m merged")
     bob.run("resolve", "b", "--theirs")
-    bob.run("commit", "-m", "merged")
+    bob.run("commit", "-A", "-m", "merged")
     history(bob)
 
 
@@ -189,7 +189,7 @@ def test_a_sync_that_meets_an_edit_moves_no_branch_and_no_file(
     bob.run("undo")
     assert "commit or stash" in refuses(bob, command)
     assert oid(bob, "other") == oid(ann, "other")
-    bob.run("commit", "-m", "bob")
+    bob.run("commit", "-A", "-m", "bob")
     mine = oid(bob, "HEAD")
     stop(bob, command)
     bob.commit("merged", {"a": "both\n"})
@@ -301,7 +301,7 @@ def test_the_editor_opens_with_the_message_of_the_merge(bob: Terminal) -> None:
     stop(bob, "merge theirs")
     bob.write("a", "both\n")
     bob.environ["PYVCS_EDITOR"] = "true"
-    bob.run("commit")
+    bob.run("commit", "-A")
     assert history(bob)[0] == "Merge theirs into main"
 
 
@@ -377,7 +377,7 @@ def test_a_deletion_that_has_travelled_needs_resolve_and_commit_says_so(bob: Ter
     bob.run("rm", "a")
     bob.run("commit", "-a", "--amend", "--no-edit")
     bob.run("sync", "--no-stop-on-conflict", check=False)
-    assert "pyvcs resolve FILE" in refuses(bob, "commit -m keep")
+    assert "pyvcs resolve FILE" in refuses(bob, "commit -A -m keep")
 
 
 @pytest.mark.slow
@@ -410,7 +410,7 @@ def test_a_resolution_that_breaks_a_document_is_refused(
         ann.run("config", "sync.conflicts", "continue")
     assert ann.run("merge", "topic", check=False).code == 1
     ann.write(name, broken)
-    for command in ("commit -m merged", f"resolve {name}"):
+    for command in ("commit -A -m merged", f"resolve {name}"):
         assert re.search(rf"'{name}' invalid: .*line \d", refuses(ann, command))
     ann.commit("merged", {name: layout % 3})
     assert ann.run("conflicts").code == 0
@@ -481,7 +481,7 @@ def test_the_hint_works_if_an_edit_stops_the_next_pick(bob: Terminal) -> None:
     bob.write("b", "meanwhile\n")
     done = bob.run("commit", "--no-edit", "a", check=False)
     assert (done.code, "`pyvcs restore PATH`" in done.err) == (5, True)
-    assert "in progress" in refuses(bob, "commit -m other")
+    assert "in progress" in refuses(bob, "commit -A -m other")
     bob.run("restore", "b")
     bob.run("cherry-pick", "--continue")
     assert history(bob) == ["more", "theirs", "bob", "first"]
@@ -574,7 +574,7 @@ def test_a_conflict_that_you_have_committed_yourself_is_not_sent(ann: Terminal) 
     ann.commit("other work", {"b": "ann\n"})
     assert "only you can resolve" in ann.run("sync", "../hub", check=False).err
     ann.run("resolve", "a")
-    ann.run("commit", "-m", "keep it")
+    ann.run("commit", "-A", "-m", "keep it")
     ann.run("sync", "../hub")
 
 
@@ -767,7 +767,7 @@ def test_continue_takes_a_file_that_one_side_deleted_as_it_is(bob: Terminal, kee
     bob.commit("second", {"a": "bob again\n", "b": "bob\n"})
     bob.run("switch", "theirs")
     bob.run("rm", "b")
-    bob.run("commit", "-m", "delete")
+    bob.run("commit", "-A", "-m", "delete")
     bob.run("switch", "main")
     stop(bob, "rebase theirs")
     bob.write("a", "both\n")
@@ -800,7 +800,7 @@ def test_a_resolution_is_not_shown_as_the_deletion_of_a_conflict_file(
 def test_abort_keeps_an_ignored_file_at_the_old_path_of_a_rename(ann: Terminal) -> None:
     ann.run("switch", "-c", "topic")
     ann.run("mv", "notes", "theirs")
-    ann.run("commit", "-m", "topic")
+    ann.run("commit", "-A", "-m", "topic")
     ann.run("switch", "main")
     ann.run("mv", "notes", "ours")
     ann.commit("main", {".gitignore": "notes\n"})

@@ -183,7 +183,7 @@ def test_each_commit_is_checked_against_its_own_attributes(ann: Terminal, gil: C
     "command",
     [
         "rebase main",
-        "mv lib moved && pyvcs commit -m move",
+        "mv lib moved && pyvcs commit -A -m move",
         "status && echo Subproject commit 1234567 > lib && pyvcs commit -am short",
     ],
 )
@@ -209,7 +209,7 @@ def test_a_name_from_the_import_is_not_pushed(ann: Terminal, gil: Colleague) -> 
     assert "git-1-readme.md" in ann.run("push", check=False).err
     assert "plum" not in gil.on_host()
     ann.run("mv", "git-1-readme.md", "intro.md")
-    ann.run("commit", "-m", "rename")
+    ann.run("commit", "-A", "-m", "rename")
     ann.run("push")
 
 
@@ -511,7 +511,7 @@ def test_deleting_mirrors_follows_no_link(ann: Terminal, gil: Colleague) -> None
 def test_in_a_clone_a_commit_takes_only_what_is_staged(ann: Terminal) -> None:
     ann.write("scratch", "private\n")
     ann.run("mv", "README.md", "soup.md")
-    ann.run("commit", "-m", "rename")
+    ann.run("commit", "-A", "-m", "rename")
     assert ann.run("status", "--short").out == "?? scratch\n"
 
 

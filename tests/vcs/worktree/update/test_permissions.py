@@ -41,7 +41,7 @@ def test_a_replaced_file_keeps_its_permissions(
 
 def test_a_renamed_file_and_its_folder_stay_private(here: Terminal) -> None:
     here.run("mv", "own/diary", "own/journal")
-    here.run("commit", "-m", "rename")
+    here.run("commit", "-A", "-m", "rename")
     folder = here.folder / "own"
     folder.chmod(0o700)
     (folder / "journal").chmod(0o600)
