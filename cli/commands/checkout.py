@@ -65,7 +65,7 @@ def checkout_command(
         else:
             switch(name=start, detach=True)
     elif merge and (side or names_paths(session, words, after)):
-        raise Usage("--merge takes no paths", hint="`pyvcs resolve --edit PATH` writes markers")
+        raise Usage("--merge takes no paths", hint="`pyvcs restore PATH` brings the markers back")
     elif side:
         paths = session.paths([*words, *(after or ())])
         if not paths:
