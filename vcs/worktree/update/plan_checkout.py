@@ -487,8 +487,8 @@ def _would_overwrite(
         )
     if any(file_has_markers(worktree, path) for path in paths):
         hint = "finish your edits, remove the markers, commit, and try again"
-    elif any(cache.get(path) is None for path in paths):  # A plain stash may leave new files out.
-        hint = "commit them or run `pyvcs stash -u`, and try again"
+    elif any(cache.get(path) is None for path in paths):  # `stash -u` would take all new files.
+        hint = "move them away, or commit only them with `pyvcs commit PATH`, and try again"
     else:
         hint = "commit or stash them, and try again"
     return WouldOverwrite(f"uncommitted changes would be overwritten: {names}", hint=hint)
