@@ -37,6 +37,7 @@ from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
 from pyvcs.refs.operation_log import command_text
 from pyvcs.refs.stage import with_staged
 from pyvcs.replica import Replica
+from pyvcs.state.programs import hook_variable
 from pyvcs.state.watcher import read_watcher
 from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.held_files import check_not_held
@@ -84,7 +85,7 @@ def add(
         contents = choose(changes) if choose else {each.path: each.found for each in changes}
         _stage_contents(replica, scan, {**contents, **ignored})
     watcher = read_watcher(replica.backend, replica.directory)
-    if watcher.has_run and watcher.commits:
+    if watcher.has_run and watcher.commits and not hook_variable("PYVCS_HOOK", replica.directory):
         replica.warn("the watcher of this folder commits all changes, whether staged or not")
     return resolved
 
