@@ -81,9 +81,12 @@ def begin(
     if scan.changes:
         touched.update(_paths_of_picks(replica, merging.todo))
     if in_the_way := sorted(touched.intersection(scan.changes)):
+        step = "commit or stash them"
+        if any(scan.changes[path].before is None for path in in_the_way):
+            step = "move them away, or commit only them with `pyvcs commit PATH`"
         raise WouldOverwrite(
             f"uncommitted changes would be overwritten: {some_in_quotes(in_the_way)}",
-            hint="commit or stash them, and try again",
+            hint=f"{step}, and try again",
         )
     check_nothing_staged(replica, merging.command)
     refs = replace(tx.refs, merging=replace(merging, edited=edited_paths(replica, scan)))
