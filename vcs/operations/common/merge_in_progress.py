@@ -24,6 +24,7 @@ from pyvcs.conflicts.open_conflicts import (
     command_to_resolve,
     conflicts_without_pointers,
     side_options,
+    still_has_markers,
 )
 from pyvcs.conflicts.stop import new_conflicts
 from pyvcs.errors import Refused, WouldOverwrite
@@ -43,6 +44,7 @@ from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction
 from pyvcs.worktree.conflict_notes import CONFLICT_NOTES
 from pyvcs.worktree.held_files import WorktreeBase, base_file, still_held
+from pyvcs.worktree.marked_files import file_has_markers
 
 _UNDO = "`pyvcs undo` brings them back"
 
@@ -240,6 +242,9 @@ def _still_in_conflict(
     from pyvcs.conflicts.ours.our_side import whose_versions  # Most commits have no conflict.
 
     paths = sorted({conflict.path for conflict in conflicts})
+    for path in paths:
+        if file_has_markers(replica.worktree, path):
+            return still_has_markers(path)
     versions = whose_versions(replica, [each for each in conflicts if each.path == paths[0]])
     sides = "; ".join(versions.values()) or "`pyvcs conflicts` shows the sides"
     command = command_to_resolve(paths[0])
