@@ -8,12 +8,11 @@ from random import Random
 import pytest
 
 from pyvcs.merge.canonical import canonical_merge
-from pyvcs.merge.virtual_bases import VirtualBases, merge_commits
+from pyvcs.merge.virtual_bases import VirtualBases
 from pyvcs.objects.commit import RESOLVED
 from pyvcs.objects.oid import Oid
 from support.counted_work import counted_calls
 from support.generators.pasts import Past
-from support.releases import NO_YAML, running
 from support.seeds import seed_range
 
 TEMPLATES = {"t.txt": "one\ntwo\n%s\nthree\nfour\n", "d.json": '{"v": "%s"}\n', "b.bin": "\0%s"}
@@ -98,23 +97,6 @@ def test_a_false_path_has_no_effect(path: bytes) -> None:
     assert not menu.objects.commit(still_open).resolved_paths
     other = menu.naming(menu.choose("soup"), b"t.txt", path)
     assert menu.held_after_rice(menu.naming(still_open, path), other) == {"soup", "rice"}
-
-
-def test_a_merge_misses_what_it_could_not_read_in_an_earlier_conflict() -> None:
-    past = Past()
-    root = past.commit({"t.txt": "milk\n", "c.yaml": "v: 0\n"})
-    tea = past.commit({"t.txt": "tea\n", "c.yaml": "v: 1\n"}, root)
-    soup = past.commit({"t.txt": "soup\n", "c.yaml": "v: 2\n"}, root)
-    draft = past.merge(tea, soup)
-    ann = past.finish(draft, {"t.txt": "tea\n", "c.yaml": "v: 1\n"})
-    bob = past.commit({"t.txt": "soup\n", "c.yaml": "v: 1\n"}, draft)
-    cache = VirtualBases()
-    with running(NO_YAML):
-        cold, warm = (
-            merge_commits(past.objects, past, [ann, bob], virtual_bases=cache) for _ in range(2)
-        )
-    assert cold.missed
-    assert warm == cold
 
 
 @pytest.mark.parametrize("seed", seed_range(5))

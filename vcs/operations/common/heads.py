@@ -195,7 +195,7 @@ def merge_branch(replica: Replica, ours: Ref, theirs: Ref) -> Ref:
 def best_tip(replica: Replica, heads: Collection[Oid], tips: Iterable[Oid | None]) -> Oid | None:
     """Return the best of `tips` that is a stored automatic merge of exactly `heads`, or None.
 
-    A merge by a newer merge engine is preferred, and then one that could read more of the files.
+    A merge by a newer merge engine is preferred.
     """
     if len(heads) < 2:
         return None
@@ -288,8 +288,7 @@ def publish_merge(replica: Replica, heads: tuple[Oid, ...]) -> Oid:
     virtual_bases = VirtualBaseCache(replica.backend, overlay)
     merge = canonical_merge(overlay, replica.history, heads, virtual_bases=virtual_bases)
     publish(replica, overlay, merge)
-    if not overlay.commit(merge).missed:
-        record_verified(replica.backend, merge)
+    record_verified(replica.backend, merge)
     virtual_bases.save(replica.store.has)
     return merge
 

@@ -16,15 +16,11 @@ from pyvcs.replica import Replica
 
 @dataclass(frozen=True, slots=True)
 class TrialMerge:
-    """An uncommitted merge of `parents`. Its `tree` exists only in the in-memory store `objects`.
-
-    `lacks_versions` is true if YAML files could not be merged, because libyaml is missing.
-    """
+    """An uncommitted merge of `parents`. Its `tree` exists only in memory, in `objects`."""
 
     parents: tuple[Oid, ...]
     tree: Oid
     objects: OverlayStore
-    lacks_versions: bool
 
 
 def trial_merge(replica: Replica, parents: tuple[Oid, ...]) -> TrialMerge:
@@ -33,8 +29,7 @@ def trial_merge(replica: Replica, parents: tuple[Oid, ...]) -> TrialMerge:
     cache = VirtualBaseCache(replica.backend, objects)
     merged = merge_commits(objects, replica.history, sorted(parents), virtual_bases=cache)
     cache.save(replica.store.has)
-    parent_lacks_versions = any(objects.commit(parent).missed for parent in parents)
-    return TrialMerge(parents, merged.tree, objects, bool(merged.missed) or parent_lacks_versions)
+    return TrialMerge(parents, merged.tree, objects)
 
 
 def commit_trial(replica: Replica, trial: TrialMerge, info: CommitInfo) -> Oid:

@@ -192,7 +192,7 @@ def _join(
 ) -> tuple[MergeKind, Oid | None]:
     """Decide how to merge `parents`, and return the kind of merge and the new merge commit.
 
-    The commit is None for a fast-forward, and for an automatic merge, which is computed later.
+    The commit is None for a fast-forward.
     """
     is_ahead = any(_contains_all(replica, parent, parents) for parent in parents)
     if len(parents) == 1 or (is_ahead and not request.wants_commit):
@@ -200,9 +200,6 @@ def _join(
     if request.fast_forward == "only":
         raise Refused(f"cannot fast-forward {into}: the histories have diverged")
     trial = trial_merge(replica, parents)
-    if trial.lacks_versions and not request.wants_commit:
-        # A replica that has these versions can replace only an automatic merge.
-        return MergeKind.CANONICAL, None
     names = (_name_for_message(replica, revision) for revision in request.others)
     message = request.message or f"Merge {', '.join(names)} into {into}"
     return MergeKind.AUTHORED, commit_merge(replica, trial, message, request.author)
@@ -273,7 +270,7 @@ def merge_other_heads(replica: Replica) -> MergeOutcome | None:
         theirs = publish_merge(replica, tuple(head for head in heads if head != ours))
         trial = trial_merge(replica, (ours, theirs))
         draft = commit_merge(replica, trial, concurrent_merge_message(branch), None)
-        if trial.lacks_versions or not new_conflicts(replica, draft):
+        if not new_conflicts(replica, draft):
             return None
         merged = _begin(replica, tx, draft, "merge")
     return checked(replica, with_new_conflicts_marked(replica, merged))

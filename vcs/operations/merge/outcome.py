@@ -18,14 +18,10 @@ from pyvcs.replica import Replica
 
 
 class MergeKind(Enum):
-    """How a merge ended. The values appear in `--json` output.
-
-    `CANONICAL` is an automatic merge, which has no author. `AUTHORED` is an ordinary merge commit.
-    """
+    """How a merge ended. The values appear in `--json` output."""
 
     UP_TO_DATE = "up-to-date"
     FAST_FORWARD = "fast-forward"
-    CANONICAL = "canonical"
     AUTHORED = "authored"
     IN_PROGRESS = "in-progress"
 

@@ -49,9 +49,8 @@ def _merge_edits(worktree: Worktree, plan: CheckoutPlan, origin: Origin) -> File
     """Merge the edits that `plan` could not merge one by one with its commit, as whole trees.
 
     Returns each file that is edited before or afterwards, with both versions. A file that is too
-    large or unreadable is left out, so it may still block the checkout. Returns None if the merge
-    needs libyaml, if a person is editing between markers, or if the merge would change a path that
-    stays held.
+    large or unreadable is left out, so it may still block the checkout. Returns None if a person is
+    editing between markers, or if the merge would change a path that stays held.
     """
     overlay, cache, to = plan.overlay, plan.cache, plan.commit
     assert to is not None
@@ -83,8 +82,6 @@ def _merge_edits(worktree: Worktree, plan: CheckoutPlan, origin: Origin) -> File
     our_tree = apply_changes(overlay, overlay, base_tree, without_markers)
     ours = TreeSide(overlay.tree(our_tree), Source(uncommitted=(origin,)))
     merged = merge_trees(overlay, base=base, ours=ours, theirs=side_of(overlay, to))
-    if overlay.missed:
-        return None
 
     # The merge may also write to paths that had no edit, such as new conflict files.
     for difference in differences(overlay, overlay.commit(to).tree, merged.tree):
