@@ -28,9 +28,8 @@ def _to_json(deployed: Deployed) -> dict[str, Any]:
 
 
 def _from_json(document: dict[str, Any]) -> Deployed:
-    # 0.5.0 writes neither of these.
-    written_ns = int(document.get("written_ns", 0))
-    edited = frozenset(map(os.fsencode, document.get("edited", ())))
+    written_ns = int(document["written_ns"])
+    edited = frozenset(map(os.fsencode, document["edited"]))
     return Deployed(str(document["commit"]), str(document["failure"]), written_ns, edited)
 
 

@@ -11,7 +11,7 @@ from shlex import quote
 from pyvcs.arguments import FilePath, path_bytes
 from pyvcs.errors import Corrupt, NotARepository, NotFound, Refused, Usage
 from pyvcs.objects.backends.folder import ForeignFolder
-from pyvcs.queries.remotes import as_known, remote_urls, remotes, upstream, upstream_or_default
+from pyvcs.queries.remotes import remote_urls, remotes, upstream, upstream_or_default
 from pyvcs.refs.ref import check_ref_name
 from pyvcs.replica import ForeignReplica, Replica
 from pyvcs.state.address_secrets import check_no_secret
@@ -29,7 +29,7 @@ def remote_called(replica: Replica, name: str) -> Remote | None:
 def find_remote(replica: Replica, name_or_address: str) -> Remote:
     """Return the remote with this name, or else the one at this path or URL."""
     named = remote_called(replica, name_or_address)
-    return named or as_known(replica, parse_remote(name_or_address))
+    return named or parse_remote(name_or_address)
 
 
 def add_remote(replica: Replica, name: str, url: str) -> None:

@@ -16,7 +16,6 @@ from pyvcs import Repository
 from pyvcs.ext.watch.gossip import Gossip
 from pyvcs.merge.engine import ENGINE
 from pyvcs.replica import Replica
-from pyvcs.state.remote_state import recorded_states
 from pyvcs.sync.peer.allowed_peers import allowed_addresses
 from pyvcs.sync.peer.peers import add_peer
 from pyvcs.sync.sync import sync
@@ -577,23 +576,6 @@ def test_fetched_versions_take_as_little_space_as_cloned_ones(
     )
     assert fetched < 1.5 * cloned
     ann.run("fsck")
-
-
-@pytest.mark.parametrize("typed", ["origin", "host:notes.git"])
-def test_a_known_peer_may_be_named_like_git(tmp_path: Path, typed: str) -> None:
-    ann = Terminal.init(tmp_path / "ann")
-    ann.run("init", "--bare", "../notes.git")
-    ann.write("../ssh", f'for last; do :; done; cd "{tmp_path}"; HOME=$PWD; eval "$last"')
-    ann.environ["PYVCS_SSH"] = f"sh {tmp_path}/ssh"
-    ann.run("remote", "add", "origin", "host:notes.git")
-    ann.commit("cake", {"cake": "plum\n", "oops": "sesame\n"})
-    ann.run("sync", "../notes.git")
-    with Replica.open(ann.folder) as replica:  # as a sync of version 0.8.0 leaves it
-        recorded_states(replica.backend)[0].save(replica.backend, "host:notes.git")
-    ann.run("sync", typed)
-    for folder in (".", "../notes.git"):
-        ann.run("-C", folder, "filter", "-y", "oops")
-    ann.run("sync", typed)
 
 
 @pytest.mark.parametrize("way", ["README.md", "--text", "--before now", "--lost", "--like -"])
