@@ -92,7 +92,6 @@ def fetch_and_report(
         remote,
         to_merge=to_merge,
         allow_unrelated=allow_unrelated,
-        token=session.token,
     )
     notes = list(remark_notes(fetched.remarks))
     if fetched.has_changes and not as_json:

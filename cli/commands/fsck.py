@@ -81,5 +81,5 @@ def _repair(session: Session, source: str | None) -> None:
     # The format file comes first, because the session can't open the repository without it.
     find_replica(session.folder, repair_format=True)
     remote = None if source is None else session.remote(source)
-    for done in repair(session.replica, source=remote, token=session.token):
+    for done in repair(session.replica, source=remote):
         info(done)

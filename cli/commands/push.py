@@ -106,7 +106,7 @@ def push_command(
     with hooks.around_sync(remote):
         pre_push = hooks.pre_push(remote)
         if options.delete:
-            pushed = delete_at(replica, remote, chosen, pre_push=pre_push, token=session.token)
+            pushed = delete_at(replica, remote, chosen, pre_push=pre_push)
         else:
             pushed = push(
                 replica,
@@ -117,7 +117,6 @@ def push_command(
                 follow_tags=options.follow_tags,
                 sets_upstream=not options.all_branches,
                 allow_unrelated=options.allow_unrelated,
-                token=session.token,
             )
     notes = list(push_notes(pushed))
     if options.set_upstream and not pushed.refusal:

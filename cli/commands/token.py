@@ -80,8 +80,8 @@ def add_command(
     if not patterns and not read_only:
         patterns = ("*",)
     write(add_token(session.replica, name, move=patterns, days=days))
-    info("Copy the secret now: pyvcs doesn't show it again. On the client, set PYVCS_TOKEN to it,")
-    info("or run `pyvcs config remote.NAME.token TOKEN`.")
+    info("Copy the secret now: pyvcs doesn't show it again. On the client, set PYVCS_TOKEN to it")
+    info("and PYVCS_HOST to the server's URL, or run `pyvcs config remote.NAME.token TOKEN`.")
 
 
 @token_command.command("revoke")

@@ -449,7 +449,6 @@ def start_watcher(story: Story) -> Watcher:
     story.stack.callback(reporter.record_stop)
     options = WatchOptions(
         remote=None,
-        token=None,
         every=0.001,
         once=False,
         commits=True,

@@ -41,4 +41,5 @@ def isolate_environment(home: str) -> None:
             del os.environ[name]
     os.environ.update(HOME=home, USERPROFILE=home)
     os.environ.update(GIT_CONFIG_GLOBAL=os.devnull, GIT_CONFIG_SYSTEM=os.devnull)
+    os.environ.update(PYVCS_HOST="http://127.0.0.1:*")  # The servers of tests get PYVCS_TOKEN.
     os.environ.update(IDENTITY)  # Otherwise, every commit would start git to ask for one.

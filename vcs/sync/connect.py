@@ -34,12 +34,12 @@ def probe(replica: Replica, remote: Remote, options: ConnectOptions) -> None:
         connection.list_refs()
 
 
-def notices_at(replica: Replica, remote: Remote, *, token: str | None = None) -> list[Notice]:
+def notices_at(replica: Replica, remote: Remote) -> list[Notice]:
     """Ask a remote which `pyvcs filter` rewrites its history has been through.
 
     No commits are downloaded or uploaded.
     """
-    with _open(replica, remote, ConnectOptions(token=token)) as connection:
+    with _open(replica, remote, ConnectOptions()) as connection:
         return connection.notices()
 
 

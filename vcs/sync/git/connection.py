@@ -23,7 +23,6 @@ from pyvcs.operations.common.git_attributes import warn_of_new_rules
 from pyvcs.operations.remotes.git_hosts import record_host
 from pyvcs.operations.remotes.tracking import record_remote, tag_targets
 from pyvcs.path_text import printable, quoted_path, some_of
-from pyvcs.queries.remotes import remote_setting
 from pyvcs.refs.ref import NO_REFS, TAG_PREFIX, BranchUpdate, Position, Ref, Refs
 from pyvcs.replica import DEFAULT_BRANCH, Replica
 from pyvcs.state.remote import Remote
@@ -43,6 +42,7 @@ from pyvcs.sync.outcome import (
     lost_outcomes,
     tag_outcomes,
 )
+from pyvcs.sync.peer.allowed_peers import token_for
 from pyvcs.sync.transfer.merge_refs import are_related, heads_of, unrelated, without_tag_heads
 from pyvcs.sync.transfer.reachable_objects import leaving_out_lost
 from pyvcs.sync.transfer.send import begin_sending
@@ -58,7 +58,7 @@ def open_connection(
 ) -> Iterator[Connection]:
     """Open a git repository through our mirror of it."""
     replica.store.refresh()
-    token = remote_setting(replica, remote.address, "token") or options.token
+    token = token_for(replica, remote, options.token)
     with open_mirror(replica, remote.address, token) as mirror:
         yield GitConnection(replica, remote, mirror, options)
 
