@@ -5,7 +5,7 @@ Idea.        A commit that came from git has extra fields: its git hash, everyth
              exported commit has a header with everything that git can't express.
 Invariant.   Both conversions depend only on the commit and its ancestors. So the same history has
              the same oids and hashes on every machine, and converting it back and forth changes
-             nothing.
+             nothing. The exception is a filter notice: see vcs/history/notices.py.
 Result.      `to_ours` and `to_git`. The `claimed_...` functions read the extra fields, which anyone
              can write. Only git_hashes.py calls them, and decides whether they are true.
 """
@@ -29,6 +29,7 @@ from pyvcs.git.git_objects import (
     write_person,
 )
 from pyvcs.git.git_trees import TreeOverride, TreePair
+from pyvcs.history.notices import copy_field, is_notice
 from pyvcs.identity import Identity
 from pyvcs.merge.canonical import MESSAGE
 from pyvcs.objects import codec
@@ -117,6 +118,9 @@ def to_ours(
     """
     git = read_commit(raw)
     exported = _exported_commit(raw, git, tree, list(parents), merged)
+    if exported is not None and is_notice(exported):  # A stranger's would lock us out.
+        commit = _with_git_fields(sha, raw, git, tree, parents)
+        return replace(commit, extra=(*commit.extra, copy_field(exported)))
     if exported is not None:
         # No export writes a commit that came from git into our header.
         came_from_git = claimed_sha(exported) is not None and fits(exported)

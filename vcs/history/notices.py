@@ -10,6 +10,9 @@ Idea.        A filter gives each root commit a new parent, the *notice*. This em
              filters, we refuse it.
 Invariant.   A store accepts each history with only one set of filters. If it has two versions
              anyway, as after a crash, it refuses to merge incoming refs.
+Git.         Anyone can put a notice in a pull request, so an import makes it an ordinary commit,
+             unless we have that notice already. A clone from git therefore has a *copy* of a
+             filtered history, with other ids. No store accepts both the copy and the notice.
 Cost.        Usually nothing. One pass over the commit graph at the first sync with a remote, when a
              root commit arrives, or when a filtered replica receives commits.
 Format.      docs/formats/filters.md. The folder vcs/filter/ has the code that rewrites a history.
@@ -52,6 +55,7 @@ GET_RID_OF_IT = "delete the branches that have it, and run `pyvcs gc --prune=now
 """The advice for a commit that no filter can handle."""
 
 _NAME_FIELD = "history"
+_COPY_FIELD = "git-history"
 _FILTER_FIELD = "filter"
 _AUTHOR = Identity("pyvcs filter", "filter@pyvcs.invalid")
 _HEX = re.compile("[0-9a-f]{8,64}")
@@ -95,13 +99,14 @@ class Notice:
     @classmethod
     def of(cls, root: Commit) -> Notice:
         """Return what a commit without parents says. Raises InvalidObject for a malformed one."""
-        fields = dict(root.extra)
-        if _FILTER_FIELD not in fields:
+        if not is_notice(root):
+            if (original := dict(root.extra).get(_COPY_FIELD)) is not None:
+                return cls(_name_of_copy(original))
             facts = f"{root.author} {root.authored.seconds} {root.clock} {root.replica}"
             return cls(blake3(facts.encode()).hexdigest(length=16))
         with suppress(*DECODE_ERRORS):
             filters = (json.loads(value) for key, value in root.extra if key == _FILTER_FIELD)
-            notice = _decode_notice(fields[_NAME_FIELD].decode(), filters)
+            notice = _decode_notice(dict(root.extra)[_NAME_FIELD].decode(), filters)
             if notice.commit(replacing=root) == root:
                 return notice
         oid = codec.oid_of(codec.encode(root))
@@ -109,6 +114,11 @@ class Notice:
             f"the commit {oid.short()} has a notice of `pyvcs filter` that is malformed",
             hint=f"if a newer pyvcs has written it, use that; otherwise {GET_RID_OF_IT}",
         )
+
+    @property
+    def copy(self) -> Notice:
+        """What the first commit says in a clone from git, once this history has been filtered."""
+        return Notice(_name_of_copy(self.history.encode()))
 
     def commit(self, *, replacing: Commit) -> Commit:
         """Return this notice as a commit, with the times of the root that it is `replacing`."""
@@ -127,6 +137,20 @@ class Notice:
                 *((_FILTER_FIELD, encoded) for encoded in filters),
             ),
         )
+
+
+def is_notice(commit: Commit) -> bool:
+    """Return whether a commit claims to be a notice, even a malformed one."""
+    return not commit.parents and _FILTER_FIELD in dict(commit.extra)
+
+
+def copy_field(notice: Commit) -> tuple[str, bytes]:
+    """Return the extra field for the ordinary commit that an import makes of a notice."""
+    return _COPY_FIELD, dict(notice.extra).get(_NAME_FIELD, b"")
+
+
+def _name_of_copy(history: bytes) -> str:
+    return blake3(b"git " + history).hexdigest(length=16)
 
 
 def by_history(notices: Iterable[Notice]) -> dict[str, frozenset[Filter]]:
@@ -238,6 +262,17 @@ def _mismatch(*, ours: Notice, theirs: Notice) -> FilterMismatch:
     return error
 
 
+def check_no_copy(notices: Collection[Notice]) -> None:
+    """Raise FilterMismatch if a filtered history is among these, and also its copy from git."""
+    if any(notice.filters and notice.copy in notices for notice in notices):
+        raise FilterMismatch(
+            "one repository has run `pyvcs filter`, and the other has cloned the result from git,"
+            " which gave its commits other ids",
+            hint="exchange their work through the git repository; or replace one of them by a"
+            " clone of the other",
+        )
+
+
 class NoticeGuard:
     """Keeps a store from getting a second form of a history that it has.
 
@@ -262,6 +297,7 @@ class NoticeGuard:
             if others := forms[notice.history] - {notice}:
                 raise _mismatch(ours=others.pop(), theirs=notice)
             forms[notice.history].add(notice)
+        check_no_copy(set[Notice]().union(*forms.values()))
 
     def accept(self, roots: Iterable[Commit]) -> None:
         """Check the commits without parents among arriving objects, before these are published.

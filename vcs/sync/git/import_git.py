@@ -16,7 +16,6 @@ from pyvcs.git.git_objects import GitCommit, Sha, read_commit, read_sha
 from pyvcs.git.git_tags import tag_to_ours
 from pyvcs.git.git_trees import TreeImport, TreePair
 from pyvcs.git.run_git import GitReader, GitRepository
-from pyvcs.history.notices import Notice
 from pyvcs.objects.clock import Clock
 from pyvcs.objects.commit import Commit, CommitFacts
 from pyvcs.objects.kind import Kind
@@ -26,15 +25,11 @@ from pyvcs.path_text import quoted_path
 from pyvcs.paths import folder_of, join
 from pyvcs.refs.names import HEADS, TAGS
 from pyvcs.replica import Replica
+from pyvcs.state.location import is_filtered
 
 _MIN_PACK_OBJECTS, _MAX_PACK_OBJECTS = 1_000, 100_000
 """A pack is published when it has as many objects as all before it, within these limits. So a
 process that is killed loses at most half of its work, and there are few packs to search."""
-
-_NOTICE_HINT = (
-    "anyone can put a filter notice in a pull request. If you don't expect one, use git to remove"
-    " it from the branch, and force-push. If your team has replaced the history, clone it again"
-)
 
 
 def rename_notes(renamed: Mapping[bytes, bytes]) -> list[str]:
@@ -57,6 +52,10 @@ def importing(replica: Replica, source: GitRepository) -> Iterator[CommitImport]
         trees = TreeImport(git, replica.store, writer)
         hashes = GitHashes(replica.store, git, progress=replica.progress)
         importer = CommitImport(replica, source, git, writer, trees, hashes)
+        if is_filtered(replica.backend):  # Git's history gets our ids if it begins with our notice.
+            for oid, notice in replica.notice_guard.stored().items():
+                if notice.filters and (sha := hashes.sha(oid)):
+                    importer.known[sha] = oid
         try:
             yield importer
         except FilterMismatch:  # The files of that commit must not be published.
@@ -87,8 +86,6 @@ class CommitImport:
     """What the commit graph needs to know about these commits."""
     renamed: dict[bytes, bytes] = field(default_factory=dict)
     """The name in git of each path that has another name in a new commit."""
-    roots: dict[Sha, Notice] = field(default_factory=dict)
-    """What each new commit without parents says about `pyvcs filter`."""
     published: int = 0
     """The number of objects in the packs so far."""
 
@@ -161,26 +158,15 @@ class CommitImport:
         self.facts[oid] = commit.facts
 
     def _accept_root(self, sha: Sha, root: Commit) -> None:
-        """Refuse a second form of a history. Anyone can put a filter notice in a pull request."""
+        """Refuse the first commit of a history that was filtered here."""
         try:
-            notice = self.roots[sha] = Notice.of(root)
-            forms = {
-                key: each for key, each in self.roots.items() if each.history == notice.history
-            }
-            self.replica.notice_guard.check(forms.values())
-        except InvalidObject:
-            message = f"the git commit {sha} has a malformed notice of `pyvcs filter`"
-            raise InvalidObject(message, hint=_NOTICE_HINT) from None
+            self.replica.notice_guard.accept([root])
         except FilterMismatch:
-            if claims := [key for key, each in forms.items() if each.filters]:
-                message = f"the git commit {claims[-1]} claims that this history was filtered"
-                raise FilterMismatch(message, hint=_NOTICE_HINT) from None
             raise FilterMismatch(
                 f"this repository was filtered, and the git commit {sha} begins the old history",
                 hint="push to a new git repository; or, to keep using this one, clone it again"
                 " and copy your unsent work into that clone",
             ) from None
-        self.replica.notice_guard.accept([root])
 
     def _fits(self, commit: Commit) -> bool:
         self.publish()  # so that the store can read the tree and the parents

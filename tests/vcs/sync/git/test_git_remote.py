@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import os
+from dataclasses import replace
 from functools import partial
 from http.server import HTTPServer, SimpleHTTPRequestHandler
 from pathlib import Path
@@ -14,6 +15,8 @@ import pytest
 
 from pyvcs import Repository
 from pyvcs.ext.watch.gossip import Gossip
+from pyvcs.git.git_commits import to_git
+from pyvcs.history.notices import DropPath, Notice
 from pyvcs.merge.engine import ENGINE
 from pyvcs.replica import Replica
 from pyvcs.sync.peer.allowed_peers import allowed_addresses
@@ -586,19 +589,78 @@ def test_filter_refuses_beside_a_git_remote(ann: Terminal, way: str) -> None:
 
 
 @pytest.mark.parametrize("parents", ["-p HEAD -p {}", "-p {} -p HEAD"])
-def test_a_planted_filter_notice_is_named(ann: Terminal, gil: Colleague, parents: str) -> None:
-    ann.run("clone", ".", "../eve")
-    ann.run("-C", "../eve", "filter", "-y", "README.md")
-    gil.git("init --bare ../fork.git")
-    ann.run("-C", "../eve", "push", gil.url.replace("host.git", "fork.git"), "main")
-    notice = gil.git("fetch ../fork.git main && git rev-list --max-parents=0 FETCH_HEAD")
-    gil.git(f"push origin $(git commit-tree -m typo {parents.format(notice)} HEAD:):main")
-    for command in (["pull"], ["clone", gil.url, "../bob"]):
-        told = ann.run(*command, check=False).err
-        assert notice in told
-        assert "--like" not in told
-    gil.git("push --force")
-    ann.run("sync")
+@pytest.mark.parametrize("is_malformed", [False, True])
+def test_a_planted_filter_notice_is_an_ordinary_commit(
+    ann: Terminal, gil: Colleague, parents: str, *, is_malformed: bool
+) -> None:
+    with Replica.open(ann.folder) as replica:
+        ((oid, unfiltered),) = replica.notice_guard.stored().items()
+        forged = Notice(unfiltered.history, frozenset([DropPath(b"README.md")]))
+        commit = forged.commit(replacing=replica.store.commit(oid))
+    if is_malformed:
+        commit = replace(commit, extra=commit.extra[1:])
+    empty = gil.git("mktree < /dev/null")
+    (gil.folder / "notice").write_bytes(to_git(commit, empty, parents=(), merged=()))
+    notice = gil.git("hash-object -wt commit notice")
+    merge = gil.git(f"commit-tree -m typo {parents.format(notice)} HEAD:")
+    gil.git(f"push origin {merge}:main")
+    ann.run("pull")
+    ann.run("clone", gil.url, "../bob")
+    assert ann.run("rev-parse", "HEAD").out == ann.run("-C", "../bob", "rev-parse", "HEAD").out
+    ann.run("init", "--folder", "../usb")
+    ann.commit("pie", {"pie": "apple\n"})
+    ann.run("sync", "../usb")
+    ann.run("clone", "../usb", "../cy")
+    ann.run("-C", "../cy", "push", gil.url, "main")  # It computes the git ids by itself.
+    assert gil.git("-C ../host.git rev-parse main^") == merge
+
+
+def publish_filtered(folder: Path) -> tuple[Terminal, str]:
+    """Return who has filtered and pushed, and the URL. Beside her are `old`, `hub` and `copy`."""
+    ann = Terminal.init(folder / "ann")
+    ann.commit("soup", {"soup": "leek\n", "password": "sesame\n"})
+    ann.run("clone", ".", "../old")
+    ann.run("filter", "-y", "password")
+    ann.run("clone", "--bare", ".", "../hub")
+    ann.type_line("git init -q --bare -b main ../public.git")
+    url = (folder / "public.git").as_uri()
+    ann.run("sync", url)
+    ann.run("clone", url, "../copy")
+    return ann, url
+
+
+def test_filtered_replicas_and_clones_from_git_work_together_there(tmp_path: Path) -> None:
+    ann, url = publish_filtered(tmp_path)
+    ann.run("clone", "../hub", "../ben")
+    ben, copy = ann.at(tmp_path / "ben"), ann.at(tmp_path / "copy")
+    for person in (copy, ben, ann):
+        person.commit("more", {person.folder.name: "1\n"})
+        person.run("sync", url)
+    for person in (copy, ben):
+        person.run("sync", url)
+    assert ben.run("rev-parse", "HEAD").out == ann.run("rev-parse", "HEAD").out
+    assert len({each.run("log", "--oneline").out.count("\n") for each in (ann, copy)}) == 1
+    assert copy.read("ann") == ann.read("copy") == "1\n"
+
+
+def test_a_clone_from_git_never_joins_the_filtered_history(tmp_path: Path) -> None:
+    ann, _ = publish_filtered(tmp_path)
+    copy = ann.at(tmp_path / "copy")
+    copy.run("init", "--folder", "../usb")
+    copy.run("sync", "../usb")
+    for person, other in ((copy, "../hub"), (ann, "../copy"), (ann, "../usb")):
+        told = person.run("sync", other, "--allow-unrelated-histories", check=False).err
+        assert "cloned the result from git" in told
+    copy.run("remote", "remove", "origin")
+    assert "from git" in copy.run("filter", "-y", "--like", "../hub", check=False).err
+
+
+def test_the_old_history_never_joins_the_filtered_one_in_git(tmp_path: Path) -> None:
+    ann, url = publish_filtered(tmp_path)
+    told = ann.run("-C", "../old", "sync", url, "--allow-unrelated-histories", check=False).err
+    assert "would send the old one" in told
+    ann.run("filter", "-y", "soup")
+    assert "begins the old history" in ann.run("sync", url, check=False).err
 
 
 def test_the_host_decides_which_branch_stays(ann: Terminal, gil: Colleague) -> None:
