@@ -99,6 +99,11 @@ class CommitImport:
                 raise ObjectMissing(
                     f"{error.message}, but the commit {sha} needs it", hint=error.hint
                 ) from None
+            except InvalidObject as error:
+                raise InvalidObject(
+                    f"can't import the git commit {sha}: {error.message}",
+                    hint="use git to remove that commit from the branch, and force-push",
+                ) from None
             pack_limit = min(max(self.published, _MIN_PACK_OBJECTS), _MAX_PACK_OBJECTS)
             if self.writer.count >= pack_limit:
                 self.publish()
@@ -142,7 +147,7 @@ class CommitImport:
         raw = self.git.read(sha, "commit")
         git = read_commit(raw)
         if not git.first(b"tree"):
-            raise InvalidObject(f"the commit {sha} has no tree", hint="run `git fsck` there")
+            raise InvalidObject("it has no tree")
         parents = [self.known[parent] for parent in git.parents]
         before = self._tree_before(git, parents)
         imported = self.trees.tree(bytes.fromhex(git.tree), before=before)

@@ -615,6 +615,13 @@ def test_a_planted_filter_notice_is_an_ordinary_commit(
     assert gil.git("-C ../host.git rev-parse main^") == merge
 
 
+def test_a_commit_that_cannot_be_imported_is_named(ann: Terminal, gil: Colleague) -> None:
+    gil.git(f"update-index --add --cacheinfo 100644,$(git rev-parse :README.md),{'d/' * 300}f")
+    deep = gil.git("commit-tree -m deep -p HEAD $(git write-tree)")
+    gil.git(f"push origin $(git commit-tree -m undo -p {deep} HEAD:):main")
+    assert deep in ann.run("pull", check=False).err
+
+
 def publish_filtered(folder: Path) -> tuple[Terminal, str]:
     """Return who has filtered and pushed, and the URL. Beside her are `old`, `hub` and `copy`."""
     ann = Terminal.init(folder / "ann")
