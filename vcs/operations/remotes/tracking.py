@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from dataclasses import dataclass, replace
 
-from pyvcs.errors import Corrupt, PyvcsError, RemoteMismatch
+from pyvcs.errors import Corrupt, MissingLibrary, PyvcsError, RemoteMismatch
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.common.heads import best_tip, choose_tip, merge_branch
 from pyvcs.operations.remotes.git_hosts import dropped_by_host
@@ -61,12 +61,16 @@ def record_remote(
     is_complete: bool = True,
     has_pushed: bool = True,
     only_named: Collection[Oid] = (),
+    is_fetch: bool = False,
 ) -> None:
     """Save `theirs` as the last known refs of the remote at `address`, updating `origin/NAME`.
 
     Pass `has_pushed=False` if the remote wasn't asked for its unshared (pushed) branches; their
     previous state is then kept. `only_named` are heads that the remote advertised, but that we got
     from elsewhere. They don't move `origin/NAME`.
+
+    A full disk or a damaged object must not fail a sync or a push. But `origin/NAME` is the result
+    of a fetch, so `is_fetch` raises OSError and MissingLibrary.
     """
     old = RemoteState.load(replica.backend, address) or RemoteState(0, {}, {})
     if not has_pushed:
@@ -85,7 +89,7 @@ def record_remote(
     dropped = {
         name: oids for name, oids in old.dropped.items() if name in branches or (is_git and oids)
     }
-    with suppress(OSError, PyvcsError):  # A full disk or a damaged object must not fail a sync.
+    try:
         moved = _new_tips(replica, theirs, known=tips, only_named=only_named)
         tips |= {name: tip for name, tip in moved.items() if has_pushed or name not in pushed}
         if is_complete:  # Otherwise, a branch may look older than it is.
@@ -93,6 +97,9 @@ def record_remote(
             dropped |= _dropped_since(
                 replica, old, {name: tips[name] for name in tips.keys() & forceable}
             )
+    except (OSError, PyvcsError) as error:
+        if is_fetch and isinstance(error, OSError | MissingLibrary):
+            raise
     state = RemoteState(
         seen_ms=replica.now_ms(),
         branches=branches,
@@ -104,7 +111,8 @@ def record_remote(
         pushed=frozenset(pushed),
         dropped=dropped,
     )
-    state.save(replica.backend, address)
+    with nullcontext() if is_fetch else suppress(OSError):
+        state.save(replica.backend, address)
 
 
 def _dropped_since(

@@ -136,7 +136,9 @@ class GitConnection(Connection):
     def record(self) -> None:
         """Remember the tips. What a push has only listed doesn't count as fetched."""
         self._replica.shared.add(heads_of(self._received), received=self._received)
-        record_remote(self._replica, self._remote.state_key, self.theirs)
+        record_remote(
+            self._replica, self._remote.state_key, self.theirs, is_fetch=self._options.is_fetch
+        )
 
     def notices(self) -> list[Notice]:
         """Raise Usage."""
