@@ -21,14 +21,14 @@ BEFORE = """
 pyvcs init ada; cd ada
 printf '{\\n  "title": "Soup",\\n  "serves": 4\\n}\\n' > soup.json; pyvcs commit -Am "a soup"
 pyvcs clone . ../ben
-sed -i 's/"Soup"/"Leek soup"/' soup.json; pyvcs commit -Am "it is leek"
+sed -i 's/"Soup"/"Leek soup"/' soup.json; pyvcs commit -am "it is leek"
 sed -i 's/4/6/' ../ben/soup.json
 """
 """Ada and Ben changed neighbouring lines. The picture starts in Ben's folder."""
 
 SHOWN = (
     "pyvcs diff",
-    'pyvcs commit -Am "more guests"',
+    'pyvcs commit -am "more guests"',
     "pyvcs sync",
     "cat soup.json",
     "pyvcs log --graph --oneline",

@@ -114,7 +114,9 @@ def _begin(folder: Path, alice: Person, bob: Person) -> None:
     alice.runs("init", "-q", "alice", at=folder)
     for name, text in _FILES.items():
         (alice.folder / name).write_bytes(text.encode())
-    alice.runs("commit", "-qAm", "Open the cafe")
+    alice.runs("add", ".")
+    alice.runs("commit", "-qm", "Open the cafe")
+    write("  (`pyvcs commit -A` does both in one step: it records all files that aren't ignored.)")
     bob.runs("clone", "-q", "alice", "bob", at=folder)
 
 
@@ -123,11 +125,11 @@ def _merge_edits(alice: Person, bob: Person) -> None:
     alice.edits("menu.json", '"price": 4', '"price": 5')
     alice.edits("hours.yaml", "opens: 8", "opens: 7")
     alice.runs("diff", "menu.json")
-    alice.runs("commit", "-qAm", "Soup costs 5, and we open at 7")
+    alice.runs("commit", "-qam", "Soup costs 5, and we open at 7")
     bob.edits("menu.json", '"vegan": false', '"vegan": true')
     bob.edits("hours.yaml", "closes: 17", "closes: 18")
     bob.runs("diff", "menu.json")
-    bob.runs("commit", "-qAm", "Soup is vegan, and we close at 18")
+    bob.runs("commit", "-qam", "Soup is vegan, and we close at 18")
 
     write(
         "\n== Git would report two conflicts. pyvcs merges all four edits, and keeps the comment."
@@ -144,11 +146,11 @@ def _resolve_conflict(alice: Person, bob: Person) -> None:
     write("\n== Now both change the same price. That is a conflict, and Bob resolves it.")
     for person, price in ((alice, 3), (bob, 1)):
         person.edits("menu.json", '"price": 2', f'"price": {price}')
-        person.runs("commit", "-qAm", f"Tea costs {price}")
+        person.runs("commit", "-qam", f"Tea costs {price}")
     bob.runs("sync", "-q", expect=1)
     bob.runs("conflicts", expect=1)
     bob.runs("resolve", "--theirs", "menu.json")
-    bob.runs("commit", "-qAm", "Agree that tea costs 3")
+    bob.runs("commit", "-qm", "Agree that tea costs 3")
     bob.runs("sync", "-q")
 
 
