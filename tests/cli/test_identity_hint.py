@@ -33,11 +33,11 @@ def migrated(request: pytest.FixtureRequest) -> int:
 
 
 def paste_rule(person: Terminal, printed: str) -> str:
-    """Append the rule in a hint to the rules file, and return the command in the hint, if any."""
+    """Append the rule in a hint to the rules file, and return the commands in the hint, if any."""
     [(steps, rule)] = re.findall(r"hint: if this field(.*)\n((?:  .*\n)*)", printed)
     with (person.folder / ".pyvcs.toml").open("a") as file:
         file.write(rule)
-    return "".join(re.findall("`(.*)`", steps))
+    return "; ".join(re.findall("`(.*?)`", steps))
 
 
 @pytest.mark.parametrize("command", ["merge", "cherry-pick", "rebase"])
@@ -54,8 +54,8 @@ def test_commands(tmp_path: Path, migrated: int, command: str, rules: dict[str, 
 
     ann.run(command, "--abort")
     ann.run("switch", "topic" if "that you rebase onto" in printed else "main")
-    assert paste_rule(ann, printed) == f"pyvcs {command} --abort"
-    ann.commit("rule", {})
+    assert paste_rule(ann, printed) == f"pyvcs {command} --abort; pyvcs commit .pyvcs.toml"
+    ann.run("commit", "-m", "rule", ".pyvcs.toml")
     ann.run("switch", "main")
     ann.run(command, "topic")
     assert ann.read(NAME) == towns(migrated=migrated, size=1)
@@ -70,8 +70,8 @@ def test_sync(tmp_path: Path, migrated: int) -> None:
     bob.commit("grow", {NAME: towns(size=1)})
     printed = bob.run("sync", check=False).err
     bob.run("merge", "--abort")
-    assert paste_rule(bob, printed) == "pyvcs merge --abort"
-    bob.commit("rule", {})
+    assert paste_rule(bob, printed) == "pyvcs merge --abort; pyvcs commit .pyvcs.toml"
+    bob.run("commit", "-m", "rule", ".pyvcs.toml")
     bob.run("sync")
     assert bob.read(NAME) == towns(migrated=migrated, size=1)
 

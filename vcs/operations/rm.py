@@ -25,7 +25,7 @@ from pyvcs.operations.update_files.update_worktree import (
     update_worktree,
     waiting_conflicts,
 )
-from pyvcs.path_text import in_quotes, printable, quoted_path, some_of
+from pyvcs.path_text import in_quotes, path_argument, printable, quoted_path, some_of
 from pyvcs.paths import is_selected, is_within
 from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
 from pyvcs.refs.operation_log import LoggedCommand, command_text
@@ -62,7 +62,8 @@ def remove(
             names = ", ".join(map(in_quotes, sorted(edited)))
             raise WouldOverwrite(
                 f"uncommitted edits would be lost: {names}",
-                hint="commit them first, or use `pyvcs rm --force`, which saves them to the store",
+                hint="commit them first with `pyvcs commit PATH`,"
+                " or use `pyvcs rm --force`, which saves them to the store",
             )
         files = dict.fromkeys(sorted(wanted))
         update = replica.planner.plan_overwrite(refs.position.commit, files)
@@ -231,10 +232,11 @@ def _check_can_untrack(shared: Ignore, path: bytes, files: Collection[bytes]) ->
             continue
         folder, _, name = (path or file).rpartition(b"/")
         line = "/" + re.sub(r"[*?\[\\]| $", r"\\\g<0>", printable(os.fsdecode(name)))
-        ignore_file = in_quotes(posixpath.join(folder, b".gitignore"))
+        ignore_file = posixpath.join(folder, b".gitignore")
         raise Refused(
             f"no committed rule ignores {in_quotes(file)}, so other machines would delete it",
-            hint=f"add the line `{line}` to {ignore_file}, commit that file, and try again",
+            hint=f"add the line `{line}` to {in_quotes(ignore_file)},"
+            f" run `pyvcs commit {path_argument(ignore_file)}`, and try again",
         )
 
 

@@ -72,7 +72,7 @@ class WorktreeScan:
             return unknown_path(path)
         return WouldOverwrite(
             f"{in_quotes(path)} is not committed",
-            hint="commit it first, or use the command of your system",
+            hint="use the command of your system instead",
         )
 
 

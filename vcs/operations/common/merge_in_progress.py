@@ -45,6 +45,7 @@ from pyvcs.transaction import Transaction
 from pyvcs.worktree.conflict_notes import CONFLICT_NOTES
 from pyvcs.worktree.held_files import WorktreeBase, base_file, still_held
 from pyvcs.worktree.marked_files import file_has_markers
+from pyvcs.worktree.update.plan_checkout import changes_in_the_way
 
 _UNDO = "`pyvcs undo` brings them back"
 
@@ -83,13 +84,7 @@ def begin(
     if scan.changes:
         touched.update(_paths_of_picks(replica, merging.todo))
     if in_the_way := sorted(touched.intersection(scan.changes)):
-        step = "commit or stash them"
-        if any(scan.changes[path].before is None for path in in_the_way):
-            step = "move them away, or commit only them with `pyvcs commit PATH`"
-        raise WouldOverwrite(
-            f"uncommitted changes would be overwritten: {some_in_quotes(in_the_way)}",
-            hint=f"{step}, and try again",
-        )
+        raise changes_in_the_way(scan.worktree, scan.cache, in_the_way)
     check_nothing_staged(replica, merging.command)
     refs = replace(tx.refs, merging=replace(merging, edited=edited_paths(replica, scan)))
     tx.move_head(refs, Position(position.branch, merging.draft), command)

@@ -76,8 +76,8 @@ class Behind:
                 )
             case BehindReason.IN_THE_WAY:
                 return (
-                    f"{opening}, because of edits in {names};"
-                    " commit or move them, then `pyvcs merge`"
+                    f"{opening}, because of edits in {names}; move them away,"
+                    " or commit only them with `pyvcs commit PATH`, then `pyvcs merge`"
                 )
             case BehindReason.STAGED:
                 return (

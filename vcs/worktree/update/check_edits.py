@@ -40,5 +40,8 @@ def describe_failed(path: bytes, failed: Sequence[FileConflict]) -> str:
 
 def _advice(path: bytes) -> str:
     if command := REFRESH.get(base_name(path)):
-        return f"Take either side of the file, run `{command}`, and commit"
-    return "The file has the changes of both sides, without markers: correct it, and commit"
+        return f"Take either side of the file, run `{command}`, and then `pyvcs commit -a`"
+    return (
+        "The file has the changes of both sides, without markers:"
+        " correct it, and run `pyvcs commit -a`"
+    )

@@ -474,7 +474,6 @@ def _would_overwrite(
         for path in paths
         if not any(is_within(edit, path) or is_within(path, edit) for edit in edited)
     ]
-    names = some_in_quotes(local_only or paths, limit=10)
     if local_only:
         ignore = worktree_ignore(worktree)
         are_ignored = all(
@@ -482,13 +481,34 @@ def _would_overwrite(
         )
         kind = "ignored files" if are_ignored else "files that you don't track"
         return WouldOverwrite(
-            f"{kind} would be overwritten: {names}",
+            f"{kind} would be overwritten: {some_in_quotes(local_only, limit=10)}",
             hint="move them away, and try again",
         )
+    # If your file `notes` is where `notes/monday` should go, it is `notes` that you have to move.
+    yours = (next((edit for edit in edited if is_within(path, edit)), path) for path in paths)
+    return changes_in_the_way(worktree, cache, list(dict.fromkeys(yours)))
+
+
+def changes_in_the_way(
+    worktree: Worktree, cache: StatCache, paths: Sequence[bytes]
+) -> WouldOverwrite:
+    """Return the error for uncommitted changes at `paths` that a command would overwrite.
+
+    Its hint never offers `commit -A` or `stash -u`. They take all new files, and the working tree
+    may be a home folder.
+    """
+    new = [path for path in paths if cache.get(path) is None]
     if any(file_has_markers(worktree, path) for path in paths):
-        hint = "finish your edits, remove the markers, commit, and try again"
-    elif any(cache.get(path) is None for path in paths):  # `stash -u` would take all new files.
-        hint = "move them away, or commit only them with `pyvcs commit PATH`, and try again"
+        step = "finish your edits, remove the markers, commit"
+    elif not new:
+        step = "commit or stash them with `pyvcs commit -a` or `pyvcs stash`"
     else:
-        hint = "commit or stash them, and try again"
-    return WouldOverwrite(f"uncommitted changes would be overwritten: {names}", hint=hint)
+        paths = new  # Moving a tracked file away would only be another change.
+        step = "move them away"
+        # A first commit would start an unrelated history, and a folder may hold anything.
+        if cache.commit is not None and not any(map(worktree.is_folder, new)):
+            step += ", or commit only them with `pyvcs commit PATH`"
+    return WouldOverwrite(
+        f"uncommitted changes would be overwritten: {some_in_quotes(paths, limit=10)}",
+        hint=f"{step}, and try again",
+    )

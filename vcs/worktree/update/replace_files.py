@@ -359,7 +359,7 @@ def _rename(staged: bytes, path: bytes, name: bytes, directory: int | None) -> N
         except OSError:
             raise WouldOverwrite(
                 f"{in_quotes(path)} is a folder, but a file should be written there",
-                hint="move the folder away, or commit its files first",
+                hint="move the folder away, and try again",
             ) from None
         move_into_place(staged, name, directory)
 
@@ -474,7 +474,7 @@ class OpenFolders:
         except NotADirectoryError:
             raise WouldOverwrite(
                 f"{in_quotes(path)} can't be written, because {in_quotes(folder)} is not a folder",
-                hint="move it away, or commit it first",
+                hint="move it away, and try again",
             ) from None
         return name, self._descriptor
 

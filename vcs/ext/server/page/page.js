@@ -203,7 +203,7 @@ function showWorktree({
         : [
             `Your files are behind ${branch}, because your uncommitted edits of `,
             `${inTheWay.join(', ')} conflict with it. They are untouched. `,
-            ...withCode('Run `pyvcs commit -A`, then `pyvcs merge`.'),
+            ...withCode('Commit them with `pyvcs commit PATH`, then run `pyvcs merge`.'),
           ]),
   );
   if (inConflict.length)
