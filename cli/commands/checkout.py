@@ -13,7 +13,7 @@ from pyvcs.cli.parser.parameters import CommandWithPaths, quiet_option
 from pyvcs.cli.parser.revisions_and_paths import commit_and_paths, is_path
 from pyvcs.cli.session import Session
 from pyvcs.errors import Ambiguous, RevisionUnknown, Usage
-from pyvcs.operations.checkout import check_out_files, check_out_side
+from pyvcs.operations.checkout import check_out_conflicts, check_out_files, check_out_side
 from pyvcs.paths import shell_word
 from pyvcs.queries.remotes import DEFAULT_REMOTE, remote_branches
 from pyvcs.queries.revision import resolve_commit
@@ -46,7 +46,7 @@ def checkout_command(
     With PATHs, this is `pyvcs restore`, but it removes no file. Otherwise it is `pyvcs switch`.
 
     --ours and --theirs take the whole file, and mean what they do in git: in a rebase, your commit
-    is theirs. `pyvcs resolve` takes only the part in conflict.
+    is theirs. `pyvcs resolve` takes only the part in conflict. -m PATH brings its markers back.
 
     \b
     Example:
@@ -64,8 +64,11 @@ def checkout_command(
             switch(name=new, start=start, create=True, force_create=force_create is not None)
         else:
             switch(name=start, detach=True)
-    elif merge and (side or names_paths(session, words, after)):
-        raise Usage("--merge takes no paths", hint="`pyvcs restore PATH` brings the markers back")
+    elif merge and side:
+        raise Usage(f"use either --merge or --{side}")
+    elif merge and names_paths(session, words, after):
+        paths = session.paths([*words, *(after or ())])
+        print_restored(check_out_conflicts(session.replica, paths))
     elif side:
         paths = session.paths([*words, *(after or ())])
         if not paths:

@@ -142,3 +142,29 @@ def test_commit_all_can_be_unset_but_not_set(home: Terminal) -> None:
     home.run("config", "--unset", "commit.all")
     check(home, Story("old=mine; config commit.all true", "`commit -a`"))
     assert "commit.all" not in home.run("config").out
+
+
+@pytest.mark.parametrize(
+    ("conflict", "mistake"),
+    [
+        (f"{MINE}; pull", "old=oops"),
+        (f"{MINE}; pull", "old=oops; add old"),
+        (f"{MINE}; pull", "away old"),
+        (f"{MINE}; pull", "resolve old --ours"),
+        (f"{MINE}; pull --rebase", "checkout --theirs old; add old"),
+        (f"{MINE}; merge --squash origin/main", "old=oops"),
+        (f"{STASH}; stash pop", "old=oops"),
+        (f"{SHARED}; merge", "old=oops; add old"),
+    ],
+)
+def test_you_can_start_a_resolution_again(home: Terminal, conflict: str, mistake: str) -> None:
+    play(home, conflict)
+    marked = home.read("old")
+    assert "<<<<<<<" in marked
+    play(home, f"{mistake}; checkout -m old")
+    assert home.read("old") == marked
+    play(home, "old=both; checkout -m .; undo")
+    assert home.read("old") == "both\n"
+    play(home, "checkout -m old; old=both; commit")
+    assert home.run("cat", "HEAD:old").out == "both\n"
+    assert home.run("conflicts", "--json").out.strip() == "[]"

@@ -8,21 +8,27 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from pyvcs.conflicts.open_conflicts import open_conflicts
+from pyvcs.conflicts.local_markers import write_markers
+from pyvcs.conflicts.open_conflicts import conflicts_without_pointers, open_conflicts
+from pyvcs.conflicts.removed_markers import last_marked
 from pyvcs.conflicts.stop import draft_conflicts
 from pyvcs.errors import Refused
 from pyvcs.merge.conflicts.conflict import ConflictForm
+from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.merge.result import ConflictKind
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.store.tree_files import file_at
+from pyvcs.objects.store.tree_files import File, file_at
 from pyvcs.operations.resolve.in_worktree import resolve
-from pyvcs.operations.restore import Restored, overlay
+from pyvcs.operations.restore import Restored, describe_replaced, overlay
 from pyvcs.operations.rewrite.stash import stashes
 from pyvcs.path_text import in_quotes, path_argument, some_in_quotes
 from pyvcs.paths import is_selected, is_within
+from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.refs.operation_log import command_text
 from pyvcs.refs.ref import Merging
+from pyvcs.refs.stage import with_staged
 from pyvcs.replica import Replica
+from pyvcs.worktree.held_files import base_file, check_not_held
 
 _OTHER_CONFLICTS = "`pyvcs conflicts` shows the sides of any conflict, and how to take each"
 
@@ -71,6 +77,50 @@ def check_out_side(replica: Replica, paths: Sequence[bytes], *, theirs: bool) ->
         if still_open := {conflict.path for conflict in open_conflicts(replica, paths=files)}:
             resolve(replica, *sorted(still_open))
     return restored
+
+
+def check_out_conflicts(replica: Replica, paths: Sequence[bytes]) -> list[Restored]:
+    """Bring back the conflicts at `paths` with their markers, like `git checkout -m`.
+
+    Your uncommitted resolution is unstaged and saved as a blob. Raises Refused if one of `paths`
+    has no conflict to bring back.
+    """
+    with replica.ref_store.one_command(), replica.transaction("checkout") as tx:
+        here = tx.refs.position.commit
+        files = _unresolved_versions(replica, paths)
+        for path in paths:
+            if not any(is_within(file, path) for file in files):
+                raise Refused(
+                    f"{in_quotes(path or b'.')} has no conflict to bring back",
+                    hint="`pyvcs op log` lists the commands that you can undo",
+                )
+        check_not_held(tx.refs.held, files)
+        scan = WorktreeScan(replica, here)
+        unstaged = {path: base_file(replica.store, here, {}, path) for path in files}
+        refs = with_staged(replica.store, tx.refs, unstaged)
+        update = replica.planner.plan_overwrite(here, files)
+        tx.commit(refs, command_text("checkout -m", paths), update)
+        write_markers(replica, tx, open_conflicts(replica, paths=paths, with_pointers=False))
+    old = {path: file for path, file in update.old_files.items() if not parse_conflict_name(path)}
+    return describe_replaced(scan, old, files)
+
+
+def _unresolved_versions(replica: Replica, paths: Sequence[bytes]) -> dict[bytes, File | None]:
+    """Return the conflicted files at `paths` as the merge left them, and their conflict files."""
+    here = replica.refs.position.commit
+    committed = conflicts_without_pointers(replica, here) if here else ()
+    files = {
+        path: base_file(replica.store, here, {}, path)
+        for conflict in committed
+        if is_selected(conflict.path, paths)
+        for path in (conflict.path, conflict.file)
+    }
+    # The conflict of a `stash pop` is in no commit, but we noted the file before it got markers.
+    still_open = open_conflicts(replica, paths=paths, with_pointers=False)
+    for note in last_marked(replica, {each.path for each in still_open if each.file not in files}):
+        if file := base_file(replica.store, here, {}, note.path):
+            files[note.path] = File(file.mode, note.before)
+    return files
 
 
 def _check_same_names(replica: Replica, files: Collection[bytes], side: Oid) -> None:
