@@ -42,7 +42,7 @@ from pyvcs.sync.outcome import (
     lost_outcomes,
     tag_outcomes,
 )
-from pyvcs.sync.peer.allowed_peers import token_for
+from pyvcs.sync.tokens import token_for
 from pyvcs.sync.transfer.merge_refs import are_related, heads_of, unrelated, without_tag_heads
 from pyvcs.sync.transfer.reachable_objects import leaving_out_lost
 from pyvcs.sync.transfer.send import begin_sending

@@ -42,7 +42,7 @@ class Team:
     @cached_property
     def ann(self) -> Terminal:
         ann = self.person("ann")
-        ann.environ["PYVCS_TOKEN"] = self.gitea.token
+        ann.environ.update(PYVCS_HOST=self.gitea.url, PYVCS_TOKEN=self.gitea.token)
         ann.run("clone", self.https, ".")
         del ann.environ["PYVCS_TOKEN"]
         ann.run("config", "remote.origin.token", self.gitea.token)
