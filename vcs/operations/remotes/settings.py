@@ -113,13 +113,10 @@ def set_remote_url(replica: Replica, name: str, url: str) -> None:
             hint=f"if you want that, run `pyvcs remote add NAME {quote(url)}`",
         )
     token = f"remote.{name}.token"
-    if _server_of(url) != _server_of(old.address) and config.get(token) is not None:
+    if _server_of(url) != _server_of(old.address):
         with suppress(NotFound):
             config.unset(token)
-        if config.get(token) is not None:
-            hint = f"run `pyvcs config --global --unset {quote(token)}` first"
-            raise Refused(f"{url} would get the token for {old}", hint=hint)
-        replica.warn(f"removed {token}, because it was for another server")
+            replica.warn(f"removed {token}, because it was for another server")
     others = {remote.state_key for remote in remotes(replica) if remote.name != name}
     config.set(f"remote.{name}.url", url)
     _move_state(replica, old.state_key, _existing_remote(replica, name).state_key, in_use=others)
