@@ -118,7 +118,8 @@ def to_ours(
     """
     git = read_commit(raw)
     exported = _exported_commit(raw, git, tree, list(parents), merged)
-    if exported is not None and is_notice(exported):  # A stranger's would lock us out.
+    if exported is not None and is_notice(exported):
+        # Anyone can forge one in a pull request, and we would then refuse our own history.
         commit = _with_git_fields(sha, raw, git, tree, parents)
         return replace(commit, extra=(*commit.extra, copy_field(exported)))
     if exported is not None:

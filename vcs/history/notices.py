@@ -99,14 +99,15 @@ class Notice:
     @classmethod
     def of(cls, root: Commit) -> Notice:
         """Return what a commit without parents says. Raises InvalidObject for a malformed one."""
+        fields = dict(root.extra)
         if not is_notice(root):
-            if (original := dict(root.extra).get(_COPY_FIELD)) is not None:
-                return cls(_name_of_copy(original))
+            if is_copy(root):
+                return cls(_name_of_copy(fields[_COPY_FIELD]))
             facts = f"{root.author} {root.authored.seconds} {root.clock} {root.replica}"
             return cls(blake3(facts.encode()).hexdigest(length=16))
         with suppress(*DECODE_ERRORS):
             filters = (json.loads(value) for key, value in root.extra if key == _FILTER_FIELD)
-            notice = _decode_notice(dict(root.extra)[_NAME_FIELD].decode(), filters)
+            notice = _decode_notice(fields[_NAME_FIELD].decode(), filters)
             if notice.commit(replacing=root) == root:
                 return notice
         oid = codec.oid_of(codec.encode(root))
@@ -117,7 +118,7 @@ class Notice:
 
     @property
     def copy(self) -> Notice:
-        """What the first commit says in a clone from git, once this history has been filtered."""
+        """The notice that a clone from git has for this history: another name, and no filters."""
         return Notice(_name_of_copy(self.history.encode()))
 
     def commit(self, *, replacing: Commit) -> Commit:
@@ -142,6 +143,11 @@ class Notice:
 def is_notice(commit: Commit) -> bool:
     """Return whether a commit claims to be a notice, even a malformed one."""
     return not commit.parents and _FILTER_FIELD in dict(commit.extra)
+
+
+def is_copy(root: Commit) -> bool:
+    """Return whether a commit without parents is what an import has made of a notice."""
+    return _COPY_FIELD in dict(root.extra)
 
 
 def copy_field(notice: Commit) -> tuple[str, bytes]:
@@ -325,6 +331,7 @@ class NoticeGuard:
                 hint="if `pyvcs filter` was interrupted there, run it again;"
                 " otherwise run `pyvcs filter --show | pyvcs filter --yes --like -` there",
             )
+        check_no_copy(notices)
 
     def stored(self) -> dict[Oid, Notice]:
         """Return the notice of each readable commit without parents, by its id."""

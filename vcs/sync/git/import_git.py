@@ -16,6 +16,7 @@ from pyvcs.git.git_objects import GitCommit, Sha, read_commit, read_sha
 from pyvcs.git.git_tags import tag_to_ours
 from pyvcs.git.git_trees import TreeImport, TreePair
 from pyvcs.git.run_git import GitReader, GitRepository
+from pyvcs.history.notices import is_copy
 from pyvcs.objects.clock import Clock
 from pyvcs.objects.commit import Commit, CommitFacts
 from pyvcs.objects.kind import Kind
@@ -51,11 +52,8 @@ def importing(replica: Replica, source: GitRepository) -> Iterator[CommitImport]
     with source.objects() as git, StoreWriter(replica.store) as writer:
         trees = TreeImport(git, replica.store, writer)
         hashes = GitHashes(replica.store, git, progress=replica.progress)
-        importer = CommitImport(replica, source, git, writer, trees, hashes)
-        if is_filtered(replica.backend):  # Git's history gets our ids if it begins with our notice.
-            for oid, notice in replica.notice_guard.stored().items():
-                if notice.filters and (sha := hashes.sha(oid)):
-                    importer.known[sha] = oid
+        known = _own_notices(replica, hashes)
+        importer = CommitImport(replica, source, git, writer, trees, hashes, known)
         try:
             yield importer
         except FilterMismatch:  # The files of that commit must not be published.
@@ -66,6 +64,18 @@ def importing(replica: Replica, source: GitRepository) -> Iterator[CommitImport]
                     importer.publish()
             raise
         importer.publish()
+
+
+def _own_notices(replica: Replica, hashes: GitHashes) -> dict[Sha, Oid]:
+    """Return our filter notices by their git hashes.
+
+    An import never creates a notice. It has to recognize ours, or the history that we have
+    published would come back with other ids.
+    """
+    if not is_filtered(replica.backend):
+        return {}
+    oids = (oid for oid, notice in replica.notice_guard.stored().items() if notice.filters)
+    return {sha: oid for oid in oids if (sha := hashes.sha(oid))}
 
 
 @dataclass
@@ -167,6 +177,12 @@ class CommitImport:
         try:
             self.replica.notice_guard.accept([root])
         except FilterMismatch:
+            if is_copy(root):  # We may be the side that is behind, so we must not advise a push.
+                raise FilterMismatch(
+                    f"this repository was filtered, and the git commit {sha} claims other filters",
+                    hint="to use that git repository, clone it again, and copy your unsent work"
+                    " into that clone",
+                ) from None
             raise FilterMismatch(
                 f"this repository was filtered, and the git commit {sha} begins the old history",
                 hint="push to a new git repository; or, to keep using this one, clone it again"

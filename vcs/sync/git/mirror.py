@@ -157,7 +157,8 @@ class Mirror:
         store, history = self.replica.store, self.replica.history
         wants = store.commits_of(targets)
         new = self.new_commits(targets)
-        self._check_not_unfiltered([oid for oid in new if not history.graph.parents(oid)])
+        if roots := [oid for oid in new if not history.graph.parents(oid)]:
+            self._check_not_filtered_there(roots)
         parents = (parent for oid in new for parent in history.graph.parents(oid))
         with exporting(self.replica, self.git) as export:
             for oid in {*wants, *parents}.difference(new):
@@ -166,18 +167,19 @@ class Mirror:
                 export.commit(oid)
             self.shas |= {oid: export.tag(oid) for oid in (*new, *targets)}
 
-    def _check_not_unfiltered(self, roots: Collection[Oid]) -> None:
-        """Raise Refused if the host has a filtered copy of a history that we would add there."""
-        store, history = self.replica.store, self.replica.history
-        stored = self.replica.notice_guard.stored() if roots else {}
+    def _check_not_filtered_there(self, roots: Collection[Oid]) -> None:
+        """Raise Refused if the host has a filtered form of a history that begins at these roots."""
+        stored = self.replica.notice_guard.stored()
         copies = {stored[root].copy for root in roots if root in stored}
-        for root, notice in stored.items():
-            tips = store.commits_of(self.tips.values()) if notice in copies else ()
-            if any(history.is_ancestor(root, tip) for tip in tips):
-                raise Refused(
-                    "the git repository has a filtered history, and this would send the old one",
-                    hint="clone it again, and copy your unsent work into that clone",
-                )
+        if any(self._host_has(root) for root, notice in stored.items() if notice in copies):
+            raise Refused(
+                "the git repository has a filtered history, and this would send the old one",
+                hint="clone it again, and copy your unsent work into that clone",
+            )
+
+    def _host_has(self, commit: Oid) -> bool:
+        tips = self.replica.store.commits_of(self.tips.values())
+        return any(self.replica.history.is_ancestor(commit, tip) for tip in tips)
 
     def push(
         self, updates: Mapping[str, Oid | None], *, may_force: Collection[str]

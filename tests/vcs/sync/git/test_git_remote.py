@@ -613,6 +613,11 @@ def test_a_planted_filter_notice_is_an_ordinary_commit(
     ann.run("clone", "../usb", "../cy")
     ann.run("-C", "../cy", "push", gil.url, "main")  # It computes the git ids by itself.
     assert gil.git("-C ../host.git rev-parse main^") == merge
+    ann.run("remote", "remove", "origin")  # Nor does it get in the way of a real filter.
+    ann.run("filter", "-y", "pie", "--replace", "../usb")
+    ann.run("-C", "../cy", "filter", "-y", "--like", "origin")
+    ann.run("-C", "../cy", "sync")
+    assert ann.run("-C", "../cy", "ls-files").out == "README.md\n"
 
 
 def test_a_commit_that_cannot_be_imported_is_named(ann: Terminal, gil: Colleague) -> None:
@@ -623,7 +628,11 @@ def test_a_commit_that_cannot_be_imported_is_named(ann: Terminal, gil: Colleague
 
 
 def publish_filtered(folder: Path) -> tuple[Terminal, str]:
-    """Return who has filtered and pushed, and the URL. Beside her are `old`, `hub` and `copy`."""
+    """Let Ann filter her history and push it to git. Return her terminal, and the URL.
+
+    This also creates three clones: `old` from before the filter, `hub` from after it, and `copy`
+    from git.
+    """
     ann = Terminal.init(folder / "ann")
     ann.commit("soup", {"soup": "leek\n", "password": "sesame\n"})
     ann.run("clone", ".", "../old")
@@ -667,7 +676,31 @@ def test_the_old_history_never_joins_the_filtered_one_in_git(tmp_path: Path) -> 
     told = ann.run("-C", "../old", "sync", url, "--allow-unrelated-histories", check=False).err
     assert "would send the old one" in told
     ann.run("filter", "-y", "soup")
-    assert "begins the old history" in ann.run("sync", url, check=False).err
+    assert "other filters" in ann.run("sync", url, check=False).err
+
+
+def test_a_lost_cache_does_not_let_a_commit_in_twice(tmp_path: Path) -> None:
+    _, url = publish_filtered(tmp_path)
+    ben = Terminal.init(tmp_path / "ben")
+    for command in (f"remote add public {url}", "fetch public", "remote remove public"):
+        ben.run(*command.split())
+    (ben.folder / ".pyvcs/commit-graph").unlink()  # No ref leads to what he has fetched.
+    for remote in ("../hub", url):
+        refusal = ben.run("sync", remote, "--allow-unrelated-histories", check=False)
+        assert "cloned the result from git" in refusal.err
+
+
+def test_nobody_who_missed_a_second_filter_publishes_its_file(tmp_path: Path) -> None:
+    ann, url = publish_filtered(tmp_path)
+    ann.run("filter", "-y", "soup")
+    ann.type_line("rm -rf ../public.git && git init -q --bare -b main ../public.git")
+    ann.run("push", url, "main")
+    refusal = ann.run("-C", "../hub", "sync", url, check=False)
+    assert "other filters" in refusal.err
+    copy = ann.at(tmp_path / "copy")
+    for command in ("sync", "pull", "push --force", "watch --once"):
+        assert "no commit in common" in copy.run(*command.split(), check=False).err
+    assert "leek" not in ann.type_line("git -C ../public.git log --all --patch").out
 
 
 def test_the_host_decides_which_branch_stays(ann: Terminal, gil: Colleague) -> None:
