@@ -72,7 +72,7 @@ def _to_json(record: Record) -> dict[str, Any]:
 
 
 def _from_json(document: dict[str, Any]) -> Record:
-    """Parse the record. Version 0.5.0 reads and writes only `paths`."""
+    """Parse the record. Older versions write only some of its fields."""
     inodes = dict(document.get("inodes", {}))
     return Record(
         formerly_ignored=frozenset(map(_path_of, document["paths"])),

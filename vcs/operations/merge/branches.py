@@ -86,8 +86,7 @@ def merge(
     """Merge branches or commits into the current branch or a detached HEAD.
 
     Creates a merge commit by `author`, whose first parent is the old tip. Without a `message`, it
-    fast-forwards if possible. Also without one, a merge that could not read a file is stored as an
-    automatic merge, which another replica can replace with a complete one.
+    fast-forwards if possible.
 
     By default, conflicts are recorded in the merge commit, for a later commit to resolve. Pass
     `markers` for interactive use: conflicted files then get conflict markers, and the merge pauses
