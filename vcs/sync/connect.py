@@ -9,7 +9,7 @@ from pyvcs.errors import FilterMismatch
 from pyvcs.history.notices import Notice
 from pyvcs.replica import Replica
 from pyvcs.state.address_secrets import check_no_secret
-from pyvcs.state.remote import Git, LocalPath, Remote
+from pyvcs.state.remote import Git, Http, LocalPath, Remote
 from pyvcs.sync.connection import Connection, ConnectOptions
 from pyvcs.sync.filter_mismatch import explain_mismatch
 from pyvcs.sync.keys import check_may_be_unencrypted
@@ -51,6 +51,10 @@ def _open(
     if isinstance(remote, Remote):
         check_no_secret(remote.address)
         is_storage = remote.is_storage_now()
+    if isinstance(remote, Http | Git):
+        from pyvcs.sync.tokens import token_for  # A sync with a folder needn't load the peers.
+
+        options = options._replace(token=token_for(replica, remote, options.token))
     try:
         with _open_by_kind(replica, remote, options, is_storage=is_storage) as connection:
             # This comes after opening, so that an unplugged drive is reported as missing.

@@ -42,7 +42,6 @@ from pyvcs.sync.outcome import (
     lost_outcomes,
     tag_outcomes,
 )
-from pyvcs.sync.tokens import token_for
 from pyvcs.sync.transfer.merge_refs import are_related, heads_of, unrelated, without_tag_heads
 from pyvcs.sync.transfer.reachable_objects import leaving_out_lost
 from pyvcs.sync.transfer.send import begin_sending
@@ -58,8 +57,7 @@ def open_connection(
 ) -> Iterator[Connection]:
     """Open a git repository through our mirror of it."""
     replica.store.refresh()
-    token = token_for(replica, remote, options.token)
-    with open_mirror(replica, remote.address, token) as mirror:
+    with open_mirror(replica, remote.address, options.token) as mirror:
         yield GitConnection(replica, remote, mirror, options)
 
 
