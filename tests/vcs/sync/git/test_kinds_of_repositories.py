@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import shlex
 from collections.abc import Iterator
 from functools import partial
 from http.server import HTTPServer, SimpleHTTPRequestHandler
@@ -72,6 +73,49 @@ def test_the_hint_in_a_working_tree_of_git_works(tmp_path: Path, line: str) -> N
     follow_hint(person, *line.split())
     assert person.read("../server-pyvcs/d/a") == "1\n"
     assert sorted(os.listdir(person.folder)) == [".git", "d"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["origin", "work"])
+def test_after_the_hint_in_a_checkout_a_push_reaches_its_host(tmp_path: Path, name: str) -> None:
+    server = server_in(tmp_path)
+    server.git("clone", "--quiet", "--origin", name, ".", "../soup")
+    server.git("-C", "../soup", "remote", "set-url", name, "../server")
+    server.git("-C", "../soup", "remote", "add", "another", "https://host/another.git")
+    follow_hint(person_in(tmp_path / "soup/d"), "status")
+    person = person_in(tmp_path / "soup-pyvcs")
+    person.run("switch", "-c", "topic")
+    person.commit("cake", {"cake": "plum\n"})
+    person.run("push", "-u", "origin", "topic")
+    assert sh(person, "git -C ../server show topic:cake") == "plum"
+
+
+@pytest.mark.posix
+@pytest.mark.parametrize(
+    ("url", "address"),
+    [
+        ("https://ada:sesame@host/soup.git", "https://host/soup.git"),
+        ("https://sesame@host/soup.git", "https://host/soup.git"),
+        ("https://host/soup?private_token=sesame", "git+https://host/soup"),
+        ("short:soup", "git+https://host/soup"),
+        ("ssh://ada:sesame@host:22/soup", "git+ssh://ada@host:22/soup"),
+        ("git@host:soup", "git@host:soup"),
+        ("host:soup.git", "host:soup.git"),
+        ("ada@host:soup", "git+ssh://ada@host/~/soup"),
+        ("host:/srv/soup", "git+ssh://host/srv/soup"),
+        ("ftp://ada:sesame@host/soup.git", None),
+        ("helper::sesame", None),
+    ],
+)
+def test_the_hint_in_a_checkout_has_a_git_address_and_no_credential(
+    tmp_path: Path, url: str, address: str | None
+) -> None:
+    person = person_in(tmp_path)
+    sh(person, f"git init && git remote add origin '{url}'")
+    sh(person, "git config url.https://sesame@host/.insteadOf short:")
+    hinted = shlex.split(person.run("status", check=False).err.split("`")[1])[2]
+    assert hinted == (address or f"file://{tmp_path}")
+    assert isinstance(parse_remote(hinted), Git)
 
 
 @pytest.fixture
