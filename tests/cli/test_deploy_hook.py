@@ -20,12 +20,28 @@ def test_it_runs_until_it_has_succeeded_for_the_commit(tmp_path: Path) -> None:
     for _ in range(2):
         assert host.run("sync", check=False).code == 1
     assert "Not deployed: the deploy hook" in host.run("status").out
+    assert "last deployed" not in host.run("status").out
     assert "exited with 1" in json.loads(host.run("status", "--json").out)["deploy_failure"]
     (tmp_path / "busy").unlink()
     for _ in range(2):
         host.run("sync")
     assert loaded(host) == ["1"]
     assert json.loads(host.run("status", "--json").out)["deploy_failure"] is None
+
+
+@pytest.mark.slow
+def test_a_failure_leads_back_to_the_last_deployed_commit(tmp_path: Path) -> None:
+    admin = new_admin(tmp_path)
+    host = new_host(admin)
+    set_deploy(host, f"! grep -q broken shop && {LOAD}")
+    host.run("sync")
+    for text in ("broken", "still broken"):
+        admin.commit(text, {"shop": text})
+        command = host.run("sync", check=False).err.split("`")[-2]
+        assert command in host.run("status").out
+    host.type_line(command)
+    host.run("sync")
+    assert loaded(host) == ["1", "1"]
 
 
 @pytest.mark.slow
