@@ -13,6 +13,8 @@ from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
 from pyvcs.find_replica import find_replica
 from pyvcs.operations.fsck import CheckReport, FsckFinding, check
+from pyvcs.paths import shell_word
+from pyvcs.queries.remotes import remotes
 from pyvcs.sync.repair import repair
 from pyvcs.sync.storage.check import check_storage
 
@@ -65,6 +67,10 @@ def fsck_command(
             write(f"note: {note.message}")
         verdict = counted(len(report.problems), "problem") if report.problems else "no problems"
         write(f"{counted(report.objects, 'object')} checked, {verdict}")
+    if repair and source is None and any(problem.kind == "lost" for problem in report.problems):
+        for remote in remotes(session.replica):  # A sync doesn't notice a gap deep in the history.
+            command = f"pyvcs fsck --repair --from {shell_word(remote.name)}"
+            info(f"hint: `{command}` may bring back what is lost, if you have synced it")
     return DONE if report.is_clean else CORRUPT
 
 
