@@ -112,7 +112,7 @@ class CommitImport:
             except InvalidObject as error:
                 raise InvalidObject(
                     f"can't import the git commit {sha}: {error.message}",
-                    hint="use git to remove that commit from the branch, and force-push",
+                    hint=error.hint or "remove that commit with git, and force-push",
                 ) from None
             pack_limit = min(max(self.published, _MIN_PACK_OBJECTS), _MAX_PACK_OBJECTS)
             if self.writer.count >= pack_limit:
