@@ -19,7 +19,7 @@ from pyvcs.cli.sync_report import print_transfer, step_shape
 from pyvcs.errors import Usage
 from pyvcs.queries.remotes import remotes, upstream
 from pyvcs.state.remote import Remote
-from pyvcs.sync.fetch import fetch, fetched_tip
+from pyvcs.sync.fetch import check_no_refspec, fetch, fetched_tip
 from pyvcs.sync.outcome import StepResult
 from pyvcs.sync.receivers import default_remote
 from pyvcs.sync.wording import remark_notes
@@ -32,7 +32,7 @@ from pyvcs.sync.wording import remark_notes
 @unrelated_option("Fetch")
 @quiet_option
 @click.option("--json", "as_json", is_flag=True, help="Print the changes as JSON.")
-@git_defaults("--prune", "--tags", "-p", "-t")
+@git_defaults("--prune", "--tags", "--update-head-ok", "-p", "-t", "-u")
 @click.pass_obj
 def fetch_command(
     session: Session,
@@ -57,6 +57,8 @@ def fetch_command(
     for remote in (
         remotes(session.replica) if from_all else [remote_to_fetch(session, remote_name, "fetch")]
     ):
+        for branch in branches:
+            check_no_refspec(session.replica, remote, branch)
         if not remote.name:
             hint = f"`pyvcs remote add NAME {quote(remote_name or '')}` gives it one"
             raise Usage(f"{remote_name!r} is not the name of a remote", hint=hint)

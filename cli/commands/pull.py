@@ -24,6 +24,7 @@ from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.queries.commit_files import some_commits
 from pyvcs.queries.id_in_git import short_shown_id
 from pyvcs.replica import Replica
+from pyvcs.sync.fetch import check_no_refspec
 from pyvcs.sync.pull import PullPlan, plan_pull, pull_by_merge, pull_by_rebase
 
 
@@ -64,6 +65,7 @@ def pull_command(
     before = replica.refs
     before.check_not_merging()
     remote = remote_to_fetch(session, remote_name, "pull")
+    check_no_refspec(replica, remote, branch or "")
     hooks = Hooks(replica, verify=not no_verify)
     with hooks.around_sync(remote), replica.ref_store.one_command():
         fetched, notes = fetch_and_report(

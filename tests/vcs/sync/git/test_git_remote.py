@@ -620,11 +620,47 @@ def test_a_planted_filter_notice_is_an_ordinary_commit(
     assert ann.run("-C", "../cy", "ls-files").out == "README.md\n"
 
 
+@pytest.mark.parametrize(
+    ("line", "branch"),
+    [
+        ("fetch -u origin fix:fix", "fix"),
+        ("fetch -u {fork} fix:gil-fix", "gil-fix"),
+        ("pull origin +refs/heads/fix:refs/heads/review", "review"),
+    ],
+)
+def test_a_refspec_is_refused_with_commands_that_work(
+    ann: Terminal, gil: Colleague, line: str, branch: str
+) -> None:
+    gil.git("switch -c fix")
+    for text in ("first draft", "after the review"):
+        gil.publish("cake", text)
+        refused = ann.type_line("pyvcs " + line.format(fork=f"file://{gil.folder}"))
+        for command in refused.err.split("`")[1::2]:
+            assert ann.type_line(command).code == 0
+        assert ann.read("cake") == ann.run("cat", f"{branch}:cake").out == text
+        ann.run("switch", "main")
+
+
+def test_other_ways_to_fetch_a_pull_request_are_explained(ann: Terminal) -> None:
+    for line, advice in {
+        "fetch origin pull/3/head": "the pull request comes from",
+        "fetch origin refs/merge-requests/3/head:review": "the pull request comes from",
+        "fetch origin refs/heads/*:refs/remotes/origin/*": "leave it out",
+        "fetch -u https://ann:sesame@host/fork fix:fix": "secret",
+        "fetch -u https://host/fork fix:fix": "git+https://host/fork",
+    }.items():
+        error = ann.run(*line.split(), check=False).err
+        assert advice in error
+        assert "sesame" not in error
+
+
 def test_a_commit_that_cannot_be_imported_is_named(ann: Terminal, gil: Colleague) -> None:
     gil.git(f"update-index --add --cacheinfo 100644,$(git rev-parse :README.md),{'d/' * 300}f")
     deep = gil.git("commit-tree -m deep -p HEAD $(git write-tree)")
     gil.git(f"push origin $(git commit-tree -m undo -p {deep} HEAD:):main")
-    assert deep in ann.run("pull", check=False).err
+    error = ann.run("pull", check=False).err
+    assert deep in error
+    assert "force-push" in error
 
 
 def publish_filtered(folder: Path) -> tuple[Terminal, str]:

@@ -144,6 +144,19 @@ def test_a_pull_request_is_merged_and_its_branch_stays_deleted(team: Team, style
     assert team.git("ls-remote --heads") == merged
 
 
+def test_the_command_for_checking_out_a_pull_request_leads_to_its_branch(team: Team) -> None:
+    bob = team.bob
+    team.git("switch -c fix")
+    team.git("push -u origin fix")
+    team.gus_adds("g")
+    for command in bob.type_line("pyvcs fetch -u origin fix:fix").err.split("`")[1::2]:
+        assert bob.type_line(command).code == 0
+    bob.run("checkout", "fix")
+    add(bob, "b")
+    bob.run("push")
+    assert team.hosted_files() == {"b", "g"}
+
+
 def test_a_commit_that_a_protected_main_refuses_arrives_by_a_pull_request(team: Team) -> None:
     ann = team.ann
     team.gitea.post(f"{team.api_path}/branch_protections", rule_name="main")
