@@ -132,10 +132,10 @@ def _move_state(replica: Replica, old: str, new: str, *, in_use: set[str]) -> No
     state = RemoteState.load(replica.backend, old)
     if state is None or old == new:
         return
-    if old not in in_use:
-        forget_remote(replica.backend, old)
     if new not in in_use:
         replace(state, negotiation=None).save(replica.backend, new)
+    if old not in in_use:
+        forget_remote(replica.backend, old)
 
 
 def set_upstream(replica: Replica, branch: str, remote: str | None) -> None:

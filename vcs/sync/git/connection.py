@@ -133,10 +133,9 @@ class GitConnection(Connection):
 
     def record(self) -> None:
         """Remember the tips. What a push has only listed doesn't count as fetched."""
-        self._replica.shared.add(heads_of(self._received), received=self._received)
-        record_remote(
-            self._replica, self._remote.state_key, self.theirs, is_fetch=self._options.is_fetch
-        )
+        received, is_fetch = self._received, self._options.is_fetch
+        self._replica.shared.add(heads_of(received), received=received, must_save=is_fetch)
+        record_remote(self._replica, self._remote.state_key, self.theirs, is_fetch=is_fetch)
 
     def notices(self) -> list[Notice]:
         """Raise Usage."""

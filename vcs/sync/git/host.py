@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import os
 import re
 import threading
@@ -113,6 +114,8 @@ class Host:
             if "PYVCS_TOKEN" in self._environment:
                 hint = "check the address, and the token in remote.NAME.token or PYVCS_TOKEN"
             reason = "; ".join(self._said(result)[:2])
+            if os.strerror(errno.ENOSPC) in reason:
+                hint = "free some space, and try again"
             raise ConnectionLost(f"git can't read {self._url}: {reason}", hint=hint)
         return result.output
 
