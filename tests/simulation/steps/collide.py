@@ -51,7 +51,7 @@ def collide_with_stash(world: World, name: str) -> None:
         return
     token = world.random.choice(choices)
     replace_token(world, name, token)
-    checked(world, name, "stash", "-u")
+    checked(world, name, "stash")
     replace_token(world, name, token)
     commit(world, name)
     stash_pop(world, name)
