@@ -62,12 +62,16 @@ def record_remote(
     has_pushed: bool = True,
     only_named: Collection[Oid] = (),
     is_fetch: bool = False,
+    names_to_push: Collection[str] | None = None,
 ) -> None:
     """Save `theirs` as the last known refs of the remote at `address`, updating `origin/NAME`.
 
     Pass `has_pushed=False` if the remote wasn't asked for its unshared (pushed) branches; their
     previous state is then kept. `only_named` are heads that the remote advertised, but that we got
     from elsewhere. They don't move `origin/NAME`.
+
+    A push passes its `names_to_push`, and moves no other unshared branch. Otherwise your next
+    `--force-with-lease` would assume that you have seen what a colleague has done to that branch.
 
     A full disk or a damaged object must not fail a sync or a push. But `origin/NAME` is the result
     of a fetch, so `is_fetch` raises OSError and MissingLibrary.
@@ -89,9 +93,12 @@ def record_remote(
     dropped = {
         name: oids for name, oids in old.dropped.items() if name in branches or (is_git and oids)
     }
+    unseen = set() if has_pushed else set(pushed)
+    if names_to_push is not None:
+        unseen = (pushed.keys() & tips.keys()).difference(names_to_push)
     try:
         moved = _new_tips(replica, theirs, known=tips, only_named=only_named)
-        tips |= {name: tip for name, tip in moved.items() if has_pushed or name not in pushed}
+        tips |= {name: tip for name, tip in moved.items() if name not in unseen}
         if is_complete:  # Otherwise, a branch may look older than it is.
             forceable = old.branches if is_git else old.pushed
             dropped |= _dropped_since(

@@ -135,7 +135,13 @@ class GitConnection(Connection):
         """Remember the tips. What a push has only listed doesn't count as fetched."""
         received, is_fetch = self._received, self._options.is_fetch
         self._replica.shared.add(heads_of(received), received=received, must_save=is_fetch)
-        record_remote(self._replica, self._remote.state_key, self.theirs, is_fetch=is_fetch)
+        record_remote(
+            self._replica,
+            self._remote.state_key,
+            self.theirs,
+            is_fetch=is_fetch,
+            names_to_push=self._options.names_to_push,
+        )
 
     def notices(self) -> list[Notice]:
         """Raise Usage."""
