@@ -43,12 +43,12 @@ SCRIPTS = {
         connect="""
             pyvcs init --folder stick
             pyvcs init laptop
-            pyvcs -C laptop commit -m hello
+            pyvcs -C laptop commit -Am hello
             pyvcs -C laptop sync ../stick
             pyvcs clone stick desktop
         """,
         sync="""
-            pyvcs -C laptop commit -qm edit
+            pyvcs -C laptop commit -qAm edit
             pyvcs -C laptop sync -q ../stick
             pyvcs -C desktop sync -q
         """,
