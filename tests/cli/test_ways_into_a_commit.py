@@ -45,6 +45,7 @@ WAYS = {
     "-p": Way("commit -Apm work"),
     "--amend": Way("commit --amend -Am work"),
     "merge": Way("add .; merge --continue", stops="merge topic"),
+    "resolution without add": Way("add notes; commit -m work", stops="merge topic"),
     "rebase": Way("add .; rebase --continue", stops="rebase topic"),
     "cherry-pick": Way("add .; cherry-pick --continue", stops="cherry-pick topic"),
     "squash": Way("commit -Am work", stops="merge --squash topic"),
@@ -174,12 +175,11 @@ def hook_sees_it(story: Story) -> bool:
     return ann.read("../seen") == ann.run("diff", before, story.way.target).out
 
 
-def status_showed_it(story: Story) -> bool:
-    """Ann has taken back a commit of `logins`, and removed the password from it."""
-    is_shown = "logins" in story.ann.run("status", check=False).out
+def undone_stays_out(story: Story) -> bool:
+    """Ann has undone a commit of two passwords. She has deleted one, and ignores the other."""
     story.commit()
     assert story.committed("notes") == "edited\n"
-    return is_shown or SECRET not in story.committed("logins") + story.committed("ignored")
+    return SECRET not in story.committed("logins") + story.committed("ignored")
 
 
 def untracked_stays_out(story: Story) -> bool:
@@ -214,6 +214,14 @@ def file_behind_the_hook(story: Story) -> bool:
     return all(path in story.ann.read("../seen").split() for path in taken)
 
 
+def edit_behind_the_hook(story: Story) -> bool:
+    """Ann saves a password just after the hook has searched for one. It stays in her file."""
+    story.set_hook("grep -q sesame notes && exit 1; echo sesame >> notes")
+    story.commit()
+    assert story.committed("notes") == "edited\n"
+    return story.ann.read("notes") == "edited\nsesame\n"
+
+
 def rename_stays_whole(story: Story) -> bool:
     (story.ann.folder / "logins").rename(story.ann.folder / "users")
     story.commit("users")
@@ -222,13 +230,14 @@ def rename_stays_whole(story: Story) -> bool:
 
 
 IN_CONFLICT = (markers_left, broken_resolution, conflict_is_closed)
+NEED_THE_HOOK = (hook_can_stop_it, hook_sees_it, edit_behind_the_hook)
 GUARDS = (
     *(ignored, formerly_ignored, ignored_outside, secret, filtered, temporary_file),
     *(ignored_outside_after_pull, ignored_with_broken_git, ignored_by_condition),
     *IN_CONFLICT,
-    *(hook_can_stop_it, hook_sees_it, file_behind_the_hook),
+    *(*NEED_THE_HOOK, file_behind_the_hook),
     *(untracked_stays_out, tracked_stays_in),
-    *(status_showed_it, late_file, rename_stays_whole),
+    *(undone_stays_out, late_file, rename_stays_whole),
 )
 
 EXCEPTIONS = {
@@ -241,8 +250,8 @@ EXCEPTIONS = {
     "it refuses, and asks you to resolve first": (["stash"], [conflict_is_closed]),
     "as in git, the new name is a new file": (["-a"], [rename_stays_whole]),
     "the stash keeps your copy, on this machine": (["stash"], [untracked_stays_out]),
-    "a stash stays on this machine": (["stash"], [hook_can_stop_it, hook_sees_it]),
-    "the library starts no programs": (["library"], [hook_can_stop_it, hook_sees_it]),
+    "a stash stays on this machine": (["stash"], [*NEED_THE_HOOK]),
+    "the library starts no programs": (["library"], [*NEED_THE_HOOK]),
 }
 
 
@@ -299,9 +308,9 @@ def test_each_way_has_each_guard(
     if guard is ignored_outside_after_pull:
         ann = pulled_from(ann)
     ann.environ["PYVCS_EDITOR"] = "echo work >"
-    if guard is status_showed_it:
+    if guard is undone_stays_out:
         ann.commit("oops", {"logins": SECRET, "ignored": SECRET, ".gitignore": ""})
-        ann.run("reset", "HEAD~1")
+        ann.run("undo")
         ann.write("logins", "nobody\n")
         ann.write(".gitignore", "ignored\n")
     if stops := WAYS[way].stops:
