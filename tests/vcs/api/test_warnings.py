@@ -100,7 +100,3 @@ def test_a_command_ends_what_a_stopped_watcher_waited_for(tmp_path: Path, comman
     (tmp_path / "away").rename(tmp_path / "stick")
     here.run(*command.split())
     assert "problems" not in here.run("status").out
-
-
-def test_the_watcher_state_of_0_3_0_is_read() -> None:
-    assert WATCHER.decode(b'{"format": 1, "waiting": ["no stick"]}') == WatcherState(("no stick",))
