@@ -81,7 +81,7 @@ def test_it_loads_the_resolution_and_never_the_conflict(tmp_path: Path) -> None:
     host.commit("hotfix", {"shop": "3\n"})
     assert "because there are conflicts" in host.run("sync", check=False).err
     host.run("resolve", "shop", "--theirs")
-    host.run("commit", "-A", "-m", "resolve")
+    host.run("commit", "-m", "resolve")
     host.run("sync")
     assert loaded(host) == ["2"]
 

@@ -16,17 +16,17 @@ DIAGRAM = PAGE.split("```text\n")[1].partition("```")[0]
 EDIT = "edit the markers away"
 CONTINUE = "sync --no-stop-on-conflict"
 WALKS = [
-    [("sync", "marked"), (EDIT, "decided"), ("commit -A -m Stew", "resolved")],
+    [("sync", "marked"), (EDIT, "decided"), ("commit -m Stew", "resolved")],
     [(CONTINUE, "open"), ("merge", "marked"), ("restore dish.txt", "open")],
     [(CONTINUE, "open"), ("resolve dish.txt --ours", "decided"), ("restore dish.txt", "open")],
     [("sync --stop-on-conflict", "stopped"), ("merge", "marked"), (EDIT, "decided")],
-    [("merge topic", "marked"), (EDIT, "decided"), ("commit -A -m Stew", "resolved")],
+    [("merge topic", "marked"), (EDIT, "decided"), ("commit -m Stew", "resolved")],
     [("cherry-pick topic", "marked"), ("resolve dish.txt --theirs", "decided")],
     [("rebase topic", "marked"), (EDIT, "decided"), ("restore dish.txt", "marked")],
     [
         (CONTINUE, "open"),
         ("resolve dish.txt --ours", "decided"),
-        ("commit -A -m Rice", "resolved"),
+        ("commit -m Rice", "resolved"),
         ("undo", "decided"),
     ],
 ]

@@ -49,7 +49,7 @@ def merge_and_take(person: Terminal, name: str, side: str | None) -> None:
         person.run("restore", name)
     else:
         person.run("resolve", name, side)
-        person.run("commit", "-A", "-m", "resolved")
+        person.run("commit", "-m", "resolved")
 
 
 @pytest.mark.slow

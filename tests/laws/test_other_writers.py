@@ -307,7 +307,7 @@ def end_staged(story: Story, end: str) -> None:
         story.must("reset")
         return
     story.private.discard("EDIT_")
-    done = story.run("commit -A -m staged")
+    done = story.run("commit -m staged")
     is_named = done.code or "a.json" in done.out + done.err
     if not is_named and "EDIT_" not in story.run("log -p").out:
         story.faults.append("unstaged: EDIT_")

@@ -100,7 +100,7 @@ def test_a_git_user_edits_resolves_and_commits(tmp_path: Path, command: str, min
     assert files_in(tmp_path) == before
     redo(replica)
     assert files_in(tmp_path) == marked
-    for refused in ("commit -A -m done", "resolve f"):
+    for refused in ("commit -m done", "resolve f"):
         assert "still has conflict markers" in terminal.run(*refused.split(), check=False).err
     why = "still has conflict markers" if command == "stash pop" else "is in progress"
     assert why in terminal.run("stash", check=False).err
@@ -283,7 +283,7 @@ def test_the_hint_of_a_refused_commit_works_as_printed(tmp_path: Path, name: str
     replica = diverged(tmp_path, name, base="milk\n", ours="tea\n", theirs="soup\n")
     merge(replica, "topic", markers=True)
     terminal = Terminal(tmp_path)
-    refusal = terminal.run("commit", "-A", "-m", "done", check=False).err
+    refusal = terminal.run("commit", "-m", "done", check=False).err
     [command] = re.findall(r"`pyvcs (resolve [^`]*)`", refusal)
     terminal.run(*shlex.split(command), "--ours")
     assert files_in(tmp_path) == {name: b"tea\n"}

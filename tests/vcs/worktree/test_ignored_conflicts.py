@@ -49,7 +49,7 @@ def test_an_incoming_resolution_removes_the_conflict_file(tmp_path: Path) -> Non
     bob.run("sync", check=False)
     ann.run("merge", check=False)
     ann.run("resolve", "--ours", "f.json")
-    ann.run("commit", "-A", "-m", "resolve")
+    ann.run("commit", "-m", "resolve")
     bob.run("sync")
     assert not (bob.folder / "f.json.conflict").exists()
 

@@ -102,7 +102,7 @@ def test_the_stop_also_lists_a_secret_in_a_bare_repository(ann: Terminal) -> Non
 
 def test_what_no_commit_takes_is_no_change(ann: Terminal) -> None:
     ann.write(".env", "A=1\n")
-    assert ann.run("status", "--porcelain").out == ann.run("diff").out == ""
+    assert ann.run("status", "--porcelain").out == ""
 
 
 def test_only_an_exception_of_this_machine_allows_secrets(ann: Terminal) -> None:

@@ -45,7 +45,7 @@ class Mercurial:
         """Write JSON files and commit them."""
         for name, content in files.items():
             (self.folder / f"{name}.json").write_text(content)
-        self.run("commit", "-A", "--quiet", "--addremove", "-m", "edit")
+        self.run("commit", "--quiet", "--addremove", "-m", "edit")
 
 
 def test_what_lines_would_leave_in_conflict_is_clean_and_what_conflicts_says_so(

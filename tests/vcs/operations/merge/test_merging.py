@@ -166,9 +166,9 @@ def test_a_conflict_without_markers_must_be_resolved(ann: Terminal, bob: Termina
     bob.commit("binary", {"b": b"\0bob"})
     stop(bob, "pull")
     bob.write("a", "both\n")
-    assert "still has a conflict in 'b'" in refuses(bob, "commit -A -m merged")
+    assert "still has a conflict in 'b'" in refuses(bob, "commit -m merged")
     bob.run("resolve", "b", "--theirs")
-    bob.run("commit", "-A", "-m", "merged")
+    bob.run("commit", "-m", "merged")
     history(bob)
 
 
@@ -301,7 +301,7 @@ def test_the_editor_opens_with_the_message_of_the_merge(bob: Terminal) -> None:
     stop(bob, "merge theirs")
     bob.write("a", "both\n")
     bob.environ["PYVCS_EDITOR"] = "true"
-    bob.run("commit", "-A")
+    bob.run("commit")
     assert history(bob)[0] == "Merge theirs into main"
 
 
@@ -377,7 +377,7 @@ def test_a_deletion_that_has_travelled_needs_resolve_and_commit_says_so(bob: Ter
     bob.run("rm", "a")
     bob.run("commit", "-a", "--amend", "--no-edit")
     bob.run("sync", "--no-stop-on-conflict", check=False)
-    assert "pyvcs resolve FILE" in refuses(bob, "commit -A -m keep")
+    assert "pyvcs resolve FILE" in refuses(bob, "commit -m keep")
 
 
 @pytest.mark.slow
@@ -410,7 +410,7 @@ def test_a_resolution_that_breaks_a_document_is_refused(
         ann.run("config", "sync.conflicts", "continue")
     assert ann.run("merge", "topic", check=False).code == 1
     ann.write(name, broken)
-    for command in ("commit -A -m merged", f"resolve {name}"):
+    for command in ("commit -m merged", f"resolve {name}"):
         assert re.search(rf"'{name}' invalid: .*line \d", refuses(ann, command))
     ann.commit("merged", {name: layout % 3})
     assert ann.run("conflicts").code == 0
@@ -574,7 +574,7 @@ def test_a_conflict_that_you_have_committed_yourself_is_not_sent(ann: Terminal) 
     ann.commit("other work", {"b": "ann\n"})
     assert "only you can resolve" in ann.run("sync", "../hub", check=False).err
     ann.run("resolve", "a")
-    ann.run("commit", "-A", "-m", "keep it")
+    ann.run("commit", "-m", "keep it")
     ann.run("sync", "../hub")
 
 

@@ -280,7 +280,7 @@ def test_a_moved_file_keeps_its_conflict(
     here.run("merge", "main", check=False)
     write(tmp_path, {"a": resolution})
     here.run("resolve", "a")
-    here.run("commit", "-A", "-m", "resolved")
+    here.run("commit", "-m", "resolved")
     here.run("switch", "main")
     here.run("mv", "a", "b")
     files = files_in(tmp_path)

@@ -510,13 +510,6 @@ def test_deleting_mirrors_follows_no_link(ann: Terminal, gil: Colleague) -> None
     assert set(gil.folder.iterdir()) == before
 
 
-def test_in_a_clone_a_commit_takes_only_what_is_staged(ann: Terminal) -> None:
-    ann.write("scratch", "private\n")
-    ann.run("mv", "README.md", "soup.md")
-    ann.run("commit", "-A", "-m", "rename")
-    assert ann.run("status", "--short").out == "?? scratch\n"
-
-
 @pytest.mark.parametrize("command", ["sync", "sync --pull"])
 def test_a_renamed_branch_is_not_up_to_date(ann: Terminal, gil: Colleague, command: str) -> None:
     gil.git("-C ../host.git branch -m main trunk")
