@@ -77,7 +77,7 @@ def test_a_folder_that_gets_committed_files_keeps_yours_out(here: Terminal, fold
 def test_what_you_name_but_then_decline_stays_out(here: Terminal, named: str) -> None:
     receive(here, "rm", ".gitignore", "app/.gitignore")
     here.write("README", "first in the dialog\n")
-    here.run("commit", "-p", "-m", "part", "README", named, stdin="y\nn\nn\n")
+    here.run("commit", "-Ap", "-m", "part", "README", named, stdin="y\nn\nn\n")
     assert new_files(here) == ""
 
 
