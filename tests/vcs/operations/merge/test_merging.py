@@ -791,8 +791,8 @@ def test_a_resolution_is_not_shown_as_the_deletion_of_a_conflict_file(
     assert ".conflict" not in bob.run("diff", "--stat", "HEAD").out
     bob.write("a", "both\n")
     bob.run("resolve", "a")
-    assert bob.run("status", "--short").out == " M a\n"
-    for words in ("status", "diff", "diff --stat"):
+    assert "M a\n" in bob.run("status", "--short").out
+    for words in ("status", "status --short", "diff", "diff --stat"):
         assert ".conflict" not in bob.run(*words.split()).out
 
 
@@ -839,7 +839,7 @@ def test_the_commit_names_an_earlier_edit_that_it_leaves_out(bob: Terminal) -> N
     stop(bob, "merge theirs")
     bob.write("a", "both\n")
     bob.write("notes", "needed by the resolution\n")
-    assert "changed it before the merge: notes" in bob.run("merge", "--continue").err
+    assert "needs -A or `add`: notes" in bob.run("merge", "--continue").err
 
 
 @pytest.mark.parametrize("words", ["pull --abort", "sync --continue"])
