@@ -305,15 +305,11 @@ def test_a_branch_that_the_host_has_deleted_is_called_gone(ann: Terminal, gil: C
 
 
 def test_a_ref_that_we_cannot_take_is_skipped(ann: Terminal, gil: Colleague) -> None:
-    ann.run("clone", gil.url, "../bob")
-    bob = ann.at(ann.folder.parent / "bob")
-    bob.run("remote", "remove", "origin")
-    bob.run("filter", "-y", "README.md")
-    gil.git("init --bare ../clean.git")
-    bob.run("push", bob.folder.with_name("clean.git").as_uri(), "main")
-    gil.git("-C ../clean.git push ../host.git main:clean && git switch -c side")
+    gil.git("switch -c side")
     gil.publish("bread", "rye\n")
-    assert "clean' is skipped" in ann.run("sync").err
+    gil.git(f"update-index --add --cacheinfo 100644,$(git rev-parse :bread),{'d/' * 300}f")
+    gil.git("commit -m 'too deep' && git push origin side:deep")
+    assert "deep' is skipped" in ann.run("sync").err
     assert ann.run("cat", "origin/side:bread").out == "rye\n"
 
 
