@@ -271,6 +271,7 @@ def end_merge(story: Story, end: str) -> None:
     merging = story.refs.merging
     if merging and end != "abort":
         _decide(story, end)
+        story.must("add notes")
         story.must(f"{merging.command} --continue")
         story.private.clear()
         return
