@@ -283,7 +283,7 @@ def test_the_hint_of_a_refused_commit_works_as_printed(tmp_path: Path, name: str
     replica = diverged(tmp_path, name, base="milk\n", ours="tea\n", theirs="soup\n")
     merge(replica, "topic", markers=True)
     terminal = Terminal(tmp_path)
-    refusal = terminal.run("commit", "-m", "done", check=False).err
+    refusal = terminal.run("commit", "-A", "-m", "done", check=False).err
     [command] = re.findall(r"`pyvcs (resolve [^`]*)`", refusal)
     terminal.run(*shlex.split(command), "--ours")
     assert files_in(tmp_path) == {name: b"tea\n"}
