@@ -17,7 +17,6 @@ from pyvcs.operations.status import count_waiting, invalid_rules_warnings
 from pyvcs.path_text import path_text, some_paths
 from pyvcs.queries.branches import branches_at, head
 from pyvcs.queries.commit_files import read_commit
-from pyvcs.queries.id_in_git import short_shown_id
 from pyvcs.queries.renames import stored_renames
 from pyvcs.replica import Replica
 from pyvcs.worktree.skipped import Skipped
@@ -84,7 +83,7 @@ def print_commit(
         return
     current = head(replica)
     branch = current.branch
-    write(f"[{branch or 'detached'} {short_shown_id(replica, oid)}] {commit.subject}")
+    write(f"[{branch or 'detached'} {oid.short()}] {commit.subject}")
     counts = [summary] if (summary := _summary(replica, before, oid)) else []
     if resolved:
         counts.append(f"{counted(len(resolved), 'conflict')} resolved")

@@ -1,6 +1,7 @@
 """Write data to stdout and messages to stderr. Only this file prints.
 
-`write` and `write_json` print to stdout, and `info` to stderr.
+`write` and `write_json` print to stdout, and `info` to stderr. `write`, `info` and `prompt` are for
+people, so they show commits under the ids that people know (`show_ids_with`). All others don't.
 
 Why not call `print`? Paths and commit messages come from other people, and an escape sequence
 could control your terminal. So `write` and `info` escape control characters, and our own colours
@@ -61,8 +62,23 @@ def silence(is_quiet: bool) -> None:
     _is_quiet = is_quiet
 
 
+_with_shown_ids: Callable[[str], str] = str
+
+
+def show_ids_with(translate: Callable[[str], str] = str) -> None:
+    """Set the function that replaces the ids in all text for people. By default, none change."""
+    global _with_shown_ids  # one for the process, like the streams
+    _with_shown_ids = translate
+
+
 def write(text: str = "") -> None:
-    """Print a line of data; control characters are escaped."""
+    """Print a line for people; control characters are escaped."""
+    if not _is_quiet:
+        write_data(_with_shown_ids(text))
+
+
+def write_data(text: str) -> None:
+    """Like `write`, but keep all ids. Use it for scripts, and for the content of files."""
     if _is_quiet:
         return
     _run_before_text()
@@ -140,7 +156,7 @@ def write_pieces(pieces: Iterable[str | bytes]) -> None:
 
 def write_json(value: Any, *, line: bool = False) -> None:
     """Print a value as JSON: indented, or on one line."""
-    write(json.dumps(value, indent=None if line else 2, ensure_ascii=True))
+    write_data(json.dumps(value, indent=None if line else 2, ensure_ascii=True))
 
 
 def write_exact_json(value: Any) -> None:
@@ -148,11 +164,12 @@ def write_exact_json(value: Any) -> None:
     from pyvcs.merge.json.write_json import JsonStyle, dump_json  # most commands read no document
 
     style = JsonStyle(indent="  ", item_separator=",", ascii_only=True)
-    write(dump_json(value, style).decode())
+    write_data(dump_json(value, style).decode())
 
 
 def info(text: str) -> None:
     """Print a line for people, to stderr. A stderr that can't be written changes no result."""
+    text = _with_shown_ids(text)
     _before_stderr()
     with suppress(OSError):
         sys.stderr.write(clean(text) + "\n")
@@ -167,6 +184,7 @@ def write_notes(texts: Iterable[str]) -> None:
 
 def prompt(question: str) -> str:
     """Ask a question on the terminal. Returns the answer, or "" at the end of input."""
+    question = _with_shown_ids(question)
     _before_stderr()
     sys.stderr.write(clean(question))
     sys.stderr.flush()

@@ -9,9 +9,7 @@ from pyvcs.cli.format.text import FIX_UPSTREAM, counted, is_pull_only
 from pyvcs.cli.output import info, write
 from pyvcs.cli.session import Session
 from pyvcs.path_text import some_of
-from pyvcs.queries.id_in_git import short_shown_id
 from pyvcs.refs.ref import BranchUpdate
-from pyvcs.replica import Replica
 from pyvcs.state.remote import Remote
 from pyvcs.sync.outcome import Refusal, StepResult, TagUpdate
 
@@ -41,26 +39,24 @@ def received_shape(received: StepResult) -> JsonObject:
     }
 
 
-def print_transfer(
-    replica: Replica, received: StepResult, *, verb: str, where: str, prefix: str = ""
-) -> None:
+def print_transfer(received: StepResult, *, verb: str, where: str, prefix: str = "") -> None:
     """Print the commits, branches and tags that one side has received. `prefix` is for branches."""
     if received.commits:
         write(f"{verb} {counted(received.commits, 'commit')} {where}")
     else:
         write(f"{verb} {where}")
     for move in received.moved:
-        write(f"  {prefix}{_move_line(replica, move)}")
+        write(f"  {prefix}{_move_line(move)}")
     for change in TagUpdate:
         if names := received.names(change):
             write(f"  {change.value} {'tag' if len(names) == 1 else 'tags'}: {some_of(names)}")
 
 
-def _move_line(replica: Replica, move: BranchUpdate) -> str:
+def _move_line(move: BranchUpdate) -> str:
     if move.after is None:
         return f"{move.branch}: deleted"
-    before = "new" if move.before is None else short_shown_id(replica, move.before)
-    return f"{move.branch}: {before} -> {short_shown_id(replica, move.after)}"
+    before = "new" if move.before is None else move.before.short()
+    return f"{move.branch}: {before} -> {move.after.short()}"
 
 
 def step_shape(remote: Remote, key: str, result: StepResult, notes: Sequence[str]) -> JsonObject:

@@ -15,7 +15,6 @@ from pyvcs.cli.resume import resume_and_report
 from pyvcs.errors import Usage
 from pyvcs.hooks import Hooks
 from pyvcs.operations.common.merge_in_progress import abort, in_progress, just_finished, skip
-from pyvcs.queries.id_in_git import short_shown_id
 from pyvcs.replica import Replica
 
 _HELP = {
@@ -43,7 +42,7 @@ def run_action(replica: Replica, action: str, *, has_arguments: bool) -> int:
         raise Usage(f"--{action} can't be used with other arguments")
     if action == "abort":
         aborted = abort(replica)
-        write(f"Aborted the {aborted.command}; back at {short_shown_id(replica, aborted.before)}")
+        write(f"Aborted the {aborted.command}; back at {aborted.before.short()}")
         return DONE
     if action == "skip":
         with Hooks(replica).after_merging():

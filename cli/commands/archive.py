@@ -15,7 +15,6 @@ from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
 from pyvcs.operations.archive import archive
 from pyvcs.queries.commit_files import left_out
-from pyvcs.queries.id_in_git import short_shown_id
 
 
 @click.command("archive", cls=CommandWithPaths)
@@ -63,4 +62,4 @@ def archive_command(
     for line in left_out_lines(left_out(replica, commit)):
         info(line)
     say = info if output == "-" else write
-    say(f"wrote {counted(count, 'file')} of {short_shown_id(replica, commit)} to {output}")
+    say(f"wrote {counted(count, 'file')} of {commit.short()} to {output}")

@@ -8,7 +8,7 @@ from typing import Literal
 import click
 
 from pyvcs.cli.exit_codes import ANSWER_IS_NO, DONE
-from pyvcs.cli.output import info, write, write_json
+from pyvcs.cli.output import info, write_data, write_json
 from pyvcs.cli.parser.parameters import git_defaults
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
@@ -78,7 +78,7 @@ def _get(config: Config, key: str, as_json: bool) -> int:
     if as_json:
         write_json({"key": key, "value": value})
     elif value is not None:
-        write(_text(value))
+        write_data(_text(value))
     return ANSWER_IS_NO if value is None else DONE
 
 
@@ -108,7 +108,7 @@ def _list(config: Config, as_json: bool) -> None:
         write_json(dict(settings))
         return
     for key, value in settings:
-        write(f"{key}={_text(value)}")
+        write_data(f"{key}={_text(value)}")
 
 
 def _shown(key: str, value: Setting) -> Setting:

@@ -99,6 +99,6 @@ def fetch_and_report(
     if fetched.has_changes and not as_json:
         prefix = f"{remote.name}/" if remote.name else ""
         where = f"from {remote.name_or_address}"
-        print_transfer(session.replica, fetched, verb="fetched", where=where, prefix=prefix)
+        print_transfer(fetched, verb="fetched", where=where, prefix=prefix)
     write_notes(notes)
     return fetched, notes

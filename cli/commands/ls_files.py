@@ -5,7 +5,7 @@ from __future__ import annotations
 import click
 
 from pyvcs.cli.format.json import path_shape
-from pyvcs.cli.output import write, write_json
+from pyvcs.cli.output import write_data, write_json
 from pyvcs.cli.session import Session
 from pyvcs.objects.store.tree_files import commit_differences
 from pyvcs.path_text import path_text
@@ -32,4 +32,4 @@ def ls_files_command(session: Session, paths: tuple[str, ...], as_json: bool) ->
         write_json([{"path": path_shape(path)} for path in found])
         return
     for path in found:
-        write(path_text(path))
+        write_data(path_text(path))

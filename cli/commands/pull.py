@@ -22,7 +22,6 @@ from pyvcs.cli.sync_report import step_shape
 from pyvcs.hooks import Hooks, deploy
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.queries.commit_files import some_commits
-from pyvcs.queries.id_in_git import short_shown_id
 from pyvcs.replica import Replica
 from pyvcs.sync.fetch import check_no_refspec
 from pyvcs.sync.pull import PullPlan, plan_pull, pull_by_merge, pull_by_rebase
@@ -115,9 +114,9 @@ def _rebase(
     if not as_json:
         report_picks(replica, picks)
         if dropped and not picks.created:
-            write(f"Now at {short_shown_id(replica, picks.tip)}")
+            write(f"Now at {picks.tip.short()}")
         elif not picks.created:
             is_same = picks.tip == picks.before
-            tip = short_shown_id(replica, picks.tip)
+            tip = picks.tip.short()
             write("Already up to date" if is_same else f"Fast-forward to {tip}")
     return picks.conflicts

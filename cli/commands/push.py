@@ -195,7 +195,7 @@ def _report_push(
     if as_json:
         write_json(step_shape(remote, "pushed", pushed, notes))
     elif pushed.has_changes:
-        print_transfer(session.replica, pushed, verb="pushed", where=f"to {remote.name_or_address}")
+        print_transfer(pushed, verb="pushed", where=f"to {remote.name_or_address}")
     elif not (pushed.refusal or pushed.lost):
         write(f"Up to date with {remote.name_or_address}")
     write_notes(notes)

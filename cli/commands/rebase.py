@@ -18,7 +18,6 @@ from pyvcs.hooks import Hooks
 from pyvcs.operations.branch import switch
 from pyvcs.operations.rewrite.interactive import rebase_interactively
 from pyvcs.operations.rewrite.rebase import rebase
-from pyvcs.queries.id_in_git import short_shown_id
 from pyvcs.queries.revision import resolve_commit
 
 
@@ -89,5 +88,5 @@ def rebase_command(
     code = report_picks(replica, rewritten, as_json=as_json)
     if not (rewritten.created or as_json or replica.refs.merging):
         state = "Already up to date" if rewritten.tip == rewritten.before else "Now at"
-        write(f"{state} {short_shown_id(replica, rewritten.tip)}")
+        write(f"{state} {rewritten.tip.short()}")
     return code

@@ -11,7 +11,6 @@ from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
 from pyvcs.operations.add import unstage
 from pyvcs.operations.reset import reset_branch
-from pyvcs.queries.id_in_git import short_shown_id
 from pyvcs.queries.revision import resolve_commit
 
 
@@ -48,6 +47,4 @@ def reset_command(
         unstage(replica, session.paths([*(words[1:] if source else words), *(after or ())]), source)
         return
     commit = reset_branch(replica, words[0] if words else "HEAD", hard=hard, soft=soft)
-    write(
-        f"Now at {short_shown_id(replica, commit)} {replica.store.commit(commit).subject}".rstrip()
-    )
+    write(f"Now at {commit.short()} {replica.store.commit(commit).subject}".rstrip())

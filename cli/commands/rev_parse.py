@@ -5,7 +5,7 @@ from __future__ import annotations
 import click
 
 from pyvcs.cli.commands.cat import names_a_file, oid_at
-from pyvcs.cli.output import write
+from pyvcs.cli.output import write_data
 from pyvcs.cli.parser.parameters import git_defaults
 from pyvcs.cli.session import Session
 from pyvcs.errors import RevisionUnknown, Usage
@@ -32,7 +32,7 @@ def rev_parse_command(
     """
     ids = [_id_text(session, word, in_git=in_git, short=short) for word in revisions]
     for word, id_text in zip(revisions, ids, strict=True):
-        write(short_ref_name(session.replica, word) if abbrev_ref else id_text)
+        write_data(short_ref_name(session.replica, word) if abbrev_ref else id_text)
 
 
 def _id_text(session: Session, word: str, *, in_git: bool, short: bool) -> str:

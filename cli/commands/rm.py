@@ -12,7 +12,6 @@ from pyvcs.cli.session import Session
 from pyvcs.hooks import Hooks
 from pyvcs.operations.rm import must_untrack_now, remove, stage_removal, untrack
 from pyvcs.path_text import path_text
-from pyvcs.queries.id_in_git import short_shown_id
 
 
 @click.command("rm")
@@ -45,7 +44,7 @@ def rm_command(
         untracked = untrack(session.replica, session.paths(paths), recursive=recursive)
         oid, update = untracked.commit, untracked.update
         subject = session.replica.store.commit(oid).subject
-        write(f"Committed {short_shown_id(session.replica, oid)}: {subject}")
+        write(f"Committed {oid.short()}: {subject}")
         if update.merged_edits:
             info(merged_edits_line(update.merged_edits, update.edit_conflict_files))
         if update.behind:

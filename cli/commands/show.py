@@ -13,7 +13,7 @@ from pyvcs.cli.format.diff import OutputFormat, diff_options, file_diff_shape, p
 from pyvcs.cli.format.json import JsonObject, commit_shape, conflict_shape
 from pyvcs.cli.format.log import LogPrinter, commit_options
 from pyvcs.cli.format.text import conflict_lines, time_text
-from pyvcs.cli.output import write, write_exact_json
+from pyvcs.cli.output import write, write_data, write_exact_json
 from pyvcs.cli.pager import pager
 from pyvcs.cli.parser.parameters import CommandWithPaths, git_defaults
 from pyvcs.cli.parser.revisions_and_paths import commit_and_paths
@@ -73,7 +73,7 @@ def show_command(
         if arguments and not printer.is_short:
             _print_tag(replica, arguments[0])
         for line in printer.commit_lines(oid, read_commit(replica, oid)):
-            write(line)
+            write_data(line)
         if not printer.is_short:
             _print_conflicts(replica, oid)
         if no_patch:

@@ -14,7 +14,6 @@ from pyvcs.hooks import Hooks
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import count_unreachable, switch
 from pyvcs.queries.branches import head
-from pyvcs.queries.id_in_git import short_shown_id
 from pyvcs.queries.revision import previous_branch
 from pyvcs.replica import Replica
 
@@ -76,7 +75,7 @@ def switch_command(
         else:
             error.set_hint(f"{error.hint}; or use --merge to take your edits along")
         raise
-    at_commit = "" if oid is None else f" at {short_shown_id(replica, oid)}"
+    at_commit = "" if oid is None else f" at {oid.short()}"
     if detach:
         write(f"Detached{at_commit}")
     else:

@@ -14,7 +14,7 @@ from pyvcs.cli.parser.parameters import CommandWithCount, number
 from pyvcs.cli.session import Session
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.undo import operation_log, redo, restore_operation, undo
-from pyvcs.queries.id_in_git import short_shown_id, shown_id
+from pyvcs.queries.id_in_git import shown_id
 from pyvcs.refs.operation_log import LoggedOperation, OperationKind
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
@@ -37,7 +37,7 @@ def undo_command(session: Session) -> None:
     undone = undo(session.replica, keep_saves=True)
     operation = undone.main_operation
     write(f"Undid {_describe(operation)}")
-    if _position_text(session.replica, undone.refs) != _position_text(session.replica, before):
+    if _position_text(undone.refs) != _position_text(before):
         _print_position(session.replica, undone.refs)
     if operation.kind is OperationKind.SYNC:
         sync = (
@@ -62,16 +62,16 @@ def _command_text(operation: LoggedOperation) -> str:
 def _print_position(replica: Replica, refs: Refs) -> None:
     """Print the current branch and its commit, if there is a working tree."""
     if replica.root is not None:
-        write(f"Now on {_position_text(replica, refs)}")
+        write(f"Now on {_position_text(refs)}")
 
 
-def _position_text(replica: Replica, refs: Refs) -> str:
+def _position_text(refs: Refs) -> str:
     position = refs.position
     tip = refs.tips.get(position.branch or "", position.commit)  # the files may be behind it
     branch = position.branch or "no branch"
     if tip is None:
         return f"{branch}, which has no commits"
-    return f"{branch} at {short_shown_id(replica, tip)}"
+    return f"{branch} at {tip.short()}"
 
 
 @click.command("redo")
@@ -88,7 +88,7 @@ def redo_command(session: Session) -> None:
     before = session.replica.refs
     redone = redo(session.replica)
     write(f"Redid {_describe(redone.main_operation)}")
-    if _position_text(session.replica, redone.refs) != _position_text(session.replica, before):
+    if _position_text(redone.refs) != _position_text(before):
         _print_position(session.replica, redone.refs)
 
 
