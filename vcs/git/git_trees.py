@@ -203,20 +203,20 @@ class TreeImport:
                     (our_name, Mode.FILE, self._writer.put(LINK_TEXT % sha.hex().encode()))
                 )
             else:
-                entries.append((our_name, our_mode, self._blobs.get(sha) or self._blob(sha)))
+                entries.append((our_name, our_mode, self._blobs.get(sha) or self._blob(sha, name)))
             overrides += _entry_overrides(mode, name, our_name)
         listing = b"".join([b"%s %s\0" % row[:2] for row in rows])
         return _Piece(
             listing, list(zip(names, codec.encode_entries(entries), strict=True)), overrides
         )
 
-    def _blob(self, sha: bytes) -> Oid:
+    def _blob(self, sha: bytes, name: bytes) -> Oid:
         """Import a file; return its oid. Large files are copied in pieces."""
         kind, size, body = self._git.begin(sha.hex())
         if kind != "blob":
             raise InvalidObject(f"git refers to {sha.hex()} as a file, but it is a {kind}")
         if size <= MAX_CHUNK:
-            oid = self._writer.put(body.read(size))
+            oid = self._writer.put_version(name, body.read(size))
         else:
             oid = self._writer.put_stream(body, size)
         add_to_cache(self._blobs, sha, oid, _MAX_CACHED)
