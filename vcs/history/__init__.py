@@ -4,6 +4,7 @@ Start with commit_history.py. `CommitHistory`, which you get as `replica.history
 oids. Inside, it walks the `CommitGraph` by position, where parents come before their children.
 
     path_history.py         `PathHistory` finds the commits that changed a file, across renames
+    query_cache.py          `QueryCache` keeps recent logs and blames of files in memory
     remerge.py              `Remerger` compares an automatic merge with the merge of its parents
     virtual_base_cache.py   `VirtualBaseCache` keeps the merges of several merge bases
     closures.py             finds the stored blocks that a clone can get without a walk
