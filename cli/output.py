@@ -1,7 +1,11 @@
 """Write data to stdout and messages to stderr. Only this file prints.
 
-`write` and `write_json` print to stdout, and `info` to stderr. `write`, `info` and `prompt` are for
-people, so they show commits under the ids that people know (`show_ids_with`). All others don't.
+`write` and `write_json` print to stdout, and `info` to stderr.
+
+If origin is a git host, people know a commit by git's id. So `write`, `info` and `prompt` look for
+each `oid.short()` in their text, and replace it. This is the one exception to our rule that text
+for people is never parsed: otherwise, every message would need a replica to name a commit. No other
+function replaces ids, so print the user's own data with `write_data` or `info_data`.
 
 Why not call `print`? Paths and commit messages come from other people, and an escape sequence
 could control your terminal. So `write` and `info` escape control characters, and our own colours
@@ -62,23 +66,28 @@ def silence(is_quiet: bool) -> None:
     _is_quiet = is_quiet
 
 
-_with_shown_ids: Callable[[str], str] = str
+_translate_ids: Callable[[str], str] | None = None
 
 
-def show_ids_with(translate: Callable[[str], str] = str) -> None:
-    """Set the function that replaces the ids in all text for people. By default, none change."""
-    global _with_shown_ids  # one for the process, like the streams
-    _with_shown_ids = translate
+def set_id_translator(translate: Callable[[str], str] | None) -> None:
+    """Set the function that replaces the ids in text for people. With None, they stay."""
+    global _translate_ids  # one for the process, like the streams
+    _translate_ids = translate
+
+
+def with_shown_ids(text: str) -> str:
+    """Return a text with the ids that `log` shows. Use it for our own part of a line of data."""
+    return text if _translate_ids is None else _translate_ids(text)
 
 
 def write(text: str = "") -> None:
     """Print a line for people; control characters are escaped."""
     if not _is_quiet:
-        write_data(_with_shown_ids(text))
+        write_data(with_shown_ids(text))
 
 
 def write_data(text: str) -> None:
-    """Like `write`, but keep all ids. Use it for scripts, and for the content of files."""
+    """Print like `write`, but replace no ids: for contents, values, names, and for scripts."""
     if _is_quiet:
         return
     _run_before_text()
@@ -169,7 +178,11 @@ def write_exact_json(value: Any) -> None:
 
 def info(text: str) -> None:
     """Print a line for people, to stderr. A stderr that can't be written changes no result."""
-    text = _with_shown_ids(text)
+    info_data(with_shown_ids(text))
+
+
+def info_data(text: str) -> None:
+    """Print like `info`, but replace no ids."""
     _before_stderr()
     with suppress(OSError):
         sys.stderr.write(clean(text) + "\n")
@@ -184,7 +197,7 @@ def write_notes(texts: Iterable[str]) -> None:
 
 def prompt(question: str) -> str:
     """Ask a question on the terminal. Returns the answer, or "" at the end of input."""
-    question = _with_shown_ids(question)
+    question = with_shown_ids(question)
     _before_stderr()
     sys.stderr.write(clean(question))
     sys.stderr.flush()

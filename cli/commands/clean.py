@@ -5,7 +5,7 @@ from __future__ import annotations
 import click
 
 from pyvcs.cli.commands.restore import print_restored
-from pyvcs.cli.output import write
+from pyvcs.cli.output import write_data
 from pyvcs.cli.parser.parameters import quiet_option
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
@@ -38,6 +38,6 @@ def clean_command(
     folders = folders or bool(paths)  # as in git
     if dry_run:
         for path in files_to_clean(session.replica, patterns, folders=folders):
-            write(f"would remove {path_text(path)}")
+            write_data(f"would remove {path_text(path)}")
     else:
         print_restored(clean(session.replica, patterns, folders=folders))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import click
 
-from pyvcs.cli.output import write
+from pyvcs.cli.output import write_data
 from pyvcs.cli.parser.parameters import git_defaults
 from pyvcs.cli.session import Session
 from pyvcs.operations.tag import describe
@@ -25,4 +25,4 @@ def describe_command(session: Session, revision: str, always: bool) -> None:
     Example:
       pyvcs describe main
     """
-    write(describe(session.replica, revision, always=always))
+    write_data(describe(session.replica, revision, always=always))

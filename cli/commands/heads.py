@@ -5,12 +5,13 @@ from __future__ import annotations
 import click
 
 from pyvcs.cli.format.json import commit_shape, oid_shape
-from pyvcs.cli.output import write, write_json
+from pyvcs.cli.output import write_data, write_json
 from pyvcs.cli.session import Session
 from pyvcs.errors import RevisionUnknown, Usage
 from pyvcs.operations.tag import tags_at
 from pyvcs.queries.branches import branches, branches_at, head, heads, tip
 from pyvcs.queries.commit_files import read_commit
+from pyvcs.queries.id_in_git import shown_id
 
 
 @click.command("heads")
@@ -42,4 +43,4 @@ def heads_command(session: Session, branch: str | None, as_json: bool) -> None:
         write_json({"branch": name, "tip": oid_shape(tip(replica, name)), "heads": shapes})
         return
     for oid, commit in commits:
-        write(f"{oid} {commit.shown_subject}")
+        write_data(f"{shown_id(replica, oid)} {commit.shown_subject}")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import click
 
 from pyvcs.cli.exit_codes import ANSWER_IS_NO, DONE
-from pyvcs.cli.output import write, write_json
+from pyvcs.cli.output import write_data, write_json
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
 from pyvcs.queries.revision import is_ancestor, merge_bases, relation, resolve_commit
@@ -54,5 +54,5 @@ def merge_base_command(
         write_json({"merge_bases": [str(oid) for oid in shown], "relation": related})
     else:
         for oid in shown:
-            write(str(oid))
+            write_data(str(oid))
     return DONE if bases else ANSWER_IS_NO

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import click
 
-from pyvcs.cli.output import write
+from pyvcs.cli.output import write_data
 from pyvcs.cli.session import Session
 from pyvcs.operations.mv import move
 from pyvcs.path_text import path_text
@@ -25,4 +25,4 @@ def mv_command(session: Session, sources: tuple[str, ...], target: str) -> None:
       pyvcs mv menu.json menus/spring.json
     """
     for old, new in move(session.replica, session.paths(sources), session.path(target)):
-        write(f"moved {path_text(old)} to {path_text(new)}")
+        write_data(f"moved {path_text(old)} to {path_text(new)}")

@@ -18,7 +18,7 @@ from pyvcs.cli.format.conflict_hints import hint_for_markers, resolution_hints
 from pyvcs.cli.format.json import JsonObject, conflict_shape, path_shape
 from pyvcs.cli.format.suggestion import accepted_line, location_text, suggestion_shape
 from pyvcs.cli.format.text import refresh_hints
-from pyvcs.cli.output import info, write, write_json
+from pyvcs.cli.output import info, info_data, write_data, write_json
 from pyvcs.cli.parser.parameters import number
 from pyvcs.cli.session import Session
 from pyvcs.conflicts.choose_sides import Writer
@@ -170,7 +170,7 @@ def _resolve(replica: Replica, paths: Sequence[bytes], options: _ResolveOptions)
 
 def _print_markers(replica: Replica, paths: Sequence[bytes]) -> None:
     for path in paths:
-        write(f"Wrote markers into {path_text(path)}")
+        write_data(f"Wrote markers into {path_text(path)}")
     if paths:
         info(f"hint: {hint_for_markers(replica)}")
     else:
@@ -183,7 +183,7 @@ def print_resolved(replica: Replica, resolved: Sequence[OpenConflict], *, as_jso
         write_json([conflict_shape(conflict) for conflict in resolved])
     elif resolved:
         for location in dict.fromkeys(map(conflict_location, resolved)):
-            write(f"Resolved {location}")
+            write_data(f"Resolved {location}")
         paths = {conflict.path for conflict in resolved}
         if lock_files := sorted(path for path in paths if base_name(path) in REFRESH):
             still_open = {conflict.path for conflict in status(replica, paths=lock_files).conflicts}
@@ -212,7 +212,7 @@ def _print_still_open(
         reason = reasons.get(conflict, "the resolution doesn't fit the file as it is now")
         info(f"Still open: {conflict_location(conflict)} (id {conflict.hunk.id}), because {reason}")
         if conflict in details:
-            info("\n".join(choice_lines(details[conflict])))
+            info_data("\n".join(choice_lines(details[conflict])))
     has_changed_files = len(still_open) > len(reasons)  # Only a missing side has a reason.
     if has_changed_files:
         info(
@@ -271,7 +271,7 @@ def _accept_suggested(
         outcome = replace(unescaped, why_open=printable(unescaped.why_open))
         reported.append(outcome)
         if not as_json:
-            write(_acceptance_line(outcome))
+            write_data(_acceptance_line(outcome))
     still_open = {outcome.path for outcome in reported if outcome.why_open}
     if as_json:
         write_json([_acceptance_shape(outcome) for outcome in reported])

@@ -8,7 +8,7 @@ import click
 
 from pyvcs.cli.conflict_report import report_conflicts
 from pyvcs.cli.format.text import kept_note
-from pyvcs.cli.output import write
+from pyvcs.cli.output import write_data
 from pyvcs.cli.parser.parameters import quiet_option
 from pyvcs.cli.session import Session
 from pyvcs.conflicts.open_conflicts import open_conflicts
@@ -60,4 +60,4 @@ def print_restored(files: Iterable[Restored]) -> None:
     """Print the restored and removed files, and where their edits are saved."""
     for file in files:
         word = "removed" if file.removed else "restored"
-        write(f"{word} {path_text(file.path)}{kept_note(file.kept)}")
+        write_data(f"{word} {path_text(file.path)}{kept_note(file.kept)}")

@@ -6,7 +6,7 @@ import click
 
 from pyvcs.cli.conflict_report import merged_edits_line
 from pyvcs.cli.format.text import kept_note
-from pyvcs.cli.output import info, write
+from pyvcs.cli.output import info, write, write_data
 from pyvcs.cli.parser.parameters import quiet_option
 from pyvcs.cli.session import Session
 from pyvcs.hooks import Hooks
@@ -38,7 +38,7 @@ def rm_command(
     """
     if cached and not must_untrack_now(session.replica, session.paths(paths)):
         for path in stage_removal(session.replica, session.paths(paths), recursive=recursive):
-            write(f"the next commit stops tracking {path_text(path)}")
+            write_data(f"the next commit stops tracking {path_text(path)}")
         return
     if cached:
         untracked = untrack(session.replica, session.paths(paths), recursive=recursive)
@@ -53,4 +53,4 @@ def rm_command(
         return
     done = remove(session.replica, session.paths(paths), recursive=recursive, force=force)
     for file in done:
-        write(f"removed {path_text(file.path)}{kept_note(file.kept)}")
+        write_data(f"removed {path_text(file.path)}{kept_note(file.kept)}")

@@ -88,10 +88,10 @@ def _print_tag(replica: Replica, name: str) -> None:
     """Print the message of an annotated tag, if this is the name of one."""
     tag = read_tag(replica, name)
     if tag is not None:
-        write(f"tag {name}")
-        write(f"Tagger: {tag.tagger}")
+        write_data(f"tag {name}")
+        write_data(f"Tagger: {tag.tagger}")
         write(f"Date:   {time_text(tag.tagged)}")
-        write(f"\n{tag.message}")
+        write_data(f"\n{tag.message}")
 
 
 def _print_conflicts(replica: Replica, oid: Oid) -> None:

@@ -6,7 +6,7 @@ import click
 
 from pyvcs.cli.format.json import JsonObject
 from pyvcs.cli.format.text import when_text
-from pyvcs.cli.output import info, write, write_json
+from pyvcs.cli.output import info, write_data, write_json
 from pyvcs.cli.parser.groups import Group
 from pyvcs.cli.parser.parameters import number
 from pyvcs.cli.session import Session
@@ -36,7 +36,7 @@ def token_command(session: Session, as_json: bool) -> None:
         return
     for token in tokens:
         patterns = " ".join(token.rights.move) or "nothing"
-        write(f"{token.name}\twrites {patterns}{_expiry_column(token)}")
+        write_data(f"{token.name}\twrites {patterns}{_expiry_column(token)}")
 
 
 def _expiry_column(token: Token) -> str:
@@ -79,7 +79,7 @@ def add_command(
         raise Usage("use either --read-only or --write")
     if not patterns and not read_only:
         patterns = ("*",)
-    write(add_token(session.replica, name, move=patterns, days=days))
+    write_data(add_token(session.replica, name, move=patterns, days=days))
     info("Copy the secret now: pyvcs doesn't show it again. On the client, set PYVCS_TOKEN to it")
     info("and PYVCS_HOST to the server's URL, or run `pyvcs config remote.NAME.token TOKEN`.")
 

@@ -8,7 +8,7 @@ import click
 
 from pyvcs.cli.format.json import operation_shape
 from pyvcs.cli.format.text import when_text
-from pyvcs.cli.output import info, write, write_json
+from pyvcs.cli.output import info, with_shown_ids, write, write_data, write_json
 from pyvcs.cli.parser.groups import Group
 from pyvcs.cli.parser.parameters import CommandWithCount, number
 from pyvcs.cli.session import Session
@@ -36,7 +36,7 @@ def undo_command(session: Session) -> None:
     before = session.replica.refs
     undone = undo(session.replica, keep_saves=True)
     operation = undone.main_operation
-    write(f"Undid {_describe(operation)}")
+    write_data(f"Undid {_describe(operation)}")
     if _position_text(undone.refs) != _position_text(before):
         _print_position(session.replica, undone.refs)
     if operation.kind is OperationKind.SYNC:
@@ -56,7 +56,10 @@ def _command_text(operation: LoggedOperation) -> str:
     """Return what an operation did, in one line."""
     if operation.kind is OperationKind.FOLLOW:
         return "update your files"
-    return operation.command.partition("\n")[0]
+    command = operation.command.partition("\n")[0]
+    if operation.kind is OperationKind.COMMIT:
+        return command  # It repeats what the user wrote, such as a commit message.
+    return with_shown_ids(command)
 
 
 def _print_position(replica: Replica, refs: Refs) -> None:
@@ -87,7 +90,7 @@ def redo_command(session: Session) -> None:
     """
     before = session.replica.refs
     redone = redo(session.replica)
-    write(f"Redid {_describe(redone.main_operation)}")
+    write_data(f"Redid {_describe(redone.main_operation)}")
     if _position_text(redone.refs) != _position_text(before):
         _print_position(session.replica, redone.refs)
 
@@ -113,7 +116,7 @@ def log_command(session: Session, max_count: int | None, as_json: bool) -> None:
             write_json(operation_shape(operation), line=True)
             continue
         when = when_text(operation.milliseconds)
-        write(f"{operation.number}  {when}  {_command_text(operation)}")
+        write_data(f"{operation.number}  {when}  {_command_text(operation)}")
         for line in _moves(session.replica, operation):
             write(f"      {line}")
 
