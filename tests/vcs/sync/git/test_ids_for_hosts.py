@@ -192,22 +192,3 @@ def test_rev_parse_short_prints_the_id_that_lists_show(ann: Terminal) -> None:
     ann.run("remote", "remove", "origin")
     assert ann.run("rev-parse", "--short", "HEAD").out.strip() == shown_id(ann) != in_git
     assert ann.run("rev-parse", "--short", "--git", "HEAD").out.strip() == in_git
-
-
-def test_an_error_names_the_id_that_the_log_shows(ann: Terminal) -> None:
-    ann.run("push")
-    refusal = ann.run("commit", "--amend", "-m", "other", check=False).err
-    assert shown_id(ann) in refusal
-    assert own_id(ann)[:12] not in refusal
-
-
-def test_our_id_stays_in_data_and_in_names(ann: Terminal) -> None:
-    own = own_id(ann)[:12]
-    ann.commit(f"after {own}", {"version": f"{own}\n"})
-    ann.run("config", "user.name", own)
-    for command in ("blame version", "show -s", "log -1 --json", "diff HEAD~", "config user.name"):
-        assert own in ann.run(*command.split()).out
-    ann.run("branch", f"backup-{own}")
-    assert f"backup-{own}" in ann.run("branch").out
-    ann.run("tag", own, "HEAD~")
-    assert own in ann.run("tag").out

@@ -10,6 +10,7 @@ import {
   conflictMark,
   counted,
   link,
+  loadShownId,
   session,
   withCode,
 } from './common.js';
@@ -83,6 +84,9 @@ async function route() {
       query.rev ||= branchRevision(Object.keys(session.status.branches)[0]);
       if (!query.rev) throw new Error('There are no commits yet.');
     }
+    const {branch, rev: tip} = session.status;
+    await Promise.all([query.rev || branch || tip, query.base].map(loadShownId));
+    if (!isCurrent()) return;
     const parts = await view(decodeURIComponent(path ?? ''), query, isCurrent);
     if (!isCurrent()) return;
     $('main').replaceChildren(...parts.filter(Boolean));
