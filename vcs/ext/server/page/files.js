@@ -22,6 +22,7 @@ import {
 } from './common.js';
 import {element} from './form.js';
 import {request} from './live.js';
+import {numberedTable} from './table.js';
 
 const MAX_IMAGES = 50; // each takes a request; further ones in a Markdown file are links
 const PAGE_ROWS = 2000; // of a blame
@@ -205,6 +206,7 @@ export function content(file, path = '', rev = '') {
     });
     return element('div', {className: 'picture'}, image);
   }
+  if (file.table) return numberedTable(file.table);
   if (file.kind === 'link')
     return empty('A symbolic link', ...(file.text ? [' to ', element('code', {}, file.text)] : []));
   if (file.html === undefined && file.text === undefined)

@@ -3,6 +3,7 @@
 import {element} from './form.js';
 
 const NUMBER = /^[-+]?\d[\d.,]*%?$/;
+const SIGNS = {added: '+ ', removed: '− ', gap: '⋯'};
 
 // Return a table with the given names of columns. A row is {label, cells, kind, changed}.
 // `label` is a text or an element before its cells. The optional `kind` becomes its class, such as
@@ -31,8 +32,15 @@ export function table(columns, rows) {
   );
 }
 
+// Return a file or its diff, as the server sends it. Rows are labelled with their line numbers.
+export function numberedTable({columns, rows}) {
+  const labelled = row => ({...row, label: `${SIGNS[row.kind] ?? ''}${row.line ?? ''}`});
+  return table(columns, rows.map(labelled));
+}
+
 // Return the indices of the cells that differ from those of another row.
-export const differingCells = (cells, other) => [...cells.keys()].filter(n => cells[n] !== other[n]);
+export const differingCells = (cells, other) =>
+  [...cells.keys()].filter(n => cells[n] !== other[n]);
 
 const hasOnlyNumbers = (rows, column) =>
   rows.every(({cells}) => !cells[column] || NUMBER.test(cells[column]));
