@@ -23,6 +23,7 @@ import {
 import {element} from './form.js';
 import {request} from './live.js';
 import {numberedTable} from './table.js';
+import {showValueHistory} from './value_history.js';
 
 const MAX_IMAGES = 50; // each takes a request; further ones in a Markdown file are links
 const PAGE_ROWS = 2000; // of a blame
@@ -86,8 +87,11 @@ export async function blameView(path, query) {
   const {rev = ''} = query,
     start = Number(query.skip ?? 0),
     end = start + PAGE_ROWS;
-  const all = await ask(address('blame', path, {rev}));
+  // The branch may move while you read, and then a pointer into a list may mean another value.
+  const {rev: id} = await ask(address('files', path, {rev}));
+  const all = await ask(address('blame', path, {rev: id}));
   const entries = all.filter(({pointer}) => pointer !== '' || all.length === 1); // its parts follow
+  const rows = entries.slice(start, end).map(entry => blameRow(entry, path, id));
   return [
     title(
       breadcrumbs(path, rev),
@@ -95,14 +99,15 @@ export async function blameView(path, query) {
       fileTabs('Blame', path, rev, {hasText: true}),
     ),
     entries.length
-      ? element('div', {className: 'card blame'}, ...entries.slice(start, end).map(blameRow))
+      ? element('div', {className: 'card blame'}, ...rows)
       : empty('This file is empty.'),
     pager('blame', path, query, end < entries.length ? end : null),
   ];
 }
 
-function blameRow({pointer, line, value, ...commit}) {
+function blameRow({pointer, line, value, ...commit}, path, rev) {
   const text = line ? value.trimEnd() : JSON.stringify(value);
+  const showHistory = () => showValueHistory(path, pointer, {rev});
   return element(
     'div',
     {},
@@ -113,6 +118,7 @@ function blameRow({pointer, line, value, ...commit}) {
       ` ${when(commit.time)} `,
       anchor(subject(commit), link('commit', commit.rev)),
     ),
+    pointer ? button('History', showHistory, {ariaLabel: `History of ${pointer}`}) : null,
   );
 }
 

@@ -1,0 +1,36 @@
+// The panel beside a view that lists the commits that set one value.
+
+import {$, address, anchor, ask, button, link, shown, span, subject, when} from './common.js';
+import {element} from './form.js';
+
+// Show the history of the value at `pointer` in a file, up to the revision `rev`. If you pass
+// `setAgain`, each entry has a button that calls it with the value.
+export async function showValueHistory(path, pointer, {rev, setAgain}) {
+  const opener = document.activeElement;
+  const close = button('Close', () => {
+    $('side').hidden = true;
+    opener.focus();
+  });
+  const list = element('ol', {}, 'Loading…');
+  const heading = element('h2', {}, span('soft', 'History of '), pointer);
+  $('side').replaceChildren(element('div', {className: 'title'}, heading, close), list);
+  $('side').hidden = false;
+  close.focus();
+  try {
+    const commits = await ask(address('history', path, {pointer, rev}));
+    list.replaceChildren(...commits.map(commit => entry(commit, setAgain)));
+  } catch (error) {
+    list.textContent = navigator.onLine ? error.message : 'You are offline.';
+  }
+}
+
+function entry({value, ...commit}, setAgain) {
+  return element(
+    'li',
+    {},
+    element('pre', {}, typeof value === 'string' ? `"${value}"` : shown(value)),
+    anchor(subject(commit), link('commit', commit.rev)),
+    span('soft', [commit.author, when(commit.time)].filter(Boolean).join(' · ')),
+    setAgain ? button('Set again', () => setAgain(value)) : null,
+  );
+}
