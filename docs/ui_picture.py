@@ -43,6 +43,8 @@ def take_history(folder: Path, browser: Browser) -> None:
         assert server.stdout is not None
         page = browser.new_page(viewport={"width": 1000, "height": 480})
         page.goto(server.stdout.readline().strip())
+        page.locator(".markdown").wait_for()
+        page.get_by_role("navigation").get_by_role("link", name="History").click()
         page.get_by_text("12 edits").wait_for()
         page.screenshot(path=HERE / "ui.png")
         server.terminate()

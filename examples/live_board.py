@@ -87,7 +87,7 @@ class Window:
         self.context = browser.new_context(color_scheme=colours, viewport=size)
         self.page: Page = self.context.new_page()
         self.page.goto(f"{url}#token={token}")
-        self.page.get_by_text("board.json").click()
+        self.page.get_by_role("navigation").get_by_text("board.json").click()
         self.sees("/title", "Harbour")
 
     def field(self, pointer: str) -> Locator:

@@ -140,14 +140,15 @@ function restoreOffer(path, rev) {
   return [element('p', {className: 'offer'}, restore, note), said];
 }
 
-async function folder({entries, next, rev: id}, path, query) {
+async function folder({entries, next, commit, rev: id}, path, query) {
   const {rev} = query,
     inside = name => (path ? `${path}/${name}` : name);
+  const viewOf = to => (!rev && session.repository.live.includes(to) ? 'file' : 'tree');
   const row = (name, to, kind, note = '', inConflict = false) =>
     element(
       'li',
       {},
-      anchor(name, link('tree', to, {rev}), `entry ${kind}`),
+      anchor(name, link(viewOf(to), to, {rev}), `entry ${kind}`),
       inConflict ? conflictMark(to, rev) : null,
       span('soft', note),
     );
@@ -155,12 +156,17 @@ async function folder({entries, next, rev: id}, path, query) {
     row(name, inside(name), kind, {folder: '', link: 'link'}[kind] ?? size(bytes), inConflict),
   );
   if (path) rows.unshift(row('..', path.split('/').slice(0, -1).join('/'), 'folder'));
-  const readme = entries.find(
-    ({name, kind}) => kind === 'file' && /^readme\.(md|markdown)$/i.test(name),
-  );
+  const fileNamed = pattern =>
+    entries.find(({name, kind}) => kind === 'file' && pattern.test(name));
+  const readme = fileNamed(/^readme\.(md|markdown)$/i) ?? fileNamed(/^readme(\.txt|\.rst)?$/i);
   return [
     rows.length
-      ? element('ul', {className: 'card rows entries'}, ...rows)
+      ? element(
+          'section',
+          {className: 'card'},
+          path ? null : commitBar(commit),
+          element('ul', {className: 'rows entries'}, ...rows),
+        )
       : empty('There are no files.'),
     pager('tree', path, query, next),
     readme &&
@@ -170,6 +176,16 @@ async function folder({entries, next, rev: id}, path, query) {
         rev,
       ),
   ];
+}
+
+function commitBar(commit) {
+  return element(
+    'div',
+    {className: 'bar latest'},
+    commit.author ? span('strong', commit.author) : null,
+    anchor(subject(commit), link('commit', commit.rev)),
+    span('soft', when(commit.time)),
+  );
 }
 
 function fileCard(file, path, rev) {

@@ -61,6 +61,12 @@ async function editView(path, query, isCurrent) {
   return isCurrent() ? documentView(path, {asText: Boolean(query.text), isLive}) : [];
 }
 
+// Start with the files. An empty repository has none, but its history says how to commit.
+function startView() {
+  const {rev, branches} = session.status;
+  return rev || Object.keys(branches).length ? 'tree' : 'history';
+}
+
 let visits = 0;
 
 async function route() {
@@ -68,8 +74,9 @@ async function route() {
     isCurrent = () => visit === visits,
     top = history.state ?? 0,
     focused = document.activeElement?.id;
-  const [, name, path, search] = location.hash.match(/^#\/([^/?]*)\/?([^?]*)\??(.*)/) ?? [];
-  const {view, section} = VIEWS.get(name || 'history') ?? {},
+  const [, named, path, search] = location.hash.match(/^#\/([^/?]*)\/?([^?]*)\??(.*)/) ?? [];
+  const name = named || startView();
+  const {view, section} = VIEWS.get(name) ?? {},
     query = Object.fromEntries(new URLSearchParams(search));
   closeDocument();
   $('side').hidden = true;
