@@ -1,4 +1,4 @@
-"""Take the picture of a history in `pyvcs ui`."""
+"""Take the picture of a commit in `pyvcs ui`."""
 
 from __future__ import annotations
 
@@ -14,40 +14,33 @@ import pyvcs
 
 HERE = Path(__file__).parent
 PYVCS = (sys.executable, "-m", "pyvcs")
+FEES = b"""berth,length,summer,winter
+Dinghy park,4,120,60
+Inner pontoon,8,%d,310
+Outer pontoon,12,890,450
+"""
 
 
-def take_history(folder: Path, browser: Browser) -> None:
-    """Make a history with live edits, a tag and a merge, and take its picture."""
-    ada, bob = (pyvcs.Identity(name, "") for name in ("Ada", "Bob"))
-    with pyvcs.Repository.init(folder) as notes:
-        files = {"README.md": b"# Harbour\n", "docs/plan.md": b"", "board.json": b'{"boats": 0}'}
-        notes.save(files, "Start the notes of the club", author=ada)
-        fees = notes.save({"fees.csv": b""}, "List the fees", author=bob)
-        notes.create_tag("v1.0", at=fees.merged)
-        for number in range(12):
-            notes.save(
-                {"board.json": {"boats": number + 1}}, "Count", author=(ada, bob)[number % 2]
-            )
-        laptop = pyvcs.Repository.in_memory()
-        laptop.sync(notes)
-        for store, author, plan in (
-            (notes, ada, "Paint the hull first"),
-            (laptop, bob, "Book the crane"),
-        ):
-            last = store.save({"docs/plan.md": plan.encode()}, plan, author=author)
-        laptop.sync(notes)
-        notes.create_branch("regatta", at=last.merged)
-        notes.merge()
+def take_picture(folder: Path, browser: Browser) -> None:
+    """Make a commit that changes a setting and a table, and take its picture."""
+    ada = pyvcs.Identity("Ada", "")
+    with pyvcs.Repository.init(folder) as club:
+        old = {"club.yaml": b"season:\n  opens: April\n", "fees.csv": FEES % 580}
+        new = {"club.yaml": b"season:\n  opens: March\n", "fees.csv": FEES % 640}
+        club.save({"README.md": b"# Harbour\n", "docs/plan.md": b"", **old}, "Start", author=ada)
+        club.save(new, "Open a month earlier", author=ada)
+        club.merge()
     command = [*PYVCS, "-C", str(folder), "ui", "--no-browser"]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as server:
         assert server.stdout is not None
-        page = browser.new_page(viewport={"width": 1000, "height": 480})
-        page.goto(server.stdout.readline().strip())
-        page.locator(".markdown").wait_for()
-        page.get_by_role("navigation").get_by_role("link", name="History").click()
-        page.get_by_text("12 edits").wait_for()
-        page.screenshot(path=HERE / "ui.png")
-        server.terminate()
+        try:
+            page = browser.new_page(viewport={"width": 1000, "height": 530})
+            page.goto(server.stdout.readline().strip())
+            page.get_by_role("link", name="Open a month earlier").click()
+            page.get_by_role("table").wait_for()
+            page.screenshot(path=HERE / "ui.png")
+        finally:
+            server.terminate()
 
 
 def main() -> None:
@@ -55,7 +48,7 @@ def main() -> None:
     options = ["--no-sandbox"] if os.getuid() == 0 else []
     with tempfile.TemporaryDirectory() as folder, sync_playwright() as driver:
         browser = driver.chromium.launch(executable_path="/usr/bin/chromium", args=options)
-        take_history(Path(folder, "harbour"), browser)
+        take_picture(Path(folder, "harbour"), browser)
         browser.close()
 
 
