@@ -1,29 +1,79 @@
 """Let the web page show and resolve the conflicts of a merge in progress.
 
 These conflicts are not on any branch yet, so only the owner of the repository sees them. Resolving
-one changes the working tree, as `pyvcs resolve` does. Resolving the last one finishes the merge.
+one changes the working tree, as `pyvcs resolve` does. Resolving the last one finishes a merge,
+but not a rebase, cherry-pick or revert.
 """
 
 from __future__ import annotations
 
 from pyvcs.conflicts.plan_resolutions import SideChoice
+from pyvcs.conflicts.planned_files import CommittedFiles
+from pyvcs.conflicts.removed_markers import shown_ids
 from pyvcs.errors import Usage
-from pyvcs.ext.server.documents import Documents
+from pyvcs.ext.server.browse.typed import typed_content
+from pyvcs.ext.server.documents import Documents, path_json
+from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
+from pyvcs.merge.conflicts.names import marker_lines
 from pyvcs.merge.json.value import Json
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.resolve.by_suggestion import accept_suggestions
-from pyvcs.operations.resolve.in_worktree import finish_if_resolved, resolve, undecided_conflicts
+from pyvcs.operations.resolve.in_worktree import (
+    finish_if_resolved,
+    may_finish,
+    resolve,
+    undecided_conflicts,
+)
 from pyvcs.operations.resolve.on_branch import find_conflict, resolution_does_not_fit
 from pyvcs.replica import Replica
+from pyvcs.worktree.marked_files import has_own_markers, unmark
 
 _CHOICES: dict[str, SideChoice | None] = {"base": "base", "both": "both", "current": None}
 
 
 def draft_on(documents: Documents, branch: str) -> Oid | None:
     """Return the draft of the merge that is in progress on a branch, if the client may see it."""
-    merging = documents.replica.refs.merging
-    is_visible = documents.rights.is_owner and branch == documents.branch
-    return merging.draft if merging and is_visible else None
+    merging = documents.merging_on(branch)
+    return merging.draft if merging else None
+
+
+def merging_json(documents: Documents, branch: str) -> Json:
+    """Describe the merge in progress on a branch, if any. page/openapi.json lists the fields."""
+    merging = documents.merging_on(branch)
+    if merging is None:
+        return None
+    replica, draft = documents.replica, merging.draft
+    left = undecided_conflicts(replica, draft) if draft else ()
+    return {
+        "command": merging.command,
+        "draft": replica.rev(draft) if draft else None,
+        "left": len(left),
+        "paths": [path_json(path) for path in sorted({conflict.path for conflict in left})],
+        "finishes": draft is not None and may_finish(replica, draft),
+    }
+
+
+def in_worktree_json(replica: Replica, conflict: OpenConflict) -> dict[str, Json]:
+    """Return the state of a conflict's `markers` in the owner's file, and their `line`."""
+    content = replica.worktree.read(conflict.path) or b""
+    return {
+        "in_file": None,
+        "line": marker_lines(content).get(conflict.hunk.id),
+        "markers": _state_of_markers(replica, conflict, content),
+    }
+
+
+def _state_of_markers(replica: Replica, conflict: OpenConflict, content: bytes) -> str | None:
+    path = conflict.path
+    if has_own_markers(replica.worktree, path, content):
+        unmarked = unmark(replica.store, replica.worktree, path, content)
+        if unmarked is None:
+            return "edited"
+        if conflict.hunk.id in unmarked.hunks:
+            return "intact"
+        content = unmarked.content
+    had_markers = conflict.hunk.id in shown_ids(replica, {path: content}).get(path, ())
+    return "removed" if had_markers else None
 
 
 def resolve_in_draft(replica: Replica, draft: Oid, fingerprint: str, take: Json) -> Oid | None:
@@ -39,6 +89,12 @@ def resolve_in_draft(replica: Replica, draft: Oid, fingerprint: str, take: Json)
         resolve(replica, conflict.path, hunk_id=conflict.hunk.id, take=take)
     elif isinstance(take, str) and take in _CHOICES:
         resolve(replica, conflict.path, hunk_id=conflict.hunk.id, take=_CHOICES[take])
+    elif isinstance(take, dict) and isinstance(text := take.get("text"), str):
+        content = typed_content(CommittedFiles(replica, draft), conflict, text)
+        if conflict.form is ConflictForm.VALUES:
+            resolve(replica, conflict.path, hunk_id=conflict.hunk.id, value=content)
+        else:
+            resolve(replica, conflict.path, hunk_id=conflict.hunk.id, lines=content)
     else:
         raise Usage(f"this conflict has no resolution {take!r}")
     if conflict in undecided_conflicts(replica, draft):

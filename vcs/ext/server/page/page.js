@@ -14,7 +14,7 @@ import {
   session,
   withCode,
 } from './common.js';
-import {conflictsView} from './conflicts.js';
+import {conflictsView, mergeProgress} from './conflicts.js';
 import {closeDocument, documentView, hasDraft, isEditing, mayLeave, useToken} from './editor.js';
 import {blameView, isText, treeView} from './files.js';
 import {element} from './form.js';
@@ -141,8 +141,10 @@ function showFiles() {
   markFile();
 }
 
+const conflictedPaths = () => session.status.merging?.paths ?? session.repository.in_conflict;
+
 function fileItem(name, path) {
-  const mark = session.repository.in_conflict.includes(path) ? conflictMark(path) : null;
+  const mark = conflictedPaths().includes(path) ? conflictMark(path) : null;
   return element('li', {className: 'file'}, anchor(name, link('file', path), 'entry'), mark);
 }
 
@@ -198,6 +200,17 @@ function markFile() {
     each.ariaCurrent = each.hash === hash ? 'page' : null;
 }
 
+// Show a banner if a conflict or a merge waits.
+function showWaiting({branch, conflicts, merging}) {
+  const parts = [];
+  if (merging)
+    parts.push(...withCode(`${mergeProgress(merging)} Editing is off until it is finished. `));
+  else if (conflicts)
+    parts.push(`${branch || 'This version'} has ${counted(conflicts, 'unresolved conflict')}. `);
+  if (conflicts) parts.push(anchor('Take a look', link('conflicts')));
+  $('waiting').replaceChildren(...parts);
+}
+
 // The page shows and makes commits. Say where the files on the owner's disk differ from them.
 function showWorktree({
   branch,
@@ -229,9 +242,12 @@ async function refresh() {
   const status = await ask('status'),
     old = session.status,
     refs = each => JSON.stringify({...each, worktree: null});
+  const isOutdated =
+    status.rev !== session.repository?.rev ||
+    status.branch !== session.repository.branch ||
+    status.merging?.command !== old?.merging?.command;
   if (!status.rev) session.repository = {files: [], live: [], in_conflict: [], editable: false};
-  else if (status.rev !== session.repository?.rev || status.branch !== session.repository.branch)
-    session.repository = await ask('documents');
+  else if (isOutdated) session.repository = await ask('documents');
   session.status = status;
   $('name').textContent = status.repository || 'pyvcs';
   // Behind a proxy, only the browser knows the address.
@@ -239,8 +255,9 @@ async function refresh() {
   $('clone').hidden = status.owner;
   $('branch').textContent = status.branch;
   $('open').textContent = status.conflicts || '';
-  showWorktree(status);
-  const listed = JSON.stringify([session.repository.files, session.repository.in_conflict]);
+  showWaiting(status);
+  showWorktree(status.merging ? {} : status); // a merge's changes are not edits of yours
+  const listed = JSON.stringify([session.repository.files, conflictedPaths()]);
   if (listed !== $('files').listed) showFiles(); // else the focus stays in the list
   $('files').listed = listed;
   return refs(status) !== refs(old);
@@ -272,7 +289,8 @@ async function start() {
 // unless you may be typing in it.
 async function catchUp() {
   const isMoved = await refresh().catch(() => false);
-  if (isMoved && !isEditing() && !document.activeElement.matches('main input')) await route();
+  if (isMoved && !isEditing() && !document.activeElement.matches('main :is(input, textarea)'))
+    await route();
 }
 
 const given = new URLSearchParams(location.hash.slice(1)).get('token');

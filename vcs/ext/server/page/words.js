@@ -5,8 +5,8 @@ import {element} from './form.js';
 // With more pairs of words to compare, everything between the common start and end is marked.
 const MAX_PAIRS = 1_000_000;
 
-// Split a text into words, and single characters between them.
-export const splitWords = text => text.match(/[\p{L}\p{M}\p{N}]+|./gsu) ?? [];
+// Split a text into words, and single characters between them. A number like 3.90 is one word.
+export const splitWords = text => text.match(/\d+\.\d+|[\p{L}\p{M}\p{N}]+|./gsu) ?? [];
 
 // Count the words that two lists share at their `start`, and at their `end`.
 export function commonEnds(one, other) {

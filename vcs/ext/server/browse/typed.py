@@ -1,0 +1,91 @@
+"""Check a value or lines that someone has typed to resolve a conflict, and fit them to the file."""
+
+from __future__ import annotations
+
+from pyvcs.conflicts.plan_resolutions import conflict_file_of
+from pyvcs.conflicts.planned_files import CommittedFiles
+from pyvcs.errors import InvalidDocument, Usage
+from pyvcs.ext.server.browse.tables import Row, read_table
+from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
+from pyvcs.merge.conflicts.conflict_file import ConflictFile
+from pyvcs.merge.conflicts.names import has_markers
+from pyvcs.merge.conflicts.take_sides import take_sides
+from pyvcs.merge.json.parse_json import parse_value
+from pyvcs.merge.result import ConflictKind
+from pyvcs.merge.text.lines import LF, encode_merged, line_ending
+from pyvcs.path_text import in_quotes
+
+
+def accepts_text(file: ConflictFile, conflict: OpenConflict) -> bool:
+    """Return whether you can type a resolution: a value, or lines of a file in UTF-8."""
+    if conflict.form is ConflictForm.VALUES:
+        return conflict.pointer is not None and conflict.kind is not ConflictKind.ORDER
+    try:
+        b"".join((file.text_with({}), *conflict.hunk.contents)).decode()
+    except UnicodeDecodeError:
+        return False
+    return conflict.form in (ConflictForm.LINES, ConflictForm.FILES)
+
+
+def table_header(file: ConflictFile, conflict: OpenConflict) -> Row | None:
+    """Return the first row of a CSV or TSV file, if all sides of a conflict are rows below it."""
+    if conflict.form is not ConflictForm.LINES:
+        return None
+    above = ConflictFile(file.form, file.parts[: file.parts.index(conflict.hunk)])
+    rows = read_table(conflict.path, above.text_with({}))
+    if rows is None:
+        return None
+    versions = conflict.hunk.base, *conflict.hunk.contents
+    are_rows = all(rows_below(rows[0], conflict.path, lines) is not None for lines in versions)
+    return rows[0] if are_rows else None
+
+
+def rows_below(header: Row, path: bytes, lines: bytes) -> list[Row] | None:
+    """Return the rows in some lines of a table, or None if they don't fit its columns."""
+    rows = read_table(path, header.text.encode() + lines)
+    return None if rows is None else rows[1:]
+
+
+def typed_content(files: CommittedFiles, conflict: OpenConflict, text: str) -> bytes:
+    """Return the JSON or the lines that resolve a conflict. Raises Usage for an invalid text."""
+    file = conflict_file_of(files, conflict)
+    if not accepts_text(file, conflict):
+        raise Usage("you can't type a resolution for this conflict", hint="take a side")
+    try:
+        content = text.encode()
+    except UnicodeEncodeError:
+        raise Usage("the text has an invalid character", hint="type it again") from None
+    if conflict.form is ConflictForm.VALUES:
+        _check_value(file, conflict, content, document=files.read(conflict.path) or b"")
+        return content
+    if has_markers(content):
+        raise Usage("the text has conflict markers", hint="remove them")
+    header = table_header(file, conflict)
+    if header and rows_below(header, conflict.path, content) is None:
+        raise Usage(
+            f"each row needs {len(header.cells)} cells", hint="check its separators and quotes"
+        )
+    return _encode_lines(file, conflict, text.replace("\r\n", "\n"))
+
+
+def _check_value(
+    file: ConflictFile, conflict: OpenConflict, value: bytes, *, document: bytes
+) -> None:
+    try:
+        parse_value(value)
+    except InvalidDocument:
+        hint = 'write JSON: a number like 4.50, a text in quotes like "tea", true, false or null'
+        raise Usage("this is not a valid value", hint=hint) from None
+    if take_sides(file, conflict.path, document, {conflict.hunk.id: value}, overwrite=True) is None:
+        # For example, TOML has no null.
+        raise Usage(f"{in_quotes(conflict.path)} can't hold this value", hint="type another one")
+
+
+def _encode_lines(file: ConflictFile, conflict: OpenConflict, text: str) -> bytes:
+    """Give a text the line endings and the byte order mark of the lines that it replaces."""
+    old = next(filter(None, conflict.hunk.contents), b"")
+    if not old.endswith(LF):  # It is the last line, so only the others can tell the line ending.
+        old += line_ending(file.text_with({})) or LF
+    elif text and not text.endswith("\n"):
+        text += "\n"
+    return encode_merged(text, base=old, ours=old, theirs=old)

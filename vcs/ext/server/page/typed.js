@@ -1,0 +1,92 @@
+// The form in which you resolve a conflict with a value, lines or a row of your own.
+
+import {span} from './common.js';
+import {element} from './form.js';
+
+// Return the form for a conflict. `send` takes the text of a resolution, and may reject it.
+export function typedForm(conflict, send) {
+  const {name, fields, read} = editorFor(conflict);
+  const refusal = element('p', {className: 'refusal', role: 'alert'});
+  const form = element(
+    'form',
+    {},
+    element('div', {className: 'fields'}, ...fields),
+    refusal,
+    element('button', {className: 'primary'}, 'Resolve with this'),
+  );
+  const first = form.elements[0];
+  form.oninput = () => {
+    refusal.textContent = '';
+    first.ariaInvalid = null;
+  };
+  form.onsubmit = event => {
+    event.preventDefault();
+    send(read()).catch(error => {
+      refusal.textContent = `Not resolved: ${error.message}`;
+      first.ariaInvalid = 'true';
+      first.focus();
+    });
+  };
+  const summary = element('summary', {className: 'button'}, name);
+  return element('details', {className: 'typed'}, summary, form);
+}
+
+// An editor has a `name`, `fields` that start with the first side, and a function to `read` them.
+function editorFor({pointer, sides, columns}) {
+  if (pointer !== null)
+    return valueEditor(sides.filter(side => 'value' in side).map(side => side.value));
+  const {text, rows} = sides.find(side => side.text) ?? sides[0];
+  if (rows?.[0]?.length && sides.every(side => side.rows.length <= 1))
+    return rowEditor(columns, rows[0], text);
+  const {label, read} = field('The lines as they should be', text, 'textarea');
+  return {name: 'Edit the lines', fields: [label], read};
+}
+
+// If all sides are strings, you type plain text. Otherwise you type JSON, which only the server
+// parses, so that a long number keeps its digits.
+function valueEditor(values) {
+  const isText = values.every(value => typeof value === 'string');
+  const {label, read} = isText
+    ? field('New text, without quotes around it', values[0])
+    : field('New value', JSON.stringify(values[0], null, 2));
+  return {
+    name: 'Type another value',
+    fields: [label],
+    read: () => (isText ? JSON.stringify(read()) : read()),
+  };
+}
+
+function rowEditor(columns, cells, text) {
+  const fields = cells.map((cell, n) => field(columns[n], cell));
+  const typedCells = () => fields.map(({read}) => read());
+  return {
+    name: 'Edit the row',
+    fields: fields.map(({label}) => label),
+    read: () => replaceCells(text, cells, typedCells()),
+  };
+}
+
+// Replace the cells in the text of a row. It keeps its delimiter, and each cell keeps its quotes.
+function replaceCells(text, oldCells, newCells) {
+  const quoted = cell => `"${cell.replaceAll('"', '""')}"`;
+  let position = 0;
+  let delimiter = ',';
+  const written = oldCells.map((old, n) => {
+    const hadQuotes = text[position] === '"';
+    position += (hadQuotes ? quoted(old) : old).length;
+    if (n < oldCells.length - 1) delimiter = text[position++];
+    const cell = newCells[n];
+    const needsQuotes = cell !== old && [delimiter, '"', '\n'].some(each => cell.includes(each));
+    return hadQuotes || needsQuotes ? quoted(cell) : cell;
+  });
+  return written.join(delimiter);
+}
+
+function field(name, value, tag = /[\r\n]/.test(value) ? 'textarea' : 'input') {
+  const input = element(tag, {value, spellcheck: false});
+  const newline = value.includes('\r\n') ? '\r\n' : '\n'; // a field has only \n
+  return {
+    label: element('label', {}, span('soft', name), input),
+    read: () => input.value.replaceAll('\n', newline),
+  };
+}
