@@ -1,0 +1,71 @@
+"""An object of Kubernetes is known by its kind, its namespace and its name."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+import yaml
+
+from pyvcs.merge import merge_file, merge_json
+from pyvcs.merge.json.address import Addresses
+
+
+def resource(kind: str, name: str, namespace: str = "", **spec: int) -> dict[str, Any]:
+    metadata = {"name": name} | ({"namespace": namespace} if namespace else {})
+    spec = {"replicas": 1, "port": 80} | spec
+    return {"apiVersion": "v1", "kind": kind, "metadata": metadata, "spec": spec}
+
+
+def merged(*streams: list[Any]) -> list[Any] | None:
+    """Merge base, ours and theirs in both directions. Return None for a conflict."""
+    base, *sides = (yaml.safe_dump_all(each, sort_keys=False).encode() for each in streams)
+    merges = (merge_file("a.yaml", base=base, ours=a, theirs=b) for a, b in (sides, sides[::-1]))
+    [text] = {each.shown if each.is_clean else None for each in merges}
+    return None if text is None else list(yaml.safe_load_all(text))
+
+
+WEB, SERVICE = resource("Deployment", "web"), resource("Service", "web")
+
+
+def test_an_edit_follows_an_object_that_the_other_side_moved_and_edited() -> None:
+    ours = [SERVICE, resource("Deployment", "web", replicas=2)]
+    theirs = [resource("Deployment", "web", port=81), SERVICE]
+    both = resource("Deployment", "web", replicas=2, port=81)
+    assert merged([WEB, SERVICE], ours, theirs) == [SERVICE, both]
+
+
+@pytest.mark.parametrize("other", [resource("Job", "b"), resource("Job", "a", "prod")])
+def test_both_sides_can_append_an_object(other: Any) -> None:
+    base, job = [WEB, SERVICE], resource("Job", "a")
+    assert merged(base, [*base, job], [*base, other]) in ([*base, job, other], [*base, other, job])
+
+
+def test_an_object_that_both_sides_add_is_not_doubled() -> None:
+    base = [WEB, SERVICE]
+    assert (
+        merged(base, [resource("Job", "a"), *base], [*base, resource("Job", "a", port=1)]) is None
+    )
+
+
+def test_two_new_names_conflict() -> None:
+    ours, theirs = ([resource("Deployment", name), SERVICE] for name in ("front", "site"))
+    assert merged([WEB, SERVICE], ours, theirs) is None
+
+
+def test_an_address_survives_an_edit_of_its_object() -> None:
+    address = Addresses([WEB, SERVICE]).address_of(("1", "spec", "port"), in_conflict=set())
+    later = [resource("Service", "web", replicas=5), WEB]
+    assert Addresses(later).locate(address).path == ("0", "spec", "port")
+
+
+def test_no_side_has_an_object_in_its_old_and_its_new_namespace() -> None:
+    ours = [resource(kind, "web", "prod") for kind in ("Deployment", "Service")]
+    theirs = [resource("Deployment", "web", port=81), SERVICE]
+    result = merge_json(base=[WEB, SERVICE], ours=ours, theirs=theirs)
+    assert (result.take("ours"), result.take("theirs")) == (ours, [theirs[0], ours[1]])
+
+
+def test_other_records_with_a_kind_and_a_name_have_no_id() -> None:
+    blur, crop = ({"kind": "filter", "metadata": {"name": name}} for name in ("blur", "crop"))
+    assert not merge_json(base=[], ours=[blur], theirs=[crop]).is_clean
