@@ -22,7 +22,7 @@ from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
 from typing import NamedTuple, TypeAlias, TypeGuard
 
 from pyvcs.merge.json.equality import ValueKeys
-from pyvcs.merge.json.lists.match_items import ID_FIELDS, identity_of
+from pyvcs.merge.json.lists.match_items import ID_FIELDS, can_be_id, identity_of, permanent_ids
 from pyvcs.merge.json.lists.moved_items import is_inside_any
 from pyvcs.merge.json.pointer import join_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, all_values, members_of
@@ -50,14 +50,15 @@ def report_doubled(merge: ValueMerge, *, base: Json, ours: Json, theirs: Json) -
     Returns whether there are any.
     """
     versions = (base, ours, theirs)
-    removed = _by_name(merge, merge.changes.superseded_in_base)
     by_ours = _by_name(merge, merge.changes.changed_by_ours)
     by_theirs = _by_name(merge, merge.changes.changed_by_theirs)
+    edited = _moved_and_edited(merge, by_ours | by_theirs)
+    removed = _by_name(merge, merge.changes.superseded_in_base) | edited
 
     in_both = by_ours.keys() & by_theirs.keys()
     arrived = {name: part for name, part in (by_ours | by_theirs).items() if name in removed}
     # Rows share values by chance, so a cell only counts as moved if the result has it twice.
-    by_chance = _cells(arrived, versions) - in_both
+    by_chance = _cells(arrived, removed, versions) - in_both
     moved = [name for name in removed if name in arrived and name not in by_chance]
     added_by_both = in_both - removed.keys()
     clashing_ids = _next_free_ids(added_by_both, versions, merge.keys)
@@ -75,7 +76,8 @@ def report_doubled(merge: ValueMerge, *, base: Json, ours: Json, theirs: Json) -
 
     reported = {join_pointer(conflict.path) for conflict in merge.conflicts if conflict.hides_sides}
     for name in contested:
-        base_value: SideValue = removed[name].value if name in removed else ABSENT
+        has_base = name in removed and name not in edited
+        base_value: SideValue = removed[name].value if has_base else ABSENT
         for path, our_value, their_value in _destinations(by_ours.get(name), by_theirs.get(name)):
             if join_pointer(path) not in reported:
                 merge.add_conflict(
@@ -83,6 +85,36 @@ def report_doubled(merge: ValueMerge, *, base: Json, ours: Json, theirs: Json) -
                 )
             base_value = ABSENT  # Base had the value once, so only the first conflict offers it.
     return any(name in by_ours or name in by_theirs for name in contested)
+
+
+def _moved_and_edited(merge: ValueMerge, changed: _ByName) -> _ByName:
+    """Return the records with an id that one side edited, and the other put into another list.
+
+    The side that edited one must not have the moved copy, too. A mere name doesn't prove a move:
+    many containers have a variable HOST.
+    """
+    return {
+        name: part
+        for part in merge.changes.deleted_in_conflict
+        if permanent_ids(part.value, merge.keys)
+        and (name := identity_of(part.value, merge.keys)) in changed
+        and changed[name].path[:-1] != part.path[:-1]
+        and _is_copy(part.value, changed[name].value, merge.keys)
+    }
+
+
+def _is_copy(old: Json, new: Json, keys: ValueKeys) -> bool:
+    """Return whether a record has more in common with an old one than its id.
+
+    Each list may count its own records: a new post 2 is not the deleted user 2.
+    """
+    if keys.of(old) == keys.of(new):
+        return True
+    assert isinstance(old, dict)
+    assert isinstance(new, dict)
+    fields = [key for key in old.keys() - permanent_ids(old, keys).keys() if can_be_id(old[key])]
+    kept = [key for key in fields if keys.of(old[key]) == keys.of(new.get(key))]
+    return 2 * len(kept) > len(fields)
 
 
 def _destinations(ours: ValueAt | None, theirs: ValueAt | None) -> list[_Destination]:
@@ -189,23 +221,29 @@ def _name_of(path: Path, value: Json, keys: ValueKeys) -> Hashable:
     return identity or keys.of(value)
 
 
-def _cells(parts: _ByName, versions: Sequence[Json]) -> set[Hashable]:
-    """Return the names of the plain values in tables, whose rows have one length in any version.
+def _cells(arrived: _ByName, removed: _ByName, versions: Sequence[Json]) -> set[Hashable]:
+    """Return the names of the plain values that arrived in rows: lists that all have one length.
 
-    A row may be inside a record, like the position in `[{"at": [40, 70]}]`.
+    A row may be inside a record, like the position in `[{"at": [40, 70]}]`. Outside of any list,
+    its length may be chance, so only a number counts that also comes from a row.
     """
-    rows = {
-        name: _at_any_index(path[:-1])
-        for name, (path, value) in parts.items()
-        if _is_inside_an_item(path[:-1]) and not isinstance(value, (dict, list))
-    }
-    if not rows:
+    plain = {name for name, part in arrived.items() if not isinstance(part.value, (dict, list))}
+    if not plain:
         return set()
     lengths: defaultdict[Path, set[int]] = defaultdict(set)
     for path, value in _items_and_containers(ValueAt((), version) for version in versions):
         if isinstance(value, list):
             lengths[_at_any_index(path)].add(len(value))
-    return {name for name, row in rows.items() if len(lengths[row]) == 1}
+
+    def is_in_row(part: ValueAt) -> bool:
+        return len(lengths[_at_any_index(part.path[:-1])]) == 1
+
+    def is_cell(name: Hashable) -> bool:
+        path, value = arrived[name]
+        is_coordinate = not isinstance(value, str) and is_in_row(removed[name])
+        return is_in_row(arrived[name]) and (is_coordinate or _is_inside_an_item(path[:-1]))
+
+    return set(filter(is_cell, plain))
 
 
 def _is_inside_an_item(path: Path) -> bool:

@@ -99,3 +99,69 @@ def test_a_move_between_groups_conflicts_with_a_deletion(rest: list[str]) -> Non
     ours, theirs = [rest, ["cy", "bob"]], [rest, ["cy"]]
     merged = merge_json(base=[[*rest, "bob"], ["cy"]], ours=ours, theirs=theirs)
     assert (merged.take("ours"), merged.take("theirs")) == (ours, theirs)
+
+
+@pytest.mark.parametrize("key", ["desk", "sofa"], ids=["edited record", "new record"])
+def test_a_position_under_a_key_keeps_a_number_that_a_deleted_one_had_too(key: str) -> None:
+    desk = {"desk": {"at": [10, 20]}}
+    ours = desk | {key: {"at": [40, 20]}}
+    merged = merge_json(base=desk | {"lamp": {"at": [40, 70]}}, ours=ours, theirs=desk | {"v": 2})
+    assert merged.value == ours | {"v": 2}
+
+
+@pytest.mark.parametrize("field", ["id", "uuid"])
+def test_a_card_that_was_moved_and_edited_is_on_each_side_once(field: str) -> None:
+    card = {field: "a", "text": "tea"}
+    ours, theirs = {"todo": [], "done": [card]}, {"todo": [card | {"text": "soup"}], "done": []}
+    merged = merge_json(base={"todo": [card], "done": []}, ours=ours, theirs=theirs)
+    assert (merged.take("ours"), merged.take("theirs")) == (ours, theirs)
+
+
+@pytest.mark.parametrize(
+    "versions",
+    [
+        pytest.param(("d b a a d", "d b c a c", "d b c a d"), id="dropped a day"),
+        pytest.param(("c a a c d", "d c a c d", "c a c c d"), id="doubled a day"),
+    ],
+)
+def test_a_week_keeps_its_days_if_one_was_edited_to_look_like_another(versions: Any) -> None:
+    hours = {"a": (8, 17), "b": (8, 18), "c": (9, 17), "d": (9, 18)}
+    base, ours, theirs = (
+        [{"open": hours[day][0], "shut": hours[day][1]} for day in week.split()]
+        for week in versions
+    )
+    merged = merge_json(base=base, ours=ours, theirs=theirs)
+    assert len(merged.take("ours")) == len(merged.take("theirs")) == 5
+
+
+def test_a_side_keeps_the_new_entry_of_a_log_that_keeps_its_length() -> None:
+    log = [{"day": day, "rain": day * 10} for day in range(6)]
+    base, ours = log[:5], log[1:]
+    theirs = [*log[:3], log[3] | {"rain": 0}, log[4]]
+    assert merge_json(base=base, ours=ours, theirs=theirs).take("theirs")[-1] == log[5]
+
+
+def test_the_whole_list_is_in_conflict_if_a_side_would_double_a_record() -> None:
+    tea, jam, rye = ({"item": item, "n": n} for n, item in enumerate(["tea", "jam", "rye"]))
+    more_rye = rye | {"n": 4}
+    ours, theirs = [more_rye, tea, jam], [tea, jam, {"item": "oil", "n": 2}, more_rye]
+    merged = merge_json(base=[tea, jam, rye], ours=ours, theirs=theirs)
+    assert [merged.take(side).count(more_rye) for side in ("ours", "theirs")] == [1, 1]
+
+
+@pytest.mark.parametrize("new", [{"title": "hello"}, {"text": "jam", "rank": 1}])
+def test_a_new_record_with_the_number_of_a_deleted_one_is_on_both_sides(new: Any) -> None:
+    old, new = {"id": 2, "text": "tea", "rank": 1}, {"id": 2} | new
+    ours, theirs = {"a": [], "b": [new]}, {"a": [old | {"text": "soup"}], "b": []}
+    merged = merge_json(base={"a": [old], "b": []}, ours=ours, theirs=theirs)
+    assert merged.take("theirs") == theirs | {"b": [new]}
+
+
+def test_an_edit_far_from_such_a_conflict_is_on_both_sides() -> None:
+    tea, jam, rye, fig, ham = ({"item": item, "n": n} for n, item in enumerate("tjrfh"))
+    more_rye, more_ham = rye | {"n": 7}, ham | {"n": 8}
+    ours, theirs = [more_rye, tea, jam, fig], [tea, jam, {"item": "oil", "n": 2}, more_rye, fig]
+    merged = merge_json(
+        base=[tea, jam, rye, fig, ham], ours=[*ours, ham], theirs=[*theirs, more_ham]
+    )
+    assert (merged.take("ours"), merged.take("theirs")) == ([*ours, more_ham], [*theirs, more_ham])
