@@ -57,6 +57,6 @@ def _has_valid_sides(replica: Replica, conflict: OpenConflict) -> bool:
         return False
     file = conflict_file_of(CommittedFiles(replica, commit), conflict)
     sides = [file.text_with_side(index) for index in range(len(conflict.hunk.sides))]
-    if not file.hunks or format_of(conflict.path, *sides) in (None, "union"):
+    if not file.hunks or format_of(conflict.path, *sides) in (None, "union", "table"):
         return False
     return all(parse_if_valid(conflict.path, side) for side in sides)
