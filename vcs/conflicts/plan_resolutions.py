@@ -20,7 +20,7 @@ from pyvcs.merge.conflicts.conflict_file import ConflictFile, parse_conflict_fil
 from pyvcs.merge.conflicts.names import ConflictName, aside_path, parse_conflict_name
 from pyvcs.merge.conflicts.origins import last_change, stored_commit
 from pyvcs.merge.conflicts.take_sides import take_sides
-from pyvcs.merge.conflicts.value_hunks import decode_value, encode_value
+from pyvcs.merge.conflicts.value_hunks import are_namesakes, decode_value, encode_value
 from pyvcs.merge.driver import is_valid_result
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.text.lines import LF, end_lines, line_ending
@@ -74,6 +74,8 @@ def chosen_content(
             return own
         case "both", ConflictForm.VALUES if _is_between_new_lists(conflict):
             return encode_value([item for side in (own, *contents) for item in decode_value(side)])
+        case "both", ConflictForm.VALUES if are_namesakes(conflict.hunk):
+            return encode_value([decode_value(side) for side in (own, *contents)])
     raise Refused(
         f"{in_quotes(conflict.path)} has no side {take!r}",
         hint=f"edit it, then delete {in_quotes(conflict.file)}",
@@ -251,7 +253,7 @@ def _versions_with(replica: Replica, chosen: Mapping[OpenConflict, bytes]) -> It
         # `--both` joins the YAML lists `["NO"]` and `[SE]`. The result equals no side, so we need
         # the versions of all sides to keep the quotes around NO.
         may_mix_sides = content not in (conflict.hunk.base, *conflict.hunk.contents)
-        for side in conflict.hunk.sides:
+        for side in reversed(conflict.hunk.sides):  # The file has the text of the first already.
             commits = commits_of_side(replica, side)
             # A value from before the merge base has no origin, but a commit that had it.
             if not commits and (holder := stored_commit(store, side.commit)):
