@@ -9,6 +9,7 @@ import pytest
 import yaml
 
 from pyvcs.merge import Merged, merge_file, merge_json, suggest
+from pyvcs.merge.json.check_line_merge import has_both_edits
 from support.file_merges import merge_trusting_lines
 
 DETAILS = {"team": "shop", "city": "Oslo", "floor": 3, "admin": False}
@@ -247,3 +248,19 @@ def test_a_new_person_inherits_no_role_below_a_head_that_names_nobody(top: Any, 
         for who, role in (("bob", "read"), ("eve", "read"), ("bob", "admin"))
     )
     assert not merge_json(base=base, ours=ours, theirs=theirs).is_clean
+
+
+@pytest.mark.parametrize(("name", "depth"), [("ann", 0), ("ann", 30), ("eve", 0)])
+def test_an_edit_follows_a_renamed_key_only_in_the_same_record(name: str, depth: int) -> None:
+    def document(name: str, key: str, role: str) -> Any:
+        value: Any = [{"name": name, key: {"role": role}}, {"name": "bob"}]
+        for _ in range(depth):  # The cost must not double with each level.
+            value = [{"children": value}]
+        return value
+
+    assert (name == "ann") == has_both_edits(
+        base=document("ann", "right", "guest"),
+        ours=document(name, "rights", "guest"),
+        theirs=document("ann", "right", "admin"),
+        result=document(name, "rights", "admin"),
+    )
