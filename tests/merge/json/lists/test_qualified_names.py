@@ -9,6 +9,7 @@ import yaml
 
 from pyvcs.merge import merge_file, merge_json
 from pyvcs.merge.json.address import Addresses
+from pyvcs.merge.json.json_diff import compare_json
 
 
 def resource(kind: str, name: str, namespace: str = "", **spec: int) -> dict[str, Any]:
@@ -69,3 +70,13 @@ def test_no_side_has_an_object_in_its_old_and_its_new_namespace() -> None:
 def test_other_records_with_a_kind_and_a_name_have_no_id() -> None:
     blur, crop = ({"kind": "filter", "metadata": {"name": name}} for name in ("blur", "crop"))
     assert not merge_json(base=[], ours=[blur], theirs=[crop]).is_clean
+
+
+def test_diffs_and_conflicts_name_an_object_alike() -> None:
+    base, ours, theirs = ([WEB, resource("Job", "a", "prod", port=port)] for port in (1, 2, 3))
+    name = {"kind": "Job", "metadata/namespace": "prod", "metadata/name": "a"}
+    [change] = compare_json(base, ours)
+    [conflict] = merge_json(base=base, ours=ours, theirs=theirs).conflicts
+    assert change.records == conflict.records == (name,)
+    address = Addresses(ours).address_of(("1", "spec", "port"), in_conflict=set())
+    assert Addresses(ours).identities(address) == Addresses([]).identities(address) == [name]
