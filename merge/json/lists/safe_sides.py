@@ -13,7 +13,7 @@ Not handled. Two different forms of one record, and taking different sides in di
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.value import Json
@@ -24,14 +24,21 @@ def has_safe_sides(
     merged: list[Json], conflicts: ValueConflicts, versions: Sequence[list[Json]], keys: ValueKeys
 ) -> bool:
     """Return whether the invariant holds. The paths of the `conflicts` start at the list."""
-    counts = [Counter(map(keys.of, version)) for version in versions]
-    repeated = {record for count in counts for record, times in count.items() if times > 1}
-    required = set.intersection(*map(set, counts)) - repeated
+    base, ours, theirs = (Counter(map(keys.of, version)) for version in versions)
+    repeated = _repeated(base) | _repeated(ours) | _repeated(theirs)
+    required = (base.keys() & ours.keys() & theirs.keys()) - repeated
+    # An order drops and doubles nothing, and applying each one would cost a pass over the list.
+    about_values = [conflict for conflict in conflicts if not conflict.is_order]
     for side in (0, 1):
-        taken = take(merged, [(conflict, conflict.sides[side]) for conflict in conflicts])
+        taken = take(merged, [(conflict, conflict.sides[side]) for conflict in about_values])
         assert isinstance(taken, list)
-        count = Counter(map(keys.of, taken))
-        doubled = {record for record, times in count.items() if times > 1} - repeated
-        if doubled or not required <= count.keys():
+        counts = Counter(map(keys.of, taken))
+        dropped = required - counts.keys()
+        doubled = _repeated(counts) - repeated
+        if dropped or doubled:
             return False
     return True
+
+
+def _repeated(counts: Counter[Hashable]) -> set[Hashable]:
+    return {record for record, times in counts.items() if times > 1}
