@@ -5,10 +5,11 @@ Idea.        If a record has no id or name, any of its strings or numbers may be
              another house, to which his edit doesn't apply. So if both sides changed a record, we
              report it unless they kept the same strings and numbers of the base. Adding a member,
              flipping a boolean or editing a nested list of records doesn't count.
-             Nor do we report a record if both sides kept its *head*, and only edited details. The
-             head is all scalars from the top down to the first level whose strings tell the record
-             from the others in its list, and the ids and names just below. A `type` or a number
-             doesn't tell records apart: it may be unique by chance, like a quantity.
+             Nested settings are an exception. A workflow's step {"uses": "setup", "with": {...}}
+             is known by its action, so edits under `with` can merge. We call the part that
+             identifies a record its *head*, and report no record whose head both sides left alone.
+             The head has all scalars down to the first level whose strings tell the record from
+             the others in its list, and the ids and names on the level below that.
 Invariant.   A reported record only leads to a conflict. It never changes how items are matched.
 Cost.        Linear in the size of the lists.
 Not handled. A replacement that differs only in the ways that don't count, or only below the head.
@@ -19,7 +20,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Hashable, Iterator, Mapping, Sequence
-from itertools import chain, repeat
+from itertools import chain, islice, repeat
 from typing import TypeAlias
 
 from pyvcs.merge.json.equality import ValueKeys, all_differ
@@ -37,6 +38,9 @@ _Level: TypeAlias = list[tuple[tuple[str, ...], Json]]
 
 _CLASS_FIELDS = ("type", "@type", "__typename", "kind")
 """Fields that say what sort of thing a record is, but not which one."""
+
+_ID_SUFFIXES = ("_id", "Id", "ID")
+"""The endings of fields that refer to something by its id, such as `user_id`."""
 
 
 def lookalikes(
@@ -64,7 +68,7 @@ def lookalikes(
         in_base, in_ours, in_theirs = (set(_possible_ids(version, keys)) for version in versions)
         if in_base & in_ours == in_base & in_theirs:
             continue
-        depths = depths or _head_depths(base.items)
+        depths = depths or _head_depths(base.items)  # Most merges never need them.
         if len({_head(version, depths[index], keys) for version in versions}) > 1:
             yield index
 
@@ -95,36 +99,48 @@ def _head_depths(records: Sequence[Json]) -> list[int]:
     >>> _head_depths([*steps, {"uses": "build", "with": {"cores": 9}}])
     [2, 2, 1]
     """
-    numbers: dict[Hashable, int] = {}
+    serials: dict[Hashable, int] = {}
+    fingerprints = [_fingerprints(record, serials) for record in records]
+    holders = Counter(chain.from_iterable(fingerprints))
 
-    def tops(record: Json) -> Iterator[int]:
-        """Yield a number for all strings down to each level; 0 if a level adds none."""
-        top = 0
-        for level in _levels(record):
-            ids = frozenset(
-                (path, cell)
-                for path, cell in level
-                if isinstance(cell, str) and path[-1] not in _CLASS_FIELDS
-            )
-            top = numbers.setdefault((top, ids), len(numbers) + 1)
-            yield top if ids else 0
+    def head_depth(of_record: list[int | None]) -> int:
+        for depth, fingerprint in enumerate(of_record, start=1):
+            if fingerprint is not None and holders[fingerprint] == 1:
+                return depth
+        return len(of_record)
 
-    all_tops = [list(tops(record)) for record in records]
-    holders = Counter(filter(None, chain.from_iterable(all_tops)))
-    return [
-        next((depth for depth, top in enumerate(each, 1) if holders[top] == 1), len(each))
-        for each in all_tops
-    ]
+    return list(map(head_depth, fingerprints))
+
+
+def _fingerprints(record: Json, serials: dict[Hashable, int]) -> list[int | None]:
+    """Return a number for each level, which stands for the strings on that level and above it.
+
+    Records that share `serials` get equal numbers for equal strings. A level without strings gets
+    None. A `type` or a quantity doesn't count, because it may be unique by chance.
+    """
+    fingerprints: list[int | None] = []
+    serial = None
+    for level in _levels(record):
+        strings = frozenset(
+            (path, cell)
+            for path, cell in level
+            if isinstance(cell, str) and path[-1] not in _CLASS_FIELDS
+        )
+        serial = serials.setdefault((serial, strings), len(serials))
+        fingerprints.append(serial if strings else None)
+    return fingerprints
 
 
 def _head(record: Json, depth: int, keys: ValueKeys) -> Hashable:
     """Return the scalars in the first levels of a record, and the ids and names in the next one."""
-    return frozenset(
-        (path, keys.of(cell))
-        for above, level in zip(range(depth + 1), _levels(record), strict=False)
-        for path, cell in level
-        if above < depth or path[-1] in ID_FIELDS or str(path[-1]).endswith(("_id", "Id"))
-    )
+    levels = _levels(record)
+    head = list(chain.from_iterable(islice(levels, depth)))
+    head += [(path, cell) for path, cell in next(levels, []) if _is_id_or_name(path[-1])]
+    return frozenset((path, keys.of(cell)) for path, cell in head)
+
+
+def _is_id_or_name(field: str) -> bool:
+    return field in ID_FIELDS or field.endswith(_ID_SUFFIXES)
 
 
 def _levels(record: Json) -> Iterator[_Level]:

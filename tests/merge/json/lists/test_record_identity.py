@@ -240,7 +240,12 @@ def test_details_may_identify_a_record(other: Any, ours: Any, theirs: Any) -> No
 
 @pytest.mark.parametrize(
     ("top", "field"),
-    [({"type": "user"}, "email"), ({"position": 1}, "email"), ({"team": "red"}, "user_id")],
+    [
+        ({"type": "user"}, "email"),
+        ({"position": 1}, "email"),
+        ({"team": "red"}, "user_id"),
+        ({"team": "red"}, "userID"),
+    ],
 )
 def test_a_new_person_inherits_no_role_below_a_head_that_names_nobody(top: Any, field: str) -> None:
     base, ours, theirs = (
