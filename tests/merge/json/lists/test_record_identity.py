@@ -269,3 +269,15 @@ def test_an_edit_follows_a_renamed_key_only_in_the_same_record(name: str, depth:
         theirs=document("ann", "right", "admin"),
         result=document(name, "rights", "admin"),
     )
+
+
+@pytest.mark.parametrize("others", ["", "- id: b\n- id: c\n"], ids=["deleted", "added"])
+def test_an_edit_follows_a_renamed_key_if_the_list_changes_its_length(others: str) -> None:
+    def text(key: str, level: int, others: str = "- id: b\n") -> bytes:
+        return f"{others}- id: a\n  {key}:\n    lamp: hall\n    level: {level}\n".encode()
+
+    merged = merge_file(
+        "a.yaml", base=text("action", 1), ours=text("actions", 1), theirs=text("action", 2, others)
+    )
+    assert merged.is_clean
+    assert merged.shown == text("actions", 2, others)
