@@ -7,6 +7,8 @@ Idea.        If Ann moves a card to one list and Bob moves it to another, the me
              other, and with those that both sides removed. We recognize a value by its *name*: its
              identity if it has one, and otherwise its content. A name that occurs twice in one
              version is ignored.
+             If Ann moves a card that Bob edits, its old position is in conflict already. We report
+             the new one, too, because Bob's side would otherwise have the card in both lists.
 Result.      A conflict at each path where a side has put such a value. A value that only came along
              inside another one gets no conflict of its own. Examples are the contents of a moved
              value, and the tags of a new item.
@@ -76,6 +78,7 @@ def report_doubled(merge: ValueMerge, *, base: Json, ours: Json, theirs: Json) -
 
     reported = {join_pointer(conflict.path) for conflict in merge.conflicts if conflict.hides_sides}
     for name in contested:
+        # The base of an edited record is in the conflict at its old position.
         has_base = name in removed and name not in edited
         base_value: SideValue = removed[name].value if has_base else ABSENT
         for path, our_value, their_value in _destinations(by_ours.get(name), by_theirs.get(name)):
@@ -88,32 +91,35 @@ def report_doubled(merge: ValueMerge, *, base: Json, ours: Json, theirs: Json) -
 
 
 def _moved_and_edited(merge: ValueMerge, changed: _ByName) -> _ByName:
-    """Return the records with an id that one side edited, and the other put into another list.
-
-    The side that edited one must not have the moved copy, too. A mere name doesn't prove a move:
-    many containers have a variable HOST.
-    """
-    return {
-        name: part
-        for part in merge.changes.deleted_in_conflict
-        if permanent_ids(part.value, merge.keys)
-        and (name := identity_of(part.value, merge.keys)) in changed
-        and changed[name].path[:-1] != part.path[:-1]
-        and _is_copy(part.value, changed[name].value, merge.keys)
-    }
+    """Return the records of base that one side edited, and the other put into another list."""
+    moved: _ByName = {}
+    for old in merge.changes.deleted_in_conflict:
+        name = _name_of(old.path, old.value, merge.keys)
+        new = changed.get(name)
+        if new and new.path[:-1] != old.path[:-1] and _is_copy(old.value, new.value, merge.keys):
+            moved[name] = old
+    return moved
 
 
 def _is_copy(old: Json, new: Json, keys: ValueKeys) -> bool:
-    """Return whether a record has more in common with an old one than its id.
+    """Return whether two records with one name have enough in common to be the same record.
 
-    Each list may count its own records: a new post 2 is not the deleted user 2.
+    Without an id, they have to be equal, because many containers have a variable named HOST. Even
+    an id is no proof, as each list may count its own records: a new post 2 is not the old user 2.
+    So most other values must have stayed. Half will do if they include a string, as when a card
+    keeps its title and gets a new status.
     """
+    if not isinstance(old, dict) or not isinstance(new, dict):
+        return False
     if keys.of(old) == keys.of(new):
         return True
-    assert isinstance(old, dict)
-    assert isinstance(new, dict)
-    fields = [key for key in old.keys() - permanent_ids(old, keys).keys() if can_be_id(old[key])]
-    kept = [key for key in fields if keys.of(old[key]) == keys.of(new.get(key))]
+    ids = permanent_ids(old, keys)
+    if not ids:
+        return False
+    fields = [field for field in old if field not in ids and can_be_id(old[field])]
+    kept = [old[field] for field in fields if keys.of(old[field]) == keys.of(new.get(field))]
+    if 2 * len(kept) == len(fields):
+        return any(isinstance(value, str) for value in kept)
     return 2 * len(kept) > len(fields)
 
 

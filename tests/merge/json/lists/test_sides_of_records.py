@@ -109,10 +109,13 @@ def test_a_position_under_a_key_keeps_a_number_that_a_deleted_one_had_too(key: s
     assert merged.value == ours | {"v": 2}
 
 
-@pytest.mark.parametrize("field", ["id", "uuid"])
-def test_a_card_that_was_moved_and_edited_is_on_each_side_once(field: str) -> None:
-    card = {field: "a", "text": "tea"}
-    ours, theirs = {"todo": [], "done": [card]}, {"todo": [card | {"text": "soup"}], "done": []}
+@pytest.mark.parametrize(
+    ("field", "status"), [("id", "open"), ("uuid", "shut"), ("name", "open"), ("owner", "open")]
+)
+def test_a_card_that_was_moved_and_edited_is_on_each_side_once(field: str, status: str) -> None:
+    card = {field: "a", "text": "tea", "status": "open"}
+    ours = {"todo": [], "done": [card | {"status": status}]}
+    theirs = {"todo": [card | {"text": "soup"}], "done": []}
     merged = merge_json(base={"todo": [card], "done": []}, ours=ours, theirs=theirs)
     assert (merged.take("ours"), merged.take("theirs")) == (ours, theirs)
 
