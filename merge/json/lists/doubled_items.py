@@ -230,8 +230,9 @@ def _name_of(path: Path, value: Json, keys: ValueKeys) -> Hashable:
 def _cells(arrived: _ByName, removed: _ByName, versions: Sequence[Json]) -> set[Hashable]:
     """Return the names of the plain values that arrived in rows: lists that all have one length.
 
-    A row may be inside a record, like the position in `[{"at": [40, 70]}]`. Outside of any list,
-    its length may be chance, so only a number counts that also comes from a row.
+    A row may be inside a record, like the position in `[{"at": [40, 70]}]`. A list under keys
+    alone, as in `{"desk": {"at": [40, 70]}}`, may keep its length by chance. There, we only count a
+    number that seems to come from another list of that length.
     """
     plain = {name for name, part in arrived.items() if not isinstance(part.value, (dict, list))}
     if not plain:
@@ -241,13 +242,17 @@ def _cells(arrived: _ByName, removed: _ByName, versions: Sequence[Json]) -> set[
         if isinstance(value, list):
             lengths[_at_any_index(path)].add(len(value))
 
-    def is_in_row(part: ValueAt) -> bool:
-        return len(lengths[_at_any_index(part.path[:-1])]) == 1
+    def lengths_around(part: ValueAt) -> set[int]:
+        return lengths[_at_any_index(part.path[:-1])]
 
     def is_cell(name: Hashable) -> bool:
-        path, value = arrived[name]
-        is_coordinate = not isinstance(value, str) and is_in_row(removed[name])
-        return is_in_row(arrived[name]) and (is_coordinate or _is_inside_an_item(path[:-1]))
+        old, new = removed[name], arrived[name]
+        if len(lengths_around(new)) != 1:
+            return False
+        is_coordinate = not isinstance(new.value, str) and lengths_around(old) == lengths_around(
+            new
+        )
+        return is_coordinate or _is_inside_an_item(new.path[:-1])
 
     return set(filter(is_cell, plain))
 

@@ -168,3 +168,7 @@ def test_an_edit_far_from_such_a_conflict_is_on_both_sides() -> None:
         base=[tea, jam, rye, fig, ham], ours=[*ours, ham], theirs=[*theirs, more_ham]
     )
     assert (merged.take("ours"), merged.take("theirs")) == ([*ours, more_ham], [*theirs, more_ham])
+
+
+def test_a_number_that_moves_to_a_new_group_conflicts_with_its_deletion() -> None:
+    assert not merge_json(base={"red": [7, 8]}, ours={"blue": [7]}, theirs={}).is_clean
