@@ -75,7 +75,8 @@ def chosen_content(
         case "both", ConflictForm.VALUES if _is_between_new_lists(conflict):
             return encode_value([item for side in (own, *contents) for item in decode_value(side)])
         case "both", ConflictForm.VALUES if are_namesakes(conflict.hunk):
-            return encode_value([decode_value(side) for side in (own, *contents)])
+            records = dict.fromkeys((own, *contents))  # Two of three writers may agree.
+            return encode_value([decode_value(record) for record in records])
     raise Refused(
         f"{in_quotes(conflict.path)} has no side {take!r}",
         hint=f"edit it, then delete {in_quotes(conflict.file)}",
