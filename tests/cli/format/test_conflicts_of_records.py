@@ -1,0 +1,35 @@
+"""What `pyvcs conflicts` says about records."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+
+from support.people import merged_branches
+from support.terminals.terminal import Terminal
+
+
+def in_conflict(folder: Path, *, base: object, ours: object, theirs: object) -> Terminal:
+    """Return a terminal in a repository that has just merged three versions of `a.json`."""
+    merged_branches(folder, *({"a.json": json.dumps(each)} for each in (base, ours, theirs)))
+    return Terminal(folder)
+
+
+@pytest.mark.parametrize("side", ["ours", "theirs"])
+def test_the_advice_for_a_moved_card_gives_you_the_card_once(tmp_path: Path, side: str) -> None:
+    card = {"id": 7, "text": "tea"}
+    versions = {
+        "base": {"todo": [card], "done": []},
+        "ours": {"todo": [card | {"text": "jam"}], "done": []},
+        "theirs": {"todo": [], "done": [card]},
+    }
+    terminal = in_conflict(tmp_path / "here", **versions)
+    about_new_position, _ = terminal.run("conflicts", check=False).out.split("/todo/0")
+    assert "moved or added /done/0" in about_new_position
+    assert "choose the same side in both" in about_new_position
+    assert "deleted" not in about_new_position
+    for pointer in ("/done/0", "/todo/0"):
+        terminal.run("resolve", "a.json", "--pointer", pointer, f"--{side}", check=False)
+    assert json.loads(terminal.read("a.json")) == versions[side]
