@@ -33,3 +33,19 @@ def test_the_advice_for_a_moved_card_gives_you_the_card_once(tmp_path: Path, sid
     for pointer in ("/done/0", "/todo/0"):
         terminal.run("resolve", "a.json", "--pointer", pointer, f"--{side}", check=False)
     assert json.loads(terminal.read("a.json")) == versions[side]
+
+
+@pytest.mark.parametrize(
+    ("record", "name"),
+    [
+        ({"id": 7}, "id 7"),
+        (
+            {"apiVersion": "v1", "kind": "Job", "metadata": {"name": "web"}},
+            'kind "Job", metadata/name "web"',
+        ),
+    ],
+)
+def test_a_conflict_names_its_record(tmp_path: Path, record: dict[str, object], name: str) -> None:
+    base, ours, theirs = ([record | {"size": size}] for size in range(3))
+    terminal = in_conflict(tmp_path / "here", base=base, ours=ours, theirs=theirs)
+    assert f"  In the record with {name}\n" in terminal.run("conflicts", check=False).out
