@@ -84,7 +84,9 @@ def check_sides(shape: Shape, *boards: Board) -> None:
 def test_one_side_drops_and_doubles_no_record_of_a_list(shape: str, merges: int) -> None:
     for rng in map(Random, seed_range(merges)):
         base = [[(title, rng.randrange(3)) for title in ("tea", "pie", "jam")]]
-        ours, theirs = (edited(rng, base, ["oil", "rye", "nut"]) for _ in range(2))
+        # An edit that both sides made is easily taken for two new records.
+        shared = [[(title, rng.choice([size, size, 3])) for title, size in base[0]]]
+        ours, theirs = (edited(rng, shared, ["oil", "rye", "nut"]) for _ in range(2))
         check_sides(SHAPES[shape], base, ours, theirs)
 
 
@@ -100,3 +102,13 @@ def test_one_side_drops_and_doubles_no_card_of_a_board(merges: int) -> None:
 @pytest.mark.xfail(raises=AssertionError, strict=True, reason="known limit: it needs `moves`")
 def test_a_card_that_moved_into_a_deleted_list_stays() -> None:
     check_sides(SHAPES["id"], [[("tea", 0)], []], [[], [("tea", 0)]], [[("tea", 0)]])
+
+
+@pytest.mark.xfail(raises=AssertionError, strict=True, reason="it is mistaken for another record")
+def test_a_small_edited_record_without_an_id_stays() -> None:
+    check_sides(
+        SHAPES["no id"]._replace(recognize=itemgetter("text")),
+        [[("tea", 1), ("pie", 1), ("jam", 0)]],
+        [[("jam", 2), ("pie", 1)]],
+        [[("tea", 0), ("pie", 0), ("jam", 0)]],
+    )
