@@ -7,13 +7,14 @@ from pathlib import Path
 
 import pytest
 
-from support.people import merged_branches
+from support.people import Files, merged_branches
 from support.terminals.terminal import Terminal
 
 
 def in_conflict(folder: Path, *, base: object, ours: object, theirs: object) -> Terminal:
     """Return a terminal in a repository that has just merged three versions of `a.json`."""
-    merged_branches(folder, *({"a.json": json.dumps(each)} for each in (base, ours, theirs)))
+    files: list[Files] = [{"a.json": json.dumps(each)} for each in (base, ours, theirs)]
+    merged_branches(folder, *files)
     return Terminal(folder)
 
 

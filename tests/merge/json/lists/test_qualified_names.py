@@ -12,7 +12,7 @@ from pyvcs.merge.json.address import Addresses
 from pyvcs.merge.json.json_diff import compare_json
 
 
-def resource(kind: str, name: str, namespace: str = "", **spec: int) -> dict[str, Any]:
+def resource(kind: str, name: str, namespace: str = "", **spec: int) -> Any:
     metadata = {"name": name} | ({"namespace": namespace} if namespace else {})
     spec = {"replicas": 1, "port": 80} | spec
     return {"apiVersion": "v1", "kind": kind, "metadata": metadata, "spec": spec}
