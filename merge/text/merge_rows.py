@@ -1,171 +1,202 @@
 """Merge CSV and TSV files by rows, where their lines conflict.
 
 Idea.        diff3 needs an unchanged line between two edits, but most rows don't depend on their
-             neighbours. So where lines conflict, apply the edits of both sides if they only touch.
-             The conflict stays at any sign that rows depend on others: see row_checks.py.
+             neighbours. So if the edits in a conflict only touch, apply them all. The conflict
+             stays at any sign that rows depend on each other: see row_checks.py.
 Invariant.   A clean merge by lines stays as it is. A row has the bytes that a side wrote. The rows
              of an edit stay together, unless the table is sorted. It doesn't matter who is ours.
-Cost.        Two diff3s. All rows are only split into cells if both sides' rows share a value.
-Result.      Chunks of lines. Each conflict is settled as a whole, or stays as it is.
+Cost.        At most one more diff3, a few passes over all cells, and a sort for each conflict.
+Result.      Chunks of lines. Each conflict is resolved as a whole, or stays as it is.
 Not handled. A changed header, moved rows, and two edits of one row, even if they are equal.
 """
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator, Sequence
-from functools import cache, partial
+from functools import cache
+from itertools import groupby, pairwise
 from typing import NamedTuple, TypeAlias
 
-from pyvcs.merge.result import Chunk, ChunkKind, MergedSequence
+from pyvcs.merge.result import Chunk, ChunkKind
 from pyvcs.merge.sequence.diff3 import diff3_as_git
 from pyvcs.merge.sequence.matching import matched_runs
-from pyvcs.merge.text import row_checks
-from pyvcs.merge.text.lines import LF, line_ending, merge_setting, split_lines
-from pyvcs.merge.text.row_checks import Cells
+from pyvcs.merge.text.lines import LF, merge_setting, split_lines
+from pyvcs.merge.text.row_checks import (
+    RowIds,
+    has_running_total,
+    is_most,
+    is_renumbered,
+    keeps_groups,
+)
+from pyvcs.merge.text.row_order import RowOrder, find_order, natural_key
+from pyvcs.merge.text.table_dialect import Cells, Dialect, Rows, Table
+from pyvcs.merge.versions import Versions
 
-Rows: TypeAlias = Sequence[bytes]
-"""Rows with their line endings. A row has several lines if a quoted cell has a line break."""
+_Chunks: TypeAlias = Sequence[Chunk[bytes]]
 
 CONTEXT = 8
-"""So many rows above and below a conflict show how the table is built."""
-
-_QUOTED = rb'"[^"]*+(?:""[^"]*+)*+"'
+"""How many rows above and below a conflict are searched for an order, groups and running totals."""
 
 
 class _Edit(NamedTuple):
     """The rows that a side has removed at a position of a chunk, and those that it put there."""
 
     start: int
-    old: tuple[bytes, ...]
-    new: tuple[bytes, ...]
+    old: Rows
+    new: Rows
 
     @property
     def end(self) -> int:
         return self.start + len(self.old)
 
 
-def merge_rows(*, base: Rows, ours: Rows, theirs: Rows) -> MergedSequence[bytes]:
-    r"""Merge the lines of a table; `merge_blocks` takes this instead of diff3.
+def merge_rows(by_lines: _Chunks) -> _Chunks:
+    r"""Return the merge by lines of a whole table, with the conflicts resolved that rows allow.
 
     >>> old = [b"id,name\n", b"1,ash\n"]
-    >>> b"".join(merge_rows(base=old, ours=[*old, b"3,oak\n"], theirs=[*old, b"2,elm\n"]).result)
-    b'id,name\n1,ash\n2,elm\n3,oak\n'
-    >>> merge_rows(base=old, ours=[*old, b"2,oak\n"], theirs=[*old, b"2,elm\n"]).is_clean
-    False
+    >>> by_lines = diff3_as_git(base=old, ours=[*old, b"3,oak\n"], theirs=[*old, b"2,elm\n"])
+    >>> merge_rows(by_lines.chunks)[-1].result
+    (b'2,elm\n', b'3,oak\n')
     """
-    versions = base, ours, theirs
-    by_lines = diff3_as_git(base=base, ours=ours, theirs=theirs)
-    if by_lines.is_clean or not all(versions):
+    if not _has_conflict(by_lines):
         return by_lines
-    dialect = _Dialect(max(lines[0] for lines in versions))  # A lone header may lack its newline.
-    chunks = _merge_table(dialect, *map(dialect.rows, versions))
-    if chunks is None:
+    lines = Versions(
+        base=[line for chunk in by_lines for line in chunk.base],
+        ours=[line for chunk in by_lines for line in chunk.ours],
+        theirs=[line for chunk in by_lines for line in chunk.theirs],
+    )
+    texts = lines.map(b"".join)
+    if not all(texts) or _differ_in_encoding(texts.heads):
         return by_lines
-    *chunks, last = chunks
-    is_ended = [lines[-1].endswith(LF) for lines in versions]
-    if not last.is_conflict:
-        is_ended = [merge_setting(*is_ended)] * 3
-    return MergedSequence((*map(_as_lines, chunks), _as_lines(last, is_ended)))
+    dialect = Dialect(max(version[0] for version in lines))  # A lone header may lack its newline.
+    rows = texts.map(dialect.rows)
+    header = rows.base[0]
+    if not header == rows.ours[0] == rows.theirs[0] or len(dialect.cells(header)) < 2:
+        return by_lines
+    chunks = by_lines
+    if rows != lines:  # A cell has a line break, or the final newline is missing.
+        chunks = diff3_as_git(base=rows.base, ours=rows.ours, theirs=rows.theirs).chunks
+    resolved = _TableMerge(dialect, rows.base).resolve(chunks)
+    return by_lines if resolved is None else _as_lines(resolved, texts)
 
 
-def _as_lines(chunk: Chunk[bytes], is_ended: Sequence[bool] = (True,) * 3) -> Chunk[bytes]:
-    """Split the rows of a chunk into lines. `is_ended` says which versions end with a newline."""
-    versions = []
-    for rows, has_newline in zip((chunk.base, chunk.ours, chunk.theirs), is_ended, strict=True):
-        text = b"".join(rows)
-        text = text if has_newline else text.removesuffix(LF).removesuffix(b"\r")
-        versions.append(tuple(split_lines(text)))
-    return Chunk(chunk.kind, *versions)
+def _has_conflict(chunks: _Chunks) -> bool:
+    return any(chunk.is_conflict for chunk in chunks)
 
 
-class _Dialect:
-    """Splits a table as its first line suggests. The module `csv` wouldn't keep a row's bytes."""
-
-    def __init__(self, header: bytes) -> None:
-        self._newline = line_ending(header) or LF
-        self._delimiter = sign = max((b",", b"\t", b";"), key=re.sub(_QUOTED, b"", header).count)
-        # A quote only counts if it encloses a whole cell: TSV often has others.
-        cell = rb"(?>%b(?=%b|\r?\n)|[^%b\n]*+)" % (_QUOTED, sign, sign)
-        self._cell = re.compile(rb"%b(%b)" % (sign, cell))
-        self._row = re.compile(rb'[^"\n]*+\n|%b(?:%b%b)*+\r?\n' % (cell, sign, cell))
-        self.cells = cache(self._cells)
-
-    def rows(self, lines: Rows) -> Rows:
-        """Return the rows of a version. The last one has a newline, too."""
-        text = b"".join(lines)
-        return self._row.findall(text if text.endswith(LF) else text + self._newline)
-
-    def _cells(self, row: bytes) -> Cells:
-        """Return the cells of a row as they compare: without quotes, blanks and case."""
-        row = row.lower()
-        sign = self._delimiter
-        cells = self._cell.findall(sign + row) if b'"' in row else row.split(sign)
-        return tuple([cell.strip(b'" \r\n') for cell in cells])
+def _differ_in_encoding(texts: Iterable[bytes]) -> bool:
+    """Return whether one text is in UTF-8 and another is not. ASCII fits both."""
+    is_utf8 = {
+        text.decode(errors="ignore").encode() == text for text in texts if not text.isascii()
+    }
+    return len(is_utf8) > 1
 
 
-def _merge_table(
-    dialect: _Dialect, base: Rows, ours: Rows, theirs: Rows
-) -> list[Chunk[bytes]] | None:
-    """Return the chunks of a merge of rows, or None if the merge by lines has to stand."""
-    if not base[0] == ours[0] == theirs[0] or len(dialect.cells(base[0])) < 2:
-        return None
-    chunks = list(diff3_as_git(base=base, ours=ours, theirs=theirs).chunks)
-    changed = [chunk for chunk in chunks if chunk.kind not in (ChunkKind.STABLE, ChunkKind.BOTH)]
-    our_old, our_new = _changed_rows((chunk.base, chunk.ours) for chunk in changed)
-    their_old, their_new = _changed_rows((chunk.base, chunk.theirs) for chunk in changed)
-    if any(old and row_checks.is_most(len(old), len(base) - 1) for old in (our_old, their_old)):
-        return None  # A side may have a new format or unit, which new rows of the other one lack.
-    find_rivals = partial(row_checks.rivals, dialect.cells, base)
-    rivals = find_rivals(our_old | our_new, their_old | their_new)
-    # Both sides seem to remove a row if one of them has moved it.
-    dropped, _ = _changed_rows((c.base, c.ours) for c in chunks if c.kind is ChunkKind.BOTH)
-    rivals |= find_rivals(dropped, our_new | their_new)
-    moved = our_old & our_new | their_old & their_new
-    disputed = rivals | moved
-    start = 0
-    for index, chunk in enumerate(chunks):
+class _TableMerge:
+    """Resolves the conflicts among the chunks of rows of one table."""
+
+    def __init__(self, dialect: Dialect, base: Rows) -> None:
+        self._cells = cache(dialect.cells)
+        self._base = [dialect.cells(row) for row in base]
+        self._ids = RowIds(self._base)
+
+    def resolve(self, chunks: _Chunks) -> _Chunks | None:
+        """Return the chunks with fewer conflicts, or None if the merge by lines has to stand."""
+        differing = [chunk for chunk in chunks if chunk.ours != chunk.theirs]
+        ours = [edit for chunk in differing for edit in _edits(chunk.base, chunk.ours)]
+        theirs = [edit for chunk in differing for edit in _edits(chunk.base, chunk.theirs)]
+        agreed = [chunk for chunk in chunks if chunk.kind is ChunkKind.BOTH]
+        common = [edit for chunk in agreed for edit in _edits(chunk.base, chunk.ours)]
+        if self._rewrites_most_rows(ours) or self._rewrites_most_rows(theirs):
+            return None  # That may be a new format or unit, which the other side's new rows lack.
+        rivals = self._ids.rivals(self._changed(ours), self._changed(theirs))
+        # If one side deletes a row and the other moves it, they seem to agree on removing it.
+        rivals |= self._ids.rivals(self._removed(common), self._added(ours + theirs))
+        # If each side adds 5 to a different row, they seem to agree on the new total.
+        rivals |= self._changed([edit for edit in common if _changes_only_numbers(edit)])
+        disputed = rivals | self._moved(ours) | self._moved(theirs)
+        resolved = []
+        start = 0
+        for chunk in chunks:
+            resolved.append(self._resolved(chunk, start, disputed) if chunk.is_conflict else chunk)
+            start += len(chunk.base)
+        # Rivals that lie far apart are in no conflict. Still, a person should look at the table.
+        return None if rivals and not _has_conflict(resolved) else resolved
+
+    def _rewrites_most_rows(self, edits: Sequence[_Edit]) -> bool:
+        count = sum(len(edit.old) for edit in edits)
+        return count > 0 and is_most(count, len(self._base) - 1)
+
+    def _removed(self, edits: Sequence[_Edit]) -> set[Cells]:
+        return {self._cells(row) for edit in edits for row in edit.old}
+
+    def _added(self, edits: Sequence[_Edit]) -> set[Cells]:
+        return {self._cells(row) for edit in edits for row in edit.new}
+
+    def _changed(self, edits: Sequence[_Edit]) -> set[Cells]:
+        return self._removed(edits) | self._added(edits)
+
+    def _moved(self, edits: Sequence[_Edit]) -> set[Cells]:
+        """Return the rows that a side has removed in one edit, and added in another.
+
+        If only one of the two stayed in conflict, choosing a side could lose or double the row.
+        """
+        name = self._ids.leading_cells
+        left: set[Cells] = set()
+        arrived: set[Cells] = set()
+        for edit in edits:
+            old, new = set(map(name, self._removed([edit]))), set(map(name, self._added([edit])))
+            left |= old - new
+            arrived |= new - old
+        moved = left & arrived
+        return {row for row in self._changed(edits) if name(row) in moved}
+
+    def _resolved(self, chunk: Chunk[bytes], start: int, disputed: set[Cells]) -> Chunk[bytes]:
+        """Apply both sides' edits in the conflict at row `start`, or else return it as it is."""
         end = start + len(chunk.base)
-        if chunk.is_conflict:
-            above, below = base[max(1, start - CONTEXT) : start], base[end : end + CONTEXT]
-            chunks[index] = _settled(dialect, chunk, disputed, above=above, below=below)
-        start = end
-    # diff3 lets rivals pass if they are far apart. Then another conflict is at least a warning.
-    return None if rivals and not any(chunk.is_conflict for chunk in chunks) else chunks
+        above = self._base[max(1, start - CONTEXT) : start]  # without the header
+        below = self._base[end : end + CONTEXT]
+
+        def in_context(rows: Rows) -> Table:
+            return [*above, *map(self._cells, rows), *below]
+
+        edits = [*_edits(chunk.base, chunk.ours), *_edits(chunk.base, chunk.theirs)]
+        if _overlap(edits) or self._changed(edits) & disputed:
+            return chunk
+        base, ours, theirs = map(in_context, (chunk.base, chunk.ours, chunk.theirs))
+        if is_renumbered(base, ours) or is_renumbered(base, theirs):
+            return chunk
+        if has_running_total(ours=ours, theirs=theirs):
+            return chunk
+        order = find_order(base, [ours, theirs])
+        fitting = [
+            rows
+            for rows in self._arrangements(chunk.base, edits, order)
+            if order.holds_in(in_context(rows)) and keeps_groups(in_context(rows), [ours, theirs])
+        ]
+        if not fitting:
+            return chunk
+        best = tuple(min(fitting, key=lambda rows: _count_runs(in_context(rows))))
+        return Chunk(ChunkKind.BOTH, chunk.base, best, best)
+
+    def _arrangements(self, base: Rows, edits: Sequence[_Edit], order: RowOrder) -> Iterator[Rows]:
+        """Yield the ways to apply all edits. They differ if both sides insert at one position."""
+
+        def by_content(edit: _Edit) -> tuple[object, ...]:
+            return [natural_key(self._cells(row)[0]) for row in edit.new[:1]], edit.new
+
+        edits = sorted(edits, key=by_content)  # so that it doesn't matter who is ours
+        rows = _applied(base, edits)
+        yield rows
+        if (swapped := _applied(base, reversed(edits))) != rows:
+            yield swapped
+        if not base:  # Old rows never change their order.
+            yield sorted(rows, key=lambda row: order.key(self._cells(row)))
 
 
-def _settled(
-    dialect: _Dialect, chunk: Chunk[bytes], disputed: set[bytes], *, above: Rows, below: Rows
-) -> Chunk[bytes]:
-    """Return a chunk with the edits of both sides, or else the conflict as it is."""
-
-    def in_context(rows: Rows) -> list[Cells]:
-        return [dialect.cells(row) for row in (*above, *rows, *below)]
-
-    def rank(edit: _Edit) -> tuple[object, ...]:
-        return [row_checks.sort_key(dialect.cells(row)[0]) for row in edit.new[:1]], edit.new
-
-    base, *sides = map(in_context, (chunk.base, chunk.ours, chunk.theirs))
-    edits = [*_edits(chunk.base, chunk.ours), *_edits(chunk.base, chunk.theirs)]
-    if any(disputed.intersection(edit.old + edit.new) for edit in edits) or any(
-        row_checks.is_renumbered(base, side) or row_checks.has_running_total(side) for side in sides
-    ):
-        return chunk
-    # If both sides insert rows at one position, try both orders, and then sorting.
-    first = _applied(chunk.base, sorted(edits, key=rank))
-    second = _applied(chunk.base, sorted(edits, key=rank, reverse=True))
-    if first is None or second is None:
-        return chunk
-    candidates = [first, second]
-    if order := row_checks.order_of(base, sides):
-        if not chunk.base:  # Old rows never change their order.
-            key = {row: order.key(dialect.cells(row)) for row in first}.__getitem__
-            candidates.append(tuple(sorted(first, key=key, reverse=order.is_descending)))
-        candidates = [rows for rows in candidates if order.holds_in(in_context(rows))]
-    for rows in candidates:
-        if row_checks.keeps_groups(in_context(rows), sides):
-            return Chunk(ChunkKind.BOTH, chunk.base, rows, rows)
-    return chunk
+def _count_runs(table: Table) -> int:
+    """Count the runs of rows with the same first cell. Such rows are best kept together."""
+    return len(list(groupby(row[0] for row in table)))
 
 
 def _edits(base: Rows, side: Rows) -> Iterator[_Edit]:
@@ -173,23 +204,47 @@ def _edits(base: Rows, side: Rows) -> Iterator[_Edit]:
     old_done = new_done = 0
     for old, new, length in (*matched_runs(base, side), (len(base), len(side), 0)):
         if old_done < old or new_done < new:
-            yield _Edit(old_done, tuple(base[old_done:old]), tuple(side[new_done:new]))
+            yield _Edit(old_done, base[old_done:old], side[new_done:new])
         old_done, new_done = old + length, new + length
 
 
-def _changed_rows(stretches: Iterable[tuple[Rows, Rows]]) -> tuple[set[bytes], set[bytes]]:
-    """Return the rows that a side has removed from some stretches of base, and those it added."""
-    edits = [edit for base, side in stretches for edit in _edits(base, side)]
-    return {row for edit in edits for row in edit.old}, {row for edit in edits for row in edit.new}
+def _changes_only_numbers(edit: _Edit) -> bool:
+    old, new = (b"".join(rows).translate(None, b"0123456789.,-") for rows in (edit.old, edit.new))
+    return old == new
 
 
-def _applied(base: Rows, edits: list[_Edit]) -> tuple[bytes, ...] | None:
-    """Apply edits, those at one position in their given order. Return None if any overlap."""
+def _by_position(edits: Iterable[_Edit]) -> list[_Edit]:
+    return sorted(edits, key=lambda edit: (edit.start, edit.end))
+
+
+def _overlap(edits: Iterable[_Edit]) -> bool:
+    return any(lower.start < upper.end for upper, lower in pairwise(_by_position(edits)))
+
+
+def _applied(base: Rows, edits: Iterable[_Edit]) -> Rows:
+    """Apply edits that don't overlap. Insertions at one position keep their given order."""
     rows: list[bytes] = []
     done = 0
-    for edit in sorted(edits, key=lambda edit: (edit.start, edit.end)):
-        if edit.start < done:
-            return None
+    for edit in _by_position(edits):
         rows += [*base[done : edit.start], *edit.new]
         done = edit.end
-    return (*rows, *base[done:])
+    return [*rows, *base[done:]]
+
+
+def _as_lines(chunks: _Chunks, texts: Versions[bytes]) -> _Chunks:
+    """Split chunks of rows into lines, and remove the final newline where the texts had none."""
+    *others, last = (chunk for chunk in chunks if chunk.is_conflict or chunk.result)
+    has_newline = [text.endswith(LF) for text in texts]
+    if not last.is_conflict:
+        has_newline = [merge_setting(*has_newline)] * 3
+    return [*(_split_chunk(chunk, [True] * 3) for chunk in others), _split_chunk(last, has_newline)]
+
+
+def _split_chunk(chunk: Chunk[bytes], has_newline: Sequence[bool]) -> Chunk[bytes]:
+    versions = []
+    for rows, is_ended in zip((chunk.base, chunk.ours, chunk.theirs), has_newline, strict=True):
+        text = b"".join(rows)
+        if not is_ended:
+            text = text.removesuffix(LF).removesuffix(b"\r")
+        versions.append(tuple(split_lines(text)))
+    return Chunk(chunk.kind, *versions)

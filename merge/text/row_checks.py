@@ -1,141 +1,212 @@
 """Find signs that the rows of a table depend on each other, for merge_rows.py.
 
-Each check stands alone, and only looks at rows, never at the names of columns. They miss rows
-that refer to others, and an order whose meaning no column shows.
+Each check stands alone, and looks only at values, never at the names of columns. A false alarm
+merely leaves a conflict that git has, too. docs/reference/wrong-merges.md lists what they miss.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator, Sequence
-from itertools import pairwise
-from typing import NamedTuple, TypeAlias
+from bisect import bisect_left
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import chain, pairwise
+from typing import TypeAlias
 
-Cells: TypeAlias = tuple[bytes, ...]
-Table: TypeAlias = Sequence[Cells]
+from pyvcs.merge.text.table_dialect import Cells, Table
 
-_NUMBER = re.compile(rb"(\d+(?:\.\d+)?)")
-_AMOUNT = re.compile(rb"\D{0,4}(\d[\d.,' ]{0,30}?)(?:[.,](\d\d?))?\D{0,4}")
+_Amounts: TypeAlias = tuple[int | None, ...]
+
+_AMOUNT = re.compile(rb"\D{0,4}?([.,]?\d[\d.,' ]{0,30}+)\D{0,4}")
+_DECIMALS = 8
+"""Amounts are rounded to so many places, because programs write 0.3 as 0.30000000000000004."""
 
 
 def is_most(count: int, total: int) -> bool:
-    """Return whether something is the rule in a table. Real tables have exceptions to all rules."""
+    """Return whether a count is at least three in four. Real tables have exceptions to any rule."""
     return 4 * count >= 3 * total
 
 
-def rivals(
-    cells: Callable[[bytes], Cells], base: Sequence[bytes], ours: set[bytes], theirs: set[bytes]
-) -> set[bytes]:
-    """Return those rows that the sides have removed or added which may be about the same thing.
+class RowIds:
+    """Finds rows that may be about the same thing, because they share an id.
 
-    They are equal, or share an id: a value in a column where most rows of base differ. All cells
-    after the first also count as one column, because each side may give one event its own id.
+    An id is a value in any column in which most rows of the base differ. Two groups of cells also
+    count as columns: the leading ones, such as a country and a year, and all but the first, because
+    each side may have given the same event a number of its own.
     """
-    found = {row for row in ours & theirs if any(cells(row))}
-    single_columns = (slice(index, index + 1) for index in range(len(cells(base[0]))))
-    for column in (slice(1, None), *single_columns):
-        our_ids, their_ids = ({cells(row)[column] for row in rows} for rows in (ours, theirs))
-        if shared := set(filter(any, our_ids & their_ids)):
-            ids = [value for row in base if any(value := cells(row)[column])]
-            if is_most(len(set(ids)), len(ids)):
-                found.update(row for row in ours | theirs if cells(row)[column] in shared)
-    return found
+
+    def __init__(self, base: Table) -> None:
+        self._base = base
+        self._leading = _leading_columns(base)
+
+    def leading_cells(self, row: Cells) -> Cells:
+        """Return the cells at the start of a row that tell it from most others."""
+        return row[self._leading]
+
+    def rivals(self, some: set[Cells], others: set[Cells]) -> set[Cells]:
+        """Return the rows of each set that equal a row of the other, or share an id with one."""
+        found = {row for row in some & others if any(row)}
+        base = self._base
+        for column in self._columns(max(map(len, some), default=0)):
+            # Drop the rows that have ended, so that one long row doesn't multiply the work.
+            some = {row for row in some if len(row) > column.start}
+            others = {row for row in others if len(row) > column.start}
+            if shared := set(_values(column, some)) & set(_values(column, others)):
+                base = [row for row in base if len(row) > column.start]
+                if _is_id(column, base):
+                    found.update(row for row in some | others if _value(column, row) in shared)
+        return found
+
+    def _columns(self, width: int) -> list[slice]:
+        """Return everything that could be an id, ordered by its first cell."""
+        groups = [slice(0, 1), self._leading, slice(1, None)]
+        return groups + [slice(index, index + 1) for index in range(1, width)]
+
+
+def _leading_columns(table: Table) -> slice:
+    """Return as many columns from the left as it takes to tell most rows apart, or all."""
+    rows = list(filter(any, table))
+
+    def is_enough(width: int) -> bool:
+        return is_most(len({row[:width] for row in rows}), len(rows))
+
+    if is_enough(1):  # This is so common that it pays to skip the search.
+        return slice(0, 1)
+    return slice(0, bisect_left(range(max(map(len, table))), True, lo=2, key=is_enough))
+
+
+def _is_id(column: slice, table: Table) -> bool:
+    values = _values(column, table)
+    return is_most(len(set(values)), len(values))
+
+
+def _values(column: slice, rows: Iterable[Cells]) -> list[bytes]:
+    return [value for row in rows if (value := _value(column, row))]
+
+
+def _value(column: slice, row: Cells) -> bytes:
+    """Return some cells of a row as they compare: in lowercase, and b"" if all are empty."""
+    return bytes.lower(b"\0".join(row[column]).rstrip(b"\0"))
 
 
 def is_renumbered(base: Table, side: Table) -> bool:
-    """Return whether a side gave the first cell of one row to another, known by its second cell.
+    """Return whether a side gave the number of one row to another.
 
     >>> is_renumbered([(b"1", b"dig"), (b"2", b"pour")], [(b"1", b"pour")])
     True
     """
-    before, after = ({row[:2] for row in table} for table in (base, side))
-    numbers, names = {row[:1] for row in before - after}, {row[1:] for row in before - after}
-    return any(row[:1] in numbers and row[1:] in names for row in after - before)
+    # References in later columns may have changed with the numbers, so also try without those.
+    if _passes_on_a_value(0, [row[:2] for row in base], [row[:2] for row in side]):
+        return True
+    return _passes_on_a_value(_number_column(base), base, side)
 
 
-def has_running_total(table: Table) -> bool:
+def _number_column(table: Table) -> int:
+    """Return the first column that counts up by one, or else the first of all."""
+    for column, cells in enumerate(zip(*table, strict=False)):
+        if all(map(bytes.isdigit, cells)):
+            steps = {lower - upper for upper, lower in pairwise(map(float, cells))}
+            if steps == {1}:
+                return column
+    return 0
+
+
+def _passes_on_a_value(column: int, base: Table, side: Table) -> bool:
+    """Return whether a row changed only in one column, to a value that another row gave up."""
+
+    def split(table: Table) -> set[tuple[Cells, Cells]]:
+        return {(row[column : column + 1], row[:column] + row[column + 1 :]) for row in table}
+
+    before, after = split(base), split(side)
+    old_values = {value for value, _ in before - after}
+    old_rests = {rest for _, rest in before - after}
+    return any(value in old_values and rest in old_rests for value, rest in after - before)
+
+
+def has_running_total(*, ours: Table, theirs: Table) -> bool:
     """Return whether a column is like a balance: it changes by an amount that the rows state.
 
-    >>> has_running_total([(b"9", b"9"), (b"-2,50", b"6,50"), (b"3", b"9,50")])
+    >>> start = (b"9", b"9")
+    >>> has_running_total(ours=[start, (b"-2,50", b"6,50")], theirs=[start, (b"3", b"12")])
     True
     """
-    amounts = [[_cents(cell) for cell in row] for row in table]
-    for column in range(max(map(len, table), default=0)):
-        steps = []
-        for upper, lower in pairwise(row for row in amounts if column < len(row)):
-            step = abs(upper[column] - lower[column])
-            others = upper[:column] + upper[column + 1 :] + lower[:column] + lower[column + 1 :]
-            if step and (step in others or -step in others):
-                steps.append(step)
-        # If all steps are equal, it is a serial number, and the amount is there by chance.
-        if len(set(steps)) > 1 and is_most(len(steps), len(table) - 1):
-            return True
+    our_pairs, their_pairs = set(pairwise(ours)), set(pairwise(theirs))
+    all_pairs = our_pairs | their_pairs  # A short table may show it only in both sides together.
+    for point in (b".", b","):
+        amounts = {row: tuple(_amount(cell, point) for cell in row) for row in {*ours, *theirs}}
+        steps = {(a, b): _stated_steps(amounts[a], amounts[b]) for a, b in all_pairs}
+        for pairs in (our_pairs, their_pairs, all_pairs):
+            if _is_any_column_a_total([steps[pair] for pair in pairs]):
+                return True
     return False
 
 
-def _cents(cell: bytes) -> int:
-    """Return an amount such as `-1.200,5 €` or `($1,200.50)` in hundredths; 0 for other cells."""
+def _is_any_column_a_total(stated_steps: Sequence[dict[int, int]]) -> bool:
+    by_column = defaultdict(list)
+    for steps_of_pair in stated_steps:
+        for column, step in steps_of_pair.items():
+            by_column[column].append(step)
+    # If all steps are equal, the column is a serial number, and the amount is there by chance.
+    varying = (steps for steps in by_column.values() if len(set(steps) - {0}) > 1)
+    return any(is_most(len(steps), len(stated_steps)) for steps in varying)
+
+
+def _stated_steps(upper: _Amounts, lower: _Amounts) -> dict[int, int]:
+    """Return by how much each column changes between two rows, if other columns state that."""
+    # Either row may state it, because the newest one may be at the top or at the bottom.
+    counts = Counter([abs(amount) for amount in upper + lower if amount is not None])
+    steps = {}
+    for column, (old, new) in enumerate(zip(upper, lower, strict=False)):
+        if old is not None and new is not None:
+            step = abs(new - old)
+            is_stated = counts[step] > [abs(old), abs(new)].count(step)
+            if is_stated or step in (_net_amount(upper, column), _net_amount(lower, column)):
+                steps[column] = step
+    return steps
+
+
+def _net_amount(row: _Amounts, column: int) -> int | None:
+    """Return the difference of the two amounts before a column, as in `in,out,left`."""
+    match row[max(0, column - 2) : column]:
+        case (int(added), int(removed)):
+            return abs(abs(added) - abs(removed))
+        case _:
+            return None
+
+
+def _amount(cell: bytes, point: bytes) -> int | None:
+    """Return `-1.200,5 €` or `($1,200.50)` in units of the last of `_DECIMALS`; None for text."""
     match = _AMOUNT.fullmatch(cell)
-    if match is None:
-        return 0
-    cents = int(re.sub(rb"\D", b"", match[1]) + (match[2] or b"").ljust(2, b"0"))
-    return -cents if b"-" in cell or b"(" in cell else cents
+    if match is None or match[1].count(point) > 1:
+        return None
+    separators = b".,' ".replace(point, b"")
+    whole, _, fraction = match[1].translate(None, separators).partition(point)
+    with_one_more_digit = int(whole + fraction.ljust(_DECIMALS + 1, b"0")[: _DECIMALS + 1])
+    rounded = (with_one_more_digit + 5) // 10
+    return -rounded if b"-" in cell or b"(" in cell else rounded
 
 
 def keeps_groups(merged: Table, sides: Sequence[Table]) -> bool:
     """Return whether each row is in a group in which a side has it."""
-    return {pair for side in sides for pair in _groups(side)}.issuperset(_groups(merged))
+    numbers = {row: number for number, row in enumerate(chain(merged, *sides))}
+    in_sides = {pair for side in sides for pair in _with_parents(side, numbers)}
+    return in_sides.issuperset(_with_parents(merged, numbers))
 
 
-def _groups(table: Table) -> Iterator[tuple[Cells, Cells]]:
-    """Yield each row after the head of its group, or after () if it has none.
+def _with_parents(table: Table, numbers: dict[Cells, int]) -> Iterator[tuple[Cells, int | None]]:
+    """Yield each row with the number of the row that begins its group, if there is one.
 
-    A row that begins with empty cells continues one that has fewer. A comment, a row with one
-    cell and a row after a blank line are headings, as where a file has several tables.
+    A row that begins with empty cells continues one that has fewer. A comment, a row with one cell
+    and a row after a blank line are headings, as in a file with several tables.
     """
-    heads: list[tuple[int, Cells]] = [(-2, ())]
-    for above, row in pairwise([(b"start",), *table]):
+    ancestors: list[tuple[int, int]] = []  # depth and number; the depth of a heading is -1
+    for index, row in enumerate(table):
         if not any(row):
             continue
-        is_heading = not any(above) or row[0].startswith(b"#") or not any(row[1:])
-        depth = -1 if is_heading else next(index for index, cell in enumerate(row) if cell)
-        while heads[-1][0] >= depth:
-            heads.pop()
-        yield row if is_heading else heads[-1][1], row
-        heads.append((depth, row))
-
-
-class Order(NamedTuple):
-    """A column by which rows are sorted. Rows without a value in it may be anywhere."""
-
-    column: int
-    is_descending: bool
-
-    def key(self, row: Cells) -> list[bytes | float]:
-        """Return what a row is sorted by."""
-        return sort_key(row[self.column] if self.column < len(row) else b"")
-
-    def holds_in(self, table: Table) -> bool:
-        """Return whether a table is sorted in this way."""
-        rows = reversed(table) if self.is_descending else table
-        keys = (key for key in map(self.key, rows) if key != [b""])
-        return all(upper <= lower for upper, lower in pairwise(keys))
-
-
-def order_of(base: Table, sides: Sequence[Table]) -> Order | None:
-    """Return the first column by which all versions are sorted. A constant one doesn't count."""
-    for column in range(max(map(len, base), default=0)):
-        if len({row[column] for row in base if column < len(row)}) > 1:
-            for order in (Order(column, is_descending=False), Order(column, is_descending=True)):
-                if all(map(order.holds_in, (base, *sides))):
-                    return order
-    return None
-
-
-def sort_key(cell: bytes) -> list[bytes | float]:
-    """Order the numbers in a cell by their value.
-
-    >>> sort_key(b"9.5 kg") < sort_key(b"10 kg"), sort_key(b"9/30") < sort_key(b"10/1")
-    (True, True)
-    """
-    return [float(part) if index % 2 else part for index, part in enumerate(_NUMBER.split(cell))]
+        follows_blank = index > 0 and not any(table[index - 1])
+        is_heading = follows_blank or row[0].startswith(b"#") or not any(row[1:])
+        depth = -1 if is_heading else next(column for column, cell in enumerate(row) if cell)
+        while ancestors and ancestors[-1][0] >= depth:
+            ancestors.pop()
+        yield row, ancestors[-1][1] if ancestors else None
+        ancestors.append((depth, numbers[row]))  # A number is faster to compare than a long row.

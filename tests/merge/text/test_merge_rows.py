@@ -5,10 +5,9 @@ from __future__ import annotations
 import pytest
 
 from pyvcs.merge.driver import merge_versions
-from pyvcs.merge.rules.rules import rules_for_path
-from pyvcs.merge.rules.rules_file import read_rules
 from pyvcs.merge.text.conflict_markers import Labels
-from pyvcs.merge.text.merge_text import merge_text
+from pyvcs.merge.text.merge_rows import CONTEXT
+from support.counted_work import at_most_steps
 from support.mirrored import merge_texts, with_side
 
 TREES = 'id,name|1,ash|5,"elm,|old"|'
@@ -17,6 +16,10 @@ STEPS = "no,task|1,dig|2,pour|3,dry|4,build|5,paint|"
 LEDGER = "what,amount,balance|pay,1000,1000|rent,-400.00,600|food,-30.50,569.5|"
 EVENTS = "id,day,who|a1f,mon,Ann|9c2,mon,Bob|77e,tue,Ann|b20,tue,Bob|"
 HOSTS = "host,port|# live|web,80|db,54|# test|try,81|"
+SALES = "land,year,sold,by|de,2020,5,Ann|de,2021,3,Ann|fr,2020,5,Ann|fr,2021,3,Ann|"
+COSTS = "item,cost|tent,120|stove,45|rope,15|map,25|"
+PHASES = "no,phase,task|1,a,dig|2,a,pour|3,b,dry|4,b,build|"
+RANKS = "name,club,rank|Cy,a,1|Ann,a,2|Ed,a,3|Bob,a,4|"
 
 
 def appended(base: str, ours: str, theirs: str) -> tuple[str, str, str]:
@@ -44,12 +47,113 @@ def merged(*versions: str) -> str | None:
         (*appended("v,t|b,1|a,2|c,3|", "d,10|", "e,9|"), "v,t|b,1|a,2|c,3|e,9|d,10|"),
         (*appended("t,v|1,a|2,b|", "3,c|5,d|", "4,e|"), "t,v|1,a|2,b|3,c|4,e|5,d|"),
         (*appended("id,name|", "2,elm|", "1,ash|"), "id,name|1,ash|2,elm|"),
+        (*appended("id,name|", "1,a|3,c|", "2,b|"), "id,name|1,a|2,b|3,c|"),
+        ("a,b|1,x|2,y|3,z|", "a,b|1,x|2,y|", "a,b|1,x|3,z|", "a,b|1,x|"),
     ],
 )
 def test_changes_of_different_rows_merge(texts: list[str], bom: str, sign: str, end: str) -> None:
     *versions, expected = (bom + text.replace(",", sign).replace("|", end) for text in texts)
     assert merged(*versions) == expected
     assert merged(*(text.removesuffix(end) for text in versions)) == expected.removesuffix(end)
+
+
+SORTED = {
+    "negative numbers": "-30 -20 -10 -5 2",
+    "decimal commas": "0,5 0,75 0,8 0,85 0,9",
+    "addresses": "10.0.0.7 10.0.0.8 10.0.0.9 10.0.0.10 10.0.0.11",
+    "day first": "28.01.2026 29.01.2026 30.01.2026 01.02.2026 02.02.2026",
+    "month first": "11/30/25 12/29/25 12/31/25 1/1/26 1/2/26",
+    "hexadecimal": "19 1a 20 2b 30",
+    "any case": "ash Box elm Fir oak",
+    "capitals first": "Yew ash box elm fir",
+}
+
+
+@pytest.mark.parametrize("name", SORTED)
+def test_a_sorted_column_stays_sorted(name: str) -> None:
+    a, b, c, d, e = (f"x;{cell}|" for cell in SORTED[name].split())
+    top = "kind;key|"
+    assert merged(*appended(top + a + b, c + e, d)) == top + a + b + c + d + e
+    assert merged(top + b + a, top + e + c + b + a, top + d + b + a) == top + e + d + c + b + a
+
+
+def test_a_table_stays_sorted_by_two_columns() -> None:
+    a, b, c = (f"fr,{year},5,Ann|" for year in (2022, 2023, 2024))
+    assert merged(*appended(SALES, a + c, b)) == SALES + a + b + c
+
+
+def test_rows_that_begin_with_an_empty_cell_are_not_mistaken_for_one_moved_row() -> None:
+    base = "team,member|red,Ann|,Bob|,Jo|,Li|blue,Cy|"
+    ours = base.replace(",Bob|", "") + ",Di|"
+    assert merged(base, ours, base + ",Ed|") == ours + ",Ed|"
+
+
+def test_rows_with_the_same_first_cell_stay_together() -> None:
+    base = "team,who|blue,Ed|blue,Al|red,Jo|red,Cy|red,Bo|"
+    assert merged(*appended(base, "red,Di|", "aqua,Mo|")) == base + "red,Di|aqua,Mo|"
+
+
+@pytest.mark.parametrize(
+    ("ours", "theirs", "is_clean"),
+    [("latin-1", "latin-1", True), ("utf-8", "latin-1", False), ("utf-16", "utf-16", False)],
+)
+def test_encodings_are_kept_but_never_mixed(ours: str, theirs: str, is_clean: bool) -> None:
+    base = "id,name\n1,Ann\n"
+    result = merge_versions(
+        b"a.csv",
+        base=base.encode(theirs),
+        ours=f"{base}2,Zoë\n".encode(ours),
+        theirs=f"{base}3,René\n".encode(theirs),
+    )
+    assert result.is_clean == is_clean
+    if is_clean:
+        assert result.content.decode(ours) == f"{base}2,Zoë\n3,René\n"
+
+
+def test_line_endings_that_a_side_has_repaired_merge_as_in_any_text() -> None:
+    base = "a,b|1,x|2,y\r|"
+    assert merged(base, "a,b|1,x|2,y|", base + "3,z\r|") == "a,b|1,x|2,y|3,z|"
+
+
+def test_a_comma_in_the_header_does_not_hide_the_tabs() -> None:
+    assert merged(*appended("id\tname, first|1\tLi, A|", "2\tWu, B|", "2\tNg, C|")) is None
+
+
+def test_no_side_lacks_a_row_that_was_moved_and_edited() -> None:
+    base = "k,v|m,1|c,1|x,1|a,1|q,1|e,1|"
+    versions = base, "k,v|c,1|x,1|a,1|q,1|e,2|m,5|", "k,v|m,1|c,7|x,1|a,1|q,1|e,3|"
+    result = merge_texts("a.csv", *(text.replace("|", "\n") for text in versions))
+    for side in (b"ours", b"theirs"):
+        assert with_side(result.content, side, (b"ours", b"theirs")).count(b"m,") == 1
+
+
+@pytest.mark.parametrize("beyond", [0, 1])
+def test_only_the_rows_near_a_conflict_show_its_order(beyond: int) -> None:
+    base = "k,v|99,x|" + "".join(f"{row},x|" for row in range(CONTEXT - 1 + beyond))
+    new = "20,x|21,x|22,x|" if beyond else "20,x|22,x|21,x|"
+    assert merged(*appended(base, "20,x|22,x|", "21,x|")) == base + new
+
+
+def _wide_row(first: int) -> str:
+    return ",".join(map(str, range(first, first + 1000))) + "|"
+
+
+def _long_table(edited: int | None) -> str:
+    return "k,v|" + "".join(f"{row},{row % 3 == edited}|" for row in range(240))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "versions",
+    [
+        (_long_table(None), _long_table(0), _long_table(1)),
+        appended(_wide_row(0) + _wide_row(1), "".join(f"a{n},x|" for n in range(1000)), "b,y|"),
+    ],
+    ids=["many conflicts", "wide rows among many short ones"],
+)
+def test_the_work_grows_with_the_size_of_the_table(versions: tuple[str, str, str]) -> None:
+    with at_most_steps(2_000_000):
+        assert merged(*versions)
 
 
 DOUBTFUL = {
@@ -68,6 +172,38 @@ DOUBTFUL = {
     "renumbered": (STEPS, STEPS.replace("4,build|5,", "4,"), STEPS + "6,sell|"),
     "other unit": ("a,m|x,1.2|y,3.4|", "a,m|x,120|y,340|", "a,m|x,1.2|y,3.4|z,2.5|"),
     "one id far apart": (STEPS, "no,task|9,x|" + STEPS[8:] + "6,y|", STEPS + "9,z|"),
+    "one id of two columns": appended(SALES, "fr,2022,7,Cy|", "fr,2022,8,Di|"),
+    "one id below a short title": appended("a,b|x,x,1,p|x,x,2,p|", "y,x,3,q|", "z,x,3,r|"),
+    "balance of one row": appended("what,sum,left|pay,90,90|", "bus,-2,88|", "tea,-3,87|"),
+    "balance with idle days": appended("d,new,all|a,5,5|b,0,5|c,0,5|d,4,9|", "e,2,11|", "f,3,12|"),
+    "balance with long decimals": appended(
+        "d,kg,all|a,0.5,0.5|b,0.125,0.625|c,0.075,0.70000000001|", "d,0.25,0.95|", "e,1,1.7|"
+    ),
+    "balance of in and out": appended(
+        "d,in,out,left|a,50,10,40|b,9,2,47|c,1,20,28|", "d,8,3,33|", "e,6,4,30|"
+    ),
+    "one new total far below": (
+        COSTS + "sum,205|",
+        COSTS.replace("120", "125") + "sum,210|",
+        COSTS.replace("45", "50") + "sum,210|",
+    ),
+    "renumbered within a phase": (
+        PHASES,
+        PHASES.replace("3,b,dry|4,", "3,"),
+        PHASES + "5,c,sell|",
+    ),
+    "renumbered in the last column": (
+        RANKS,
+        RANKS.replace("Ed,a,3|Bob,a,4", "Bob,a,3"),
+        RANKS + "Di,a,5|",
+    ),
+    "other unit in equal rows": ("a,m|x,1|x,1|x,1|", "a,m|x,10|x,10|x,10|", "a,m|x,1|x,1|x,1|z,2|"),
+    "two lines of one cell": (TREES, TREES.replace("elm", "yew"), TREES.replace("old", "new")),
+    "between two edited rows": (
+        RANKS,
+        RANKS.replace("Ann,a,2|Ed", "Anna,a,2|Eddy"),
+        RANKS.replace("Ed,", "Di,a,9|Ed,"),
+    ),
 }
 
 
@@ -86,19 +222,3 @@ def test_only_the_disputed_stretch_stays_in_conflict(end: str) -> None:
     taken = with_side(result.content, b"theirs", (b"ours", b"theirs"))
     assert not result.is_clean
     assert taken.rstrip() == table("A", "B", "yours").rstrip()
-
-
-@pytest.mark.parametrize(
-    "rule",
-    [
-        'driver = "text"',
-        '[[file.place]]\npointer = ""\nordered = true',
-        '[[file.place]]\npointer = "/**"\nstrict = true',
-    ],
-)
-def test_a_rule_brings_back_the_merge_by_lines(rule: str) -> None:
-    declared = read_rules(f'version = 1\n[[file]]\npath = "*"\n{rule}\n'.encode())
-    base, ours, theirs = b"a,b\n", b"a,b\n1,x\n", b"a,b\n2,y\n"
-    rules = rules_for_path(declared, b"a.csv")
-    result = merge_versions(b"a.csv", base=base, ours=ours, theirs=theirs, rules=rules)
-    assert result.content == merge_text(base=base, ours=ours, theirs=theirs).content

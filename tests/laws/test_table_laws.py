@@ -1,0 +1,92 @@
+"""What holds for every merge of a CSV or TSV file."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from pyvcs.merge import Merged, merge_file
+from pyvcs.merge.versions import Versions
+
+pytestmark = pytest.mark.slow
+
+HEADER = b"id,name"
+NAMES = [b"ash", b"", b" 7 ", b'"elm, old"', b'"a ""b"""', b'12" pipe', b"caf\xe9", b"x,y"]
+ROWS = st.builds(
+    lambda number, name: b"%d,%b" % (number, name), st.integers(0, 200), st.sampled_from(NAMES)
+)
+ODD_ROWS = st.sampled_from([b"", b"# part", b",more", b'7,"two\nlines"', b'8,"', b"9,x\r", HEADER])
+
+
+@st.composite
+def edited_rows(draw: st.DrawFn, rows: st.SearchStrategy[bytes]) -> Versions[list[bytes]]:
+    base = draw(st.lists(rows, max_size=6))
+
+    def side() -> list[bytes]:
+        edited = list(base)
+        for _ in range(draw(st.integers(1, 2))):
+            start = draw(st.integers(0, len(edited)))
+            edited[start : start + draw(st.integers(0, 1))] = draw(st.lists(rows, max_size=2))
+        return edited
+
+    return Versions(base=base, ours=side(), theirs=side())
+
+
+@st.composite
+def untidy_tables(draw: st.DrawFn) -> Versions[bytes]:
+    newline = draw(st.sampled_from([b"\n", b"\r\n"]))
+    endings = st.sampled_from([newline, b""])
+    versions = draw(edited_rows(ROWS | ODD_ROWS))
+    return versions.map(lambda rows: newline.join([HEADER, *rows]) + draw(endings))
+
+
+def table_of(rows: list[bytes]) -> bytes:
+    return b"".join(row + b"\n" for row in [HEADER, *rows])
+
+
+def merge(texts: Versions[bytes], name: str = "a.csv") -> Merged[bytes]:
+    return merge_file(name, base=texts.base, ours=texts.ours, theirs=texts.theirs)
+
+
+@given(untidy_tables())
+def test_a_clean_merge_by_lines_stays_as_it_is(texts: Versions[bytes]) -> None:
+    by_lines, by_rows = merge(texts, "a.txt"), merge(texts)
+    assert by_lines.conflicts or by_rows.shown == by_lines.shown
+
+
+@given(untidy_tables())
+def test_it_does_not_matter_who_is_ours(texts: Versions[bytes]) -> None:
+    merged = merge(texts)
+    mirrored = merge(Versions(base=texts.base, ours=texts.theirs, theirs=texts.ours))
+    assert len(merged.conflicts) == len(mirrored.conflicts)
+    assert merged.take("ours") == mirrored.take("theirs")
+    assert merged.take("theirs") == mirrored.take("ours")
+
+
+@given(edited_rows(ROWS))
+def test_each_row_has_the_bytes_of_a_side_and_no_new_row_is_lost(
+    rows: Versions[list[bytes]],
+) -> None:
+    merged = merge(rows.map(table_of))
+    for text, side in ((merged.take("ours"), rows.ours), (merged.take("theirs"), rows.theirs)):
+        result = text.split(b"\n")[1:-1]
+        assert Counter(result) <= Counter(rows.ours + rows.theirs)
+        assert set(side) - set(rows.base) <= set(result)
+
+
+@given(st.dictionaries(st.integers(-50, 150), st.sampled_from("bot")), st.booleans())
+def test_new_rows_of_a_sorted_table_merge_in_order(
+    writers: dict[int, str], is_descending: bool
+) -> None:
+    """Each number is in the `b`ase, or only in `o`urs or `t`heirs."""
+    writers = writers | {0: "b", 100: "b"}  # It takes two rows to show a direction.
+
+    def table(letters: str) -> bytes:
+        numbers = sorted((n for n in writers if writers[n] in letters), reverse=is_descending)
+        return table_of([b"%d,tree number %d" % (number, number) for number in numbers])
+
+    merged = merge(Versions(base=table("b"), ours=table("bo"), theirs=table("bt")))
+    assert merged.shown == table("bot")
