@@ -1,0 +1,173 @@
+"""A table merges the same way, whichever command or function merges it."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+from functools import partial
+from pathlib import Path
+from typing import NamedTuple
+
+import pytest
+
+from pyvcs.merge import merge_file
+from support.generators.git_histories import ENVIRON, GitHistory
+from support.terminals.terminal import Done, Terminal
+
+pytestmark = pytest.mark.slow
+
+NAME = "trees.CSV"
+BASE = "id,name\n1,ash\n2,box\n3,elm\n4,fir\n"
+OURS = BASE + "6,yew\n"
+
+
+class Case(NamedTuple):
+    """Their version, the result (None for a conflict), and the name of a rule to turn on."""
+
+    theirs: str
+    expected: str | None
+    rule: str = ""
+
+    @property
+    def first_files(self) -> dict[str, str]:
+        rules = f'version = 1\n[[file]]\npath = "{NAME}"\n'
+        if self.rule == "text":
+            rules += 'driver = "text"\n'
+        elif self.rule:
+            rules += f'[[file.place]]\npointer = ""\n{self.rule} = true\n'
+        return {NAME: BASE, ".pyvcs.toml": rules}
+
+
+CASES = {
+    "different rows": Case(BASE + "5,oak\n", BASE + "5,oak\n6,yew\n"),
+    "one id": Case(BASE + "6,oak\n", None),
+    **{rule: Case(BASE + "5,oak\n", None, rule) for rule in ("text", "strict", "ordered")},
+}
+
+
+def started(folder: Path, case: Case) -> Terminal:
+    ann = Terminal.init(folder / "ann")
+    assert "warning" not in ann.commit("base", case.first_files).err
+    return ann
+
+
+def table_after(done: Done, person: Terminal) -> str | None:
+    if done.code == 0:
+        return person.read(NAME)
+    assert NAME in done.out + done.err
+    return None
+
+
+def from_a_branch(command: str, folder: Path, case: Case) -> str | None:
+    ann = started(folder, case)
+    ann.run("switch", "-c", "topic")
+    ann.commit("theirs", {NAME: case.theirs})
+    ann.run("switch", "main")
+    ann.commit("ours", {NAME: OURS})
+    return table_after(ann.run(command, "topic", check=False), ann)
+
+
+def stash_pop(folder: Path, case: Case) -> str | None:
+    ann = started(folder, case)
+    ann.write(NAME, case.theirs)
+    ann.run("stash")
+    ann.commit("ours", {NAME: OURS})
+    return table_after(ann.run("stash", "pop", check=False), ann)
+
+
+def clone_of(ann: Terminal) -> Terminal:
+    ann.run("clone", ".", "../bob")
+    return Terminal(ann.folder.parent / "bob")
+
+
+def sync(folder: Path, case: Case, *, is_committed: bool) -> str | None:
+    ann = started(folder, case)
+    bob = clone_of(ann)
+    ann.commit("theirs", {NAME: case.theirs})
+    bob.write(NAME, OURS)
+    if is_committed:
+        bob.commit("ours", {})
+    return table_after(bob.run("sync", check=False), bob)
+
+
+def beside_an_open_conflict(folder: Path, case: Case) -> str | None:
+    """Ann and Bob disagree about the first row, and both append a row before they resolve that."""
+    ann = started(folder, case)
+    bob = clone_of(ann)
+    bob.run("config", "sync.conflicts", "continue")
+    ann.commit("one name", {NAME: BASE.replace("ash", "alder")})
+    bob.commit("another", {NAME: BASE.replace("ash", "aspen")})
+    bob.run("sync", "--pull", check=False)
+    shown = bob.read(NAME)
+    ann.commit("theirs", {NAME: case.theirs.replace("ash", "alder")})
+    bob.commit("ours", {NAME: OURS.replace(BASE, shown)}, check=False)
+    bob.run("sync", "--pull", check=False)
+    listed = bob.run("conflicts", "--json", check=False).out
+    assert "alder" in listed
+    assert "aspen" in listed
+    return bob.read(NAME).replace(shown, BASE) if len(json.loads(listed)) == 1 else None
+
+
+def merge_file_command(folder: Path, case: Case) -> str | None:
+    ann = Terminal(folder)
+    for name, text in {**case.first_files, "base": BASE, NAME: OURS, "theirs": case.theirs}.items():
+        ann.write(name, text)
+    done = ann.run("merge-file", "--rules", ".pyvcs.toml", NAME, "base", "theirs", check=False)
+    assert "warning" not in done.err
+    return None if "<<<<<<<" in done.out else done.out
+
+
+def library(_folder: Path, case: Case) -> str | None:
+    if case.rule == "text":
+        pytest.skip("the library's rules name values, and have no drivers")
+    rules = {"": {case.rule: True}} if case.rule else None
+    merged = merge_file(
+        NAME, base=BASE.encode(), ours=OURS.encode(), theirs=case.theirs.encode(), rules=rules
+    )
+    assert not merged.warnings
+    return None if merged.conflicts else merged.shown.decode()
+
+
+def git_driver(folder: Path, case: Case) -> str | None:
+    git = GitHistory(folder / "git")
+    ann = Terminal(git.folder)
+    ann.environ.update(ENVIRON)
+    ann.run("git", "install-driver")
+    git.commit({name: text.encode() for name, text in case.first_files.items()})
+    git.git("switch", "-qc", "topic")
+    git.commit({NAME: case.theirs.encode()})
+    git.git("switch", "-q", "-")
+    git.commit({NAME: OURS.encode()})
+    return table_after(ann.type_line("git merge -m merged topic"), ann)
+
+
+WAYS = [
+    *(
+        pytest.param(partial(from_a_branch, command), id=command)
+        for command in ("merge", "rebase", "cherry-pick")
+    ),
+    stash_pop,
+    pytest.param(partial(sync, is_committed=True), id="sync"),
+    pytest.param(partial(sync, is_committed=False), id="uncommitted"),
+    beside_an_open_conflict,
+    merge_file_command,
+    library,
+    pytest.param(git_driver, marks=[pytest.mark.git, pytest.mark.posix]),
+]
+
+
+@pytest.mark.parametrize("name", CASES)
+@pytest.mark.parametrize("way", WAYS)
+def test_every_way_gives_the_same_table(
+    way: Callable[[Path, Case], str | None], name: str, tmp_path: Path
+) -> None:
+    assert way(tmp_path, CASES[name]) == CASES[name].expected
+
+
+@pytest.mark.parametrize(
+    ("name", "rule"), [(NAME, {"strict": True, "identity": "id"}), ("a.txt", {"strict": True})]
+)
+def test_a_rule_without_effect_still_gets_a_warning(name: str, rule: dict[str, object]) -> None:
+    text = BASE.encode()
+    [warning] = merge_file(name, base=text, ours=text, theirs=text, rules={"": rule}).warnings
+    assert "can't apply" in warning
