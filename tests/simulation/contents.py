@@ -63,6 +63,10 @@ def is_document(path: str) -> bool:
     return path.endswith((".json", ".yaml", ".toml")) and path != RULES
 
 
+def is_table(path: str) -> bool:
+    return path.endswith(".csv")
+
+
 @lru_cache(maxsize=1024)
 def parse(path: str, text: str) -> Any:
     """Return the value of a document, or None if it is invalid. Copy it before you change it."""

@@ -7,7 +7,18 @@ from random import Random
 from typing import Any
 
 from pyvcs.objects.kind import Mode
-from simulation.contents import BLOCK, MARKER, File, dump, is_document, parse, without_base
+from simulation.contents import (
+    BLOCK,
+    MARKER,
+    File,
+    dump,
+    is_document,
+    is_table,
+    parse,
+    without_base,
+)
+
+_HEADER = "id,state\n"
 
 
 class Editor:
@@ -40,8 +51,10 @@ class Editor:
         if is_document(path):
             nested = self._is_nested and not path.endswith(".toml")
             return File(dump(path, self._new_tree() if nested else self.new_records()))
-        start = "\0\n" if path.endswith(".bin") else ""
-        return File(start + "".join(self.line() for _ in range(8)))
+        lines = "".join(self.line(path) for _ in range(8))
+        if is_table(path):
+            return File(_HEADER + lines)
+        return File("\0\n" + lines if path.endswith(".bin") else lines)
 
     def edited(self, path: str, file: File) -> File:
         """Return a file after one edit."""
@@ -50,7 +63,7 @@ class Editor:
         if MARKER.search(file.text):
             return File(self._edited_markers(path, file.text), file.mode)
         if not is_document(path):
-            return File(self._edited_text(file.text), file.mode)
+            return File(self._edited_text(path, file.text), file.mode)
         value = deepcopy(parse(path, file.text))
         self.edit_value(value)
         return File(dump(path, value), file.mode)
@@ -62,16 +75,18 @@ class Editor:
         else:
             self._edit_tree(value)
 
-    def line(self) -> str:
-        """Return a new line. In a note, some are headings or sub-items."""
+    def line(self, path: str) -> str:
+        """Return a new line for a file. In a note, some are headings or sub-items."""
+        if is_table(path):
+            return f"{self.token()},{self._random.choice(['open', 'done'])}\n"
         prefix = self._random.choice(["", "", "", "# ", "  "])
         return f"{prefix}line {self.token()}\n"
 
-    def _edited_text(self, text: str) -> str:
+    def _edited_text(self, path: str, text: str) -> str:
         how = self._random.random()
         lines = text.splitlines(keepends=True)
-        at = self._random.randint(text.startswith("\0"), len(lines))
-        lines[at : at + (how > 0.65)] = [self.line()] * (how < 0.9)
+        at = self._random.randint(text.startswith(("\0", _HEADER)), len(lines))
+        lines[at : at + (how > 0.65)] = [self.line(path)] * (how < 0.9)
         return "".join(lines)
 
     def _edited_markers(self, path: str, text: str) -> str:
@@ -81,11 +96,11 @@ class Editor:
             side = self._random.choice(["upper", "lower"])
             return BLOCK.sub(lambda block: block[side], text)
         if how < 0.5:
-            return text + self.line()
+            return text + self.line(path)
         if how < 0.7:
             block = self._random.choice(list(BLOCK.finditer(text)))
             at = block.end(self._random.choice(["upper", "lower"]))
-            return text[:at] + self.line() + text[at:]
+            return text[:at] + self.line(path) + text[at:]
         lines = without_base(text).splitlines(keepends=True)
         return "".join(dict.fromkeys(line for line in lines if not MARKER.match(line)))
 
