@@ -15,7 +15,7 @@ from statistics import mean, median
 from measure import FLOORS, Row, run
 
 PROGRAMS = ("git", "rclone", "syncthing")
-LIBRARIES = ("mercurial", "dulwich", "merge3", "dictdiffer", "nbdime", "loro", "pygit2")
+LIBRARIES = ("mercurial", "dulwich", "merge3", "dictdiffer", "nbdime", "loro", "pygit2", "daff")
 
 PAGE = """\
 # Results

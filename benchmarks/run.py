@@ -20,6 +20,7 @@ import history
 import idle_watch
 import json_merges
 import large_documents
+import large_table
 import line_merges
 import lock_conflict
 import long_history
@@ -36,6 +37,7 @@ BENCHMARKS = {
     "git_driver": git_driver.benchmark,
     "git_host": git_host.benchmark,
     "large_documents": large_documents.benchmark,
+    "large_table": large_table.benchmark,
     "lock_conflict": lock_conflict.benchmark,
     "json_merges": json_merges.benchmark,
     "line_merges": line_merges.benchmark,
