@@ -6,7 +6,8 @@ Idea.        diff3 needs an unchanged line between two edits, but most rows don'
 Invariant.   A clean merge by lines stays as it is. A row has the bytes that a side wrote. The rows
              of an edit stay together, unless the table is sorted. It doesn't matter who is ours.
 Cost.        At most one more diff3, a few passes over all cells, and a sort for each conflict.
-Result.      Chunks of lines. Each conflict is resolved as a whole, or stays as it is.
+Result.      Chunks of lines. Each conflict is resolved as a whole, or stays as it is. If one
+             stays, moved_rows.py may add others.
 Not handled. A changed header, moved rows, and two edits of one row, even if they are equal.
 """
 
@@ -21,6 +22,7 @@ from pyvcs.merge.result import Chunk, ChunkKind
 from pyvcs.merge.sequence.diff3 import diff3_as_git
 from pyvcs.merge.sequence.matching import matched_runs
 from pyvcs.merge.text.lines import LF, merge_setting, split_lines
+from pyvcs.merge.text.moved_rows import linked_chunks, spread_conflicts
 from pyvcs.merge.text.row_checks import (
     RowIds,
     has_running_total,
@@ -65,19 +67,25 @@ def merge_rows(by_lines: _Chunks) -> _Chunks:
         ours=[line for chunk in by_lines for line in chunk.ours],
         theirs=[line for chunk in by_lines for line in chunk.theirs],
     )
+    first_lines = [line for version in lines for line in version[:1]]
+    dialect = Dialect(max(first_lines))  # A lone header may lack its newline.
+    return _by_rows(by_lines, lines, dialect) or spread_conflicts(by_lines, dialect)
+
+
+def _by_rows(by_lines: _Chunks, lines: Versions[list[bytes]], dialect: Dialect) -> _Chunks | None:
+    """Return the merge by rows, or None if the table has to merge by lines."""
     texts = lines.map(b"".join)
     if not all(texts) or _differ_in_encoding(texts.heads):
-        return by_lines
-    dialect = Dialect(max(version[0] for version in lines))  # A lone header may lack its newline.
+        return None
     rows = texts.map(dialect.rows)
     header = rows.base[0]
     if not header == rows.ours[0] == rows.theirs[0] or len(dialect.cells(header)) < 2:
-        return by_lines
+        return None
     chunks = by_lines
     if rows != lines:  # A cell has a line break, or the final newline is missing.
         chunks = diff3_as_git(base=rows.base, ours=rows.ours, theirs=rows.theirs).chunks
     resolved = _TableMerge(dialect, rows.base).resolve(chunks)
-    return by_lines if resolved is None else _as_lines(resolved, texts)
+    return None if resolved is None else _as_lines(spread_conflicts(resolved, dialect), texts)
 
 
 def _has_conflict(chunks: _Chunks) -> bool:
@@ -96,6 +104,7 @@ class _TableMerge:
     """Resolves the conflicts among the chunks of rows of one table."""
 
     def __init__(self, dialect: Dialect, base: Rows) -> None:
+        self._dialect = dialect
         self._cells = cache(dialect.cells)
         self._base = [dialect.cells(row) for row in base]
         self._ids = RowIds(self._base)
@@ -114,11 +123,12 @@ class _TableMerge:
         rivals |= self._ids.rivals(self._removed(common), self._added(ours + theirs))
         # If each side adds 5 to a different row, they seem to agree on the new total.
         rivals |= self._changed([edit for edit in common if _changes_only_numbers(edit)])
-        disputed = rivals | self._moved(ours) | self._moved(theirs)
-        resolved = []
+        linked = linked_chunks(chunks, self._dialect)
+        resolved = list(chunks)
         start = 0
-        for chunk in chunks:
-            resolved.append(self._resolved(chunk, start, disputed) if chunk.is_conflict else chunk)
+        for index, chunk in enumerate(chunks):
+            if chunk.is_conflict and index not in linked:
+                resolved[index] = self._resolved(chunk, start, rivals)
             start += len(chunk.base)
         # Rivals that lie far apart are in no conflict. Still, a person should look at the table.
         return None if rivals and not _has_conflict(resolved) else resolved
@@ -135,21 +145,6 @@ class _TableMerge:
 
     def _changed(self, edits: Sequence[_Edit]) -> set[Cells]:
         return self._removed(edits) | self._added(edits)
-
-    def _moved(self, edits: Sequence[_Edit]) -> set[Cells]:
-        """Return the rows that a side has removed in one edit, and added in another.
-
-        If only one of the two stayed in conflict, choosing a side could lose or double the row.
-        """
-        name = self._ids.leading_cells
-        left: set[Cells] = set()
-        arrived: set[Cells] = set()
-        for edit in edits:
-            old, new = set(map(name, self._removed([edit]))), set(map(name, self._added([edit])))
-            left |= old - new
-            arrived |= new - old
-        moved = left & arrived
-        return {row for row in self._changed(edits) if name(row) in moved}
 
     def _resolved(self, chunk: Chunk[bytes], start: int, disputed: set[Cells]) -> Chunk[bytes]:
         """Apply both sides' edits in the conflict at row `start`, or else return it as it is."""

@@ -39,10 +39,6 @@ class RowIds:
         self._base = base
         self._leading = _leading_columns(base)
 
-    def leading_cells(self, row: Cells) -> Cells:
-        """Return the cells at the start of a row that tell it from most others."""
-        return row[self._leading]
-
     def rivals(self, some: set[Cells], others: set[Cells]) -> set[Cells]:
         """Return the rows of each set that equal a row of the other, or share an id with one."""
         found = {row for row in some & others if any(row)}

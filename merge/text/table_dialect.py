@@ -37,7 +37,7 @@ class Dialect:
     def __init__(self, first_line: bytes) -> None:
         delimiter = max(_DELIMITERS, key=re.sub(_QUOTED, b"", first_line).count)
         # Quotes only count if they enclose a whole cell. TSV often has others, as in `12" pipe`.
-        cell = rb"(?>%b(?=%b|\r?\n)|[^%b\n]*+)" % (_QUOTED, delimiter, delimiter)
+        cell = rb"(?>%b(?=%b|\r?\n|\Z)|[^%b\n]*+)" % (_QUOTED, delimiter, delimiter)
         self._delimiter = delimiter
         self._newline = line_ending(first_line) or LF
         self._cell = re.compile(rb"%b(%b)" % (delimiter, cell))
@@ -48,7 +48,7 @@ class Dialect:
         return self._row.findall(text if text.endswith(LF) else text + self._newline)
 
     def cells(self, row: bytes) -> Cells:
-        """Return the cells of one of the `rows`."""
+        """Return the cells of a row, which may lack its line ending."""
         if b'"' in row:
             cells = self._cell.findall(self._delimiter + row)
         else:

@@ -164,6 +164,25 @@ def test_every_way_gives_the_same_table(
     assert way(tmp_path, CASES[name]) == CASES[name].expected
 
 
+@pytest.mark.parametrize("side", ["ours", "theirs"])
+@pytest.mark.parametrize("is_stored", [False, True])
+def test_a_side_has_a_moved_row_once(side: str, is_stored: bool, tmp_path: Path) -> None:
+    sides = {"ours": OURS, "theirs": BASE.replace("1,ash\n", "") + "1,ash\n"}
+    ann = Terminal.init(tmp_path / "ann")
+    ann.commit("base", {NAME: BASE})
+    bob = clone_of(ann)
+    ann.commit("move a row", {NAME: sides["theirs"]})
+    bob.commit("append a row", {NAME: sides["ours"]})
+    if is_stored:  # The conflicts are committed, and have to outlast another merge.
+        bob.run("config", "sync.conflicts", "continue")
+        bob.run("sync", "--pull", check=False)
+        sides = {name: text.replace("elm", "oak") for name, text in sides.items()}
+        ann.commit("edit a third row", {NAME: sides["theirs"]})
+    bob.run("sync", "--pull", check=False)
+    bob.run("resolve", f"--{side}", NAME)
+    assert bob.read(NAME) == sides[side]
+
+
 @pytest.mark.parametrize(
     ("name", "rule"), [(NAME, {"strict": True, "identity": "id"}), ("a.txt", {"strict": True})]
 )

@@ -5,6 +5,7 @@ The lists are short, and have few different values, so that the edits of the sid
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Callable, Hashable
 from operator import itemgetter
@@ -13,7 +14,7 @@ from typing import Any, NamedTuple, TypeAlias
 
 import pytest
 
-from pyvcs.merge import merge_json
+from pyvcs.merge import merge_file, merge_json
 from support.sample_sizes import sample_sizes
 from support.seeds import seed_range
 
@@ -97,6 +98,31 @@ def test_one_side_drops_and_doubles_no_card_of_a_board(merges: int) -> None:
         ours = edited(rng, base, ["oil", "rye", "nut"])
         theirs = edited(rng, base, ["fig", "cod", "yam"])
         check_sides(SHAPES["id"], base, ours, theirs)
+
+
+@pytest.mark.parametrize(
+    ("row", "name"),
+    [("{},{}", r"(\w+),\d"), ('{},"{}, or so"', r'(\w+),"'), ("food,{},{}", r"food,.*")],
+    ids=["by first cell", "with quotes", "by all cells"],
+)
+@sample_sizes("merges", quick=30, full=400)
+def test_one_side_drops_and_doubles_no_row_of_a_table(row: str, name: str, merges: int) -> None:
+    def table(board: Board, end: str) -> bytes:
+        return ("\n".join(["a,b", *(row.format(*record) for record in board[0])]) + end).encode()
+
+    def count(text: bytes) -> Counter[str]:
+        return Counter(re.findall(name, text.decode()))
+
+    for rng in map(Random, seed_range(merges)):
+        old = [[(title, rng.randrange(3)) for title in "cafebdhg"[: rng.randint(4, 8)]]]
+        boards = old, *(edited(rng, old, ["oil", "rye", "nut"]) for _ in range(2))
+        base, ours, theirs = (table(board, rng.choice(["\n", "\n", ""])) for board in boards)
+        merged = merge_file("a.csv", base=base, ours=ours, theirs=theirs)
+        if merged.is_clean:
+            continue
+        for taken in map(count, (merged.take("ours"), merged.take("theirs"))):
+            assert count(base) & count(ours) & count(theirs) <= taken, (base, ours, theirs)
+            assert set(taken.values()) <= {1}, (base, ours, theirs)
 
 
 @pytest.mark.xfail(raises=AssertionError, strict=True, reason="known limit: it needs `moves`")
