@@ -118,7 +118,7 @@ class _TableMerge:
         common = [edit for chunk in agreed for edit in _edits(chunk.base, chunk.ours)]
         if self._rewrites_most_rows(ours) or self._rewrites_most_rows(theirs):
             return None  # That may be a new format or unit, which the other side's new rows lack.
-        rivals = self._ids.rivals(self._changed(ours), self._changed(theirs))
+        rivals = self._ids.rivals(self._changed(ours), self._changed(theirs), only_new=True)
         # If one side deletes a row and the other moves it, they seem to agree on removing it.
         rivals |= self._ids.rivals(self._removed(common), self._added(ours + theirs))
         # If each side adds 5 to a different row, they seem to agree on the new total.

@@ -11,6 +11,7 @@ from bisect import bisect_left
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, pairwise
+from operator import itemgetter
 from typing import TypeAlias
 
 from pyvcs.merge.text.table_dialect import Cells, Table
@@ -39,8 +40,12 @@ class RowIds:
         self._base = base
         self._leading = _leading_columns(base)
 
-    def rivals(self, some: set[Cells], others: set[Cells]) -> set[Cells]:
-        """Return the rows of each set that equal a row of the other, or share an id with one."""
+    def rivals(self, some: set[Cells], others: set[Cells], *, only_new: bool = False) -> set[Cells]:
+        """Return the rows of each set that equal a row of the other, or share an id with one.
+
+        Prices mostly differ, too, but a side that repeats one shows that they need not. So with
+        `only_new`, a value that the base has is no id, unless it includes the first cell.
+        """
         found = {row for row in some & others if any(row)}
         base = self._base
         for column in self._columns(max(map(len, some), default=0)):
@@ -49,7 +54,10 @@ class RowIds:
             others = {row for row in others if len(row) > column.start}
             if shared := set(_values(column, some)) & set(_values(column, others)):
                 base = [row for row in base if len(row) > column.start]
-                if _is_id(column, base):
+                values = _values(column, base)
+                if only_new and column.start > 0:
+                    shared.difference_update(values)
+                if is_most(len(set(values)), len(values)):
                     found.update(row for row in some | others if _value(column, row) in shared)
         return found
 
@@ -69,11 +77,6 @@ def _leading_columns(table: Table) -> slice:
     if is_enough(1):  # This is so common that it pays to skip the search.
         return slice(0, 1)
     return slice(0, bisect_left(range(max(map(len, table))), True, lo=2, key=is_enough))
-
-
-def _is_id(column: slice, table: Table) -> bool:
-    values = _values(column, table)
-    return is_most(len(set(values)), len(values))
 
 
 def _values(column: slice, rows: Iterable[Cells]) -> list[bytes]:
@@ -184,9 +187,16 @@ def _amount(cell: bytes, point: bytes) -> int | None:
 
 def keeps_groups(merged: Table, sides: Sequence[Table]) -> bool:
     """Return whether each row is in a group in which a side has it."""
+    if _labels(merged) in map(_labels, sides):
+        return True  # The other side only edited values, as when it fills in a translation.
     numbers = {row: number for number, row in enumerate(chain(merged, *sides))}
     in_sides = {pair for side in sides for pair in _with_parents(side, numbers)}
     return in_sides.issuperset(_with_parents(merged, numbers))
+
+
+def _labels(table: Table) -> list[tuple[int, bytes] | None]:
+    """Return the column and the value of each row's first cell that isn't empty."""
+    return [next(filter(itemgetter(1), enumerate(row)), None) for row in table]
 
 
 def _with_parents(table: Table, numbers: dict[Cells, int]) -> Iterator[tuple[Cells, int | None]]:

@@ -57,6 +57,24 @@ def test_changes_of_different_rows_merge(texts: list[str], bom: str, sign: str, 
     assert merged(*(text.removesuffix(end) for text in versions)) == expected.removesuffix(end)
 
 
+@pytest.mark.parametrize(
+    ("base", "ours", "theirs"),
+    [
+        (COSTS, ("stove,45", "stove,50"), ("rope,15", "rope,45")),
+        (COSTS, ("map,25|", ""), ("rope,15", "rope,25")),
+        ("id,state|a,open|b,open|c,done|", ("a,open", "a,done"), ("b,open", "b,done")),
+        ("key,de|yes,|no,|help,Hilfe|", ("yes,", "yes,Ja"), ("no,", "no,Nein")),
+        (TEAMS, ("Ann", "Anna"), (",Bob", ",Ed|,Bob")),
+    ],
+    ids=["old price", "deleted price", "same state", "missing translations", "head of a group"],
+)
+def test_everyday_edits_raise_no_false_alarm(
+    base: str, ours: tuple[str, str], theirs: tuple[str, str]
+) -> None:
+    expected = base.replace(*ours).replace(*theirs)
+    assert merged(base, base.replace(*ours), base.replace(*theirs)) == expected
+
+
 SORTED = {
     "negative numbers": "-30 -20 -10 -5 2",
     "decimal commas": "0,5 0,75 0,8 0,85 0,9",
@@ -161,6 +179,11 @@ DOUBTFUL = {
     "one new name": appended(TREES, "6,oak|", '7,"Oak"|'),
     "one new id, where one repeats": appended("id,n|1,a|2,b|2,c|3,d|", "4,e|", "4,f|"),
     "one event with two ids": appended(EVENTS, "c3d,wed,Cy|", "e81,wed,Cy|"),
+    "one id that both freed and took": (
+        RANKS,
+        RANKS.replace("Cy,a,1|", "") + "Di,b,1|",
+        RANKS.replace("Cy,a,1|", "") + "Jo,c,1|",
+    ),
     "one row": (TREES, TREES.replace("ash", "oak"), TREES.replace("1,", "2,")),
     "deleted": (TREES, TREES.replace("1,ash|", ""), TREES.replace("1,", "2,")),
     "moved and deleted": ("a,b|x,1|y,2|z,3|", "a,b|y,2|z,3|x,1|", "a,b|y,2|z,3|w,4|"),
