@@ -85,6 +85,8 @@ def _by_rows(by_lines: _Chunks, lines: Versions[list[bytes]], dialect: Dialect) 
     if rows != lines:  # A cell has a line break, or the final newline is missing.
         chunks = diff3_as_git(base=rows.base, ours=rows.ours, theirs=rows.theirs).chunks
     resolved = _TableMerge(dialect, rows.base).resolve(chunks)
+    if resolved is None and _has_conflict(chunks):
+        resolved = chunks  # A conflict of lines could end in the middle of a row.
     return None if resolved is None else _as_lines(spread_conflicts(resolved, dialect), texts)
 
 
@@ -110,7 +112,7 @@ class _TableMerge:
         self._ids = RowIds(self._base)
 
     def resolve(self, chunks: _Chunks) -> _Chunks | None:
-        """Return the chunks with fewer conflicts, or None if the merge by lines has to stand."""
+        """Return the chunks with fewer conflicts, or None if all conflicts have to stay."""
         differing = [chunk for chunk in chunks if chunk.ours != chunk.theirs]
         ours = [edit for chunk in differing for edit in _edits(chunk.base, chunk.ours)]
         theirs = [edit for chunk in differing for edit in _edits(chunk.base, chunk.theirs)]

@@ -108,7 +108,9 @@ def test_one_side_drops_and_doubles_no_card_of_a_board(merges: int) -> None:
 @sample_sizes("merges", quick=30, full=400)
 def test_one_side_drops_and_doubles_no_row_of_a_table(row: str, name: str, merges: int) -> None:
     def table(board: Board, end: str) -> bytes:
-        return ("\n".join(["a,b", *(row.format(*record) for record in board[0])]) + end).encode()
+        return (
+            "\n".join(["title,size", *(row.format(*record) for record in board[0])]) + end
+        ).encode()
 
     def count(text: bytes) -> Counter[str]:
         return Counter(re.findall(name, text.decode()))

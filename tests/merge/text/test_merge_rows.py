@@ -145,6 +145,15 @@ def test_no_side_lacks_a_row_that_was_moved_and_edited() -> None:
         assert with_side(result.content, side, (b"ours", b"theirs")).count(b"m,") == 1
 
 
+def test_a_conflict_covers_whole_rows_even_if_most_rows_changed() -> None:
+    base = 'what,sum,left\npay,90,90\n"bus,\nback",-2,88\n'
+    ours, theirs = base + "tea,-3,85\n", base.replace("90", "50").replace("88", "48")
+    result = merge_versions(
+        b"a.csv", base=base.encode(), ours=ours.encode(), theirs=theirs.encode()
+    )
+    assert with_side(result.content, b"ours", (b"ours", b"theirs")).decode() == ours
+
+
 @pytest.mark.parametrize("beyond", [0, 1])
 def test_only_the_rows_near_a_conflict_show_its_order(beyond: int) -> None:
     base = "k,v|99,x|" + "".join(f"{row},x|" for row in range(CONTEXT - 1 + beyond))
