@@ -54,6 +54,27 @@ def test_two_new_names_conflict() -> None:
     assert merged([WEB, SERVICE], ours, theirs) is None
 
 
+@pytest.mark.parametrize(
+    "streams",
+    [
+        "a1 b2, z1 b2, a1 c2, z1 c2",
+        "a1 b2, z1 b2, a1 c3 b2, z1 c3 b2",
+        "a1 b2, a1 c2, a1 y3 b2, a1 y3 c2",
+        "a1 b1, y1 z1, a1 c1 b1, y1 c1 z1",
+        "a1 b2, z5 b2, a1 c3 b2, z5 c3 b2",
+        "a1 b2, y4 z1 b2, a1 c3 b2, y4 z1 c3 b2",
+        "a1 b2 c3, z1 b2 c3, b2 c3 a1, b2 c3 z1",
+    ],
+)
+def test_a_renamed_object_keeps_its_position(streams: str) -> None:
+    """The streams are base, ours, theirs and the result. `a1` is the job a with the port 1."""
+    *versions, expected = (
+        [resource("Job", word[0], port=int(word[1])) for word in stream.split()]
+        for stream in streams.split(",")
+    )
+    assert merged(*versions) == expected
+
+
 def test_an_address_survives_an_edit_of_its_object() -> None:
     address = Addresses([WEB, SERVICE]).address_of(("1", "spec", "port"), in_conflict=set())
     later = [resource("Service", "web", replicas=5), WEB]
