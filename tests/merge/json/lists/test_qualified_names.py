@@ -75,6 +75,16 @@ def test_a_renamed_object_keeps_its_position(streams: str) -> None:
     assert merged(*versions) == expected
 
 
+def test_both_sides_of_a_renamed_object_keep_their_layout_and_comments() -> None:
+    def stream(name: str, port: int) -> bytes:
+        objects = [resource("Service", "web", port=port), resource("Job", name, port=port)]
+        return yaml.safe_dump_all(objects).replace("replicas: 1", "replicas: 1 # few").encode()
+
+    base, ours, theirs = stream("a", 1), stream("z", 2), stream("a", 3)
+    result = merge_file("a.yaml", base=base, ours=ours, theirs=theirs)
+    assert (result.take("ours"), result.take("theirs")) == (ours, theirs)
+
+
 def test_an_address_survives_an_edit_of_its_object() -> None:
     address = Addresses([WEB, SERVICE]).address_of(("1", "spec", "port"), in_conflict=set())
     later = [resource("Service", "web", replicas=5), WEB]
