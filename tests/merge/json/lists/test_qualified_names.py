@@ -8,6 +8,7 @@ import pytest
 import yaml
 
 from pyvcs.merge import merge_file, merge_json
+from pyvcs.merge.documents.read_document import document_with
 from pyvcs.merge.json.address import Addresses
 from pyvcs.merge.json.json_diff import compare_json
 
@@ -76,13 +77,15 @@ def test_a_renamed_object_keeps_its_position(streams: str) -> None:
 
 
 def test_both_sides_of_a_renamed_object_keep_their_layout_and_comments() -> None:
-    def stream(name: str, port: int) -> bytes:
-        objects = [resource("Service", "web", port=port), resource("Job", name, port=port)]
+    def stream(name: str, job_port: int, port: int) -> bytes:
+        objects = [resource("Service", "web", port=port), resource("Job", name, port=job_port)]
         return yaml.safe_dump_all(objects).replace("replicas: 1", "replicas: 1 # few").encode()
 
-    base, ours, theirs = stream("a", 1), stream("z", 2), stream("a", 3)
+    base, ours, theirs = stream("a", 1, 1), stream("z", 1, 2), stream("a", 3, 3)
     result = merge_file("a.yaml", base=base, ours=ours, theirs=theirs)
     assert (result.take("ours"), result.take("theirs")) == (ours, theirs)
+    # Markers have only the shown side as a model for the others.
+    assert document_with(b"a.yaml", ours, list(yaml.safe_load_all(theirs))) == theirs
 
 
 def test_an_address_survives_an_edit_of_its_object() -> None:
