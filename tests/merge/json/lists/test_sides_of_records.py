@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from pyvcs.merge import merge_json
+from pyvcs.merge import merge_file, merge_json
 
 WEB = {"name": "web", "image": "nginx", "port": 8080}
 DB = {"name": "db", "image": "postgres", "port": 5432}
@@ -172,3 +172,12 @@ def test_an_edit_far_from_such_a_conflict_is_on_both_sides() -> None:
 
 def test_a_number_that_moves_to_a_new_group_conflicts_with_its_deletion() -> None:
     assert not merge_json(base={"red": [7, 8]}, ours={"blue": [7]}, theirs={}).is_clean
+
+
+def test_no_side_doubles_a_moved_card_that_has_a_comment() -> None:
+    board = b"todo:\n- id: 2\n%bdone:\n- id: 3\n%b"
+    card = b"- id: 1 # urgent\n  title: tea\n"
+    base, ours = board % (card, b""), board % (b"", card)
+    theirs = base.replace(b"tea", b"pie")
+    result = merge_file("a.yaml", base=base, ours=ours, theirs=theirs)
+    assert (result.take("ours"), result.take("theirs")) == (ours, theirs)
