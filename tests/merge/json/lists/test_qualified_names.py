@@ -82,8 +82,9 @@ def test_both_sides_of_a_renamed_object_keep_their_layout_and_comments() -> None
         return yaml.safe_dump_all(objects).replace("replicas: 1", "replicas: 1 # few").encode()
 
     base, ours, theirs = stream("a", 1, 1), stream("z", 1, 2), stream("a", 3, 3)
-    result = merge_file("a.yaml", base=base, ours=ours, theirs=theirs)
-    assert (result.take("ours"), result.take("theirs")) == (ours, theirs)
+    title = b"# Jobs\n"  # Their file now sorts first, though it lacks the hidden side.
+    result = merge_file("a.yaml", base=base, ours=ours, theirs=title + theirs)
+    assert (result.take("ours"), result.take("theirs")) == (title + ours, title + theirs)
     # Markers have only the shown side as a model for the others.
     assert document_with(b"a.yaml", ours, list(yaml.safe_load_all(theirs))) == theirs
 
