@@ -8,12 +8,15 @@ measured. The others have to find them.
 from __future__ import annotations
 
 import json
+import time
+from contextlib import chdir
 from copy import deepcopy
 from pathlib import Path
 from typing import Any
 
 from loro import ExportMode, LoroDoc, LoroList, LoroMap
 from measure import THREE_PARSES, Row, Scale, check, python_program, run
+from programs.merge_records import MERGE_WITH
 from sample_data import record
 
 VERSIONS = ("base.json", "ours.json", "theirs.json")
@@ -28,6 +31,7 @@ def benchmark(folder: Path, scale: Scale) -> list[Row]:
         merge_list(folder, scale, records=scale.size(1_000), merges=scale.size(10)),
         merge_dict(folder, scale, records=10, merges=scale.size(1_000)),
         merge_dict(folder, scale, records=scale.size(1_000), merges=scale.size(10)),
+        merge_warm(folder, scale, records=10, merges=scale.size(1_000)),
     ]
 
 
@@ -49,6 +53,22 @@ def merge_dict(folder: Path, scale: Scale, *, records: int, merges: int) -> Row:
         path.write_text(json.dumps(_by_id(json.loads(path.read_text()))))
     for _ in scale.runs(3):
         _measure(row, folder, ["pyvcs", "dictdiffer"], merges, expected)
+    return row
+
+
+def merge_warm(folder: Path, scale: Scale, *, records: int, merges: int) -> Row:
+    """Measure one merge in a program that has merged before, as a web app would have."""
+    row = Row(f"a warm `merge_json` of {records:,} JSON records", unit="µs")
+    expected = _write_versions(folder, records)
+    with chdir(folder):
+        for _ in scale.runs(3):
+            for library in ("pyvcs", "nbdime", "Loro"):
+                merge = MERGE_WITH[library]
+                check(merge() == expected, f"{library} merged the records wrongly")
+                started = time.process_time()
+                for _ in range(merges):
+                    merge()
+                row.add(library, 1_000_000 * (time.process_time() - started) / merges)
     return row
 
 

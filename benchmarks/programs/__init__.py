@@ -1,0 +1,1 @@
+"""Small programs whose time the benchmarks measure."""
