@@ -92,6 +92,7 @@ def test_you_resolve_values_lines_and_a_row_with_your_own(
         expect(row.locator("tbody td").first).to_have_text("<b>Tea")
 
         type_into(port, value="80,5")
+        expect(port.get_by_role("button", name="as it is now")).to_have_count(0)
         submit(port)
         expect(port.get_by_role("alert")).to_contain_text("not a valid value")
         assert files_in(ada.folder) == before
