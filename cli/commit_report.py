@@ -61,6 +61,7 @@ def print_commit(
     *,
     skipped: Skipped,
     before: Oid | None,
+    is_picked: bool,
     edited: Collection[OpenConflict],
     as_json: bool,
 ) -> None:
@@ -68,6 +69,7 @@ def print_commit(
 
     `before` is the commit that was checked out until now, and `skipped` lists the files that were
     left out. `edited` are the conflicts that you have resolved by editing their files.
+    If the commit `is_picked`, as in a rebase, `before` is a draft that has most of its changes.
     """
     committed = () if before is None else conflicts_without_pointers(replica, before)
     remaining = conflicts_without_pointers(replica, oid)
@@ -84,7 +86,8 @@ def print_commit(
     current = head(replica)
     branch = current.branch
     write(f"[{branch or 'detached'} {oid.short()}] {commit.subject}")
-    counts = [summary] if (summary := _summary(replica, before, oid)) else []
+    base = next(iter(commit.parents), None) if is_picked else before
+    counts = [summary] if (summary := _summary(replica, base, oid)) else []
     if resolved:
         counts.append(f"{counted(len(resolved), 'conflict')} resolved")
     if counts:
