@@ -106,10 +106,10 @@ def _resolved_paths(replica: Replica, scan: WorktreeScan) -> set[bytes]:
         return set()
     conflicts = conflicts_without_pointers(replica, scan.cache.commit)
     paths = {path for each in conflicts if each.file in scan.changes for path in each.paths}
-    return paths.union(_moved_aside(scan, paths))
+    return paths.union(moved_aside(scan, paths))
 
 
-def _moved_aside(scan: WorktreeScan, resolved: Collection[bytes]) -> Iterator[bytes]:
+def moved_aside(scan: WorktreeScan, resolved: Collection[bytes]) -> Iterator[bytes]:
     """Yield both paths of each tracked file that `resolve` has moved out of the way, or back.
 
     If you choose the file `plan` over a folder of that name, `plan/monday` becomes

@@ -164,3 +164,19 @@ def test_a_stopped_command_offers_only_what_works(
         expect(page.locator("body")).not_to_contain_text("committed")
         assert ada.type_line(progress.locator("code").inner_text()).code == 0
     assert [ada.run("cat", f"main:{path}").out for path in files(b"")] == ["pier\n", "by hand\n"]
+
+
+@pytest.mark.parametrize("is_edited", [False, True])
+def test_choosing_a_file_over_a_folder_finishes_the_merge_unless_you_have_edited_it(
+    browser: Any, tmp_path: Path, is_edited: bool
+) -> None:
+    folder = {"plan/monday": b"soup\n", "plan/friday": b"soup\n", "plan/empty": b""}
+    ada = diverged(tmp_path, [{"a": b""}, {"plan": b"rest\n"}, folder])
+    ada.run("pull", check=False)
+    if is_edited:
+        ada.write("plan/monday", "stew\n")
+    with owners_page(browser, ada) as page:
+        page.locator("#waiting a").click()
+        page.locator(".side", has_text="Yours").get_by_role("button").click()
+        expect(page.locator(".said")).to_contain_text("in your files" if is_edited else "committed")
+    assert bool(ada.run("status", "--short").out) == is_edited
