@@ -1,0 +1,283 @@
+"""A matching of three lists, and the steps that every merge of lists takes with it.
+
+A `Matching` says which items of base, ours and theirs are the same one, by giving them the same
+name. From that follows which items are kept, and in which order.
+
+`merge_items` merges each of these items by itself, and `as_list` turns them into the result. The
+functions named `report_...` add a conflict about the list. Its sides differ only in the items or
+the order in question, so taking a side keeps all other changes.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Hashable, Iterable, Mapping, Sequence
+from types import MappingProxyType
+from typing import TypeAlias
+
+from pyvcs.merge.json.equality import ValueKeys, canonical_text, equal_values
+from pyvcs.merge.json.lists.name_items import ItemNames, name_items
+from pyvcs.merge.json.lists.sorted_lists import sort_key
+from pyvcs.merge.json.value import ABSENT, Json, SideValue
+from pyvcs.merge.json.value_conflict import orders_differ, with_disputed
+from pyvcs.merge.json.value_merge import ListOrigins, Triple, ValueMerge
+from pyvcs.merge.json.value_rules import Path, ValueRule
+from pyvcs.merge.result import ConflictKind
+from pyvcs.merge.sequence.merge_order import MergedOrder, OrderConflict, merge_order
+
+Items: TypeAlias = dict[Hashable, Json]
+Lists: TypeAlias = Sequence[list[Json]]
+"""Base, ours and theirs."""
+
+_NONE_GIVEN: Mapping[Hashable, Json] = MappingProxyType({})
+
+
+class Matching:
+    """One way to match the items of three lists, and the order that follows from it."""
+
+    def __init__(self, lists: Lists, naming: ItemNames, rule: ValueRule) -> None:
+        self.lists = lists
+        self.naming = naming
+        self.versions: Sequence[Items] = [
+            dict(zip(names, items, strict=True))
+            for names, items in zip(naming.names, lists, strict=True)
+        ]
+        self.order = _order(self.versions, rule)
+
+    def item(self, name: Hashable) -> Triple:
+        """Return the versions of an item."""
+        base, ours, theirs = self.versions
+        return base.get(name, ABSENT), ours.get(name, ABSENT), theirs.get(name, ABSENT)
+
+    def items(self) -> list[Triple]:
+        """Return the versions of all items that are kept, in their merged order."""
+        return [self.item(name) for name in self.order.items]
+
+    def in_open_order(self) -> set[Hashable]:
+        """Return the names of the kept items whose order is in conflict."""
+        names = {name for run in self.order.conflicts for name in (*run.ours, *run.theirs)}
+        return names.intersection(self.order.items)
+
+    def left_to_review(
+        self, names: Iterable[Hashable], in_conflict: set[Hashable]
+    ) -> set[Hashable]:
+        """Return those `names` that no conflict asks about; none if the sides agree on them all."""
+        left = set(names) - in_conflict - self.in_open_order()
+        sides_agree = all(equal_values(ours, theirs) for _, ours, theirs in map(self.item, left))
+        return set() if sides_agree else left
+
+    def agrees(self, items: Sequence[Triple]) -> bool:
+        """Return whether this matching is unambiguous, and gives the same list as `items`."""
+        if self.naming.ambiguous or self.order.conflicts or len(items) != len(self.order.items):
+            return False
+        return all(map(_merge_alike, self.items(), items))
+
+    def counted_items(self, keys: ValueKeys) -> Counter[Hashable]:
+        """Return the versions of the kept items, in a form that compares without their order."""
+        return Counter(versions_key(item, keys) for item in self.items())
+
+
+def match_records(
+    merge: ValueMerge, path: Path, lists: Lists, doubts: Collection[Hashable] = ()
+) -> Matching:
+    """Return the most likely matching of records. `doubts` are ids that may have been reused."""
+    rule = merge.rule_at(path)
+    is_strict = merge.rules.has_strict_items(path, length=max(map(len, lists)))
+    naming = name_items(lists, rule, merge.keys, is_strict=is_strict, doubts=doubts)
+    return Matching(lists, naming, rule)
+
+
+def match_by_position(lists: Lists, rule: ValueRule) -> Matching:
+    """Return the matching in which items at the same index are the same one."""
+    names = [range(len(items)) for items in lists]
+    return Matching(lists, ItemNames(names), rule)
+
+
+def _order(versions: Sequence[Items], rule: ValueRule) -> MergedOrder[Hashable]:
+    """Return the items that are kept, in order, with the conflicts that no rule resolves."""
+    base, ours, theirs = versions
+    kept = ours.keys() & theirs.keys()
+    kept.update(
+        name
+        for name in ours.keys() ^ theirs.keys()
+        if _is_kept(base.get(name, ABSENT), ours.get(name, ABSENT), theirs.get(name, ABSENT))
+    )
+    order = merge_order(
+        base=list(base),
+        ours=list(ours),
+        theirs=list(theirs),
+        kept=kept,
+        ranks=(
+            lambda run: canonical_text([ours[name] for name in run]),
+            lambda run: canonical_text([theirs[name] for name in run]),
+        ),
+    )
+    return order if rule.has_positions and not rule.union else MergedOrder(order.items)
+
+
+def _is_kept(base: SideValue, ours: SideValue, theirs: SideValue) -> bool:
+    """Return whether to keep an item that one side lacks: the other side added or edited it."""
+    remaining = theirs if ours is ABSENT else ours
+    return remaining is not ABSENT and not equal_values(base, remaining)
+
+
+def changed_items(base: Items, side: Items) -> set[Hashable]:
+    """Return the names of the items that a side edited, added or deleted."""
+    return {
+        name
+        for name in base.keys() | side.keys()
+        if not equal_values(base.get(name, ABSENT), side.get(name, ABSENT))
+    }
+
+
+def versions_key(item: Triple, keys: ValueKeys) -> Hashable:
+    """Return a key that is equal for items with equal versions."""
+    return tuple(ABSENT if version is ABSENT else keys.of(version) for version in item)
+
+
+def trivial_merge(base: SideValue, ours: SideValue, theirs: SideValue) -> SideValue:
+    """Return the result if at most one change was made; ABSENT if the item needs a merge."""
+    if equal_values(base, ours):
+        return theirs
+    if equal_values(base, theirs) or equal_values(ours, theirs):
+        return ours
+    return ABSENT
+
+
+def _merge_alike(first: Triple, second: Triple) -> bool:
+    """Return whether two items are sure to have the same result, without merging inside them."""
+    if all(map(equal_values, first, second)):
+        return True
+    result = trivial_merge(*first)
+    return result is not ABSENT and equal_values(result, trivial_merge(*second))
+
+
+def merge_items(
+    merge: ValueMerge,
+    path: Path,
+    matching: Matching,
+    *,
+    names: Sequence[Hashable] | None = None,
+    given: Mapping[Hashable, Json] = _NONE_GIVEN,
+) -> tuple[Items, set[Hashable]]:
+    """Return the merged items in order, and the names of those whose merge added a conflict.
+
+    `names` replace the merged order. The `given` items are taken as they are, and not merged.
+    """
+    base, ours, theirs = matching.versions
+    for index, (name, item) in enumerate(base.items()):
+        if name not in ours and name not in theirs:
+            merge.changes.record_superseded((*path, index), item)
+    merged: Items = {}
+    in_conflict: set[Hashable] = set()
+    names = matching.order.items if names is None else names
+    for name in sorted_names(merge, path, matching, names, given):
+        if name in given:
+            merged[name] = given[name]
+            continue
+        conflicts_before = len(merge.conflicts)
+        item_path = (*path, len(merged))
+        is_indivisible = name in matching.naming.indivisible
+        value = merge.merge_value(item_path, *matching.item(name), is_indivisible=is_indivisible)
+        if value is not ABSENT:
+            merged[name] = value
+        if len(merge.conflicts) > conflicts_before:
+            in_conflict.add(name)
+    return merged, in_conflict
+
+
+def sorted_names(
+    merge: ValueMerge,
+    path: Path,
+    matching: Matching,
+    names: Sequence[Hashable],
+    given: Mapping[Hashable, Json],
+) -> Sequence[Hashable]:
+    """Return the `names`. In a sorted list, their merged or `given` values decide the order."""
+    rule = merge.rule_at(path)
+    # If a preview sorted its lists, too, each level of nesting would double the work.
+    if rule.has_positions or merge.is_preview:
+        return names
+    key = sort_key(matching.versions, rule)
+    if key is None:
+        return names
+    # An item reports its conflicts under its index, so the order has to be known before its merge.
+    preview = merge.preview()
+    ranks = {}
+    for index, name in enumerate(names):
+        base, ours, theirs = matching.item(name)
+        if name in given:
+            item: SideValue = given[name]
+        elif ours is ABSENT or theirs is ABSENT:
+            item = theirs if ours is ABSENT else ours
+        else:
+            is_indivisible = name in matching.naming.indivisible
+            item = preview.merge_value(
+                (*path, index), base, ours, theirs, is_indivisible=is_indivisible
+            )
+        ranks[name] = key(item)
+    return sorted(names, key=lambda name: ranks[name])
+
+
+def as_list(merge: ValueMerge, matching: Matching, items: Items) -> list[Json]:
+    """Return merged items as a list, and record its `Origins` for the writer."""
+    merged = list(items.values())
+    merge.origins[id(merged)] = ListOrigins(merged, list(items), matching.naming.names)
+    return merged
+
+
+def report_orders(
+    merge: ValueMerge,
+    path: Path,
+    merged: Items,
+    conflicts: Sequence[OrderConflict[Hashable]],
+    left_out: Collection[Hashable] = (),
+) -> None:
+    """Add those conflicts whose sides order the merged items differently, except the `left_out`."""
+    index_of = {name: index for index, name in enumerate(merged) if name not in left_out}
+    for conflict in conflicts:
+        base_order, our_order, their_order = (
+            [index_of[name] for name in run if name in index_of]
+            for run in (conflict.base, conflict.ours, conflict.theirs)
+        )
+        if orders_differ(our_order, their_order):
+            merge.add_conflict(ConflictKind.ORDER, path, base_order, our_order, their_order)
+
+
+def report_review(
+    merge: ValueMerge,
+    path: Path,
+    matching: Matching,
+    merged: Items,
+    disputed: Collection[Hashable],
+) -> None:
+    """Add a review whose sides differ only in the disputed items."""
+    base, ours, theirs = sides_of_ambiguity(merge, matching, merged, disputed)
+    merge.add_conflict(ConflictKind.REVIEW, path, base, ours, theirs)
+
+
+def report_disputed(
+    merge: ValueMerge, path: Path, matching: Matching, disputed: Collection[Hashable]
+) -> list[Json]:
+    """Add a conflict whose sides differ only in the disputed items, and return the side to show."""
+    settled: Items = {}
+    for name in matching.order.items:
+        value = trivial_merge(*matching.item(name))
+        if value is not ABSENT:
+            settled[name] = value
+    base, ours, theirs = sides_of_ambiguity(merge, matching, settled, disputed)
+    merge.add_conflict(ConflictKind.VALUE, path, base, ours, theirs)
+    return merge.shown(ours, theirs)
+
+
+def sides_of_ambiguity(
+    merge: ValueMerge, matching: Matching, merged: Items, ambiguous: Collection[Hashable]
+) -> Lists:
+    """Return base, ours and theirs for a conflict about the ambiguous items of a matching.
+
+    They differ only in these items, so taking a side keeps all other changes of both sides.
+    """
+    return [
+        as_list(merge, matching, with_disputed(merged, version, ambiguous))
+        for version in matching.versions
+    ]

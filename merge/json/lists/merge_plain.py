@@ -1,0 +1,154 @@
+"""Merge lists of plain values, such as strings and numbers.
+
+Idea.        diff3 matches the values (see plain_lists.py). If the lists may be vectors, a merge by
+             position has to give the same result, or else the whole list is in conflict. If the
+             result has a value twice, although no version repeats any, ask for a review.
+             Such a review covers whole runs of changed items, because neighbours may belong
+             together, like an option and its value.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Hashable
+from typing import TypeAlias
+
+from pyvcs.merge.json.equality import ValueKeys, all_differ, equal_values
+from pyvcs.merge.json.lists.matching import (
+    Lists,
+    Matching,
+    as_list,
+    match_by_position,
+    merge_items,
+    report_disputed,
+    report_orders,
+    report_review,
+    trivial_merge,
+)
+from pyvcs.merge.json.lists.plain_lists import comparable, has_repeats, may_be_vectors, name_values
+from pyvcs.merge.json.value import ABSENT, Json
+from pyvcs.merge.json.value_merge import ValueMerge
+from pyvcs.merge.json.value_rules import NO_RULE, Path, ValueRule
+
+_Chunk: TypeAlias = list[tuple[Hashable, Hashable]]
+"""The names and comparable values that the three versions have between two unchanged items."""
+
+
+def merge_plain(merge: ValueMerge, path: Path, lists: Lists) -> list[Json] | None:
+    """Merge plain values by diff3. Return None if only the whole lists are safe resolutions."""
+    rule = merge.rule_at(path)
+    matching = _match_plain(lists, rule, merge.keys, item_by_item=rule.union)
+    if matching is None:
+        return None
+    in_conflict = matching.naming.ambiguous
+    if in_conflict and (added_twice := _added_at_two_positions(matching, merge.keys)):
+        # A review would check only the shown side, so widen the conflict to both additions.
+        names = _chunks_with_values(matching, added_twice, merge.keys)
+        return report_disputed(merge, path, matching, in_conflict | names)
+    conflicts_are_single_items = all(all_differ(*matching.item(name)) for name in in_conflict)
+    if not conflicts_are_single_items:
+        return report_disputed(merge, path, matching, in_conflict)
+    items, _ = merge_items(merge, path, matching)
+    report_orders(merge, path, items, matching.order.conflicts)
+    merged = as_list(merge, matching, items)
+    if _has_first_repeat(merged, lists, merge.keys):
+        counts = Counter(map(merge.keys.of, merged))
+        repeated = [value for value, count in counts.items() if count > 1]
+        disputed = _chunks_with_values(matching, repeated, merge.keys)
+        report_review(merge, path, matching, items, disputed)
+    return merged
+
+
+def merge_item_by_item(lists: Lists) -> list[Json] | None:
+    """Merge plain values as if neighbours were independent. Return None if they still conflict.
+
+    This is only a guess: an option of a command and its value are neighbours, too.
+
+    >>> merge_item_by_item([[1, 2], [1], [1, 2, 3]])
+    [1, 3]
+    """
+    keys = ValueKeys()
+    matching = _match_plain(lists, NO_RULE, keys, item_by_item=True)
+    if matching is None or matching.naming.ambiguous or matching.order.conflicts:
+        return None
+    merged: list[Json] = []
+    for item in matching.items():
+        value = trivial_merge(*item)
+        if value is ABSENT:
+            return None
+        merged.append(value)
+    return None if _has_first_repeat(merged, lists, keys) else merged
+
+
+def _match_plain(
+    lists: Lists, rule: ValueRule, keys: ValueKeys, *, item_by_item: bool
+) -> Matching | None:
+    """Match plain values by diff3. Return None if a move or their positions contradict it."""
+    versions = comparable(lists, keys)
+    naming = name_values(versions, item_by_item=item_by_item)
+    if naming is None:
+        return None
+    matching = Matching(lists, naming, rule)
+    if may_be_vectors(versions) and not rule.union:
+        by_position = match_by_position(lists, rule)
+        # An open order may agree by luck, depending on how the values happen to sort.
+        if matching.order.conflicts or not by_position.agrees(matching.items()):
+            return None
+        if not naming.ambiguous:
+            return by_position  # the values are the same, and comments stay where they are
+    return matching
+
+
+def _has_first_repeat(merged: list[Json], lists: Lists, keys: ValueKeys) -> bool:
+    """Return whether the merged list has a value twice, although no version repeats any."""
+    return has_repeats(comparable([merged], keys)) and not has_repeats(comparable(lists, keys))
+
+
+def _added_at_two_positions(matching: Matching, keys: ValueKeys) -> list[Hashable]:
+    """Return the new values that each side has once, but not as the same item."""
+    base, ours, theirs = map(Counter, comparable(matching.lists, keys))
+    their_names = {keys.of(item): name for name, item in matching.versions[2].items()}
+    values = []
+    for name, item in matching.versions[1].items():
+        value = keys.of(item)
+        is_added_by_both = (base[value], ours[value], theirs[value]) == (0, 1, 1)
+        if is_added_by_both and their_names[value] != name:
+            values.append(value)
+    return values
+
+
+def _chunks_with_values(
+    matching: Matching, values: Collection[Hashable], keys: ValueKeys
+) -> set[Hashable]:
+    """Return the names in the chunks that have one of the values, or share a value with these.
+
+    Chunks stay whole: if one side adds `--retries 3`, and the other `--workers 3`, no side may drop
+    only a `3`. A value is in dispute everywhere or nowhere, so no side takes half of a move.
+    """
+    chunks = _chunks(matching, keys)
+    chunks_with: dict[Hashable, list[Hashable]] = {}
+    for position, chunk in chunks.items():
+        for _, value in chunk:
+            chunks_with.setdefault(value, []).append(position)
+    disputed: set[Hashable] = set()
+    pending = list(values)
+    while pending:
+        for position in chunks_with.pop(pending.pop(), ()):
+            for name, value in chunks.pop(position, ()):
+                disputed.add(name)
+                pending.append(value)
+    return disputed
+
+
+def _chunks(matching: Matching, keys: ValueKeys) -> dict[Hashable, _Chunk]:
+    """Return the runs of changed items, by the name of the unchanged item before each."""
+    chunk_after: dict[Hashable, _Chunk] = {}
+    for version in matching.versions:
+        last_unchanged: Hashable = None
+        for name, item in version.items():
+            base, ours, theirs = matching.item(name)
+            if equal_values(base, ours) and equal_values(base, theirs):
+                last_unchanged = name
+            else:
+                chunk_after.setdefault(last_unchanged, []).append((name, keys.of(item)))
+    return chunk_after

@@ -1,0 +1,197 @@
+"""Merge lists of records, and lists that are declared to be sets.
+
+Idea.        Match the records by identity and similarity (see name_items.py). Usually, each record
+             then merges by itself, and second_opinions.py checks the matching. In two cases,
+             several records share one conflict instead: if a tool may have renumbered their ids,
+             and if they can't be traced from the base to a side, as after a migration.
+Not handled. Taking a side may still drop or double a record. `merge_lists` checks that afterwards,
+             with safe_sides.py.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Sequence
+
+from pyvcs.merge.json.equality import ValueKeys, all_differ
+from pyvcs.merge.json.lists.match_items import PERMANENT_IDS, field_ids, qualified_name
+from pyvcs.merge.json.lists.matching import (
+    Items,
+    Lists,
+    Matching,
+    as_list,
+    changed_items,
+    match_records,
+    merge_items,
+    report_disputed,
+    report_orders,
+    sides_of_ambiguity,
+    sorted_names,
+)
+from pyvcs.merge.json.lists.renumbered_records import doubtful_ids, has_serial_id, suspected_sides
+from pyvcs.merge.json.lists.second_opinions import all_doubts, report_uncertainty, shifted_in_doubt
+from pyvcs.merge.json.value import ABSENT, Json
+from pyvcs.merge.json.value_conflict import with_disputed
+from pyvcs.merge.json.value_merge import ValueMerge
+from pyvcs.merge.json.value_rules import Path, ValueRule
+from pyvcs.merge.result import ConflictKind
+from pyvcs.merge.sequence.merge_order import OrderConflict
+
+
+def merge_records(merge: ValueMerge, path: Path, lists: Lists) -> list[Json] | None:
+    """Merge a list of records or a set, in the way that the doubts about its matching allow."""
+    rule = merge.rule_at(path)
+    is_identity_guessed = rule.merge_key is None and not rule.content
+    doubts = doubtful_ids(lists, merge.keys) if is_identity_guessed else set()
+    matching = match_records(merge, path, lists, doubts)
+    if has_serial_id(doubts):
+        return report_disputed(merge, path, matching, _renumbered_records(matching, merge.keys))
+    if shifted := shifted_in_doubt(matching, rule, merge.keys):
+        matching = Matching(lists, matching.naming.with_untraced(shifted), rule)
+    if _needs_one_conflict(matching, rule):
+        return _merge_beside_untraced(merge, path, matching)
+    return _merge_traced(merge, path, matching)
+
+
+def merge_new_records(
+    merge: ValueMerge, path: Path, *, ours: list[Json], theirs: list[Json]
+) -> list[Json]:
+    """Unite two new lists. Ask for a review of the differences that no other conflict covers."""
+    matching = match_records(merge, path, ([], ours, theirs))
+    items, in_conflict = merge_items(merge, path, matching)
+    report_orders(merge, path, items, matching.order.conflicts)
+    if disputed := matching.left_to_review(items, in_conflict):
+        _, our_side, their_side = sides_of_ambiguity(merge, matching, items, disputed)
+        merge.add_conflict(ConflictKind.REVIEW, path, ABSENT, our_side, their_side)
+    return as_list(merge, matching, items)
+
+
+def _merge_traced(merge: ValueMerge, path: Path, matching: Matching) -> list[Json]:
+    """Merge records, or the items of a set. Ask for a review if their matching is uncertain."""
+    items, in_conflict = merge_items(merge, path, matching)
+    rule = merge.rule_at(path)
+    if rule.has_positions:
+        report_orders(merge, path, items, _open_orders(merge, rule, matching, items))
+        report_uncertainty(merge, path, matching, items, in_conflict)
+    return as_list(merge, matching, items)
+
+
+def _renumbered_records(matching: Matching, keys: ValueKeys) -> set[Hashable]:
+    """Return the names of the records that are in conflict if a side may have renumbered the list.
+
+    If a tool inserts a record and renumbers the rest, id 2 names what was id 1. The other side's
+    edit of id 2 would go to the wrong record, and half of the shift would double a record. So all
+    changes of such a side form one conflict, which also has the records that both sides changed.
+    """
+    base, ours, theirs = matching.versions
+    our_changes, their_changes = changed_items(base, ours), changed_items(base, theirs)
+    suspected = suspected_sides(matching.lists, keys)
+    disputed = our_changes & their_changes
+    if suspected.ours:
+        disputed |= our_changes
+    if suspected.theirs:
+        disputed |= their_changes
+    return disputed
+
+
+def _needs_one_conflict(matching: Matching, rule: ValueRule) -> bool:
+    """Return whether there are untraced records that a review can't ask about together.
+
+    A review leaves out the records that have a conflict of their own, and needs positions.
+    """
+    untraced = matching.naming.untraced
+    if not untraced:
+        return False
+    if not rule.has_positions or not untraced.isdisjoint(matching.in_open_order()):
+        return True
+    return any(all_differ(*matching.item(name)) for name in untraced)
+
+
+def _merge_beside_untraced(merge: ValueMerge, path: Path, matching: Matching) -> list[Json] | None:
+    """Add one conflict for the untraced records and those in conflict. Merge the rest as usual.
+
+    Returns the side to show, or None if only the whole lists are safe resolutions.
+
+    Ann renames the field of all records and adds one, while Bob edits b. A conflict about b alone
+    would offer his old b beside her new one:
+
+    >>> from pyvcs.merge import merge_json
+    >>> a, b = {"isbn": "a"}, {"isbn": "b"}
+    >>> renamed = [{"ISBN": isbn} for isbn in "abc"]
+    >>> merge_json(base=[a, b], ours=renamed, theirs=[a, b | {"read": True}]).take("theirs")
+    [{'isbn': 'a'}, {'isbn': 'b', 'read': True}]
+    """
+    rule = merge.rule_at(path)
+    disputed = all_doubts(matching, rule, merge.keys)
+    if disputed is None:
+        return None
+    if not merge.is_preview:  # A preview in a preview would double the work at each level.
+        disputed |= _records_with_two_sides(merge.preview(), path, matching)
+
+    # The other records report their conflicts by index, so the side to show is chosen first.
+    _, our_list, their_list = matching.lists
+    shown = 1 if merge.shown(our_list, their_list) is our_list else 2  # among the versions
+    kept: Items = dict.fromkeys(matching.order.items)
+    layouts = [list(with_disputed(kept, version, disputed)) for version in matching.versions]
+    given = {name: item for name, item in matching.versions[shown].items() if name in disputed}
+    merged, _ = merge_items(merge, path, matching, names=layouts[shown], given=given)
+    open_orders = _open_orders(merge, rule, matching, merged)
+    report_orders(merge, path, merged, open_orders, left_out=disputed)
+
+    sides = []
+    for layout, version in zip(layouts, matching.versions, strict=True):
+        items = merged | {name: version[name] for name in disputed if name in version}
+        present = [name for name in layout if name in items]
+        names = sorted_names(merge, path, matching, present, given=items)
+        sides.append(as_list(merge, matching, {name: items[name] for name in names}))
+    merge.add_conflict(ConflictKind.VALUE, path, *sides)
+    return sides[shown]
+
+
+def _records_with_two_sides(preview: ValueMerge, path: Path, matching: Matching) -> set[Hashable]:
+    """Return the records whose merge would hide one side. Markers can't be inside other markers."""
+    merged, _ = merge_items(preview, path, matching)
+    names = list(merged)
+    hiding = [conflict for conflict in preview.conflicts if conflict.hides_sides]
+    return {names[int(conflict.path[len(path)])] for conflict in hiding}
+
+
+def _open_orders(
+    merge: ValueMerge, rule: ValueRule, matching: Matching, items: Items
+) -> list[OrderConflict[Hashable]]:
+    """Return the stretches of a list of records whose order a person has to choose."""
+    return [run for run in matching.order.conflicts if not _only_adds_ids(merge, rule, items, run)]
+
+
+def _only_adds_ids(
+    merge: ValueMerge, rule: ValueRule, items: Items, run: OrderConflict[Hashable]
+) -> bool:
+    """Return whether the sides only insert records with different ids, so that any order will do.
+
+    A guessed `name` is not enough, because two names can mean one thing. An inserted record may be
+    a moved one, since replicas that merge in different orders seem to move their new records.
+    """
+    order_matters = rule.ordered or rule.content  # The cells of a notebook have `content`.
+    if order_matters:
+        return False
+    on_a_side = {*run.ours, *run.theirs}
+    if not on_a_side.issuperset(run.base):
+        return False  # Both sides deleted a record, so both new ones may replace it.
+    shared = set(run.ours).intersection(run.theirs)
+    our_order = [name for name in run.ours if name in shared]
+    their_order = [name for name in run.theirs if name in shared]
+    if our_order != their_order:
+        return False
+    records = [items[name] for name in on_a_side if name in items]
+    return have_ids(records, rule, merge.keys)
+
+
+def have_ids(records: Sequence[Json], rule: ValueRule, keys: ValueKeys) -> bool:
+    """Return whether each record has its own id: a declared, permanent or Kubernetes one."""
+    if callable(rule.merge_key):
+        return False
+    if rule.merge_key:
+        columns = [field_ids(records, rule.merge_key, keys)]
+    else:
+        columns = [field_ids(records, field, keys) for field in PERMANENT_IDS]
+        columns.append(list(map(qualified_name, records)))
+    return any(None not in ids and len(set(ids)) == len(ids) for ids in columns)
