@@ -129,22 +129,30 @@ def _merge_beside_untraced(merge: ValueMerge, path: Path, matching: Matching) ->
 
     # The other records report their conflicts by index, so the side to show is chosen first.
     _, our_list, their_list = matching.lists
-    shown = 1 if merge.shown(our_list, their_list) is our_list else 2  # among the versions
-    kept: Items = dict.fromkeys(matching.order.items)
-    layouts = [list(with_disputed(kept, version, disputed)) for version in matching.versions]
-    given = {name: item for name, item in matching.versions[shown].items() if name in disputed}
-    merged, _ = merge_items(merge, path, matching, names=layouts[shown], given=given)
+    shows_ours = merge.shown(our_list, their_list) is our_list
+    _, ours, theirs = matching.versions
+    shown = ours if shows_ours else theirs
+    given = {name: item for name, item in shown.items() if name in disputed}
+    layout = _layout(matching, shown, disputed)
+    merged, _ = merge_items(merge, path, matching, names=layout, given=given)
     open_orders = _open_orders(merge, rule, matching, merged)
     report_orders(merge, path, merged, open_orders, left_out=disputed)
 
     sides = []
-    for layout, version in zip(layouts, matching.versions, strict=True):
+    for version in matching.versions:
         items = merged | {name: version[name] for name in disputed if name in version}
-        present = [name for name in layout if name in items]
+        present = [name for name in _layout(matching, version, disputed) if name in items]
         names = sorted_names(merge, path, matching, present, given=items)
         sides.append(as_list(merge, matching, {name: items[name] for name in names}))
-    merge.add_conflict(ConflictKind.VALUE, path, *sides)
-    return sides[shown]
+    base_side, our_side, their_side = sides
+    merge.add_conflict(ConflictKind.VALUE, path, base_side, our_side, their_side)
+    return our_side if shows_ours else their_side
+
+
+def _layout(matching: Matching, version: Items, disputed: set[Hashable]) -> list[Hashable]:
+    """Return the names in their merged order, with the disputed ones as `version` has them."""
+    kept: Items = dict.fromkeys(matching.order.items)
+    return list(with_disputed(kept, version, disputed))
 
 
 def _records_with_two_sides(preview: ValueMerge, path: Path, matching: Matching) -> set[Hashable]:
