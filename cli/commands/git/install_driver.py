@@ -62,7 +62,7 @@ def install_driver_command(
     only_conflicts: bool | None,
     diff: bool | None,
 ) -> None:
-    """Let git merge JSON, tables, notebooks and lock files with pyvcs.
+    """Let git merge JSON, tables and other data files with pyvcs.
 
     Changes git's configuration and .gitattributes (with --global, your own attributes file), so
     that merge, rebase, cherry-pick and stash pop use pyvcs. Your own lines are kept, and take
