@@ -50,3 +50,16 @@ def test_a_conflict_names_its_record(tmp_path: Path, record: dict[str, object], 
     base, ours, theirs = ([record | {"size": size}] for size in range(3))
     terminal = in_conflict(tmp_path / "here", base=base, ours=ours, theirs=theirs)
     assert f"  In the record with {name}\n" in terminal.run("conflicts", check=False).out
+
+
+@pytest.mark.parametrize(
+    ("ours", "is_advised"), [("id,dish\n1,tea\n2,fig\n", True), ("id,dish,fee\n1,tea,3\n", False)]
+)
+def test_both_is_advised_for_a_table_only_if_it_repeats_no_old_row(
+    tmp_path: Path, ours: str, is_advised: bool
+) -> None:
+    base = "id,dish\n1,tea\n"
+    merged_branches(tmp_path, {"a.csv": base}, {"a.csv": ours}, {"a.csv": base + "2,jam\n"})
+    advice = Terminal(tmp_path).run("conflicts", check=False).out
+    assert "--edit" in advice
+    assert ("--both" in advice) == is_advised
