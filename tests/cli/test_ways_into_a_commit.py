@@ -222,6 +222,15 @@ def edit_behind_the_hook(story: Story) -> bool:
     return story.ann.read("notes") == "edited\nsesame\n"
 
 
+def hook_can_unstage_it(story: Story) -> bool:
+    """The hook keeps a file with Ann's local settings out of every commit."""
+    story.ann.write("logins", SECRET)
+    story.set_hook("pyvcs reset -- logins; ! pyvcs diff --cached | grep -q sesame")
+    story.commit()
+    assert story.committed("notes") == "edited\n"
+    return SECRET not in story.committed("logins")
+
+
 def rename_stays_whole(story: Story) -> bool:
     (story.ann.folder / "logins").rename(story.ann.folder / "users")
     story.commit("users")
@@ -230,7 +239,7 @@ def rename_stays_whole(story: Story) -> bool:
 
 
 IN_CONFLICT = (markers_left, broken_resolution, conflict_is_closed)
-NEED_THE_HOOK = (hook_can_stop_it, hook_sees_it, edit_behind_the_hook)
+NEED_THE_HOOK = (hook_can_stop_it, hook_sees_it, hook_can_unstage_it, edit_behind_the_hook)
 GUARDS = (
     *(ignored, formerly_ignored, ignored_outside, secret, filtered, temporary_file),
     *(ignored_outside_after_pull, ignored_with_broken_git, ignored_by_condition),

@@ -37,6 +37,7 @@ from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
 from pyvcs.refs.operation_log import command_text
 from pyvcs.refs.stage import with_staged
 from pyvcs.replica import Replica
+from pyvcs.state.hook_index import HookIndex
 from pyvcs.state.programs import hook_variable
 from pyvcs.state.watcher import read_watcher
 from pyvcs.worktree.changes import ChangedFile
@@ -179,3 +180,6 @@ def unstage(replica: Replica, paths: Sequence[bytes], source: Oid | None = None)
             path: file for path, _, file in differences if is_selected(subject_of(path), paths)
         }
         tx.commit(with_staged(replica.store, refs, files), command_text("reset", paths))
+    if hook := HookIndex.of_running_hook(replica.directory):
+        for path in paths:
+            hook.record_unstaged(path)
