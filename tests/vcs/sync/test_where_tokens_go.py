@@ -266,3 +266,15 @@ def test_the_token_in_the_environment_goes_only_to_its_host(
     here = Replica.init(tmp_path)
     here.environ = {"PYVCS_HOST": host, "PYVCS_TOKEN": TOKEN}
     assert token_for(here, parse_remote(url), None) == (TOKEN if is_sent else None)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("command", ["remote set-url origin", "config remote.origin.url"])
+def test_a_remote_that_moves_to_another_server_leaves_its_token(
+    ann: Terminal, stranger: Listener, command: str
+) -> None:
+    setting(ann, "https://example.org/")
+    assert "removed remote.origin.token" in ann.run(*command.split(), stranger.url).err
+    ann.run("fetch", check=False)
+    assert stranger.was_asked.is_set()
+    assert not stranger.has_token

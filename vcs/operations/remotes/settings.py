@@ -112,14 +112,19 @@ def set_remote_url(replica: Replica, name: str, url: str) -> None:
             f"the remote {name!r} is encrypted, but {url} would get your files as plain text",
             hint=f"if you want that, run `pyvcs remote add NAME {quote(url)}`",
         )
-    token = f"remote.{name}.token"
-    if _server_of(url) != _server_of(old.address):
-        with suppress(NotFound):
-            config.unset(token)
-            replica.warn(f"removed {token}, because it was for another server")
+    forget_token_if_moved(replica, name, url)
     others = {remote.state_key for remote in remotes(replica) if remote.name != name}
     config.set(f"remote.{name}.url", url)
     _move_state(replica, old.state_key, _existing_remote(replica, name).state_key, in_use=others)
+
+
+def forget_token_if_moved(replica: Replica, name: str, url: str) -> None:
+    """Remove the token of a remote that is about to get a URL on another server, and say so."""
+    old, token = replica.config.get(f"remote.{name}.url"), f"remote.{name}.token"
+    if old is not None and _server_of(url) != _server_of(str(old)):
+        with suppress(NotFound):
+            replica.config.unset(token)
+            replica.warn(f"removed {token}, because it was for another server")
 
 
 def _server_of(url: str) -> list[str]:

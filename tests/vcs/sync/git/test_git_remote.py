@@ -378,9 +378,9 @@ def test_a_token_goes_only_to_its_server(ann: Terminal, gil: Colleague, tmp_path
         port = server.server_port
         Thread(target=server.serve_forever, daemon=True).start()
         try:
-            ann.run("config", "remote.origin.token", "sesame")
             for path in ("host.git", "moved/host.git"):
                 ann.run("config", "remote.origin.url", f"http://ann@127.0.0.1:{port}/{path}")
+                ann.run("config", "remote.origin.token", "sesame")
                 done = ann.type_line("no_proxy='*' GIT_TRACE=$PWD/../trace pyvcs fetch")
                 assert (done.code == 0) == (path == "host.git")
                 assert "sesame" not in done.err + ann.read("../trace")
