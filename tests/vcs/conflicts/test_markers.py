@@ -100,7 +100,9 @@ def test_a_git_user_edits_resolves_and_commits(tmp_path: Path, command: str, min
     assert files_in(tmp_path) == before
     redo(replica)
     assert files_in(tmp_path) == marked
-    for refused in ("commit -m done", "resolve f"):
+    unstaged = "'f' has a conflict" if command == "stash pop" else "still has conflict markers"
+    assert unstaged in terminal.run("commit", "-m", "done", check=False).err
+    for refused in ("commit -A -m done", "resolve f"):
         assert "still has conflict markers" in terminal.run(*refused.split(), check=False).err
     why = "still has conflict markers" if command == "stash pop" else "is in progress"
     assert why in terminal.run("stash", check=False).err
