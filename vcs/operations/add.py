@@ -17,6 +17,7 @@ from pyvcs.operations.common.commit_selection import (
     changes_at,
     check_confirmed,
     check_no_new_conflict,
+    tracked_changes,
     unconfirmed_paths,
 )
 from pyvcs.operations.common.new_commit import store_files
@@ -80,8 +81,11 @@ def add(
             scan = WorktreeScan(replica, replica.refs.index, paths, forced)
             changes, _ = changes_at(replica, scan, paths)
         if not new_files:
+            tracked = tracked_changes(scan)
             changes = [
-                each for each in changes if each.before or scan.cache.tracks_subject_of(each.path)
+                each
+                for each in changes
+                if each.path in tracked or scan.cache.tracks_subject_of(each.path)
             ]
         contents = choose(changes) if choose else {each.path: each.found for each in changes}
         _stage_contents(replica, scan, {**contents, **ignored})

@@ -79,7 +79,7 @@ def select(
         for path, file in staged_files(replica.store, refs).items()
         if is_selected(path, paths) or subject_of(path) in paths
     }
-    wanted = {path for path, each in scan.changes.items() if each.before and take is Take.TRACKED}
+    wanted = tracked_changes(scan) if take is Take.TRACKED else set()
     changes, skipped = (
         _taken_at(replica, scan, paths, staged=staged) if paths else taken_changes(replica, scan)
     )
@@ -95,6 +95,17 @@ def select(
         [change for change in changes if wanted & {change.path, subject_of(change.path)}],
         {path: reason for path, reason in skipped.items() if path in named},
     )
+
+
+def tracked_changes(scan: WorktreeScan) -> set[bytes]:
+    """Return the paths at which tracked files have changed.
+
+    On a case-insensitive file system, `src/a` is still tracked after you rename `src` to `SRC`.
+    Its new spelling is included, because a commit of only the old one would delete it.
+    """
+    paths = {path for path, change in scan.changes.items() if change.before}
+    deleted = [path for path in paths if scan.changes[path].found is None]
+    return paths.union(scan.worktree.on_disk(path) or path for path in deleted)
 
 
 def _resolved_paths(replica: Replica, scan: WorktreeScan) -> set[bytes]:
