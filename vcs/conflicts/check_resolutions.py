@@ -9,7 +9,7 @@ from pyvcs.conflicts.stop import draft_conflicts
 from pyvcs.errors import InvalidDocument, Refused
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
 from pyvcs.merge.conflicts.names import has_markers
-from pyvcs.merge.file_format import format_of
+from pyvcs.merge.file_format import WITHOUT_VALUES, format_of
 from pyvcs.path_text import in_quotes
 from pyvcs.paths import is_selected
 from pyvcs.replica import Replica
@@ -57,6 +57,6 @@ def _has_valid_sides(replica: Replica, conflict: OpenConflict) -> bool:
         return False
     file = conflict_file_of(CommittedFiles(replica, commit), conflict)
     sides = [file.text_with_side(index) for index in range(len(conflict.hunk.sides))]
-    if not file.hunks or format_of(conflict.path, *sides) in (None, "union", "table"):
+    if not file.hunks or format_of(conflict.path, *sides) in WITHOUT_VALUES:
         return False
     return all(parse_if_valid(conflict.path, side) for side in sides)
