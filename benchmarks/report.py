@@ -108,7 +108,7 @@ def _figure_table(rows: list[Row]) -> str:
             work = row.work if program == "pyvcs" else ""
             cost = f"{_rounded(median(values))} {row.unit}"
             runs = "; ".join(_rounded(value) for value in values)
-            memory = f"{row.peak_mib[program]:.0f} MiB" if row.peak_mib else ""
+            memory = f"{row.peak_mib[program]:.0f} MiB" if program in row.peak_mib else ""
             lines.append(f"| {work} | {program} | {cost} | {runs} | {memory} |")
     return "\n".join(lines)
 

@@ -72,10 +72,11 @@ def main() -> None:
     effort = report.describe_effort(time.monotonic() - started, loads)
     print("\n".join(effort + versions), file=sys.stderr)
 
+    # Every run builds the page, so that a quick one finds what would fail after half an hour.
+    page = report.results_page(rows, effort + versions)
     is_full_run = not options.name and not options.quick
     if is_full_run:
         here = Path(__file__).parent
-        page = report.results_page(rows, effort + versions)
         (here / "RESULTS.md").write_text(page, encoding="utf-8")
         chart.draw(here)
 
