@@ -230,16 +230,17 @@ def changes_at(replica: Replica, scan: WorktreeScan, paths: Collection[bytes]) -
 def _case_renames(
     worktree: Worktree, changes: list[ChangedFile], paths: Collection[bytes]
 ) -> set[bytes]:
-    """Return the old and new name of each path whose case was changed, as from `a` to `A`.
+    """Return the other paths to take if the case of a name in `paths` has changed.
 
-    On a case-insensitive file system, committing `A` must also commit the removal of `a`.
+    On a case-insensitive file system, `src/a` and `SRC/a` are one file, and you may type either.
+    A commit must not have both spellings of a folder, so all its tracked files are renamed at once.
     """
-    renames = {worktree.clash(change.path) for change in changes if change.found is None}
-    spellings: set[bytes] = set()
-    for old, new in filter(None, renames):
-        if any(is_within(path, new) for path in paths):
-            spellings.update((old, new))
-    return spellings
+    deleted = [change.path for change in changes if change.found is None]
+    renamed: set[bytes] = set()
+    for old, new in filter(None, set(map(worktree.clash, deleted))):
+        if typed := [path for path in paths if is_selected(path, (old, new))]:
+            renamed.update(typed, (path for path in deleted if is_within(path, old)))
+    return renamed.union(worktree.on_disk(path) or path for path in renamed)
 
 
 def _without_earlier_edits(refs: Refs, selection: Selection) -> Selection:
