@@ -31,14 +31,14 @@ from pyvcs.operations.common.recording import (
 from pyvcs.operations.reset import check_tracks_no_local_only
 from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.path_text import in_quotes, some_in_quotes
-from pyvcs.paths import is_selected, is_within
+from pyvcs.paths import has_wildcards, is_selected, is_within
 from pyvcs.queries.commit_files import find_entry
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
 from pyvcs.refs.operation_log import command_text
 from pyvcs.refs.stage import with_staged
 from pyvcs.replica import Replica
-from pyvcs.state.hook_index import HookIndex
+from pyvcs.state.hook_index import HookIndex, record_unstaged
 from pyvcs.state.programs import hook_variable
 from pyvcs.state.watcher import read_watcher
 from pyvcs.worktree.changes import ChangedFile
@@ -173,17 +173,24 @@ def unstage(replica: Replica, paths: Sequence[bytes], source: Oid | None = None)
             head = refs.position.commit
             check_tracks_no_local_only(replica, current=head, target=source, paths=paths)
         source = source or (refs.position.commit and resolve_commit(replica))
-        for path in filter(None, paths):
-            is_tracked = any(
-                each and find_entry(replica, each, path) for each in (source, refs.index)
-            )
-            if not is_tracked and replica.worktree.is_free(path):
-                raise unknown_path(path)
+        _check_known(replica, paths, [source, refs.index])
         differences = commit_differences(replica.store, refs.index, source)
         files = {
             path: file for path, _, file in differences if is_selected(subject_of(path), paths)
         }
         tx.commit(with_staged(replica.store, refs, files), command_text("reset", paths))
-    if hook := HookIndex.of_running_hook(replica.directory):
-        for path in paths:
-            hook.record_unstaged(path)
+    record_unstaged(replica.directory, paths)
+
+
+def _check_known(replica: Replica, paths: Sequence[bytes], commits: Sequence[Oid | None]) -> None:
+    """Raise PathUnknown for a path that is neither in one of the commits nor on disk.
+
+    A pre-commit hook keeps a file out whether or not it exists today, as in git. But a pattern
+    must fail there, too: we don't expand it, so its files would be committed without a word.
+    """
+    if HookIndex.of_running_hook(replica.directory):
+        paths = list(filter(has_wildcards, paths))
+    for path in filter(None, paths):
+        is_tracked = any(commit and find_entry(replica, commit, path) for commit in commits)
+        if not is_tracked and replica.worktree.is_free(path):
+            raise unknown_path(path)

@@ -6,6 +6,7 @@ and a `reset PATH` would change nothing that the commit could notice.
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from typing import NamedTuple
 
 from pyvcs.state.programs import hook_variable
@@ -33,11 +34,6 @@ class HookIndex(NamedTuple):
         """Return the value of the environment variable."""
         return ":".join(self)
 
-    def record_unstaged(self, path: bytes) -> None:
-        """Keep the changes on disk at or below a path out of the commit."""
-        with open(self.unstaged_file, "ab") as file:
-            file.write(path + b"\0")
-
     def unstaged(self) -> list[bytes]:
         """Return the paths that the hook has unstaged so far."""
         try:
@@ -45,3 +41,13 @@ class HookIndex(NamedTuple):
                 return file.read().split(b"\0")[:-1]
         except FileNotFoundError:
             return []
+
+
+def record_unstaged(pyvcs_dir: str | None, paths: Collection[bytes] = ()) -> None:
+    """Keep the changes on disk at `paths` (default: all) out of the commit whose hook started us.
+
+    Every command that unstages must call this. Outside a pre-commit hook, it does nothing.
+    """
+    if hook := HookIndex.of_running_hook(pyvcs_dir):
+        with open(hook.unstaged_file, "ab") as file:
+            file.writelines(path + b"\0" for path in paths or [b""])
