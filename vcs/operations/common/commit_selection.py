@@ -210,12 +210,13 @@ def changes_at(replica: Replica, scan: WorktreeScan, paths: Collection[bytes]) -
     """Return the changes to commit and the skipped files under `paths`, which need not exist."""
     changes, skipped = taken_changes(replica, scan)
     worktree = scan.worktree
-    all_spellings = [*paths, *_case_renames(worktree, changes, paths)]
-    chosen = [
-        change
-        for change in changes
-        if is_selected(change.path, all_spellings) or subject_of(change.path) in all_spellings
-    ]
+    all_spellings = {*paths, *_case_renames(worktree, changes, paths)}
+
+    def is_chosen(path: bytes) -> bool:
+        # `is_selected` would try each spelling, and a renamed folder has two for each of its files.
+        return not all_spellings.isdisjoint([path, subject_of(path), *folders_above(path)])
+
+    chosen = [change for change in changes if not paths or is_chosen(change.path)]
     # A file in a large folder can be committed by name, but not one in a folder the scan skips.
     new = [path for path in paths if not scan.is_committed(path)]
     above = {folder for folder in worktree.skipped if any(is_within(path, folder) for path in new)}
