@@ -83,9 +83,9 @@ def add(
         if not new_files:
             tracked = tracked_changes(scan)
             changes = [
-                each
-                for each in changes
-                if each.path in tracked or scan.cache.tracks_subject_of(each.path)
+                change
+                for change in changes
+                if change.path in tracked or scan.cache.tracks_subject_of(change.path)
             ]
         contents = choose(changes) if choose else {each.path: each.found for each in changes}
         _stage_contents(replica, scan, {**contents, **ignored})
