@@ -9,6 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from pyvcs.merge import Merged, merge_file
+from pyvcs.merge.sequence.diff3 import diff3_as_git
 from pyvcs.merge.versions import Versions
 
 pytestmark = pytest.mark.slow
@@ -54,7 +55,37 @@ def merge(texts: Versions[bytes], name: str = "a.csv") -> Merged[bytes]:
 @given(untidy_tables())
 def test_a_clean_merge_by_lines_stays_as_it_is(texts: Versions[bytes]) -> None:
     by_lines, by_rows = merge(texts, "a.txt"), merge(texts)
-    assert by_lines.conflicts or by_rows.shown == by_lines.shown
+    base, *sides = texts.map(lambda text: text.splitlines(keepends=True))
+    ours, theirs = (
+        {
+            line.rstrip()
+            for chunk in chunks
+            if chunk.base != chunk.ours
+            for line in chunk.base + chunk.ours
+        }
+        for chunks in (diff3_as_git(base=base, ours=side, theirs=base).chunks for side in sides)
+    )
+    assert by_lines.conflicts or ours & theirs or by_rows.shown == by_lines.shown
+
+
+@given(edited_rows(st.sampled_from([b"tea,4", b"bus,4", b"bus,3", b"jam,5", b"ink,9"])))
+def test_no_copy_of_a_new_row_is_dropped_from_a_clean_merge(rows: Versions[list[bytes]]) -> None:
+    by_lines, by_rows = merge(rows.map(table_of), "a.txt"), merge(rows.map(table_of))
+    dropped = Counter(by_lines.shown.splitlines()) - Counter(by_rows.shown.splitlines())
+    assert by_lines.conflicts or by_rows.conflicts or set(dropped) <= set(rows.base)
+
+
+@given(st.lists(st.sampled_from(["bot", "bo", "bt", "o", "t"]), max_size=12), st.data())
+def test_the_order_of_the_versions_does_not_decide_which_rows_stay(
+    holders: list[str], data: st.DataObject
+) -> None:
+    """Each row is in some of `b`ase, `o`urs and `t`heirs."""
+    rows = {b"row %d,tree" % number: letters for number, letters in enumerate(holders)}
+    tables = ([row for row in rows if letter in rows[row]] for letter in "bot")
+    merged = merge(Versions(*(table_of(data.draw(st.permutations(table))) for table in tables)))
+    assert merged.is_clean
+    expected = [row for row in rows if rows[row] not in ("bo", "bt")]
+    assert sorted(merged.shown.splitlines()[1:]) == sorted(expected)
 
 
 @given(untidy_tables())

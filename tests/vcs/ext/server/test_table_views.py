@@ -48,7 +48,9 @@ def test_a_table_has_its_columns_and_cells(name: bytes, content: bytes, cells: l
     assert table == {"columns": ["a", "b"], "rows": [{"line": 2, "cells": cells}]}
 
 
-@pytest.mark.parametrize("content", [b"", b"\n", b"a\n1,2\n", b'a\n"1\n', b'a\n"1"2', b"a\n\xff"])
+@pytest.mark.parametrize(
+    "content", [b"", b"\n", b"a,b\n1,2,3\n", b'a\n"1\n', b'a\n"1"2', b"a\n\xff"]
+)
 def test_an_invalid_table_is_text(content: bytes) -> None:
     assert whole_table(b"a.csv", content) is None
 

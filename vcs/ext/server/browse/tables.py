@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import csv
 import io
-import re
 from dataclasses import dataclass
+
+from pyvcs.merge.table.dialect import guess_delimiter
 
 MAX_BYTES = 1024 * 1024
 """The largest file that is read as a table."""
@@ -31,21 +32,13 @@ def read_table(path: bytes, content: bytes) -> list[Row] | None:
     """
     if not path.lower().endswith((b".csv", b".tsv")) or len(content) > MAX_BYTES:
         return None
+    delimiter = b"\t" if path.lower().endswith(b".tsv") else guess_delimiter(content)
     try:
-        text = content.decode("utf-8-sig")
-        rows = _rows(text, _delimiter(path, text))
+        rows = _rows(content.decode("utf-8-sig"), delimiter.decode())
     except (UnicodeDecodeError, csv.Error):
         return None
     widths = {len(row.cells) for row in rows if row.cells}
     return rows if len(widths) == 1 and rows[0].cells else None
-
-
-def _delimiter(path: bytes, text: str) -> str:
-    """Guess the delimiter. Spreadsheets write semicolons where numbers have a decimal comma."""
-    if path.lower().endswith(b".tsv"):
-        return "\t"
-    header, _, _ = re.sub('"[^"]*"', "", text).partition("\n")
-    return max(",;\t", key=header.count)
 
 
 def _rows(text: str, delimiter: str) -> list[Row]:

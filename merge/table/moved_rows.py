@@ -14,14 +14,14 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from pyvcs.merge.result import Chunk, ChunkKind
-from pyvcs.merge.text.table_dialect import Cells, Dialect, Rows
+from pyvcs.merge.table.dialect import Cells, Dialect, Rows
 
 
 def spread_conflicts(chunks: Sequence[Chunk[bytes]], dialect: Dialect) -> Sequence[Chunk[bytes]]:
     """Return the chunks with as many more conflicts as it takes to drop and double no row."""
     if not any(chunk.is_conflict for chunk in chunks):
         return chunks
-    links = linked_chunks(chunks, dialect)
+    links = _linked_chunks(chunks, dialect)
     todo = [a for a in links for b in links[a] if chunks[a].kind is not chunks[b].kind]
     result = list(chunks)
     while todo:
@@ -31,7 +31,7 @@ def spread_conflicts(chunks: Sequence[Chunk[bytes]], dialect: Dialect) -> Sequen
     return result
 
 
-def linked_chunks(chunks: Sequence[Chunk[bytes]], dialect: Dialect) -> dict[int, set[int]]:
+def _linked_chunks(chunks: Sequence[Chunk[bytes]], dialect: Dialect) -> dict[int, set[int]]:
     """Map the index of a chunk to the other chunks in which the other side has one of its rows."""
     differing = [(index, chunk) for index, chunk in enumerate(chunks) if chunk.ours != chunk.theirs]
     ours = _positions(((index, chunk.ours) for index, chunk in differing), dialect)

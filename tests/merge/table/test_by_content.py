@@ -1,12 +1,12 @@
-"""CSV and TSV files merge by rows where their lines conflict. In these tables, `|` ends a line."""
+"""CSV and TSV files merge by rows. In these tables, `|` ends a line."""
 
 from __future__ import annotations
 
 import pytest
 
 from pyvcs.merge.driver import merge_versions
+from pyvcs.merge.table.row_order import CONTEXT
 from pyvcs.merge.text.conflict_markers import Labels
-from pyvcs.merge.text.merge_rows import CONTEXT
 from support.counted_work import at_most_steps
 from support.mirrored import merge_texts, with_side
 
@@ -14,12 +14,11 @@ TREES = 'id,name|1,ash|5,"elm,|old"|'
 TEAMS = "team,member|red,Ann|,Bob|blue,Cy|"
 STEPS = "no,task|1,dig|2,pour|3,dry|4,build|5,paint|"
 LEDGER = "what,amount,balance|pay,1000,1000|rent,-400.00,600|food,-30.50,569.5|"
-EVENTS = "id,day,who|a1f,mon,Ann|9c2,mon,Bob|77e,tue,Ann|b20,tue,Bob|"
+EVENTS = "id,day,who,paid|a1f,mon,Ann,5|9c2,mon,Bob,5|77e,tue,Ann,5|b20,tue,Bob,5|"
 HOSTS = "host,port|# live|web,80|db,54|# test|try,81|"
 SALES = "land,year,sold,by|de,2020,5,Ann|de,2021,3,Ann|fr,2020,5,Ann|fr,2021,3,Ann|"
 COSTS = "item,cost|tent,120|stove,45|rope,15|map,25|"
-PHASES = "no,phase,task|1,a,dig|2,a,pour|3,b,dry|4,b,build|"
-RANKS = "name,club,rank|Cy,a,1|Ann,a,2|Ed,a,3|Bob,a,4|"
+MANY = "".join(f"{n},tree {n}|" for n in range(100, 121))
 
 
 def appended(base: str, ours: str, theirs: str) -> tuple[str, str, str]:
@@ -185,19 +184,13 @@ def test_the_work_grows_with_the_size_of_the_table(versions: tuple[str, str, str
 
 DOUBTFUL = {
     "one new id": appended(TREES, "6,oak|", "6,yew|"),
-    "one new name": appended(TREES, "6,oak|", '7,"Oak"|'),
+    "one new name": appended(TREES + MANY, "6,oak|", '7,"Oak"|'),
     "one new id, where one repeats": appended("id,n|1,a|2,b|2,c|3,d|", "4,e|", "4,f|"),
-    "one event with two ids": appended(EVENTS, "c3d,wed,Cy|", "e81,wed,Cy|"),
-    "one id that both freed and took": (
-        RANKS,
-        RANKS.replace("Cy,a,1|", "") + "Di,b,1|",
-        RANKS.replace("Cy,a,1|", "") + "Jo,c,1|",
-    ),
+    "one event with two ids": appended(EVENTS, "c3d,wed,Cy,5|", "e81,wed,Cy,5|"),
     "one row": (TREES, TREES.replace("ash", "oak"), TREES.replace("1,", "2,")),
     "deleted": (TREES, TREES.replace("1,ash|", ""), TREES.replace("1,", "2,")),
-    "moved and deleted": ("a,b|x,1|y,2|z,3|", "a,b|y,2|z,3|x,1|", "a,b|y,2|z,3|w,4|"),
     "other columns": ("a,b|1,x|", "b,a|x,1|", "a,b|1,x|2,y|"),
-    "one column": appended("name|ash|", "elm|", "oak|"),
+    "one id below a title": appended("trees|1,ash|", "2,elm|", "2,oak|"),
     "other group": (TEAMS, TEAMS.replace("blue,Cy|", ""), TEAMS + ",Ed|"),
     "other heading": (HOSTS, HOSTS.replace("# test|try,81|", ""), HOSTS + "new,82|"),
     "balance": appended(LEDGER, "bus,-2.50,567|", "book,-12,557.50|"),
@@ -205,7 +198,12 @@ DOUBTFUL = {
     "other unit": ("a,m|x,1.2|y,3.4|", "a,m|x,120|y,340|", "a,m|x,1.2|y,3.4|z,2.5|"),
     "one id far apart": (STEPS, "no,task|9,x|" + STEPS[8:] + "6,y|", STEPS + "9,z|"),
     "one id of two columns": appended(SALES, "fr,2022,7,Cy|", "fr,2022,8,Di|"),
-    "one id below a short title": appended("a,b|x,x,1,p|x,x,2,p|", "y,x,3,q|", "z,x,3,r|"),
+    "balance with a slip": appended(LEDGER + "ink,-9,561|", "bus,-2,559|", "book,-12,549|"),
+    "balance that would rise": appended(LEDGER, "bus,-6,563.5|", "tea,-3,566.5|"),
+    "balance below a heading": appended(LEDGER + "May,,|", "bus,-2,567.5|", "tea,-3,566.5|"),
+    "balance after a memo": appended(
+        "d,in,out,memo,left|a,90,,p,90|b,,40,q,50|c,7,,r,57|", "d,,3,s,54|", "e,,4,t,53|"
+    ),
     "balance of one row": appended("what,sum,left|pay,90,90|", "bus,-2,88|", "tea,-3,87|"),
     "balance with idle days": appended("d,new,all|a,5,5|b,0,5|c,0,5|d,4,9|", "e,2,11|", "f,3,12|"),
     "balance with long decimals": appended(
@@ -219,22 +217,13 @@ DOUBTFUL = {
         COSTS.replace("120", "125") + "sum,210|",
         COSTS.replace("45", "50") + "sum,210|",
     ),
-    "renumbered within a phase": (
-        PHASES,
-        PHASES.replace("3,b,dry|4,", "3,"),
-        PHASES + "5,c,sell|",
-    ),
-    "renumbered in the last column": (
-        RANKS,
-        RANKS.replace("Ed,a,3|Bob,a,4", "Bob,a,3"),
-        RANKS + "Di,a,5|",
-    ),
     "other unit in equal rows": ("a,m|x,1|x,1|x,1|", "a,m|x,10|x,10|x,10|", "a,m|x,1|x,1|x,1|z,2|"),
+    "one row of a grid": ("v|1|1|5|13|2|", "v|1|1|9|13|8|", "v|5|1|6|13|2|"),
     "two lines of one cell": (TREES, TREES.replace("elm", "yew"), TREES.replace("old", "new")),
-    "between two edited rows": (
-        RANKS,
-        RANKS.replace("Ann,a,2|Ed", "Anna,a,2|Eddy"),
-        RANKS.replace("Ed,", "Di,a,9|Ed,"),
+    "moved and edited, and deleted": (
+        COSTS,
+        COSTS.replace("tent,120|", "") + "tent,99|",
+        COSTS.replace("tent,120|", ""),
     ),
 }
 
@@ -254,3 +243,84 @@ def test_only_the_disputed_stretch_stays_in_conflict(end: str) -> None:
     taken = with_side(result.content, b"theirs", (b"ours", b"theirs"))
     assert not result.is_clean
     assert taken.rstrip() == table("A", "B", "yours").rstrip()
+
+
+def test_a_date_is_an_id_only_until_the_table_repeats_one() -> None:
+    rota = "day,who,what|" + "".join(f"2026-02-{day:02},Ann,job {day}|" for day in range(1, 26))
+    log = rota + "2026-02-25,Bob,tea|"
+    ann, bob = "2026-03-09,Ann,bus|", "2026-03-09,Bob,ink|"
+    assert merged(*appended(rota, ann, bob)) is None
+    assert merged(*appended(log, ann, bob)) == log + ann + bob
+    assert merged(*appended(log, ann, bob.replace("Bob", "Ann"))) is None
+
+
+def test_a_side_keeps_the_new_rows_below_a_disputed_one() -> None:
+    ours, theirs = COSTS.replace("25", "26") + "pan,9|", COSTS.replace("25", "27") + "tarp,30|"
+    result = merge_texts("a.csv", *(text.replace("|", "\n") for text in (COSTS, ours, theirs)))
+    taken = with_side(result.content, b"ours", (b"ours", b"theirs"))
+    assert taken.decode().replace("\n", "|") == ours + "tarp,30|"
+
+
+@pytest.mark.parametrize(
+    ("saved", "expected"),
+    [
+        ('"id","name"|1,"ash"|5,"elm,|old"|', '"id","name"|1,oak|5,"elm,|old"|'),
+        ('\ufeffid,name\r|1,ash\r|5,"elm,|old"\r|', '\ufeffid,name\r|1,oak\r|5,"elm,|old"\r|'),
+    ],
+)
+def test_saving_with_another_program_changes_no_row(saved: str, expected: str) -> None:
+    assert merged(TREES, saved, TREES.replace("ash", "oak")) == expected
+
+
+def test_small_numbers_that_add_up_by_chance_are_no_running_total() -> None:
+    base = "item,count,shelf|bolts,7,2|glue,9,1|hooks,6,3|nails,9,1|"
+    assert merged(*appended(base, "rope,5,4|", "tape,12,2|")) == base + "rope,5,4|tape,12,2|"
+
+
+COUNTED = {
+    "moved and deleted": ("x,1|y,2|z,3|", "y,2|z,3|x,1|", "y,2|z,3|", "y,2|z,3|"),
+    "sorted": ("z,1|x,2|y,3|", "x,2|y,3|z,1|", "z,7|x,2|y,3|a,4|", "x,2|y,3|z,7|a,4|"),
+    "one new row on both sides": (*appended(MANY, "y,2|", "y,2|z,9|"), MANY + "y,2|z,9|"),
+    "two rows edited alike": ("x,0|y,2|z,1|", "x,1|y,2|z,1|", "x,0|y,2|x,1|", "x,1|y,2|x,1|"),
+    "two copies edited alike": ("x,0|y,0|x,0|", "x,1|y,0|x,0|", "x,0|y,0|x,1|", "x,1|y,0|x,1|"),
+    "one member of two groups": ("x,1|y,2|", "x,1|,7|y,2|", "x,1|y,2|,7|", "x,1|,7|y,2|,7|"),
+    "a new member replaces one": ("x,1|,5|y,2|", "x,1|,7|y,2|", "x,1|,5|y,2|,7|", "x,1|,7|y,2|,7|"),
+    "two new sections": (
+        "x,1|",
+        "x,1|q,5|#a|r,3|",
+        "x,1|s,2|#b|t,9|",
+        "x,1|q,5|s,2|#a|r,3|#b|t,9|",
+    ),
+}
+
+
+@pytest.mark.parametrize("name", COUNTED)
+def test_rows_count_wherever_they_are(name: str) -> None:
+    *versions, expected = ("a,b|" + rows for rows in COUNTED[name])
+    assert merged(*versions) == expected
+
+
+def test_both_sides_can_create_a_table_even_with_one_column() -> None:
+    assert merged("", "name|oak|", "name|elm|") == "name|elm|oak|"
+
+
+def test_a_balance_that_stays_right_is_no_reason_to_stop() -> None:
+    ours = LEDGER.replace("rent", "flat")
+    assert merged(LEDGER, ours, LEDGER.replace("food", "tea")) == ours.replace("food", "tea")
+
+
+@pytest.mark.parametrize(
+    "versions",
+    [
+        appended(COSTS, "tea,4|jam,5|", "egg,1|tea,4|"),
+        (COSTS, COSTS.replace("rope", "tea,4|rope"), COSTS + "tea,4|"),
+        (TREES + MANY, TREES + "tea,4|" + MANY, TREES + MANY + "tea,4|"),
+    ],
+    ids=["among other new rows", "far apart", "far apart, with ids"],
+)
+def test_equal_new_rows_conflict_and_either_side_has_one(versions: tuple[str, str, str]) -> None:
+    result = merge_texts("a.csv", *(text.replace("|", "\n") for text in versions))
+    assert not result.is_clean
+    for side in (b"ours", b"theirs"):
+        taken = with_side(result.content, side, (b"ours", b"theirs")).decode()
+        assert sorted(taken.split("\n")) == sorted(set("".join(versions).split("|")))

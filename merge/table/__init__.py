@@ -1,0 +1,18 @@
+"""Three-way merge of CSV and TSV files. Start with merge_table.py, which runs these steps.
+
+    1. Read   dialect.py       finds rows and cells, and keyed_table.py their keys and columns
+    2. Match  by_key.py        gives a row one name in all versions, and by_content.py without a key
+    3. Merge  matched_rows.py  takes each row from the side that changed it; with a key, each cell
+    4. Order  row_order.py     orders the names, which never conflicts
+    5. Check  balance.py       objects to a wrong running total; without a key, also row_checks.py
+    6. Write  merge_table.py   returns chunks of lines, in which a conflict is one row
+
+If step 1 or 5 objects, a table with a key merges without it, and needs a review. One without a key
+merges by lines, and moved_rows.py makes sure that choosing a side neither drops nor doubles a row.
+
+While conflicts are open, merge/conflicts/row_hunks.py finds their rows, and merge/tree/open/rows.py
+runs the same steps, but merges those rows with all their sides.
+
+Why cells only with a key? Without one, it is a guess which row an edited row was. A wrong guess
+about whole rows misplaces one. A wrong guess about cells would write a row that nobody meant.
+"""

@@ -1,0 +1,200 @@
+"""Match the rows of a table whose key is declared with `identity`, and merge their cells.
+
+Idea.        Rows match by their key, and cells by the name of their column, wherever they are. A
+             row whose key is empty or repeated matches only an equal row.
+Invariant.   Each cell has the bytes that a side wrote. It doesn't matter who is ours. Rows with
+             different new keys never conflict, unless one resembles a row that both sides removed.
+Cost.        Linear in the rows. Only those that differ are compared cell by cell.
+Not handled. A new key counts as a deletion and an addition.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Hashable, Iterable, Iterator, Sequence
+from functools import cached_property
+
+from pyvcs.errors import InvalidDocument
+from pyvcs.merge.sequence.merge_order import merge_order
+from pyvcs.merge.table.dialect import (
+    Cells,
+    differ_in_encoding,
+    row_ending,
+    unquoted,
+    with_one_row_ending,
+)
+from pyvcs.merge.table.keyed_table import Column, KeyedTable, RowName, match_rows
+from pyvcs.merge.table.matched_rows import MatchedRows, NamedRows
+from pyvcs.merge.text.lines import merge_setting
+from pyvcs.merge.versions import Versions
+
+
+class RowsByKey(MatchedRows):
+    """Matches the `sources`, which keep their own columns. Raises InvalidDocument if it can't."""
+
+    def __init__(self, texts: Versions[bytes], key: Sequence[str]) -> None:
+        self.sources = tables = _read_tables(texts, key)
+        super().__init__(tables.base.dialect)
+        self.columns = _merge_columns(tables)
+        old = set(tables.base.columns) - set(tables.base.key)
+        self.old_columns = [column for column in self.columns if column in old]
+        has_same_columns = all(table.columns == self.columns for table in tables)
+        header, other = self._merge_cells(tables.map(lambda table: table.header))
+        names = self.dialect.cells(header)
+        is_doubled = len(set(names)) < len({name for name, _ in self.columns})
+        if is_doubled or names != self.dialect.cells(other):
+            raise InvalidDocument("the sides disagree about the name of a column")
+        self.header = merge_setting(*tables.map(lambda table: table.bom)) + max(header, other)
+        self.tables = tables.map(self._with_merged_columns)
+        self.doubtful.update(_doubtful_rows(tables, self.columns))
+        self._merged: dict[Hashable, tuple[bytes, bytes]] = {
+            name: self._merge_row(name)
+            for name in tables.ours.rows | tables.theirs.rows
+            if not has_same_columns or len(set(self.row(name))) == 3
+        }
+
+    def merged(self, name: Hashable) -> tuple[bytes, bytes]:
+        """Return the row with our side and with theirs. Both have the cells that did merge."""
+        return self._merged.get(name) or super().merged(name)
+
+    def _with_merged_columns(self, table: KeyedTable) -> NamedRows:
+        return {name: self.rewritten(table, row) for name, row in table.rows.items()}
+
+    def _merge_row(self, name: RowName) -> tuple[bytes, bytes]:
+        rows = self.sources.map(lambda table: table.rows.get(name, b""))
+        if all(map(bytes.strip, rows.heads)) and not self.is_renumbered:
+            mine, yours = self._merge_cells(rows)
+            if rows.base or mine == yours:
+                return mine, yours
+        whole = self.row(name)
+        values = Versions(
+            *(
+                row and t.values(row, self.columns)
+                for t, row in zip(self.sources, rows, strict=True)
+            )
+        )
+        return whole.heads if name in self.doubtful else _merged(whole, values)
+
+    def _merge_cells(self, rows: Versions[bytes]) -> tuple[bytes, bytes]:
+        base, ours, theirs = map(KeyedTable.cells, self.sources, rows)
+        pairs = []
+        for column in self.columns:
+            cells = Versions(base.get(column, b""), ours.get(column, b""), theirs.get(column, b""))
+            if cells.ours == cells.theirs:
+                pairs.append(cells.heads)
+                continue
+            values: Versions[object] = cells.map(unquoted)
+            if not rows.base and column in ours and column in theirs:
+                values = values._replace(base=None)  # Two new rows may be about different things.
+            pairs.append(_merged(cells, values))
+        end = merge_setting(*rows.map(row_ending))
+        mine, yours = map(self.dialect.delimiter.join, zip(*pairs, strict=True))
+        return mine + end, yours + end
+
+    def rewritten(self, table: KeyedTable, row: bytes) -> bytes:
+        """Return a row of one version with the columns of the result."""
+        if not bytes.strip(row) or table.columns == self.columns:
+            return row
+        cells = table.cells(row)
+        in_order = (cells.get(column, b"") for column in self.columns)
+        return self.dialect.delimiter.join(in_order) + row_ending(row)
+
+    @cached_property
+    def is_renumbered(self) -> bool:
+        """Whether a key has passed to another row, which must not get the old row's edits."""
+        base = self.sources.base
+
+        def values(table: KeyedTable, names: Iterable[RowName]) -> set[tuple[RowName, Cells]]:
+            columns = self.old_columns
+            return {(n, table.values(table.rows[n], columns)) for n in names if n in table.rows}
+
+        passed: set[Cells] = set()
+        for side in self.sources.heads:
+            changed = [name for name, row in base.rows.items() if row != side.rows.get(name)]
+            old, new = values(base, changed), values(side, changed)
+            passed |= {cells for _, cells in old - new} & {cells for _, cells in new - old}
+        # Values that several rows had, such as a status, don't tell which row this is.
+        counts = Counter(cells for _, cells in values(base, base.rows if passed else ()))
+        return any(counts[cells] == 1 for cells in passed)
+
+
+def _read_tables(texts: Versions[bytes], key: Sequence[str]) -> Versions[KeyedTable]:
+    if differ_in_encoding(texts.heads):
+        raise InvalidDocument("the sides have different encodings")
+    ours, theirs = (KeyedTable(text, key) for text in texts.heads)
+    if not texts.base and set(ours.columns) != set(theirs.columns):
+        raise InvalidDocument("both sides added the table, with different columns")
+    tables = Versions(KeyedTable(texts.base or min(ours.header, theirs.header), key), ours, theirs)
+    if len({table.dialect.delimiter for table in tables}) > 1:
+        raise InvalidDocument("a side changed the delimiter")
+    rows = with_one_row_ending(tables.map(lambda table: [table.header, *table.body]))
+    for table, version in zip(tables, rows, strict=True):
+        table.header, *table.body = version
+    match_rows(*tables)
+    return tables
+
+
+def _merged(texts: Versions[bytes], values: Versions[object]) -> tuple[bytes, bytes]:
+    """Return the merged text twice, or both sides in a conflict. A new value beats new quotes."""
+    if values.ours == values.theirs:
+        return (merge_setting(*texts),) * 2
+    return (
+        texts.theirs if values.ours == values.base else texts.ours,
+        texts.ours if values.theirs == values.base else texts.theirs,
+    )
+
+
+def _merge_columns(tables: Versions[KeyedTable]) -> list[Column]:
+    """Return the columns of the result. Raises InvalidDocument if they would lose a change."""
+    base, ours, theirs = tables.map(lambda table: table.columns)
+    dropped = set(base) - (set(ours) & set(theirs))
+    if dropped.difference(ours, theirs) and (set(ours) ^ set(theirs)).difference(base):
+        raise InvalidDocument("both sides removed or replaced a column")
+    for side in tables.heads:
+        lost = dropped.intersection(side.columns)
+        for name, row in side.rows.items() if lost else ():
+            if side.values(row, lost) != tables.base.values(tables.base.rows.get(name, b""), lost):
+                raise InvalidDocument("a side wrote in a column that the other removed")
+    kept = {*ours, *theirs} - dropped
+    columns = [
+        *merge_order(base=base, ours=ours, theirs=theirs, kept=kept, ranks=(list, list)).items
+    ]
+    if any(table.columns != columns and table.has_surplus_cells() for table in tables.heads):
+        raise InvalidDocument("the columns changed, and a row has more cells than the header")
+    return columns
+
+
+def _doubtful_rows(tables: Versions[KeyedTable], columns: Sequence[Column]) -> set[RowName]:
+    """Return the rows that only one side added, but that may compete with a change of the other.
+
+    Such a row shares its key with a new row of the other side, or has the place and half of the
+    values of a row that both sides removed. Then each side may have given that row another key.
+    """
+    base, ours, theirs = tables.map(lambda table: table.rows.keys())
+    everywhere = base & ours & theirs
+
+    def with_row_above(names: Iterable[RowName]) -> Iterator[tuple[RowName, RowName | None]]:
+        above = None
+        for name in names:
+            if name in everywhere:
+                above = name
+            elif (name in base) + (name in ours) + (name in theirs) == 1:
+                yield name, above
+
+    removed, mine, yours = (dict(with_row_above(names)) for names in (base, ours, theirs))
+    gaps: dict[RowName | None, set[tuple[int, bytes]]] = {}
+    for name, above in removed.items():
+        values = tables.base.values(tables.base.rows[name], columns)
+        gaps.setdefault(above, set()).update(enumerate(values))
+    keys = {name.key for name in mine if any(name.key)} & {name.key for name in yours}
+
+    def resembles(table: KeyedTable, name: RowName, old: set[tuple[int, bytes]]) -> bool:
+        filled = {cell for cell in enumerate(table.values(table.rows[name], columns)) if cell[1]}
+        return 2 * len(filled & old) >= len(filled) > 0
+
+    return {
+        name
+        for table, added in zip(tables.heads, (mine, yours), strict=True)
+        for name, above in added.items()
+        if name.key in keys or (above in gaps and resembles(table, name, gaps[above]))
+    }

@@ -1,0 +1,143 @@
+"""Split a CSV or TSV file into rows and cells.
+
+The module `csv` won't do: it doesn't keep the bytes of a row, and any code in the process can
+change its limits. Here, every text is a valid table.
+"""
+
+from __future__ import annotations
+
+import re
+from codecs import BOM_UTF8
+from collections.abc import Iterable, Sequence
+from typing import TypeAlias
+
+from pyvcs.merge.text.lines import CRLF, LF, line_ending, merge_setting
+from pyvcs.merge.versions import Versions
+
+Rows: TypeAlias = Sequence[bytes]
+"""Rows with their line endings. A row has several lines if a quoted cell has a line break."""
+
+Cells: TypeAlias = tuple[bytes, ...]
+"""The cells of a row, without the quotes and spaces around them. There is at least one."""
+
+Table: TypeAlias = Sequence[Cells]
+
+_DELIMITERS = (b"\t", b";", b",")
+"""The first one wins a tie, because it is the least likely to be part of a column's name."""
+
+_QUOTED = rb'"[^"]*+(?>""[^"]*+)*+"'
+
+
+def guess_delimiter(text: bytes) -> bytes:
+    """Return the delimiter that the first row of a text has most often outside quotes."""
+    header, _, _ = re.sub(_QUOTED, b"", text).partition(LF)
+    return max(_DELIMITERS, key=header.count)
+
+
+class Dialect:
+    r"""The delimiter and the line ending of a table, as its first line shows them.
+
+    >>> dialect = Dialect(b"id;name\n")
+    >>> [dialect.cells(row) for row in dialect.rows(b'1;"ash;\nold"\n2;elm')]
+    [(b'1', b'ash;\nold'), (b'2', b'elm')]
+    """
+
+    def __init__(self, first_line: bytes) -> None:
+        delimiter = guess_delimiter(first_line)
+        # Quotes only count if they enclose a whole cell. TSV often has others, as in `12" pipe`.
+        cell = rb"(?>%b(?=%b|\r?\n|\Z)|[^%b\n]*+)" % (_QUOTED, delimiter, delimiter)
+        self.delimiter = delimiter
+        self._newline = line_ending(first_line) or LF
+        self._cell = re.compile(rb"%b(%b)" % (delimiter, cell))
+        self._row = re.compile(rb'[^"\n]*+\n|%b(?>%b%b)*+\r?\n' % (cell, delimiter, cell))
+
+    def rows(self, text: bytes) -> Rows:
+        """Return the rows of a text. The last one gets a line ending if it has none."""
+        return self._row.findall(text if text.endswith(LF) else text + self._newline)
+
+    def cells(self, row: bytes) -> Cells:
+        """Return the cells of a row, which may lack its line ending."""
+        if b'"' in row:
+            cells = self._cell.findall(self.delimiter + row)
+        else:
+            cells = row.split(self.delimiter)
+        return tuple([cell.strip(b'" \r\n') for cell in cells])
+
+    def spelled_cells(self, row: bytes) -> list[bytes]:
+        """Return the cells of a row with their quotes and spaces."""
+        row = without_ending(row)
+        if b'"' in row:
+            return self._cell.findall(self.delimiter + row)
+        return row.split(self.delimiter)
+
+
+def unquoted(cell: bytes) -> bytes:
+    """Return the value of a cell, whichever way a program has quoted it and ended its lines."""
+    if cell.startswith(b'"') and re.fullmatch(_QUOTED, cell):
+        return cell[1:-1].replace(b'""', b'"').replace(CRLF, LF)
+    return cell
+
+
+def row_ending(row: bytes) -> bytes:
+    """Return the line ending of a row, whatever the line breaks in its cells are."""
+    return CRLF if row.endswith(CRLF) else LF
+
+
+def without_ending(rows: bytes) -> bytes:
+    """Return rows without their final newline."""
+    return rows.removesuffix(row_ending(rows))
+
+
+def with_one_row_ending(tables: Versions[Rows]) -> Versions[Rows]:
+    """If a side changed the line ending of the header, give all rows the new one."""
+    endings = tables.map(lambda rows: row_ending(rows[0]))
+    if len(set(endings)) == 1:
+        return tables
+    ending = merge_setting(*endings)
+    return tables.map(lambda rows: [without_ending(row) + ending for row in rows])
+
+
+def _with_one_spelling(tables: Versions[Rows], dialect: Dialect) -> Versions[Rows]:
+    """If a side changed only the quotes, the BOM or the ending of a row, do so in all versions."""
+
+    def values(row: bytes) -> Cells:
+        return tuple(map(unquoted, dialect.spelled_cells(row.removeprefix(BOM_UTF8))))
+
+    tables = with_one_row_ending(tables)
+    base, *sides = tables.map(set)
+    spellings: dict[bytes, set[bytes]] = {}
+    for side in sides:
+        removed = {values(row): row for row in sorted(base - side)}
+        for row in side - base if removed else ():
+            if old := removed.get(values(row)):
+                spellings.setdefault(old, set()).add(row)
+    chosen = {row: max(new) for old, new in sorted(spellings.items()) for row in (old, *new)}
+    return tables.map(lambda rows: [chosen.get(row, row) for row in rows])
+
+
+def dialect_of(texts: Iterable[bytes]) -> Dialect:
+    """Return the dialect that the first lines show. A lone header may lack its newline."""
+    return Dialect(max(text[: text.find(LF) + 1] or text for text in texts))
+
+
+def read_rows(texts: Versions[bytes], dialect: Dialect) -> Versions[Rows] | None:
+    """Return the rows of each version, or None if the sides aren't tables with the same header."""
+    if not all(texts.heads) or differ_in_encoding(texts.heads):
+        return None
+    rows = texts.map(dialect.rows)
+    if not texts.base:
+        rows = rows._replace(base=[min(rows.ours[0], rows.theirs[0])])
+    rows = _with_one_spelling(rows, dialect)
+    header = rows.ours[0]
+    if len(dialect.cells(header)) == 1 and re.search(rb"[\t,;|]", b"".join(texts)):
+        return None  # There may be columns that the first line doesn't show.
+    is_old_row = header != rows.base[0] and header in rows.base  # in a table without a header
+    return rows if header == rows.theirs[0] and not is_old_row else None
+
+
+def differ_in_encoding(texts: Iterable[bytes]) -> bool:
+    """Return whether one text is in UTF-8 and another is not. ASCII fits both."""
+    is_utf8 = {
+        text.decode(errors="ignore").encode() == text for text in texts if not text.isascii()
+    }
+    return len(is_utf8) > 1

@@ -1,0 +1,115 @@
+"""Read the versions of a table whose key is declared, and give each row and column a name."""
+
+from __future__ import annotations
+
+from codecs import BOM_UTF8
+from collections import Counter
+from collections.abc import Hashable, Iterable, Sequence
+from functools import cache
+from typing import NamedTuple, TypeAlias, TypeVar
+
+from pyvcs.errors import InvalidDocument
+from pyvcs.merge.table.dialect import Cells, dialect_of, unquoted
+
+T = TypeVar("T", bound=Hashable)
+
+Column: TypeAlias = tuple[bytes, int]
+"""A cell of the header, and how many equal ones precede it."""
+
+
+class RowName(NamedTuple):
+    """A row's key, its values if the key is empty or repeated, and how many equals precede it."""
+
+    key: Cells
+    values: Cells
+    number: int
+
+
+class KeyedTable:
+    """One version of a table. Its `header` and the rows of its `body` have their original bytes.
+
+    `match_rows` fills in `rows`. Raises InvalidDocument if the text lacks a column of the key.
+    """
+
+    def __init__(self, text: bytes, key: Sequence[str] = ()) -> None:
+        self.bom = BOM_UTF8 * text.startswith(BOM_UTF8)
+        text = text.removeprefix(BOM_UTF8)
+        self.dialect = dialect_of([text])
+        self.header, *self.body = self.dialect.rows(text)
+        self.columns: list[Column] = _numbered(self.dialect.cells(self.header))
+        self.names = [name.decode(errors="replace") for name, _ in self.columns]
+        for name in key:
+            if name not in self.names:
+                raise InvalidDocument(f"the table has no column {name!r}")
+        self.key_names = key
+        self._key_indexes = [self.names.index(name) for name in key]
+        self.key = [self.columns[index] for index in self._key_indexes]
+        self.rows: dict[RowName, bytes] = {}
+
+    def key_of(self, row: bytes) -> Cells:
+        """Return the cells of a row's key."""
+        cells = self.dialect.cells(row)
+        return tuple([cells[index] if index < len(cells) else b"" for index in self._key_indexes])
+
+    def cells(self, row: bytes) -> dict[Column, bytes]:
+        """Return the cells of a row with their quotes. The last one includes any surplus cells."""
+        last = len(self.columns) - 1
+        cells = self.dialect.spelled_cells(row)
+        cells += [b""] * (last - len(cells))
+        cells[last:] = [self.dialect.delimiter.join(cells[last:])]
+        return dict(zip(self.columns, cells, strict=True))
+
+    def has_surplus_cells(self) -> bool:
+        """Return whether a row has more cells than the header."""
+        widths = map(len, map(self.dialect.spelled_cells, self.body))
+        return max(widths, default=0) > len(self.columns)
+
+    def values(self, row: bytes, columns: Iterable[Column]) -> Cells:
+        """Return what a row has in some columns, which this version may lack."""
+        cells = self.cells(row)
+        return tuple([unquoted(cells.get(column, b"")) for column in columns])
+
+
+def match_rows(*tables: KeyedTable) -> None:
+    """Name the rows of all versions. A renamed column gets the name that it has in the first."""
+    key_of = {table.header: cache(table.key_of) for table in tables}  # They share most rows.
+    keys = [list(map(key_of[table.header], table.body)) for table in tables]
+    unfit = {each for version in keys for each, count in Counter(version).items() if count > 1}
+    unfit.add((b"",) * len(tables[0].key))
+    shared = sorted(set.intersection(*(set(table.columns) for table in tables)))
+    for table, version in zip(tables, keys, strict=True):
+        names = (
+            (each, table.values(row, shared) if each in unfit else ())
+            for each, row in zip(version, table.body, strict=True)
+        )
+        for (name, number), row in zip(_numbered(names), table.body, strict=True):
+            table.rows[RowName(*name, number)] = row
+    for table in tables[1:]:
+        for index, column in replaced_columns(tables[0], table):
+            if _keeps_most_values(tables[0], table, index):
+                table.columns[index] = column
+
+
+def replaced_columns(old: KeyedTable, new: KeyedTable) -> list[tuple[int, Column]]:
+    """Return each column that is gone, with its index, if a new one is in its place."""
+    pairs = enumerate(zip(old.columns, new.columns, strict=False))
+    shared = set(old.columns) & set(new.columns)
+    return [(index, pair[0]) for index, pair in pairs if shared.isdisjoint(pair)]
+
+
+def _keeps_most_values(old: KeyedTable, new: KeyedTable, index: int) -> bool:
+    def values(table: KeyedTable) -> set[tuple[RowName, Cells]]:
+        column = [table.columns[index]]
+        return {(name, table.values(row, column)) for name, row in table.rows.items()}
+
+    filled = {(name, cells) for name, cells in values(old) if any(cells) and name in new.rows}
+    return 4 * len(filled & values(new)) > 3 * len(filled)
+
+
+def _numbered(items: Iterable[T]) -> list[tuple[T, int]]:
+    counts: dict[T, int] = {}
+    numbered = []
+    for item in items:
+        counts[item] = counts.get(item, -1) + 1
+        numbered.append((item, counts[item]))
+    return numbered

@@ -1,0 +1,43 @@
+"""The rows of three versions of a table, once it is known which of them are the same."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable
+from functools import cache
+from typing import TypeAlias
+
+from pyvcs.merge.table.dialect import Dialect
+from pyvcs.merge.versions import Versions
+
+NamedRows: TypeAlias = dict[Hashable, bytes]
+"""The rows below the header of a version, in order. A row has the same name in each version."""
+
+
+class MatchedRows:
+    """All that the later steps know of a table. Its `tables` have the columns of its `header`."""
+
+    header: bytes
+    tables: Versions[NamedRows]
+
+    def __init__(self, dialect: Dialect) -> None:
+        self.dialect = dialect
+        self.cells = cache(dialect.cells)
+        self.doubtful: set[Hashable] = set()
+        """The rows that are in conflict even if only one side has changed them."""
+
+    def row(self, name: Hashable) -> Versions[bytes]:
+        """Return a row in each version, or b"" where it is missing."""
+        base, ours, theirs = self.tables
+        return Versions(base.get(name, b""), ours.get(name, b""), theirs.get(name, b""))
+
+    def merged(self, name: Hashable) -> tuple[bytes, bytes]:
+        """Return the row that you get with our side, and with theirs. They differ in a conflict."""
+        base, ours, theirs = self.row(name)
+        if name in self.doubtful:
+            return ours, theirs
+        return theirs if ours == base else ours, ours if theirs == base else theirs
+
+    def written(self, side: NamedRows) -> NamedRows:
+        """Return the rows that a side has added or edited."""
+        base = self.tables.base
+        return {name: row for name, row in side.items() if row != base.get(name)}

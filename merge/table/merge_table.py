@@ -1,0 +1,132 @@
+"""Merge a CSV or TSV file: match its rows, merge each, order and check them, and write lines.
+
+Idea.        Three questions, each answered by itself. Which rows does the result have? Those that
+             neither side removed, and those that one wrote, wherever they are. In which order? That
+             never conflicts. Does the result break a rule that both sides keep, such as a balance?
+Invariant.   A cell has the bytes that a side wrote. It doesn't matter who is ours.
+Cost.        O(n log n) in the rows. Without a key, a merge by lines comes first.
+Result.      Chunks of lines, so all that handles conflicts of lines handles these.
+Source.      Dolt, which merges tables with a key by cells, and counts the rows of the others.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Hashable, Iterable, Iterator, Sequence
+from typing import TypeAlias
+
+from pyvcs.errors import InvalidDocument
+from pyvcs.merge.result import Chunk, ChunkKind
+from pyvcs.merge.sequence.diff3 import diff3_as_git
+from pyvcs.merge.table.balance import breaks_a_balance
+from pyvcs.merge.table.by_content import RowsByContent
+from pyvcs.merge.table.dialect import dialect_of, read_rows
+from pyvcs.merge.table.matched_rows import MatchedRows
+from pyvcs.merge.table.moved_rows import spread_conflicts
+from pyvcs.merge.table.row_checks import rows_depend_on_each_other, rows_with_one_id, shifts_a_grid
+from pyvcs.merge.table.row_order import merge_row_order
+from pyvcs.merge.text.lines import LF, merge_setting, split_lines
+from pyvcs.merge.versions import Versions
+
+_Chunks: TypeAlias = Sequence[Chunk[bytes]]
+
+
+def merge_table(matching: MatchedRows, texts: Versions[bytes]) -> _Chunks:
+    """Merge the matched rows of three texts. Raises InvalidDocument if a check objects."""
+    return _as_lines(_chunks(matching, order_and_check(matching)), texts)
+
+
+def merge_without_key(by_lines: _Chunks) -> _Chunks:
+    r"""Merge a table by the content of its rows, or else keep its merge by lines.
+
+    >>> old = [b"id,name\n", b"1,ash\n"]
+    >>> by_lines = diff3_as_git(base=old, ours=[*old, b"3,oak\n"], theirs=[*old, b"2,elm\n"])
+    >>> merge_without_key(by_lines.chunks)[-1].result[-2:]
+    (b'2,elm\n', b'3,oak\n')
+    """
+    is_clean = not _has_conflict(by_lines)
+    if is_clean and not _both_touch_a_line(by_lines):
+        return by_lines
+    texts = Versions(
+        base=b"".join(line for chunk in by_lines for line in chunk.base),
+        ours=b"".join(line for chunk in by_lines for line in chunk.ours),
+        theirs=b"".join(line for chunk in by_lines for line in chunk.theirs),
+    )
+    dialect = dialect_of(texts)
+    rows = read_rows(texts, dialect)
+    if rows is None:
+        return spread_conflicts(by_lines, dialect)
+    matching = RowsByContent(rows, dialect, trusts_ids=not is_clean)
+    if is_clean:  # Only the number of copies is in doubt, so the checks don't run.
+        by_rows = _as_lines(_chunks(matching, merge_row_order(matching)), texts)
+        is_same = not _has_conflict(by_rows) and _counted(by_rows) == _counted(by_lines)
+        return by_lines if is_same or shifts_a_grid(matching) else by_rows
+    try:
+        return merge_table(matching, texts)
+    except InvalidDocument:
+        # A conflict of lines could end in the middle of a row.
+        chunks = diff3_as_git(base=rows.base, ours=rows.ours, theirs=rows.theirs).chunks
+        if _has_conflict(chunks):
+            return _as_lines(spread_conflicts(chunks, dialect), texts)
+        return spread_conflicts(by_lines, dialect)
+
+
+def order_and_check(matching: MatchedRows) -> list[Hashable]:
+    """Return the names of all rows in order. Raises InvalidDocument if they aren't independent."""
+    if isinstance(matching, RowsByContent):  # A declared key is trusted.
+        matching.oppose(rows_with_one_id(matching))
+        if rows_depend_on_each_other(matching):
+            raise InvalidDocument("the rows seem to depend on each other")
+    order = merge_row_order(matching)
+    if breaks_a_balance(matching, order):
+        raise InvalidDocument("a running total would be wrong")
+    return order
+
+
+def _chunks(matching: MatchedRows, order: list[Hashable]) -> Iterator[Chunk[bytes]]:
+    settled = [matching.header]
+    for name in order:
+        ours, theirs = matching.merged(name)
+        if ours != theirs:
+            yield Chunk.unstable((), settled, settled)
+            rows = matching.row(name).base, ours, theirs
+            yield Chunk(ChunkKind.CONFLICT, *((row,) if row else () for row in rows))
+            settled = []
+        elif ours:
+            settled.append(ours)
+    yield Chunk.unstable((), settled, settled)
+
+
+def _has_conflict(chunks: _Chunks) -> bool:
+    return any(chunk.is_conflict for chunk in chunks)
+
+
+def _both_touch_a_line(chunks: _Chunks) -> bool:
+    """Return whether both sides removed or added some line. Only then can lines miscount rows."""
+    changed = [chunk for chunk in chunks if chunk.kind is not ChunkKind.STABLE]
+    ours = {bytes.rstrip(line) for chunk in changed for line in {*chunk.base} ^ {*chunk.ours}}
+    theirs = {bytes.rstrip(line) for chunk in changed for line in {*chunk.base} ^ {*chunk.theirs}}
+    return not ours.isdisjoint(theirs)
+
+
+def _counted(chunks: _Chunks) -> Counter[bytes]:
+    return Counter(line for chunk in chunks for line in chunk.result)
+
+
+def _as_lines(chunks: Iterable[Chunk[bytes]], texts: Versions[bytes]) -> _Chunks:
+    """Split chunks of rows into lines, and remove the final newline where the texts had none."""
+    *others, last = (chunk for chunk in chunks if chunk.is_conflict or chunk.result)
+    has_newline = [text.endswith(LF) for text in texts]
+    if not last.is_conflict:
+        has_newline = [merge_setting(*has_newline)] * 3
+    return [*(_split_chunk(chunk, [True] * 3) for chunk in others), _split_chunk(last, has_newline)]
+
+
+def _split_chunk(chunk: Chunk[bytes], has_newline: Sequence[bool]) -> Chunk[bytes]:
+    versions = []
+    for rows, is_ended in zip((chunk.base, chunk.ours, chunk.theirs), has_newline, strict=True):
+        text = b"".join(rows)
+        if not is_ended:
+            text = text.removesuffix(LF).removesuffix(b"\r")
+        versions.append(tuple(split_lines(text)))
+    return Chunk(chunk.kind, *versions)

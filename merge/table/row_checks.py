@@ -1,0 +1,168 @@
+"""Find rules that both sides of a table without a key keep, and that their merge would break.
+
+Each check stands alone, and looks only at values, never at the names of columns. They run only if
+the lines conflict. docs/reference/wrong-merges.md lists what they miss.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Hashable, Iterator
+from itertools import permutations
+
+from pyvcs.merge.table.by_content import DATE_OR_TIME, ENOUGH_ROWS, HEADINGS, MOST, NEARLY_ALL
+from pyvcs.merge.table.dialect import Cells, Table
+from pyvcs.merge.table.matched_rows import MatchedRows, NamedRows
+from pyvcs.merge.table.row_order import depth_of
+
+_GRID_CELL = re.compile(rb".|-?[\d.,]*")
+_NUMBER = re.compile(rb"\W{0,4}\d")
+
+
+def rows_with_one_id(matching: MatchedRows) -> Iterator[tuple[Hashable, Hashable]]:
+    """Yield a row of ours and one of theirs if each is the only one in its side with some id."""
+    tables = matching.tables
+    ours, theirs = (
+        {n: matching.cells(row) for n, row in matching.written(side).items() if row != other.get(n)}
+        for side, other in permutations(tables.heads)
+    )
+    width = min(max(map(len, rows.values()), default=0) for rows in (ours, theirs))
+    groups = [slice(0, 2), slice(0, 3), slice(1, None)] if width > 2 else []
+    for part in (*(slice(n, n + 1) for n in range(width)), *groups):
+        mine, yours = ({_value(row[part]): n for n, row in t.items()} for t in (ours, theirs))
+        shared = [value for value in mine.keys() & yours.keys() if mine[value] != yours[value]]
+        if not any(shared):
+            continue
+        columns = [
+            Counter(filter(None, (_value(matching.cells(row)[part]) for row in side.values())))
+            for side in tables.heads
+        ]
+        rows = min(column.total() for column in columns)
+        distinct = min(len(column) / column.total() for column in columns)
+        for value in shared:
+            pair = ours[mine[value]], theirs[yours[value]]
+            if columns[0][value] == columns[1][value] == 1 and _is_id(part, pair, rows, distinct):
+                yield mine[value], yours[value]
+
+
+def _is_id(part: slice, pair: tuple[Cells, Cells], rows: int, distinct: float) -> bool:
+    """Judge the cells that two rows share. In so many `rows`, this fraction of them is distinct."""
+    shared = list(filter(None, pair[0][part]))
+    if part.stop is None:  # Each side may have given the same event a number of its own.
+        return distinct >= NEARLY_ALL and len(shared) > 2
+    if DATE_OR_TIME.match(shared[0]):  # People who write at the same time often share that.
+        is_series = rows > ENOUGH_ROWS or _without_numbers(pair[0]) == _without_numbers(pair[1])
+        return part.start == 0 and distinct == 1 and is_series
+    if part.stop == 1:
+        return distinct >= MOST
+    return distinct >= NEARLY_ALL and (part.start == 0 or rows > ENOUGH_ROWS)
+
+
+def _value(cells: Cells) -> bytes:
+    """Return some cells of a row as they compare: in lowercase, and b"" if all are empty."""
+    return bytes.lower(b"\0".join(cells).rstrip(b"\0"))
+
+
+def _without_numbers(row: Cells) -> bytes:
+    return _value(row).translate(None, b"0123456789.,-")
+
+
+def rows_depend_on_each_other(matching: MatchedRows) -> bool:
+    """Return whether one side's changes seem to make rows of the other side wrong."""
+    for side, other in permutations(matching.tables.heads):
+        for check in (_converts_a_column, _renumbers_rows, _removes_a_heading):
+            if check(matching, side, other):
+                return True
+    return _agree_on_a_total(matching) or shifts_a_grid(matching)
+
+
+def _converts_a_column(matching: MatchedRows, side: NamedRows, other: NamedRows) -> bool:
+    """New numbers in most rows may be a new unit or format, which the other's new rows lack."""
+    base = matching.tables.base
+    if not set(other).difference(base, side):
+        return False
+    counts: Counter[int] = Counter()
+    for name, row in matching.written(side).items():
+        pairs = list(zip(matching.cells(base.get(name, row)), matching.cells(row), strict=False))
+        if row != other.get(name) and any(old == new for old, new in pairs):
+            counts.update(
+                n for n, (old, new) in enumerate(pairs) if old != new and _NUMBER.match(old)
+            )
+    return any(count >= max(2, MOST * len(base)) for count in counts.values())
+
+
+def _renumbers_rows(matching: MatchedRows, side: NamedRows, other: NamedRows) -> bool:
+    """The other side's rows may refer to the old numbers."""
+    base = matching.tables.base
+    gone, added = (
+        [row for row in map(matching.cells, rows) if bytes.isdigit(row[0])]
+        for rows in (
+            {*base.values()} - {*side.values()},
+            {*side.values()} - {*base.values(), *other.values()},
+        )
+    )
+    if not is_renumbered(gone, added):
+        return False
+    names = {matching.cells(row)[1:2] for row in base.values()}
+    return len(names) >= NEARLY_ALL * len(base)  # Otherwise, they may be states that rows pass on.
+
+
+def is_renumbered(base: Table, side: Table) -> bool:
+    """Return whether a side gave the first cell of one row to another, known by its second cell.
+
+    >>> is_renumbered([(b"1", b"dig"), (b"2", b"pour")], [(b"1", b"pour")])
+    True
+    """
+    before, after = ({(row[0], row[1:2]) for row in table} for table in (base, side))
+    old_numbers = {number for number, _ in before - after}
+    old_names = {name for _, name in before - after}
+    return any(number in old_numbers and name in old_names for number, name in after - before)
+
+
+def _removes_a_heading(matching: MatchedRows, side: NamedRows, other: NamedRows) -> bool:
+    """The rows that the other side added to its group would end up in the group above."""
+    base = matching.tables.base
+    above: list[Cells] = []  # the rows right above that `side` has removed or edited
+    for name, row in other.items():
+        if row == base.get(name) != side.get(name):
+            above.append(matching.cells(row))
+        elif above:
+            label = _label_of_group(matching.cells(row), above) if name not in base else ()
+            if label and all(matching.cells(kept)[: len(label)] != label for kept in side.values()):
+                return True
+            above = []
+    return False
+
+
+def _label_of_group(row: Cells, above: Table) -> Cells:
+    """Return the cells that a row's empty ones stand for, or its heading, if they are `above`."""
+    depth = depth_of(row)
+    for upper in reversed(above):
+        if depth > 0 and upper[0]:
+            return upper[:depth]
+        if depth == 0 and upper[0].startswith(HEADINGS):
+            return upper[:1]
+    return ()
+
+
+def _agree_on_a_total(matching: MatchedRows) -> bool:
+    """If each side adds 5 to a different row, they seem to agree on the total in the last one."""
+    old, ours, theirs = (next(reversed(table.values()), b"") for table in matching.tables)
+    if (
+        ours != theirs
+        or old in matching.tables.ours.values()
+        or old in matching.tables.theirs.values()
+    ):
+        return False
+    before, after = matching.cells(old), matching.cells(ours)
+    return before[0] == after[0] and _without_numbers(before) == _without_numbers(after)
+
+
+def shifts_a_grid(matching: MatchedRows) -> bool:
+    """Return whether rows seem to move in a matrix or a map, where they are equal by chance."""
+    base, *sides = matching.tables
+    if any(len(side) != len(base) for side in sides) or all([*side] == [*base] for side in sides):
+        return False
+    rows = (row for table in matching.tables for row in table.values())
+    return all(_GRID_CELL.fullmatch(cell) for row in rows for cell in matching.cells(row))

@@ -1,0 +1,97 @@
+"""Tables with a declared key merge by cells. In these tables, `|` ends a line."""
+
+from __future__ import annotations
+
+import pytest
+
+from pyvcs.merge import Merged, merge_file
+
+BASE = "id,en,de|a,yes,|b,no,|"
+
+
+def merge(*versions: str, key: str | list[str] = "id") -> Merged[bytes]:
+    base, ours, theirs = (text.replace("|", "\n").encode() for text in versions)
+    rules = {"": {"identity": key}}
+    merged = merge_file("a.csv", base=base, ours=ours, theirs=theirs, rules=rules)
+    mirrored = merge_file("a.csv", base=base, ours=theirs, theirs=ours, rules=rules)
+    assert merged.take("ours") == mirrored.take("theirs")
+    return merged
+
+
+def text_of(content: bytes) -> str:
+    return content.decode().replace("\n", "|")
+
+
+CLEAN = {
+    "cells": ("id,en,de|a,Yes,|b,no,|", "id,en,de|a,yes,ja|b,no,|", "id,en,de|a,Yes,ja|b,no,|"),
+    "sorted": ("id,en,de|b,no,|a,yes,|", "id,en,de|a,yes,ja|b,no,|", "id,en,de|b,no,|a,yes,ja|"),
+    "moved and deleted": ("id,en,de|b,no,|a,yes,|", "id,en,de|b,no,|", "id,en,de|b,no,|"),
+    "new rows": (BASE + "c,x,|e,x,|", BASE + "d,x,|", BASE + "c,x,|d,x,|e,x,|"),
+    "new column": (
+        "id,fr,en,de|a,oui,yes,|b,,no,|",
+        BASE + "c,hi,|",
+        "id,fr,en,de|a,oui,yes,|b,,no,|c,,hi,|",
+    ),
+    "renamed column": (BASE.replace("en", "us"), BASE + "c,hi,|", "id,us,de|a,yes,|b,no,|c,hi,|"),
+    "new row after a common deletion": ("id,en,de|a,yes,|", *["id,en,de|a,yes,|c,hi,|"] * 2),
+    "removed column": ("id,en|a,yes|b,no|", "id,en,de|a,Yes,|", "id,en|a,Yes|"),
+    "saved by another program": (
+        '\ufeff"id",en,de\r|"a","yes",\r|"b","no",\r|',
+        'id,en,de|a,"oh|yes",|',
+        '\ufeff"id",en,de\r|"a","oh|yes",\r|',
+    ),
+}
+
+
+@pytest.mark.parametrize("name", CLEAN)
+def test_changes_of_different_cells_merge(name: str) -> None:
+    ours, theirs, expected = CLEAN[name]
+    merged = merge(BASE, ours, theirs)
+    assert (text_of(merged.shown), merged.conflicts, merged.warnings) == (expected, (), ())
+
+
+DISPUTED = {
+    "one key far apart": (BASE, BASE + "c,hi,|", BASE.replace("a,", "c,,hallo|a,")),
+    "edited and deleted": (BASE, BASE.replace("no", "No"), "id,en,de|a,yes,|"),
+    "two new keys of one row": (BASE, BASE.replace("b,", "c,"), BASE.replace("b,", "d,")),
+    "a key that both repeat": (BASE, BASE + "a,x,|", BASE + "a,y,|"),
+    "renumbered": (BASE, "id,en,de|a,no,|", BASE.replace("yes,", "yes,ja")),
+    "a value in a renamed column": (BASE, BASE.replace("de", "fr"), BASE + "c,hi,hallo|"),
+    "two names of one column": (BASE, BASE.replace("de", "fr"), BASE.replace("de", "it")),
+    "balance": tuple("id,sum,left|a,90,90|" + row for row in ("", "b,-2,88|", "c,-3,87|")),
+    "delimiter": (BASE, BASE.replace(",", ";"), BASE + "c,hi,|"),
+    "a name that the other side takes": (BASE, BASE.replace("en", "fr"), "id,en,de,fr|a,yes,,|"),
+}
+
+
+@pytest.mark.parametrize("name", DISPUTED)
+def test_competing_changes_conflict(name: str) -> None:
+    assert merge(*DISPUTED[name]).conflicts
+
+
+@pytest.mark.parametrize("start", ["", "id,a,b,c|k,1,1,1|"])
+@pytest.mark.parametrize("row", ["n,2,3,1|", "n,3,4,1|"], ids=["twins", "like a balance"])
+def test_rows_with_new_keys_never_conflict(start: str, row: str) -> None:
+    old = start or "id,a,b,c|"
+    assert text_of(merge(start, old + "m,2,3,1|", old + row).shown) == old + "m,2,3,1|" + row
+
+
+def test_a_status_that_passes_to_another_row_is_no_new_number() -> None:
+    table = "id,state,note|a,{},{}|b,{},|c,on,|d,off,|".format
+    merged = merge(table("on", "", "off"), table("off", "", "on"), table("on", "hi", "off"))
+    assert text_of(merged.shown) == table("off", "hi", "on")
+
+
+def test_a_side_keeps_the_other_cells_and_rows() -> None:
+    merged = merge(BASE, "id,en,de|a,yes,|b,No,|c,x,|", "id,en,de|a,yes,|b,NO,nein|d,y,|")
+    assert text_of(merged.take("ours")) == "id,en,de|a,yes,|b,No,nein|c,x,|d,y,|"
+
+
+def test_a_key_can_have_several_columns() -> None:
+    assert not merge(BASE, BASE + "c,x,|", BASE + "c,y,|", key=["id", "en"]).conflicts
+
+
+def test_a_misspelled_key_needs_a_review() -> None:
+    merged = merge(BASE, BASE + "c,x,|", BASE + "d,y,|", key="ID")
+    assert merged.conflicts
+    assert "no column 'ID'" in merged.warnings[-1]
