@@ -5,7 +5,7 @@ from __future__ import annotations
 from pyvcs.merge.documents.document import Document
 from pyvcs.merge.json.value_rules import NO_RULES, FileRules
 from pyvcs.merge.merge_document import with_toml_keys
-from pyvcs.merge.rules.rules import rules_for_path
+from pyvcs.merge.rules.rules import declared_key, rules_for_path
 from pyvcs.merge.tree.side import rules_in
 from pyvcs.objects.oid import Oid
 from pyvcs.replica import Replica
@@ -22,3 +22,8 @@ def rules_of_file(
         return NO_RULES
     rules = rules_for_path(rules_in(replica.store, replica.store.commit(commit).tree), path)
     return rules if document is None else with_toml_keys(rules, [document])
+
+
+def key_of_table(replica: Replica, commit: Oid | None, path: bytes) -> tuple[str, ...]:
+    """Return the columns that a commit's rules declare as the key of a table, if there are any."""
+    return declared_key(path, rules_of_file(replica, commit, path))

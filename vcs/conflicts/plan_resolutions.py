@@ -11,7 +11,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple, TypeAlias
 
-from pyvcs.conflicts.file_rules import rules_of_file
+from pyvcs.conflicts.file_rules import key_of_table, rules_of_file
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.errors import Refused
 from pyvcs.history.path_history import name_before
@@ -19,6 +19,7 @@ from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
 from pyvcs.merge.conflicts.conflict_file import ConflictFile, parse_conflict_file
 from pyvcs.merge.conflicts.names import ConflictName, aside_path, parse_conflict_name
 from pyvcs.merge.conflicts.origins import last_change, stored_commit
+from pyvcs.merge.conflicts.row_hunks import sides_share_a_key
 from pyvcs.merge.conflicts.take_sides import take_sides
 from pyvcs.merge.conflicts.value_hunks import are_namesakes, decode_value, encode_value
 from pyvcs.merge.driver import is_valid_result
@@ -65,6 +66,11 @@ def chosen_content(
         case "base", _:
             return conflict.hunk.base
         case "both", ConflictForm.LINES:
+            if _doubles_a_key(files, conflict):
+                raise Refused(
+                    f"keeping both would repeat a key in {in_quotes(conflict.path)}",
+                    hint="take one side, or edit the file and give one of the rows another key",
+                )
             *above, last = own, *contents
             ending = line_ending(b"".join((conflict.hunk.base, *conflict.hunk.contents)))
             if ending is None:  # The conflict is in a last line that has no newline.
@@ -81,6 +87,11 @@ def chosen_content(
         f"{in_quotes(conflict.path)} has no side {take!r}",
         hint=f"edit it, then delete {in_quotes(conflict.file)}",
     )
+
+
+def _doubles_a_key(files: PlannedFiles, conflict: OpenConflict) -> bool:
+    key = key_of_table(files.replica, files.commit, conflict.path)
+    return bool(key) and sides_share_a_key(conflict_file_of(files, conflict), conflict.hunk, key)
 
 
 def _is_between_new_lists(conflict: OpenConflict) -> bool:
@@ -226,7 +237,8 @@ def _take_sides(
     by_id = {conflict.hunk.id: sides[conflict] for conflict in group}
     file = conflict_file_of(files, group[0])
     like = _versions_with(files.replica, {conflict: sides[conflict] for conflict in group})
-    result = take_sides(file, path, content, by_id, overwrite=overwrite, like=like)
+    key = key_of_table(files.replica, files.commit, path)
+    result = take_sides(file, path, content, by_id, overwrite=overwrite, like=like, key=key)
     if result is None:
         return False
     files.write(path, result)

@@ -9,10 +9,13 @@ from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk
 from pyvcs.merge.conflicts.conflict_file import MAX_BYTES, ConflictFile, load_conflict_file
 from pyvcs.merge.conflicts.find_files import find_conflict_files
 from pyvcs.merge.conflicts.names import parse_conflict_name, path_before_aside, subject_of
+from pyvcs.merge.conflicts.row_hunks import FollowedRows
 from pyvcs.merge.display.side_in_file import Match, sides_in_file
+from pyvcs.merge.rules.rules import declared_key, rules_for_path
 from pyvcs.merge.tree.directory_cache import is_folder
 from pyvcs.merge.tree.renames.detect import detect_renames
 from pyvcs.merge.tree.renames.in_history import follow_files
+from pyvcs.merge.tree.side import rules_in
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.overlay import OverlayStore
@@ -79,7 +82,31 @@ class OurFiles:
             return {hunk.id: self._paths_we_had(hunk, path) for hunk in file.hunks}
         blob = self._our_blob(path)
         content = None if blob is None else self._store.blob_up_to(blob, MAX_BYTES)
-        return {} if content is None else sides_in_file(file, path, content)
+        if content is None:
+            return {}
+        return self._rows_we_had(file, path, content) or sides_in_file(file, path, content)
+
+    def _rows_we_had(
+        self, file: ConflictFile, path: bytes, content: bytes
+    ) -> dict[str, list[Match]]:
+        """Compare only the disputed cells of a keyed table: each side has the other's edits."""
+        if self.commit is None or file.form is not ConflictForm.LINES:
+            return {}
+        rules = rules_in(self._store, self._store.commit(self.commit).tree)
+        if not (key := declared_key(path, rules_for_path(rules, path))):
+            return {}
+        shown_by_a_merge = {
+            row.hunk.shown
+            for name, old in self.old_conflict_files.items()
+            if subject_of(name) == self._our_path(path)
+            for row in FollowedRows(old, path, content, key).rows.values()
+        }
+        matches = {}
+        for hunk_id, row in FollowedRows(file, path, content, key).rows.items():
+            is_own = row.now != row.hunk.base and row.now not in shown_by_a_merge
+            sides = row.hunk.contents
+            matches[hunk_id] = [Match.YES.only_if(is_own and side == row.now) for side in sides]
+        return matches
 
     def earlier_conflicts(self, path: bytes) -> list[ConflictHunk]:
         """Return the conflicts that a file had before the update, following any rename."""

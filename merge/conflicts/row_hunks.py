@@ -1,0 +1,189 @@
+"""Find the open conflicts of a table, however it was edited since the merge.
+
+Idea.        Match the rows that the merge wrote with those of the table: by key, or by content.
+             With a key, a conflict is only about the cells in which its sides differ. So each side
+             takes its other cells, and its columns, from the table as it is now.
+Not handled. Conflicts of several rows, of a repeated key, or of a column that was removed since.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+
+from pyvcs.errors import InvalidDocument
+from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk
+from pyvcs.merge.conflicts.conflict_file import ConflictFile
+from pyvcs.merge.file_format import format_of
+from pyvcs.merge.table.by_content import RowsByContent
+from pyvcs.merge.table.dialect import (
+    Dialect,
+    Rows,
+    dialect_of,
+    row_ending,
+    unquoted,
+    without_ending,
+)
+from pyvcs.merge.table.keyed_table import KeyedTable, RowName, match_rows, replaced_columns
+from pyvcs.merge.text.lines import LF
+from pyvcs.merge.versions import Versions
+
+
+class RowHunk:
+    """A conflict about the row `name`, which was stored with the columns of `old`."""
+
+    def __init__(self, stored: ConflictHunk, old: KeyedTable, table: KeyedTable) -> None:
+        self._old, self._table, self._shown = old, table, old.cells(stored.shown)
+        sides = [old.dialect.rows(side) for side in stored.contents if side]
+        keys = {old.key_of(row) for rows in sides for row in rows}
+        if len(keys) != 1 or max(map(len, sides)) > 1 or not stored.shown:
+            raise InvalidDocument("a conflict is not about one row")
+        columns = zip(old.columns, *(old.values(row, old.columns) for [row] in sides), strict=True)
+        self.disputed = {column for column, *values in columns if len(set(values)) > 1}
+        if not self.disputed.issubset(table.columns):
+            raise InvalidDocument("the column of a conflict is gone")
+        self.name = RowName(keys.pop(), (), 0)
+        self.now = table.rows.get(self.name, b"")
+        self.hunk = stored.with_contents(self.updated)
+
+    def updated(self, content: bytes) -> bytes:
+        """Return a side or a resolution with the later edits of undisputed cells."""
+        return content and b"".join(map(self._updated_row, self._old.dialect.rows(content)))
+
+    def _updated_row(self, row: bytes) -> bytes:
+        table = self._table
+        cells = table.cells(self.now)
+        for column, cell in self._old.cells(row).items():
+            is_own = column in self.disputed or unquoted(cell) != unquoted(self._shown[column])
+            if (is_own or not self.now) and unquoted(cell) != unquoted(cells.get(column, cell)):
+                cells[column] = cell
+        if self.now and cells == table.cells(self.now):
+            return self.now
+        return table.dialect.delimiter.join(cells.values()) + row_ending(self.now or table.header)
+
+
+def row_hunks(file: ConflictFile, table: KeyedTable) -> list[RowHunk]:
+    """Return the conflicts of a file of lines as they are in a table. Raises InvalidDocument."""
+    above = file.parts[0]
+    old = KeyedTable(above if isinstance(above, bytes) else b"", table.key_names)
+    for index, column in replaced_columns(table, old):
+        old.columns[index] = column
+    rows = [RowHunk(hunk, old, table) for hunk in file.hunks]
+    keys = {row.name.key for row in rows} - {name.key for name in table.rows if name.values}
+    if len(keys) < len(rows) or old.dialect.delimiter != table.dialect.delimiter:
+        raise InvalidDocument("a conflict has a repeated key, or another delimiter")
+    return rows
+
+
+def find_rows(file: ConflictFile, rows: Rows, dialect: Dialect) -> list[tuple[ConflictHunk, slice]]:
+    """Find the conflicts among the rows of a table without a key. Raises InvalidDocument.
+
+    A slice has one row, or is where the row was deleted. Each side gets a line ending.
+    """
+    merged: list[bytes] = []
+    hunks = {}
+    for part in file.parts:
+        if isinstance(part, ConflictHunk):
+            if not (merged and part.shown) or any(dialect.rows(s)[1:] for s in part.contents):
+                raise InvalidDocument("a conflict is not about one row")
+            hunks[len(merged)] = part.with_contents(lambda row: row and b"".join(dialect.rows(row)))
+        if text := part if isinstance(part, bytes) else part.shown:
+            merged += dialect.rows(text)
+    present = set(rows)
+    counts = Counter([*merged, *(side for hunk in hunks.values() for side in hunk.contents[1:])])
+    for index, hunk in hunks.items():  # Another side may have nothing in common with the shown one.
+        if hunk.shown not in present:
+            sides = (side for side in hunk.contents if side in present and counts[side] == 1)
+            merged[index] = next(sides, hunk.shown)
+    before, after, _ = RowsByContent(Versions(merged, rows, merged), dialect).tables
+    indexes = {name: index for index, name in enumerate(after, start=1)}
+    places, end = {}, 1
+    for index, name in enumerate(before, start=1):
+        start = indexes.get(name, end)
+        end = start + (name in indexes)
+        places[index] = slice(start, end)
+    return [(hunk, places[index]) for index, hunk in hunks.items()]
+
+
+def sides_share_a_key(file: ConflictFile, hunk: ConflictHunk, key: Sequence[str]) -> bool:
+    """Return whether keeping all sides of a conflict would repeat a key."""
+    try:
+        table = KeyedTable(first_line(file), key)
+    except InvalidDocument:
+        return False
+    sides = [set(filter(any, map(table.key_of, table.dialect.rows(s)))) for s in hunk.contents]
+    return len(set().union(*sides)) < sum(map(len, sides))
+
+
+def first_line(file: ConflictFile) -> bytes:
+    """Return the first line that the merge wrote, which has the names of the columns."""
+    texts = (part if isinstance(part, bytes) else part.shown for part in file.parts)
+    return next(filter(None, texts), b"").partition(LF)[0]
+
+
+class FollowedRows:
+    """A conflict `file` as if it had been written for `content`, if that is a table.
+
+    `now` has the row that is at each conflict, by id. So does `rows`, if there is a key. If the
+    conflicts can't be found, the file stays as it is, and both are empty.
+    """
+
+    def __init__(
+        self, file: ConflictFile, path: bytes, content: bytes, key: Sequence[str] = ()
+    ) -> None:
+        self.file = self._stored = file
+        self.now: dict[str, bytes] = {}
+        self.rows: dict[str, RowHunk] = {}
+        if file.form is ConflictForm.LINES and file.hunks and (key or format_of(path) == "table"):
+            with suppress(InvalidDocument):
+                parts = self._by_key(content, key) if key else self._by_content(content)
+                self.file = file_of_rows(parts, is_ended=content.endswith(LF))
+
+    def _by_key(self, content: bytes, key: Sequence[str]) -> list[bytes | ConflictHunk]:
+        match_rows(table := KeyedTable(content, key))
+        self.rows = {row.hunk.id: row for row in row_hunks(self._stored, table)}
+        self.now = {hunk_id: row.now for hunk_id, row in self.rows.items()}
+        parts = table.rows | {row.name: row.hunk for row in self.rows.values()}
+        return [table.bom + table.header, *parts.values()]
+
+    def _by_content(self, content: bytes) -> list[bytes | ConflictHunk]:
+        dialect = dialect_of([content])
+        rows = dialect.rows(content)
+        found = sorted(
+            find_rows(self._stored, rows, dialect), key=lambda each: each[1].indices(len(rows))
+        )
+        parts: list[bytes | ConflictHunk] = [*rows]
+        for hunk, place in reversed(found):
+            self.now[hunk.id] = b"".join(rows[place])
+            parts[place] = [hunk]
+        return parts
+
+    def markable(self) -> ConflictFile:
+        """Return `file` with only the hunks that are as stored. Other markers would look edited."""
+        if not self.rows:
+            return self._stored
+        return self.file.without({hunk.id for hunk in {*self.file.hunks} - {*self._stored.hunks}})
+
+    def updated(self, chosen: Mapping[str, bytes]) -> dict[str, bytes]:
+        """Return resolutions of the stored conflicts, by id, as they fit into `file`."""
+        updated = dict(chosen)
+        for hunk in self.file.hunks:
+            if hunk.id in chosen and hunk.id in self.now:
+                rows = chosen[hunk.id]
+                if hunk.id in self.rows:
+                    rows = self.rows[hunk.id].updated(rows)
+                elif rows and not rows.endswith(LF):
+                    rows += row_ending(hunk.shown)
+                updated[hunk.id] = rows if hunk.shown.endswith(LF) else without_ending(rows)
+        return updated
+
+
+def file_of_rows(parts: Sequence[bytes | ConflictHunk], *, is_ended: bool) -> ConflictFile:
+    """Return a conflict file of whole rows. Unless it `is_ended`, it has no final newline."""
+    *others, last = parts
+    if not is_ended:
+        last = (
+            without_ending(last) if isinstance(last, bytes) else last.with_contents(without_ending)
+        )
+    return ConflictFile(ConflictForm.LINES, (*others, last))

@@ -1,0 +1,267 @@
+"""Merge a table that has open conflicts from earlier merges.
+
+Idea.        Rows without a conflict merge as always, and the others by `merge_siblings`. With a
+             key, that merges each cell, and whether the row exists. They become whole rows again.
+Invariant.   A conflict stays one row. With a key, its sides differ only in disputed cells.
+Not handled. If different people dispute different cells of a row, not each combination is a side.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
+from contextlib import suppress
+from functools import cached_property, partial
+from operator import eq, itemgetter
+from typing import Any, Generic, TypeAlias, TypeVar
+
+from pyvcs.errors import InvalidDocument
+from pyvcs.merge.conflicts.conflict import ConflictHunk, ConflictSide, Origin
+from pyvcs.merge.conflicts.conflict_file import ConflictFile
+from pyvcs.merge.conflicts.names import short_id
+from pyvcs.merge.conflicts.row_hunks import file_of_rows, find_rows, row_hunks
+from pyvcs.merge.conflicts.siblings import Content, Siblings, merge_siblings
+from pyvcs.merge.result import ConflictKind
+from pyvcs.merge.rules.rules import declared_key
+from pyvcs.merge.shown_head import HeadContents, choose_head
+from pyvcs.merge.table.by_content import RowsByContent
+from pyvcs.merge.table.by_key import RowsByKey
+from pyvcs.merge.table.dialect import (
+    Cells,
+    dialect_of,
+    read_rows,
+    row_ending,
+    unquoted,
+    without_ending,
+)
+from pyvcs.merge.table.keyed_table import KeyedTable, RowName
+from pyvcs.merge.table.matched_rows import MatchedRows
+from pyvcs.merge.table.merge_table import order_and_check
+from pyvcs.merge.text.lines import LF, merge_setting
+from pyvcs.merge.tree.merge_entries import EntryMerge
+from pyvcs.merge.tree.open.resolutions import Sides
+from pyvcs.merge.versions import Versions
+
+_Files: TypeAlias = Versions[Sequence[ConflictFile]]
+_Matching = TypeVar("_Matching", bound=MatchedRows)
+
+
+def merge_open_table(
+    merge: EntryMerge, texts: Versions[bytes], files: _Files, contested: Sides
+) -> tuple[bytes, ConflictFile] | None:
+    """Return the merged table and the conflicts that remain, or None if it must merge by lines."""
+    is_ended = merge_setting(*(text.endswith(LF) for text in texts))
+    dialect = dialect_of(texts)
+    with suppress(InvalidDocument):
+        if key := declared_key(merge.path, merge.rules):
+            return _OpenCells(merge, RowsByKey(texts, key), files, contested).merge(
+                is_ended=is_ended
+            )
+        if rows := read_rows(texts, dialect):
+            sides = {side for file in files.base for hunk in file.hunks for side in hunk.contents}
+            known = {row for side in sides | contested.lines for row in dialect.rows(side)}
+            matching = RowsByContent(rows, dialect, known=known)
+            return _OpenRows(merge, matching, files, contested).merge(is_ended=is_ended)
+    return None
+
+
+class _OpenRows(Generic[_Matching]):
+    """Merges whole rows. Raises InvalidDocument if a check objects, or a conflict isn't one row."""
+
+    def __init__(
+        self, merge: EntryMerge, matching: _Matching, files: _Files, contested: Sides
+    ) -> None:
+        self._merge, self._matching, self._contested = merge, matching, contested
+        self._result = KeyedTable(matching.header)
+        self._rows = {n: HeadContents(*matching.merged(n)) for n in order_and_check(matching)}
+        self._head = choose_head(row for row in self._rows.values() if not eq(*row))
+        self._hunks: dict[Hashable, Versions[list[ConflictHunk]]] = {}
+        for version, own in enumerate(files):
+            for name, hunk in (each for file in own for each in self._named_hunks(file, version)):
+                self._hunks.setdefault(name, Versions([], [], []))[version].append(hunk)
+        self._occurrences: Counter[frozenset[bytes]] = Counter()
+
+    def merge(self, *, is_ended: bool) -> tuple[bytes, ConflictFile]:
+        deleted = sorted(self._hunks.keys() - self._rows.keys(), key=ascii)  # but still open
+        merged = {name: self._merge_row(name) for name in (*self._rows, *deleted)}
+        header = self._matching.header
+        text = header + b"".join(row.now for row in merged.values())
+        parts = filter(None, map(self._part, merged, merged.values()))
+        file = file_of_rows([header, *parts], is_ended=is_ended)
+        return text if is_ended else without_ending(text), file
+
+    def _named_hunks(
+        self, file: ConflictFile, version: int
+    ) -> Iterator[tuple[Hashable, ConflictHunk]]:
+        matching = self._matching
+        table = matching.tables[version]
+        names = [None, *table]
+        gone = {row: n for other in matching.tables for n, row in other.items() if n not in table}
+        for hunk, place in find_rows(file, [matching.header, *table.values()], matching.dialect):
+            found = names[place] or [gone[side] for side in hunk.contents if side in gone]
+            yield found[0] if found else hunk.contents, hunk
+
+    def _merge_row(self, name: Hashable) -> Siblings[bytes]:
+        if name in self._hunks or self._is_chosen_differently(name):
+            hunks = self._hunks.get(name, Versions([], [], []))
+            held = Versions(*map(Siblings.of, self._matching.row(name), hunks))
+            return self._merge_open_row(name, held)
+        shown = self._rows[name].shown(self._head)
+        return Siblings(shown, frozenset(self._rows[name]), shown)
+
+    def _is_chosen_differently(self, name: Hashable, /) -> bool:
+        """Return whether the heads differ in a row about which both have resolved a conflict."""
+        ours, theirs = self._matching.row(name).heads
+        return ours != theirs and (self._is_contested(ours) or self._is_contested(theirs))
+
+    def _is_contested(self, row: bytes) -> bool:
+        return not self._contested.lines.isdisjoint(row.splitlines())
+
+    def _merge_open_row(self, name: Hashable, held: Versions[Siblings[bytes]]) -> Siblings[bytes]:
+        ids = {hunk.id for version in self._hunks.get(name, ()) for hunk in version}
+        if held.base in held.heads and ids and ids <= self._contested.unopposed:
+            return merge_siblings(held)
+        saved = set(filter(self._is_contested, held.ours.contents | held.theirs.contents))
+        saved -= self._settled  # as after `resolve --both`
+        if self._contested.deletions:
+            saved.add(b"")
+        return merge_siblings(held, must_stay=saved.__contains__, shown_head=self._head)
+
+    @cached_property
+    def _settled(self) -> set[bytes]:
+        """The rows that stay in the table, whatever becomes of the open conflicts."""
+        return {
+            row.ours
+            for name, row in self._rows.items()
+            if eq(*row) and name not in self._hunks and not self._is_chosen_differently(name)
+        }
+
+    def _values(self, row: bytes) -> Cells:
+        return self._result.values(row, self._result.columns)
+
+    def _as_written(self, name: Hashable) -> Versions[bytes]:
+        return self._matching.row(name)
+
+    def _part(self, name: Hashable, row: Siblings[bytes]) -> bytes | ConflictHunk:
+        """Return what the conflict file has for a row."""
+        if len(row.sides) < 2 or not row.shown:
+            return row.now
+        hunks = self._hunks.get(name, Versions([], [], []))
+        old = sorted(hunks.ours + hunks.theirs) or hunks.base
+        contents = [row.shown, *sorted(row.sides - {row.shown})]
+        sides = tuple(
+            ConflictSide(side, self._origins(name, side, contents, old)) for side in contents
+        )
+        base = old[0].base if old else self._matching.row(name).base
+        self._occurrences[row.sides] += 1
+        hunk_id = short_id(b"%d" % self._occurrences[row.sides], *contents)
+        return ConflictHunk(hunk_id, ConflictKind.CONTENTS, base, sides, row.shown)
+
+    def _origins(
+        self, name: Hashable, side: bytes, sides: Sequence[bytes], old: Sequence[ConflictHunk]
+    ) -> tuple[Origin, ...]:
+        """Return who wrote the values that only this side has."""
+
+        def cells(row: bytes) -> set[tuple[int, bytes] | bool]:
+            return {True, *enumerate(self._values(row))} if row else {False}
+
+        own = cells(side).difference(*(cells(other) for other in sides if other != side))
+        own = own or cells(side)
+        for known in (known for hunk in old for known in hunk.sides):
+            if own <= cells(known.content):
+                return known.origins
+        conflicts = self._merge.conflicts
+        base, *rows = self._as_written(name)
+        heads = zip(conflicts.sources, rows, self._matching.row(name).heads, strict=True)
+        match [(source, row) for source, row, now in heads if own <= cells(now)]:
+            case [(source, row)]:
+                history = conflicts.history_of(self._merge.path)
+                return conflicts.writers.of_lines(source, history, base=base, side=row)
+        return ()
+
+
+class _OpenCells(_OpenRows[RowsByKey]):
+    """Merges the rows of conflicts cell by cell, which takes a declared key."""
+
+    def _named_hunks(
+        self, file: ConflictFile, version: int
+    ) -> Iterator[tuple[Hashable, ConflictHunk]]:
+        table = self._matching.sources[version]
+        for row in row_hunks(file, table):
+            if not row.disputed.issubset(self._matching.columns):
+                raise InvalidDocument("a side removed the column of a conflict")
+            yield row.name, row.hunk.with_contents(partial(self._matching.rewritten, table))
+
+    def _is_chosen_differently(self, _name: Hashable, /) -> bool:
+        return False  # Whole rows don't show that, because they may differ in other cells.
+
+    def _as_written(self, name: Hashable) -> Versions[bytes]:
+        assert isinstance(name, RowName)
+        return self._matching.sources.map(lambda table: table.rows.get(name, b""))
+
+    def _merge_open_row(self, name: Hashable, held: Versions[Siblings[bytes]]) -> Siblings[bytes]:
+        assert isinstance(name, RowName)
+        # A head that has deleted the row has changed none of its cells.
+        cells = held.map(lambda row: self._cells(row if any(row.contents) else held.base))
+        # These lines may be from a version with other columns.
+        lines = (set(self._matching.cells(line)) for line in self._contested.lines)
+        contested = set().union(*(line for line in lines if line.issuperset(name.key)))
+        base, *heads = cells.map(lambda row: [cell.contents for cell in row])
+        is_edited = any(row.now and own != base for row, own in zip(held.heads, heads, strict=True))
+        exists = self._merge_part(
+            held.map(lambda row: _part_of(row, bool)),
+            contested={True, False} if contested else set(),
+            saved={True} if is_edited else set(),
+        )
+        if exists.contents == {False}:
+            return Siblings(b"")
+        merged = [self._merge_part(each, contested, set()) for each in map(Versions, *cells)]
+        rows = sorted(filter(None, held.ours.contents | held.theirs.contents))
+        write = partial(self._write, like=[*rows, *sorted(self._rows.get(name, ()))])
+        shown, *others = map(write, _sides(merged, map(self._values, rows)))
+        now = write(cell.now for cell in merged) if exists.now or is_edited else b""
+        deletion = [b""] if False in exists.contents else []
+        return Siblings(now, frozenset([shown, *others, *deletion]), shown)
+
+    def _cells(self, row: Siblings[bytes]) -> list[Siblings[bytes]]:
+        row = Siblings(row.now or row.shown or b"", row.sides - {b""}, row.shown)
+        values = _part_of(row, self._values)
+        return [_part_of(values, itemgetter(index)) for index in range(len(values.now))]
+
+    def _merge_part(
+        self, versions: Versions[Siblings[Content]], contested: set[Content], saved: set[Content]
+    ) -> Siblings[Content]:
+        """Merge a cell, or the existence of a row. Opposite choices don't cancel each other out."""
+        base, ours, theirs = versions
+        if base.sides.isdisjoint(ours.contents & theirs.contents):
+            saved = saved | base.sides
+        if any(version.sides for version in versions):
+            saved = saved | contested
+        return merge_siblings(versions, must_stay=saved.__contains__, shown_head=self._head)
+
+    def _write(self, values: Iterable[bytes], like: Sequence[bytes]) -> bytes:
+        """Return a row. Each value has the quotes of the last row that has it."""
+        table = self._result
+        cells = (cell for row in like if row for cell in enumerate(table.cells(row).values()))
+        spelled = {(index, unquoted(cell)): cell for index, cell in cells}
+        row = table.dialect.delimiter.join(spelled.get(cell, b"") for cell in enumerate(values))
+        return row + row_ending(table.header)
+
+
+def _part_of(whole: Siblings[Any], part: Callable[[Any], Content]) -> Siblings[Content]:
+    """Return what a version holds of one part of a row. It has no sides if all agree on it."""
+    now, sides = part(whole.now), frozenset(map(part, whole.sides))
+    return Siblings(now) if sides <= {now} else Siblings(now, sides, part(whole.shown))
+
+
+def _sides(cells: Sequence[Siblings[bytes]], rows: Iterable[Cells]) -> list[Cells]:
+    """Return the shown values, and then enough of the heads' rows to list each disputed value."""
+    shown = tuple(cell.now if cell.shown is None else cell.shown for cell in cells)
+    sides, listed = [shown], set(enumerate(shown))
+    for row in rows:
+        columns = zip(cells, row, shown, strict=True)
+        side = tuple(value if value in cell.sides else other for cell, value, other in columns)
+        if not listed.issuperset(enumerate(side)):
+            listed.update(enumerate(side))
+            sides.append(side)
+    return sides
