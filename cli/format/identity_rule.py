@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
 _RULE = "  [[file]]\n  path = {}\n  [[file.place]]\n  pointer = {}\n  identity = {}"
 
 
 def identity_rule_hints(
-    fields: Mapping[bytes, Mapping[str, str]], steps: str, *, has_rules_file: bool
+    fields: Mapping[bytes, Mapping[str, Sequence[str]]], steps: str, *, has_rules_file: bool
 ) -> list[str]:
     """Return the lines of the hint for `{path: {pointer: field}}`. `steps` says what to do."""
     lines = []

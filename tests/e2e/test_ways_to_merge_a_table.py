@@ -19,6 +19,7 @@ pytestmark = pytest.mark.slow
 NAME = "trees.CSV"
 BASE = "id,name\n1,ash\n2,box\n3,elm\n4,fir\n"
 OURS = BASE + "6,yew\n"
+MOVED = BASE.replace("3,elm\n", "") + "3,elm\n"
 
 
 class Case(NamedTuple):
@@ -33,6 +34,8 @@ class Case(NamedTuple):
         rules = f'version = 1\n[[file]]\npath = "{NAME}"\n'
         if self.rule == "text":
             rules += 'driver = "text"\n'
+        elif self.rule == "identity":
+            rules += '[[file.place]]\npointer = ""\nidentity = "id"\n'
         elif self.rule:
             rules += f'[[file.place]]\npointer = ""\n{self.rule} = true\n'
         return {NAME: BASE, ".pyvcs.toml": rules}
@@ -41,6 +44,8 @@ class Case(NamedTuple):
 CASES = {
     "different rows": Case(BASE + "5,oak\n", BASE + "5,oak\n6,yew\n"),
     "one id": Case(BASE + "6,oak\n", None),
+    "one key far apart": Case(BASE.replace("4,", "6,oak\n4,"), None, "identity"),
+    "moved, with a key": Case(MOVED, MOVED + "6,yew\n", "identity"),
     **{rule: Case(BASE + "5,oak\n", None, rule) for rule in ("text", "strict", "ordered")},
 }
 
@@ -105,7 +110,8 @@ def beside_an_open_conflict(folder: Path, case: Case) -> str | None:
     listed = bob.run("conflicts", "--json", check=False).out
     assert "alder" in listed
     assert "aspen" in listed
-    return bob.read(NAME).replace(shown, BASE) if len(json.loads(listed)) == 1 else None
+    table = bob.read(NAME).replace(shown.split()[1], "1,ash")
+    return table if len(json.loads(listed)) == 1 else None
 
 
 def merge_file_command(folder: Path, case: Case) -> str | None:
@@ -120,7 +126,7 @@ def merge_file_command(folder: Path, case: Case) -> str | None:
 def library(_folder: Path, case: Case) -> str | None:
     if case.rule == "text":
         pytest.skip("the library's rules name values, and have no drivers")
-    rules = {"": {case.rule: True}} if case.rule else None
+    rules = {"": {case.rule: "id" if case.rule == "identity" else True}} if case.rule else None
     merged = merge_file(
         NAME, base=BASE.encode(), ours=OURS.encode(), theirs=case.theirs.encode(), rules=rules
     )
@@ -167,20 +173,39 @@ def test_every_way_gives_the_same_table(
 @pytest.mark.parametrize("side", ["ours", "theirs"])
 @pytest.mark.parametrize("is_stored", [False, True])
 def test_a_side_has_a_moved_row_once(side: str, is_stored: bool, tmp_path: Path) -> None:
-    sides = {"ours": OURS, "theirs": BASE.replace("1,ash\n", "") + "1,ash\n"}
+    moved = BASE.replace("1,ash\n", "") + "1,theirs\n"
     ann = Terminal.init(tmp_path / "ann")
     ann.commit("base", {NAME: BASE})
     bob = clone_of(ann)
-    ann.commit("move a row", {NAME: sides["theirs"]})
-    bob.commit("append a row", {NAME: sides["ours"]})
-    if is_stored:  # The conflicts are committed, and have to outlast another merge.
+    ann.commit("move and edit a row", {NAME: moved})
+    bob.commit("edit it, and append a row", {NAME: OURS.replace("ash", "ours")})
+    if is_stored:  # The conflict is committed, and has to outlast another merge.
         bob.run("config", "sync.conflicts", "continue")
         bob.run("sync", "--pull", check=False)
-        sides = {name: text.replace("elm", "oak") for name, text in sides.items()}
-        ann.commit("edit a third row", {NAME: sides["theirs"]})
+        moved = moved.replace("fir", "oak") + "5,fig\n"
+        ann.commit("edit the row above it, and append one below", {NAME: moved})
     bob.run("sync", "--pull", check=False)
     bob.run("resolve", f"--{side}", NAME)
-    assert bob.read(NAME) == sides[side]
+    assert bob.read(NAME) == moved.replace("theirs", side) + "6,yew\n"
+
+
+@pytest.mark.parametrize("side", ["ours", "theirs"])
+def test_open_conflicts_outlast_new_neighbours_and_a_sort(side: str, tmp_path: Path) -> None:
+    def table(rows: str) -> dict[str, str]:
+        return {NAME: "".join(f"{row}\n" for row in ["id,name", *rows.split()])}
+
+    ann = Terminal.init(tmp_path / "ann")
+    ann.commit("base", {NAME: BASE})
+    bob = clone_of(ann)
+    bob.run("config", "sync.conflicts", "continue")
+    bob.commit("edit, delete and add", table("1,ash 2,ours 3,elm 6,yew"))
+    for rows in ("1,ash 2,theirs 3,elm 4,fig", "1,ivy 2,theirs 3,oak 4,fig 5,bay"):
+        ann.commit("edit", table(rows))
+        bob.run("sync", "--pull", check=False)
+    bob.commit("sort", table(" ".join(sorted(bob.read(NAME).split()[1:], reverse=True))))
+    bob.run("resolve", f"--{side}", NAME)
+    disputed = "4,fig" if side == "theirs" else ""
+    assert {NAME: bob.read(NAME)} == table(f"6,yew 5,bay {disputed} 3,oak 2,{side} 1,ivy")
 
 
 @pytest.mark.parametrize(

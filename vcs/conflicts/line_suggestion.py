@@ -1,8 +1,8 @@
-"""Suggest resolving the stored conflicts of a JSON document by merging its text line by line.
+"""Suggest resolving all stored conflicts of a file: JSON by its lines, or a table by its cells.
 
 Idea.        A conflict file stores the conflicting values, but not the lines that they were on. So
              we read the file from the two commits that wrote the sides, and from their merge base.
-             We merge these versions twice: as usual, and line by line. The difference between the
+             We merge these versions twice: as usual, and as suggested. The difference between the
              two results is an ordinary edit, which we merge into the working file, because that may
              have changed in the meantime.
 Invariant.   There is only a suggestion if the usual merge gives exactly the conflicts that are open
@@ -17,14 +17,18 @@ from collections import Counter
 from dataclasses import replace
 
 from pyvcs.conflicts.file_rules import rules_of_file
+from pyvcs.merge.conflicts.conflict import ConflictForm
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.value_hunks import encode_value
 from pyvcs.merge.driver import merge_versions
 from pyvcs.merge.file_format import JSON_FORMATS, format_of
 from pyvcs.merge.json.value_conflict import ValueConflicts
 from pyvcs.merge.result import ConflictKind, Suggestion
+from pyvcs.merge.rules.rules import merge_format
+from pyvcs.merge.suggestions.suggest_cells import MergedCells, merge_cells
 from pyvcs.merge.suggestions.suggest_lines import suggest_lines
 from pyvcs.merge.versions import Versions
+from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import content_at
 from pyvcs.queries.revision import commits_of_side
 from pyvcs.replica import Replica
@@ -59,6 +63,27 @@ def line_suggestion(
     if not with_later_edits.is_clean:
         return None
     return replace(suggestion, value=with_later_edits.content)
+
+
+def merged_cells(
+    replica: Replica, commit: Oid | None, path: bytes, file: ConflictFile, content: bytes | None
+) -> MergedCells | None:
+    """Return `content` with all conflicts of a table merged by a guessed key, or else None."""
+    rules = rules_of_file(replica, commit, path)
+    is_table = file.form is ConflictForm.LINES and merge_format(path, rules) == "table"
+    versions = versions_of_writers(replica, path, file) if is_table else None
+    if not (content and versions and (cells := merge_cells(path, rules, versions))):
+        return None
+    base, ours, theirs = versions
+    repeated = merge_versions(path, base=base or None, ours=ours, theirs=theirs, rules=rules).text
+    found = [set(part.contents) for part in repeated if not isinstance(part, bytes)]
+    if found != [set(hunk.contents) for hunk in file.hunks]:
+        return None
+    hunks = iter(file.hunks)
+    shown = b"".join(part if isinstance(part, bytes) else next(hunks).shown for part in repeated)
+    if shown == content:
+        return cells
+    return merge_cells(path, rules, Versions(shown, content, cells.content))
 
 
 def versions_of_writers(

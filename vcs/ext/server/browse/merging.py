@@ -84,7 +84,9 @@ def resolve_in_draft(replica: Replica, draft: Oid, fingerprint: str, take: Json)
     """
     conflict = find_conflict(replica, draft, fingerprint)
     if take == "suggestion":
-        accept_suggestions(replica, conflict.path, hunk_id=conflict.hunk.id)
+        is_whole_file = conflict.form is ConflictForm.LINES
+        hunk_id = None if is_whole_file else conflict.hunk.id
+        accept_suggestions(replica, conflict.path, hunk_id=hunk_id)
     elif type(take) is int:
         resolve(replica, conflict.path, hunk_id=conflict.hunk.id, take=take)
     elif isinstance(take, str) and take in _CHOICES:

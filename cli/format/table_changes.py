@@ -1,0 +1,44 @@
+"""Show changes in tables to people: the key of the row, the column, and the values."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+from pyvcs.cli.format.colour import Paint
+from pyvcs.path_text import printable
+
+if TYPE_CHECKING:
+    from pyvcs.merge.display.table_diff import TableDiff
+
+_NEEDS_QUOTES = re.compile(r'^$|^\s|\s$|[",\\]|: |->')
+
+
+def table_lines(diff: TableDiff, paint: Paint) -> Iterator[str]:
+    """Yield a line for each changed column and cell, and for each added or removed row."""
+
+    def change(before: bytes | None, after: bytes | None) -> str:
+        old = [] if before is None else [paint("removed", _text(before))]
+        new = [] if after is None else [paint("added", _text(after))]
+        return " -> ".join(old + new)
+
+    for before, after in diff.columns:
+        sign = "+" if before is None else "-" if after is None else "~"
+        yield f"{sign} column {change(before, after)}"
+    for what in diff.moved:
+        yield f"> the {what} are in another order"
+    for sign, key, cells in diff.rows:
+        row = f"{sign} {paint('location', ','.join(map(_text, key)))}"
+        if sign == "~":
+            yield from (f"{row} {_text(column)}: {change(old, new)}" for column, old, new in cells)
+        else:
+            values = (f" {_text(c)}: {change(old or None, new or None)}" for c, old, new in cells)
+            yield row + ",".join(values)
+
+
+def _text(cell: bytes) -> str:
+    text = cell.decode(errors="backslashreplace")
+    is_plain = text.isprintable() and not _NEEDS_QUOTES.search(text)
+    return text if is_plain else printable(json.dumps(text, ensure_ascii=False))

@@ -1,0 +1,48 @@
+"""Guess the key of a table, for suggestions and diffs. This never changes a merge."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import cache
+
+from pyvcs.merge.table.keyed_table import KeyedTable
+
+MAX_COLUMNS = 8
+"""How many leading columns are tried, since each costs passes over the table."""
+
+
+def guess_key(*texts: bytes) -> tuple[str, ...]:
+    r"""Return the first columns that tell the rows apart, and mostly keep their values. Else none.
+
+    >>> guess_key(b"town,year,rain\nAyr,1990,7\nAyr,1991,9\nRye,1990,8\n")
+    ('town', 'year')
+    """
+    tables = [KeyedTable(text) for text in texts]
+    first = tables[0]
+    if len(first.names) < 2 or any(t.dialect.delimiter != first.dialect.delimiter for t in tables):
+        return ()
+    cells = cache(first.dialect.cells)  # Most rows are in all versions.
+    names = [name for name in first.names if all(name in table.names for table in tables)]
+    for key in _candidates(names[:MAX_COLUMNS]):
+        if len(key) == len(first.names):
+            break  # Two edits of one row would look like two new rows.
+        versions = []
+        for table in tables:
+            indexes = [table.names.index(name) for name in key]
+            rows = list(filter(any, map(cells, table.body)))
+            keys = {tuple([row[index] for index in indexes if index < len(row)]) for row in rows}
+            keys = {each for each in keys if any(each[:1])}  # Others may continue the row above.
+            if 20 * len(keys) < 19 * len(rows):  # Real tables repeat a few keys.
+                break
+            versions.append(keys)
+        else:
+            if 2 * len(set.intersection(*versions)) >= min(map(len, versions)):
+                return key
+    return ()
+
+
+def _candidates(names: Sequence[str]) -> Iterator[tuple[str, ...]]:
+    for index, name in enumerate(names):
+        yield (name,)
+        if index:
+            yield tuple(names[: index + 1])

@@ -1,0 +1,103 @@
+"""Compare two versions of a table by rows and columns, for people.
+
+Invariant.   Each new value is in the result, and so is each old one, unless its column is gone.
+Not handled. A new key counts as a removed and an added row. Moves are noted, but not listed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Hashable, Iterator, Sequence
+from typing import NamedTuple
+
+from pyvcs.errors import InvalidDocument
+from pyvcs.merge.display.guess_key import guess_key
+from pyvcs.merge.table.dialect import Cells
+from pyvcs.merge.table.keyed_table import KeyedTable, RowName, match_rows
+
+
+class ColumnChange(NamedTuple):
+    """The old and the new name of a column. A version that lacks it has None."""
+
+    before: bytes | None
+    after: bytes | None
+
+
+class CellChange(NamedTuple):
+    """The old and the new value in a column. A missing cell is empty."""
+
+    column: bytes
+    before: bytes
+    after: bytes
+
+
+class RowChange(NamedTuple):
+    """A row that was added (+), removed (-) or changed (~), with the cells that differ."""
+
+    sign: str
+    key: Cells
+    cells: tuple[CellChange, ...]
+
+
+class TableDiff(NamedTuple):
+    """The changes of a table. `moved` may name "rows" and "columns"."""
+
+    columns: list[ColumnChange]
+    rows: list[RowChange]
+    moved: list[str]
+
+
+def compare_tables(before: bytes, after: bytes, key: Sequence[str] = ()) -> TableDiff | None:
+    r"""Compare by a key, or else guess one. Return None if lines show the change better.
+
+    >>> compare_tables(b"id,n\na,1\n", b"id,n\na,2\n").rows[0].cells
+    (CellChange(column=b'n', before=b'1', after=b'2'),)
+    """
+    key = key or guess_key(before, after)
+    try:
+        old, new = KeyedTable(before, key), KeyedTable(after, key)
+    except InvalidDocument:
+        return None
+    if not key or key[0][:1].isdigit():  # The first line is no header.
+        return None
+    match_rows(old, new)
+    old_names, new_names = (
+        dict(zip(table.columns, table.dialect.cells(table.header), strict=True))
+        for table in (old, new)
+    )
+    names = [ColumnChange(old_names.get(c), new_names.get(c)) for c in old_names | new_names]
+    columns = [name for name in names if name.before != name.after]
+    moved = ["rows"] if _is_reordered(old.rows, new.rows) else []
+    moved += ["columns"] if _is_reordered(old_names, new_names) else []
+    rows = list(_row_changes(old, new))
+    return TableDiff(columns, rows, moved) if columns or rows or moved else None
+
+
+def _is_reordered(old: Collection[Hashable], new: Collection[Hashable]) -> bool:
+    return [each for each in old if each in new] != [each for each in new if each in old]
+
+
+def _row_changes(old: KeyedTable, new: KeyedTable) -> Iterator[RowChange]:
+    titles = new.dialect.cells(new.header)
+    has_same_columns = old.columns == new.columns
+    for name in _in_order(old, new):
+        before, after = old.rows.get(name, b""), new.rows.get(name, b"")
+        if before == after and has_same_columns:
+            continue
+        sign = "~" if before and after else "+" if after else "-"
+        values = old.values(before, new.columns), new.values(after, new.columns)
+        cells = tuple(
+            cell
+            for column, cell in zip(new.columns, map(CellChange, titles, *values), strict=True)
+            if cell.before != cell.after and (sign == "~" or column not in new.key)
+        )
+        if cells or sign != "~":
+            yield RowChange(sign, name.key, cells)
+
+
+def _in_order(old: KeyedTable, new: KeyedTable) -> list[RowName]:
+    """Return the new rows, with each removed one after the row that was above it."""
+    positions = {name: (index, 0) for index, name in enumerate(new.rows)}
+    above = -1
+    for index, name in enumerate(old.rows, start=1):
+        above, _ = positions.setdefault(name, (above, index))
+    return sorted(positions, key=positions.__getitem__)

@@ -1,0 +1,103 @@
+"""Conflicts in the cells of a table, from the merge to their resolution. `|` ends a line."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from support.terminals.terminal import Terminal
+
+pytestmark = pytest.mark.slow
+
+RULES = 'version = 1\n[[file]]\npath = "t.csv"\n[[file.place]]\npointer = ""\nidentity = "id"\n'
+BASE = "id,name,price|a,ash,1|b,box,2|c,elm,3|"
+
+
+def commit(person: Terminal, table: str) -> None:
+    person.commit("edit", {"t.csv": table.replace("|", "\n")}, check=False)
+
+
+def table_of(person: Terminal) -> str:
+    return person.read("t.csv").replace("\n", "|")
+
+
+def in_conflict(
+    folder: Path, *, anns: str, bobs: str, rules: str = RULES
+) -> tuple[Terminal, Terminal]:
+    """Return Ann and Bob, after he has pulled her table and committed the open conflict."""
+    ann = Terminal.init(folder / "ann")
+    ann.commit("base", {"t.csv": BASE.replace("|", "\n"), ".pyvcs.toml": rules})
+    ann.run("clone", ".", "../bob")
+    bob = Terminal(folder / "bob")
+    for person, table in ((ann, anns), (bob, bobs)):
+        person.run("config", "sync.conflicts", "continue")
+        commit(person, table)
+    assert bob.run("sync", "--pull", check=False).code == 1
+    return ann, bob
+
+
+def test_a_conflict_stays_with_its_cell_through_later_merges(tmp_path: Path) -> None:
+    ann, bob = in_conflict(tmp_path, anns=BASE.replace("1", "8"), bobs=BASE.replace("1", "7"))
+    commit(bob, table_of(bob).replace("box", "Box"))  # Otherwise, the next merge starts afresh.
+    commit(ann, "id,bin,name,price|d,,fir,4|c,,elm,3|b,,box,2|a,top,Ash,8|")
+    bob.run("sync", "--pull", check=False)
+    bob.run("resolve", "t.csv", "--ours")
+    assert table_of(bob) == "id,bin,name,price|d,,fir,4|c,,elm,3|b,,Box,2|a,top,Ash,7|"
+
+
+def test_a_side_fits_after_your_own_later_edits(tmp_path: Path) -> None:
+    _, bob = in_conflict(tmp_path, anns=BASE.replace("1", "8"), bobs=BASE.replace("1", "7"))
+    commit(bob, "id,name,cost,bin|c,elm,3,|b,box,2,|a,Ash,8,top")
+    bob.run("resolve", "t.csv", "--ours")
+    assert table_of(bob) == "id,name,cost,bin|c,elm,3,|b,box,2,|a,Ash,7,top"
+
+
+def test_markers_follow_a_sorted_row(tmp_path: Path) -> None:
+    _, bob = in_conflict(tmp_path, anns=BASE.replace("1", "8"), bobs=BASE.replace("1", "7"))
+    commit(bob, "id,name,price|c,elm,3|b,box,2|a,ash,8|")
+    bob.run("merge", check=False)
+    assert table_of(bob).startswith("id,name,price|c,elm,3|b,box,2|<<<<<<<")
+    bob.run("resolve", "t.csv", "--ours")
+    assert table_of(bob) == "id,name,price|c,elm,3|b,box,2|a,ash,7|"
+
+
+def test_an_arriving_side_is_yours_although_it_has_their_other_cells(tmp_path: Path) -> None:
+    ann, _ = in_conflict(tmp_path, anns=BASE.replace("1", "7"), bobs=BASE.replace("ash,1", "Ash,8"))
+    ann.run("sync", "--pull", "../bob", check=False)
+    ann.run("resolve", "t.csv", "--ours")
+    assert table_of(ann) == BASE.replace("ash,1", "Ash,7")
+
+
+def test_both_repeats_no_key(tmp_path: Path) -> None:
+    _, bob = in_conflict(tmp_path, anns=BASE + "d,fir,4|", bobs=BASE + "d,oak,5|")
+    assert "--both" not in bob.run("conflicts", check=False).out
+    assert "repeat a key" in bob.run("resolve", "t.csv", "--both", check=False).err
+
+
+@pytest.mark.parametrize(
+    ("table", "reason"),
+    [(BASE.replace("id", "ID"), "no column 'id'"), (BASE.replace(",", ";"), "the delimiter")],
+)
+def test_you_learn_why_the_key_did_not_apply(tmp_path: Path, table: str, reason: str) -> None:
+    _, bob = in_conflict(tmp_path, anns=table, bobs=BASE.replace("3", "4"))
+    assert reason in bob.run("conflicts", check=False).err
+
+
+@pytest.mark.parametrize("later", ["box", "Box"])
+def test_without_a_key_the_cells_are_suggested(tmp_path: Path, later: str) -> None:
+    wider = "id,name,price,bin|a,ash,1,top|b,box,2,|c,elm,3,|"
+    _, bob = in_conflict(tmp_path, anns=wider, bobs=BASE.replace("1", "7"), rules="version = 1")
+    assert 'identity = "id"' in bob.run("conflicts", check=False).err
+    commit(bob, table_of(bob).replace("box", later))
+    bob.run("resolve", "--suggested")
+    assert table_of(bob) == wider.replace("1", "7").replace("box", later)
+
+
+@pytest.mark.parametrize("rules", [RULES, "version = 1"], ids=["declared", "guessed"])
+def test_conflicts_names_the_cell(tmp_path: Path, rules: str) -> None:
+    anns, bobs = BASE.replace("ash,1", "Ash,8"), BASE.replace("1", "7")
+    _, bob = in_conflict(tmp_path, anns=anns, bobs=bobs, rules=rules)
+    listed = bob.run("conflicts", check=False).out
+    assert "~ a price: 1 -> 7" in listed
+    assert ("~ a name: ash -> Ash" in listed) == (rules != RULES)  # With a key, both sides have it.
