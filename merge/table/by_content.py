@@ -16,7 +16,7 @@ from collections.abc import Container, Hashable, Iterable, Iterator, Mapping
 from itertools import count
 from operator import eq
 
-from pyvcs.merge.sequence.matching import matched_runs
+from pyvcs.merge.sequence.matching import matched_runs_despite_moves
 from pyvcs.merge.table.dialect import Cells, Dialect, Rows
 from pyvcs.merge.table.matched_rows import MatchedRows, NamedRows
 from pyvcs.merge.versions import Versions
@@ -109,7 +109,7 @@ class RowsByContent(MatchedRows):
         if len(indexes) == len(self._base) and len(set(side)) == len(side):
             return {new: indexes[row] for new, row in enumerate(side) if row in indexes}
         origins: dict[int, int] = {}
-        for old, new, length in matched_runs(self._base, side):
+        for old, new, length in matched_runs_despite_moves(self._base, side):
             origins.update(enumerate(range(old, old + length), new))
         left = defaultdict(list)
         for old, row in reversed(_others(self._base, set(origins.values()))):

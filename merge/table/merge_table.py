@@ -13,11 +13,12 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator, Sequence
+from contextlib import suppress
 from typing import TypeAlias
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.result import Chunk, ChunkKind
-from pyvcs.merge.sequence.diff3 import diff3_as_git
+from pyvcs.merge.sequence.diff3 import diff3_despite_moves
 from pyvcs.merge.table.balance import breaks_a_balance
 from pyvcs.merge.table.by_content import RowsByContent
 from pyvcs.merge.table.dialect import dialect_of, read_rows
@@ -25,7 +26,9 @@ from pyvcs.merge.table.matched_rows import MatchedRows
 from pyvcs.merge.table.moved_rows import spread_conflicts
 from pyvcs.merge.table.row_checks import rows_depend_on_each_other, rows_with_one_id, shifts_a_grid
 from pyvcs.merge.table.row_order import merge_row_order
+from pyvcs.merge.text.conflict_markers import Style
 from pyvcs.merge.text.lines import LF, merge_setting, split_lines
+from pyvcs.merge.text.merge_text import diff3_of_lines, split_conflicts
 from pyvcs.merge.versions import Versions
 
 _Chunks: TypeAlias = Sequence[Chunk[bytes]]
@@ -36,43 +39,53 @@ def merge_table(matching: MatchedRows, texts: Versions[bytes]) -> _Chunks:
     return _as_lines(_chunks(matching, order_and_check(matching)), texts)
 
 
-def merge_without_key(by_lines: _Chunks) -> _Chunks:
-    r"""Merge a table by the content of its rows, or else keep its merge by lines.
+def merge_without_key(texts: Versions[bytes], style: Style = "diff3") -> _Chunks:
+    r"""Merge a table by the content of its rows. If that isn't safe, merge it by lines.
 
-    >>> old = [b"id,name\n", b"1,ash\n"]
-    >>> by_lines = diff3_as_git(base=old, ours=[*old, b"3,oak\n"], theirs=[*old, b"2,elm\n"])
-    >>> merge_without_key(by_lines.chunks)[-1].result[-2:]
+    `style` is that of the markers, which decides how finely a conflict of lines can be split.
+
+    >>> old = b"id,name\n1,ash\n"
+    >>> texts = Versions(base=old, ours=old + b"3,oak\n", theirs=old + b"2,elm\n")
+    >>> merge_without_key(texts)[-1].result[-2:]
     (b'2,elm\n', b'3,oak\n')
     """
-    is_clean = not _has_conflict(by_lines)
-    if is_clean and not _both_touch_a_line(by_lines):
-        return by_lines
-    texts = Versions(
-        base=b"".join(line for chunk in by_lines for line in chunk.base),
-        ours=b"".join(line for chunk in by_lines for line in chunk.ours),
-        theirs=b"".join(line for chunk in by_lines for line in chunk.theirs),
-    )
+    by_lines = diff3_of_lines(texts, diff3_despite_moves)
+    if by_lines.is_clean and not _both_touch_a_line(by_lines.chunks):
+        return by_lines.chunks
+    texts = _texts_of(by_lines.chunks)  # If a side converted the line endings, all have these now.
     dialect = dialect_of(texts)
     rows = read_rows(texts, dialect)
     if rows is None:
-        return spread_conflicts(by_lines, dialect)
-    matching = RowsByContent(rows, dialect, trusts_ids=not is_clean)
-    if is_clean:  # Only the number of copies is in doubt, so the checks don't run.
-        by_rows = _as_lines(_chunks(matching, merge_row_order(matching)), texts)
-        is_same = not _has_conflict(by_rows) and _counted(by_rows) == _counted(by_lines)
-        return by_lines if is_same or shifts_a_grid(matching) else by_rows
-    try:
-        return merge_table(matching, texts)
-    except InvalidDocument:
-        # A conflict of lines could end in the middle of a row.
-        chunks = diff3_as_git(base=rows.base, ours=rows.ours, theirs=rows.theirs).chunks
-        if _has_conflict(chunks):
-            return _as_lines(spread_conflicts(chunks, dialect), texts)
-        return spread_conflicts(by_lines, dialect)
+        return split_conflicts(spread_conflicts(by_lines.chunks, dialect), style)
+    if by_lines.is_clean:
+        return _recounted(by_lines.chunks, RowsByContent(rows, dialect, trusts_ids=False), texts)
+    with suppress(InvalidDocument):
+        return merge_table(RowsByContent(rows, dialect), texts)
+    # A check has objected. We prefer conflicts of whole rows, as a row can have several lines.
+    by_rows = diff3_despite_moves(base=rows.base, ours=rows.ours, theirs=rows.theirs)
+    if by_rows.is_clean:
+        return split_conflicts(spread_conflicts(by_lines.chunks, dialect), style)
+    return split_conflicts(_as_lines(spread_conflicts(by_rows.chunks, dialect), texts), style)
+
+
+def _recounted(by_lines: _Chunks, matching: MatchedRows, texts: Versions[bytes]) -> _Chunks:
+    """Keep a clean merge by lines, unless it doubles a row or brings back a deleted one.
+
+    Git would accept this merge, so we don't look for ids or for rows that depend on each other.
+    """
+    if shifts_a_grid(matching):
+        return by_lines
+    by_rows = _as_lines(_chunks(matching, merge_row_order(matching)), texts)
+    if any(chunk.is_conflict for chunk in by_rows) or _counted(by_rows) != _counted(by_lines):
+        return by_rows
+    return by_lines
 
 
 def order_and_check(matching: MatchedRows) -> list[Hashable]:
-    """Return the names of all rows in order. Raises InvalidDocument if they aren't independent."""
+    """Return the names of all rows in order, after putting rows with the same id in conflict.
+
+    Raises InvalidDocument if the rows aren't independent, such as those of a ledger.
+    """
     if isinstance(matching, RowsByContent):  # A declared key is trusted.
         matching.oppose(rows_with_one_id(matching))
         if rows_depend_on_each_other(matching):
@@ -84,6 +97,7 @@ def order_and_check(matching: MatchedRows) -> list[Hashable]:
 
 
 def _chunks(matching: MatchedRows, order: list[Hashable]) -> Iterator[Chunk[bytes]]:
+    """Yield a chunk for each row in conflict, and one for the merged rows between them."""
     settled = [matching.header]
     for name in order:
         ours, theirs = matching.merged(name)
@@ -97,8 +111,12 @@ def _chunks(matching: MatchedRows, order: list[Hashable]) -> Iterator[Chunk[byte
     yield Chunk.unstable((), settled, settled)
 
 
-def _has_conflict(chunks: _Chunks) -> bool:
-    return any(chunk.is_conflict for chunk in chunks)
+def _texts_of(chunks: _Chunks) -> Versions[bytes]:
+    return Versions(
+        base=b"".join(line for chunk in chunks for line in chunk.base),
+        ours=b"".join(line for chunk in chunks for line in chunk.ours),
+        theirs=b"".join(line for chunk in chunks for line in chunk.theirs),
+    )
 
 
 def _both_touch_a_line(chunks: _Chunks) -> bool:

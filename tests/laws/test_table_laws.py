@@ -52,6 +52,11 @@ def merge(texts: Versions[bytes], name: str = "a.csv") -> Merged[bytes]:
     return merge_file(name, base=texts.base, ours=texts.ours, theirs=texts.theirs)
 
 
+def has_moved_lines(base: list[bytes], side: list[bytes]) -> bool:
+    unique = [line for line in base if base.count(line) == side.count(line) == 1]
+    return unique != [line for line in side if line in unique]
+
+
 @given(untidy_tables())
 def test_a_clean_merge_by_lines_stays_as_it_is(texts: Versions[bytes]) -> None:
     by_lines, by_rows = merge(texts, "a.txt"), merge(texts)
@@ -65,7 +70,8 @@ def test_a_clean_merge_by_lines_stays_as_it_is(texts: Versions[bytes]) -> None:
         }
         for chunks in (diff3_as_git(base=base, ours=side, theirs=base).chunks for side in sides)
     )
-    assert by_lines.conflicts or ours & theirs or by_rows.shown == by_lines.shown
+    has_moves = any(has_moved_lines(base, side) for side in sides)
+    assert by_lines.conflicts or ours & theirs or has_moves or by_rows.shown == by_lines.shown
 
 
 @given(edited_rows(st.sampled_from([b"tea,4", b"bus,4", b"bus,3", b"jam,5", b"ink,9"])))

@@ -324,3 +324,18 @@ def test_equal_new_rows_conflict_and_either_side_has_one(versions: tuple[str, st
     for side in (b"ours", b"theirs"):
         taken = with_side(result.content, side, (b"ours", b"theirs")).decode()
         assert sorted(taken.split("\n")) == sorted(set("".join(versions).split("|")))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("repeated", ["", "||"], ids=["distinct rows", "blank lines"])
+def test_a_sort_costs_about_as_much_as_any_edit(repeated: str) -> None:
+    rows = [f"{number * 769 % 2000},tree|" for number in range(2000)]
+    base, ours = ("id,name|" + "".join(each) + repeated for each in (rows, sorted(rows)))
+    with at_most_steps(1_500_000):
+        assert merged(base, ours, base + "new,oak|") == ours + "new,oak|"
+
+
+def test_a_conflict_is_a_whole_row_although_its_sides_share_a_line() -> None:
+    versions = appended(TREES, '6,"oak,|tall"|', '6,"oak,|small"|')
+    result = merge_texts("a.csv", *(text.replace("|", "\n") for text in versions))
+    assert result.content.count(b'6,"oak,') == 2
