@@ -13,6 +13,7 @@ from __future__ import annotations
 import re
 from collections import Counter, defaultdict
 from collections.abc import Container, Hashable, Iterable, Iterator, Mapping
+from functools import cached_property
 from itertools import count
 from operator import eq
 
@@ -34,12 +35,18 @@ ENOUGH_ROWS = 20
 DATE_OR_TIME = re.compile(rb"\d{4}-\d\d\b|\d\d?[-/:]\d\d?\b|\d{4}/\d|\d\d?\.\d\d?\.\d{4}")
 
 _GROUPS_OF_CELLS = (slice(1), slice(2), slice(3), slice(-1), slice(1, None))
+"""What may identify an edited row: its first one to three cells, or all but its last or first."""
 
 
 class RowsByContent(MatchedRows):
     """Matches the rows below the first one. The name of a row of the base is its index there.
 
-    `known` rows were sides of earlier conflicts, so it is no accident if both heads have one.
+    A *twin* is a new or edited row that both sides have. It may be one thing or two.
+
+    Args:
+        lines_conflict: Whether git would stop. If not, it keeps both copies of a twin that is in
+            two positions, so we never drop one without asking.
+        known: The sides of earlier conflicts. It is no accident if both heads have such a row.
     """
 
     def __init__(
@@ -47,7 +54,7 @@ class RowsByContent(MatchedRows):
         rows: Versions[Rows],
         dialect: Dialect,
         *,
-        trusts_ids: bool = True,
+        lines_conflict: bool = True,
         known: Container[bytes] = (),
     ) -> None:
         super().__init__(dialect)
@@ -55,17 +62,21 @@ class RowsByContent(MatchedRows):
         rows = rows.map(lambda version: version[1:])
         self._base = rows.base
         self._replacements: list[list[Hashable]] = []
+        """For each place where a side replaced rows, the names of the old and the new ones."""
         self._by_content: list[dict[Hashable, Hashable]] = []
+        """For each side, the names of its new and edited rows, by what `_contents` says of them."""
         our_origins, their_origins = map(self._origins, rows.heads)
         self.tables = Versions(
             base=dict(enumerate(rows.base)),
             ours=self._named(rows.ours, our_origins, kept_by_other={*their_origins.values()}),
             theirs=self._named(rows.theirs, their_origins, kept_by_other={*our_origins.values()}),
         )
-        self._match_twins(known, trusts_ids=trusts_ids)
+        self._match_twins(known, lines_conflict=lines_conflict)
         for names in self._replacements:  # It is a guess which of these rows became which.
-            if any(old and old not in new for old, *new in map(self.row, names)):
+            if any(row.base and row.base not in row.heads for row in map(self.row, names)):
                 self.doubtful.update(names)
+        if lines_conflict:
+            self.doubtful.update(self._possible_edits_of_deleted_rows())
 
     def oppose(self, pairs: Iterable[tuple[Hashable, Hashable]]) -> None:
         """Put rows of ours in conflict with rows of theirs. Two new ones become one conflict."""
@@ -81,6 +92,7 @@ class RowsByContent(MatchedRows):
         self._rename(joined, joined)
 
     def _origins(self, side: Rows) -> dict[int, int]:
+        """Map the index of each row of a side that we can recognize to its index in the base."""
         origins = self._equal_rows(side)
         return origins | self._edited_rows(side, origins)
 
@@ -90,12 +102,11 @@ class RowsByContent(MatchedRows):
         That isn't needed if they have nothing in common, and the other side still has the old ones.
         """
         gone = self._gaps(self._base, set(origins.values()))
-        replaced = [
-            (old, new)
-            for above, new in self._gaps(side, origins).items()
-            if (old := gone.get(origins.get(above, -1)))
-            if not kept_by_other.issuperset(old) or self._may_be_edits(side, old, new)
-        ]
+        replaced = []
+        for above, new in self._gaps(side, origins).items():
+            old = gone.get(origins.get(above, -1))
+            if old and (not kept_by_other.issuperset(old) or self._may_be_edits(side, old, new)):
+                replaced.append((old, new))
         origins = origins | {n: o for old, new in replaced for n, o in zip(new, old, strict=False)}
         contents = dict(self._contents(side, origins))
         names = [origins[n] if n in origins else contents[n] for n in range(len(side))]
@@ -117,6 +128,7 @@ class RowsByContent(MatchedRows):
         return origins | {new: left[row].pop() for new, row in _others(side, origins) if left[row]}
 
     def _edited_rows(self, side: Rows, origins: dict[int, int]) -> dict[int, int]:
+        """Pair the remaining rows that share some cells which no other old row has."""
         gone = {old: self.cells(row) for old, row in _others(self._base, set(origins.values()))}
         added = {new: self.cells(row) for new, row in _others(side, origins)}
         width = min(max(map(len, rows.values()), default=0) for rows in (gone, added))
@@ -150,7 +162,10 @@ class RowsByContent(MatchedRows):
         return gaps
 
     def _contents(self, side: Rows, origins: dict[int, int]) -> Iterator[tuple[int, Hashable]]:
-        """Describe the new and edited rows, to find those that both sides put in one group."""
+        """Yield the index of each new or edited row, with a name that only its twin shares.
+
+        The name includes the row's section or group, because Ann can be a member of two teams.
+        """
         old_rows = set(self._base)
         copies: Counter[Hashable] = Counter()
         heading = leader = b""
@@ -171,35 +186,82 @@ class RowsByContent(MatchedRows):
             copies[row, place] += 1
             yield index, (row, place, copies[row, place])
 
-    def _match_twins(self, known: Container[bytes], *, trusts_ids: bool) -> None:
+    def _match_twins(self, known: Container[bytes], *, lines_conflict: bool) -> None:
         """Decide about each row that both sides wrote. Two people may well buy the same thing.
 
         Edits of different rows stay two rows. Others are one if they have an id, or the same
-        neighbours, as in git. If not, each copy is a conflict, so either side has the row once.
+        position, as in git. If not, each copy is a conflict, so either side has the row once.
         """
         ours, theirs = self._by_content
-        twins = [c for c in ours if c in theirs and (ours[c] != theirs[c] or ours[c] == c)]
-        if not twins:
-            return
-        has_ids = trusts_ids and self._has_ids()
-        around_ours, around_theirs = map(_neighbours, self.tables.heads)
         our_names: dict[Hashable, Hashable] = {}
         their_names: dict[Hashable, Hashable] = {}
-        for twin in twins:
-            mine, yours = ours[twin], theirs[twin]
-            if mine != yours and self.row(mine).theirs and self.row(yours).ours:
-                continue
-            if has_ids or self.row(mine).ours in known or around_ours[mine] == around_theirs[yours]:
-                our_names[mine] = their_names[yours] = twin
-            elif mine == yours:
-                their_names[yours] = twin, "theirs"
-                self.doubtful.update((mine, their_names[yours]))
+        for twin in ours.keys() & theirs.keys():
+            our_name, their_name = ours[twin], theirs[twin]
+            our_row, their_row = self.row(our_name), self.row(their_name)
+            if our_name == their_name and our_row.base:
+                continue  # Both made the same edit.
+            if our_name != their_name and our_row.theirs and their_row.ours:
+                if not all(self._is_edit(row.base, our_row.ours) for row in (our_row, their_row)):
+                    self.doubtful.update((our_name, their_name))
+            elif (
+                (lines_conflict and self._has_ids)
+                or our_row.ours in known
+                or self._have_one_position(our_name, their_name)
+            ):
+                our_names[our_name] = their_names[their_name] = twin
+            elif our_name == their_name:
+                their_names[their_name] = twin, "theirs"
+                self.doubtful.update((our_name, their_names[their_name]))
             else:
-                self.doubtful.update((mine, yours))
+                self.doubtful.update((our_name, their_name))
         self._rename(our_names, their_names)
 
+    def _is_edit(self, old: bytes, new: bytes) -> bool:
+        """Return whether a row kept half of its cells. With only one, its position must do."""
+        return len(self.cells(old)) == 1 or _are_alike(self.cells(old), self.cells(new))
+
+    def _have_one_position(self, our_name: Hashable, their_name: Hashable) -> bool:
+        """Return whether twins have the same neighbours, or one side just appended more.
+
+        Two runs of a job append the same row, and the later one appends another. But where first
+        cells repeat, as in a list of purchases, whole rows do so by chance.
+        """
+        our_above, our_below = self._neighbours.ours[our_name]
+        their_above, their_below = self._neighbours.theirs[their_name]
+        if our_above != their_above:
+            return False
+        is_continued = b"" in (our_below, their_below) and not self._repeats_a_first_cell
+        return our_below == their_below or is_continued
+
+    @cached_property
+    def _neighbours(self) -> Versions[dict[Hashable, tuple[bytes, bytes]]]:
+        return self.tables.map(_rows_around)
+
+    @cached_property
+    def _repeats_a_first_cell(self) -> bool:
+        columns = ([self.cells(row)[0] for row in table.values()] for table in self.tables)
+        return any(len(set(column)) < len(column) for column in columns)
+
+    def _possible_edits_of_deleted_rows(self) -> Iterator[Hashable]:
+        """Yield the new rows that differ in only one cell from a row that both sides lack.
+
+        Usually, its position shows that such a row is an edit, but not if its side moved rows.
+        """
+        base, ours, theirs = self.tables
+        gone = (self.cells(base[name]) for name in base.keys() - ours.keys() - theirs.keys())
+        patterns = {pattern for row in gone for pattern in _without_one_cell(row)}
+        if not patterns:
+            return
+        for side in (ours, theirs):
+            if [name for name in side if name in base] == [name for name in base if name in side]:
+                continue
+            for name in side.keys() - base.keys():
+                if not patterns.isdisjoint(_without_one_cell(self.cells(side[name]))):
+                    yield name
+
+    @cached_property
     def _has_ids(self) -> bool:
-        """Return whether the old rows show that their first cells aren't meant to repeat."""
+        """Whether the old rows show that their first cells aren't meant to repeat."""
         cells = [cell for row in self._base if (cell := self.cells(row)[0])]
         ids = {cell for cell in cells if not DATE_OR_TIME.match(cell)}
         return len(cells) > ENOUGH_ROWS and len(ids) >= NEARLY_ALL * len(cells)
@@ -212,7 +274,13 @@ class RowsByContent(MatchedRows):
         self.tables = Versions(self.tables.base, ours, theirs)
 
 
-def _neighbours(table: NamedRows) -> dict[Hashable, tuple[bytes, bytes]]:
+def _without_one_cell(row: Cells) -> Iterator[tuple[int, bytes]]:
+    for index in range(len(row)):
+        if any(others := row[:index] + row[index + 1 :]):
+            yield index, b"\0".join(others)
+
+
+def _rows_around(table: NamedRows) -> dict[Hashable, tuple[bytes, bytes]]:
     rows = [b"", *table.values(), b""]
     return {name: (rows[index], rows[index + 2]) for index, name in enumerate(table)}
 

@@ -58,7 +58,8 @@ def merge_without_key(texts: Versions[bytes], style: Style = "diff3") -> _Chunks
     if rows is None:
         return split_conflicts(spread_conflicts(by_lines.chunks, dialect), style)
     if by_lines.is_clean:
-        return _recounted(by_lines.chunks, RowsByContent(rows, dialect, trusts_ids=False), texts)
+        matching = RowsByContent(rows, dialect, lines_conflict=False)
+        return _recounted(by_lines.chunks, matching, texts)
     with suppress(InvalidDocument):
         return merge_table(RowsByContent(rows, dialect), texts)
     # A check has objected. We prefer conflicts of whole rows, as a row can have several lines.

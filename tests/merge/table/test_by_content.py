@@ -339,3 +339,26 @@ def test_a_conflict_is_a_whole_row_although_its_sides_share_a_line() -> None:
     versions = appended(TREES, '6,"oak,|tall"|', '6,"oak,|small"|')
     result = merge_texts("a.csv", *(text.replace("|", "\n") for text in versions))
     assert result.content.count(b'6,"oak,') == 2
+
+
+def test_a_later_run_of_a_job_continues_the_earlier_one() -> None:
+    log = "day,visits|2026-03-01,40|2026-03-02,52|"
+    earlier, later = "2026-03-03,47|", "2026-03-03,47|2026-03-04,61|"
+    assert merged(*appended(log, earlier, later)) == log + later
+
+
+def test_an_equal_purchase_is_no_run_of_a_job() -> None:
+    assert merged(*appended("what,cost|bus,3|jam,5|bus,3|", "tea,4|", "tea,4|egg,1|")) is None
+
+
+def test_a_new_row_is_not_doubled_because_each_side_put_it_in_place_of_a_deleted_one() -> None:
+    base = "kind,name,age|tree,ash,30|bush,box,5|tree,elm,80|"
+    ours, theirs = (base.replace(old, "oak,12") for old in ("ash,30", "elm,80"))
+    assert merged(base, ours, theirs) is None
+
+
+def test_a_renamed_row_that_was_sorted_away_conflicts_with_its_deletion() -> None:
+    top = "name,team|"
+    base, theirs = top + "Jo,red|Al,red|Di,blue|Cy,red|", top + "Jo,red|Di,blue|Cy,red|"
+    assert merged(base, top + "Cy,red|Di,blue|Hal,red|Jo,red|", theirs) is None
+    assert merged(base, theirs + "Hal,red|", theirs + "Mo,red|") == theirs + "Hal,red|Mo,red|"
