@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from codecs import BOM_UTF8
+from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from typing import TypeAlias
 
@@ -98,20 +99,20 @@ def with_one_row_ending(tables: Versions[Rows]) -> Versions[Rows]:
 
 
 def _with_one_spelling(tables: Versions[Rows], dialect: Dialect) -> Versions[Rows]:
-    """If a side changed only the quotes, the BOM or the ending of a row, do so in all versions."""
+    """Give rows that differ only in quotes, a BOM or their ending one spelling: the newest."""
 
     def values(row: bytes) -> Cells:
         return tuple(map(unquoted, dialect.spelled_cells(row.removeprefix(BOM_UTF8))))
 
     tables = with_one_row_ending(tables)
-    base, *sides = tables.map(set)
-    spellings: dict[bytes, set[bytes]] = {}
-    for side in sides:
-        removed = {values(row): row for row in sorted(base - side)}
-        for row in side - base if removed else ():
-            if old := removed.get(values(row)):
-                spellings.setdefault(old, set()).add(row)
-    chosen = {row: max(new) for old, new in sorted(spellings.items()) for row in (old, *new)}
+    base, ours, theirs = tables.map(set)
+    spellings: defaultdict[Cells, set[bytes]] = defaultdict(set)
+    for row in (base ^ ours) | (base ^ theirs):
+        spellings[values(row)].add(row)
+    chosen: dict[bytes, bytes] = {}
+    for rows in spellings.values():
+        if new := rows - base:
+            chosen |= dict.fromkeys(rows, max(new))
     return tables.map(lambda rows: [chosen.get(row, row) for row in rows])
 
 

@@ -362,3 +362,8 @@ def test_a_renamed_row_that_was_sorted_away_conflicts_with_its_deletion() -> Non
     base, theirs = top + "Jo,red|Al,red|Di,blue|Cy,red|", top + "Jo,red|Di,blue|Cy,red|"
     assert merged(base, top + "Cy,red|Di,blue|Hal,red|Jo,red|", theirs) is None
     assert merged(base, theirs + "Hal,red|", theirs + "Mo,red|") == theirs + "Hal,red|Mo,red|"
+
+
+def test_the_same_change_with_other_quotes_counts_once() -> None:
+    ours, theirs = "id,name|1,oak|2,elm|3,yew|", 'id,name|1,"oak"|2,elm|3,"yew"|'
+    assert merged("id,name|1,ash|2,elm|", ours, theirs) in (ours, theirs)
