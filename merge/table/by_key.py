@@ -165,7 +165,7 @@ def _merge_columns(tables: Versions[KeyedTable]) -> list[Column]:
 
 
 def _doubtful_rows(tables: Versions[KeyedTable], columns: Sequence[Column]) -> set[RowName]:
-    """Return the rows that only one side added, but that may compete with a change of the other.
+    """Return the rows that only one side changed, but that may compete with a change of the other.
 
     Such a row shares its key with a new row of the other side, or has the place and half of the
     values of a row that both sides removed. Then each side may have given that row another key.
@@ -192,9 +192,12 @@ def _doubtful_rows(tables: Versions[KeyedTable], columns: Sequence[Column]) -> s
         filled = {cell for cell in enumerate(table.values(table.rows[name], columns)) if cell[1]}
         return 2 * len(filled & old) >= len(filled) > 0
 
-    return {
+    doubtful = {
         name
         for table, added in zip(tables.heads, (mine, yours), strict=True)
         for name, above in added.items()
         if name.key in keys or (above in gaps and resembles(table, name, gaps[above]))
     }
+    # The edit of a row with a repeated key is a deletion and an addition. If only the addition were
+    # in conflict, rejecting it would leave neither the new row nor the old one.
+    return doubtful | {name for name in base - everywhere if name.key in keys}

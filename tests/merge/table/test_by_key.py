@@ -95,3 +95,10 @@ def test_a_misspelled_key_needs_a_review() -> None:
     merged = merge(BASE, BASE + "c,x,|", BASE + "d,y,|", key="ID")
     assert merged.conflicts
     assert "no column 'ID'" in merged.warnings[-1]
+
+
+def test_a_side_has_all_its_rows_of_a_repeated_key() -> None:
+    base = BASE + "a,aye,|"
+    ours, theirs = base.replace("yes", "Yes"), base.replace("aye", "Aye")
+    merged = merge(base, ours, theirs)
+    assert (text_of(merged.take("ours")), text_of(merged.take("theirs"))) == (ours, theirs)
