@@ -10,6 +10,7 @@ from typing import NamedTuple, TypeAlias, TypeVar
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.table.dialect import Cells, dialect_of, unquoted
+from pyvcs.merge.text.lines import LF
 
 T = TypeVar("T", bound=Hashable)
 
@@ -28,11 +29,11 @@ class RowName(NamedTuple):
 class KeyedTable:
     """One version of a table. Its `header` and the rows of its `body` have their original bytes.
 
-    `match_rows` fills in `rows`. Raises InvalidDocument if the text lacks a column of the key.
+    `match_rows` fills in `rows`. Raises InvalidDocument if the key can't apply to the text.
     """
 
     def __init__(self, text: bytes, key: Sequence[str] = ()) -> None:
-        self.bom = BOM_UTF8 * text.startswith(BOM_UTF8)
+        self.bom = BOM_UTF8 if text.startswith(BOM_UTF8) else b""
         text = text.removeprefix(BOM_UTF8)
         self.dialect = dialect_of([text])
         self.header, *self.body = self.dialect.rows(text)
@@ -41,6 +42,8 @@ class KeyedTable:
         for name in key:
             if name not in self.names:
                 raise InvalidDocument(f"the table has no column {name!r}")
+        if key and b"\r" in text and LF not in text:
+            raise InvalidDocument("its lines end with a carriage return alone")
         self.key_names = key
         self._key_indexes = [self.names.index(name) for name in key]
         self.key = [self.columns[index] for index in self._key_indexes]
@@ -85,9 +88,8 @@ def match_rows(*tables: KeyedTable) -> None:
         for (name, number), row in zip(_numbered(names), table.body, strict=True):
             table.rows[RowName(*name, number)] = row
     for table in tables[1:]:
-        for index, column in replaced_columns(tables[0], table):
-            if _keeps_most_values(tables[0], table, index):
-                table.columns[index] = column
+        renamed = _renamed_columns(tables[0], table)
+        table.columns = [renamed.get(column, column) for column in table.columns]
 
 
 def replaced_columns(old: KeyedTable, new: KeyedTable) -> list[tuple[int, Column]]:
@@ -97,13 +99,43 @@ def replaced_columns(old: KeyedTable, new: KeyedTable) -> list[tuple[int, Column
     return [(index, pair[0]) for index, pair in pairs if shared.isdisjoint(pair)]
 
 
-def _keeps_most_values(old: KeyedTable, new: KeyedTable, index: int) -> bool:
-    def values(table: KeyedTable) -> set[tuple[RowName, Cells]]:
-        column = [table.columns[index]]
-        return {(name, table.values(row, column)) for name, row in table.rows.items()}
+def _renamed_columns(old: KeyedTable, new: KeyedTable) -> dict[Column, Column]:
+    """Map new columns to missing ones. In the same position, most values must be the same."""
+    gone = [column for column in old.columns if column not in new.columns]
+    added = [column for column in new.columns if column not in old.columns]
+    names = [name for name in old.rows if name in new.rows] if gone and added else []
+    if not names:
+        return {}
 
-    filled = {(name, cells) for name, cells in values(old) if any(cells) and name in new.rows}
-    return 4 * len(filled & values(new)) > 3 * len(filled)
+    def by_column(table: KeyedTable, columns: list[Column]) -> dict[Column, Cells]:
+        rows = (table.values(table.rows[name], columns) for name in names)
+        return dict(zip(columns, zip(*rows, strict=True), strict=True))
+
+    before, after = by_column(old, gone), by_column(new, added)
+    renamed = {}
+    for index, column in replaced_columns(old, new):
+        if _keeps_most(before[column], after[new.columns[index]]):
+            renamed[new.columns[index]] = column
+            del before[column], after[new.columns[index]]
+    # Elsewhere, we need all values, because columns of flags are often nearly equal.
+    old_columns, new_columns = _by_unique_values(before), _by_unique_values(after)
+    moved = old_columns.keys() & new_columns.keys()
+    return renamed | {new_columns[values]: old_columns[values] for values in moved}
+
+
+def _by_unique_values(columns: dict[Column, Cells]) -> dict[Cells, Column]:
+    """Return the columns by their values, except those that are constant or equal to another."""
+    counts = Counter(columns.values())
+    return {
+        values: column
+        for column, values in columns.items()
+        if counts[values] == 1 and len(set(values)) > 1
+    }
+
+
+def _keeps_most(before: Cells, after: Cells) -> bool:
+    kept = [old == new for old, new in zip(before, after, strict=True) if old]
+    return 4 * kept.count(True) > 3 * len(kept)
 
 
 def _numbered(items: Iterable[T]) -> list[tuple[T, int]]:

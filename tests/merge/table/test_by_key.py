@@ -33,6 +33,11 @@ CLEAN = {
         "id,fr,en,de|a,oui,yes,|b,,no,|c,,hi,|",
     ),
     "renamed column": (BASE.replace("en", "us"), BASE + "c,hi,|", "id,us,de|a,yes,|b,no,|c,hi,|"),
+    "renamed and moved column": (
+        "id,de,us|a,,yes|b,,no|",
+        BASE.replace("no", "No"),
+        "id,de,us|a,,yes|b,,No|",
+    ),
     "new row after a common deletion": ("id,en,de|a,yes,|", *["id,en,de|a,yes,|c,hi,|"] * 2),
     "removed column": ("id,en|a,yes|b,no|", "id,en,de|a,Yes,|", "id,en|a,Yes|"),
     "saved by another program": (
@@ -59,6 +64,7 @@ DISPUTED = {
     "a value in a renamed column": (BASE, BASE.replace("de", "fr"), BASE + "c,hi,hallo|"),
     "two names of one column": (BASE, BASE.replace("de", "fr"), BASE.replace("de", "it")),
     "balance": tuple("id,sum,left|a,90,90|" + row for row in ("", "b,-2,88|", "c,-3,87|")),
+    "carriage returns": tuple(f"id,n\ra,1\r{row}" for row in ("", "b,2\r", "c,3\r")),
     "delimiter": (BASE, BASE.replace(",", ";"), BASE + "c,hi,|"),
     "a name that the other side takes": (BASE, BASE.replace("en", "fr"), "id,en,de,fr|a,yes,,|"),
 }
