@@ -3,12 +3,12 @@
 Idea.        Match the rows that the merge wrote with those of the table: by key, or by content.
              With a key, a conflict is only about the cells in which its sides differ. So each side
              takes its other cells, and its columns, from the table as it is now.
-Not handled. Conflicts of several rows, of a repeated key, or of a column that was removed since.
+Not handled. Conflicts of several rows, or of a column that was removed since.
 """
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 
@@ -18,6 +18,7 @@ from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.file_format import format_of
 from pyvcs.merge.table.by_content import RowsByContent
 from pyvcs.merge.table.dialect import (
+    Cells,
     Dialect,
     Rows,
     dialect_of,
@@ -31,9 +32,25 @@ from pyvcs.merge.versions import Versions
 
 
 class RowHunk:
-    """A conflict about the row `name`, which was stored with the columns of `old`."""
+    """A conflict that was stored with the columns of `old`, as it applies to a later `table`.
 
-    def __init__(self, stored: ConflictHunk, old: KeyedTable, table: KeyedTable) -> None:
+    `repeated` has the table's rows for each key that is empty or not unique. Raises InvalidDocument
+    if the conflict isn't about one row, or if one of its columns is gone.
+
+    Attributes:
+        name: The row in conflict.
+        now: That row in the table, or b"" if it was deleted since.
+        disputed: The columns in which the sides differ.
+        hunk: The conflict with the table's columns, and with its values in all undisputed cells.
+    """
+
+    def __init__(
+        self,
+        stored: ConflictHunk,
+        old: KeyedTable,
+        table: KeyedTable,
+        repeated: Mapping[Cells, list[RowName]],
+    ) -> None:
         self._old, self._table, self._shown = old, table, old.cells(stored.shown)
         sides = [old.dialect.rows(side) for side in stored.contents if side]
         keys = {old.key_of(row) for rows in sides for row in rows}
@@ -43,9 +60,18 @@ class RowHunk:
         self.disputed = {column for column, *values in columns if len(set(values)) > 1}
         if not self.disputed.issubset(table.columns):
             raise InvalidDocument("the column of a conflict is gone")
-        self.name = RowName(keys.pop(), (), 0)
+        [key] = keys
+        self.name = self._row_with_a_side(stored, repeated.get(key, [])) or RowName(key, (), 0)
         self.now = table.rows.get(self.name, b"")
         self.hunk = stored.with_contents(self.updated)
+
+    def _row_with_a_side(self, stored: ConflictHunk, names: list[RowName]) -> RowName | None:
+        """Choose among the rows of one key. It repeats if somebody has only deleted the markers."""
+        table = self._table
+        columns = [column for column in table.columns if column in self._shown]
+        by_values = {table.values(table.rows[name], columns): name for name in names}
+        sides = (self._old.values(side, columns) for side in stored.contents if side)
+        return next((by_values[side] for side in sides if side in by_values), None)
 
     def updated(self, content: bytes) -> bytes:
         """Return a side or a resolution with the later edits of undisputed cells."""
@@ -69,10 +95,15 @@ def row_hunks(file: ConflictFile, table: KeyedTable) -> list[RowHunk]:
     old = KeyedTable(above if isinstance(above, bytes) else b"", table.key_names)
     for index, column in replaced_columns(table, old):
         old.columns[index] = column
-    rows = [RowHunk(hunk, old, table) for hunk in file.hunks]
-    keys = {row.name.key for row in rows} - {name.key for name in table.rows if name.values}
-    if len(keys) < len(rows) or old.dialect.delimiter != table.dialect.delimiter:
-        raise InvalidDocument("a conflict has a repeated key, or another delimiter")
+    if old.dialect.delimiter != table.dialect.delimiter:
+        raise InvalidDocument("the delimiter has changed")
+    repeated = defaultdict(list)
+    for name in table.rows:
+        if name.values:
+            repeated[name.key].append(name)
+    rows = [RowHunk(hunk, old, table, repeated) for hunk in file.hunks]
+    if len({row.name for row in rows}) < len(rows):
+        raise InvalidDocument("two conflicts are about the same row")
     return rows
 
 
@@ -81,15 +112,7 @@ def find_rows(file: ConflictFile, rows: Rows, dialect: Dialect) -> list[tuple[Co
 
     A slice has one row, or is where the row was deleted. Each side gets a line ending.
     """
-    merged: list[bytes] = []
-    hunks = {}
-    for part in file.parts:
-        if isinstance(part, ConflictHunk):
-            if not (merged and part.shown) or any(dialect.rows(s)[1:] for s in part.contents):
-                raise InvalidDocument("a conflict is not about one row")
-            hunks[len(merged)] = part.with_contents(lambda row: row and b"".join(dialect.rows(row)))
-        if text := part if isinstance(part, bytes) else part.shown:
-            merged += dialect.rows(text)
+    merged, hunks = _shown_rows(file, dialect)
     present = set(rows)
     counts = Counter([*merged, *(side for hunk in hunks.values() for side in hunk.contents[1:])])
     for index, hunk in hunks.items():  # Another side may have nothing in common with the shown one.
@@ -101,25 +124,43 @@ def find_rows(file: ConflictFile, rows: Rows, dialect: Dialect) -> list[tuple[Co
     places, end = {}, 1
     for index, name in enumerate(before, start=1):
         start = indexes.get(name, end)
-        end = start + (name in indexes)
+        end = start + 1 if name in indexes else start
         places[index] = slice(start, end)
     return [(hunk, places[index]) for index, hunk in hunks.items()]
+
+
+def _shown_rows(
+    file: ConflictFile, dialect: Dialect
+) -> tuple[list[bytes], dict[int, ConflictHunk]]:
+    """Return the rows that the merge wrote, and the conflicts by the index of their row."""
+    rows: list[bytes] = []
+    hunks = {}
+    for part in file.parts:
+        if isinstance(part, ConflictHunk):
+            is_header = not rows
+            has_several_rows = any(len(dialect.rows(side)) > 1 for side in part.contents)
+            if is_header or has_several_rows or not part.shown:
+                raise InvalidDocument("a conflict is not about one row")
+            hunks[len(rows)] = part.with_contents(lambda row: row and b"".join(dialect.rows(row)))
+        if text := part if isinstance(part, bytes) else part.shown:
+            rows += dialect.rows(text)
+    return rows, hunks
 
 
 def sides_share_a_key(file: ConflictFile, hunk: ConflictHunk, key: Sequence[str]) -> bool:
     """Return whether keeping all sides of a conflict would repeat a key."""
     try:
-        table = KeyedTable(first_line(file), key)
+        table = KeyedTable(header_of(file), key)
     except InvalidDocument:
         return False
     sides = [set(filter(any, map(table.key_of, table.dialect.rows(s)))) for s in hunk.contents]
     return len(set().union(*sides)) < sum(map(len, sides))
 
 
-def first_line(file: ConflictFile) -> bytes:
-    """Return the first line that the merge wrote, which has the names of the columns."""
+def header_of(file: ConflictFile) -> bytes:
+    """Return the first row that the merge wrote, which has the names of the columns."""
     texts = (part if isinstance(part, bytes) else part.shown for part in file.parts)
-    return next(filter(None, texts), b"").partition(LF)[0]
+    return KeyedTable(next(filter(None, texts), b"")).header
 
 
 class FollowedRows:

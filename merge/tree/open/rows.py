@@ -54,9 +54,8 @@ def merge_open_table(
     dialect = dialect_of(texts)
     with suppress(InvalidDocument):
         if key := declared_key(merge.path, merge.rules):
-            return _OpenCells(merge, RowsByKey(texts, key), files, contested).merge(
-                is_ended=is_ended
-            )
+            by_key = RowsByKey(texts, key)
+            return _OpenCells(merge, by_key, files, contested).merge(is_ended=is_ended)
         if rows := read_rows(texts, dialect):
             sides = {side for file in files.base for hunk in file.hunks for side in hunk.contents}
             known = {row for side in sides | contested.lines for row in dialect.rows(side)}
@@ -82,6 +81,7 @@ class _OpenRows(Generic[_Matching]):
         self._occurrences: Counter[frozenset[bytes]] = Counter()
 
     def merge(self, *, is_ended: bool) -> tuple[bytes, ConflictFile]:
+        """Return the table and its conflicts. `is_ended` says whether it gets a final newline."""
         deleted = sorted(self._hunks.keys() - self._rows.keys(), key=ascii)  # but still open
         merged = {name: self._merge_row(name) for name in (*self._rows, *deleted)}
         header = self._matching.header
@@ -93,9 +93,13 @@ class _OpenRows(Generic[_Matching]):
     def _named_hunks(
         self, file: ConflictFile, version: int
     ) -> Iterator[tuple[Hashable, ConflictHunk]]:
+        """Yield each conflict of a version with the name of its row.
+
+        If that version has deleted the row, another one may still have it, and know its name.
+        """
         matching = self._matching
         table = matching.tables[version]
-        names = [None, *table]
+        names = [None, *table]  # The header has no name.
         gone = {row: n for other in matching.tables for n, row in other.items() if n not in table}
         for hunk, place in find_rows(file, [matching.header, *table.values()], matching.dialect):
             found = names[place] or [gone[side] for side in hunk.contents if side in gone]
@@ -118,11 +122,12 @@ class _OpenRows(Generic[_Matching]):
         return not self._contested.lines.isdisjoint(row.splitlines())
 
     def _merge_open_row(self, name: Hashable, held: Versions[Siblings[bytes]]) -> Siblings[bytes]:
+        """Merge the sides of one row. If both heads have chosen one, both choices stay."""
         ids = {hunk.id for version in self._hunks.get(name, ()) for hunk in version}
         if held.base in held.heads and ids and ids <= self._contested.unopposed:
-            return merge_siblings(held)
+            return merge_siblings(held)  # Only one head has resolved this very conflict.
         saved = set(filter(self._is_contested, held.ours.contents | held.theirs.contents))
-        saved -= self._settled  # as after `resolve --both`
+        saved -= self._settled  # After `resolve --both`, the second side is a row of its own.
         if self._contested.deletions:
             saved.add(b"")
         return merge_siblings(held, must_stay=saved.__contains__, shown_head=self._head)
@@ -217,7 +222,8 @@ class _OpenCells(_OpenRows[RowsByKey]):
             return Siblings(b"")
         merged = [self._merge_part(each, contested, set()) for each in map(Versions, *cells)]
         rows = sorted(filter(None, held.ours.contents | held.theirs.contents))
-        write = partial(self._write, like=[*rows, *sorted(self._rows.get(name, ()))])
+        like = [*sorted(held.base.contents), *rows, *sorted(self._rows.get(name, ()))]
+        write = partial(self._write, like=like)
         shown, *others = map(write, _sides(merged, map(self._values, rows)))
         now = write(cell.now for cell in merged) if exists.now or is_edited else b""
         deletion = [b""] if False in exists.contents else []

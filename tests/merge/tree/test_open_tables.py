@@ -1,0 +1,127 @@
+"""A table goes on merging while a row is in conflict. In these tables, a space ends a row."""
+
+from __future__ import annotations
+
+import pytest
+
+from pyvcs.merge.conflicts.conflict_file import parse_conflict_file
+from pyvcs.objects.oid import Oid
+from support.generators.pasts import Past
+
+KEY = 'version = 1\n[[file]]\npath = "t.csv"\n[[file.place]]\npointer = ""\nidentity = "id"\n'
+
+with_and_without_key = pytest.mark.parametrize("rules", [KEY, "version = 1"], ids=["key", "no key"])
+
+
+class Tables(Past):
+    """The history of one table."""
+
+    def __init__(self, rules: str = "version = 1") -> None:
+        super().__init__()
+        self._rules = rules
+
+    def _files(self, rows: str) -> dict[str, str]:
+        return {".pyvcs.toml": self._rules, "t.csv": f"id,dish {rows} ".replace(" ", "\n")}
+
+    def resolve(self, rows: str, *parents: Oid) -> Oid:
+        """Commit these rows without any conflict."""
+        return self.commit(self._files(rows), *parents)
+
+    def resolve_one(self, number: int, rows: str, parent: Oid) -> Oid:
+        """Commit these rows, and leave all conflicts open but one."""
+        conflict = self.conflicts(parent)[number]
+        name = conflict.file.decode()
+        file = parse_conflict_file(conflict.file, self.files(parent)[name].encode())
+        assert file is not None
+        others = file.without({conflict.hunk.id}).encode().decode()
+        return self.go_on(parent, {**self._files(rows), name: others})
+
+    def edit(self, rows: str, parent: Oid) -> Oid:
+        return self.go_on(parent, self._files(rows))
+
+    def in_conflict(self, *, base: str, ours: str, theirs: str) -> Oid:
+        root = self.resolve(base)
+        merged = self.merge(self.edit(ours, root), self.edit(theirs, root))
+        assert self.conflicts(merged)
+        return self.go_on(merged)
+
+    def rows(self, commit: Oid) -> list[str]:
+        return self.files(commit)["t.csv"].split()[1:]
+
+    def sides(self, commit: Oid) -> list[set[str]]:
+        hunks = (conflict.hunk for conflict in self.conflicts(commit))
+        return [{side.decode().strip() for side in hunk.contents} for hunk in hunks]
+
+
+def tea_or_soup(past: Tables) -> Oid:
+    return past.in_conflict(
+        base="a,egg b,jam c,old", ours="a,egg b,jam c,tea", theirs="a,egg b,jam c,soup"
+    )
+
+
+@with_and_without_key
+def test_the_other_rows_go_on_merging(rules: str) -> None:
+    past = Tables(rules)
+    start = tea_or_soup(past)
+    ann, bob = past.edit("d,pie c,tea b,jam a,egg", start), past.edit("b,ham c,tea e,bun", start)
+    merged = past.merge(ann, bob)
+    assert sorted(past.rows(merged)) == ["b,ham", "c,tea", "d,pie", "e,bun"]
+    assert past.sides(merged) == [{"c,tea", "c,soup"}]
+
+
+@with_and_without_key
+def test_opposed_choices_reopen_only_their_row(rules: str) -> None:
+    past = Tables(rules)
+    start = tea_or_soup(past)
+    ann = past.resolve("a,egg b,jam c,tea d,pie", start)
+    merged = past.merge(ann, past.resolve("a,egg c,soup e,bun", start))
+    assert {"a,egg", "d,pie", "e,bun"} == set(past.rows(merged)) - {"c,tea", "c,soup"}
+    assert past.sides(merged) == [{"c,tea", "c,soup"}]
+
+
+@with_and_without_key
+def test_somebody_can_keep_both_rows_by_deleting_the_markers(rules: str) -> None:
+    past = Tables(rules)
+    start = tea_or_soup(past)
+    ann = past.resolve("a,egg b,jam c,tea c,soup d,pie", start)
+    merged = past.merge(ann, past.edit("c,tea e,bun b,jam a,egg", start))
+    assert sorted(past.rows(merged)) == ["a,egg", "b,jam", "c,soup", "c,tea", "d,pie", "e,bun"]
+    assert not past.sides(merged)
+
+
+def test_rows_go_on_merging_beside_a_conflict_about_a_repeated_key() -> None:
+    past = Tables(KEY)
+    start = past.in_conflict(base="a,egg", ours="a,egg a,tea", theirs="a,egg a,soup")
+    shown = " ".join(past.rows(start))
+    merged = past.merge(past.edit(f"{shown} d,pie", start), past.edit(f"{shown} e,bun", start))
+    assert past.rows(merged) == [*past.rows(start), "d,pie", "e,bun"]
+    assert past.sides(merged) == past.sides(start)
+
+
+def test_two_people_who_keep_both_rows_agree_in_any_order() -> None:
+    past = Tables()
+    start = past.in_conflict(base="a,egg", ours="a,egg c,tea", theirs="a,egg c,soup")
+    ann = past.resolve("a,egg c,tea c,soup d,pie", start)
+    merged = past.merge(ann, past.resolve("a,egg c,soup c,tea", start))
+    assert sorted(past.rows(merged)) == ["a,egg", "c,soup", "c,tea", "d,pie"]
+    assert not past.sides(merged)
+
+
+def test_a_side_that_has_become_a_row_is_not_asked_about_again() -> None:
+    past = Tables()
+    start = past.in_conflict(base="a,egg", ours="a,egg c,tea", theirs="a,egg c,soup")
+    ann = past.resolve("a,egg c,tea c,soup", start)
+    bob = past.resolve("a,egg c,tea c,soup d,pie", start)
+    still_open = past.commit({**past.files(start), "t.csv": past.files(bob)["t.csv"]}, bob)
+    merged = past.merge(ann, still_open)
+    assert past.rows(merged) == ["a,egg", "c,tea", "c,soup", "d,pie"]
+    assert not past.sides(merged)
+
+
+@with_and_without_key
+def test_a_choice_holds_although_both_resolved_another_row(rules: str) -> None:
+    past = Tables(rules)
+    start = past.in_conflict(base="a,old b,jam c,old", ours="a,egg b,jam c,tea", theirs="b,jam")
+    ann = past.resolve("a,egg b,jam c,tea", start)
+    merged = past.merge(ann, past.resolve_one(0, "b,jam c,tea", start))
+    assert past.sides(merged) == [{"a,egg", ""}]
