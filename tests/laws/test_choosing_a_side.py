@@ -120,8 +120,6 @@ def test_one_side_drops_and_doubles_no_row_of_a_table(row: str, name: str, merge
         boards = old, *(edited(rng, old, ["oil", "rye", "nut"]) for _ in range(2))
         base, ours, theirs = (table(board, rng.choice(["\n", "\n", ""])) for board in boards)
         merged = merge_file("a.csv", base=base, ours=ours, theirs=theirs)
-        if merged.is_clean:
-            continue
         for taken in map(count, (merged.take("ours"), merged.take("theirs"))):
             assert count(base) & count(ours) & count(theirs) <= taken, (base, ours, theirs)
             assert set(taken.values()) <= {1}, (base, ours, theirs)

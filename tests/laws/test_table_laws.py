@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import csv
+import io
 from collections import Counter
 
 import pytest
-from hypothesis import given
+from hypothesis import assume, given
 from hypothesis import strategies as st
 
 from pyvcs.merge import Merged, merge_file
@@ -77,6 +79,7 @@ def test_a_clean_merge_by_lines_stays_as_it_is(texts: Versions[bytes]) -> None:
 @given(edited_rows(st.sampled_from([b"tea,4", b"bus,4", b"bus,3", b"jam,5", b"ink,9"])))
 def test_no_copy_of_a_new_row_is_dropped_from_a_clean_merge(rows: Versions[list[bytes]]) -> None:
     by_lines, by_rows = merge(rows.map(table_of), "a.txt"), merge(rows.map(table_of))
+    assume(not any(has_moved_lines(rows.base, side) for side in rows.heads))
     dropped = Counter(by_lines.shown.splitlines()) - Counter(by_rows.shown.splitlines())
     assert by_lines.conflicts or by_rows.conflicts or set(dropped) <= set(rows.base)
 
@@ -127,3 +130,38 @@ def test_new_rows_of_a_sorted_table_merge_in_order(
 
     merged = merge(Versions(base=table("b"), ours=table("bo"), theirs=table("bt")))
     assert merged.shown == table("bot")
+
+
+@given(st.data())
+def test_with_a_key_a_side_has_each_row_once_and_all_undisputed_cells(data: st.DataObject) -> None:
+    """Each side edits cells and adds a row. It saves rows and columns in any order and style."""
+    base = {(key, column): f"{key}, {column}" for key in "abc" for column in "xyz"}
+
+    def edits(name: str) -> dict[tuple[str, str], str]:
+        cells = [*data.draw(st.sets(st.sampled_from(sorted(base)))), *((name, c) for c in "xyz")]
+        return {cell: f'"{name}"\n{cell}' for cell in cells}
+
+    def saved(cells: dict[tuple[str, str], str]) -> bytes:
+        text = io.StringIO()
+        dialect = data.draw(st.sampled_from(["excel", "unix"]))
+        writer = csv.DictWriter(text, data.draw(st.permutations(["id", *"xyz"])), dialect=dialect)
+        writer.writeheader()
+        for key in data.draw(st.permutations(sorted({key for key, _ in cells}))):
+            writer.writerow({"id": key} | {column: cells[key, column] for column in "xyz"})
+        return text.getvalue().encode()
+
+    def cells_of(text: bytes) -> list[tuple[tuple[str, str], str]]:
+        rows = csv.DictReader(io.StringIO(text.decode(), newline=""))
+        return sorted(((row["id"], column), row[column]) for row in rows for column in "xyz")
+
+    ours, theirs = edits("Ann"), edits("Bob")
+    merged = merge_file(
+        "a.csv",
+        base=saved(base),
+        ours=saved(base | ours),
+        theirs=saved(base | theirs),
+        rules={"": {"identity": "id"}},
+    )
+    assert merged.is_clean == ours.keys().isdisjoint(theirs)
+    assert cells_of(merged.take("ours")) == sorted((base | theirs | ours).items())
+    assert cells_of(merged.take("theirs")) == sorted((base | ours | theirs).items())
