@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from pathlib import Path
 from random import Random
 
@@ -12,8 +13,12 @@ FILES = "ours.csv", "base.csv", "theirs.csv"
 
 
 def benchmark(folder: Path, scale: Scale) -> list[Row]:
-    """Measure edits whose lines merge, and edits that need a merge by rows."""
-    return [merge(folder, scale, are_adjacent=False), merge(folder, scale, are_adjacent=True)]
+    """Measure edits whose lines merge, and edits that need a merge by rows or by cells."""
+    return [
+        merge(folder, scale, are_adjacent=False),
+        merge(folder, scale, are_adjacent=True),
+        merge_by_key(folder, scale),
+    ]
 
 
 def merge(folder: Path, scale: Scale, *, are_adjacent: bool) -> Row:
@@ -41,9 +46,32 @@ def merge(folder: Path, scale: Scale, *, are_adjacent: bool) -> Row:
     return row
 
 
-def _table(count: int, *, edited: set[int]) -> str:
+def merge_by_key(folder: Path, scale: Scale) -> Row:
+    """Merge a table in which the sides changed the price and the name of the same rows."""
+    count = scale.size(100_000)
+    rows = set(Random(1).sample(range(count), count // 1000))
+    (folder / "base.csv").write_text(_table(count, edited=set()))
+    (folder / "ours.csv").write_text(_table(count, edited=rows))
+    (folder / "theirs.csv").write_text(_table(count, edited=set(), renamed=rows))
+    expected = _table(count, edited=rows, renamed=rows)
+
+    row = Row(f"merge {count:,} rows of CSV by a key, edits of the same rows")
+    for _ in scale.runs(3):
+        merged = row.cpu_time_and_memory(
+            "pyvcs", folder, "pyvcs", "merge-file", "--key", "=id", *FILES
+        )
+        check(merged == expected, "pyvcs merged the table wrongly")
+    command = "daff", "merge", "--id", "id", "base.csv", "ours.csv", "theirs.csv"
+    merged = row.cpu_time_and_memory("daff", folder, *command)
+    check(merged == expected, "daff merged the table wrongly")
+    return row
+
+
+def _table(count: int, *, edited: set[int], renamed: Iterable[int] = ()) -> str:
     records = [record(number) for number in range(count)]
     for number in edited:
         records[number]["price"] += 1
+    for number in renamed:
+        records[number]["name"] += " (new)"
     rows = ("{id},{name},{price},{tags[0]},{size[w]}\n".format_map(fields) for fields in records)
     return "id,name,price,tag,width\n" + "".join(rows)
