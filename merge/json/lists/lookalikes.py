@@ -5,42 +5,26 @@ Idea.        If a record has no id or name, any of its strings or numbers may be
              another house, to which his edit doesn't apply. So if both sides changed a record, we
              report it unless they kept the same strings and numbers of the base. Adding a member,
              flipping a boolean or editing a nested list of records doesn't count.
-             Nested settings are an exception. A workflow's step {"uses": "setup", "with": {...}}
-             is known by its action, so edits under `with` can merge. We call the part that
-             identifies a record its *head*, and report no record whose head both sides left alone.
-             The head has all scalars down to the first level whose strings tell the record from
-             the others in its list, and the ids and names on the level below that.
+             Nor do we report a large record that keeps many strings that no other record has.
 Invariant.   A reported record only leads to a conflict. It never changes how items are matched.
 Cost.        Linear in the size of the lists.
-Not handled. A replacement that differs only in the ways that don't count, or only below the head.
-             Declare the rule `strict` to catch those.
+Not handled. A replacement that differs only in the ways that don't count, or that keeps that many
+             unique strings. Declare the rule `strict` to catch those.
 """
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Hashable, Iterator, Mapping, Sequence
-from itertools import chain, islice, repeat
-from typing import TypeAlias
+from collections.abc import Hashable, Iterator, Mapping
+from itertools import repeat
 
 from pyvcs.merge.json.equality import ValueKeys, all_differ
-from pyvcs.merge.json.lists.match_items import (
-    ID_FIELDS,
-    ListVersion,
-    can_be_id,
-    identity_of,
-    is_record,
-)
+from pyvcs.merge.json.lists.match_items import ListVersion, can_be_id, identity_of, is_record
+from pyvcs.merge.json.lists.unique_strings import FieldString, strings_of, unique_strings
 from pyvcs.merge.json.value import Json
 
-_Level: TypeAlias = list[tuple[tuple[str, ...], Json]]
-"""The scalars at one depth of a record, each with the keys above it."""
-
-_CLASS_FIELDS = ("type", "@type", "__typename", "kind")
-"""Fields that say what sort of thing a record is, but not which one."""
-
-_ID_SUFFIXES = ("_id", "Id", "ID")
-"""The endings of fields that refer to something by its id, such as `user_id`."""
+MIN_UNIQUE_STRINGS = 10
+"""How many unique strings identify a record. A payment can keep a few, but have a new payee."""
 
 
 def lookalikes(
@@ -57,7 +41,7 @@ def lookalikes(
     without_id = base.without_id(range(len(base.items)))
     # If only some steps of a workflow have an `id`, the others may still have a name of their own.
     holders = Counter(identity_of(base.items[index], keys) for index in without_id)
-    depths: list[int] = []
+    unique: list[set[FieldString]] = []
     for index in without_id:
         old = base.items[index]
         versions = old, ours.get(index, old), theirs.get(index, old)
@@ -68,8 +52,8 @@ def lookalikes(
         in_base, in_ours, in_theirs = (set(_possible_ids(version, keys)) for version in versions)
         if in_base & in_ours == in_base & in_theirs:
             continue
-        depths = depths or _head_depths(base.items)  # Most merges never need them.
-        if len({_head(version, depths[index], keys) for version in versions}) > 1:
+        unique = unique or unique_strings(base.items, keys)  # Most merges never need them.
+        if not _keeps_unique_strings(unique[index], versions, keys):
             yield index
 
 
@@ -77,6 +61,19 @@ def _keeps_identity(versions: tuple[Json, Json, Json], keys: ValueKeys) -> bool:
     """Return whether all versions of a record have the same id, or else the same name."""
     base, ours, theirs = (identity_of(version, keys) for version in versions)
     return base is not None and base == ours == theirs
+
+
+def _keeps_unique_strings(
+    unique: set[FieldString], versions: tuple[Json, Json, Json], keys: ValueKeys
+) -> bool:
+    """Return whether all versions of a record have enough of its `unique` strings.
+
+    Each field and each string counts once, or else a user's many permissions would be enough.
+    """
+    kept = unique.intersection(*(strings_of(side, keys) for side in versions[1:]))
+    fields = {field for field, _ in kept}
+    strings = {string for _, string in kept}
+    return min(len(fields), len(strings)) >= MIN_UNIQUE_STRINGS
 
 
 def _possible_ids(value: Json, keys: ValueKeys) -> Iterator[Hashable]:
@@ -88,75 +85,3 @@ def _possible_ids(value: Json, keys: ValueKeys) -> Iterator[Hashable]:
         yield from (keys.of(item) for item in value if can_be_id(item))
     elif can_be_id(value):
         yield keys.of(value)
-
-
-def _head_depths(records: Sequence[Json]) -> list[int]:
-    """Return how many levels tell each record from the others; all of its levels if none do.
-
-    Two steps use the same action, so it takes their inputs, too:
-
-    >>> steps = [{"uses": "upload", "with": {"path": path}} for path in "ab"]
-    >>> _head_depths([*steps, {"uses": "build", "with": {"cores": 9}}])
-    [2, 2, 1]
-    """
-    serials: dict[Hashable, int] = {}
-    fingerprints = [_fingerprints(record, serials) for record in records]
-    holders = Counter(chain.from_iterable(fingerprints))
-
-    def head_depth(of_record: list[int | None]) -> int:
-        for depth, fingerprint in enumerate(of_record, start=1):
-            if fingerprint is not None and holders[fingerprint] == 1:
-                return depth
-        return len(of_record)
-
-    return list(map(head_depth, fingerprints))
-
-
-def _fingerprints(record: Json, serials: dict[Hashable, int]) -> list[int | None]:
-    """Return a number for each level, which stands for the strings on that level and above it.
-
-    Records that share `serials` get equal numbers for equal strings. A level without strings gets
-    None. A `type` or a quantity doesn't count, because it may be unique by chance.
-    """
-    fingerprints: list[int | None] = []
-    serial = None
-    for level in _levels(record):
-        strings = frozenset(
-            (path, cell)
-            for path, cell in level
-            if isinstance(cell, str) and path[-1] not in _CLASS_FIELDS
-        )
-        serial = serials.setdefault((serial, strings), len(serials))
-        fingerprints.append(serial if strings else None)
-    return fingerprints
-
-
-def _head(record: Json, depth: int, keys: ValueKeys) -> Hashable:
-    """Return the scalars in the first levels of a record, and the ids and names in the next one."""
-    levels = _levels(record)
-    head = list(chain.from_iterable(islice(levels, depth)))
-    head += [(path, cell) for path, cell in next(levels, []) if _is_id_or_name(path[-1])]
-    return frozenset((path, keys.of(cell)) for path, cell in head)
-
-
-def _is_id_or_name(field: str) -> bool:
-    return field in ID_FIELDS or field.endswith(_ID_SUFFIXES)
-
-
-def _levels(record: Json) -> Iterator[_Level]:
-    """Yield the scalars of a record level by level, except those of the records in its lists."""
-    fields = record if isinstance(record, dict) else {"": record}  # A row has only one level.
-    members: _Level = [((key,), member) for key, member in fields.items()]
-    while members:
-        yield [
-            (path, cell)
-            for path, member in members
-            for cell in (member if isinstance(member, list) else [member])
-            if can_be_id(cell) or not isinstance(cell, (dict, list))
-        ]
-        members = [
-            ((*path, key), inner)
-            for path, member in members
-            if isinstance(member, dict)
-            for key, inner in member.items()
-        ]

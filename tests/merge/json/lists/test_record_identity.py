@@ -215,29 +215,6 @@ def test_the_order_of_keys_does_not_decide_whether_large_records_match() -> None
     assert len(verdicts) == 1
 
 
-def step(action: str, **inputs: Any) -> dict[str, Any]:
-    return {"uses": action, "with": {"version": 1, "cache": "pip"} | inputs}
-
-
-def test_the_details_of_a_record_merge_if_its_head_stays() -> None:
-    base, ours, theirs = ([step("a", **edit), step("b")] for edit in ({}, {"version": 2}, {"x": 3}))
-    merged = merge_json(base=base, ours=ours, theirs=theirs)
-    assert merged.value == [step("a", version=2, x=3), step("b")]
-
-
-@pytest.mark.parametrize(
-    ("other", "ours", "theirs"),
-    [
-        pytest.param(step("a", cache="npm"), step("a", version=2), step("a", x=3), id="same top"),
-        pytest.param(step("b"), step("a", version=2), step("a") | {"ok": True}, id="edited head"),
-        pytest.param(step("b"), step("a", version=2, name="x"), step("a", x=3), id="name below"),
-    ],
-)
-def test_details_may_identify_a_record(other: Any, ours: Any, theirs: Any) -> None:
-    merged = merge_json(base=[step("a"), other], ours=[ours, other], theirs=[theirs, other])
-    assert not merged.is_clean
-
-
 @pytest.mark.parametrize(
     ("top", "field"),
     [
@@ -247,7 +224,7 @@ def test_details_may_identify_a_record(other: Any, ours: Any, theirs: Any) -> No
         ({"team": "red"}, "userID"),
     ],
 )
-def test_a_new_person_inherits_no_role_below_a_head_that_names_nobody(top: Any, field: str) -> None:
+def test_a_string_that_is_unique_by_chance_passes_no_role_on(top: Any, field: str) -> None:
     base, ours, theirs = (
         [top | {"who": {field: who}, "may": {"role": role}}, {"type": "group", "position": 2}]
         for who, role in (("bob", "read"), ("eve", "read"), ("bob", "admin"))
