@@ -11,7 +11,7 @@ Not handled. A date or a city can be unique by chance, so a replacement may keep
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable, Iterable, Mapping, Sequence
 from decimal import Decimal
 from itertools import chain
 from typing import TypeAlias
@@ -24,6 +24,39 @@ FieldString: TypeAlias = tuple[tuple[str, ...], Hashable]
 
 _NOT_STRINGS = (dict, list, int, float, Number, Decimal, type(None))
 """All other values count as strings, because a file would quote them, like a UUID."""
+
+
+def match_by_strings(
+    before: Sequence[Json], old: Iterable[int], new: Mapping[int, Json], keys: ValueKeys
+) -> dict[int, int]:
+    """Match edited records by their unique strings. Return the old index for each new index.
+
+    `before` is the whole old list, and `old` has the indices of its unmatched records. `new` has
+    the unmatched records of the new list, by their indices.
+
+    A new record needs most of the old one's unique strings, and at least two: a single one may be a
+    status that has passed to another record. A record that was copied, split or joined is left out.
+
+    >>> tea, pie = {"sku": "T1", "title": "Tea"}, {"sku": "P7", "title": "Pie"}
+    >>> match_by_strings([tea, pie], [0, 1], {0: pie | {"price": 4}}, ValueKeys())
+    {0: 1}
+    """
+    unique = unique_strings(before, keys)
+    owners = {string: index for index in old for string in unique[index]}
+    kept = Counter(
+        (index, owners[string])
+        for index, item in new.items()
+        for string in strings_of(item, keys)
+        if string in owners
+    )
+    sources = Counter(new_index for new_index, _ in kept)
+    heirs = Counter(old_index for _, old_index in kept)
+    return {
+        new_index: old_index
+        for (new_index, old_index), count in kept.items()
+        if sources[new_index] == heirs[old_index] == 1
+        if count > 1 and 2 * count > len(unique[old_index])
+    }
 
 
 def unique_strings(items: Sequence[Json], keys: ValueKeys) -> list[set[FieldString]]:

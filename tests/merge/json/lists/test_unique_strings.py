@@ -55,3 +55,29 @@ def test_a_new_person_inherits_no_edit(people: Any, theirs: Any, details: Any) -
 
 def test_nothing_is_unique_to_the_only_record() -> None:
     assert not merge_json(**edited(KETTLE, "sale", ours={"sku": "X"}, theirs={"price": 9})).is_clean
+
+
+def test_a_record_with_a_rewritten_text_takes_the_edit_of_the_other_side() -> None:
+    before, after = (" ".join(f"{word}{number}" for number in range(99)) for word in ("old", "new"))
+    old, ours = KETTLE | {"text": before}, {"text": after}
+    merged = merge_json(**edited(old, PAN, ours=ours, theirs={"price": 9}))
+    assert merged.value == [old | ours | {"price": 9}, PAN]
+
+
+def test_a_copy_inherits_no_edit_of_its_original() -> None:
+    ours = [KETTLE | {"title": "Jug", "maker": "Ash", "shelf": "E3"}, KETTLE | {"sku": "K-2"}, PAN]
+    theirs = [KETTLE | {"price": 9}, PAN]
+    assert not merge_json(base=[KETTLE, PAN], ours=ours, theirs=theirs).is_clean
+
+
+def test_no_edit_follows_a_single_string_to_another_record() -> None:
+    def desks(*states: str, chairs: int = 1) -> Any:
+        first, *others = ({"desk": n, "state": state} for n, state in enumerate(states))
+        return [first | {"chairs": chairs}, *others]
+
+    merged = merge_json(
+        base=desks("taken", "free", "free"),
+        ours=desks("free", "taken", "free", "free"),
+        theirs=desks("taken", "free", "free", chairs=2),
+    )
+    assert all(desk["desk"] == 0 for desk in merged.shown if "chairs" in desk)
