@@ -37,7 +37,7 @@ def as_file(versions: dict[str, Any], path: str = "a.json", rules: Any = None) -
 
 
 @pytest.mark.parametrize("path", ["a.json", "a.yaml"])
-@pytest.mark.parametrize("field", ["id", "_id", "@id", "uuid"])
+@pytest.mark.parametrize("field", ["id", "_id", "@id", "uuid", "guid"])
 @pytest.mark.parametrize("repeats", [0, 2])
 def test_a_namesake_with_another_id_inherits_nothing(path: str, field: str, repeats: int) -> None:
     others = [{field: 9, "name": f"guest {number}"} for number in range(repeats)]
