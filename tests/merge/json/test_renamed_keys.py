@@ -1,0 +1,34 @@
+"""A key that one side renamed conflicts if the other side deleted it, or chose another name."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from pyvcs.merge import merge_file, merge_json
+
+
+@pytest.mark.parametrize("theirs", [{"abort": "Esc"}, {}], ids=["renamed", "deleted"])
+def test_each_side_has_only_its_own_name_and_all_other_changes(theirs: Any) -> None:
+    ours, new = {"cancel": "Esc"}, {"help": "F1"}
+    merged = merge_json(base={"stop": "Esc"}, ours=ours | new, theirs=theirs)
+    assert (merged.take("ours"), merged.take("theirs")) == (ours | new, theirs | new)
+
+
+@pytest.mark.parametrize(
+    ("path", "text"), [("a.yaml", b"a: 1\n%b: 30\n"), ("a.toml", b"a = 1\n%b = 30\n")]
+)
+def test_each_side_of_a_file_is_what_its_author_wrote(path: str, text: bytes) -> None:
+    base, ours, theirs = (text % key for key in (b"wait", b"delay", b"pause"))
+    merged = merge_file(path, base=base, ours=ours, theirs=theirs)
+    assert (merged.take("ours"), merged.take("theirs")) == (ours, theirs)
+
+
+def test_a_value_that_another_key_has_too_is_no_sign_of_a_rename() -> None:
+    assert merge_json(base={"a": 1, "b": 1}, ours={"b": 1, "c": 1}, theirs={"b": 1}).is_clean
+
+
+@pytest.mark.parametrize("rules", [{"": {"whole": False}}, {"/*": "counter"}])
+def test_a_rule_can_say_that_keys_are_independent(rules: Any) -> None:
+    assert merge_json(base={"a": 1}, ours={"b": 1}, theirs={"c": 1}, rules=rules).is_clean
