@@ -130,7 +130,6 @@ def test_a_card_that_moved_into_a_deleted_list_stays() -> None:
     check_sides(SHAPES["id"], [[("tea", 0)], []], [[], [("tea", 0)]], [[("tea", 0)]])
 
 
-@pytest.mark.xfail(raises=AssertionError, strict=True, reason="it is mistaken for another record")
 def test_a_small_edited_record_without_an_id_stays() -> None:
     check_sides(
         SHAPES["no id"]._replace(recognize=itemgetter("text")),

@@ -5,9 +5,11 @@ Idea.        Take ours in all conflicts, and count equal records; then do the sa
              sides are the lists that people wrote, plus those edits of the other side that lie
              between untouched records. So a false alarm only makes a conflict larger.
 Invariant.   A record that each version has exactly once is on each side. A record that no version
-             has twice is on no side twice.
+             has twice is on no side twice. A record without an id may have been edited, so its
+             strings stand for it: one that each version has exactly once is on each side.
 Cost.        Linear in the size of a list that has conflicts.
-Not handled. Two different forms of one record, and taking different sides in different conflicts.
+Not handled. Two different forms of one record, an edited record without a string of its own, and
+             taking different sides in different conflicts.
 """
 
 from __future__ import annotations
@@ -16,6 +18,7 @@ from collections import Counter
 from collections.abc import Hashable, Sequence
 
 from pyvcs.merge.json.equality import ValueKeys
+from pyvcs.merge.json.lists.match_items import item_ids
 from pyvcs.merge.json.lists.matching import (
     Items,
     Lists,
@@ -24,20 +27,25 @@ from pyvcs.merge.json.lists.matching import (
     changed_items,
     match_records,
 )
-from pyvcs.merge.json.value import Json
+from pyvcs.merge.json.value import Json, members_of
 from pyvcs.merge.json.value_conflict import ValueConflicts, take
 from pyvcs.merge.json.value_merge import ValueMerge
-from pyvcs.merge.json.value_rules import Path
+from pyvcs.merge.json.value_rules import MergeKey, Path
 from pyvcs.merge.result import ConflictKind
 
 
 def has_safe_sides(
-    merged: list[Json], conflicts: ValueConflicts, versions: Sequence[list[Json]], keys: ValueKeys
+    merged: list[Json],
+    conflicts: ValueConflicts,
+    versions: Sequence[list[Json]],
+    keys: ValueKeys,
+    merge_key: MergeKey | None,
 ) -> bool:
     """Return whether the invariant holds. The paths of the `conflicts` start at the list."""
     base, ours, theirs = (Counter(map(keys.of, version)) for version in versions)
     repeated = _repeated(base) | _repeated(ours) | _repeated(theirs)
     required = (base.keys() & ours.keys() & theirs.keys()) - repeated
+    required_strings = _identifying_strings(versions, keys, merge_key)
     # An order drops and doubles nothing, and applying each one would cost a pass over the list.
     about_values = [conflict for conflict in conflicts if not conflict.is_order]
     for side in (0, 1):
@@ -48,7 +56,30 @@ def has_safe_sides(
         doubled = _repeated(counts) - repeated
         if dropped or doubled:
             return False
+        if required_strings and not required_strings.issubset(_count_strings(taken)):
+            return False
     return True
+
+
+def _identifying_strings(
+    versions: Sequence[list[Json]], keys: ValueKeys, merge_key: MergeKey | None
+) -> set[Hashable]:
+    """Return the strings that each version has exactly once, unless all records have ids."""
+    if all(None not in ids for ids in item_ids(versions, keys, merge_key)):
+        return set()
+    base, ours, theirs = map(_count_strings, versions)
+    return {string for string in base if base[string] == ours[string] == theirs[string] == 1}
+
+
+def _count_strings(items: list[Json]) -> Counter[Hashable]:
+    """Count the top-level strings of some records, each with its field or column."""
+    return Counter(
+        (key, member)
+        for item in items
+        if isinstance(item, (dict, list))
+        for key, member in members_of(item)
+        if isinstance(member, str)
+    )
 
 
 def _repeated(counts: Counter[Hashable]) -> set[Hashable]:
