@@ -11,7 +11,8 @@ Idea.        If Ann moves a card to one list and Bob moves it to another, the me
              the new one, too, because Bob's side would otherwise have the card in both lists.
 Result.      A conflict at each path where a side has put such a value. A value that only came along
              inside another one gets no conflict of its own. Examples are the contents of a moved
-             value, and the tags of a new item.
+             value, and the tags of a new item. Nor does an item without an id from a record that
+             both sides deleted. A row can't do without a cell, so a doubled one gets a review.
 Not handled. A moved value that has no identity and was also edited. We don't match by similarity,
              because similar values are too often unrelated, such as the outputs of two notebook
              cells.
@@ -20,11 +21,17 @@ Not handled. A moved value that has no identity and was also edited. We don't ma
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
-from typing import NamedTuple, TypeAlias, TypeGuard
+from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, Sequence
+from typing import Any, NamedTuple, TypeAlias, TypeGuard
 
 from pyvcs.merge.json.equality import ValueKeys
-from pyvcs.merge.json.lists.match_items import ID_FIELDS, can_be_id, identity_of, permanent_ids
+from pyvcs.merge.json.lists.match_items import (
+    ID_FIELDS,
+    can_be_id,
+    identity_of,
+    match_lists,
+    permanent_ids,
+)
 from pyvcs.merge.json.lists.moved_items import is_inside_any
 from pyvcs.merge.json.pointer import join_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, all_values, members_of
@@ -46,10 +53,10 @@ class _Destination(NamedTuple):
     theirs: SideValue = ABSENT
 
 
-def report_doubled(merge: ValueMerge, *, base: Json, ours: Json, theirs: Json) -> bool:
+def report_doubled(merge: ValueMerge, root: Path, *, base: Json, ours: Json, theirs: Json) -> bool:
     """Add conflicts for those clean changes of a finished merge that contradict each other.
 
-    Returns whether there are any.
+    The versions are the values at `root`. Returns whether there are any such changes.
     """
     versions = (base, ours, theirs)
     by_ours = _by_name(merge, merge.changes.changed_by_ours)
@@ -59,8 +66,10 @@ def report_doubled(merge: ValueMerge, *, base: Json, ours: Json, theirs: Json) -
 
     in_both = by_ours.keys() & by_theirs.keys()
     arrived = {name: part for name, part in (by_ours | by_theirs).items() if name in removed}
+    arrived = _without_deleted_items(arrived, versions, merge.keys)
     # Rows share values by chance, so a cell only counts as moved if the result has it twice.
-    by_chance = _cells(arrived, removed, versions) - in_both
+    cells = _cells(arrived, removed, versions)
+    by_chance = cells - in_both
     moved = [name for name in removed if name in arrived and name not in by_chance]
     added_by_both = in_both - removed.keys()
     clashing_ids = _next_free_ids(added_by_both, versions, merge.keys)
@@ -76,8 +85,15 @@ def report_doubled(merge: ValueMerge, *, base: Json, ours: Json, theirs: Json) -
     by_ours = _outermost(by_ours, contested, names_in_base=counts[0])
     by_theirs = _outermost(by_theirs, contested, names_in_base=counts[0])
 
+    doubled_cells = cells & by_ours.keys() & by_theirs.keys()
+    if doubled_cells:
+        parts = [each[name] for each in (removed, by_ours, by_theirs) for name in doubled_cells]
+        _review_around(merge, root, [part.path[len(root) :] for part in parts], versions)
+
     reported = {join_pointer(conflict.path) for conflict in merge.conflicts if conflict.hides_sides}
     for name in contested:
+        if name in cells:
+            continue
         # The base of an edited record is in the conflict at its old position.
         has_base = name in removed and name not in edited
         base_value: SideValue = removed[name].value if has_base else ABSENT
@@ -88,6 +104,50 @@ def report_doubled(merge: ValueMerge, *, base: Json, ours: Json, theirs: Json) -
                 )
             base_value = ABSENT  # Base had the value once, so only the first conflict offers it.
     return any(name in by_ours or name in by_theirs for name in contested)
+
+
+def _without_deleted_items(arrived: _ByName, versions: Sequence[Json], keys: ValueKeys) -> _ByName:
+    """Leave out the values that only look like an item of a record that both sides deleted.
+
+    Both sides delete a service, and one gives another service the option `--port`, which the old
+    one had, too. If that counted as a move, taking the other side would cut it out of the command.
+    """
+    if not arrived:
+        return arrived
+    base, ours, theirs = versions
+    deleted = _items_of_deleted(base, ours, keys) & _items_of_deleted(base, theirs, keys)
+    return {name: part for name, part in arrived.items() if name not in deleted}
+
+
+def _items_of_deleted(base: Json, side: SideValue, keys: ValueKeys) -> set[Hashable]:
+    """Return the names of the list items without an id in the objects that a side deleted."""
+    if base == side or not isinstance(base, (dict, list)):
+        return set()
+    if isinstance(base, dict) and not isinstance(side, dict):
+        return {
+            _name_of(path, value, keys)
+            for path, value in _items_and_containers([ValueAt((), base)])
+            if is_list_item(path) and not permanent_ids(value, keys)
+        }
+    kept: Mapping[Any, Json] = side if isinstance(side, dict) else {}
+    if isinstance(base, list) and isinstance(side, list):
+        kept = {old: side[new] for new, old in match_lists(base, side, keys).items()}
+    inner = (_items_of_deleted(old, kept.get(step, ABSENT), keys) for step, old in members_of(base))
+    return set().union(*inner)
+
+
+def _review_around(
+    merge: ValueMerge, path: Path, inner_paths: Sequence[Path], versions: Sequence[Any]
+) -> None:
+    """Add a review of the innermost value that contains all `inner_paths`, which start at `path`.
+
+    It never descends into a list, because an item can have another index in each version.
+    """
+    for step, *others in zip(*inner_paths, strict=False):
+        if isinstance(step, int) or set(others) != {step}:
+            break
+        path, versions = (*path, step), [version[step] for version in versions]
+    merge.add_conflict(ConflictKind.REVIEW, path, *versions)
 
 
 def _moved_and_edited(merge: ValueMerge, changed: _ByName) -> _ByName:
