@@ -47,7 +47,7 @@ def merge_records(merge: ValueMerge, path: Path, lists: Lists) -> list[Json] | N
         return report_disputed(merge, path, matching, _renumbered_records(matching, merge.keys))
     if shifted := shifted_in_doubt(matching, rule, merge.keys):
         matching = Matching(lists, matching.naming.with_untraced(shifted), rule)
-    if _needs_one_conflict(matching, rule):
+    if shifted or _needs_one_conflict(matching, rule):
         return _merge_beside_untraced(merge, path, matching)
     return _merge_traced(merge, path, matching)
 

@@ -267,7 +267,7 @@ def shifted_in_doubt(matching: Matching, rule: ValueRule, keys: ValueKeys) -> se
     if not is_table or not rule.has_positions or rule.union:
         return set()
     base, ours, theirs = matching.versions
-    if not _may_be_edited_in_place(base, ours) and not _may_be_edited_in_place(base, theirs):
+    if not any(_may_be_edited_in_place(base, side, keys) for side in (ours, theirs)):
         return set()
     is_unsure = matching.order.conflicts or _ambiguous_records(matching, in_conflict=set())
     if not is_unsure and _disagreeing_matching(matching, rule, keys) is None:
@@ -276,11 +276,16 @@ def shifted_in_doubt(matching: Matching, rule: ValueRule, keys: ValueKeys) -> se
     return {name for names in positions if len(set(names)) > 1 for name in names}
 
 
-def _may_be_edited_in_place(base: Items, side: Items) -> bool:
+def _may_be_edited_in_place(base: Items, side: Items, keys: ValueKeys) -> bool:
     """Return whether a side seems to have deleted and added records, but edits are as simple.
 
     If Ann drops the oldest entry of a long log and appends one, edits would change more members.
+    Where records repeat, as a shop's hours do, an edit easily looks like a move, too.
     """
+    has_moves = [name for name in side if name in base] != [name for name in base if name in side]
+    has_repeats = len(set(map(keys.of, base.values()))) < len(base)
+    if has_moves and has_repeats:
+        return True
     if side.keys() == base.keys():
         return False  # Records that have only changed places can't be dropped or doubled.
     names = base.keys() | side.keys()

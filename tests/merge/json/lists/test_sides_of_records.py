@@ -181,3 +181,14 @@ def test_no_side_doubles_a_moved_card_that_has_a_comment() -> None:
     theirs = base.replace(b"tea", b"pie")
     result = merge_file("a.yaml", base=base, ours=ours, theirs=theirs)
     assert (result.take("ours"), result.take("theirs")) == (ours, theirs)
+
+
+@pytest.mark.parametrize("weeks", [("badba", "babbc", "babba"), ("cbdcc", "abbcd", "dbdcd")])
+def test_no_side_gives_a_day_the_hours_of_another_day(weeks: tuple[str, ...]) -> None:
+    hours = {"a": (8, 17), "b": (8, 18), "c": (9, 17), "d": (9, 18)}
+    base, ours, theirs = (
+        [{"open": hours[day][0], "shut": hours[day][1]} for day in week] for week in weeks
+    )
+    merged = merge_json(base=base, ours=ours, theirs=theirs)
+    for taken in merged.take("ours"), merged.take("theirs"):
+        assert all(day in written for day, *written in zip(taken, ours, theirs, strict=True))
