@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection, Hashable, Iterable, Mapping, Sequence
+from functools import cached_property
 from types import MappingProxyType
 from typing import TypeAlias
 
@@ -107,12 +108,48 @@ def _order(versions: Sequence[Items], rule: ValueRule) -> MergedOrder[Hashable]:
         ours=list(ours),
         theirs=list(theirs),
         kept=kept,
-        ranks=(
-            lambda run: canonical_text([ours[name] for name in run]),
-            lambda run: canonical_text([theirs[name] for name in run]),
-        ),
+        ranks=(_RunRank(base, ours, rule), _RunRank(base, theirs, rule)),
     )
     return order if rule.has_positions and not rule.union else MergedOrder(order.items)
+
+
+class _RunRank:
+    """The sort key for a run of items that a side put where the other side put some, too.
+
+    Runs sort by the old items around them, and then by their text. If Ann replaces the step `build`
+    while Bob adds `deploy` after it, her step comes first, because it follows an earlier old item.
+    A moved item sorts by its own old index, so it stays on the side of a new item where the author
+    of that item saw it.
+    """
+
+    def __init__(self, base: Items, side: Items, rule: ValueRule) -> None:
+        self._base = base
+        self._side = side
+        self._rule = rule
+
+    def __call__(self, run: Sequence[Hashable]) -> tuple[tuple[int, ...], str]:
+        text = canonical_text([self._side[name] for name in run])
+        if self._rule.ordered:
+            # A person has to choose. second_opinions.py asks about an order that only text decides.
+            return (), text
+        return (self._above[run[0]], self._below[run[0]]), text
+
+    @cached_property
+    def _above(self) -> dict[Hashable, int]:
+        return self._latest_old_indices(self._side, start=-1)
+
+    @cached_property
+    def _below(self) -> dict[Hashable, int]:
+        return self._latest_old_indices(reversed(self._side), start=len(self._base))
+
+    def _latest_old_indices(self, names: Iterable[Hashable], start: int) -> dict[Hashable, int]:
+        """Map each name to its index in base, or else to that of the last old name before it."""
+        old_indices = {name: index for index, name in enumerate(self._base)}
+        indices, latest = {}, start
+        for name in names:
+            latest = old_indices.get(name, latest)
+            indices[name] = latest
+        return indices
 
 
 def _is_kept(base: SideValue, ours: SideValue, theirs: SideValue) -> bool:
