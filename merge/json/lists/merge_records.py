@@ -11,6 +11,7 @@ Not handled. Taking a side may still drop or double a record. `merge_lists` chec
 from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
+from itertools import pairwise
 
 from pyvcs.merge.json.equality import ValueKeys, all_differ
 from pyvcs.merge.json.lists.match_items import PERMANENT_IDS, field_ids, qualified_name
@@ -184,6 +185,8 @@ def _only_adds_ids(
     on_a_side = {*run.ours, *run.theirs}
     if not on_a_side.issuperset(run.base):
         return False  # Both sides deleted a record, so both new ones may replace it.
+    if _adds_among_deleted(run.ours, items) or _adds_among_deleted(run.theirs, items):
+        return False
     shared = set(run.ours).intersection(run.theirs)
     our_order = [name for name in run.ours if name in shared]
     their_order = [name for name in run.theirs if name in shared]
@@ -191,6 +194,16 @@ def _only_adds_ids(
         return False
     records = [items[name] for name in on_a_side if name in items]
     return have_ids(records, rule, merge.keys)
+
+
+def _adds_among_deleted(side: Sequence[Hashable], kept: Items) -> bool:
+    """Return whether a side put a record between two that the other side deleted or replaced.
+
+    Ann renames the steps `build` and `deploy`, and Bob adds a check between them. Her new steps
+    stay together, so his check would run too early or too late.
+    """
+    deleted = [index for index, name in enumerate(side) if name not in kept]
+    return any(later - earlier > 1 for earlier, later in pairwise(deleted))
 
 
 def have_ids(records: Sequence[Json], rule: ValueRule, keys: ValueKeys) -> bool:
