@@ -106,7 +106,9 @@ def _number_or_name(word: str) -> int | Writer:
 )
 @click.option("--base", is_flag=True, help="Take the base: the state before both changes.")
 @click.option(
-    "--both", is_flag=True, help="Take the lines or list items of both sides, ours first."
+    "--both",
+    is_flag=True,
+    help="Take the lines or list items of both sides, ours first, or their new keys.",
 )
 @click.option("--suggested", is_flag=True, help="Accept the suggestions; also in a merge of git.")
 @click.option("--pointer", metavar="P", help="Only the conflict at P, like /version.")

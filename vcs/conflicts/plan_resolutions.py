@@ -21,7 +21,12 @@ from pyvcs.merge.conflicts.names import ConflictName, aside_path, parse_conflict
 from pyvcs.merge.conflicts.origins import last_change, stored_commit
 from pyvcs.merge.conflicts.row_hunks import sides_share_a_key
 from pyvcs.merge.conflicts.take_sides import take_sides
-from pyvcs.merge.conflicts.value_hunks import are_namesakes, decode_value, encode_value
+from pyvcs.merge.conflicts.value_hunks import (
+    are_namesakes,
+    decode_value,
+    encode_value,
+    united_objects,
+)
 from pyvcs.merge.driver import is_valid_result
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.text.lines import LF, end_lines, line_ending
@@ -83,6 +88,8 @@ def chosen_content(
         case "both", ConflictForm.VALUES if are_namesakes(conflict.hunk):
             records = dict.fromkeys((own, *contents))  # Two of three writers may agree.
             return encode_value([decode_value(record) for record in records])
+        case "both", ConflictForm.VALUES if united := united_objects(conflict.hunk):
+            return united
     raise Refused(
         f"{in_quotes(conflict.path)} has no side {take!r}",
         hint=f"edit it, then delete {in_quotes(conflict.file)}",
