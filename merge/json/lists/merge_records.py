@@ -207,10 +207,10 @@ def _adds_among_deleted(side: Sequence[Hashable], kept: Items) -> bool:
 
 
 def have_ids(records: Sequence[Json], rule: ValueRule, keys: ValueKeys) -> bool:
-    """Return whether each record has its own id: a declared, permanent or Kubernetes one."""
+    """Return whether each record has its own id: a rule's, a permanent or a Kubernetes one."""
     if callable(rule.merge_key):
-        return False
-    if rule.merge_key:
+        columns = rule.merge_key([records])
+    elif rule.merge_key:
         columns = [field_ids(records, rule.merge_key, keys)]
     else:
         columns = [field_ids(records, field, keys) for field in PERMANENT_IDS]
