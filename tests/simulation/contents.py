@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import csv
 import json
 import re
 import tomllib
@@ -28,7 +29,13 @@ _BASE_LINES = re.compile(r"^\|{7,}.*?^(?=={7,})", re.MULTILINE | re.DOTALL)
 RULES, COUNTER = ".pyvcs.toml", "counter.json"
 """The files of the merge rules and of a counter. No step moves or removes them."""
 
+KEY_RULE = 'version = 1\n[[file]]\npath = "*.csv"\n[[file.place]]\npointer = ""\nidentity = "id"\n'
+"""The rules that declare the key of all tables."""
+
 Tokens = frozenset[str]
+
+Row = dict[str, str]
+"""The cells of a row, by the name of their column."""
 
 
 class File(NamedTuple):
@@ -65,6 +72,11 @@ def is_document(path: str) -> bool:
 
 def is_table(path: str) -> bool:
     return path.endswith(".csv")
+
+
+def rows_in(text: str) -> list[Row]:
+    """Return the rows of a table, except those between markers."""
+    return list(csv.DictReader(BLOCK.sub("", text).splitlines()))
 
 
 @lru_cache(maxsize=1024)

@@ -10,6 +10,7 @@ from pyvcs.objects.kind import Mode
 from simulation.contents import (
     BLOCK,
     MARKER,
+    TOKEN,
     File,
     dump,
     is_document,
@@ -18,7 +19,7 @@ from simulation.contents import (
     without_base,
 )
 
-_HEADER = "id,state\n"
+_HEADER = "id,owner,note,state\n"
 
 
 class Editor:
@@ -62,6 +63,8 @@ class Editor:
             return File(self.token(), Mode.SYMLINK)
         if MARKER.search(file.text):
             return File(self._edited_markers(path, file.text), file.mode)
+        if is_table(path):
+            return File(self._edited_table(path, file.text), file.mode)
         if not is_document(path):
             return File(self._edited_text(path, file.text), file.mode)
         value = deepcopy(parse(path, file.text))
@@ -78,16 +81,37 @@ class Editor:
     def line(self, path: str) -> str:
         """Return a new line for a file. In a note, some are headings or sub-items."""
         if is_table(path):
-            return f"{self.token()},{self._random.choice(['open', 'done'])}\n"
+            state = self._random.choice(["open", "done"])
+            return f"{self.token()},{self.token()},{self.token()},{state}\n"
         prefix = self._random.choice(["", "", "", "# ", "  "])
         return f"{prefix}line {self.token()}\n"
 
     def _edited_text(self, path: str, text: str) -> str:
         how = self._random.random()
         lines = text.splitlines(keepends=True)
-        at = self._random.randint(text.startswith(("\0", _HEADER)), len(lines))
+        at = self._random.randint(text.startswith("\0"), len(lines))
         lines[at : at + (how > 0.65)] = [self.line(path)] * (how < 0.9)
         return "".join(lines)
+
+    def _edited_table(self, path: str, text: str) -> str:
+        """Append, insert, edit, delete or move a row, or sort all rows."""
+        random, how = self._random, self._random.random()
+        header, *rows = text.splitlines(keepends=True) or [_HEADER]
+        if how < 0.3 or not rows:
+            return "".join([header, *rows, self.line(path)])
+        at = random.randrange(len(rows))
+        if how < 0.4:
+            rows.insert(at, self.line(path))
+        elif how < 0.7:
+            _row_id, *cells = TOKEN.findall(rows[at])
+            rows[at] = rows[at].replace(random.choice(cells), self.token())
+        elif how < 0.9:
+            del rows[at]
+        elif how < 0.96:
+            rows.insert(random.randrange(len(rows)), rows.pop(at))
+        else:
+            rows.sort(reverse=random.random() < 0.5)
+        return "".join([header, *rows])
 
     def _edited_markers(self, path: str, text: str) -> str:
         """Keep one side or both and delete the markers, or write below them or between them."""
@@ -102,7 +126,10 @@ class Editor:
             at = block.end(self._random.choice(["upper", "lower"]))
             return text[:at] + self.line(path) + text[at:]
         lines = without_base(text).splitlines(keepends=True)
-        return "".join(dict.fromkeys(line for line in lines if not MARKER.match(line)))
+        kept = [line for line in lines if not MARKER.match(line)]
+        if is_table(path) and how < 0.95:  # Most people notice that two rows have the same id.
+            return "".join({row.partition(",")[0]: row for row in kept}.values())
+        return "".join(dict.fromkeys(kept))
 
     def new_records(self) -> dict[str, Any]:
         """Return a list of strings, an object, and a list of records with ids."""

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from simulation.checks.command import checked
-from simulation.contents import File, is_table
 from simulation.steps.files import commit, editable_tokens, replace_token
 from simulation.steps.resolve import resolve
 from simulation.steps.rewrite import stash_pop
@@ -23,20 +22,6 @@ def collide_in_sync(world: World, name: str) -> None:
     replace_token(world, name, token)
     if world.chance(0.7):
         commit(world, name)
-    sync_with(world, name, colleague, f"../{colleague}")
-
-
-def collide_in_table(world: World, name: str) -> None:
-    """Append a row to a table, as a colleague does too, and sync. Lines alone would conflict."""
-    colleague = world.other(name)
-    path = world.choose_path(filter(is_table, world.state(name).files))
-    if path is None or path not in world.state(colleague).files:
-        return
-    for person in (colleague, name):
-        old = world.state(person).files[path]
-        world.write(person, path, File(old.text + world.editor.line(path), old.mode), old.text)
-        if person == colleague or world.chance(0.7):
-            commit(world, person)
     sync_with(world, name, colleague, f"../{colleague}")
 
 
