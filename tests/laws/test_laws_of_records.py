@@ -1,0 +1,282 @@
+"""Each format that holds records, against each law, on replicas that sync in a random order.
+
+A new format is a line in `FORMATS`, and a new law a function in `LAWS`. Each cell must hold, unless
+`EXCEPTIONS` says why not. Then it must fail, so that no reason outlives its cause, and it must hold
+with each rule that the exception names.
+"""
+
+from __future__ import annotations
+
+import csv
+import json
+import tomllib
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass, replace
+from random import Random
+
+import pytest
+import yaml
+
+from pyvcs.conflicts.open_conflicts import conflicts_in_commit
+from pyvcs.merge.conflicts.conflict import OpenConflict
+from pyvcs.merge.result import ConflictKind
+from pyvcs.objects.clock import REPLICA_BYTES, new_replica_id
+from pyvcs.queries.commit_files import read_file
+from support.replication.replicas import Team, pull_from, settle, tips
+from support.seeds import seed_range
+
+Records = dict[str, str]
+"""The note of each record by its id, in the order of the file."""
+
+
+@dataclass(frozen=True)
+class Format:
+    """A file of records. `rule` is a merge rule for the value at `pointer`, which holds them."""
+
+    path: str
+    write: Callable[[Records], str]
+    read: Callable[[str], Iterable[dict[str, str]]]
+    pointer: str = ""
+    rule: str = ""
+
+    def rules_file(self) -> dict[str, bytes]:
+        place = f'[[file.place]]\npointer = "{self.pointer}"\n{self.rule}\n'
+        text = f'version = 1\n[[file]]\npath = "{self.path}"\n{place}'
+        return {".pyvcs.toml": text.encode()} if self.rule else {}
+
+
+def each_as(template: str, header: str = "") -> Callable[[Records], str]:
+    return lambda records: header + "".join(template % record for record in records.items())
+
+
+def write_list(records: Records) -> str:
+    return json.dumps([{"id": key, "note": note} for key, note in records.items()], indent=1)
+
+
+def write_object(records: Records) -> str:
+    return json.dumps({key: {"note": note} for key, note in records.items()}, indent=1)
+
+
+def read_object(text: str) -> Iterator[dict[str, str]]:
+    for key, members in json.loads(text, object_pairs_hook=list):  # keeps a repeated key
+        yield dict(members, id=key)
+
+
+def read_manifests(text: str) -> Iterator[dict[str, str]]:
+    for document in yaml.load_all(text, yaml.CSafeLoader):
+        yield dict(document["data"], id=document["metadata"]["name"])
+
+
+MANIFEST = "---\napiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: %s\ndata:\n  note: %s\n"
+CSV = Format(
+    "a.csv", each_as("%s,%s\n", "id,note\n"), lambda text: csv.DictReader(text.splitlines())
+)
+
+FORMATS = {
+    "JSON list": Format("a.json", write_list, json.loads),
+    "YAML list": Format(
+        "a.yaml", each_as("- id: %s\n  note: %s\n"), lambda text: yaml.load(text, yaml.CSafeLoader)
+    ),
+    "TOML list": Format(
+        "a.toml",
+        each_as('[[items]]\nid = "%s"\nnote = "%s"\n\n'),
+        lambda text: tomllib.loads(text)["items"],
+        pointer="/items",
+    ),
+    "object": Format("a.json", write_object, read_object),
+    "Kubernetes": Format("a.yaml", each_as(MANIFEST), read_manifests),
+    "JSON Lines": Format(
+        "a.jsonl",
+        each_as('{"id": "%s", "note": "%s"}\n'),
+        lambda text: map(json.loads, text.splitlines()),
+    ),
+    "CSV": CSV,
+    "CSV with a key": replace(CSV, rule='identity = "id"'),
+}
+
+
+class Story:
+    """Three to five people who share a file. Each record has one owner, who alone changes it.
+
+    So `expected`, which has everybody's changes, doesn't depend on the order of the syncs.
+    """
+
+    def __init__(self, form: Format, seed: int, rounds: int = 5) -> None:
+        self._format, self._random, self._rounds = form, Random(seed), rounds
+        self._people = range(3 + seed % 3)
+        self._team = Team(len(self._people))
+        for replica in self._team.replicas:  # Its id is in its commits, whose ids order a merge.
+            replica.id = new_replica_id(self._random.randbytes(REPLICA_BYTES))
+        owners = [*self._people] * 3
+        self._owners = {self._word(): person for person in owners}
+        self.expected = {key: self._word() for key in self._owners}
+        self._team.commit(0, {form.path: form.write(self.expected).encode(), **form.rules_file()})
+        settle(self._team.replicas)
+
+    def add(self, person: int) -> None:
+        key = self._word()
+        self._owners[key] = person
+        self.expected[key] = self._word()
+        self._commit(person, key, self.expected[key])
+
+    def edit(self, person: int) -> None:
+        key = self._random.choice(self._owned_by(person))
+        self.expected[key] = self._word()
+        self._commit(person, key, self.expected[key])
+
+    def delete(self, person: int) -> None:
+        if len(owned := self._owned_by(person)) > 1:
+            key = self._random.choice(owned)
+            del self.expected[key]
+            self._commit(person, key, None)
+
+    def dispute(self, ours: str | None, theirs: str) -> str:
+        """Let two people change one record, which then has no owner. Return its id."""
+        key = self._random.choice(list(self.expected))
+        del self.expected[key]
+        self._commit(0, key, ours)
+        self._commit(1, key, theirs)
+        pull_from(*self._team.replicas[:2])
+        return key
+
+    def play(self, *changes: Callable[[int], None]) -> None:
+        """In each round, everybody makes a change, and some pull. In the end, all must agree."""
+        replicas = self._team.replicas
+        for _ in range(self._rounds):
+            for person in self._random.sample(self._people, len(self._people)):
+                self._random.choice(changes)(person)
+            for _ in self._people:
+                pull_from(*self._random.sample(replicas, 2))
+        settle(replicas)
+        assert len(set(tips(replicas))) == 1
+
+    def records(self, person: int = 0, *, without: str = "") -> Records:
+        """Return the records in someone's file, which must have each id once."""
+        text = read_file(self._team.replicas[person], "main", self._format.path).decode()
+        records = list(self._format.read(text))
+        assert len({record["id"] for record in records}) == len(records), text
+        return {record["id"]: record["note"] for record in records if record["id"] != without}
+
+    def conflicts(self) -> list[OpenConflict]:
+        return list(conflicts_in_commit(self._team.replicas[0]))
+
+    def disputes(self) -> list[bytes]:
+        """Return the joined sides of each conflict, except those about order."""
+        conflicts = (each for each in self.conflicts() if each.kind is not ConflictKind.ORDER)
+        return [b"".join(conflict.hunk.contents) for conflict in conflicts]
+
+    def _commit(self, person: int, key: str, note: str | None) -> None:
+        """Set the note of a record, or delete the record if that is None."""
+        records = self.records(person)
+        if note is None:
+            del records[key]
+        else:
+            records[key] = note
+        self._team.commit(person, {self._format.path: self._format.write(records).encode()})
+
+    def _owned_by(self, person: int) -> list[str]:
+        return [key for key in self.expected if self._owners[key] == person]
+
+    def _word(self) -> str:
+        return f"w{self._random.getrandbits(48):012x}"
+
+
+def additions_arrive_without_a_conflict(story: Story) -> None:
+    story.play(story.add)
+    assert story.records() == story.expected
+    assert not story.disputes()
+    assert not story.conflicts(), "a conflict about order"
+
+
+def edits_of_different_records_arrive(story: Story) -> None:
+    story.play(story.edit)
+    assert story.records() == story.expected
+    assert not story.conflicts()
+
+
+def deleted_records_stay_deleted(story: Story) -> None:
+    story.play(story.add, story.edit, story.delete)
+    assert story.records() == story.expected
+    assert not story.disputes()
+
+
+def deletion_against_an_edit_asks(story: Story) -> None:
+    disputed = story.dispute(None, "soup")
+    story.play(story.add, story.edit, story.delete)
+    assert story.records(without=disputed) == story.expected
+    [sides] = story.disputes()
+    assert b"soup" in sides
+
+
+def open_conflict_hides_no_other_change(story: Story) -> None:
+    disputed = story.dispute("tea", "soup")
+    story.play(story.add, story.edit, story.delete)
+    assert story.records(without=disputed) == story.expected
+    [sides] = story.disputes()
+    assert b"tea" in sides
+    assert b"soup" in sides
+
+
+Law = Callable[[Story], None]
+
+LAWS: list[Law] = [
+    additions_arrive_without_a_conflict,
+    edits_of_different_records_arrive,
+    deleted_records_stay_deleted,
+    deletion_against_an_edit_asks,
+    open_conflict_hides_no_other_change,
+]
+
+
+@dataclass(frozen=True)
+class Exemption:
+    """Why a cell doesn't hold, as the law's assertion says it, and the rules that help."""
+
+    reason: str
+    rules: tuple[str, ...]
+
+
+# Replicas that merge the same additions in different orders seem to have moved these records.
+CROSSING = Exemption("a conflict about order", ('order = "free"', 'order = "appended"'))
+
+EXCEPTIONS: dict[tuple[str, Law], Exemption] = {
+    ("JSON list", additions_arrive_without_a_conflict): CROSSING,
+    ("YAML list", additions_arrive_without_a_conflict): CROSSING,
+    ("TOML list", additions_arrive_without_a_conflict): CROSSING,
+    ("Kubernetes", additions_arrive_without_a_conflict): CROSSING,
+}
+
+
+@pytest.mark.parametrize("name", FORMATS)
+def test_records_merge_around_a_conflict_in_a_short_story(name: str) -> None:
+    open_conflict_hides_no_other_change(Story(FORMATS[name], seed=0, rounds=2))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", FORMATS)
+@pytest.mark.parametrize("law", LAWS)
+def test_each_format_keeps_each_law(name: str, law: Law) -> None:
+    form = FORMATS[name]
+    if exemption := EXCEPTIONS.get((name, law)):
+        form = replace(form, rule=exemption.rules[0])
+    for seed in seed_range(3):  # three, four and five replicas
+        law(Story(form, seed))
+
+
+def failures(form: Format, law: Law) -> Iterator[tuple[int, AssertionError]]:
+    """Yield the seeds that break a law. They depend on commit ids, so each engine has others."""
+    for seed in range(2, 200, 3):  # five replicas
+        try:
+            law(Story(form, seed))
+        except AssertionError as error:
+            yield seed, error
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("name", "law"), EXCEPTIONS)
+def test_each_exception_occurs_and_its_rules_prevent_it(name: str, law: Law) -> None:
+    exemption = EXCEPTIONS[name, law]
+    seed, error = next(failures(FORMATS[name], law))
+    assert str(error).startswith(exemption.reason)
+    for rule in exemption.rules:
+        law(Story(replace(FORMATS[name], rule=rule), seed))
