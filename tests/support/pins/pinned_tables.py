@@ -23,6 +23,7 @@ _RULES = (
     *('driver = "text"', 'driver = "table"'),
     *(f'[[file.place]]\npointer = ""\n{rule} = true' for rule in ("strict", "ordered")),
 )
+_KEYS = ('"first"',) * 5 + ('["first", "second"]', '"second"', '"missing"')
 
 
 def _row(dice: Dice) -> Row:
@@ -137,7 +138,7 @@ def _numbered(dice: Dice) -> str:
     return _merged(dice, [[row[::direction] for row in rows] for rows in versions])
 
 
-def _ledgers(dice: Dice) -> str:
+def _ledgers(dice: Dice, *, has_key: bool = False) -> str:
     """Merge payments with a running total, which may have the newest one first."""
     form = dice.pick(("{}", "{}.00", "{}.00000000004", '"{},00 €"', '"${},000"'))
     direction, has_in_and_out = dice.pick((1, 1, -1)), dice.one_in(4)
@@ -153,7 +154,7 @@ def _ledgers(dice: Dice) -> str:
         ][::direction]
 
     versions = _versions(dice, lambda: (f"r{dice.below(999)}", str(dice.below(90) - 30)))
-    return _merged(dice, [*map(with_totals, versions)])
+    return _merged(dice, [*map(with_totals, versions)], _key_rule(dice) if has_key else "")
 
 
 def _grouped(dice: Dice) -> str:
@@ -185,6 +186,108 @@ def _open_conflicts(dice: Dice) -> str:
     return described(past, past.merge(*heads))
 
 
+def _key_rule(dice: Dice) -> str:
+    return f'[[file]]\npath = "*"\n[[file.place]]\npointer = ""\nidentity = {dice.pick(_KEYS)}\n'
+
+
+def _with_new_cell(dice: Dice, rows: Rows, at: int) -> Rows:
+    """Return the rows with another value in the row `at`, if there is one. Rarely, it's the id."""
+    if at >= len(rows):
+        return rows
+    cells = list(rows[at])
+    column = 0 if dice.one_in(12) else dice.pick((-1, -2))
+    cells[column] = dice.pick(WORDS)
+    return [*rows[:at], tuple(cells), *rows[at + 1 :]]
+
+
+def _with_other_columns(dice: Dice, table: Rows) -> Rows:
+    """Return a header and its rows after a column was added, renamed, moved or removed."""
+    header, *rows = table
+    name = dice.pick(("size", "weight"))
+    match dice.pick(("add", "add", "rename", "move", "remove")):
+        case "add":
+            return [(*header, name), *((*row, dice.pick(("", *WORDS[:2]))) for row in rows)]
+        case "rename":
+            return [(*header[:-1], name), *rows]
+        case "move":
+            return [(row[-1], *row[:-1]) for row in table]
+        case _:
+            return [row[:-1] if len(row) > 2 else row for row in table]
+
+
+def _csv(table: Rows) -> str:
+    return text_of([",".join(row) for row in table])
+
+
+def _keyed(dice: Dice) -> str:
+    """Merge cells by a key, which is sometimes empty, repeated or missing."""
+
+    def new() -> Row:
+        return tuple(dice.pick(_ODD_CELLS) if dice.one_in(16) else cell for cell in _row(dice))
+
+    base, *sides = _versions(dice, new)
+    at = dice.below(3)
+    sides = [_with_new_cell(dice, rows, at) for rows in sides]
+    return _merged(dice, [base, *sides], _key_rule(dice))
+
+
+def _keyed_columns(dice: Dice) -> str:
+    """Merge by a key, after one side or both have changed the columns."""
+    base, ours, theirs = ([_HEADER[:3], *rows] for rows in _versions(dice, partial(_row, dice)))
+    ours = _with_other_columns(dice, ours)
+    if dice.one_in(3):
+        theirs = _with_other_columns(dice, theirs)
+    return merged(dice, "a.csv", [*map(_csv, (base, ours, theirs))], _key_rule(dice))
+
+
+def _saved_again(dice: Dice) -> str:
+    """Merge with a side whose program has quoted all cells or sorted the rows."""
+    base, ours, theirs = _versions(dice, partial(_row, dice))
+    ours = dice.pick((sorted(ours), [tuple(f'"{cell}"' for cell in row) for row in ours]))
+    return _merged(dice, [base, ours, theirs], dice.pick(("", _key_rule(dice))))
+
+
+def _equal_new_rows(dice: Dice) -> str:
+    """Merge sides that have added the same row, and maybe others after it."""
+    base = [_row(dice) for _ in dice.times(2, dice.pick((6, 30)))]
+    twin = _row(dice)
+
+    def side() -> Rows:
+        at = dice.below(len(base)) if dice.one_in(4) else len(base)
+        return [*base[:at], twin, *(_row(dice) for _ in dice.times(0, 1)), *base[at:]]
+
+    return _merged(dice, [base, side(), side()], dice.pick(("", "", _key_rule(dice))))
+
+
+def _long_conflicts(dice: Dice, *, has_key: bool) -> str:
+    """Let three replicas merge in rounds. They edit, delete, move and resolve disputed rows."""
+    past = Past()
+    rules = {".pyvcs.toml": f"version = 1\n{_key_rule(dice)}"} if has_key else {}
+
+    def child(parent: Oid) -> Oid:
+        text = past.files(parent)["a.csv"]
+        conflicts = past.conflicts(parent)
+        if conflicts and dice.one_in(4):
+            hunk = dice.pick(conflicts).hunk
+            side = dice.pick((*hunk.contents, b"".join(hunk.contents)))
+            text = text.replace(hunk.shown.decode(), side.decode(), 1)
+            return past.commit({**rules, "a.csv": text}, parent)
+        header, *rows = (tuple(line.split(",")) for line in text.splitlines())
+        rows = _with_new_cell(dice, rows, dice.below(2))
+        if dice.one_in(2):
+            rows = _edited(dice, rows, lambda: (_row(dice) * 3)[: len(header)], focus=1)
+        table = [header, *(sorted(rows) if dice.one_in(10) else rows)]
+        if has_key and dice.one_in(12):
+            table = _with_other_columns(dice, table)
+        return past.go_on(parent, {"a.csv": _csv(table)})
+
+    tips = [past.commit({**rules, "a.csv": _text([_row(dice) for _ in dice.times(4, 9)])})] * 3
+    for _ in dice.times(2, 3):
+        heads = [*map(child, tips)]
+        tips = [past.merge(head, dice.pick(heads)) for head in heads]
+    return described(past, past.merge(*tips))
+
+
 FAMILIES: dict[str, tuple[Family, int]] = {
     "tables": (_plain, 600),
     "compound ids": (_compound_ids, 200),
@@ -195,5 +298,12 @@ FAMILIES: dict[str, tuple[Family, int]] = {
     "running totals": (_ledgers, 150),
     "grouped rows": (_grouped, 200),
     "open conflicts in tables": (_open_conflicts, 60),
+    "tables with keys": (_keyed, 400),
+    "columns with keys": (_keyed_columns, 200),
+    "running totals with keys": (partial(_ledgers, has_key=True), 60),
+    "tables saved again": (_saved_again, 100),
+    "equal new rows": (_equal_new_rows, 100),
+    "long conflicts in tables": (partial(_long_conflicts, has_key=False), 60),
+    "long conflicts with keys": (partial(_long_conflicts, has_key=True), 100),
 }
 """Each family, with its number of merges."""
