@@ -12,7 +12,6 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator, Sequence
-from functools import cached_property
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.sequence.merge_order import merge_order
@@ -47,6 +46,13 @@ class RowsByKey(MatchedRows):
         self.header = merge_setting(*tables.map(lambda table: table.bom)) + max(header, other)
         self.tables = tables.map(self._with_merged_columns)
         self.doubtful.update(_doubtful_rows(tables, self.columns))
+        shifted = [self._shifted_rows(side) for side in tables.heads]
+        self.is_renumbered = any(shifted)
+        """Whether a key has passed to another row, which must not get the old row's edits."""
+        for names, other in zip(shifted, reversed(tables.heads), strict=True):
+            # Taking only some of these rows from one side would double one, and drop another.
+            if self._values(other, names) != self._values(tables.base, names):
+                self.doubtful.update(names)
         self._merged: dict[Hashable, tuple[bytes, bytes]] = {
             name: self._merge_row(name)
             for name in tables.ours.rows | tables.theirs.rows
@@ -99,23 +105,27 @@ class RowsByKey(MatchedRows):
         in_order = (cells.get(column, b"") for column in self.columns)
         return self.dialect.delimiter.join(in_order) + row_ending(row)
 
-    @cached_property
-    def is_renumbered(self) -> bool:
-        """Whether a key has passed to another row, which must not get the old row's edits."""
+    def _values(self, table: KeyedTable, names: Iterable[RowName]) -> set[tuple[RowName, Cells]]:
+        """Return those of some rows that a version has, each with its values beside the key."""
+        present = (name for name in names if name in table.rows)
+        return {(name, table.values(table.rows[name], self.old_columns)) for name in present}
+
+    def _shifted_rows(self, side: KeyedTable) -> set[RowName]:
+        """If a side gave the key of one row to another, return all keys that took part."""
         base = self.sources.base
-
-        def values(table: KeyedTable, names: Iterable[RowName]) -> set[tuple[RowName, Cells]]:
-            columns = self.old_columns
-            return {(n, table.values(table.rows[n], columns)) for n in names if n in table.rows}
-
-        passed: set[Cells] = set()
-        for side in self.sources.heads:
-            changed = [name for name, row in base.rows.items() if row != side.rows.get(name)]
-            old, new = values(base, changed), values(side, changed)
-            passed |= {cells for _, cells in old - new} & {cells for _, cells in new - old}
-        # Values that several rows had, such as a status, don't tell which row this is.
-        counts = Counter(cells for _, cells in values(base, base.rows if passed else ()))
-        return any(counts[cells] == 1 for cells in passed)
+        changed = {name for name, _ in base.rows.items() ^ side.rows.items()}
+        before, after = self._values(base, changed), self._values(side, changed)
+        passed = {cells for _, cells in before - after} & {cells for _, cells in after - before}
+        # A status that several rows had, or a lone number, doesn't tell which row this is.
+        counts = Counter(cells for _, cells in self._values(base, base.rows if passed else ()))
+        passed = {
+            cells
+            for cells in passed
+            if counts[cells] == 1 and b"\0".join(cells).strip(b"0123456789.,-")
+        }
+        if not any(cells in passed and name in base.rows for name, cells in after - before):
+            return set()
+        return {name for name, cells in before ^ after if cells in passed}
 
 
 def _read_tables(texts: Versions[bytes], key: Sequence[str]) -> Versions[KeyedTable]:

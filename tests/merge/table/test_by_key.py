@@ -108,3 +108,16 @@ def test_a_side_has_all_its_rows_of_a_repeated_key() -> None:
     ours, theirs = base.replace("yes", "Yes"), base.replace("aye", "Aye")
     merged = merge(base, ours, theirs)
     assert (text_of(merged.take("ours")), text_of(merged.take("theirs"))) == (ours, theirs)
+
+
+@pytest.mark.parametrize("ours", ["1,elm|2,oak|3,fir|", "1,box|2,ash|3,elm|4,oak|5,fir|"])
+@pytest.mark.parametrize("theirs", ["3,fir|", "3,oak|", "3,Oak|4,fir|"])
+def test_renumbered_rows_come_from_one_side(ours: str, theirs: str) -> None:
+    ours, theirs = "id,name|" + ours, "id,name|1,ash|2,elm|" + theirs
+    merged = merge("id,name|1,ash|2,elm|3,oak|4,fir|", ours, theirs)
+    assert (text_of(merged.take("ours")), text_of(merged.take("theirs"))) == (ours, theirs)
+
+
+def test_a_count_that_another_row_had_is_no_renumbering() -> None:
+    merged = merge("id,n|a,5|b,3|", "id,n|a,7|b,5|", "id,n|a,8|b,3|")
+    assert text_of(merged.take("theirs")) == "id,n|a,8|b,5|"
