@@ -26,7 +26,7 @@ from pyvcs.merge.table.dialect import (
     unquoted,
     without_ending,
 )
-from pyvcs.merge.table.keyed_table import KeyedTable, RowName, match_rows, replaced_columns
+from pyvcs.merge.table.keyed_table import Column, KeyedTable, RowName, match_rows, replaced_columns
 from pyvcs.merge.text.lines import LF
 from pyvcs.merge.versions import Versions
 
@@ -91,10 +91,13 @@ class RowHunk:
 
 def row_hunks(file: ConflictFile, table: KeyedTable) -> list[RowHunk]:
     """Return the conflicts of a file of lines as they are in a table. Raises InvalidDocument."""
-    above = file.parts[0]
-    old = KeyedTable(above if isinstance(above, bytes) else b"", table.key_names)
+    if isinstance(file.parts[0], ConflictHunk):
+        raise InvalidDocument("the header is in conflict")
+    old = KeyedTable(file.text_with({}), table.key_names)
     for index, column in replaced_columns(table, old):
-        old.columns[index] = column
+        # A renamed column has kept some values, unlike a new one that was inserted there.
+        if _values_in(old, old.columns[index]) & _values_in(table, column):
+            old.columns[index] = column
     if old.dialect.delimiter != table.dialect.delimiter:
         raise InvalidDocument("the delimiter has changed")
     repeated = defaultdict(list)
@@ -105,6 +108,10 @@ def row_hunks(file: ConflictFile, table: KeyedTable) -> list[RowHunk]:
     if len({row.name for row in rows}) < len(rows):
         raise InvalidDocument("two conflicts are about the same row")
     return rows
+
+
+def _values_in(table: KeyedTable, column: Column) -> set[bytes]:
+    return {unquoted(table.cells(row)[column]) for row in table.body} - {b""}
 
 
 def find_rows(file: ConflictFile, rows: Rows, dialect: Dialect) -> list[tuple[ConflictHunk, slice]]:

@@ -22,7 +22,13 @@ from pyvcs.merge.table.dialect import (
     unquoted,
     with_one_row_ending,
 )
-from pyvcs.merge.table.keyed_table import Column, KeyedTable, RowName, match_rows
+from pyvcs.merge.table.keyed_table import (
+    Column,
+    KeyedTable,
+    RowName,
+    check_column_names,
+    match_rows,
+)
 from pyvcs.merge.table.matched_rows import MatchedRows, NamedRows
 from pyvcs.merge.text.lines import merge_setting
 from pyvcs.merge.versions import Versions
@@ -161,6 +167,7 @@ def _merge_columns(tables: Versions[KeyedTable]) -> list[Column]:
     if dropped.difference(ours, theirs) and (set(ours) ^ set(theirs)).difference(base):
         raise InvalidDocument("both sides removed or replaced a column")
     for side in tables.heads:
+        check_column_names(tables.base, side)
         lost = dropped.intersection(side.columns)
         for name, row in side.rows.items() if lost else ():
             if side.values(row, lost) != tables.base.values(tables.base.rows.get(name, b""), lost):

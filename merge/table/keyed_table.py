@@ -103,15 +103,9 @@ def _renamed_columns(old: KeyedTable, new: KeyedTable) -> dict[Column, Column]:
     """Map new columns to missing ones. In the same position, most values must be the same."""
     gone = [column for column in old.columns if column not in new.columns]
     added = [column for column in new.columns if column not in old.columns]
-    names = [name for name in old.rows if name in new.rows] if gone and added else []
-    if not names:
+    if not (gone and added):
         return {}
-
-    def by_column(table: KeyedTable, columns: list[Column]) -> dict[Column, Cells]:
-        rows = (table.values(table.rows[name], columns) for name in names)
-        return dict(zip(columns, zip(*rows, strict=True), strict=True))
-
-    before, after = by_column(old, gone), by_column(new, added)
+    before, after = _by_column(old, gone, new), _by_column(new, added, old)
     renamed = {}
     for index, column in replaced_columns(old, new):
         if _keeps_most(before[column], after[new.columns[index]]):
@@ -121,6 +115,26 @@ def _renamed_columns(old: KeyedTable, new: KeyedTable) -> dict[Column, Column]:
     old_columns, new_columns = _by_unique_values(before), _by_unique_values(after)
     moved = old_columns.keys() & new_columns.keys()
     return renamed | {new_columns[values]: old_columns[values] for values in moved}
+
+
+def check_column_names(old: KeyedTable, new: KeyedTable) -> None:
+    """Raise InvalidDocument if a name that both versions have may mean another column in each."""
+    shared = set(old.columns) & set(new.columns)
+    if all(before == after for before, after in zip(old.columns, new.columns, strict=False)):
+        return
+    if any((name, 0) in shared for name, _ in set(old.columns) ^ set(new.columns)):
+        raise InvalidDocument("a side added or removed one of several columns with the same name")
+    owners = _by_unique_values(_by_column(old, old.columns, new))
+    for values, column in _by_unique_values(_by_column(new, new.columns, old)).items():
+        if owners.get(values, column) != column:
+            raise InvalidDocument("a side gave the name of one column to another")
+
+
+def _by_column(table: KeyedTable, columns: list[Column], other: KeyedTable) -> dict[Column, Cells]:
+    """Return the values of some columns in the rows that both versions have, ordered by key."""
+    names = sorted(table.rows.keys() & other.rows.keys())
+    rows = [table.values(table.rows[name], columns) for name in names]
+    return {column: tuple(row[index] for row in rows) for index, column in enumerate(columns)}
 
 
 def _by_unique_values(columns: dict[Column, Cells]) -> dict[Cells, Column]:

@@ -101,3 +101,11 @@ def test_conflicts_names_the_cell(tmp_path: Path, rules: str) -> None:
     listed = bob.run("conflicts", check=False).out
     assert "~ a price: 1 -> 7" in listed
     assert ("~ a name: ash -> Ash" in listed) == (rules != RULES)  # With a key, both sides have it.
+
+
+def test_a_side_never_goes_into_a_new_column_at_the_position_of_its_own(tmp_path: Path) -> None:
+    _, bob = in_conflict(tmp_path, anns=BASE.replace("1", "8"), bobs=BASE.replace("1", ""))
+    later = "id,name,note,cost|a,ash,,8|b,box,,2|c,elm,,3|"
+    commit(bob, later)
+    bob.run("resolve", "t.csv", "--theirs", check=False)
+    assert table_of(bob) == later

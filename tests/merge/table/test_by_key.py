@@ -65,6 +65,13 @@ DISPUTED = {
     "two names of one column": (BASE, BASE.replace("de", "fr"), BASE.replace("de", "it")),
     "balance": tuple("id,sum,left|a,90,90|" + row for row in ("", "b,-2,88|", "c,-3,87|")),
     "carriage returns": tuple(f"id,n\ra,1\r{row}" for row in ("", "b,2\r", "c,3\r")),
+    "swapped names": (BASE, BASE.replace("en,de", "de,en"), BASE + "c,hi,hallo|"),
+    "a name that passes on": (BASE, "id,us,de,en|a,yes,,aye|b,no,,nay|", BASE + "c,hi,|"),
+    "a repeated name": (
+        "id,w,unit|a,5,kg|",
+        "id,h,unit,w,unit|a,1,m,5,kg|",
+        "id,w,unit|a,5,kg|b,7,t|",
+    ),
     "delimiter": (BASE, BASE.replace(",", ";"), BASE + "c,hi,|"),
     "a name that the other side takes": (BASE, BASE.replace("en", "fr"), "id,en,de,fr|a,yes,,|"),
 }
