@@ -61,16 +61,19 @@ class RowHunk:
         if not self.disputed.issubset(table.columns):
             raise InvalidDocument("the column of a conflict is gone")
         [key] = keys
-        self.name = self._row_with_a_side(stored, repeated.get(key, [])) or RowName(key, (), 0)
+        self.name = RowName(key, (), 0)
+        # If one row still owns the key, a hidden side among the others is a row of its own.
+        wanted = [stored.shown] if self.name in table.rows else stored.contents
+        self.name = self._row_with_a_side(wanted, repeated.get(key, [])) or self.name
         self.now = table.rows.get(self.name, b"")
         self.hunk = stored.with_contents(self.updated)
 
-    def _row_with_a_side(self, stored: ConflictHunk, names: list[RowName]) -> RowName | None:
+    def _row_with_a_side(self, contents: Sequence[bytes], names: list[RowName]) -> RowName | None:
         """Choose among the rows of one key. It repeats if somebody has only deleted the markers."""
         table = self._table
         columns = [column for column in table.columns if column in self._shown]
         by_values = {table.values(table.rows[name], columns): name for name in names}
-        sides = (self._old.values(side, columns) for side in stored.contents if side)
+        sides = (self._old.values(side, columns) for side in contents if side)
         return next((by_values[side] for side in sides if side in by_values), None)
 
     def updated(self, content: bytes) -> bytes:
@@ -155,13 +158,18 @@ def _shown_rows(
 
 
 def sides_share_a_key(file: ConflictFile, hunk: ConflictHunk, key: Sequence[str]) -> bool:
-    """Return whether keeping all sides of a conflict would repeat a key."""
+    """Return whether a side of a conflict has the key of another side, in any conflict."""
     try:
         table = KeyedTable(header_of(file), key)
     except InvalidDocument:
         return False
-    sides = [set(filter(any, map(table.key_of, table.dialect.rows(s)))) for s in hunk.contents]
-    return len(set().union(*sides)) < sum(map(len, sides))
+
+    def keys(conflict: ConflictHunk) -> list[Cells]:
+        sides = (set(map(table.key_of, table.dialect.rows(side))) for side in conflict.contents)
+        return [each for side in sides for each in side if any(each)]
+
+    counts = Counter(each for conflict in file.hunks for each in keys(conflict))
+    return any(counts[each] > 1 for each in keys(hunk))
 
 
 def header_of(file: ConflictFile) -> bytes:

@@ -80,16 +80,32 @@ def match_rows(*tables: KeyedTable) -> None:
     unfit = {each for version in keys for each, count in Counter(version).items() if count > 1}
     unfit.add((b"",) * len(tables[0].key))
     shared = sorted(set.intersection(*(set(table.columns) for table in tables)))
-    for table, version in zip(tables, keys, strict=True):
-        names = (
-            (each, table.values(row, shared) if each in unfit else ())
-            for each, row in zip(version, table.body, strict=True)
-        )
+    # For each key that doesn't tell rows apart, the values of its rows in each version.
+    copies: dict[Cells, list[list[Cells]]] = {each: [[] for _ in tables] for each in unfit}
+    for index, table in enumerate(tables):
+        for each, row in zip(keys[index], table.body, strict=True):
+            if each in unfit:
+                copies[each][index].append(table.values(row, shared))
+    for each in filter(any, unfit):
+        _let_the_old_row_keep_its_key(copies[each])
+    for index, table in enumerate(tables):
+        values = {each: iter(versions[index]) for each, versions in copies.items()}
+        names = ((each, next(values[each]) if each in unfit else ()) for each in keys[index])
         for (name, number), row in zip(_numbered(names), table.body, strict=True):
             table.rows[RowName(*name, number)] = row
     for table in tables[1:]:
         renamed = _renamed_columns(tables[0], table)
         table.columns = [renamed.get(column, column) for column in table.columns]
+
+
+def _let_the_old_row_keep_its_key(versions: list[list[Cells]]) -> None:
+    """Drop the values from the name of a row whose key was unique until a side reused it."""
+    if len(versions[0]) != 1:
+        return
+    [old] = versions[0]
+    if all(len(rows) < 2 or old in rows for rows in versions):
+        for rows in filter(None, versions):
+            rows[rows.index(old) if old in rows else 0] = ()
 
 
 def replaced_columns(old: KeyedTable, new: KeyedTable) -> list[tuple[int, Column]]:

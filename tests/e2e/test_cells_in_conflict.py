@@ -69,8 +69,9 @@ def test_an_arriving_side_is_yours_although_it_has_their_other_cells(tmp_path: P
     assert table_of(ann) == BASE.replace("ash,1", "Ash,7")
 
 
-def test_both_repeats_no_key(tmp_path: Path) -> None:
-    _, bob = in_conflict(tmp_path, anns=BASE + "d,fir,4|", bobs=BASE + "d,oak,5|")
+@pytest.mark.parametrize("anns", ["d,fir,4|", "d,fir,4|d,yew,6|"])
+def test_both_repeats_no_key(tmp_path: Path, anns: str) -> None:
+    _, bob = in_conflict(tmp_path, anns=BASE + anns, bobs=BASE + "d,oak,5|")
     assert "--both" not in bob.run("conflicts", check=False).out
     assert "repeat a key" in bob.run("resolve", "t.csv", "--both", check=False).err
 

@@ -38,6 +38,7 @@ CLEAN = {
         BASE.replace("no", "No"),
         "id,de,us|a,,yes|b,,No|",
     ),
+    "a reused key": (BASE + "a,x,|", BASE.replace("yes", "Yes"), "id,en,de|a,Yes,|b,no,|a,x,|"),
     "new row after a common deletion": ("id,en,de|a,yes,|", *["id,en,de|a,yes,|c,hi,|"] * 2),
     "removed column": ("id,en|a,yes|b,no|", "id,en,de|a,Yes,|", "id,en|a,Yes|"),
     "saved by another program": (

@@ -84,8 +84,8 @@ def test_somebody_can_keep_both_rows_by_deleting_the_markers(rules: str) -> None
     past = Tables(rules)
     start = tea_or_soup(past)
     ann = past.resolve("a,egg b,jam c,tea c,soup d,pie", start)
-    merged = past.merge(ann, past.edit("c,tea e,bun b,jam a,egg", start))
-    assert sorted(past.rows(merged)) == ["a,egg", "b,jam", "c,soup", "c,tea", "d,pie", "e,bun"]
+    merged = past.merge(ann, past.edit("c,wine e,bun b,jam a,egg", start))
+    assert sorted(past.rows(merged)) == ["a,egg", "b,jam", "c,soup", "c,wine", "d,pie", "e,bun"]
     assert not past.sides(merged)
 
 
