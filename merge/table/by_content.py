@@ -13,9 +13,9 @@ from __future__ import annotations
 import re
 from collections import Counter, defaultdict
 from collections.abc import Container, Hashable, Iterable, Iterator, Mapping
-from functools import cached_property
+from functools import cache, cached_property
 from itertools import count
-from operator import eq
+from operator import eq, ne
 
 from pyvcs.merge.sequence.matching import matched_runs_despite_moves
 from pyvcs.merge.table.dialect import Cells, Dialect, Rows
@@ -132,12 +132,27 @@ class RowsByContent(MatchedRows):
         gone = {old: self.cells(row) for old, row in _others(self._base, set(origins.values()))}
         added = {new: self.cells(row) for new, row in _others(side, origins)}
         width = min(max(map(len, rows.values()), default=0) for rows in (gone, added))
+        missing = list(gone.values())
+
+        @cache
+        def patterns() -> set[tuple[int, bytes]]:
+            return {pattern for row in missing for pattern in _without_one_cell(row)}
+
+        def is_plausible(part: slice, old: Cells, new: Cells) -> bool:
+            # New readings for a day are an edit, but another purchase on that day is not.
+            is_date = part.stop == 1 and DATE_OR_TIME.match(old[0])
+            may_be_chance = part.start or (is_date and without_numbers(old) != without_numbers(new))
+            if may_be_chance and not _are_alike(old, new):
+                return False
+            if part.stop == 1 or sum(map(ne, old, new)) <= 1:
+                return True
+            return patterns().isdisjoint(_without_one_cell(new))  # or another row fits better
+
         edited = {}
         for part in (*_GROUPS_OF_CELLS, *(slice(n, n + 1) for n in range(1, width))):
             olds, news = _by_unique_value(gone, part), _by_unique_value(added, part)
             pairs = [(olds[value], new) for value, new in news.items() if value in olds]
-            if part.start:  # Later cells are often equal by chance.
-                pairs = [(old, new) for old, new in pairs if _are_alike(gone[old], added[new])]
+            pairs = [(old, new) for old, new in pairs if is_plausible(part, gone[old], added[new])]
             counts = Counter(self.cells(row)[part] for row in (self._base if pairs else ()))
             for old, new in pairs:
                 if counts[gone[old][part]] == 1:
@@ -292,6 +307,11 @@ def _others(rows: Rows, matched: Container[int]) -> list[tuple[int, bytes]]:
 def _by_unique_value(rows: dict[int, Cells], part: slice) -> dict[Cells, int]:
     counts = Counter(row[part] for row in rows.values())
     return {row[part]: n for n, row in rows.items() if counts[row[part]] == 1 and any(row[part])}
+
+
+def without_numbers(row: Cells) -> bytes:
+    """Return the text that a row has beside its numbers, in lowercase."""
+    return bytes.lower(b"\0".join(row).rstrip(b"\0")).translate(None, b"0123456789.,-")
 
 
 def _are_alike(old: Cells, new: Cells) -> bool:

@@ -367,3 +367,20 @@ def test_a_renamed_row_that_was_sorted_away_conflicts_with_its_deletion() -> Non
 def test_the_same_change_with_other_quotes_counts_once() -> None:
     ours, theirs = "id,name|1,oak|2,elm|3,yew|", 'id,name|1,"oak"|2,elm|3,"yew"|'
     assert merged("id,name|1,ash|2,elm|", ours, theirs) in (ours, theirs)
+
+
+PURCHASES = "day,who,what,cost|03-01,Ann,jam,1|"
+
+
+def test_an_edit_belongs_to_the_row_from_which_it_differs_least() -> None:
+    egg, tea = "03-02,Bob,egg,2|", "03-02,Cy,tea,3|"
+    assert merged(PURCHASES + egg + tea, PURCHASES + tea, PURCHASES + "03-02,Cy,egg,2|") is None
+
+
+def test_a_new_row_is_no_edit_of_another_one_with_its_date() -> None:
+    egg, tea, pie = "03-02,Bob,egg,2|", "03-03,Cy,tea,3|", "03-02,Dan,pie,9|"
+    ours = PURCHASES + egg.replace(",2", ",5") + tea
+    versions = PURCHASES + egg + tea, ours, PURCHASES + tea + pie
+    result = merge_texts("a.csv", *(text.replace("|", "\n") for text in versions))
+    assert b"Bob,egg,5" in with_side(result.content, b"ours", (b"ours", b"theirs"))
+    assert b"Dan,pie,9" in with_side(result.content, b"ours", (b"ours", b"theirs"))
