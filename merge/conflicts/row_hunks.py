@@ -9,7 +9,7 @@ Not handled. Conflicts of several rows, or of a column that was removed since.
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 
 from pyvcs.errors import InvalidDocument
@@ -123,6 +123,9 @@ def find_rows(file: ConflictFile, rows: Rows, dialect: Dialect) -> list[tuple[Co
     A slice has one row, or is where the row was deleted. Each side gets a line ending.
     """
     merged, hunks = _shown_rows(file, dialect)
+    respell = _respelling(merged, rows, dialect)
+    merged = list(map(respell, merged))
+    hunks = {index: hunk.with_contents(respell) for index, hunk in hunks.items()}
     present = set(rows)
     counts = Counter([*merged, *(side for hunk in hunks.values() for side in hunk.contents[1:])])
     for index, hunk in hunks.items():  # Another side may have nothing in common with the shown one.
@@ -137,6 +140,22 @@ def find_rows(file: ConflictFile, rows: Rows, dialect: Dialect) -> list[tuple[Co
         end = start + 1 if name in indexes else start
         places[index] = slice(start, end)
     return [(hunk, places[index]) for index, hunk in hunks.items()]
+
+
+def _respelling(old: Rows, new: Rows, dialect: Dialect) -> Callable[[bytes], bytes]:
+    """Return a function that gives a row the quotes and ending that it has after a later save."""
+    present = set(new)
+    spellings = {dialect.values(row): row for row in sorted(present.difference(old))}
+    ending = row_ending(new[0])
+
+    def respell(row: bytes) -> bytes:
+        if not row or row in present:
+            return row
+        if ending != row_ending(old[0]):
+            row = without_ending(row) + ending
+        return spellings.get(dialect.values(row), row)
+
+    return respell
 
 
 def _shown_rows(
@@ -204,8 +223,9 @@ class FollowedRows:
         return [table.bom + table.header, *parts.values()]
 
     def _by_content(self, content: bytes) -> list[bytes | ConflictHunk]:
-        dialect = dialect_of([content])
+        self._dialect = dialect = dialect_of([content])
         rows = dialect.rows(content)
+        self._header = rows[0]
         found = sorted(
             find_rows(self._stored, rows, dialect), key=lambda each: each[1].indices(len(rows))
         )
@@ -214,6 +234,15 @@ class FollowedRows:
             self.now[hunk.id] = b"".join(rows[place])
             parts[place] = [hunk]
         return parts
+
+    def _as_in_the_table(self, rows: bytes, hunk: ConflictHunk) -> bytes:
+        """Return a resolution with the table's row ending. A side gets its present quotes."""
+        if rows in hunk.contents and rows.endswith(LF):
+            return rows
+        sides = {self._dialect.values(side): side for side in hunk.contents if side}
+        ending = row_ending(hunk.shown if hunk.shown.endswith(LF) else self._header)
+        spelled = (sides.get(self._dialect.values(row), row) for row in self._dialect.rows(rows))
+        return b"".join(without_ending(row) + ending for row in spelled)
 
     def markable(self) -> ConflictFile:
         """Return `file` with only the hunks that are as stored. Other markers would look edited."""
@@ -229,8 +258,8 @@ class FollowedRows:
                 rows = chosen[hunk.id]
                 if hunk.id in self.rows:
                     rows = self.rows[hunk.id].updated(rows)
-                elif rows and not rows.endswith(LF):
-                    rows += row_ending(hunk.shown)
+                elif rows:
+                    rows = self._as_in_the_table(rows, hunk)
                 updated[hunk.id] = rows if hunk.shown.endswith(LF) else without_ending(rows)
         return updated
 

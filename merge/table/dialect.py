@@ -64,6 +64,10 @@ class Dialect:
             cells = row.split(self.delimiter)
         return tuple([cell.strip(b'" \r\n') for cell in cells])
 
+    def values(self, row: bytes) -> Cells:
+        """Return the cells of a row as they are, whichever program has saved it."""
+        return tuple(map(unquoted, self.spelled_cells(row.removeprefix(BOM_UTF8))))
+
     def spelled_cells(self, row: bytes) -> list[bytes]:
         """Return the cells of a row with their quotes and spaces."""
         row = without_ending(row)
@@ -101,14 +105,11 @@ def with_one_row_ending(tables: Versions[Rows]) -> Versions[Rows]:
 def _with_one_spelling(tables: Versions[Rows], dialect: Dialect) -> Versions[Rows]:
     """Give rows that differ only in quotes, a BOM or their ending one spelling: the newest."""
 
-    def values(row: bytes) -> Cells:
-        return tuple(map(unquoted, dialect.spelled_cells(row.removeprefix(BOM_UTF8))))
-
     tables = with_one_row_ending(tables)
     base, ours, theirs = tables.map(set)
     spellings: defaultdict[Cells, set[bytes]] = defaultdict(set)
     for row in (base ^ ours) | (base ^ theirs):
-        spellings[values(row)].add(row)
+        spellings[dialect.values(row)].add(row)
     chosen: dict[bytes, bytes] = {}
     for rows in spellings.values():
         if new := rows - base:

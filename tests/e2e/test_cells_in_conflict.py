@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
@@ -110,3 +111,16 @@ def test_a_side_never_goes_into_a_new_column_at_the_position_of_its_own(tmp_path
     commit(bob, later)
     bob.run("resolve", "t.csv", "--theirs", check=False)
     assert table_of(bob) == later
+
+
+@pytest.mark.parametrize("rules", [RULES, "version = 1"], ids=["key", "no key"])
+@pytest.mark.parametrize(("side", "price"), [("--ours", "7"), ("--theirs", "8")])
+def test_a_side_fits_after_a_spreadsheet_has_saved_the_table(
+    tmp_path: Path, rules: str, side: str, price: str
+) -> None:
+    anns, bobs = BASE.replace("1", "8"), BASE.replace("1", "7")
+    _, bob = in_conflict(tmp_path, anns=anns, bobs=bobs, rules=rules)
+    commit(bob, re.sub("[a-z]+", r'"\g<0>"', table_of(bob)).replace("|", "\r|"))
+    bob.run("resolve", "t.csv", side)
+    result = (tmp_path / "bob/t.csv").read_bytes().decode()
+    assert result.replace('"', "") == BASE.replace("1", price).replace("|", "\r\n")
