@@ -40,6 +40,7 @@ class RowHunk:
     Attributes:
         name: The row in conflict.
         now: That row in the table, or b"" if it was deleted since.
+        is_edited: Whether that row now has values that no stored side has.
         disputed: The columns in which the sides differ.
         hunk: The conflict with the table's columns, and with its values in all undisputed cells.
     """
@@ -60,6 +61,7 @@ class RowHunk:
         self.disputed = {column for column, *values in columns if len(set(values)) > 1}
         if not self.disputed.issubset(table.columns):
             raise InvalidDocument("the column of a conflict is gone")
+        self._columns = [column for column in table.columns if column in self._shown]
         [key] = keys
         self.name = RowName(key, (), 0)
         # If one row still owns the key, a hidden side among the others is a row of its own.
@@ -67,11 +69,12 @@ class RowHunk:
         self.name = self._row_with_a_side(wanted, repeated.get(key, [])) or self.name
         self.now = table.rows.get(self.name, b"")
         self.hunk = stored.with_contents(self.updated)
+        listed = {old.values(row, self._columns) for [row] in sides}
+        self.is_edited = bool(self.now) and table.values(self.now, self._columns) not in listed
 
     def _row_with_a_side(self, contents: Sequence[bytes], names: list[RowName]) -> RowName | None:
         """Choose among the rows of one key. It repeats if somebody has only deleted the markers."""
-        table = self._table
-        columns = [column for column in table.columns if column in self._shown]
+        table, columns = self._table, self._columns
         by_values = {table.values(table.rows[name], columns): name for name in names}
         sides = (self._old.values(side, columns) for side in contents if side)
         return next((by_values[side] for side in sides if side in by_values), None)

@@ -124,3 +124,10 @@ def test_a_side_fits_after_a_spreadsheet_has_saved_the_table(
     bob.run("resolve", "t.csv", side)
     result = (tmp_path / "bob/t.csv").read_bytes().decode()
     assert result.replace('"', "") == BASE.replace("1", price).replace("|", "\r\n")
+
+
+def test_taking_a_deletion_drops_no_later_edit(tmp_path: Path) -> None:
+    _, bob = in_conflict(tmp_path, anns=BASE.replace("a,ash,1|", ""), bobs=BASE.replace("1", "7"))
+    commit(bob, BASE.replace("ash,1", "Ash,7"))
+    assert bob.run("resolve", "t.csv", "--theirs", check=False).code == 1
+    assert "a,Ash,7|" in table_of(bob)

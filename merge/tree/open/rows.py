@@ -212,11 +212,12 @@ class _OpenCells(_OpenRows[RowsByKey]):
         lines = (set(self._matching.cells(line)) for line in self._contested.lines)
         contested = set().union(*(line for line in lines if line.issuperset(name.key)))
         base, *heads = cells.map(lambda row: [cell.contents for cell in row])
-        is_edited = any(row.now and own != base for row, own in zip(held.heads, heads, strict=True))
+        # An edit counts even if it is only a side, and that head has deleted the row from its file.
+        edited = [row for row, own in zip(held.heads, heads, strict=True) if own != base]
         exists = self._merge_part(
             held.map(lambda row: _part_of(row, bool)),
             contested={True, False} if contested else set(),
-            saved={True} if is_edited else set(),
+            saved={True} if edited else set(),
         )
         if exists.contents == {False}:
             return Siblings(b"")
@@ -225,7 +226,8 @@ class _OpenCells(_OpenRows[RowsByKey]):
         like = [*sorted(held.base.contents), *rows, *sorted(self._rows.get(name, ()))]
         write = partial(self._write, like=like)
         shown, *others = map(write, _sides(merged, map(self._values, rows)))
-        now = write(cell.now for cell in merged) if exists.now or is_edited else b""
+        is_in_the_file = exists.now or any(row.now for row in edited)
+        now = write(cell.now for cell in merged) if is_in_the_file else b""
         deletion = [b""] if False in exists.contents else []
         return Siblings(now, frozenset([shown, *others, *deletion]), shown)
 

@@ -125,3 +125,13 @@ def test_a_choice_holds_although_both_resolved_another_row(rules: str) -> None:
     ann = past.resolve("a,egg b,jam c,tea", start)
     merged = past.merge(ann, past.resolve_one(0, "b,jam c,tea", start))
     assert past.sides(merged) == [{"a,egg", ""}]
+
+
+@with_and_without_key
+def test_a_hidden_edit_survives_two_deletions_of_its_row(rules: str) -> None:
+    past = Tables(rules)
+    root = past.resolve("a,old b,jam")
+    start = past.merge(past.edit("a,tea b,jam", root), past.edit("a,soup b,jam", root))
+    merged = past.merge(past.edit("b,jam", start), past.edit("b,jam c,bun", root))
+    [sides] = past.sides(merged)
+    assert "a,soup" in sides
