@@ -139,10 +139,7 @@ class RowsByContent(MatchedRows):
             return {pattern for row in missing for pattern in _without_one_cell(row)}
 
         def is_plausible(part: slice, old: Cells, new: Cells) -> bool:
-            # New readings for a day are an edit, but another purchase on that day is not.
-            is_date = part.stop == 1 and DATE_OR_TIME.match(old[0])
-            may_be_chance = part.start or (is_date and without_numbers(old) != without_numbers(new))
-            if may_be_chance and not _are_alike(old, new):
+            if part.start and not _are_alike(old, new):  # Later cells are often equal by chance.
                 return False
             if part.stop == 1 or sum(map(ne, old, new)) <= 1:
                 return True
@@ -307,11 +304,6 @@ def _others(rows: Rows, matched: Container[int]) -> list[tuple[int, bytes]]:
 def _by_unique_value(rows: dict[int, Cells], part: slice) -> dict[Cells, int]:
     counts = Counter(row[part] for row in rows.values())
     return {row[part]: n for n, row in rows.items() if counts[row[part]] == 1 and any(row[part])}
-
-
-def without_numbers(row: Cells) -> bytes:
-    """Return the text that a row has beside its numbers, in lowercase."""
-    return bytes.lower(b"\0".join(row).rstrip(b"\0")).translate(None, b"0123456789.,-")
 
 
 def _are_alike(old: Cells, new: Cells) -> bool:

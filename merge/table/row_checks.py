@@ -11,14 +11,7 @@ from collections import Counter
 from collections.abc import Hashable, Iterator
 from itertools import permutations
 
-from pyvcs.merge.table.by_content import (
-    DATE_OR_TIME,
-    ENOUGH_ROWS,
-    HEADINGS,
-    MOST,
-    NEARLY_ALL,
-    without_numbers,
-)
+from pyvcs.merge.table.by_content import DATE_OR_TIME, ENOUGH_ROWS, HEADINGS, MOST, NEARLY_ALL
 from pyvcs.merge.table.dialect import Cells, Table
 from pyvcs.merge.table.matched_rows import MatchedRows, NamedRows
 from pyvcs.merge.table.row_order import depth_of
@@ -59,7 +52,7 @@ def _is_id(part: slice, pair: tuple[Cells, Cells], rows: int, distinct: float) -
     if part.stop is None:  # Each side may have given the same event a number of its own.
         return distinct >= NEARLY_ALL and len(shared) > 2
     if DATE_OR_TIME.match(shared[0]):  # People who write at the same time often share that.
-        is_series = rows > ENOUGH_ROWS or without_numbers(pair[0]) == without_numbers(pair[1])
+        is_series = rows > ENOUGH_ROWS or _without_numbers(pair[0]) == _without_numbers(pair[1])
         return part.start == 0 and distinct == 1 and is_series
     if part.stop == 1:
         return distinct >= MOST
@@ -69,6 +62,10 @@ def _is_id(part: slice, pair: tuple[Cells, Cells], rows: int, distinct: float) -
 def _value(cells: Cells) -> bytes:
     """Return some cells of a row as they compare: in lowercase, and b"" if all are empty."""
     return bytes.lower(b"\0".join(cells).rstrip(b"\0"))
+
+
+def _without_numbers(row: Cells) -> bytes:
+    return _value(row).translate(None, b"0123456789.,-")
 
 
 def rows_depend_on_each_other(matching: MatchedRows) -> bool:
@@ -159,7 +156,7 @@ def _agree_on_a_total(matching: MatchedRows) -> bool:
     ):
         return False
     before, after = matching.cells(old), matching.cells(ours)
-    return before[0] == after[0] and without_numbers(before) == without_numbers(after)
+    return before[0] == after[0] and _without_numbers(before) == _without_numbers(after)
 
 
 def shifts_a_grid(matching: MatchedRows) -> bool:

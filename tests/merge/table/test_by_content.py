@@ -377,10 +377,8 @@ def test_an_edit_belongs_to_the_row_from_which_it_differs_least() -> None:
     assert merged(PURCHASES + egg + tea, PURCHASES + tea, PURCHASES + "03-02,Cy,egg,2|") is None
 
 
-def test_a_new_row_is_no_edit_of_another_one_with_its_date() -> None:
-    egg, tea, pie = "03-02,Bob,egg,2|", "03-03,Cy,tea,3|", "03-02,Dan,pie,9|"
-    ours = PURCHASES + egg.replace(",2", ",5") + tea
-    versions = PURCHASES + egg + tea, ours, PURCHASES + tea + pie
+def test_a_rewritten_row_is_known_by_its_date_after_a_sort() -> None:
+    base = "day,sky,degrees|03-01,sun,10|03-02,fog,11|"
+    versions = base, "day,sky,degrees|03-02,fog,11|03-01,rain,15|", base.replace("10", "19")
     result = merge_texts("a.csv", *(text.replace("|", "\n") for text in versions))
-    assert b"Bob,egg,5" in with_side(result.content, b"ours", (b"ours", b"theirs"))
-    assert b"Dan,pie,9" in with_side(result.content, b"ours", (b"ours", b"theirs"))
+    assert with_side(result.content, b"theirs", (b"ours", b"theirs")).count(b"03-01") == 1
