@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator, Sequence
+from itertools import permutations
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.sequence.merge_order import merge_order
@@ -55,9 +56,8 @@ class RowsByKey(MatchedRows):
         shifted = [self._shifted_rows(side) for side in tables.heads]
         self.is_renumbered = any(shifted)
         """Whether a key has passed to another row, which must not get the old row's edits."""
-        for names, other in zip(shifted, reversed(tables.heads), strict=True):
-            # Taking only some of these rows from one side would double one, and drop another.
-            if self._values(other, names) != self._values(tables.base, names):
+        for names, (side, other) in zip(shifted, permutations(tables.heads), strict=True):
+            if self._is_disputed_shift(names, side, other):
                 self.doubtful.update(names)
         self._merged: dict[Hashable, tuple[bytes, bytes]] = {
             name: self._merge_row(name)
@@ -116,20 +116,33 @@ class RowsByKey(MatchedRows):
         present = (name for name in names if name in table.rows)
         return {(name, table.values(table.rows[name], self.old_columns)) for name in present}
 
+    def _is_disputed_shift(self, names: set[RowName], side: KeyedTable, other: KeyedTable) -> bool:
+        """Return whether `other` changed one of the rows that `side` has renumbered.
+
+        Taking only some of them from one side would double one row, and drop another.
+        """
+        base = self.sources.base
+        if len(self.old_columns) == 1 and all(n in base.rows and n in side.rows for n in names):
+            return False  # One product may just have the count that another one had.
+        return any(
+            base.values(base.rows.get(name, b""), self.columns)
+            != other.values(other.rows.get(name, b""), self.columns)
+            for name in names
+        )
+
     def _shifted_rows(self, side: KeyedTable) -> set[RowName]:
         """If a side gave the key of one row to another, return all keys that took part."""
         base = self.sources.base
         changed = {name for name, _ in base.rows.items() ^ side.rows.items()}
         before, after = self._values(base, changed), self._values(side, changed)
         passed = {cells for _, cells in before - after} & {cells for _, cells in after - before}
-        # A status that several rows had, or a lone number, doesn't tell which row this is.
+        # Values that several rows had, such as a status, don't tell which row this is.
         counts = Counter(cells for _, cells in self._values(base, base.rows if passed else ()))
-        passed = {
-            cells
-            for cells in passed
-            if counts[cells] == 1 and b"\0".join(cells).strip(b"0123456789.,-")
-        }
-        if not any(cells in passed and name in base.rows for name, cells in after - before):
+        passed = {cells for cells in passed if counts[cells] == 1}
+        reused = {name for name, cells in after - before if cells in passed and name in base.rows}
+        if len(self.old_columns) > 1:  # A new row often has a single old value by chance.
+            reused |= {n for n, cells in before - after if cells in passed and n in side.rows}
+        if not reused:
             return set()
         return {name for name, cells in before ^ after if cells in passed}
 

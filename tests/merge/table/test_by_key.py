@@ -73,6 +73,8 @@ DISPUTED = {
         "id,h,unit,w,unit|a,1,m,5,kg|",
         "id,w,unit|a,5,kg|b,7,t|",
     ),
+    "renumbered last row": (BASE, BASE.replace("b,", "b,hi,|c,"), BASE.replace("no,", "no,nein")),
+    "renumbered amounts": ("id,n|1,50|2,70|", "id,n|1,70|", "id,n,paid|1,50,yes|2,70,|"),
     "delimiter": (BASE, BASE.replace(",", ";"), BASE + "c,hi,|"),
     "a name that the other side takes": (BASE, BASE.replace("en", "fr"), "id,en,de,fr|a,yes,,|"),
 }
@@ -129,3 +131,9 @@ def test_renumbered_rows_come_from_one_side(ours: str, theirs: str) -> None:
 def test_a_count_that_another_row_had_is_no_renumbering() -> None:
     merged = merge("id,n|a,5|b,3|", "id,n|a,7|b,5|", "id,n|a,8|b,3|")
     assert text_of(merged.take("theirs")) == "id,n|a,8|b,5|"
+
+
+def test_a_value_in_a_new_column_disputes_a_renumbering() -> None:
+    theirs = "id,name,note|1,ash,|2,elm,old|3,oak,|"
+    merged = merge("id,name|1,ash|2,elm|3,oak|", "id,name|1,elm|2,oak|", theirs)
+    assert text_of(merged.take("theirs")) == theirs
