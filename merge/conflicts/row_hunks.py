@@ -61,7 +61,6 @@ class RowHunk:
         self.disputed = {column for column, *values in columns if len(set(values)) > 1}
         if not self.disputed.issubset(table.columns):
             raise InvalidDocument("the column of a conflict is gone")
-        self._columns = [column for column in table.columns if column in self._shown]
         [key] = keys
         self.name = RowName(key, (), 0)
         # If one row still owns the key, a hidden side among the others is a row of its own.
@@ -69,12 +68,13 @@ class RowHunk:
         self.name = self._row_with_a_side(wanted, repeated.get(key, [])) or self.name
         self.now = table.rows.get(self.name, b"")
         self.hunk = stored.with_contents(self.updated)
-        listed = {old.values(row, self._columns) for [row] in sides}
-        self.is_edited = bool(self.now) and table.values(self.now, self._columns) not in listed
+        listed = {old.values(row, table.columns) for [row] in sides}
+        self.is_edited = bool(self.now) and table.values(self.now, table.columns) not in listed
 
     def _row_with_a_side(self, contents: Sequence[bytes], names: list[RowName]) -> RowName | None:
         """Choose among the rows of one key. It repeats if somebody has only deleted the markers."""
-        table, columns = self._table, self._columns
+        table = self._table
+        columns = [column for column in table.columns if column in self._shown]
         by_values = {table.values(table.rows[name], columns): name for name in names}
         sides = (self._old.values(side, columns) for side in contents if side)
         return next((by_values[side] for side in sides if side in by_values), None)
@@ -110,10 +110,7 @@ def row_hunks(file: ConflictFile, table: KeyedTable) -> list[RowHunk]:
     for name in table.rows:
         if name.values:
             repeated[name.key].append(name)
-    rows = [RowHunk(hunk, old, table, repeated) for hunk in file.hunks]
-    if len({row.name for row in rows}) < len(rows):
-        raise InvalidDocument("two conflicts are about the same row")
-    return rows
+    return [RowHunk(hunk, old, table, repeated) for hunk in file.hunks]
 
 
 def _values_in(table: KeyedTable, column: Column) -> set[bytes]:
@@ -220,7 +217,10 @@ class FollowedRows:
 
     def _by_key(self, content: bytes, key: Sequence[str]) -> list[bytes | ConflictHunk]:
         match_rows(table := KeyedTable(content, key))
-        self.rows = {row.hunk.id: row for row in row_hunks(self._stored, table)}
+        rows = row_hunks(self._stored, table)
+        if len({row.name for row in rows}) < len(rows):
+            raise InvalidDocument("two conflicts are about the same row")
+        self.rows = {row.hunk.id: row for row in rows}
         self.now = {hunk_id: row.now for hunk_id, row in self.rows.items()}
         parts = table.rows | {row.name: row.hunk for row in self.rows.values()}
         return [table.bom + table.header, *parts.values()]

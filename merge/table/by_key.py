@@ -1,7 +1,7 @@
 """Match the rows of a table whose key is declared with `identity`, and merge their cells.
 
 Idea.        Rows match by their key, and cells by the name of their column, wherever they are. A
-             row whose key is empty or repeated matches only an equal row.
+             row whose key is empty or repeated merges as a whole.
 Invariant.   Each cell has the bytes that a side wrote. It doesn't matter who is ours. Rows with
              different new keys never conflict, unless one resembles a row that both sides removed.
 Cost.        Linear in the rows. Only those that differ are compared cell by cell.
@@ -74,7 +74,8 @@ class RowsByKey(MatchedRows):
 
     def _merge_row(self, name: RowName) -> tuple[bytes, bytes]:
         rows = self.sources.map(lambda table: table.rows.get(name, b""))
-        if all(map(bytes.strip, rows.heads)) and not self.is_renumbered:
+        is_guessed = name.values and any(name.key)  # among the rows of a repeated key
+        if all(map(bytes.strip, rows.heads)) and not (self.is_renumbered or is_guessed):
             mine, yours = self._merge_cells(rows)
             if rows.base or mine == yours:
                 return mine, yours
@@ -195,7 +196,7 @@ def _merge_columns(tables: Versions[KeyedTable]) -> list[Column]:
 
 
 def _doubtful_rows(tables: Versions[KeyedTable], columns: Sequence[Column]) -> set[RowName]:
-    """Return the rows that only one side changed, but that may compete with a change of the other.
+    """Return the rows that only one side added, but that may compete with a change of the other.
 
     Such a row shares its key with a new row of the other side, or has the place and half of the
     values of a row that both sides removed. Then each side may have given that row another key.
@@ -222,12 +223,9 @@ def _doubtful_rows(tables: Versions[KeyedTable], columns: Sequence[Column]) -> s
         filled = {cell for cell in enumerate(table.values(table.rows[name], columns)) if cell[1]}
         return 2 * len(filled & old) >= len(filled) > 0
 
-    doubtful = {
+    return {
         name
         for table, added in zip(tables.heads, (mine, yours), strict=True)
         for name, above in added.items()
         if name.key in keys or (above in gaps and resembles(table, name, gaps[above]))
     }
-    # The edit of a row with a repeated key is a deletion and an addition. If only the addition were
-    # in conflict, rejecting it would leave neither the new row nor the old one.
-    return doubtful | {name for name in base - everywhere if name.key in keys}

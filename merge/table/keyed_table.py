@@ -19,7 +19,7 @@ Column: TypeAlias = tuple[bytes, int]
 
 
 class RowName(NamedTuple):
-    """A row's key, its values if the key is empty or repeated, and how many equals precede it."""
+    """A row's key, its old values if the key is empty or repeated, and a number among equals."""
 
     key: Cells
     values: Cells
@@ -87,7 +87,7 @@ def match_rows(*tables: KeyedTable) -> None:
             if each in unfit:
                 copies[each][index].append(table.values(row, shared))
     for each in filter(any, unfit):
-        _let_the_old_row_keep_its_key(copies[each])
+        _match_rows_of_a_key(copies[each])
     for index, table in enumerate(tables):
         values = {each: iter(versions[index]) for each, versions in copies.items()}
         names = ((each, next(values[each]) if each in unfit else ()) for each in keys[index])
@@ -98,14 +98,22 @@ def match_rows(*tables: KeyedTable) -> None:
         table.columns = [renamed.get(column, column) for column in table.columns]
 
 
-def _let_the_old_row_keep_its_key(versions: list[list[Cells]]) -> None:
-    """Drop the values from the name of a row whose key was unique until a side reused it."""
-    if len(versions[0]) != 1:
-        return
-    [old] = versions[0]
-    if all(len(rows) < 2 or old in rows for rows in versions):
+def _match_rows_of_a_key(versions: list[list[Cells]]) -> None:
+    """Turn the values of the rows that share a key into the `values` of their names, in place.
+
+    Equal rows match. The other rows of a side count as edits of the missing ones, in their order.
+    If the key was unique, and that takes no guess, the old row is still known by its key alone.
+    """
+    base, *sides = versions
+    is_certain = len(base) == 1 and all(len(rows) < 2 or base[0] in rows for rows in sides)
+    old = set(base)
+    for rows in sides:
+        missing = (Counter(base) - Counter(rows)).elements()
+        rows[:] = [row if row in old else next(missing, row) for row in rows]
+    if is_certain:
+        [only] = old
         for rows in filter(None, versions):
-            rows[rows.index(old) if old in rows else 0] = ()
+            rows[rows.index(only)] = ()
 
 
 def replaced_columns(old: KeyedTable, new: KeyedTable) -> list[tuple[int, Column]]:

@@ -126,8 +126,9 @@ def test_a_side_fits_after_a_spreadsheet_has_saved_the_table(
     assert result.replace('"', "") == BASE.replace("1", price).replace("|", "\r\n")
 
 
-def test_taking_a_deletion_drops_no_later_edit(tmp_path: Path) -> None:
+@pytest.mark.parametrize("later", ["id,name,price|a,Ash,7|", "id,name,price,bin|a,ash,7,top|"])
+def test_taking_a_deletion_drops_no_later_edit(tmp_path: Path, later: str) -> None:
     _, bob = in_conflict(tmp_path, anns=BASE.replace("a,ash,1|", ""), bobs=BASE.replace("1", "7"))
-    commit(bob, BASE.replace("ash,1", "Ash,7"))
+    commit(bob, later)
     assert bob.run("resolve", "t.csv", "--theirs", check=False).code == 1
-    assert "a,Ash,7|" in table_of(bob)
+    assert table_of(bob) == later

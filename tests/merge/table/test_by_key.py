@@ -113,10 +113,15 @@ def test_a_misspelled_key_needs_a_review() -> None:
     assert "no column 'ID'" in merged.warnings[-1]
 
 
-def test_a_side_has_all_its_rows_of_a_repeated_key() -> None:
+def test_the_rows_of_a_repeated_key_merge_as_whole_rows() -> None:
     base = BASE + "a,aye,|"
-    ours, theirs = base.replace("yes", "Yes"), base.replace("aye", "Aye")
+    ours = base.replace("yes", "Yes")
+    assert text_of(merge(base, ours, base.replace("aye", "Aye")).value) == ours.replace(
+        "aye", "Aye"
+    )
+    theirs = base.replace("yes,", "yes,ja")
     merged = merge(base, ours, theirs)
+    assert merged.shown.count(b"<<<<<<<") == 1
     assert (text_of(merged.take("ours")), text_of(merged.take("theirs"))) == (ours, theirs)
 
 
