@@ -102,7 +102,11 @@ class _OpenRows(Generic[_Matching]):
         names = [None, *table]  # The header has no name.
         gone = {row: n for other in matching.tables for n, row in other.items() if n not in table}
         for hunk, place in find_rows(file, [matching.header, *table.values()], matching.dialect):
-            found = names[place] or [gone[side] for side in hunk.contents if side in gone]
+            deleted = [gone[side] for side in hunk.contents if side in gone]
+            # If the row was deleted since the base, another one in its position is a neighbour.
+            deleted_since = [name for name in deleted if name in matching.tables.base]
+            with_a_side = [name for name in names[place] if table[name] in hunk.contents]
+            found = with_a_side or deleted_since or names[place] or deleted
             yield found[0] if found else hunk.contents, hunk
 
     def _merge_row(self, name: Hashable) -> Siblings[bytes]:

@@ -135,3 +135,15 @@ def test_a_hidden_edit_survives_two_deletions_of_its_row(rules: str) -> None:
     merged = past.merge(past.edit("b,jam", start), past.edit("b,jam c,bun", root))
     [sides] = past.sides(merged)
     assert "a,soup" in sides
+
+
+def test_a_conflict_does_not_pass_from_its_deleted_row_to_a_newer_neighbour() -> None:
+    past = Tables()
+    start = past.edit("a,egg b,jam c,tea d,tea", tea_or_soup(past))
+    ann, bob = past.edit("a,egg b,jam d,tea", start), past.edit("b,jam c,tea d,tea", start)
+    merged = past.merge(ann, bob)
+    assert past.rows(merged) == ["b,jam", "d,tea"]
+    assert past.sides(merged) == [{"c,tea", "c,soup"}]
+    resolved = past.merge(ann, past.resolve("a,egg b,jam c,soup d,pie", start))
+    assert "d,pie" in past.rows(resolved)
+    assert all("d,pie" not in sides for sides in past.sides(resolved))
