@@ -211,10 +211,9 @@ class _OpenCells(_OpenRows[RowsByKey]):
     def _merge_open_row(self, name: Hashable, held: Versions[Siblings[bytes]]) -> Siblings[bytes]:
         assert isinstance(name, RowName)
         # A head that has deleted the row has changed none of its cells.
-        cells = held.map(lambda row: self._cells(row if any(row.contents) else held.base))
-        # These lines may be from a version with other columns.
-        lines = (set(self._matching.cells(line)) for line in self._contested.lines)
-        contested = set().union(*(line for line in lines if line.issuperset(name.key)))
+        old = held.base if any(held.base.contents) else Siblings(self._before_deletion(name))
+        cells = held.map(lambda row: self._cells(row if any(row.contents) else old))
+        contested = self._contested_values(name)
         base, *heads = cells.map(lambda row: [cell.contents for cell in row])
         # An edit counts even if it is only a side, and that head has deleted the row from its file.
         edited = [row for row, own in zip(held.heads, heads, strict=True) if own != base]
@@ -234,6 +233,24 @@ class _OpenCells(_OpenRows[RowsByKey]):
         now = write(cell.now for cell in merged) if is_in_the_file else b""
         deletion = [b""] if False in exists.contents else []
         return Siblings(now, frozenset([shown, *others, *deletion]), shown)
+
+    def _before_deletion(self, name: RowName) -> bytes:
+        """Return the row that the base has deleted, if both heads' conflicts agree on it."""
+        ours, theirs = self._hunks[name].heads
+        bases = {hunk.base for hunk in ours + theirs}
+        return bases.pop() if ours and theirs and len(bases) == 1 else b""
+
+    def _contested_values(self, name: RowName) -> set[bytes]:
+        """Return the values of a row about which both heads have resolved a conflict."""
+
+        def values_in(lines: Iterable[bytes]) -> set[bytes]:
+            # These lines may be from a version with other columns.
+            rows = (set(self._matching.cells(line)) for line in lines)
+            return {value for row in rows if row.issuperset(name.key) for value in row}
+
+        by_head = [values_in(lines) for lines in self._contested.rows]
+        by_both = set.intersection(*by_head) if by_head else set()
+        return by_both | values_in(self._contested.lines)
 
     def _cells(self, row: Siblings[bytes]) -> list[Siblings[bytes]]:
         row = Siblings(row.now or row.shown or b"", row.sides - {b""}, row.shown)

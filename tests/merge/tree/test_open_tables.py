@@ -16,12 +16,12 @@ with_and_without_key = pytest.mark.parametrize("rules", [KEY, "version = 1"], id
 class Tables(Past):
     """The history of one table."""
 
-    def __init__(self, rules: str = "version = 1") -> None:
+    def __init__(self, rules: str = "version = 1", header: str = "id,dish") -> None:
         super().__init__()
-        self._rules = rules
+        self._rules, self._header = rules, header
 
     def _files(self, rows: str) -> dict[str, str]:
-        return {".pyvcs.toml": self._rules, "t.csv": f"id,dish {rows} ".replace(" ", "\n")}
+        return {".pyvcs.toml": self._rules, "t.csv": f"{self._header} {rows} ".replace(" ", "\n")}
 
     def resolve(self, rows: str, *parents: Oid) -> Oid:
         """Commit these rows without any conflict."""
@@ -147,3 +147,21 @@ def test_a_conflict_does_not_pass_from_its_deleted_row_to_a_newer_neighbour() ->
     resolved = past.merge(ann, past.resolve("a,egg b,jam c,soup d,pie", start))
     assert "d,pie" in past.rows(resolved)
     assert all("d,pie" not in sides for sides in past.sides(resolved))
+
+
+def test_a_choice_stays_although_its_opponent_saw_another_undisputed_cell() -> None:
+    past = Tables(KEY, "id,dish,size")
+    start = past.in_conflict(base="a,old,S", ours="a,tea,S", theirs="a,soup,S")
+    reopened = past.merge(past.resolve("a,tea,S", start), past.resolve("a,soup,S", start))
+    larger = past.merge(past.edit("a,tea,L", start), past.edit("a,tea,S b,jam,S", start))
+    merged = past.merge(past.go_on(reopened), past.resolve("a,soup,L b,jam,S", larger))
+    assert past.sides(merged) == [{"a,tea,L", "a,soup,L"}]
+
+
+def test_edits_of_two_cells_merge_after_each_has_met_the_same_deletion() -> None:
+    past = Tables(KEY, "id,dish,size")
+    root = past.resolve("a,old,S b,jam,S")
+    deleted = past.edit("b,jam,S", root)
+    edits = (past.edit(f"{row} b,jam,S", root) for row in ("a,tea,S", "a,old,L"))
+    merged = past.merge(*(past.go_on(past.merge(deleted, edit)) for edit in edits))
+    assert past.sides(merged) == [{"a,tea,L", ""}]
