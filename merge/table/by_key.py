@@ -45,12 +45,7 @@ class RowsByKey(MatchedRows):
         old = set(tables.base.columns) - set(tables.base.key)
         self.old_columns = [column for column in self.columns if column in old]
         has_same_columns = all(table.columns == self.columns for table in tables)
-        header, other = self._merge_cells(tables.map(lambda table: table.header))
-        names = self.dialect.cells(header)
-        is_doubled = len(set(names)) < len({name for name, _ in self.columns})
-        if is_doubled or names != self.dialect.cells(other):
-            raise InvalidDocument("the sides disagree about the name of a column")
-        self.header = merge_setting(*tables.map(lambda table: table.bom)) + max(header, other)
+        self.header = self._merge_header()
         self.tables = tables.map(self._with_merged_columns)
         self.doubtful.update(_doubtful_rows(tables, self.columns))
         shifted = [self._shifted_rows(side) for side in tables.heads]
@@ -69,10 +64,19 @@ class RowsByKey(MatchedRows):
         """Return the row with our side and with theirs. Both have the cells that did merge."""
         return self._merged.get(name) or super().merged(name)
 
+    def _merge_header(self) -> bytes:
+        ours, theirs = self._merge_cells(self.sources.map(lambda table: table.header))
+        names = self.dialect.cells(ours)
+        is_doubled = len(set(names)) < len({name for name, _ in self.columns})
+        if is_doubled or names != self.dialect.cells(theirs):
+            raise InvalidDocument("the sides disagree about the name of a column")
+        return merge_setting(*self.sources.map(lambda table: table.bom)) + max(ours, theirs)
+
     def _with_merged_columns(self, table: KeyedTable) -> NamedRows:
         return {name: self.rewritten(table, row) for name, row in table.rows.items()}
 
     def _merge_row(self, name: RowName) -> tuple[bytes, bytes]:
+        """Merge by cells if both sides surely have this very row, and otherwise as a whole."""
         rows = self.sources.map(lambda table: table.rows.get(name, b""))
         is_guessed = name.values and any(name.key)  # among the rows of a repeated key
         if all(map(bytes.strip, rows.heads)) and not (self.is_renumbered or is_guessed):
@@ -89,6 +93,7 @@ class RowsByKey(MatchedRows):
         return whole.heads if name in self.doubtful else _merged(whole, values)
 
     def _merge_cells(self, rows: Versions[bytes]) -> tuple[bytes, bytes]:
+        """Return the row with our value in each disputed cell, and the row with theirs."""
         base, ours, theirs = map(KeyedTable.cells, self.sources, rows)
         pairs = []
         for column in self.columns:
