@@ -118,8 +118,8 @@ class _RunRank:
 
     Runs sort by the old items around them, and then by their text. If Ann replaces the step `build`
     while Bob adds `deploy` after it, her step comes first, because it follows an earlier old item.
-    A moved item sorts by its own old index, so it stays on the side of a new item where the author
-    of that item saw it.
+    Between the same neighbours, a moved item sorts by its own old index, so it stays on the side of
+    a new item where the author of that item saw it.
     """
 
     def __init__(self, base: Items, side: Items, rule: ValueRule) -> None:
@@ -132,23 +132,27 @@ class _RunRank:
         if self._rule.ordered:
             # A person has to choose. second_opinions.py asks about an order that only text decides.
             return (), text
-        return (self._above[run[0]], self._below[run[0]]), text
+        above, below = self._above[run[0]], self._below[run[-1]]
+        return (above, below, self._old_indices.get(run[0], above)), text
+
+    @cached_property
+    def _old_indices(self) -> dict[Hashable, int]:
+        return {name: index for index, name in enumerate(self._base)}
 
     @cached_property
     def _above(self) -> dict[Hashable, int]:
-        return self._latest_old_indices(self._side, start=-1)
+        return self._previous_old_indices(self._side, start=-1)
 
     @cached_property
     def _below(self) -> dict[Hashable, int]:
-        return self._latest_old_indices(reversed(self._side), start=len(self._base))
+        return self._previous_old_indices(reversed(self._side), start=len(self._base))
 
-    def _latest_old_indices(self, names: Iterable[Hashable], start: int) -> dict[Hashable, int]:
-        """Map each name to its index in base, or else to that of the last old name before it."""
-        old_indices = {name: index for index, name in enumerate(self._base)}
-        indices, latest = {}, start
+    def _previous_old_indices(self, names: Iterable[Hashable], start: int) -> dict[Hashable, int]:
+        """Map each name to the index in base of the last old name before it."""
+        indices, previous = {}, start
         for name in names:
-            latest = old_indices.get(name, latest)
-            indices[name] = latest
+            indices[name] = previous
+            previous = self._old_indices.get(name, previous)
         return indices
 
 
