@@ -101,12 +101,16 @@ class _OpenRows(Generic[_Matching]):
         table = matching.tables[version]
         names = [None, *table]  # The header has no name.
         gone = {row: n for other in matching.tables for n, row in other.items() if n not in table}
-        for hunk, place in find_rows(file, [matching.header, *table.values()], matching.dialect):
+        placed = find_rows(file, [matching.header, *table.values()], matching.dialect)
+        in_conflict = {table[name]: name for _, place in placed for name in names[place]}
+        for hunk, place in placed:
             deleted = [gone[side] for side in hunk.contents if side in gone]
             # If the row was deleted since the base, another one in its position is a neighbour.
             deleted_since = [name for name in deleted if name in matching.tables.base]
             with_a_side = [name for name in names[place] if table[name] in hunk.contents]
-            found = with_a_side or deleted_since or names[place] or deleted
+            # A row can have two conflicts, and only one of them is found in its position.
+            elsewhere = [in_conflict[side] for side in hunk.contents if side in in_conflict]
+            found = with_a_side or deleted_since or elsewhere or names[place] or deleted
             yield found[0] if found else hunk.contents, hunk
 
     def _merge_row(self, name: Hashable) -> Siblings[bytes]:

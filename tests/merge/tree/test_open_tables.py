@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pyvcs.merge.conflicts.conflict_file import parse_conflict_file
+from pyvcs.merge.conflicts.row_hunks import file_of_rows
 from pyvcs.objects.oid import Oid
 from support.generators.pasts import Past
 
@@ -165,3 +166,24 @@ def test_edits_of_two_cells_merge_after_each_has_met_the_same_deletion() -> None
     edits = (past.edit(f"{row} b,jam,S", root) for row in ("a,tea,S", "a,old,L"))
     merged = past.merge(*(past.go_on(past.merge(deleted, edit)) for edit in edits))
     assert past.sides(merged) == [{"a,tea,L", ""}]
+
+
+def test_a_later_edit_replaces_a_cell_of_a_row_whose_deletion_is_disputed() -> None:
+    past = Tables(KEY)
+    start = past.in_conflict(base="a,old b,jam", ours="a,tea b,jam", theirs="b,jam")
+    merged = past.merge(past.edit("a,soup b,jam", start), past.edit("a,tea b,ham", start))
+    assert past.rows(merged) == ["a,soup", "b,ham"]
+    assert past.sides(merged) == [{"a,soup", ""}]
+
+
+def test_a_second_conflict_about_a_row_does_not_pass_to_a_newer_neighbour() -> None:
+    past = Tables()
+    deletion = past.in_conflict(base="a,egg c,old", ours="a,egg c,soup", theirs="a,egg")
+    [first], [second] = past.conflicts(deletion), past.conflicts(tea_or_soup(past))
+    both = file_of_rows([b"id,dish\na,egg\n", first.hunk, second.hunk], is_ended=True)
+    listed = past.go_on(deletion, {first.file.decode(): both.encode().decode()})
+    start = past.edit("a,egg c,soup d,pie", listed)
+    ann, bob = past.edit("a,egg c,soup d,bun", start), past.edit("c,soup d,pie", start)
+    merged = past.merge(ann, bob)
+    assert past.rows(merged) == ["c,soup", "d,bun"]
+    assert past.sides(merged) == [{"c,tea", "c,soup", ""}]
