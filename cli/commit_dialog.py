@@ -7,11 +7,9 @@ from dataclasses import dataclass
 from pyvcs.cli.commit_message import written_message
 from pyvcs.errors import NothingToCommit
 from pyvcs.hooks import Hooks
-from pyvcs.operations.commit import CommitOptions, CommitPlan
-from pyvcs.operations.common.commit_selection import Take
+from pyvcs.operations.commit import CommitOptions, CommitPlan, planned_index
 from pyvcs.operations.common.new_commit import nothing_to_commit
 from pyvcs.operations.common.recording import Contents
-from pyvcs.queries.renames import uncommitted_renames
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.skipped import skipped_warnings
@@ -49,11 +47,7 @@ class CommitDialog:
     def _ask(self, options: CommitOptions, plan: CommitPlan) -> str:
         from pyvcs.queries.worktree_diff import diff_staged  # A commit with -m needs no diffs.
 
-        replica, changes, amend = self.replica, plan.changes, options.amend
-        if not (changes or plan.selection.staged or plan.resolves or amend or plan.refs.merging):
+        if not (plan.files or plan.resolves or options.amend or plan.refs.merging):
             raise nothing_to_commit()
-        staged = () if options.take is Take.NOTHING else diff_staged(replica, paths=options.paths)
-        renames = uncommitted_renames(replica, changes)
-        return written_message(
-            replica, changes, renames, amend=amend, verbose=self.verbose, staged=staged
-        )
+        files = diff_staged(self.replica, planned_index(self.replica, plan))
+        return written_message(self.replica, files, amend=options.amend, verbose=self.verbose)

@@ -159,6 +159,11 @@ def conflict_is_closed(story: Story) -> bool:
     return story.committed("menu.json") == RESOLVED and not is_open
 
 
+def hook_can_add_a_resolution(story: Story) -> bool:
+    story.set_hook("pyvcs add .")
+    return conflict_is_closed(story) and not list(story.ann.folder.glob("*.conflict*"))
+
+
 def hook_can_stop_it(story: Story) -> bool:
     story.set_hook("exit 1")
     return "pre-commit" in story.commit() and story.committed("notes") != "edited\n"
@@ -238,7 +243,7 @@ def rename_stays_whole(story: Story) -> bool:
     return bool(story.committed("logins") or story.committed("users"))
 
 
-IN_CONFLICT = (markers_left, broken_resolution, conflict_is_closed)
+IN_CONFLICT = (markers_left, broken_resolution, conflict_is_closed, hook_can_add_a_resolution)
 NEED_THE_HOOK = (hook_can_stop_it, hook_sees_it, hook_can_unstage_it, edit_behind_the_hook)
 GUARDS = (
     *(ignored, formerly_ignored, ignored_outside, secret, filtered, temporary_file),
@@ -259,8 +264,8 @@ EXCEPTIONS = {
     "it refuses, and asks you to resolve first": (["stash"], [conflict_is_closed]),
     "as in git, the new name is a new file": (["-a"], [rename_stays_whole]),
     "the stash keeps your copy, on this machine": (["stash"], [untracked_stays_out]),
-    "a stash stays on this machine": (["stash"], [*NEED_THE_HOOK]),
-    "the library starts no programs": (["library"], [*NEED_THE_HOOK]),
+    "a stash stays on this machine": (["stash"], [*NEED_THE_HOOK, hook_can_add_a_resolution]),
+    "the library starts no programs": (["library"], [*NEED_THE_HOOK, hook_can_add_a_resolution]),
 }
 
 

@@ -38,7 +38,6 @@ from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
 from pyvcs.refs.operation_log import command_text
 from pyvcs.refs.stage import with_staged
 from pyvcs.replica import Replica
-from pyvcs.state.hook_index import HookIndex, record_unstaged
 from pyvcs.state.programs import hook_variable
 from pyvcs.state.watcher import read_watcher
 from pyvcs.worktree.changes import ChangedFile
@@ -179,7 +178,6 @@ def unstage(replica: Replica, paths: Sequence[bytes], source: Oid | None = None)
             path: file for path, _, file in differences if is_selected(subject_of(path), paths)
         }
         tx.commit(with_staged(replica.store, refs, files), command_text("reset", paths))
-    record_unstaged(replica.directory, paths)
 
 
 def _check_known(replica: Replica, paths: Sequence[bytes], commits: Sequence[Oid | None]) -> None:
@@ -188,7 +186,7 @@ def _check_known(replica: Replica, paths: Sequence[bytes], commits: Sequence[Oid
     A pre-commit hook keeps a file out whether or not it exists today, as in git. But a pattern
     must fail there, too: we don't expand it, so its files would be committed without a word.
     """
-    if HookIndex.of_running_hook(replica.directory):
+    if replica.is_in_pre_commit:
         paths = list(filter(has_wildcards, paths))
     for path in filter(None, paths):
         is_tracked = any(commit and find_entry(replica, commit, path) for commit in commits)

@@ -31,7 +31,6 @@ from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
 from pyvcs.refs.operation_log import LoggedCommand, command_text
 from pyvcs.refs.stage import staged_files, with_staged
 from pyvcs.replica import Replica
-from pyvcs.state.hook_index import record_unstaged
 from pyvcs.state.watcher import read_watcher
 from pyvcs.worktree.ignore_rules import Ignore, committed_ignore, worktree_ignore
 from pyvcs.worktree.local_deletions import is_ignored_only_here
@@ -89,8 +88,6 @@ def without_local_deletions(scan: WorktreeScan, paths: Iterable[bytes]) -> list[
 
 def stage_removal(replica: Replica, paths: Sequence[bytes], *, recursive: bool) -> list[bytes]:
     """Stage the removal of the files at `paths`, but keep them on disk. Return them."""
-    # This comes first: a new file of `commit -A` isn't tracked yet, so it gives an error below.
-    record_unstaged(replica.directory, paths)
     with replica.transaction("rm") as tx:
         scan = WorktreeScan(replica, tx.refs.index)
         files = [
@@ -107,6 +104,8 @@ def must_untrack_now(replica: Replica, paths: Sequence[bytes]) -> bool:
     Staging is not enough in a folder that uses `pyvcs watch`, which ignores the staging area. Nor
     is it enough if a file has a conflict, or if a merge has brought back an ignored file.
     """
+    if replica.is_in_pre_commit:  # The commit that is under way takes the removal.
+        return False
     commit = replica.refs.position.commit
     return bool(
         read_watcher(replica.backend, replica.directory).has_run
@@ -136,7 +135,6 @@ def untrack(replica: Replica, paths: Iterable[FilePath], *, recursive: bool = Fa
     """
     replica.refs.check_not_merging()
     selected = replica.paths(paths)
-    record_unstaged(replica.directory, selected)
     message = f"Stop tracking {some_of([quoted_path(path or b'.') for path in selected])}"
     scan = WorktreeScan(replica, replica.refs.position.commit)
     conflict_files = {
