@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from fnmatch import fnmatchcase
 from typing import Literal
 
@@ -13,8 +12,7 @@ from pyvcs.cli.output import info, write_data, write_json
 from pyvcs.cli.parser.parameters import git_defaults
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
-from pyvcs.operations.remotes.settings import forget_token_if_moved
-from pyvcs.state.address_secrets import check_no_secret, without_secret
+from pyvcs.state.address_secrets import without_secret
 from pyvcs.state.config import KNOWN_KEYS, Config, Setting, is_address_key, user_config
 
 _MAX_DIGITS = 18
@@ -67,9 +65,6 @@ def config_command(
     elif value is None:
         return _get(config, key, as_json)
     else:
-        if not is_global and (remote := re.fullmatch(r"remote\.(.+)\.url", key)):
-            check_no_secret(value)  # A refused URL must not cost you the token.
-            forget_token_if_moved(session.replica, remote[1], value)
         config.set(key, _parsed(value), scope)
     if not (unset or _is_known(key)):
         _note_unused(key)

@@ -6,17 +6,14 @@ peer/transports/http.py and git/host.py see to it that no redirect takes it to a
 
 from __future__ import annotations
 
-import re
-
 from pyvcs.errors import InvalidConfig
 from pyvcs.queries.remotes import remote_setting
 from pyvcs.replica import Replica
+from pyvcs.state.address_secrets import server_of
 from pyvcs.state.remote import Http, Remote
 from pyvcs.sync.peer.allowed_peers import AddressPattern, peer_addresses
 
 GROUP_SECRET_KEY = "gossip.token"
-
-_HTTP_URL = re.compile(r"(?:git\+)?(?P<scheme>https?://)(?:[\w.-]+@)?(?P<host>[^/]+)")
 
 
 def token_for(replica: Replica, remote: Remote, given: str | None) -> str | None:
@@ -36,26 +33,16 @@ def token_for(replica: Replica, remote: Remote, given: str | None) -> str | None
 
 
 def _token_in_environment(replica: Replica, remote: Remote) -> str | None:
-    token, server = replica.environ.get("PYVCS_TOKEN"), _server_of(remote.address)
+    token, server = replica.environ.get("PYVCS_TOKEN"), server_of(remote.address)
     if not token or server is None:
         return None
     host = replica.environ.get("PYVCS_HOST", "").strip()
-    pattern = _server_of(host if "://" in host else f"https://{host}")
+    pattern = server_of(host if "://" in host else f"https://{host}")
     if pattern is None:
         # We don't suggest this remote's URL, because it may be a stranger's.
         replica.warn("PYVCS_TOKEN is not sent until you set PYVCS_HOST to the URL of its server")
         return None
     return token if _matches(server, pattern) else None
-
-
-def _server_of(url: str) -> str | None:
-    """Return the scheme, host and port of an HTTP URL, or None for any other address.
-
-    >>> _server_of("git+https://ann@example.org:8443/ann/soup")
-    'https://example.org:8443'
-    """
-    match = _HTTP_URL.match(url)
-    return match["scheme"] + match["host"] if match else None
 
 
 def _matches(server: str, pattern: str) -> bool:

@@ -278,3 +278,16 @@ def test_a_remote_that_moves_to_another_server_leaves_its_token(
     ann.run("fetch", check=False)
     assert stranger.was_asked.is_set()
     assert not stranger.has_token
+
+
+@pytest.mark.parametrize("is_unset_first", [False, True])
+def test_no_caller_moves_a_token_to_another_server(tmp_path: Path, *, is_unset_first: bool) -> None:
+    config = Replica.init(tmp_path).config
+    config.set("remote.origin.token", TOKEN)
+    config.set("remote.origin.url", "https://example.org/old")
+    config.set("remote.origin.url", "git+https://ann@example.org/new")
+    assert config.get("remote.origin.token") == TOKEN
+    if is_unset_first:
+        config.unset("remote.origin.url")
+    config.set("remote.origin.url", "https://example.net/new")
+    assert config.get("remote.origin.token") is None

@@ -65,8 +65,8 @@ def remove_remote(replica: Replica, name: str) -> None:
     """
     forget_remote(replica.backend, _existing_remote(replica, name).state_key)
     replica.config.unset(f"remote.{name}.url")
-    for field in ("token", "pyvcs", "watch"):
-        with suppress(NotFound):  # A new remote with this name must not get the old token.
+    for field in ("pyvcs", "watch"):
+        with suppress(NotFound):
             replica.config.unset(f"remote.{name}.{field}")
 
 
@@ -112,24 +112,9 @@ def set_remote_url(replica: Replica, name: str, url: str) -> None:
             f"the remote {name!r} is encrypted, but {url} would get your files as plain text",
             hint=f"if you want that, run `pyvcs remote add NAME {quote(url)}`",
         )
-    forget_token_if_moved(replica, name, url)
     others = {remote.state_key for remote in remotes(replica) if remote.name != name}
     config.set(f"remote.{name}.url", url)
     _move_state(replica, old.state_key, _existing_remote(replica, name).state_key, in_use=others)
-
-
-def forget_token_if_moved(replica: Replica, name: str, url: str) -> None:
-    """Remove the token of a remote that is about to get a URL on another server, and say so."""
-    old, token = replica.config.get(f"remote.{name}.url"), f"remote.{name}.token"
-    if old is not None and _server_of(url) != _server_of(str(old)):
-        with suppress(NotFound):
-            replica.config.unset(token)
-            replica.warn(f"removed {token}, because it was for another server")
-
-
-def _server_of(url: str) -> list[str]:
-    """Return the parts of a URL before its path, which have the scheme, host and port."""
-    return url.split("/")[:3]
 
 
 def _move_state(replica: Replica, old: str, new: str, *, in_use: set[str]) -> None:
