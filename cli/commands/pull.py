@@ -38,7 +38,7 @@ from pyvcs.sync.pull import PullPlan, plan_pull, pull_by_merge, pull_by_rebase
 @unrelated_option("Pull")
 @quiet_option
 @click.option("--json", "as_json", is_flag=True, help="Print the changes as JSON.")
-@git_defaults("--ff", "--no-edit", "--prune", "--tags")
+@git_defaults("--autostash", "--ff", "--no-edit", "--prune", "--tags")
 @click.pass_obj
 def pull_command(
     session: Session,
