@@ -178,8 +178,8 @@ def _names_to_push(
 def _ref_name(refs: Refs, name: str) -> str:
     """Return the branch or `tag:NAME` that a typed name means."""
     source, _, target = name.partition(":")
-    if source == "HEAD" and target.removeprefix(HEADS) == refs.position.branch:
-        name = source  # Scripts often name the current branch like this.
+    if target.removeprefix(HEADS) == (refs.position.branch if source == "HEAD" else source):
+        name = source  # Scripts often write HEAD:main or main:main.
     if name in ("HEAD", "@"):
         name = HEADS + refs.require_branch(hint="`pyvcs switch -c NAME` creates one here")
     found = full_name(refs, name)
