@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Sequence
 from functools import partial
 
@@ -14,7 +15,8 @@ from pyvcs.cli.parser.revisions_and_paths import commit_and_paths, is_path
 from pyvcs.cli.session import Session
 from pyvcs.errors import Ambiguous, RevisionUnknown, Usage
 from pyvcs.operations.checkout import check_out_conflicts, check_out_files, check_out_side
-from pyvcs.paths import shell_word
+from pyvcs.paths import has_wildcards, shell_word
+from pyvcs.queries.patterns import expand_tracked
 from pyvcs.queries.remotes import DEFAULT_REMOTE, remote_branches
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.refs.names import branch_named
@@ -80,6 +82,7 @@ def checkout_command(
         commit, paths = commit_and_paths(session, words, after)
         names_commit = len(paths) < len(words) + len(after or ())
         source = commit if names_commit else None
+        paths = expand_tracked(session.replica, paths, source or session.replica.refs.index)
         print_restored(check_out_files(session.replica, paths, source=source))
     elif not words:
         raise Usage("name a branch, a commit or paths", hint="`pyvcs branch` lists the branches")
@@ -94,7 +97,8 @@ def names_paths(session: Session, words: Sequence[str], after: Sequence[str] | N
         return True
     if after is not None or not words:
         return False
-    return is_path(session, [], words[0]) and not is_revision(session.replica, words[0])
+    may_be_path = has_wildcards(os.fsencode(words[0])) or is_path(session, [], words[0])
+    return may_be_path and not is_revision(session.replica, words[0])
 
 
 def _check_is_no_remote_branch(replica: Replica, path: str) -> None:

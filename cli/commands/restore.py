@@ -14,6 +14,7 @@ from pyvcs.cli.session import Session
 from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.operations.restore import Restored, restore
 from pyvcs.path_text import path_text
+from pyvcs.queries.patterns import expand_tracked
 from pyvcs.queries.revision import resolve_commit
 
 
@@ -50,6 +51,8 @@ def restore_command(
         return
     if staged:
         revision = revision or "HEAD"
+    source = resolve_commit(replica, revision) if revision else replica.refs.index
+    selected = expand_tracked(replica, selected, source, replica.refs.index if staged else None)
     print_restored(restore(replica, selected, revision=revision, stages=staged))
     if replica.refs.merging and revision is None:
         conflicts = open_conflicts(replica, paths=selected)

@@ -12,6 +12,7 @@ from pyvcs.cli.session import Session
 from pyvcs.hooks import Hooks
 from pyvcs.operations.rm import must_untrack_now, remove, stage_removal, untrack
 from pyvcs.path_text import path_text
+from pyvcs.queries.patterns import expand_tracked
 
 
 @click.command("rm")
@@ -36,12 +37,13 @@ def rm_command(
     Example:
       pyvcs rm old.json
     """
-    if cached and not must_untrack_now(session.replica, session.paths(paths)):
-        for path in stage_removal(session.replica, session.paths(paths), recursive=recursive):
+    selected = expand_tracked(session.replica, session.paths(paths), session.replica.refs.index)
+    if cached and not must_untrack_now(session.replica, selected):
+        for path in stage_removal(session.replica, selected, recursive=recursive):
             write_data(f"the next commit stops tracking {path_text(path)}")
         return
     if cached:
-        untracked = untrack(session.replica, session.paths(paths), recursive=recursive)
+        untracked = untrack(session.replica, selected, recursive=recursive)
         oid, update = untracked.commit, untracked.update
         subject = session.replica.store.commit(oid).subject
         write(f"Committed {oid.short()}: {subject}")
@@ -51,6 +53,6 @@ def rm_command(
             info(update.behind.explain("hint: your files were not updated"))
         Hooks(session.replica).after("post-commit", str(oid))
         return
-    done = remove(session.replica, session.paths(paths), recursive=recursive, force=force)
+    done = remove(session.replica, selected, recursive=recursive, force=force)
     for file in done:
         write_data(f"removed {path_text(file.path)}{kept_note(file.kept)}")

@@ -31,8 +31,9 @@ from pyvcs.operations.common.recording import (
 from pyvcs.operations.reset import check_tracks_no_local_only
 from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.path_text import in_quotes, some_in_quotes
-from pyvcs.paths import has_wildcards, is_selected, is_within
+from pyvcs.paths import is_selected, is_within
 from pyvcs.queries.commit_files import find_entry
+from pyvcs.queries.patterns import expand_to_record, expand_tracked
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
 from pyvcs.refs.operation_log import command_text
@@ -63,9 +64,12 @@ def add(
     `prepare_commit` can also occur.
     """
     replica.recover_checkout()
+    typed = paths
+    if not force:  # With it, a pattern must fail, because it would miss the ignored files.
+        paths = expand_to_record(replica, typed, new_files=new_files)
     forced = unconfirmed_paths(replica, paths) if force else {}
     scan = WorktreeScan(replica, replica.refs.index, paths, forced)
-    in_conflict = _files_to_resolve(replica, scan, paths)
+    in_conflict = _files_to_resolve(replica, scan, paths, named=typed)
     unseen = [path for path in paths if path not in in_conflict and not _is_seen(scan, path)]
     ignored = _ignored_files(scan, unseen, force=force)
     changes, skipped = changes_at(replica, scan, paths)
@@ -74,7 +78,7 @@ def add(
         check_confirmed(replica, paths, skipped, staging=True)
         for summary in skipped_summaries(skipped):
             replica.warn(f"not staged: {summary}")
-    with replica.ref_store.one_command(command_text("add", paths)):
+    with replica.ref_store.one_command(command_text("add", typed)):
         resolved = resolve(replica, *sorted(in_conflict)).done if in_conflict else ()
         if resolved:
             scan = WorktreeScan(replica, replica.refs.index, paths, forced)
@@ -94,7 +98,9 @@ def add(
     return resolved
 
 
-def _files_to_resolve(replica: Replica, scan: WorktreeScan, paths: Sequence[bytes]) -> set[bytes]:
+def _files_to_resolve(
+    replica: Replica, scan: WorktreeScan, paths: Sequence[bytes], *, named: Sequence[bytes]
+) -> set[bytes]:
     """Return the conflicted files that `pyvcs add PATHS` should mark as resolved.
 
     A file listed explicitly always counts. Adding a folder resolves only the conflicts of the merge
@@ -103,7 +109,7 @@ def _files_to_resolve(replica: Replica, scan: WorktreeScan, paths: Sequence[byte
     """
     files = {conflict.path for conflict in conflicts_in_worktree(scan, with_pointers=False)}
     edited = [conflict.path for conflict in edited_conflicts(replica, paths)]
-    return files & {*conflicts_of_merge(replica, paths), *edited, *paths}
+    return files & {*conflicts_of_merge(replica, paths), *edited, *named}
 
 
 def _is_seen(scan: WorktreeScan, path: bytes) -> bool:
@@ -163,6 +169,7 @@ def unstage(replica: Replica, paths: Sequence[bytes], source: Oid | None = None)
     """
     with replica.transaction("reset") as tx:
         refs = tx.refs
+        paths = expand_tracked(replica, paths, refs.index, source or refs.position.commit)
         if unmerged := conflicts_of_merge(replica, paths):
             raise Refused(
                 f"the merge has stopped at {some_in_quotes(unmerged)}, so it can't be unstaged",
@@ -183,11 +190,10 @@ def unstage(replica: Replica, paths: Sequence[bytes], source: Oid | None = None)
 def _check_known(replica: Replica, paths: Sequence[bytes], commits: Sequence[Oid | None]) -> None:
     """Raise PathUnknown for a path that is neither in one of the commits nor on disk.
 
-    A pre-commit hook keeps a file out whether or not it exists today, as in git. But a pattern
-    must fail there, too: we don't expand it, so its files would be committed without a word.
+    A pre-commit hook keeps a file out whether or not it exists today, as in git.
     """
     if replica.is_in_pre_commit:
-        paths = list(filter(has_wildcards, paths))
+        return
     for path in filter(None, paths):
         is_tracked = any(commit and find_entry(replica, commit, path) for commit in commits)
         if not is_tracked and replica.worktree.is_free(path):

@@ -1,0 +1,45 @@
+"""A quoted pattern selects files, but is no consent to anything that needs a name."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from support.terminals.terminal import Terminal
+
+
+@pytest.fixture
+def ann(tmp_path: Path) -> Terminal:
+    ann = Terminal.init(tmp_path / "ann")
+    names = ["d/a.csv", "[id].tsx", "i.tsx"]
+    ann.commit("start", dict.fromkeys(names, "1\n"))
+    for name in (*names, "new.csv"):
+        ann.write(name, "2\n")
+    return ann
+
+
+@pytest.mark.parametrize(
+    ("command", "left"),
+    [
+        ("add", "M  d/a.csv\nA  new.csv\n"),
+        ("add -u", "M  d/a.csv\n?? new.csv\n"),
+        ("rm -f", "D  d/a.csv\n?? new.csv\n"),
+        ("restore", "?? new.csv\n"),
+        ("checkout", "?? new.csv\n"),
+        ("commit -m x", "?? new.csv\n"),
+        ("stash push -u", ""),
+    ],
+)
+def test_a_pattern_takes_what_a_folder_would(ann: Terminal, command: str, left: str) -> None:
+    ann.run(*command.split(), "*.csv")
+    assert ann.run("status", "--porcelain", "*.csv").out == left
+    assert ann.run(*command.split(), "*.none", check=False).code
+    ann.run(*command.split(), "[id].tsx")
+    assert ann.run("status", "--porcelain", "i.tsx").out == " M i.tsx\n"
+
+
+def test_a_pattern_confirms_no_secret(ann: Terminal) -> None:
+    ann.write(".env", "TOKEN=invented\n")
+    assert ".env" in ann.run("add", "*").err
+    assert ".env" not in ann.run("ls-files").out
