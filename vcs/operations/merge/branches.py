@@ -102,7 +102,8 @@ def merge(
     request = _Request(others, message, author, fast_forward, stops_at_conflict=stops)
     with replica.ref_store.one_command():
         outcome = _merge(replica, request, OperationKind.MERGE)
-        if is_by_hand and outcome.conflicts:
+        # After a fast-forward, all conflicts are other people's, and a job may read the files.
+        if is_by_hand and outcome.conflicts and outcome.kind is not MergeKind.FAST_FORWARD:
             outcome = with_new_conflicts_marked(replica, outcome)
     return checked(replica, outcome)
 
