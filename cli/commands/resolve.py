@@ -28,6 +28,7 @@ from pyvcs.conflicts.plan_resolutions import SideChoice
 from pyvcs.errors import Refused, Usage
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.file_format import REFRESH
+from pyvcs.merge.result import SideName
 from pyvcs.operations.resolve.by_suggestion import Acceptance, accept_suggestions
 from pyvcs.operations.resolve.in_worktree import Resolved, edit_conflicts, resolve
 from pyvcs.operations.resolve.with_tool import resolve_with_tool
@@ -130,8 +131,8 @@ def resolve_command(session: Session, /, paths: tuple[str, ...], **typed: Any) -
     open. A number stands for the writer of that side in the file's first conflict that has it.
     In a rebase, use `--side yours` or `--side upstream` instead of --ours and --theirs.
 
-    With --suggested, PATH is optional, and conflicts without a suggestion keep their markers. This
-    also works while git is in the middle of a merge, rebase or cherry-pick: files without
+    With --suggested, PATH is optional, and conflicts without a suggestion keep their markers. This,
+    --ours and --theirs also work in a merge, rebase or cherry-pick of git: files without
     conflicts are staged, and files that you have edited stay as they are.
 
     \b
@@ -140,12 +141,11 @@ def resolve_command(session: Session, /, paths: tuple[str, ...], **typed: Any) -
     """
     options = _ResolveOptions(**typed)
     options.check()
-    if options.suggested:
-        return _accept_suggested(
-            session, paths, options.pointer, options.hunk_id, as_json=options.as_json
-        )
-    if not paths and options.hunk_id is None:
+    if not (paths or options.suggested) and options.hunk_id is None:
         raise Usage("name a PATH, or `.` for all", hint="`pyvcs conflicts` lists the conflicts")
+    git_root = _git_root(session)
+    if options.suggested or git_root:
+        return _accept_suggested(session, paths, options, git_root)
     if options.edit:
         _print_markers(session.replica, edit_conflicts(session.replica, *session.paths(paths)))
         return DONE
@@ -251,22 +251,17 @@ def _run_tool(tool: str, conflict: OpenConflict, contents: Mapping[str, bytes]) 
 
 
 def _accept_suggested(
-    session: Session,
-    paths: Sequence[str],
-    pointer: str | None,
-    hunk_id: str | None,
-    *,
-    as_json: bool,
+    session: Session, paths: Sequence[str], options: _ResolveOptions, git_root: str | None
 ) -> int:
     """Accept the suggestions at or below some paths, or all; say what stays open.
 
     Returns the exit code. Raises NotFound if there is no conflict.
     """
-    git_root = _git_root(session)
+    pointer, hunk_id, as_json = options.pointer, options.hunk_id, options.as_json
     outcomes = (
         accept_suggestions(session.replica, *session.paths(paths), pointer=pointer, hunk_id=hunk_id)
         if git_root is None
-        else _accept_in_git(session, git_root, paths, pointer, hunk_id)
+        else _accept_in_git(session, git_root, paths, options)
     )
     reported = []
     for unescaped in outcomes:
@@ -296,16 +291,26 @@ def _git_root(session: Session) -> str | None:
 
 
 def _accept_in_git(
-    session: Session, git_root: str, paths: Sequence[str], pointer: str | None, hunk_id: str | None
+    session: Session, git_root: str, paths: Sequence[str], options: _ResolveOptions
 ) -> Iterator[Acceptance]:
-    if pointer is not None or hunk_id is not None:
-        option = "--id" if pointer is None else "--pointer"
+    if options.pointer is not None or options.hunk_id is not None:
+        option = "--id" if options.pointer is None else "--pointer"
         raise Usage(f"{option} doesn't work in a merge of git", hint="name only the file")
     show_paths_from(session.folder, os.fsencode(git_root))
     # Our own conflicts needn't load the merge driver.
-    from pyvcs.ext.git.resolve_in_git import accept_suggestions_in_git
+    from pyvcs.ext.git.resolve_in_git import accept_suggestions_in_git, is_rebasing
 
-    return accept_suggestions_in_git(session.folder, paths)
+    if options.suggested:
+        return accept_suggestions_in_git(session.folder, paths)
+    if is_swapped := is_rebasing(git_root):
+        options = _in_rebase(options)
+    if not (options.ours or options.theirs):
+        raise Usage(
+            "in a merge of git, use --ours, --theirs or --suggested",
+            hint="or edit the file, and `git add` it",
+        )
+    side: SideName = "ours" if options.ours != is_swapped else "theirs"
+    return accept_suggestions_in_git(session.folder, paths, side)
 
 
 def _acceptance_line(outcome: Acceptance) -> str:

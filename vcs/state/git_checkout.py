@@ -15,8 +15,13 @@ def clone_hint(folder: str) -> str:
     """Return a hint with the command that creates a repository beside the checkout in `folder`.
 
     It clones the checkout's remote, because a clone of the folder would never push to the host.
+    But if git has stopped at a conflict, the hint says how to resolve that.
     """
     top = os.fsencode(folder)
+    if ask_git(top, "ls-files", "--unmerged"):
+        return (
+            "`git diff` shows its conflicts; `pyvcs resolve PATH --ours` or --theirs takes a side"
+        )
     # Without an origin, `ls-remote` names the remote that `git pull` would use. It doesn't connect.
     url = ask_git(top, "remote", "get-url", "--push", "origin")
     url = url or ask_git(top, "ls-remote", "--get-url")
