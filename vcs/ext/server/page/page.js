@@ -214,7 +214,7 @@ function showWaiting({branch, conflicts, merging}) {
 // The page shows and makes commits. Say where the files on the owner's disk differ from them.
 function showWorktree({
   branch,
-  worktree: {changed, behind, in_the_way: inTheWay, in_conflict: inConflict = []} = {},
+  worktree: {changed, behind, in_the_way: inTheWay, in_conflict: inConflict = [], watcher = []} = {},
 }) {
   $('uncommitted').textContent = changed
     ? `${counted(changed, 'file')} with uncommitted changes. This page shows what is committed.`
@@ -235,6 +235,8 @@ function showWorktree({
       ` Your uncommitted edits of ${inConflict.join(', ')} have conflicts. `,
       ...withCode('`pyvcs conflicts` shows them.'),
     );
+  if (watcher.length)
+    $('notice').append(...withCode(` The watcher has a problem: ${watcher.join('. ')}.`));
 }
 
 // Load what the menu shows, and return whether a branch or tag has moved.
