@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import os
+
 import click
 
 from pyvcs.cli.commands.cat import names_a_file, oid_at
@@ -15,14 +17,20 @@ from pyvcs.queries.revision import resolve_commit, short_ref_name
 
 
 @click.command("rev-parse")
-@click.argument("revisions", nargs=-1, required=True, metavar="REV...")
+@click.argument("revisions", nargs=-1, metavar="REV...")
 @click.option("--git", "in_git", is_flag=True, help="Print the id that each commit has in git.")
 @click.option("--short", is_flag=True, help="Print the short id that `log --oneline` shows.")
 @click.option("--abbrev-ref", is_flag=True, help="Print the name of the branch or tag instead.")
+@click.option("--show-toplevel", "top", is_flag=True, help="Print the path of the working tree.")
 @git_defaults("--verify")
 @click.pass_obj
 def rev_parse_command(
-    session: Session, revisions: tuple[str, ...], in_git: bool, short: bool, abbrev_ref: bool
+    session: Session,
+    revisions: tuple[str, ...],
+    in_git: bool,
+    short: bool,
+    abbrev_ref: bool,
+    top: bool,
 ) -> None:
     """Print the full id of each revision, or of a file: REV:PATH.
 
@@ -30,6 +38,10 @@ def rev_parse_command(
     Example:
       pyvcs rev-parse main HEAD~2
     """
+    if top:
+        write_data(os.fsdecode(session.replica.worktree.root))
+    elif not revisions:
+        raise Usage("name a revision, such as HEAD")
     ids = [_id_text(session, word, in_git=in_git, short=short) for word in revisions]
     for word, id_text in zip(revisions, ids, strict=True):
         write_data(short_ref_name(session.replica, word) if abbrev_ref else id_text)
