@@ -43,3 +43,9 @@ def test_a_pattern_confirms_no_secret(ann: Terminal) -> None:
     ann.write(".env", "TOKEN=invented\n")
     assert ".env" in ann.run("add", "*").err
     assert ".env" not in ann.run("ls-files").out
+
+
+def test_the_current_folder_is_no_pattern(ann: Terminal) -> None:
+    ann.commit("routes", {"[d]/a.csv": "1\n"})
+    ann.at(ann.folder / "[d]").run("rm", "*.csv")
+    assert ann.run("status", "--porcelain").out == "D  [d]/a.csv\n"
