@@ -49,3 +49,8 @@ def test_the_current_folder_is_no_pattern(ann: Terminal) -> None:
     ann.commit("routes", {"[d]/a.csv": "1\n"})
     ann.at(ann.folder / "[d]").run("rm", "*.csv")
     assert ann.run("status", "--porcelain").out == "D  [d]/a.csv\n"
+
+
+@pytest.mark.parametrize("words", ["diff :!*.tsx", "diff -- :^d", "status :(exclude)d"])
+def test_an_exclusion_hides_no_changes(ann: Terminal, words: str) -> None:
+    assert "special patterns" in ann.run(*words.split(), check=False).err
