@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from pyvcs import Repository
 from support.terminals.terminal import Terminal
 
 
@@ -54,3 +55,9 @@ def test_the_current_folder_is_no_pattern(ann: Terminal) -> None:
 @pytest.mark.parametrize("words", ["diff :!*.tsx", "diff -- :^d", "status :(exclude)d"])
 def test_an_exclusion_hides_no_changes(ann: Terminal, words: str) -> None:
     assert "special patterns" in ann.run(*words.split(), check=False).err
+
+
+def test_the_library_takes_no_name_for_a_pattern(ann: Terminal) -> None:
+    with Repository.open(ann.folder) as repository:
+        assert repository.changes(path="*") == []
+        assert [change.path for change in repository.changes(path="[id].tsx")] == ["[id].tsx"]
