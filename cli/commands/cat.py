@@ -60,18 +60,18 @@ def print_stored(session: Session, what: str) -> None:
 def oid_at(session: Session, what: str) -> Oid:
     """Return the oid of the file or folder at REV:PATH.
 
-    PATH is relative to the root, or with `./` to the current folder, as in git. Raises PathUnknown
-    or RevisionUnknown.
+    PATH is relative to the root, or with `./` to the current folder, as in git. Without REV, it is
+    the staged file. Raises PathUnknown or RevisionUnknown.
     """
     replica = session.replica
     colon = _colon_before_path(what)
     revision, path = what[:colon], what[colon + 1 :]
     is_typed_here = path.startswith(("./", "../"))
     where = session.path(path) if is_typed_here else os.fsencode(path.strip("/"))
-    entry = find_entry(replica, revision, where)
+    entry = find_entry(replica, revision or replica.refs.index or "HEAD", where)
     if entry is None:
         raise PathUnknown(
-            f"{quoted_path(where)} does not exist in {revision or 'HEAD'}",
+            f"{quoted_path(where)} does not exist in {revision or 'the staging area'}",
             hint=f"`{revision}:./PATH` starts at the current folder, `{revision}:PATH` at the top",
         )
     return entry.oid

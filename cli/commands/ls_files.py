@@ -5,18 +5,19 @@ from __future__ import annotations
 import click
 
 from pyvcs.cli.format.json import path_shape
-from pyvcs.cli.output import write_data, write_json
+from pyvcs.cli.output import write_data, write_json, write_pieces
 from pyvcs.cli.session import Session
 from pyvcs.objects.store.tree_files import commit_differences
-from pyvcs.path_text import path_text
+from pyvcs.path_text import from_here, path_text
 from pyvcs.paths import matches_any
 
 
 @click.command("ls-files")
 @click.argument("paths", nargs=-1, metavar="[PATH]...")
+@click.option("-z", "nul", is_flag=True, help="End paths with NUL, and quote nothing.")
 @click.option("--json", "as_json", is_flag=True, help="Print the paths as JSON.")
 @click.pass_obj
-def ls_files_command(session: Session, paths: tuple[str, ...], as_json: bool) -> None:
+def ls_files_command(session: Session, paths: tuple[str, ...], nul: bool, as_json: bool) -> None:
     """List the files that are committed or staged.
 
     PATH can be a pattern. By default, it is the current folder.
@@ -30,6 +31,8 @@ def ls_files_command(session: Session, paths: tuple[str, ...], as_json: bool) ->
     found = sorted(file.path for file in files if matches_any(file.path, patterns))
     if as_json:
         write_json([{"path": path_shape(path)} for path in found])
-        return
-    for path in found:
-        write_data(path_text(path))
+    elif nul:
+        write_pieces(from_here(path) + b"\0" for path in found)
+    else:
+        for path in found:
+            write_data(path_text(path))

@@ -49,7 +49,7 @@ def show_command(
 
     REVISION:PATH prints the file as it was in that commit. Changes are shown against the first
     parent; those of an automatic merge against the merge of its parents, so it usually has none.
-    For an annotated tag, its message comes first.
+    For an annotated tag, its message comes first. :PATH prints the staged file.
 
     \b
     Example:
