@@ -15,6 +15,7 @@ import click
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.conflict import choice_lines
 from pyvcs.cli.format.conflict_hints import hint_for_markers, resolution_hints
+from pyvcs.cli.format.identity_rule import key_text
 from pyvcs.cli.format.json import JsonObject, conflict_shape, path_shape
 from pyvcs.cli.format.suggestion import accepted_line, location_text, suggestion_shape
 from pyvcs.cli.format.text import refresh_hints
@@ -29,6 +30,7 @@ from pyvcs.errors import Refused, Usage
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.file_format import REFRESH
 from pyvcs.merge.result import SideName
+from pyvcs.operations.resolve.by_identity import resolve_by_identity
 from pyvcs.operations.resolve.by_suggestion import Acceptance, accept_suggestions
 from pyvcs.operations.resolve.in_worktree import Resolved, edit_conflicts, resolve
 from pyvcs.operations.resolve.with_tool import resolve_with_tool
@@ -53,6 +55,7 @@ class _ResolveOptions:
     base: bool
     both: bool
     suggested: bool
+    identity: tuple[str, ...]
     value: str | None
     tool: str | None
     edit: bool
@@ -67,6 +70,7 @@ class _ResolveOptions:
             "--base": self.base,
             "--both": self.both,
             "--suggested": self.suggested,
+            "--identity": bool(self.identity),
             "--value": self.value is not None,
             "--tool": self.tool is not None,
             "--edit": self.edit,
@@ -76,6 +80,8 @@ class _ResolveOptions:
             raise Usage(f"use only one of {', '.join(ways)}")
         if self.hunk_id is not None and self.edit:
             raise Usage("--id doesn't work with --edit", hint="name only the file")
+        if self.identity and (self.pointer is not None or self.hunk_id or self.as_json):
+            raise Usage("--identity works without --pointer, --id and --json")
 
     @property
     def side_to_take(self) -> SideChoice | int | Writer | None:
@@ -112,6 +118,12 @@ def _number_or_name(word: str) -> int | Writer:
     help="Take the lines or list items of both sides, ours first, or their new keys.",
 )
 @click.option("--suggested", is_flag=True, help="Accept the suggestions; also in a merge of git.")
+@click.option(
+    "--identity",
+    metavar="FIELD",
+    multiple=True,
+    help="Match records or rows by FIELD, and save that in .pyvcs.toml.",
+)
 @click.option("--pointer", metavar="P", help="Only the conflict at P, like /version.")
 @click.option("--id", "hunk_id", metavar="ID", help="Only the conflict with this id.")
 @click.option("--value", metavar="JSON", help="Set the value in conflict to this one.")
@@ -144,6 +156,8 @@ def resolve_command(session: Session, /, paths: tuple[str, ...], **typed: Any) -
     if not (paths or options.suggested) and options.hunk_id is None:
         raise Usage("name a PATH, or `.` for all", hint="`pyvcs conflicts` lists the conflicts")
     git_root = _git_root(session)
+    if options.identity:
+        return _declare_identity(session, paths, options.identity, git_root)
     if options.suggested or git_root:
         return _accept_suggested(session, paths, options, git_root)
     if options.edit:
@@ -281,6 +295,37 @@ def _accept_suggested(
     return CONFLICTS if still_open else DONE
 
 
+def _declare_identity(
+    session: Session, paths: Sequence[str], key: Sequence[str], git_root: str | None
+) -> int:
+    """Merge by an identity, and say where it was declared. Return the exit code."""
+    if git_root is None:
+        outcomes = resolve_by_identity(session.replica, *session.paths(paths), key=key)
+    else:
+        from pyvcs.ext.git.resolve_in_git import resolve_by_identity_in_git  # It loads the driver.
+
+        show_paths_from(session.folder, os.fsencode(git_root))
+        outcomes = list(resolve_by_identity_in_git(session.folder, paths, key))
+    for path, pointers, left, note in outcomes:
+        for pointer in pointers:
+            location = printable(location_text(path, pointer))
+            write_data(f"{location}: declared {key_text(key)} as the identity in .pyvcs.toml")
+        if not pointers:
+            why = printable(note) or f"{key_text(key)} resolves no conflict"
+            write_data(f"{path_text(path)}: nothing declared: {why}")
+        elif left:
+            write_data(
+                f"{path_text(path)}: still in conflict; {note or 'the rest needs your choice'}"
+            )
+        else:
+            write_data(f"Resolved {path_text(path)}")
+    if any(outcome.left for outcome in outcomes):
+        return CONFLICTS
+    for hint in [_AFTER_GIT] if git_root else resolution_hints(session.replica):
+        info(hint)
+    return DONE
+
+
 def _git_root(session: Session) -> str | None:
     """Return the working tree of git, if the conflicts to resolve are git's."""
     if session.has_repository():
@@ -306,7 +351,7 @@ def _accept_in_git(
         options = _in_rebase(options)
     if not (options.ours or options.theirs):
         raise Usage(
-            "in a merge of git, use --ours, --theirs or --suggested",
+            "in a merge of git, use --ours, --theirs, --suggested or --identity",
             hint="or edit the file, and `git add` it",
         )
     side: SideName = "ours" if options.ours != is_swapped else "theirs"

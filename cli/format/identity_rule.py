@@ -1,26 +1,27 @@
-"""Format the hint that proposes `identity` rules, so that you can paste them into `.pyvcs.toml`."""
+"""Format the hint that proposes a field for `pyvcs resolve --identity`."""
 
 from __future__ import annotations
 
-import json
-import re
+import shlex
 from collections.abc import Mapping, Sequence
 
-_RULE = "  [[file]]\n  path = {}\n  [[file.place]]\n  pointer = {}\n  identity = {}"
+from pyvcs.path_text import path_argument
 
 
-def identity_rule_hints(
-    fields: Mapping[bytes, Mapping[str, Sequence[str]]], steps: str, *, has_rules_file: bool
-) -> list[str]:
-    """Return the lines of the hint for `{path: {pointer: field}}`. `steps` says what to do."""
+def identity_rule_hints(fields: Mapping[bytes, Mapping[str, Sequence[str]]]) -> list[str]:
+    """Return a line for each file and field in `{path: {pointer: field}}`."""
     lines = []
     for path, by_pointer in fields.items():
-        pattern = "/" + re.sub(r"[*?[\\]", r"\\\g<0>", path.decode(errors="surrogateescape"))
-        for pointer, field in by_pointer.items():
-            texts = [json.dumps(text, ensure_ascii=False) for text in (pattern, pointer, field)]
-            if all(map(str.isprintable, texts)):
-                lines += _RULE.format(*texts).splitlines()
-    if not lines:
-        return []
-    header = [] if has_rules_file else ["  version = 1  # only once, at the top"]
-    return [f"hint: if this field identifies the records, {steps}:", *header, *lines]
+        for field in dict.fromkeys(by_pointer.values()):
+            key = [field] if isinstance(field, str) else field
+            options = " ".join(f"--identity {shlex.quote(name)}" for name in key)
+            lines.append(
+                f"hint: if {key_text(key)} identifies the records,"
+                f" `pyvcs resolve {path_argument(path)} {options}` merges by it from now on"
+            )
+    return list(filter(str.isprintable, lines))
+
+
+def key_text(key: Sequence[str]) -> str:
+    """Return the fields of an identity for a sentence: `'town' with 'year'`."""
+    return " with ".join(map(repr, key))

@@ -32,12 +32,52 @@ def migrated(request: pytest.FixtureRequest) -> int:
     return int(request.param)
 
 
-def paste_rule(person: Terminal, printed: str) -> str:
-    """Append the rule in a hint to the rules file, and return the commands in the hint, if any."""
-    [(steps, rule)] = re.findall(r"hint: if this field(.*)\n((?:  .*\n)*)", printed)
-    with (person.folder / ".pyvcs.toml").open("a") as file:
-        file.write(rule)
-    return "; ".join(re.findall("`(.*?)`", steps))
+def follow_hint(person: Terminal, printed: str) -> None:
+    [command] = re.findall("`pyvcs (resolve .* --identity .*)`", printed)
+    person.run(*shlex.split(command))
+
+
+def stopped(folder: Path, name: str, versions: list[str], rules: str = "version = 1\n") -> Terminal:
+    """Return a terminal in which the merge of base, ours and theirs has stopped."""
+    base, ours, theirs = versions
+    ann = Terminal.init(folder)
+    ann.commit("base", {name: base, ".pyvcs.toml": rules})
+    ann.run("switch", "-c", "topic")
+    ann.commit("theirs", {name: theirs})
+    ann.run("switch", "main")
+    ann.commit("ours", {name: ours})
+    assert ann.run("merge", "topic", check=False).code == 1
+    return ann
+
+
+def test_a_true_conflict_stays_open_and_a_typo_declares_nothing(tmp_path: Path) -> None:
+    table = "sku,price,shelf\na,{},{}\nb,2,7\nc,3,7\nd,{},7\n".format
+    ann = stopped(tmp_path, "t.csv", [table(1, 1, 5), table(10, 1, 50), table(1, 20, 60)])
+    assert ann.run("resolve", ".", "--identity", "skuu", check=False).code == 1
+    assert "identity" not in ann.read(".pyvcs.toml")
+    assert ann.run("resolve", ".", "--identity", "sku", check=False).code == 1
+    ann.run("resolve", ".", "--ours")
+    assert ann.read("t.csv") == table(10, 20, 50)
+
+
+def test_a_list_with_a_true_conflict_gets_the_rule_for_a_new_merge(tmp_path: Path) -> None:
+    theirs = towns(migrated=9).replace('"size": 0', '"size": 2', 1)
+    ann = stopped(tmp_path, "t.json", [towns(), towns(size=1), theirs])
+    assert "merge again" in ann.run("resolve", ".", "--identity", "code", check=False).out
+    ann.run("merge", "--abort")
+    ann.run("commit", "-m", "rule", ".pyvcs.toml")
+    assert "/rows/0/size" in ann.run("merge", "topic", check=False).out
+
+
+def test_other_rules_are_kept_and_other_edits_not_committed(tmp_path: Path) -> None:
+    rules = 'version = 1\n[[file]]\npath = "/t.json"\n[[file.place]]\npointer = "/rows"\n'
+    rules += "strict = true # care\n"
+    ann = stopped(tmp_path, "t.json", [towns(), towns(size=1), towns(migrated=1)], rules)
+    ann.write(".pyvcs.toml", f"# draft\n{rules}")
+    ann.run("resolve", ".", "--identity", "code")
+    ann.run("commit", "-m", "merge")
+    assert ann.run("cat", "HEAD:.pyvcs.toml").out == f'{rules}identity = "code"\n'
+    assert ann.read(".pyvcs.toml") == f'# draft\n{rules}identity = "code"\n'
 
 
 @pytest.mark.parametrize("command", ["merge", "cherry-pick", "rebase"])
@@ -50,14 +90,11 @@ def test_commands(tmp_path: Path, migrated: int, command: str, rules: dict[str, 
     ann.run("switch", "main")
     ann.commit("grow", {NAME: towns(size=1)})
     printed = ann.run(command, "topic", check=False).err
-    assert 'identity = "code"' in ann.run("conflicts", check=False).err
+    assert "--identity code" in ann.run("conflicts", check=False).err
 
-    ann.run(command, "--abort")
-    ann.run("switch", "topic" if "that you rebase onto" in printed else "main")
-    assert paste_rule(ann, printed) == f"pyvcs {command} --abort; pyvcs commit .pyvcs.toml"
-    ann.run("commit", "-m", "rule", ".pyvcs.toml")
-    ann.run("switch", "main")
-    ann.run(command, "topic")
+    follow_hint(ann, printed)
+    ann.run(command, "--continue")
+    assert 'identity = "code"' in ann.run("cat", "HEAD:.pyvcs.toml").out
     assert ann.read(NAME) == towns(migrated=migrated, size=1)
 
 
@@ -69,9 +106,8 @@ def test_sync(tmp_path: Path, migrated: int) -> None:
     ann.commit("migrate", {NAME: towns(migrated=migrated)})
     bob.commit("grow", {NAME: towns(size=1)})
     printed = bob.run("sync", check=False).err
-    bob.run("merge", "--abort")
-    assert paste_rule(bob, printed) == "pyvcs merge --abort; pyvcs commit .pyvcs.toml"
-    bob.run("commit", "-m", "rule", ".pyvcs.toml")
+    follow_hint(bob, printed)
+    bob.run("commit", "-m", "merge")
     bob.run("sync")
     assert bob.read(NAME) == towns(migrated=migrated, size=1)
 
@@ -98,6 +134,6 @@ def test_the_git_driver(tmp_path: Path, migrated: int, command: str) -> None:
     ann = Terminal(git.folder)
     ann.environ.update(git.environ)
     ann.run("git", "install-driver")
-    merge_again = paste_rule(ann, ann.type_line(f"git {command} topic").err)
-    assert ann.at(git.folder / "data").type_line(merge_again).code == 0
+    follow_hint(ann, ann.type_line(f"git {command} topic").err)
+    assert 'identity = "code"' in ann.type_line("git show :.pyvcs.toml").out
     assert ann.read(NAME) == towns(migrated=migrated, size=1)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import shlex
 from collections.abc import Iterator
 
 import click
@@ -18,7 +17,6 @@ from pyvcs.cli.parser.parameters import number
 from pyvcs.cli.session import Session
 from pyvcs.ext.git.merge_driver import (
     IN_CONFLICT,
-    RULES_FILE,
     MergedForGit,
     merge_for_git,
     new_hints,
@@ -106,7 +104,7 @@ def driver_command(
     for line in _result_lines(path, result):
         info(f"pyvcs: {line}")
     hints = new_hints(list(_hints(os.fsencode(path), result)), session.folder)
-    for hint in hints + _identity_hints(path, result, session.folder):
+    for hint in hints + identity_rule_hints({os.fsencode(path): result.identities}):
         info(hint)
     return DONE if result.is_clean else IN_CONFLICT
 
@@ -143,16 +141,6 @@ def _result_lines(path: str, result: MergedForGit) -> Iterator[str]:
         if conflict.suggestion
     ]
     yield from suggestions[:MAX_SUGGESTIONS]
-
-
-def _identity_hints(path: str, result: MergedForGit, top: str) -> list[str]:
-    """Return the missing `identity` rules, and how to make git run the driver again."""
-    pathspec = shlex.quote(f":(top,literal){path}")
-    return identity_rule_hints(
-        {os.fsencode(path): result.identities},
-        f"add this to {RULES_FILE}, and merge again with `git checkout --merge {pathspec}`",
-        has_rules_file=os.path.isfile(os.path.join(top, RULES_FILE)),
-    )
 
 
 def _hints(path: bytes, result: MergedForGit) -> Iterator[str]:
