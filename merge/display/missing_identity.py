@@ -1,4 +1,4 @@
-"""Find the `identity` rule that a list with many conflicts lacks. This never changes a merge.
+"""Find the `identity` rule that a list in conflict lacks. This never changes a merge.
 
 Idea.        Without an identity, records conflict as a whole. Look for the field that is unique in
              each version, and whose values have changed least. Only a person knows whether it
@@ -9,21 +9,18 @@ Not handled. Lists inside of lists, rows without field names, and keys of severa
 from __future__ import annotations
 
 import re
-from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 from typing import Any
 
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.lists.match_items import field_ids, item_ids
+from pyvcs.merge.json.merge_json import merge_values
 from pyvcs.merge.json.pointer import join_pointer, split_pointer
 from pyvcs.merge.json.value import Json
-from pyvcs.merge.json.value_rules import FileRules
+from pyvcs.merge.json.value_rules import SAME_RECORDS, FileRules
 from pyvcs.merge.merged_file import FileConflict, MergedFile
 from pyvcs.merge.result import ConflictKind
-
-MIN_RECORDS = 5
-"""Fewer records in conflict are quicker to resolve than to write a rule for."""
 
 MAX_FIELDS = 100
 """The most fields to try, since each costs a pass over the list."""
@@ -34,12 +31,12 @@ def missing_identities(
 ) -> dict[str, str]:
     """Return the fields that could identify records in conflict, as in `{"/towns": "code"}`.
 
-    `versions` yields base, ours and theirs. It is only read if many records are in conflict.
+    `versions` yields base, ours and theirs. It is only read if records are in conflict.
     """
-    pointers = _lists_with_many_conflicts(conflicts)
+    pointers = _by_list(conflicts)
     documents = list(versions) if pointers else []
     fields = {}
-    for pointer in pointers:
+    for pointer, own in pointers.items():
         path = tuple(split_pointer(pointer))
         lists: Sequence[Any] = documents
         for step in path:
@@ -47,7 +44,8 @@ def missing_identities(
         rule = rules.rule_for(path)
         has_rule = rule.merge_key or rule.content or rule.fixed or rule.atomic or rule.merger
         are_lists = len(lists) == 3 and all(isinstance(items, list) and items for items in lists)
-        if are_lists and not has_rule and (field := _best_field(lists)):
+        field = _best_field(lists) if are_lists and not has_rule else None
+        if field and any(_may_resolve(field, conflict) for conflict in own):
             fields[pointer] = field
     return fields
 
@@ -57,18 +55,28 @@ def missing_identities_in(merged: MergedFile, rules: FileRules) -> dict[str, str
     return missing_identities(merged.conflicts, (each.value for each in merged.parsed), rules)
 
 
-def _lists_with_many_conflicts(conflicts: Iterable[FileConflict]) -> list[str]:
-    """Return the pointers of lists whose items conflict, either one by one or all together."""
-    counts: Counter[str] = Counter()
+def _by_list(conflicts: Iterable[FileConflict]) -> dict[str, list[FileConflict]]:
+    """Group the conflicts about one record, or about all of them, by the pointer of their list."""
+    groups: dict[str, list[FileConflict]] = {}
     for conflict in conflicts:
         if conflict.pointer is None or conflict.kind is ConflictKind.ORDER:
             continue
         parent, _, step = conflict.pointer.rpartition("/")
-        if isinstance(conflict.base, list):
-            counts[conflict.pointer] += len(conflict.base)
-        elif re.fullmatch("[0-9]+", step) and conflict.kind is not ConflictKind.VALUE_DELETE:
-            counts[parent] += 1
-    return [pointer for pointer, count in counts.items() if count >= MIN_RECORDS]
+        if isinstance(conflict.base, list) and any(isinstance(x, dict) for x in conflict.base):
+            groups.setdefault(conflict.pointer, []).append(conflict)
+        elif isinstance(conflict.base, dict) and re.fullmatch("[0-9]+", step):
+            groups.setdefault(parent, []).append(conflict)
+    return groups
+
+
+def _may_resolve(field: str, conflict: FileConflict) -> bool:
+    """Return whether a conflict is about a whole list, or about a record that `field` merges."""
+    if isinstance(conflict.base, list):
+        return True
+    base, ours, theirs = sides = conflict.base, conflict.ours, conflict.theirs
+    if len(set(field_ids(sides, field, ValueKeys()))) > 1:
+        return False
+    return not merge_values(base=base, ours=ours, theirs=theirs, rules=SAME_RECORDS).conflicts
 
 
 def _best_field(lists: Sequence[list[Json]]) -> str | None:

@@ -37,12 +37,18 @@ def identity_rules(
     }
     return of_tables | {
         path: missing_identities(
-            (FileConflict(each.kind, each.pointer, decode_value(each.hunk.base)) for each in own),
+            map(_with_values, own),
             _versions(replica, path, own),
             rules_of_file(replica, commit, path),
         )
         for path, own in by_path.items()
     }
+
+
+def _with_values(conflict: OpenConflict) -> FileConflict:
+    hunk = conflict.hunk
+    base, first, last = map(decode_value, (hunk.base, hunk.contents[0], hunk.contents[-1]))
+    return FileConflict(conflict.kind, conflict.pointer, base, first, last)
 
 
 def unused_keys(replica: Replica, conflicts: Iterable[OpenConflict]) -> dict[bytes, str]:

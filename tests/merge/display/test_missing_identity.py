@@ -42,11 +42,11 @@ def test_the_named_rule_avoids_the_conflicts(is_nested: bool) -> None:
 @pytest.mark.parametrize(
     "versions",
     [
-        _versions([{"code": f"C{n}"} for n in range(4)]),
+        _versions([{"code": f"C{n}"} for n in range(4)], their_field="a"),
         _versions([{"code": f"C{n // 2}", "rank": n} for n in range(6)]),
         _versions([{"name": f"C{n}"} for n in range(6)], their_field="a"),
     ],
-    ids=["few", "only a number is unique", "true conflicts"],
+    ids=["the same field", "only a number is unique", "true conflicts"],
 )
 def test_no_rule_is_named(versions: dict[str, Any]) -> None:
     assert _named_rules(merge_json(**versions)) is None
