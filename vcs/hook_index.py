@@ -3,8 +3,10 @@
 Idea.        `commit -a` and the watcher take files that aren't staged. So their hook gets a staging
              area of its own, with exactly the planned files. Every command in the hook reads and
              changes that one, without knowing it. The commit records what the hook leaves there.
-Invariant.   What only the hook's staging area has never gets into yours, even after a crash.
-Format.      A temporary file with the ids of a `Stage`, separated by a colon. None is empty.
+Invariant.   No command in the hook stages anything in your own staging area, so a crash leaves
+             nothing there. Only a plain `commit` copies the hook's changes to it, as in git.
+Format.      A temporary file with the two ids of a `Stage`, separated by a colon. Before the first
+             commit, an id can be empty.
 """
 
 from __future__ import annotations
