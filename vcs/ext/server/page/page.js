@@ -214,7 +214,7 @@ function showWaiting({branch, conflicts, merging}) {
 // The page shows and makes commits. Say where the files on the owner's disk differ from them.
 function showWorktree({
   branch,
-  worktree: {changed, behind, in_the_way: inTheWay, in_conflict: inConflict = [], watcher = []} = {},
+  worktree: {changed, behind, in_the_way: inTheWay, in_conflict: inConflict = []} = {},
 }) {
   $('uncommitted').textContent = changed
     ? `${counted(changed, 'file')} with uncommitted changes. This page shows what is committed.`
@@ -235,8 +235,12 @@ function showWorktree({
       ` Your uncommitted edits of ${inConflict.join(', ')} have conflicts. `,
       ...withCode('`pyvcs conflicts` shows them.'),
     );
-  if (watcher.length)
-    $('notice').append(...withCode(` The watcher has a problem: ${watcher.join('. ')}.`));
+}
+
+// Without this banner, a folder that has stopped syncing would look up to date.
+function showWatcher(problems = []) {
+  const text = `The watcher has a problem: ${problems.join('; ')}.`;
+  $('watcher').replaceChildren(...(problems.length ? withCode(text) : []));
 }
 
 // Load what the menu shows, and return whether a branch or tag has moved.
@@ -258,6 +262,7 @@ async function refresh() {
   $('branch').textContent = status.branch;
   $('open').textContent = status.conflicts || '';
   showWaiting(status);
+  showWatcher(status.worktree?.watcher);
   showWorktree(status.merging ? {} : status); // a merge's changes are not edits of yours
   const listed = JSON.stringify([session.repository.files, conflictedPaths()]);
   if (listed !== $('files').listed) showFiles(); // else the focus stays in the list

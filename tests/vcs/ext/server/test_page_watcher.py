@@ -1,0 +1,51 @@
+"""The banner of `pyvcs ui` about a real watcher, in a real browser."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+
+import pytest
+from playwright.sync_api import expect
+
+from support.browsers import Person
+from support.replication.servers import Ui
+from support.terminals.terminal import Terminal
+from support.waiting import wait_until
+
+pytestmark = pytest.mark.needs("chromium")
+
+
+def test_the_owner_sees_that_the_watcher_is_stuck_or_dead(browser: Any, tmp_path: Path) -> None:
+    ann = Terminal.init(tmp_path / "notes")
+    ann.commit("base", {"todo": "milk\n"})
+    ann.run("branch", "topic")
+    for branch in ("topic", "main"):
+        ann.run("switch", branch)
+        ann.commit(branch, {"todo": f"{branch}\n"})
+    ann.run("watch", "--once", "../stick")
+    (tmp_path / "stick").rename(tmp_path / "away")
+
+    with Ui(ann.folder, "--no-browser") as ui:
+        owner = Person(browser, ui.url, ui.token)
+
+        def banner_after(status: str) -> Any:
+            wait_until(lambda: status in ann.run("status").out, status)
+            owner.page.evaluate("dispatchEvent(new Event('focus'))")
+            return owner.page.locator("#watcher")
+
+        command = [sys.executable, "-m", "pyvcs", "watch", "--every", "0.1"]
+        with subprocess.Popen(command, cwd=ann.folder, env=ann.environ) as watcher:
+            try:
+                expect(banner_after("running, but waiting")).to_contain_text("stick")
+                (tmp_path / "away").rename(tmp_path / "stick")
+                expect(banner_after("The watcher is running\n")).to_be_hidden()
+            finally:
+                watcher.kill()
+        assert ann.run("merge", "topic", check=False).code == 1  # A merge hides other notices.
+        banner = banner_after("it was killed")
+        expect(banner).to_contain_text("it is not running")
+        expect(banner).to_be_visible()
+    assert owner.errors == []
