@@ -177,7 +177,7 @@ def hook_sees_it(story: Story) -> bool:
     before = ann.run("rev-parse", "HEAD").out.strip()
     story.commit()
     assert story.committed("notes") == "edited\n"
-    return ann.read("../seen") == ann.run("diff", before, story.way.target).out
+    return ann.read("../seen") == ann.run("diff", "--text", before, story.way.target).out
 
 
 def undone_stays_out(story: Story) -> bool:
