@@ -15,6 +15,7 @@ from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
 from pyvcs.operations.archive import archive
 from pyvcs.queries.commit_files import left_out
+from pyvcs.queries.patterns import expand_tracked
 
 
 @click.command("archive", cls=CommandWithPaths)
@@ -55,6 +56,7 @@ def archive_command(
     """
     replica = session.replica
     commit, paths = commit_and_paths(session, words, after)
+    paths = expand_tracked(replica, paths, commit)
     if output == "-" and sys.stdout.isatty():
         raise Usage("a terminal can't show an archive", hint="write it to a file: `-o FILE`")
     kind = form or ("tar" if output == "-" else None)

@@ -16,7 +16,6 @@ from pyvcs.cli.session import Session
 from pyvcs.errors import Ambiguous, RevisionUnknown, Usage
 from pyvcs.operations.checkout import check_out_conflicts, check_out_files, check_out_side
 from pyvcs.paths import has_wildcards, shell_word
-from pyvcs.queries.patterns import expand_tracked
 from pyvcs.queries.remotes import DEFAULT_REMOTE, remote_branches
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.refs.names import branch_named
@@ -82,7 +81,6 @@ def checkout_command(
         commit, paths = commit_and_paths(session, words, after)
         names_commit = len(paths) < len(words) + len(after or ())
         source = commit if names_commit else None
-        paths = expand_tracked(session.replica, paths, source or session.replica.refs.index)
         print_restored(check_out_files(session.replica, paths, source=source))
     elif not words:
         raise Usage("name a branch, a commit or paths", hint="`pyvcs branch` lists the branches")

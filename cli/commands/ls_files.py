@@ -9,7 +9,7 @@ from pyvcs.cli.output import write_data, write_json, write_pieces
 from pyvcs.cli.session import Session
 from pyvcs.objects.store.tree_files import commit_differences
 from pyvcs.path_text import from_here, path_text
-from pyvcs.paths import matches_any
+from pyvcs.queries.pathspec import parse_pathspec
 
 
 @click.command("ls-files")
@@ -26,9 +26,9 @@ def ls_files_command(session: Session, paths: tuple[str, ...], nul: bool, as_jso
     Example:
       pyvcs ls-files '*.json'
     """
-    patterns = session.paths(paths or ["."])
+    pathspec = parse_pathspec(session.replica, session.paths(paths or ["."]))
     files = commit_differences(session.replica.store, None, session.replica.refs.index)
-    found = sorted(file.path for file in files if matches_any(file.path, patterns))
+    found = sorted(file.path for file in files if pathspec.selects(file.path))
     if as_json:
         write_json([{"path": path_shape(path)} for path in found])
     elif nul:

@@ -25,6 +25,7 @@ from pyvcs.cli.session import Session
 from pyvcs.conflicts.choose_sides import Writer
 from pyvcs.conflicts.describe import describe_conflicts
 from pyvcs.conflicts.messages import conflict_location
+from pyvcs.conflicts.open_conflicts import expand_conflicted
 from pyvcs.conflicts.plan_resolutions import SideChoice
 from pyvcs.errors import Refused, Usage
 from pyvcs.merge.conflicts.conflict import OpenConflict
@@ -161,14 +162,18 @@ def resolve_command(session: Session, /, paths: tuple[str, ...], **typed: Any) -
     if options.suggested or git_root:
         return _accept_suggested(session, paths, options, git_root)
     if options.edit:
-        _print_markers(session.replica, edit_conflicts(session.replica, *session.paths(paths)))
+        _print_markers(session.replica, edit_conflicts(session.replica, *_selected(session, paths)))
         return DONE
     if session.replica.refs.is_rebasing:
         options = _in_rebase(options)
-    resolved = _resolve(session.replica, session.paths(paths), options)
+    resolved = _resolve(session.replica, _selected(session, paths), options)
     print_resolved(session.replica, resolved.done, as_json=options.as_json)
     _print_still_open(session.replica, resolved.left, resolved.missing_sides)
     return CONFLICTS if resolved.left else DONE
+
+
+def _selected(session: Session, paths: Sequence[str]) -> list[bytes]:
+    return expand_conflicted(session.replica, session.paths(paths))
 
 
 def _resolve(replica: Replica, paths: Sequence[bytes], options: _ResolveOptions) -> Resolved:
@@ -273,7 +278,9 @@ def _accept_suggested(
     """
     pointer, hunk_id, as_json = options.pointer, options.hunk_id, options.as_json
     outcomes = (
-        accept_suggestions(session.replica, *session.paths(paths), pointer=pointer, hunk_id=hunk_id)
+        accept_suggestions(
+            session.replica, *_selected(session, paths), pointer=pointer, hunk_id=hunk_id
+        )
         if git_root is None
         else _accept_in_git(session, git_root, paths, options)
     )
@@ -300,7 +307,7 @@ def _declare_identity(
 ) -> int:
     """Merge by an identity, and say where it was declared. Return the exit code."""
     if git_root is None:
-        outcomes = resolve_by_identity(session.replica, *session.paths(paths), key=key)
+        outcomes = resolve_by_identity(session.replica, *_selected(session, paths), key=key)
     else:
         from pyvcs.ext.git.resolve_in_git import resolve_by_identity_in_git  # It loads the driver.
 

@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 
 from pyvcs.conflicts.open_conflicts import conflicts_in_worktree
 from pyvcs.conflicts.removed_markers import edited_conflicts
-from pyvcs.errors import PathUnknown, Refused
+from pyvcs.errors import PathUnknown, Refused, Usage
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.oid import Oid
@@ -33,6 +33,7 @@ from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.path_text import in_quotes, some_in_quotes
 from pyvcs.paths import is_selected, is_within
 from pyvcs.queries.commit_files import find_entry
+from pyvcs.queries.pathspec import parse_pathspec
 from pyvcs.queries.patterns import expand_to_record, expand_tracked
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
@@ -65,8 +66,9 @@ def add(
     """
     replica.recover_checkout()
     typed = paths
-    if not force:  # With it, a pattern must fail, because it would miss the ignored files.
-        paths = expand_to_record(replica, typed, new_files=new_files)
+    if force:
+        _check_no_pattern(replica, typed)
+    paths = expand_to_record(replica, typed, new_files=new_files)
     forced = unconfirmed_paths(replica, paths) if force else {}
     scan = WorktreeScan(replica, replica.refs.index, paths, forced)
     in_conflict = _files_to_resolve(replica, scan, paths, named=typed)
@@ -96,6 +98,16 @@ def add(
     if watcher.has_run and watcher.commits and not hook_variable("PYVCS_HOOK", replica.directory):
         replica.warn("the watcher of this folder commits all changes, whether staged or not")
     return resolved
+
+
+def _check_no_pattern(replica: Replica, paths: Sequence[bytes]) -> None:
+    """Raise Usage for a pattern, which would miss the ignored files that `--force` is meant for."""
+    for path in paths:
+        if parse_pathspec(replica, [path]).patterns:
+            raise Usage(
+                f"--force needs the names of files, but {in_quotes(path)} is a pattern",
+                hint="leave out the quotes, so that your shell expands it",
+            )
 
 
 def _files_to_resolve(

@@ -23,6 +23,7 @@ from pyvcs.operations.restore import Restored, describe_replaced, overlay
 from pyvcs.operations.rewrite.stash import stashes
 from pyvcs.path_text import in_quotes, path_argument, some_in_quotes
 from pyvcs.paths import is_selected, is_within
+from pyvcs.queries.patterns import expand, expand_tracked
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.refs.operation_log import command_text
 from pyvcs.refs.ref import Merging
@@ -43,6 +44,7 @@ def check_out_files(
     Raises PathUnknown if a path doesn't exist there. Without `source`, raises Refused for a file
     that is conflicted in the merge in progress, since restoring it would silently pick one side.
     """
+    paths = expand_tracked(replica, paths, source or replica.refs.index)
     if source is None and (unmerged := conflicts_of_merge(replica, paths)):
         raise Refused(
             f"the merge has a conflict in {some_in_quotes(unmerged)}",
@@ -59,6 +61,7 @@ def check_out_side(replica: Replica, paths: Sequence[bytes], *, theirs: bool) ->
     the chosen side has deleted the file.
     """
     merging = replica.refs.merging
+    paths = expand(replica, paths, conflicts_of_merge(replica, ()))
     files = conflicts_of_merge(replica, paths)
     sides = _sides(replica, merging) if merging and files else ()
     has_all_paths = all(any(is_within(file, path) for file in files) for path in paths)
@@ -87,6 +90,7 @@ def check_out_conflicts(replica: Replica, paths: Sequence[bytes]) -> list[Restor
     """
     with replica.ref_store.one_command(), replica.transaction("checkout") as tx:
         here = tx.refs.position.commit
+        paths = expand(replica, paths, _unresolved_versions(replica, ()))
         files = _unresolved_versions(replica, paths)
         for path in paths:
             if not any(is_within(file, path) for file in files):

@@ -6,7 +6,8 @@ from collections.abc import Sequence
 
 from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.operations.restore import Restored
-from pyvcs.paths import folder_of, matches_any
+from pyvcs.paths import folder_of
+from pyvcs.queries.pathspec import parse_pathspec
 from pyvcs.queries.taken_changes import taken_changes
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
@@ -38,6 +39,5 @@ def files_to_clean(replica: Replica, patterns: Sequence[bytes], *, folders: bool
             for path in new
             if folder_of(path) in patterns or scan.is_committed(folder_of(path))
         ]
-    return [
-        path for path in new if matches_any(path, patterns) and subject_of(path) not in in_conflict
-    ]
+    pathspec = parse_pathspec(replica, patterns)
+    return [path for path in new if pathspec.selects(path) and subject_of(path) not in in_conflict]

@@ -1,64 +1,70 @@
-"""Expand quoted patterns, such as `'*.csv'`, for the commands that change files.
+"""Expand quoted patterns, such as `'*.csv'`, for the operations that take a list of paths.
 
-Commands that only read call `matches_any` themselves. The others take a named file for consent: to
-commit a secret, or to delete an untracked file. So a pattern stands only for those files that the
-command would also take from a folder.
+Naming a file can be consent, for example to commit a secret, or to delete an untracked file. So a
+pattern stands only for those files that the command would also take from a folder.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.store.tree_files import commit_differences
-from pyvcs.paths import has_wildcards, is_within, matches_any
+from pyvcs.paths import has_wildcards
+from pyvcs.queries.commit_files import selected_files
+from pyvcs.queries.pathspec import parse_pathspec
 from pyvcs.queries.taken_changes import taken_changes
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
 from pyvcs.worktree.skipped import skipped_summaries
 
 
+def expand(
+    replica: Replica, paths: Sequence[bytes], files: Collection[bytes], *commits: Oid | None
+) -> list[bytes]:
+    """Replace each pattern among `paths` by the `files` that match it.
+
+    A pattern without a match stays, so that the operation reports it like any unknown path, and
+    doesn't take an empty list for all files. For `commits`, see `parse_pathspec`.
+    """
+    expanded = []
+    for path in paths:
+        pathspec = parse_pathspec(replica, [path], *commits)
+        matches = filter(pathspec.selects, files) if pathspec.patterns else ()
+        # Operations handle a conflict file together with the file that it belongs to.
+        expanded += sorted(file for file in matches if not parse_conflict_name(file)) or [path]
+    return list(dict.fromkeys(expanded))
+
+
 def expand_tracked(replica: Replica, paths: Sequence[bytes], *commits: Oid | None) -> list[bytes]:
     """Replace each pattern by the files of `commits` that match it."""
     if not any(map(has_wildcards, paths)):
         return list(paths)
-    return _expand(replica, paths, _files_in(replica, commits))
+    return expand(replica, paths, set(_files_in(replica, commits)), *commits)
 
 
 def expand_to_record(
     replica: Replica, paths: Sequence[bytes], *commits: Oid | None, new_files: bool
 ) -> list[bytes]:
-    """Like `expand_tracked`, with the index and any `new_files`. Warns of what commits skip."""
-    if not any(map(has_wildcards, paths)):
+    """Replace each pattern by the files that `add`, `commit` or `stash` may take for it.
+
+    These are the files of the index and of `commits`, and with `new_files` the untracked ones.
+    Files that commits skip, such as a new secret, are left out with a warning.
+    """
+    pathspec = parse_pathspec(replica, list(filter(has_wildcards, paths)))
+    if not pathspec.patterns:
         return list(paths)
     index = replica.refs.index
     changes, skipped = taken_changes(replica, WorktreeScan(replica, index))
-    files = _files_in(replica, (index, *commits))
+    files = set(_files_in(replica, (index, *commits)))
     if new_files:
-        files.update(change.path for change in changes)
-    expanded = _expand(replica, paths, files - skipped.keys())
-    patterns = set(filter(has_wildcards, paths))
-    left = {path: skipped[path] for path in skipped.keys() - paths if matches_any(path, patterns)}
-    for summary in skipped_summaries(left):
+        files.update(skipped, (change.path for change in changes))
+    left_out = filter(pathspec.selects, files.intersection(skipped).difference(paths))
+    for summary in skipped_summaries({path: skipped[path] for path in sorted(left_out)}):
         replica.warn(f"left out: {summary}")
-    return expanded
+    return expand(replica, paths, files.difference(skipped))
 
 
-def _files_in(replica: Replica, commits: Collection[Oid | None]) -> set[bytes]:
-    store = replica.store
-    return {file.path for oid in set(commits) for file in commit_differences(store, None, oid)}
-
-
-def _expand(replica: Replica, paths: Sequence[bytes], files: Collection[bytes]) -> list[bytes]:
-    """A name that exists, such as `[id].tsx`, is no pattern. One without a match stays, too."""
-
-    def matches(path: bytes) -> list[bytes]:
-        if not (has_wildcards(path) and replica.worktree.is_free(path)):
-            return []
-        if any(is_within(file, path) for file in files):
-            return []
-        found = (file for file in files if matches_any(file, [path]))
-        return sorted(file for file in found if not parse_conflict_name(file))
-
-    return list(dict.fromkeys(file for path in paths for file in matches(path) or [path]))
+def _files_in(replica: Replica, commits: Iterable[Oid | None]) -> Iterator[bytes]:
+    for commit in set(filter(None, commits)):
+        yield from (path for path, _ in selected_files(replica, commit, ()))

@@ -52,9 +52,16 @@ def test_the_current_folder_is_no_pattern(ann: Terminal) -> None:
     assert ann.run("status", "--porcelain").out == "D  [d]/a.csv\n"
 
 
-@pytest.mark.parametrize("words", ["diff :!*.tsx", "diff -- :^d", "status :(exclude)d"])
-def test_an_exclusion_hides_no_changes(ann: Terminal, words: str) -> None:
-    assert "special patterns" in ann.run(*words.split(), check=False).err
+def test_a_pattern_finds_the_ignored_folder_that_has_a_match(ann: Terminal) -> None:
+    ann.commit("ignore", {".pyvcsignore": "out/\ntmp/\n", "out/b.csv": "", "tmp/b.txt": ""})
+    assert ann.run("status", "--porcelain", "--ignored", "*.csv").out == "!! out/\n"
+
+
+def test_a_name_can_begin_with_a_colon(ann: Terminal) -> None:
+    ann.write(":w", "1\n")
+    assert "write ./ before it" in ann.run("add", ":w", check=False).err
+    ann.run("add", "./:w")
+    assert ":w" in ann.run("ls-files").out
 
 
 def test_the_library_takes_no_name_for_a_pattern(ann: Terminal) -> None:
