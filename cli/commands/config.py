@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from fnmatch import fnmatchcase
 from typing import Literal
 
@@ -13,7 +14,7 @@ from pyvcs.cli.parser.parameters import git_defaults
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
 from pyvcs.state.address_secrets import without_secret
-from pyvcs.state.config import KNOWN_KEYS, Config, Setting, is_address_key, user_config
+from pyvcs.state.config import KNOWN_KEYS, Config, Setting, is_address_key, load_config
 
 _MAX_DIGITS = 18
 """TOML integers have 64 bits. Longer numbers are stored as strings."""
@@ -53,7 +54,9 @@ def config_command(
     """
     if only_get and (value is not None or unset):
         raise Usage("--get takes only a KEY")
-    config = user_config() if is_global else session.replica.config
+    config = (
+        load_config(None, os.environ, warn=session.warn) if is_global else session.replica.config
+    )
     if key is None or show_all:
         if key is not None or unset:
             raise Usage("give either a KEY or --list")

@@ -291,3 +291,19 @@ def test_no_caller_moves_a_token_to_another_server(tmp_path: Path, *, is_unset_f
         config.unset("remote.origin.url")
     config.set("remote.origin.url", "https://example.net/new")
     assert config.get("remote.origin.token") is None
+
+
+def test_a_global_remote_leaves_its_token_and_says_so(ann: Terminal) -> None:
+    ann.run("config", "--global", "remote.hub.url", "https://example.org/")
+    ann.run("config", "--global", "remote.hub.token", TOKEN)
+    moved = ann.run("config", "--global", "remote.hub.url", "https://example.net/")
+    assert "warning: removed remote.hub.token" in moved.err
+    assert not ann.run("config", "remote.hub.token", check=False).out
+
+
+def test_a_token_that_another_process_has_set_stays_behind(tmp_path: Path) -> None:
+    config = Replica.init(tmp_path / "app").config
+    config.set("remote.origin.url", "https://example.org/")
+    Terminal(tmp_path / "app").run("config", "remote.origin.token", TOKEN)
+    config.set("remote.origin.url", "https://example.net/")
+    assert config.get("remote.origin.token") is None
