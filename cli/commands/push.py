@@ -177,9 +177,7 @@ def _names_to_push(
 
 def _ref_name(refs: Refs, name: str) -> str:
     """Return the branch or `tag:NAME` that a typed name means."""
-    source, _, target = name.partition(":")
-    if target.removeprefix(HEADS) == (refs.position.branch if source == "HEAD" else source):
-        name = source  # Scripts often write HEAD:main or main:main.
+    name = _without_same_target(refs, name)
     if name in ("HEAD", "@"):
         name = HEADS + refs.require_branch(hint="`pyvcs switch -c NAME` creates one here")
     found = full_name(refs, name)
@@ -190,6 +188,13 @@ def _ref_name(refs: Refs, name: str) -> str:
         )
     is_tag = found.startswith(TAGS)
     return TAG_PREFIX + found.removeprefix(TAGS) if is_tag else found.removeprefix(HEADS)
+
+
+def _without_same_target(refs: Refs, name: str) -> str:
+    """Return the SOURCE of a refspec that renames nothing: `main:main`, or `HEAD:main` on main."""
+    source, _, target = name.partition(":")
+    branch = refs.position.branch if source in ("HEAD", "@") else source.removeprefix(HEADS)
+    return source if target.removeprefix(HEADS) == branch else name
 
 
 def _report_push(

@@ -21,7 +21,7 @@ from pyvcs.queries.revision import resolve_commit, short_ref_name
 @click.option("--git", "in_git", is_flag=True, help="Print the id that each commit has in git.")
 @click.option("--short", is_flag=True, help="Print the short id that `log --oneline` shows.")
 @click.option("--abbrev-ref", is_flag=True, help="Print the name of the branch or tag instead.")
-@click.option("--show-toplevel", "top", is_flag=True, help="Print the path of the working tree.")
+@click.option("--show-toplevel", is_flag=True, help="Print the path of the working tree.")
 @git_defaults("--verify")
 @click.pass_obj
 def rev_parse_command(
@@ -30,7 +30,7 @@ def rev_parse_command(
     in_git: bool,
     short: bool,
     abbrev_ref: bool,
-    top: bool,
+    show_toplevel: bool,
 ) -> None:
     """Print the full id of each revision, or of a file: REV:PATH.
 
@@ -38,7 +38,7 @@ def rev_parse_command(
     Example:
       pyvcs rev-parse main HEAD~2
     """
-    if top:
+    if show_toplevel:
         write_data(os.fsdecode(session.replica.worktree.root))
     elif not revisions:
         raise Usage("name a revision, such as HEAD")

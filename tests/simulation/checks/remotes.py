@@ -71,6 +71,9 @@ def check_pulled(world: World, outcome: Outcome, theirs: State, branch: str | No
     moved = {name for name, _ in before.tips.items() ^ after.tips.items()}
     if moved - {before.position.branch} or before.unshared != after.unshared:
         world.fault("wrong-fetch", f"pull changed {sorted(moved)}, or what is shared")
+    has_new_markers = outcome.after.with_markers and not outcome.before.with_markers
+    if "--ff-only" in outcome.words and has_new_markers:
+        world.fault("stray-markers", f"{sorted(outcome.after.with_markers)} after a fast-forward")
     if outcome.done.code != DONE or may_hold_back(theirs):
         return
     had, has = (by_people(world, filter(None, [each.current_tip])) for each in (before, after))

@@ -90,7 +90,7 @@ def merge(
 
     By default, conflicts are recorded in the merge commit, for a later commit to resolve. Pass
     `markers` for interactive use: conflicted files then get conflict markers, and the merge pauses
-    as in git, unless `sync.conflicts` is `continue`.
+    as in git, unless `sync.conflicts` is `continue`. A fast-forward writes no markers.
 
     Returns the kind of the merge, the new tip, and its conflicts. Before anything changes, this
     raises RevisionUnknown for an unknown name, Refused if a merge is in progress, WouldOverwrite if
