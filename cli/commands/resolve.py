@@ -17,11 +17,11 @@ from pyvcs.cli.format.conflict import choice_lines
 from pyvcs.cli.format.conflict_hints import hint_for_markers, resolution_hints
 from pyvcs.cli.format.identity_rule import key_text
 from pyvcs.cli.format.json import JsonObject, conflict_shape, path_shape
-from pyvcs.cli.format.suggestion import accepted_line, location_text, suggestion_shape
+from pyvcs.cli.format.suggestion import accepted_line, location_text, suggestion_shape, taken_line
 from pyvcs.cli.format.text import refresh_hints
 from pyvcs.cli.output import info, info_data, write_data, write_json
 from pyvcs.cli.parser.parameters import number
-from pyvcs.cli.session import Session
+from pyvcs.cli.session import Session, check_pathspec
 from pyvcs.conflicts.choose_sides import Writer
 from pyvcs.conflicts.describe import describe_conflicts
 from pyvcs.conflicts.messages import conflict_location
@@ -39,6 +39,7 @@ from pyvcs.operations.status import status
 from pyvcs.path_text import path_text, printable, show_paths_from
 from pyvcs.paths import base_name
 from pyvcs.replica import Replica
+from pyvcs.state.git_checkout import is_git_rebasing
 from pyvcs.state.programs import shell_command
 
 _AFTER_GIT = "hint: files without conflicts are staged; `git status` says how to continue"
@@ -156,6 +157,8 @@ def resolve_command(session: Session, /, paths: tuple[str, ...], **typed: Any) -
     options.check()
     if not (paths or options.suggested) and options.hunk_id is None:
         raise Usage("name a PATH, or `.` for all", hint="`pyvcs conflicts` lists the conflicts")
+    for path in paths:  # Git would take an empty path for all files.
+        check_pathspec(path)
     git_root = _git_root(session)
     if options.identity:
         return _declare_identity(session, paths, options.identity, git_root)
@@ -274,6 +277,7 @@ def _accept_suggested(
 ) -> int:
     """Accept the suggestions at or below some paths, or all; say what stays open.
 
+    In a merge of git, a side that the options choose takes the place of the suggestions.
     Returns the exit code. Raises NotFound if there is no conflict.
     """
     pointer, hunk_id, as_json = options.pointer, options.hunk_id, options.as_json
@@ -350,23 +354,29 @@ def _accept_in_git(
         raise Usage(f"{option} doesn't work in a merge of git", hint="name only the file")
     show_paths_from(session.folder, os.fsencode(git_root))
     # Our own conflicts needn't load the merge driver.
-    from pyvcs.ext.git.resolve_in_git import accept_suggestions_in_git, is_rebasing
+    from pyvcs.ext.git.resolve_in_git import accept_suggestions_in_git
 
-    if options.suggested:
-        return accept_suggestions_in_git(session.folder, paths)
-    if is_swapped := is_rebasing(git_root):
-        options = _in_rebase(options)
+    side = None if options.suggested else _side_in_git(git_root, options)
+    return accept_suggestions_in_git(session.folder, paths, side)
+
+
+def _side_in_git(git_root: str, options: _ResolveOptions) -> SideName:
+    """Return git's name for the chosen side. Raises Usage if the options choose none."""
+    if is_git_rebasing(git_root):
+        chosen = _in_rebase(options)
+        options = replace(chosen, ours=chosen.theirs, theirs=chosen.ours)
     if not (options.ours or options.theirs):
         raise Usage(
             "in a merge of git, use --ours, --theirs, --suggested or --identity",
             hint="or edit the file, and `git add` it",
         )
-    side: SideName = "ours" if options.ours != is_swapped else "theirs"
-    return accept_suggestions_in_git(session.folder, paths, side)
+    return "ours" if options.ours else "theirs"
 
 
 def _acceptance_line(outcome: Acceptance) -> str:
     location = location_text(outcome.path, outcome.pointer)
+    if outcome.accepted and outcome.accepted.name == "side":
+        return taken_line(location, outcome.accepted)
     if outcome.accepted:
         return accepted_line(location, outcome.accepted)
     if outcome.why_open:

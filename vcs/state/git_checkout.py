@@ -1,4 +1,4 @@
-"""Tell someone who runs pyvcs in a checkout of git what to clone."""
+"""Tell someone who runs pyvcs in a checkout of git what to do instead."""
 
 from __future__ import annotations
 
@@ -11,17 +11,37 @@ from pyvcs.state.address_secrets import without_secret
 from pyvcs.state.trust import ask_git
 
 
-def clone_hint(folder: str) -> str:
+def hint_in_git(folder: str) -> str:
+    """Return how to go on with the merge that git has begun in `folder`, or else how to clone."""
+    is_rebase = is_git_rebasing(folder)
+    if ask_git(os.fsencode(folder), "ls-files", "--unmerged"):
+        if is_rebase:
+            command = "`pyvcs resolve PATH --side yours` or `--side upstream`"
+        else:
+            command = "`pyvcs resolve PATH --ours` or `--theirs`"
+        return f"`git diff` shows its conflicts; {command} takes a side"
+    if is_rebase or _has_git_state(folder, b"MERGE_HEAD", b"CHERRY_PICK_HEAD", b"REVERT_HEAD"):
+        return "git has no conflicts left; `git status` says how to continue"
+    return _clone_hint(folder)
+
+
+def is_git_rebasing(folder: str) -> bool:
+    """Return whether git is in the middle of a rebase, in which your commit is "theirs"."""
+    return _has_git_state(folder, b"rebase-merge", b"rebase-apply")
+
+
+def _has_git_state(folder: str, *names: bytes) -> bool:
+    """Return whether the git directory of a checkout has one of these files or folders."""
+    git_folder = ask_git(os.fsencode(folder), "rev-parse", "--absolute-git-dir").removesuffix(b"\n")
+    return bool(git_folder) and any(os.path.exists(git_folder + b"/" + name) for name in names)
+
+
+def _clone_hint(folder: str) -> str:
     """Return a hint with the command that creates a repository beside the checkout in `folder`.
 
     It clones the checkout's remote, because a clone of the folder would never push to the host.
-    But if git has stopped at a conflict, the hint says how to resolve that.
     """
     top = os.fsencode(folder)
-    if ask_git(top, "ls-files", "--unmerged"):
-        return (
-            "`git diff` shows its conflicts; `pyvcs resolve PATH --ours` or --theirs takes a side"
-        )
     # Without an origin, `ls-remote` names the remote that `git pull` would use. It doesn't connect.
     url = ask_git(top, "remote", "get-url", "--push", "origin")
     url = url or ask_git(top, "ls-remote", "--get-url")

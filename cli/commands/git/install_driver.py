@@ -89,7 +89,7 @@ def install_driver_command(
         return
     merged = some_paths([os.fsencode(pattern) for pattern in installed.patterns], limit=3)
     write(f"git merges {merged} with pyvcs; see {installed.path}")
-    write("-X ours and -X theirs don't reach these files; `pyvcs resolve --ours PATH` takes a side")
+    info("note: git's -X ours and -X theirs skip these files; use `pyvcs resolve PATH --ours`")
     if only_conflicts:
         info("note: where git merges cleanly, pyvcs doesn't start, and finds no duplicate keys")
     if installed.overridden:
