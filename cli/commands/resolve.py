@@ -18,7 +18,7 @@ from pyvcs.cli.format.conflict_hints import hint_for_markers, resolution_hints
 from pyvcs.cli.format.identity_rule import key_text
 from pyvcs.cli.format.json import JsonObject, conflict_shape, path_shape
 from pyvcs.cli.format.suggestion import accepted_line, location_text, suggestion_shape, taken_line
-from pyvcs.cli.format.text import refresh_hints
+from pyvcs.cli.format.text import counted, refresh_hints
 from pyvcs.cli.output import info, info_data, write_data, write_json
 from pyvcs.cli.parser.parameters import number
 from pyvcs.cli.session import Session, check_pathspec
@@ -124,7 +124,7 @@ def _number_or_name(word: str) -> int | Writer:
     "--identity",
     metavar="FIELD",
     multiple=True,
-    help="Match records or rows by FIELD, and save that in .pyvcs.toml.",
+    help="Match rows or records by FIELD from now on; repeatable.",
 )
 @click.option("--pointer", metavar="P", help="Only the conflict at P, like /version.")
 @click.option("--id", "hunk_id", metavar="ID", help="Only the conflict with this id.")
@@ -316,18 +316,14 @@ def _declare_identity(
         from pyvcs.ext.git.resolve_in_git import resolve_by_identity_in_git  # It loads the driver.
 
         show_paths_from(session.folder, os.fsencode(git_root))
-        outcomes = list(resolve_by_identity_in_git(session.folder, paths, key))
-    for path, pointers, left, note in outcomes:
-        for pointer in pointers:
+        outcomes = resolve_by_identity_in_git(session.folder, paths, key)
+    for outcome in outcomes:
+        path = outcome.rule.path
+        for pointer in outcome.rule.pointers:
             location = printable(location_text(path, pointer))
             write_data(f"{location}: declared {key_text(key)} as the identity in .pyvcs.toml")
-        if not pointers:
-            why = printable(note) or f"{key_text(key)} resolves no conflict"
-            write_data(f"{path_text(path)}: nothing declared: {why}")
-        elif left:
-            write_data(
-                f"{path_text(path)}: still in conflict; {note or 'the rest needs your choice'}"
-            )
+        if outcome.left:
+            write_data(f"Still open: {counted(outcome.left, 'conflict')} in {path_text(path)}")
         else:
             write_data(f"Resolved {path_text(path)}")
     if any(outcome.left for outcome in outcomes):

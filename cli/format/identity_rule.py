@@ -8,12 +8,11 @@ from collections.abc import Mapping, Sequence
 from pyvcs.path_text import path_argument
 
 
-def identity_rule_hints(fields: Mapping[bytes, Mapping[str, Sequence[str]]]) -> list[str]:
-    """Return a line for each file and field in `{path: {pointer: field}}`."""
+def identity_rule_hints(proposed: Mapping[bytes, Sequence[Sequence[str]]]) -> list[str]:
+    """Return a line for each key that is proposed for a file."""
     lines = []
-    for path, by_pointer in fields.items():
-        for field in dict.fromkeys(by_pointer.values()):
-            key = [field] if isinstance(field, str) else field
+    for path, keys in proposed.items():
+        for key in keys:
             options = " ".join(f"--identity {shlex.quote(name)}" for name in key)
             lines.append(
                 f"hint: if {key_text(key)} identifies the records,"

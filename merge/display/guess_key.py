@@ -41,7 +41,27 @@ def guess_key(*texts: bytes) -> tuple[str, ...]:
     return ()
 
 
+def key_to_propose(*texts: bytes) -> tuple[str, ...]:
+    r"""Return the guessed key, unless it looks like a price or a date that is unique by chance.
+
+    >>> key_to_propose(b"item,price,shop\ntea,2.50,Ayr\ntea,3,Rye\n")
+    ()
+    """
+    key = guess_key(*texts)
+    table = KeyedTable(texts[0], key)
+    if len(key) != 1 or key[0] == table.names[0] or is_named_like_a_key(key[0]):
+        return key
+    values = (table.key_of(row)[0].decode(errors="replace") for row in table.body)
+    return key if any(value[:1].isalpha() for value in values) else ()
+
+
+def is_named_like_a_key(name: str) -> bool:
+    """Return whether people commonly give this name to the field that identifies a record."""
+    return name.lower() in ("id", "uuid", "guid", "key", "code", "sku", "slug", "isbn")
+
+
 def _candidates(names: Sequence[str]) -> Iterator[tuple[str, ...]]:
+    yield from ((name,) for name in names if is_named_like_a_key(name))
     for index, name in enumerate(names):
         yield (name,)
         if index:

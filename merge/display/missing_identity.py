@@ -3,7 +3,7 @@
 Idea.        Without an identity, records conflict as a whole. Look for the field that is unique in
              each version, and whose values have changed least. Only a person knows whether it
              really identifies a record, so the merge doesn't use it by itself.
-Not handled. Lists inside of lists, rows without field names, and keys of several fields.
+Not handled. Rows without field names, and keys of several fields.
 """
 
 from __future__ import annotations
@@ -13,10 +13,11 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 from typing import Any
 
+from pyvcs.merge.display.guess_key import is_named_like_a_key
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.lists.match_items import field_ids, item_ids
 from pyvcs.merge.json.merge_json import merge_values
-from pyvcs.merge.json.pointer import join_pointer, split_pointer
+from pyvcs.merge.json.pointer import join_pointer, resolve_pointer, split_pointer
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.json.value_rules import SAME_RECORDS, FileRules
 from pyvcs.merge.merged_file import FileConflict, MergedFile
@@ -38,21 +39,40 @@ def missing_identities(
     fields = {}
     for pointer, own in pointers.items():
         path = tuple(split_pointer(pointer))
-        lists: Sequence[Any] = documents
-        for step in path:
-            lists = [value.get(step) if isinstance(value, dict) else None for value in lists]
+        lists = [_value_at(document, pointer) for document in documents]
         rule = rules.rule_for(path)
         has_rule = rule.merge_key or rule.content or rule.fixed or rule.atomic or rule.merger
         are_lists = len(lists) == 3 and all(isinstance(items, list) and items for items in lists)
         field = _best_field(lists) if are_lists and not has_rule else None
         if field and any(_may_resolve(field, conflict) for conflict in own):
-            fields[pointer] = field
+            fields[pattern_for(documents[0], pointer)] = field
     return fields
 
 
 def missing_identities_in(merged: MergedFile, rules: FileRules) -> dict[str, str]:
     """Return the `missing_identities` of a file that has just been merged."""
     return missing_identities(merged.conflicts, (each.value for each in merged.parsed), rules)
+
+
+def pattern_for(document: Any, pointer: str) -> str:
+    """Return the pointer of an existing value, with `*` for each position in a list.
+
+    >>> pattern_for({"2024": [{"items": []}]}, "/2024/0/items")
+    '/2024/*/items'
+    """
+    steps = []
+    for step in split_pointer(pointer):
+        is_list = isinstance(document, list)
+        steps.append("*" if is_list else step)
+        document = document[int(step) if is_list else step]
+    return join_pointer(steps)
+
+
+def _value_at(document: Json, pointer: str) -> Any:
+    try:
+        return resolve_pointer(document, pointer)
+    except KeyError:
+        return None
 
 
 def _by_list(conflicts: Iterable[FileConflict]) -> dict[str, list[FileConflict]]:
@@ -85,7 +105,7 @@ def _best_field(lists: Sequence[list[Json]]) -> str | None:
     if all(None not in ids for ids in item_ids(lists, keys)):
         return None  # The merge has found ids by itself.
     best, most_traced = None, min(map(len, lists)) // 2
-    for field in islice(_string_fields(lists[0][0]), MAX_FIELDS):
+    for field in islice(_candidates(lists[0][0]), MAX_FIELDS):
         columns = [field_ids(items, field, keys) for items in lists]
         is_unique = all(len(set(ids) - {None}) == len(ids) for ids in columns)
         traced = len(set(columns[0]).intersection(*columns))
@@ -94,9 +114,13 @@ def _best_field(lists: Sequence[list[Json]]) -> str | None:
     return best
 
 
-def _string_fields(record: Json) -> Iterator[str]:
-    """Yield the string fields of two levels, as a rule names them. Numbers may be positions."""
+def _candidates(record: Json) -> Iterator[str]:
+    """Yield the fields that are named like keys, and then the strings of two levels.
+
+    Other numbers may be positions or prices.
+    """
     members = record if isinstance(record, dict) else {}
+    yield from filter(is_named_like_a_key, members)
     for key, value in members.items():
         if isinstance(value, str):
             yield join_pointer([key]) if key.startswith("/") else key

@@ -7,7 +7,6 @@ rows depend on each other, or that another column is the real key.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from functools import lru_cache
 from typing import NamedTuple
 
 from pyvcs.errors import InvalidDocument
@@ -33,11 +32,6 @@ class MergedCells(NamedTuple):
     content: bytes
 
     @property
-    def identity(self) -> Sequence[str]:
-        """The key as a rule declares it: one name, or several."""
-        return self.key[0] if len(self.key) == 1 else self.key
-
-    @property
     def suggestion(self) -> Suggestion:
         """The one suggestion for all conflicts of the table. Its value is the whole text."""
         columns = " with ".join(map(repr, self.key))
@@ -53,7 +47,6 @@ def merge_cells(path: bytes, rules: FileRules, texts: Versions[bytes]) -> Merged
     return _merge_by_guess(texts)
 
 
-@lru_cache(maxsize=1)  # The hint with the rule asks again.
 def _merge_by_guess(texts: Versions[bytes]) -> MergedCells | None:
     if not all(texts.heads) or not (key := guess_key(*filter(None, texts))):
         return None

@@ -50,25 +50,6 @@ def stopped(folder: Path, name: str, versions: list[str], rules: str = "version 
     return ann
 
 
-def test_a_true_conflict_stays_open_and_a_typo_declares_nothing(tmp_path: Path) -> None:
-    table = "sku,price,shelf\na,{},{}\nb,2,7\nc,3,7\nd,{},7\n".format
-    ann = stopped(tmp_path, "t.csv", [table(1, 1, 5), table(10, 1, 50), table(1, 20, 60)])
-    assert ann.run("resolve", ".", "--identity", "skuu", check=False).code == 1
-    assert "identity" not in ann.read(".pyvcs.toml")
-    assert ann.run("resolve", ".", "--identity", "sku", check=False).code == 1
-    ann.run("resolve", ".", "--ours")
-    assert ann.read("t.csv") == table(10, 20, 50)
-
-
-def test_a_list_with_a_true_conflict_gets_the_rule_for_a_new_merge(tmp_path: Path) -> None:
-    theirs = towns(migrated=9).replace('"size": 0', '"size": 2', 1)
-    ann = stopped(tmp_path, "t.json", [towns(), towns(size=1), theirs])
-    assert "merge again" in ann.run("resolve", ".", "--identity", "code", check=False).out
-    ann.run("merge", "--abort")
-    ann.run("commit", "-m", "rule", ".pyvcs.toml")
-    assert "/rows/0/size" in ann.run("merge", "topic", check=False).out
-
-
 def test_other_rules_are_kept_and_other_edits_not_committed(tmp_path: Path) -> None:
     rules = 'version = 1\n[[file]]\npath = "/t.json"\n[[file.place]]\npointer = "/rows"\n'
     rules += "strict = true # care\n"

@@ -2,53 +2,53 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
 
 from pyvcs.conflicts.file_rules import key_of_table, rules_of_file
-from pyvcs.conflicts.line_suggestion import merged_cells, versions_of_writers
-from pyvcs.errors import InvalidDocument
+from pyvcs.conflicts.merge_again import FileInConflict
+from pyvcs.conflicts.planned_files import CommittedFiles, PlannedFiles
+from pyvcs.conflicts.removed_markers import edited_conflicts
+from pyvcs.errors import InvalidDocument, InvalidRules
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
 from pyvcs.merge.conflicts.conflict_file import ConflictFile, parse_conflict_file
-from pyvcs.merge.conflicts.value_hunks import decode_value
-from pyvcs.merge.display.missing_identity import missing_identities
-from pyvcs.merge.documents.read_document import parse_if_valid
-from pyvcs.merge.json.value import Json
-from pyvcs.merge.merged_file import FileConflict
+from pyvcs.merge.file_format import RULES_PATH
 from pyvcs.merge.rules.rules import merge_format
+from pyvcs.merge.suggestions.new_identity import Key
 from pyvcs.merge.table.by_key import RowsByKey
 from pyvcs.merge.table.merge_table import order_and_check
 from pyvcs.merge.versions import Versions
+from pyvcs.objects.oid import Oid
 from pyvcs.replica import Replica
+from pyvcs.worktree.marked_files import unmarked_content
 
 
-def identity_rules(
-    replica: Replica, conflicts: Collection[OpenConflict]
-) -> dict[bytes, Mapping[str, Sequence[str]]]:
-    """Return the fields that could identify records in conflict, as `{path: {pointer: field}}`."""
+def proposed_keys(
+    replica: Replica, conflicts: Iterable[OpenConflict], commit: Oid | None = None
+) -> dict[bytes, list[Key]]:
+    """Return keys that could identify the records in conflict, as in `{b"t.csv": [("sku",)]}`.
+
+    Each was tried, and resolves or narrows a conflict. `conflicts` must be complete for each file.
+    Files are read from `commit`, or by default from the working tree.
+    """
+    files = PlannedFiles(replica) if commit is None else CommittedFiles(replica, commit)
     by_path: dict[bytes, list[OpenConflict]] = {}
     for conflict in conflicts:
-        if conflict.pointer is not None:
-            by_path.setdefault(conflict.path, []).append(conflict)
-    commit = replica.refs.position.commit
-    of_tables: dict[bytes, Mapping[str, Sequence[str]]] = {
-        path: {"": cells.identity}
-        for path, file in _table_conflicts(replica, conflicts)
-        if (cells := merged_cells(replica, commit, path, file, file.text_with({})))
-    }
-    return of_tables | {
-        path: missing_identities(
-            map(_with_values, own),
-            _versions(replica, path, own),
-            rules_of_file(replica, commit, path),
-        )
-        for path, own in by_path.items()
-    }
-
-
-def _with_values(conflict: OpenConflict) -> FileConflict:
-    hunk = conflict.hunk
-    base, first, last = map(decode_value, (hunk.base, hunk.contents[0], hunk.contents[-1]))
-    return FileConflict(conflict.kind, conflict.pointer, base, first, last)
+        by_path.setdefault(conflict.path, []).append(conflict)
+    if RULES_PATH in by_path:
+        return {}
+    by_hand = set(edited_conflicts(replica, by_path)) if commit is None else set()
+    proposed = {}
+    for path, own in by_path.items():
+        if not any(conflict.form in (ConflictForm.LINES, ConflictForm.VALUES) for conflict in own):
+            continue  # The file may be too large to read.
+        content = files.read(path)
+        if content and commit is None:
+            content = unmarked_content(replica.store, replica.worktree, path, content)
+        with suppress(InvalidRules):
+            if content and (keys := [*FileInConflict(files, content, own, by_hand).helpful_keys()]):
+                proposed[path] = keys
+    return proposed
 
 
 def unused_keys(replica: Replica, conflicts: Iterable[OpenConflict]) -> dict[bytes, str]:
@@ -75,12 +75,3 @@ def _table_conflicts(
         content = replica.worktree.read(name) if merge_format(path, rules) == "table" else None
         if content and (file := parse_conflict_file(name, content)):
             yield path, file
-
-
-def _versions(replica: Replica, path: bytes, conflicts: list[OpenConflict]) -> Iterator[Json]:
-    """Yield the values of base, ours and theirs, as far as the history has them."""
-    file = ConflictFile(ConflictForm.VALUES, tuple(each.hunk for each in conflicts))
-    document = None
-    for content in versions_of_writers(replica, path, file) or ():
-        if document := parse_if_valid(path, content, file.format, like=document):
-            yield document.value

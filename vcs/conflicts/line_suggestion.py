@@ -46,7 +46,7 @@ def line_suggestion(
     is_json = (file.format or format_of(path, content)) in JSON_FORMATS
     if not is_json or commit is None or content is None:
         return None
-    versions = versions_of_writers(replica, path, file)
+    versions = _versions_of_writers(replica, path, file)
     if versions is None or not versions.base:
         return None
     base, ours, theirs = versions
@@ -71,7 +71,7 @@ def merged_cells(
     """Return `content` with all conflicts of a table merged by a guessed key, or else None."""
     rules = rules_of_file(replica, commit, path)
     is_table = file.form is ConflictForm.LINES and merge_format(path, rules) == "table"
-    versions = versions_of_writers(replica, path, file) if is_table else None
+    versions = _versions_of_writers(replica, path, file) if is_table else None
     if not (content and versions and (cells := merge_cells(path, rules, versions))):
         return None
     base, ours, theirs = versions
@@ -86,7 +86,7 @@ def merged_cells(
     return merge_cells(path, rules, Versions(shown, content, cells.content))
 
 
-def versions_of_writers(
+def _versions_of_writers(
     replica: Replica, path: bytes, file: ConflictFile
 ) -> Versions[bytes] | None:
     """Recover the base, ours and theirs versions of a conflicted file from history, or None.

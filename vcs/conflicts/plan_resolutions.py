@@ -243,7 +243,7 @@ def _take_sides(
         return False
     by_id = {conflict.hunk.id: sides[conflict] for conflict in group}
     file = conflict_file_of(files, group[0])
-    like = _versions_with(files.replica, {conflict: sides[conflict] for conflict in group})
+    like = versions_with(files.replica, {conflict: sides[conflict] for conflict in group})
     key = key_of_table(files.replica, files.commit, path)
     result = take_sides(file, path, content, by_id, overwrite=overwrite, like=like, key=key)
     if result is None:
@@ -262,7 +262,7 @@ def _check_stays_valid(files: PlannedFiles, path: bytes, *, before: bytes) -> No
         )
 
 
-def _versions_with(replica: Replica, chosen: Mapping[OpenConflict, bytes]) -> Iterator[bytes]:
+def versions_with(replica: Replica, chosen: Mapping[OpenConflict, bytes]) -> Iterator[bytes]:
     """Yield the committed versions of a file that the chosen values came from.
 
     They let a resolution write each value with its original formatting.

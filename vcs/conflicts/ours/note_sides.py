@@ -18,10 +18,16 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from pyvcs.conflicts.ours.our_files import OurFiles
-from pyvcs.conflicts.ours.our_side import keys_of_our_sides, side_keys
+from pyvcs.conflicts.ours.our_side import keys_of_our_sides, our_sides, side_keys
 from pyvcs.conflicts.ours.uncommitted_side import is_own_edit
 from pyvcs.errors import DECODE_ERRORS, PyvcsError
-from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, ConflictSide, Origin
+from pyvcs.merge.conflicts.conflict import (
+    ConflictForm,
+    ConflictHunk,
+    ConflictSide,
+    OpenConflict,
+    Origin,
+)
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.merge.display.side_in_file import Match
 from pyvcs.merge.result import ConflictKind
@@ -87,6 +93,26 @@ def note_stash_pop(replica: Replica, *, stash: Oid, before: Oid, after: Oid) -> 
     `before` and `after` are commits with the state of the files before and after the pop.
     """
     _note_commit(replica, ours=stash, theirs=[before], before=before, after=after)
+
+
+def note_narrowed(
+    replica: Replica, *, old: Collection[OpenConflict], new: Iterable[OpenConflict]
+) -> None:
+    """Record our sides of conflicts that replace larger ones, whose origins they have kept."""
+    ours, others = set(), set()
+    for conflict, our_index in zip(old, our_sides(replica, old), strict=True):
+        for index, side in enumerate(conflict.hunk.sides):
+            if index == our_index:
+                ours.add(side.origins)
+            else:
+                others.add(side.origins)
+    only_ours = ours - others
+    verdicts = {
+        key: side.origins in only_ours
+        for conflict in new
+        for key, side in zip(side_keys(conflict.hunk, None), conflict.hunk.sides, strict=True)
+    }
+    _store_notes(replica, verdicts)
 
 
 def _note_commit(

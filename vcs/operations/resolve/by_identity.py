@@ -1,133 +1,135 @@
-"""Declare the field that identifies the records in conflict, and merge them again by it.
-
-Idea.        Taking the base or a side of each conflict gives three versions of the working file.
-             They need no history, so this also works in a rebase, and after later edits.
-Invariant.   A rule is only written if it resolves a conflict, or would have made one smaller.
-Not handled. Storing that smaller conflict. A whole list stays in conflict if one value in it does.
-"""
+"""Declare the field that identifies the rows or records in conflict, and merge them again by it."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
 
 from pyvcs.arguments import FilePath
-from pyvcs.conflicts.choose_sides import choose_sides
-from pyvcs.conflicts.local_markers import markers_lifted
-from pyvcs.conflicts.new_identity import Declared, list_pointers, rules_in_conflict, with_identity
-from pyvcs.conflicts.open_conflicts import open_conflicts
-from pyvcs.conflicts.plan_resolutions import close_hunks, plan_resolutions
-from pyvcs.conflicts.planned_files import PlannedFiles
+from pyvcs.conflicts.local_markers import markers_lifted, plan_markers
+from pyvcs.conflicts.merge_again import FileInConflict, MergedAgain
+from pyvcs.conflicts.open_conflicts import conflicts_about, open_conflicts
+from pyvcs.conflicts.ours.note_sides import note_narrowed
+from pyvcs.conflicts.plan_resolutions import close_hunks
+from pyvcs.conflicts.planned_files import CommittedFiles, PlannedFiles
 from pyvcs.conflicts.removed_markers import edited_conflicts
-from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
-from pyvcs.merge.conflicts.value_hunks import decode_value
-from pyvcs.merge.driver import merge_versions
+from pyvcs.errors import InvalidDocument, NotFound, Refused
+from pyvcs.merge.conflicts.conflict import OpenConflict
+from pyvcs.merge.conflicts.conflict_file import ConflictFile, parse_conflict_file
 from pyvcs.merge.file_format import RULES_PATH
-from pyvcs.merge.json.value_rules import FileRules
-from pyvcs.merge.merged_file import FileConflict, MergedFile
-from pyvcs.merge.result import ConflictKind
-from pyvcs.merge.rules.rules import rules_for_path
-from pyvcs.merge.rules.rules_file import read_rules
+from pyvcs.merge.suggestions.new_identity import IdentityRule
+from pyvcs.merge.tree.new_conflicts import conflict_name
 from pyvcs.objects.store.tree_files import content_at
 from pyvcs.operations.resolve.in_worktree import select_conflicts
+from pyvcs.path_text import in_quotes, printable
 from pyvcs.refs.stage import with_staged
 from pyvcs.replica import Replica
 
-_MERGE_AGAIN = "to get smaller conflicts, abort the merge, commit .pyvcs.toml, and merge again"
+
+@dataclass(frozen=True, slots=True)
+class Declared:
+    """A new `rule`, and how many conflicts its file has `left`."""
+
+    rule: IdentityRule
+    left: int
 
 
 def resolve_by_identity(replica: Replica, *paths: FilePath, key: Sequence[str]) -> list[Declared]:
-    """Resolve the conflicts at `paths` that the fields in `key` avoid, and stage their rules.
+    """Merge the working files at `paths` again by the fields in `key`, and stage their rules.
 
     Returns the outcome for each file. Your other edits of `.pyvcs.toml` are kept, and not staged.
+    Raises Refused if the key can't apply to one of the files. Then nothing changes.
     """
     with replica.transaction("resolve") as tx:
-        conflicts = select_conflicts(replica, paths, None)
+        in_conflict = sorted({each.path for each in select_conflicts(replica, paths, None)})
         if open_conflicts(replica, paths=[RULES_PATH]):
             raise rules_in_conflict()
         files, staged = PlannedFiles(replica), PlannedFiles(replica)
-        in_conflict = sorted({conflict.path for conflict in conflicts})
-        edited = edited_conflicts(replica, in_conflict)
-        with markers_lifted(files, conflicts) as lifted:
-            by_hand = {*edited, *lifted.by_hand}
-            untouched = [conflict for conflict in conflicts if conflict not in by_hand]
-            outcomes = [
-                _plan_file(files, path, [each for each in untouched if each.path == path], key)
-                for path in in_conflict
-            ]
+        outcomes = [_plan_in_worktree(files, path, key) for path in in_conflict]
         store, index = replica.store, tx.refs.index
-        rules = content_at(store, store.commit(index).tree, RULES_PATH) if index else None
+        rules_file = content_at(store, store.commit(index).tree, RULES_PATH) if index else None
         for outcome in outcomes:
-            if outcome.pointers:
-                rules = with_identity(rules, outcome.path, outcome.pointers, key)
-                staged.write(RULES_PATH, rules)
+            rules_file = outcome.rule.added_to(rules_file)
+            staged.write(RULES_PATH, rules_file)
         tx.commit(with_staged(store, tx.refs, staged.changes), "resolve", files.plan_update())
     return outcomes
 
 
-def _plan_file(
-    files: PlannedFiles, path: bytes, conflicts: list[OpenConflict], key: Sequence[str]
-) -> Declared:
-    lists = {each: found for each in conflicts if (found := _lists_of(each, key))}
-    pointers = sorted(set().union(*lists.values()))
-    rules_file = with_identity(files.read(RULES_PATH), path, pointers, key)
-    rules = rules_for_path(read_rules(rules_file), path)
-    group = list(lists)
-    merged = _merge_again(files, group, rules)
-    if merged and not merged.is_clean and not merged.note:
-        if any(_is_split(conflict, merged) for conflict in group):
-            files.write(RULES_PATH, rules_file)
-            return Declared(path, pointers, len(conflicts), _MERGE_AGAIN)
-        group = [conflict for conflict in group if not _remains(conflict, merged)]
-        merged = _merge_again(files, group, rules)
-    if not (merged and merged.is_clean):
-        return Declared(path, [], len(conflicts), merged.note if merged else "")
-    files.write(path, merged.content)
-    files.write(RULES_PATH, rules_file)
-    close_hunks(files, group)
-    return Declared(path, pointers, len(conflicts) - len(group))
+def plan_identity(files: CommittedFiles, path: bytes, key: Sequence[str]) -> Declared:
+    """Do the same for a file of a commit, without a working tree.
+
+    Afterwards, `files.changes` has the file, its conflict files and the rules, ready to commit.
+    Raises NotFound if the file has no conflict, and Refused if the key can't apply.
+    """
+    assert files.commit is not None
+    if conflicts_about(files.replica.store, files.commit, [RULES_PATH]):
+        raise rules_in_conflict()
+    conflicts = conflicts_about(files.replica.store, files.commit, [path])
+    if not conflicts:
+        raise NotFound(f"{in_quotes(path)} has no conflict", hint="look at the conflicts again")
+    again = _merge_again(files, conflicts, key)
+    opened = _write(files, again)
+    return Declared(again.rule, len(conflicts) - len(again.closed) + len(opened))
 
 
-def _lists_of(conflict: OpenConflict, key: Sequence[str]) -> list[str]:
-    has_content = conflict.form in (ConflictForm.VALUES, ConflictForm.LINES)
-    if not has_content or len(conflict.hunk.sides) != 2 or conflict.kind is ConflictKind.ORDER:
-        return []
-    base = None if conflict.pointer is None else decode_value(conflict.hunk.base)
-    return list_pointers(conflict.path, [FileConflict(conflict.kind, conflict.pointer, base)], key)
+def _plan_in_worktree(files: PlannedFiles, path: bytes, key: Sequence[str]) -> Declared:
+    replica = files.replica
+    conflicts = [each for each in open_conflicts(replica, paths=[path]) if each.path == path]
+    edited = edited_conflicts(replica, [path])
+    with markers_lifted(files, conflicts) as lifted:
+        again = _merge_again(files, conflicts, key, by_hand={*edited, *lifted.by_hand})
+        close_hunks(files, lifted.by_hand)
+        opened = _write(files, again)
+        note_narrowed(replica, old=again.closed, new=opened)
+        if lifted.marked:
+            plan_markers(files, [*lifted.marked, *opened])
+    kept = set(conflicts).difference(again.closed, lifted.by_hand)
+    return Declared(again.rule, len(kept) + len(opened))
 
 
 def _merge_again(
-    files: PlannedFiles, group: list[OpenConflict], rules: FileRules
-) -> MergedFile | None:
-    """Merge the sides of some conflicts of one file. Return None if they don't fit it any more."""
-    if not group:
-        return None
-    path, versions = group[0].path, []
-    sides = (choose_sides(files.replica, group, number, files.commit)[0] for number in (1, 2))
-    for chosen in ({conflict: conflict.hunk.base for conflict in group}, *sides):
-        trial = PlannedFiles(files.replica)
-        trial.changes.update(files.changes)
-        if len(plan_resolutions(trial, chosen)) < len(group):
-            return None
-        versions.append(trial.read(path) or b"")
-    base, ours, theirs = versions
-    return merge_versions(path, base=base, ours=ours, theirs=theirs, rules=rules)
+    files: PlannedFiles,
+    conflicts: Sequence[OpenConflict],
+    key: Sequence[str],
+    by_hand: Collection[OpenConflict] = (),
+) -> MergedAgain:
+    path = conflicts[0].path
+    if files.file(RULES_PATH) and files.read(RULES_PATH) is None:
+        raise unfit_key(path, key, ".pyvcs.toml is ignored, or is a link")
+    if (content := files.read(path)) is None:
+        raise unfit_key(path, key, "the file is missing")
+    try:
+        return FileInConflict(files, content, conflicts, by_hand).merge_by(tuple(key))
+    except InvalidDocument as error:
+        raise unfit_key(path, key, error.message) from None
 
 
-def _is_split(conflict: OpenConflict, merged: MergedFile) -> bool:
-    """Return whether the conflict about a whole list has become conflicts about its records."""
-    if conflict.pointer is None or not isinstance(decode_value(conflict.hunk.base), list):
-        return False
-    pointers = {left.pointer for left in merged.conflicts if left.kind is not ConflictKind.ORDER}
-    return conflict.pointer not in pointers and _remains(conflict, merged)
+def _write(files: PlannedFiles, again: MergedAgain) -> list[OpenConflict]:
+    """Plan the file, its conflict files and the rules. Return the new conflicts."""
+    path = again.rule.path
+    files.write(RULES_PATH, again.rule.added_to(files.read(RULES_PATH)))
+    if again.closed:
+        files.write(path, again.content)
+    close_hunks(files, again.closed)
+    opened = []
+    for file in again.opened:
+        name = conflict_name(path, file).path
+        stored = files.read(name)  # All conflicts of a document share one file.
+        others = parse_conflict_file(name, stored) if stored else None
+        parts = (*file.parts, *(others.hunks if others else ()))
+        files.write(name, ConflictFile(file.form, parts).encode())
+        opened += [OpenConflict(path, name, file.form, hunk) for hunk in file.hunks]
+    return opened
 
 
-def _remains(conflict: OpenConflict, merged: MergedFile) -> bool:
-    """Return whether the new merge still has a conflict inside of an old one."""
-    if conflict.pointer is not None:
-        inside = f"{conflict.pointer}/"
-        return any(f"{left.pointer}/".startswith(inside) for left in merged.conflicts)
-    blocks = (part for part in merged.text if not isinstance(part, bytes))
-    sides = (side for block in blocks for side in (block.base, *block.sides) if side)
-    rows = {row.rstrip(b"\r\n") for side in sides for row in side.lines}
-    hunk = conflict.hunk
-    return any(rows.intersection(text.splitlines()) for text in (hunk.base, *hunk.contents))
+def unfit_key(path: bytes, key: Sequence[str], reason: str) -> Refused:
+    """Return the error for a key that can't apply to a file."""
+    return Refused(
+        printable(f"cannot merge {in_quotes(path)} by {' with '.join(map(repr, key))}: {reason}"),
+        hint="nothing has changed; name other fields, or resolve the conflict in another way",
+    )
+
+
+def rules_in_conflict() -> Refused:
+    """Return the error for a rules file that can't take a rule now."""
+    return Refused(".pyvcs.toml has a conflict", hint="resolve that one first")

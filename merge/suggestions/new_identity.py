@@ -1,0 +1,158 @@
+"""Check an `identity` rule that a person names for a file in conflict, and merge by it.
+
+pyvcs and the git driver share this module. It knows versions of a file, but no stored conflicts.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import Any, TypeAlias
+
+from pyvcs.errors import InvalidDocument, InvalidRules
+from pyvcs.merge.display.guess_key import key_to_propose
+from pyvcs.merge.display.missing_identity import missing_identities_in, pattern_for
+from pyvcs.merge.documents.read_document import parse_document
+from pyvcs.merge.driver import merge_versions
+from pyvcs.merge.json.pointer import resolve_pointer
+from pyvcs.merge.json.rule_fit import misfit
+from pyvcs.merge.json.value import SideValue
+from pyvcs.merge.json.value_rules import FileRules, PointerPattern, ValueRule, trie_of
+from pyvcs.merge.merged_file import MergedFile
+from pyvcs.merge.rules.rules import BUILTIN, declared_key, merge_format, rules_for_path
+from pyvcs.merge.rules.rules_file import read_rules
+from pyvcs.merge.rules.write_rules import with_rules
+from pyvcs.merge.table.keyed_table import KeyedTable
+from pyvcs.merge.versions import Versions
+
+Key: TypeAlias = tuple[str, ...]
+"""The fields or columns that together identify a record or row."""
+
+
+@dataclass(frozen=True, slots=True)
+class IdentityRule:
+    """A `key` for the lists at some `pointers` of one file. A table has the pointer ""."""
+
+    path: bytes
+    pointers: tuple[str, ...]
+    key: Key
+
+    def added_to(self, rules_file: bytes | None) -> bytes:
+        """Return the text of `.pyvcs.toml` with this rule. Raises InvalidRules."""
+        pattern = "/" + re.sub(r"[*?[\\]| $", r"\\\g<0>", self.path.decode(errors="replace"))
+        identity = self.key[0] if len(self.key) == 1 else list(self.key)
+        tables = [{"pointer": pointer, "identity": identity} for pointer in self.pointers]
+        return with_rules(rules_file, pattern, tables, keep_other_keys=True)
+
+    def check(self, text: bytes, rules: FileRules) -> None:
+        """Raise InvalidDocument unless each record of a version has a key of its own.
+
+        `rules` are those of the file, including this one.
+        """
+        file_format = merge_format(self.path, rules, text)
+        if file_format == "table":
+            if declared_key(self.path, rules) != self.key:
+                raise InvalidDocument(_OVERRULED)
+            _check_rows(KeyedTable(text, self.key))
+            return
+        document = parse_document(self.path, text, file_format or "").value
+        for path, items, _ in trie_of(map(PointerPattern.parse, self.pointers)).find(document):
+            key = rules.rule_for(path).merge_key
+            if self.key not in (key, (key,)):
+                raise InvalidDocument(_OVERRULED)
+            if reason := misfit(ValueRule(merge_key=key), [items]):
+                raise InvalidDocument(reason)
+
+    def merge(self, texts: Versions[bytes], rules: FileRules) -> MergedFile:
+        """Check three versions, and merge them. Raises InvalidDocument if the key can't apply."""
+        for text in filter(None, texts):
+            self.check(text, rules)
+        base, ours, theirs = texts
+        merged = merge_versions(
+            self.path, base=base or None, ours=ours, theirs=theirs, rules=rules, shown_head="ours"
+        )
+        if merged.note:
+            raise InvalidDocument(merged.note.removeprefix("merged without its identity: "))
+        if not (merged.is_clean or merged.value_conflicts or _blocks(merged)):
+            raise InvalidDocument("the whole file would need a review")
+        return merged
+
+
+_OVERRULED = "another rule in .pyvcs.toml overrides it"
+
+
+def _check_rows(table: KeyedTable) -> None:
+    keys = Counter(table.key_of(row) for row in table.body if any(table.dialect.cells(row)))
+    for key, count in keys.items():
+        if not any(key):
+            raise InvalidDocument("it is empty in a row")
+        if count > 1:
+            value = b",".join(key).decode(errors="replace")
+            raise InvalidDocument(f"{count} rows have the same value, {value!r}")
+
+
+def identity_rule(
+    path: bytes, key: Key, rules: FileRules, document: SideValue, pointers: Iterable[str | None]
+) -> IdentityRule:
+    """Return the rule for a table, or for the lists of a `document` with conflicts at `pointers`.
+
+    Raises InvalidDocument if no record in conflict has the fields in `key`.
+    """
+    if merge_format(path, rules) == "table":
+        return IdentityRule(path, ("",), key)
+    lists = {list_with_key(document, pointer, key) for pointer in pointers}
+    if not (patterns := sorted(pattern for pattern in lists if pattern is not None)):
+        raise InvalidDocument("no conflict is about whole records that have this field")
+    return IdentityRule(path, tuple(patterns), key)
+
+
+def list_with_key(document: Any, pointer: str | None, key: Key) -> str | None:
+    """Return the pointer for a rule, if `pointer` leads to a record with `key`, or a list of them.
+
+    >>> list_with_key([{"items": [{"sku": "ash"}]}], "/0/items/0", ("sku",))
+    '/*/items'
+    """
+    if pointer is None:
+        return None
+    has_key = ValueRule(merge_key=key).has_key_for
+    parent, _, _ = pointer.rpartition("/")
+    with suppress(KeyError):
+        value: Any = resolve_pointer(document, pointer)
+        if isinstance(value, list):
+            records = (item for item in value if isinstance(item, dict))
+            return pattern_for(document, pointer) if any(map(has_key, records)) else None
+        if isinstance(resolve_pointer(document, parent), list) and has_key(value):
+            return pattern_for(document, parent)
+    return None
+
+
+def helpful_keys(
+    path: bytes, texts: Versions[bytes], merged: MergedFile, rules_file: bytes | None
+) -> Iterator[Key]:
+    """Yield the guessed keys that would resolve or narrow the conflicts of a merge of `texts`."""
+    try:
+        rules = rules_from(rules_file, path)
+    except InvalidRules:
+        return
+    keys: list[Key] = [(field,) for field in missing_identities_in(merged, rules).values()]
+    if merge_format(path, rules) == "table" and not rules.has_declared_rules:
+        keys = [key_to_propose(*filter(None, texts))]
+    pointers = [conflict.pointer for conflict in merged.conflicts]
+    for key in dict.fromkeys(filter(None, keys)):
+        with suppress(InvalidDocument, InvalidRules):
+            rule = identity_rule(path, key, rules, merged.value, pointers)
+            again = rule.merge(texts, rules_from(rule.added_to(rules_file), path))
+            if (again.value_conflicts, _blocks(again)) != (merged.value_conflicts, _blocks(merged)):
+                yield key
+
+
+def _blocks(merged: MergedFile) -> set[Sequence[bytes]]:
+    return {part.contents for part in merged.text if not isinstance(part, bytes)}
+
+
+def rules_from(rules_file: bytes | None, path: bytes) -> FileRules:
+    """Return the rules that a text of `.pyvcs.toml` has for a file. Raises InvalidRules."""
+    return rules_for_path(BUILTIN if rules_file is None else read_rules(rules_file), path)
