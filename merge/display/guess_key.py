@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from functools import cache
+from functools import cache, partial
+from operator import itemgetter
 
 from pyvcs.merge.table.keyed_table import KeyedTable
 
@@ -21,17 +22,20 @@ def guess_key(*texts: bytes) -> tuple[str, ...]:
     first = tables[0]
     if len(first.names) < 2 or any(t.dialect.delimiter != first.dialect.delimiter for t in tables):
         return ()
-    cells = cache(first.dialect.cells)  # Most rows are in all versions.
+    blank = first.dialect.delimiter + b'" \r\n'
     names = [name for name in first.names if all(name in table.names for table in tables)]
     for key in _candidates(names[:MAX_COLUMNS]):
         if len(key) == len(first.names):
             break  # Two edits of one row would look like two new rows.
+        limit = 1 + max(table.names.index(name) for table in tables for name in key)
+        cells = cache(partial(first.dialect.cells, limit=limit))  # Most rows are in all versions.
         versions = []
         for table in tables:
             indexes = [table.names.index(name) for name in key]
-            rows = list(filter(any, map(cells, table.body)))
-            keys = {tuple([row[index] for index in indexes if index < len(row)]) for row in rows}
-            keys = {each for each in keys if any(each[:1])}  # Others may continue the row above.
+            rows = [cells(row) for row in table.body if row.strip(blank)]
+            pick, width = itemgetter(*indexes), max(indexes) + 1
+            # A row whose key starts with an empty cell may continue the row above.
+            keys = {pick(row) for row in rows if len(row) >= width and row[indexes[0]]}
             if 20 * len(keys) < 19 * len(rows):  # Real tables repeat a few keys.
                 break
             versions.append(keys)

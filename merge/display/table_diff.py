@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.display.guess_key import guess_key
+from pyvcs.merge.sequence.myers import common_prefix, common_suffix
 from pyvcs.merge.table.dialect import Cells
 from pyvcs.merge.table.keyed_table import KeyedTable, RowName, match_rows
 
@@ -52,13 +53,15 @@ def compare_tables(before: bytes, after: bytes, key: Sequence[str] = ()) -> Tabl
     >>> compare_tables(b"id,n\na,1\n", b"id,n\na,2\n").rows[0].cells
     (CellChange(column=b'n', before=b'1', after=b'2'),)
     """
-    key = key or guess_key(before, after)
+    if not key:
+        key = guess_key(before, after)
+        if not key or key[0][:1].isdigit():  # The first line is no header.
+            return None
     try:
         old, new = KeyedTable(before, key), KeyedTable(after, key)
     except InvalidDocument:
         return None
-    if not key or key[0][:1].isdigit():  # The first line is no header.
-        return None
+    _drop_equal_ends(old, new)
     match_rows(old, new)
     old_names, new_names = (
         dict(zip(table.columns, table.dialect.cells(table.header), strict=True))
@@ -101,3 +104,13 @@ def _in_order(old: KeyedTable, new: KeyedTable) -> list[RowName]:
     for index, name in enumerate(old.rows, start=1):
         above, _ = positions.setdefault(name, (above, index))
     return sorted(positions, key=positions.__getitem__)
+
+
+def _drop_equal_ends(old: KeyedTable, new: KeyedTable) -> None:
+    """Leave out the rows above the first change and below the last, as any diff does first."""
+    if old.header != new.header:
+        return  # It takes all values to recognize a renamed column.
+    start = common_prefix(old.body, new.body)
+    end = common_suffix(old.body[start:], new.body[start:])
+    for table in (old, new):
+        table.body = table.body[start : len(table.body) - end]

@@ -56,13 +56,13 @@ class Dialect:
         """Return the rows of a text. The last one gets a line ending if it has none."""
         return self._row.findall(text if text.endswith(LF) else text + self._newline)
 
-    def cells(self, row: bytes) -> Cells:
-        """Return the cells of a row, which may lack its line ending."""
+    def cells(self, row: bytes, limit: int | None = None) -> Cells:
+        """Return the cells of a row, or only the first `limit`. It may lack its line ending."""
         if b'"' in row:
             cells = self._cell.findall(self.delimiter + row)
         else:
             cells = row.split(self.delimiter)
-        return tuple([cell.strip(b'" \r\n') for cell in cells])
+        return tuple([cell.strip(b'" \r\n') for cell in cells[:limit]])
 
     def values(self, row: bytes) -> Cells:
         """Return the cells of a row as they are, whichever program has saved it."""

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from support.generators.git_histories import GitHistory
 from support.terminals.terminal import Terminal
 
 BASE = "id,name,price|a,ash,1|b,box,2|"
@@ -33,3 +34,33 @@ def test_changes_have_their_row_and_column(tmp_path: Path, table: str) -> None:
 
 def test_text_gives_lines(tmp_path: Path) -> None:
     assert "+a,ash,4|" in diff(tmp_path, BASE.replace("1", "4"), "--text")
+
+
+RULES = 'version = 1\n[[file]]\npath = "t.csv"\n[[file.place]]\npointer = ""\nidentity = "%s"\n'
+OLD = BASE.replace("|", "\n")
+
+
+@pytest.mark.parametrize(("key", "row"), [("name", "ash"), ("missing", "a")])
+def test_a_declared_key_comes_before_a_guess(tmp_path: Path, key: str, row: str) -> None:
+    terminal = Terminal.init(tmp_path)
+    terminal.commit("base", {"t.csv": OLD, ".pyvcs.toml": RULES % key})
+    terminal.write("t.csv", OLD.replace("1", "4"))
+    printed = [terminal.run("diff").out, terminal.run("diff", "HEAD").out]
+    terminal.run("commit", "-am", "edit")
+    printed += [terminal.run("diff", "HEAD~1").out]
+    terminal.run("rm", ".pyvcs.toml")
+    printed += [terminal.run("show").out, terminal.run("log", "-p").out]
+    for text in printed:
+        assert f"~ {row} price: 1 -> 4" in text
+
+
+@pytest.mark.git
+@pytest.mark.slow
+def test_git_diff_uses_the_declared_key(tmp_path: Path) -> None:
+    git = GitHistory(tmp_path / "git")
+    git.commit({"t.csv": OLD.encode(), ".pyvcs.toml": (RULES % "name").encode()})
+    terminal = Terminal(git.folder)
+    terminal.environ.update(git.environ)
+    terminal.run("git", "install-driver", "--diff")
+    terminal.write("t.csv", OLD.replace("1", "4"))
+    assert "~ ash price: 1 -> 4" in terminal.type_line("git diff").out

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+from functools import partial
+
 import click
 
 from pyvcs.cli.format.colour import paint_for
@@ -30,5 +33,12 @@ def diff_driver_command(session: Session, words: tuple[str, ...], color: str | N
     names = (path, renamed[0] if renamed else path)
     file_diff = diff_files(old, new, names=names, modes=(before, after), is_rename=bool(renamed))
     if file_diff:
+        file_diff = replace(file_diff, rules_files=partial(_rules_files, session.folder))
         output = OutputFormat(patch_option="--no-ext-diff")
         print_files([file_diff], output, paint_for(session, color or "never"))
+
+
+def _rules_files(top: str) -> list[bytes | None]:
+    from pyvcs.ext.git.merge_driver import read_rules_file  # Only tables need it.
+
+    return [read_rules_file(top)]
