@@ -34,13 +34,13 @@ def unfit_rules_warnings(
     commit adds the first document that it covers.
     """
     rules_file = file_at(store, commit.tree, RULES_PATH)
-    parents = (store.commit(parent).tree for parent in commit.parents)
+    parents = [store.commit(parent).tree for parent in commit.parents]
     with_same_rules = [tree for tree in parents if file_at(store, tree, RULES_PATH) == rules_file]
     try:
         if with_same_rules:
             yield from _added_file_warnings(store, with_same_rules[0], commit.tree, changed)
         else:
-            yield from _changed_rules_warnings(store, commit.tree)
+            yield from _changed_rules_warnings(store, commit.tree, parents)
     except InvalidRules:
         return  # They came from a merge, and `invalid_rules_warnings` reports them.
     except (ObjectMissing, Refused) as error:  # The commit is made, so the command must not fail.
@@ -51,14 +51,18 @@ def _rules_in(store: ObjectReader, tree: Oid) -> Rules:
     return read_rules(content_at(store, tree, RULES_PATH) or b"")
 
 
-def _changed_rules_warnings(store: ObjectReader, tree: Oid) -> Iterator[str]:
+def _changed_rules_warnings(
+    store: ObjectReader, tree: Oid, parents: Iterable[Oid]
+) -> Iterator[str]:
     # Most commits change no rules, and needn't load the engine.
     from pyvcs.merge.display.file_rule_warnings import tree_warnings
+    from pyvcs.merge.tree.side import rules_in
 
     rules = _rules_in(store, tree)
     paths = [path for path, _ in files_of(store, tree)]
     if paths != [RULES_PATH]:  # If the rules come first, there is nothing to check them against.
-        yield from tree_warnings(rules, paths, partial(content_at, store, tree))
+        old = {table.name for parent in parents for table in rules_in(store, parent).paths}
+        yield from tree_warnings(rules, paths, partial(content_at, store, tree), old)
 
 
 def _added_file_warnings(
