@@ -25,5 +25,10 @@ def rules_of_file(
 
 
 def key_of_table(replica: Replica, commit: Oid | None, path: bytes) -> tuple[str, ...]:
-    """Return the columns that a commit's rules declare as the key of a table, if there are any."""
+    """Return the columns that a commit's rules declare as the key of a table, if there are any.
+
+    For the current commit, staged rules count, because `resolve --identity` only stages its rule.
+    """
+    if commit == replica.refs.position.commit:
+        commit = replica.refs.index
     return declared_key(path, rules_of_file(replica, commit, path))

@@ -1,0 +1,74 @@
+"""A conflict in a table says what happened, and its hints fit. `|` ends a line."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from support.terminals.terminal import Terminal
+
+STOCK = "id,name,price|a,ash,1|b,box,2|c,elm,3|"
+LEDGER = "what,amount,balance|gift,100,100|tea,-12,88|bus,-25,63|"
+BOUGHT = "who,what|Ann,tea|Bob,jam|Ann,oil|"
+CAUSES = {
+    "changed the same row": (STOCK, STOCK.replace("1", "4"), STOCK.replace("ash", "oak")),
+    "changed a row in t.csv, but": (STOCK, STOCK.replace("1", "4"), STOCK.replace("a,ash,1|", "")),
+    "used the same id": (STOCK, STOCK + "d,oak,4|", STOCK + "d,fir,5|"),
+    "added an equal row": (BOUGHT, BOUGHT + "Bob,egg|Cid,ham|", BOUGHT + "Ann,fig|Bob,egg|"),
+    "would break a running balance": (LEDGER, LEDGER + "jam,-10,53|", LEDGER + "oil,-20,43|"),
+    "their columns differ": (STOCK, STOCK.replace("|", ",x|"), STOCK.replace("1", "4")),
+}
+
+
+def merge(folder: Path, files: dict[str, tuple[str, str, str]]) -> str:
+    """Merge base, ours and theirs of some files. Return what that and `conflicts` print."""
+    base, ours, theirs = (
+        {name: texts[index].replace("|", "\n") for name, texts in files.items()}
+        for index in range(3)
+    )
+    ann = Terminal.init(folder)
+    ann.commit("base", base)
+    ann.run("switch", "-c", "topic")
+    ann.commit("theirs", theirs)
+    ann.run("switch", "main")
+    ann.commit("ours", ours)
+    done = ann.run("merge", "topic", check=False)
+    assert done.code == 1
+    return done.out + done.err + ann.run("conflicts", check=False).out
+
+
+@pytest.mark.parametrize("cause", CAUSES)
+def test_the_sentence_says_what_happened(tmp_path: Path, cause: str) -> None:
+    printed = merge(tmp_path, {"t.csv": CAUSES[cause]})
+    assert [each for each in CAUSES if each in printed] == [cause]
+
+
+@pytest.mark.parametrize("cause", ["used the same id", "would break a running balance"])
+def test_no_key_is_proposed_that_would_not_help(tmp_path: Path, cause: str) -> None:
+    assert "--identity" not in merge(tmp_path, {"t.csv": CAUSES[cause]})
+
+
+@pytest.mark.parametrize(
+    ("name", "text"),
+    [
+        ("t.csv", "about,sku,a,b|tall,17,%d,%d|short,18,0,0|"),
+        ("t.json", '[{"about": "tall", "sku": 17, "a": %d, "b": %d}, {"about": "x", "sku": 18}]'),
+    ],
+)
+def test_a_field_that_is_named_like_a_key_is_preferred(
+    tmp_path: Path, name: str, text: str
+) -> None:
+    versions = text % (0, 0), text % (1, 0), text % (0, 1)
+    assert "--identity sku`" in merge(tmp_path, {name: versions})
+
+
+def test_the_hint_says_which_file_has_a_suggestion(tmp_path: Path) -> None:
+    record = '[{"sku": "ash", "a": %d, "b": %d}]'
+    files = {
+        "a.json": (record % (0, 0), record % (1, 0), record % (0, 1)),
+        "b.csv": CAUSES["used the same id"],
+    }
+    [hint] = (line for line in merge(tmp_path, files).splitlines() if "pyvcs suggests" in line)
+    assert "a.json" in hint
+    assert "b.csv" not in hint
