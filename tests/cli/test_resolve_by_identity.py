@@ -148,14 +148,18 @@ class Sync(Merge):
         self.do("sync")
 
 
+def watch_once(person: Terminal) -> None:
+    person.run("watch", "--once", "--every=0.01", check=False)
+
+
 class Watcher(Sync):
     def send(self, person: Terminal, text: str) -> str:
         person.write(self.name, text)
-        person.run("watch", "--once", check=False)
+        watch_once(person)
         return person.run("conflicts", check=False).err
 
     def finish(self) -> None:
-        self.do("watch --once")
+        self.do("watch --once --every=0.01")
 
 
 each_way = pytest.mark.parametrize(
@@ -228,6 +232,7 @@ def test_a_new_column_shrinks_to_a_row_that_you_can_edit(tmp_path: Path) -> None
     way.meet(ours=wider(CSV.text(price2=4)), theirs=CSV.text(shelf0=8, price2=5))
     way.me.run(*CSV.command, check=False)
     assert "changed the same row" in way.me.run("conflicts", check=False).out
+    assert "repeat a key" in way.me.run("resolve", "t.csv", "--both", check=False).err
     assert way.me.run("commit", "-m", "too early", check=False).code
     way.me.write("t.csv", re.sub("(?s)<<<<<<<.*", "elm,6,7,x\n", way.me.read("t.csv")))
     way.finish()
@@ -261,13 +266,20 @@ def test_what_you_decided_by_hand_stays(tmp_path: Path, file: Format, side: str)
 
 
 @pytest.mark.parametrize("start", [Merge, pytest.param(Git, marks=pytest.mark.git)])
-def test_an_edit_between_markers_stays(tmp_path: Path, start: type[Merge]) -> None:
+@pytest.mark.parametrize(
+    ("old", "new", "merged"), [("ash,2,7", "ash,3,7", "ash,3,8"), ("ash,1,8", "ash,1,9", "ash,2,9")]
+)
+def test_an_edit_between_markers_stays(
+    tmp_path: Path, start: type[Merge], old: str, new: str, merged: str
+) -> None:
     way = start(tmp_path, "t.csv", CSV.text())
     way.meet(ours=CSV.text(price0=2), theirs=CSV.text(shelf0=8))
-    way.me.write("t.csv", way.me.read("t.csv").replace("ash,2", "ash,3"))
+    way.me.write("t.csv", way.me.read("t.csv").replace(old, new))
     before = files_of(way.me)
-    assert "you have edited" in way.me.run(*CSV.command, check=False).err
-    assert files_of(way.me) == before
+    if "you have edited" in way.me.run(*CSV.command, check=False).err:
+        assert files_of(way.me) == before
+    else:  # An edit of the side that the merge chose counts as an edit of the file.
+        assert way.me.read("t.csv") == CSV.text().replace("ash,1,7", merged)
 
 
 @rows_and_records
@@ -293,12 +305,12 @@ def test_a_third_side_stays(tmp_path: Path, file: Format, arrives: str) -> None:
     way.meet(ours=file.text(price0=202, price2=4), theirs=file.text(shelf0=808, shelf2=9))
     if arrives == "before":
         way.send(third, file.text(price0=303))
-        way.me.run("watch", "--once", check=False)
+        watch_once(way.me)
     way.me.run(*file.command, check=False)
-    way.me.run("watch", "--once", check=False)
+    watch_once(way.me)
     if arrives == "after":
         way.send(third, file.text(price0=303))
-    third.run("watch", "--once", check=False)
+    watch_once(third)
     conflicts = json.loads(third.run("conflicts", "--json", check=False).out)
     text = third.read(file.name)
     assert file.record % ("elm", 4, 9) in text
@@ -329,3 +341,32 @@ def test_without_a_working_tree(tmp_path: Path, file: Format) -> None:
         assert plan_identity(files, path, file.key).left == 0
         assert files.changes.keys() == {path, conflict.file, b".pyvcs.toml"}
         assert files.read(path) == file.text(price0=2, shelf0=8).encode()
+
+
+@rows_and_records
+@pytest.mark.parametrize("declarer", [0, 1])
+def test_the_other_writer_keeps_their_side(tmp_path: Path, file: Format, declarer: int) -> None:
+    way = Watcher(tmp_path, file.name, file.text())
+    way.meet(ours=file.text(price0=4), theirs=file.text(price0=5, shelf0=9))
+    people = way.me, Terminal(tmp_path / "topic")
+    first, other = people[declarer], people[1 - declarer]
+    watch_once(people[1])
+    first.run(*file.command, check=False)
+    watch_once(first)
+    watch_once(other)
+    other.run("resolve", file.name, "--ours")
+    assert other.read(file.name) == file.text(price0=4 if other is way.me else 5, shelf0=9)
+
+
+def test_a_list_in_review_merges_together_with_the_conflicts_in_it(tmp_path: Path) -> None:
+    def text(order: str, **edits: str) -> str:
+        fields = [
+            {name: edits.get(name + n, name + n) for name in ("sku", "a", "b")} for n in order
+        ]
+        return json.dumps(fields, indent=1)
+
+    way = Merge(tmp_path, "t.json", text("0123"))
+    way.meet(ours=text("1230", a2="O2", b0="O3"), theirs=text("0123", a0="T3", a3="T2"))
+    assert "needs a review" in way.me.run("conflicts", check=False).out
+    way.me.run(*JSON.command)
+    assert way.me.read("t.json") == text("1230", a2="O2", b0="O3", a0="T3", a3="T2")

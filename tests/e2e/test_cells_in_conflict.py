@@ -90,7 +90,7 @@ def test_you_learn_why_the_key_did_not_apply(tmp_path: Path, table: str, reason:
 def test_without_a_key_the_cells_are_suggested(tmp_path: Path, later: str) -> None:
     wider = "id,name,price,bin|a,ash,1,top|b,box,2,|c,elm,3,|"
     _, bob = in_conflict(tmp_path, anns=wider, bobs=BASE.replace("1", "7"), rules="version = 1")
-    assert 'identity = "id"' in bob.run("conflicts", check=False).err
+    assert "--identity id`" in bob.run("conflicts", check=False).err
     commit(bob, table_of(bob).replace("box", later))
     bob.run("resolve", "--suggested")
     assert table_of(bob) == wider.replace("1", "7").replace("box", later)

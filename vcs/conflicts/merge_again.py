@@ -111,7 +111,7 @@ class FileInConflict:
         content = self._content
         rule.check(content, rules)
         opened: list[ConflictFile] = []
-        for group in by_conflict_file(self._files.replica, closed):
+        for group in self._groups(closed):
             sides = self._sides(group)
             versions = self._versions(sides)
             merged = rule.merge(versions, rules)
@@ -133,6 +133,16 @@ class FileInConflict:
     def _document(self) -> SideValue:
         return ABSENT if self._is_table else document_value(self._path, self._content, self._format)
 
+    def _groups(self, conflicts: Sequence[OpenConflict]) -> Iterator[list[OpenConflict]]:
+        """Yield groups of conflicts that don't overlap. To each, the others are later edits."""
+        pointers = {conflict.pointer for conflict in conflicts}
+        for in_one_file in by_conflict_file(self._files.replica, conflicts):
+            by_depth: dict[int, list[OpenConflict]] = {}
+            for conflict in in_one_file:
+                enclosing = pointers.intersection(_pointers_above(conflict.pointer or ""))
+                by_depth.setdefault(len(enclosing), []).append(conflict)
+            yield from by_depth.values()
+
     @cached_property
     def _around_conflicts(self) -> set[str]:
         """The pointers of all values that have a conflict somewhere inside."""
@@ -143,13 +153,16 @@ class FileInConflict:
             return False
         if self._is_table:
             return conflict.form is ConflictForm.LINES
-        if conflict.pointer is None or conflict.pointer in self._around_conflicts:
+        if conflict.pointer is None:
             return False
+        is_record = isinstance(decode_value(conflict.hunk.base), dict)
+        if is_record and conflict.pointer in self._around_conflicts:
+            return False  # A third writer's conflict finds this record by its present fields.
         is_edit = conflict.kind in (ConflictKind.VALUE, ConflictKind.REVIEW)
         return is_edit and all((conflict.hunk.base, *conflict.hunk.contents))
 
     def _guessed_keys(self) -> Iterator[Key]:
-        for group in by_conflict_file(self._files.replica, self._mergeable):
+        for group in self._groups(self._mergeable):
             if not self._is_table:
                 conflicts = map(_with_values, group)
                 fields = missing_identities(conflicts, self._values(group), self._rules)
@@ -202,8 +215,9 @@ class FileInConflict:
     def _check_remaining(self, again: MergedAgain) -> None:
         """Raise InvalidDocument if you could no longer take a side of a conflict that remains."""
         kept = set(self._open).difference(again.closed)
-        new_ids = {hunk.id for file in again.opened for hunk in file.hunks}
-        if any(conflict.hunk.id in new_ids for conflict in kept):
+        ids = [conflict.hunk.id for conflict in kept]
+        ids += [hunk.id for file in again.opened for hunk in file.hunks]
+        if len(set(ids)) < len(ids):
             raise InvalidDocument(_ENTANGLED)
         hunks = [conflict.hunk for conflict in kept if conflict.pointer is not None]
         hunks += [hunk for file in again.opened for hunk in file.hunks if hunk.address]

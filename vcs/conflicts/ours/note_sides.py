@@ -318,6 +318,8 @@ def _showed(earlier: ConflictHunk, hunk: ConflictHunk, index: int, form: Conflic
     doesn't prove that we wrote it.
     """
     side = hunk.sides[index]
+    if side.origins and {s.origins for s in earlier.sides} == {s.origins for s in hunk.sides}:
+        return True  # Someone has narrowed that conflict with `resolve --identity`.
     if form is ConflictForm.VALUES:
         return earlier.address == hunk.address and earlier.shown == side.content
     if form is ConflictForm.COPY:  # Our file was a mixture, or one of several copies.
