@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from functools import cache, partial
 from operator import itemgetter
@@ -10,6 +11,9 @@ from pyvcs.merge.table.keyed_table import KeyedTable
 
 MAX_COLUMNS = 8
 """How many leading columns are tried, since each costs passes over the table."""
+
+_NAME_OF_A_KEY = re.compile("id|uuid|guid|key|code|sku|slug|isbn", re.ASCII | re.IGNORECASE)
+_NUMBER_OR_DATE = re.compile(rb"\W{0,4}\d")
 
 
 def guess_key(*texts: bytes) -> tuple[str, ...]:
@@ -55,13 +59,13 @@ def key_to_propose(*texts: bytes) -> tuple[str, ...]:
     table = KeyedTable(texts[0], key)
     if len(key) != 1 or key[0] == table.names[0] or is_named_like_a_key(key[0]):
         return key
-    values = (table.key_of(row)[0].decode(errors="replace") for row in table.body)
-    return key if any(value[:1].isalpha() for value in values) else ()
+    values = (table.key_of(row)[0] for row in table.body)
+    return () if all(_NUMBER_OR_DATE.match(value) for value in values if value) else key
 
 
 def is_named_like_a_key(name: str) -> bool:
     """Return whether people commonly give this name to the field that identifies a record."""
-    return name.lower() in ("id", "uuid", "guid", "key", "code", "sku", "slug", "isbn")
+    return _NAME_OF_A_KEY.fullmatch(name) is not None
 
 
 def _candidates(names: Sequence[str]) -> Iterator[tuple[str, ...]]:
