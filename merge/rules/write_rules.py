@@ -59,7 +59,7 @@ def _replace_keys(table: Any, wanted: RuleTable) -> None:
     """Update a TOML table in place to equal `wanted`. Comments on removed keys go to its header."""
     for key in sorted(set(table).difference(wanted)):
         if comment := table.value.item(key).trivia.comment:
-            table.comment(f"{table.trivia.comment} {comment}".strip())
+            table.comment(f"{table.trivia.comment} {comment}".strip(" \t"))
         del table[key]
     for key, value in wanted.items():
         if table.get(key) != value:
