@@ -181,6 +181,7 @@ def unstage(replica: Replica, paths: Sequence[bytes], source: Oid | None = None)
     """
     with replica.transaction("reset") as tx:
         refs = tx.refs
+        pathspec = parse_pathspec(replica, paths, source)
         paths = expand_tracked(replica, paths, refs.index, source or refs.position.commit)
         if unmerged := conflicts_of_merge(replica, paths):
             raise Refused(
@@ -189,7 +190,7 @@ def unstage(replica: Replica, paths: Sequence[bytes], source: Oid | None = None)
             )
         if source is not None:
             head = refs.position.commit
-            check_tracks_no_local_only(replica, current=head, target=source, paths=paths)
+            check_tracks_no_local_only(replica, current=head, target=source, pathspec=pathspec)
         source = source or (refs.position.commit and resolve_commit(replica))
         _check_known(replica, paths, [source, refs.index])
         differences = commit_differences(replica.store, refs.index, source)

@@ -46,6 +46,30 @@ def test_a_pattern_confirms_no_secret(ann: Terminal) -> None:
     assert ".env" not in ann.run("ls-files").out
 
 
+@pytest.mark.parametrize("path", ["d", "*.csv"])
+def test_a_commit_does_not_track_a_file_again(ann: Terminal, path: str) -> None:
+    ann.run("rm", "--cached", "d/a.csv")
+    ann.run("commit", "-m", "Keep it private", path)
+    assert "d/a.csv" not in ann.run("ls-files").out
+
+
+@pytest.mark.parametrize("path", ["d", "*.csv"])
+def test_a_commit_does_not_publish_the_conflict_of_a_stash(ann: Terminal, path: str) -> None:
+    ann.write("d/a.csv", "\0private")
+    ann.run("stash")
+    ann.commit("other", {"d/a.csv": "\0public"})
+    ann.run("stash", "pop", check=False)
+    assert "has a conflict" in ann.run("commit", "-m", "x", path, check=False).err
+
+
+@pytest.mark.parametrize("path", ["d", "*.csv"])
+def test_a_reset_does_not_track_an_ignored_file(ann: Terminal, path: str) -> None:
+    ann.run("rm", "--cached", "d/a.csv")
+    ann.commit("Keep it private", {".gitignore": "a.csv\n"})
+    assert "commits now leave out" in ann.run("reset", "HEAD~", "--", path, check=False).err
+    assert "d/a.csv" not in ann.run("ls-files").out
+
+
 def test_the_current_folder_is_no_pattern(ann: Terminal) -> None:
     ann.commit("routes", {"[d]/a.csv": "1\n"})
     ann.at(ann.folder / "[d]").run("rm", "*.csv")

@@ -62,9 +62,11 @@ def select(
     take: Take,
     resolves: Collection[OpenConflict],
     forced: Collection[bytes],
+    matched: Collection[bytes] = (),
 ) -> Selected:
     """Scan the working tree, and return the changes to commit under `paths` (default: all).
 
+    The paths that only a pattern has `matched` count like the files of a folder, not as named.
     Raises PathUnknown for an unknown path, and NothingToCommit if the paths are ignored or skipped.
     Raises Refused if the commit would leave out an unresolved local conflict, as after `stash pop`.
     """
@@ -85,7 +87,8 @@ def select(
     )
     if take is Take.ALL:
         return Selected(scan, staged, changes, skipped)
-    resolved = {*paths, *(conflict.path for conflict in resolves), *_resolved_paths(replica, scan)}
+    typed = set(paths).difference(matched)
+    resolved = {*typed, *(conflict.path for conflict in resolves), *_resolved_paths(replica, scan)}
     check_no_new_conflict(changes, resolved=resolved)
     wanted |= resolved
     named = wanted.union(*map(folders_above, paths))
