@@ -71,7 +71,9 @@ def add(
     paths = expand_to_record(replica, typed, new_files=new_files)
     forced = unconfirmed_paths(replica, paths) if force else {}
     scan = WorktreeScan(replica, replica.refs.index, paths, forced)
-    in_conflict = _files_to_resolve(replica, scan, paths, named=typed)
+    # A formatter adds each file of the commit by name, but has decided none of their conflicts.
+    named = () if replica.is_in_pre_commit else typed
+    in_conflict = _files_to_resolve(replica, scan, paths, named=named)
     unseen = [path for path in paths if path not in in_conflict and not _is_seen(scan, path)]
     ignored = _ignored_files(scan, unseen, force=force)
     changes, skipped = changes_at(replica, scan, paths)
