@@ -1,9 +1,14 @@
-"""Build the package without leftovers. All settings are in pyproject.toml."""
+"""Build the package, or link it for an editable install. All settings are in pyproject.toml."""
 
 import shutil
+from contextlib import suppress
+from pathlib import Path
 
 from setuptools import setup
 from setuptools.command.build_py import build_py
+from setuptools.command.editable_wheel import editable_wheel
+
+LINKS = Path("build/editable")
 
 
 class CleanBuild(build_py):
@@ -16,4 +21,21 @@ class CleanBuild(build_py):
         super().run()
 
 
-setup(cmdclass={"build_py": CleanBuild})
+class LinkedInstall(editable_wheel):
+    """An editable install with the layout of the wheel, so that editors can follow its imports."""
+
+    def run(self) -> None:
+        """Link whole folders, so that a new file in one of them needs no new install."""
+        shutil.rmtree(LINKS, ignore_errors=True)
+        (LINKS / "pyvcs").mkdir(parents=True)
+        parts = [*Path("vcs").iterdir(), Path("merge"), Path("objects"), Path("cli")]
+        with suppress(OSError):  # Without symlinks, as on Windows, setuptools uses an import hook.
+            for part in parts:
+                if part.name != "__pycache__":
+                    (LINKS / "pyvcs" / part.name).symlink_to(part.resolve())
+            if (LINKS / "pyvcs/cli").exists():
+                self.package_dir = {"": str(LINKS)}
+        super().run()
+
+
+setup(cmdclass={"build_py": CleanBuild, "editable_wheel": LinkedInstall})
