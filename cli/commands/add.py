@@ -6,8 +6,6 @@ from functools import partial
 
 import click
 
-from pyvcs.cli.choose_changes import choose_changes
-from pyvcs.cli.commands.resolve import print_resolved
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
 from pyvcs.operations.add import add
@@ -39,11 +37,19 @@ def add_command(
     """
     if not (paths or everything or update or patch):
         raise Usage("name a PATH, or use -A")
+    choose = None
+    if patch:
+        from pyvcs.cli.choose_changes import choose_changes  # loads the merge engine
+
+        choose = partial(choose_changes, session.replica)
     resolved = add(
         session.replica,
         session.paths(paths) or [b""],
         new_files=not (update or patch),
         force=force,
-        choose=partial(choose_changes, session.replica) if patch else None,
+        choose=choose,
     )
-    print_resolved(session.replica, resolved, as_json=False)
+    if resolved:
+        from pyvcs.cli.commands.resolve import print_resolved  # loads the merge engine
+
+        print_resolved(session.replica, resolved, as_json=False)

@@ -17,6 +17,7 @@ from pyvcs.cli.parser.parameters import (
     remote_argument,
     unrelated_option,
 )
+from pyvcs.cli.pick_report import report_picks
 from pyvcs.cli.session import Session
 from pyvcs.cli.sync_report import step_shape
 from pyvcs.hooks import Hooks, deploy
@@ -103,8 +104,6 @@ def _merge(replica: Replica, plan: PullPlan, *, as_json: bool) -> Sequence[OpenC
 def _rebase(
     replica: Replica, hooks: Hooks, plan: PullPlan, *, as_json: bool
 ) -> Sequence[OpenConflict]:
-    from pyvcs.cli.pick_report import report_picks  # Most pulls needn't load it.
-
     dropped = plan.dropped
     hooks.before("pre-rebase", plan.revision)
     with hooks.after_move("post-rewrite"):

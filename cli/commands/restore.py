@@ -45,7 +45,7 @@ def restore_command(
     """
     replica, selected = session.replica, session.paths(paths)
     if staged and not worktree:
-        from pyvcs.operations.add import unstage  # loads the merge engine
+        from pyvcs.operations.add import unstage  # Only --staged needs it.
 
         unstage(replica, selected, resolve_commit(replica, revision) if revision else None)
         return

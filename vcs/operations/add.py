@@ -7,12 +7,12 @@ from collections.abc import Callable, Sequence
 
 from pyvcs.conflicts.open_conflicts import conflicts_in_worktree
 from pyvcs.conflicts.removed_markers import edited_conflicts
+from pyvcs.conflicts.stop import conflicts_of_merge
 from pyvcs.errors import PathUnknown, Refused, Usage
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import commit_differences
-from pyvcs.operations.checkout import conflicts_of_merge
 from pyvcs.operations.common.commit_selection import (
     changes_at,
     check_confirmed,
@@ -29,7 +29,6 @@ from pyvcs.operations.common.recording import (
     warn_of_secrets,
 )
 from pyvcs.operations.reset import check_tracks_no_local_only
-from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.path_text import in_quotes, some_in_quotes
 from pyvcs.paths import is_selected, is_within
 from pyvcs.queries.commit_files import find_entry
@@ -83,8 +82,11 @@ def add(
         for summary in skipped_summaries(skipped):
             replica.warn(f"not staged: {summary}")
     with replica.ref_store.one_command(command_text("add", typed)):
-        resolved = resolve(replica, *sorted(in_conflict)).done if in_conflict else ()
-        if resolved:
+        resolved: Sequence[OpenConflict] = ()
+        if in_conflict:
+            from pyvcs.operations.resolve.in_worktree import resolve  # loads the merge engine
+
+            resolved = resolve(replica, *sorted(in_conflict)).done
             scan = WorktreeScan(replica, replica.refs.index, paths, forced)
             changes, _ = changes_at(replica, scan, paths)
         if not new_files:

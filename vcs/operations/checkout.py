@@ -11,7 +11,7 @@ from collections.abc import Collection, Sequence
 from pyvcs.conflicts.local_markers import write_markers
 from pyvcs.conflicts.open_conflicts import conflicts_without_pointers, open_conflicts
 from pyvcs.conflicts.removed_markers import last_marked
-from pyvcs.conflicts.stop import draft_conflicts
+from pyvcs.conflicts.stop import conflicts_of_merge, draft_conflicts
 from pyvcs.errors import Refused
 from pyvcs.merge.conflicts.conflict import ConflictForm
 from pyvcs.merge.conflicts.names import parse_conflict_name
@@ -151,9 +151,3 @@ def _sides(replica: Replica, merging: Merging) -> tuple[Oid, ...]:
         return (*parents, picked)
     number = merging.parent or 1
     return (*parents, *replica.store.commit(picked).parents[number - 1 : number])
-
-
-def conflicts_of_merge(replica: Replica, paths: Collection[bytes]) -> list[bytes]:
-    """Return the files at or below `paths` in which the merge in progress found a conflict."""
-    files = {conflict.path for conflict in draft_conflicts(replica)}
-    return sorted(file for file in files if is_selected(file, paths))
