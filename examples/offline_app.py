@@ -135,7 +135,7 @@ def main(folder: Path, listener: socket.socket) -> None:
     def hand_out(name: str) -> Tablet:
         copy = Repository.clone(folder / "store", folder / name, bare=True)
         url = f"http://127.0.0.1:{listener.getsockname()[1]}/store/"
-        return Tablet(name, copy, url, add_token(store, name, move=["main"]))
+        return Tablet(name, copy, url, add_token(store, name, write=["main"]))
 
     ann, ben = hand_out("Ann"), hand_out("Ben")
     ann.report(MILL, "loose tiles", severity=1)

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from pyvcs.errors import PatchError
-from pyvcs.merge.json.json_patch import Operation, patch_json, patched
+from pyvcs.merge.json.json_patch import PatchOperation, patch_json, patched
 from pyvcs.merge.json.pointer import resolve_pointer, set_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 
@@ -69,12 +69,12 @@ POINTED: dict[str, Json] = {
 def test_a_patch_that_does_not_fit_is_refused(name: str, apply: Callable[..., Json]) -> None:
     document, patch = map(json.loads, REFUSED[name])
     with pytest.raises(PatchError):
-        apply(document, map(Operation.from_json, patch))
+        apply(document, map(PatchOperation.from_json, patch))
 
 
 def test_an_error_names_the_operation_and_stays_short() -> None:
     with pytest.raises(PatchError, match=r"^cannot apply 'remove' at '/b': ") as caught:
-        patch_json({"a": "x" * 10_000}, [Operation("remove", "/b")])
+        patch_json({"a": "x" * 10_000}, [PatchOperation("remove", "/b")])
     assert len(str(caught.value)) < 400
 
 
@@ -87,23 +87,23 @@ def test_pointers_lead_to_values(pointer: str) -> None:
 def test_copies_of_copies_neither_grow_without_bound_nor_nest_too_deep() -> None:
     for apply in (patch_json, patched):
         with pytest.raises(PatchError, match="copies more than 1,000,000 values"):
-            apply([1], [Operation("copy", "/-", source="")] * 60)
+            apply([1], [PatchOperation("copy", "/-", source="")] * 60)
     deep: Json = []
     for _ in range(99):
         deep = [deep]
     inner = "/0" * 99 + "/-"
     with pytest.raises(ValueError, match="nested deeper"):
-        patch_json(deep, [Operation("copy", inner, source="")])
-    deeper = [Operation("copy", "/0" * (100 * 2**n - 1) + "/-", source="") for n in range(8)]
+        patch_json(deep, [PatchOperation("copy", inner, source="")])
+    deeper = [PatchOperation("copy", "/0" * (100 * 2**n - 1) + "/-", source="") for n in range(8)]
     with pytest.raises(PatchError, match="recursion"):
         patch_json(deep, deeper)
 
 
 def test_the_value_and_the_operations_stay_as_they_are() -> None:
     added: Json = {"l": []}
-    add = Operation("add", "/new", added)
+    add = PatchOperation("add", "/new", added)
     before: Json = {"old": [0]}
-    put_in = (Operation("add", "/new/l/-", 1), Operation("add", "/old/-", 1))
+    put_in = (PatchOperation("add", "/new/l/-", 1), PatchOperation("add", "/old/-", 1))
     assert patch_json(before, [add, *put_in]) == {"old": [0, 1], "new": {"l": [1]}}
     assert (before, added) == ({"old": [0]}, {"l": []})
 
@@ -138,12 +138,12 @@ def test_a_patched_value_shares_what_did_not_change() -> None:
     copy = json.loads(json.dumps(before))
     added = {"x": [6]}
     patch = [
-        Operation("replace", "/a/b/0", 7),
-        Operation("add", "/a/new", added),
-        Operation("add", "/a/new/x/-", 8),
-        Operation("move", "/e/0/0", source="/e/1/0"),
-        Operation("copy", "/f", source="/a/new"),
-        Operation("remove", "/a/new/x/0"),
+        PatchOperation("replace", "/a/b/0", 7),
+        PatchOperation("add", "/a/new", added),
+        PatchOperation("add", "/a/new/x/-", 8),
+        PatchOperation("move", "/e/0/0", source="/e/1/0"),
+        PatchOperation("copy", "/f", source="/a/new"),
+        PatchOperation("remove", "/a/new/x/0"),
     ]
     after: Any = patched(before, patch)
     assert after == patch_json(before, patch)
