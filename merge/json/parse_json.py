@@ -29,6 +29,7 @@ _PLAIN = re.compile(r"(?:0|-?[1-9][0-9]{0,14})|-?(?:0|[1-9][0-9]{0,14})\.[0-9]{1
 """Numbers that mean the same in JSON, in TOML and in all versions of YAML."""
 
 _ESCAPED_SURROGATE = re.compile(rb"\\u[dD][89a-fA-F]")
+_BACKSLASH_OR_PAIR = re.compile(rb"\\(?:\\|u[dD][89abAB]..\\u[dD][c-fC-F]..)")
 
 _DEPTH_STEPS = dict(zip(b"[{]}", (1, 1, -1, -1), strict=True))
 _NO_BRACKETS = bytes(range(256)).translate(None, b"[{]}")
@@ -43,7 +44,6 @@ _FIRST_COMMA = re.compile(r"(?>[^\",]|" + _STRING + r")*+,([ \t]*)")
 _STRING_OR_SCALAR_LIST = re.compile(
     rf"{_STRING}|\[(?P<space>[ \t\r\n]*+)(?:{_STRING}|[-a-zA-Z0-9.+]++)(?P<separator>,[ \t]*)?"
 )
-_SLASH = re.compile(r"(?<!\\)(?>\\\\)*+\\/")
 
 
 def decode_json(content: bytes) -> str:
@@ -77,7 +77,7 @@ def parse_value(content: bytes) -> Json:
         raise InvalidDocument(f"not JSON: {error}") from None
     if len(content) > MAX_KEYS_LENGTH:
         check_depth(value)
-    if b"\\u" in content and _ESCAPED_SURROGATE.search(content):
+    if _has_lone_surrogate(content):
         _check_strings(value)
     return value
 
@@ -90,9 +90,20 @@ def parse_at(text: str, start: int, path: tuple[str, ...]) -> tuple[Json, int]:
     """
     value, end = _DECODER.raw_decode(text, start)
     check_depth(value, path)
-    if _ESCAPED_SURROGATE.search(text[start:end].encode()):
+    if _has_lone_surrogate(text[start:end].encode()):
         _check_strings(value)
     return value, end
+
+
+def _has_lone_surrogate(content: bytes) -> bool:
+    r"""Return whether valid JSON escapes half of a character. A whole one is often an emoji.
+
+    >>> _has_lone_surrogate(rb'"\ud83d\ude00 \\ud83d"'), _has_lone_surrogate(rb'"\\ud83d\ude00"')
+    (False, True)
+    """
+    return b"\\u" in content and bool(
+        _ESCAPED_SURROGATE.search(_BACKSLASH_OR_PAIR.sub(b"", content))
+    )
 
 
 def _check_strings(value: Json) -> None:
@@ -224,7 +235,7 @@ def _indent_of(body: str, default: str | None) -> str | None:
 
 
 def _escapes_slashes(body: str) -> bool:
-    return "\\" in body and "\\/" in body and _SLASH.search(body) is not None
+    return "\\" in body and "\\/" in body and "\\/" in body.replace("\\\\", "")
 
 
 def _inline_lists(body: str) -> str | None:
