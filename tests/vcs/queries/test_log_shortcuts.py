@@ -104,3 +104,17 @@ def test_a_run_of_hidden_commits_compares_its_shown_ancestors_once() -> None:
         entries = list(log(replica, tips, only=only, graph=True))
     assert [len(entry.parents) for entry in entries] == [2, 0, 0]
     assert calls["heads"] < 10
+
+
+def test_the_changes_in_a_large_folder_are_found_without_listing_it() -> None:
+    replica = Replica.in_memory()
+    files = {f"{number:03}": b"old" for number in range(300)}
+    first = store_commit(replica, "first", [], files, seconds=START)
+    del files["007"]
+    second = store_commit(
+        replica, "second", [first], files | {"150": b"new", "x": b"x"}, seconds=START + 1
+    )
+    with counted_calls() as calls:
+        entry = next(log(replica, second, with_changes=True))
+    assert [file.path for file in entry.changes] == [b"007", b"150", b"x"]
+    assert calls["tree_entries"] == 0
