@@ -118,3 +118,12 @@ def test_the_changes_in_a_large_folder_are_found_without_listing_it() -> None:
         entry = next(log(replica, second, with_changes=True))
     assert [file.path for file in entry.changes] == [b"007", b"150", b"x"]
     assert calls["tree_entries"] == 0
+
+
+def test_a_search_for_a_text_reads_only_the_given_paths() -> None:
+    replica = Replica.in_memory()
+    files = {str(number): b"text %d" % number for number in range(10)}
+    tip = store_commit(replica, "first", [], files, seconds=START)
+    with counted_calls() as calls:
+        assert len(list(log(replica, tip, paths=["9"], changing=b"9"))) == 1
+    assert calls["blob_stream"] == 1
