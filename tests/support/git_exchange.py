@@ -13,6 +13,7 @@ from pyvcs.refs.ref import Ref
 from pyvcs.replica import Replica
 from pyvcs.sync.git.import_git import importing, rename_notes
 from pyvcs.sync.git.mirror import Mirror
+from pyvcs.transaction import transaction
 
 
 class Converted(NamedTuple):
@@ -35,7 +36,7 @@ def import_git(replica: Replica, git: GitRepository) -> Converted:
     """Add all branches and tags of git to ours."""
     in_git = git.refs(HEADS, TAGS)
     before = {oid for oid, _ in replica.store.oids()}
-    with replica.transaction("import") as tx:
+    with transaction(replica, "import") as tx:
         with importing(replica, git) as importer:
             importer.commits(in_git.values())
             targets, notes = importer.refs(in_git)

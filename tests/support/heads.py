@@ -18,6 +18,7 @@ from pyvcs.operations.common.commit_contents import (
 )
 from pyvcs.queries.revision import Revision, resolve_commit
 from pyvcs.replica import Replica
+from pyvcs.transaction import transaction
 
 
 def commit_changes(
@@ -36,7 +37,7 @@ def commit_changes(
     """
     if onto is not None:
         onto = resolve_commit(replica, onto)
-    with replica.transaction("commit") as tx:
+    with transaction(replica, "commit") as tx:
         branch = existing_branch(tx.refs, branch)
         contents = checked_contents(replica, onto or tx.refs.tips.get(branch), changes)
         edit = NewEdit(message, contents, onto, author, branch=branch, time=time)

@@ -13,6 +13,7 @@ from pyvcs.operations.common.heads import with_heads
 from pyvcs.operations.merge.branches import merge
 from pyvcs.refs.ref import Position
 from pyvcs.replica import Replica
+from pyvcs.transaction import transaction
 
 ADA = Identity("Ada", "ada@example.org")
 
@@ -57,7 +58,7 @@ def merged_branches(folder: Path, base: Files, ours: Files, theirs: Files) -> Re
 
 def merge_automatically(folder: Path, *others: str) -> None:
     """Give the current branch the heads of other branches, as if a sync had brought them."""
-    with Replica.open(folder) as replica, replica.transaction("sync") as tx:
+    with Replica.open(folder) as replica, transaction(replica, "sync") as tx:
         branch = tx.refs.position.branch
         assert branch is not None
         heads = {oid for name in (branch, *others) for oid in tx.refs.branch(name).oids}

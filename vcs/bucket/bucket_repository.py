@@ -46,6 +46,7 @@ from pyvcs.sync.storage.open_storage import open_files
 from pyvcs.sync.storage.remote import StorageRemote
 from pyvcs.sync.transfer.merge_refs import with_tips
 from pyvcs.sync.wording import remark_notes
+from pyvcs.transaction import transaction
 
 FRESH_SECONDS = 0.5
 """How long a read may use the cached refs before it checks the bucket again."""
@@ -186,7 +187,7 @@ class _BucketRefs(RefStore):
 
     def _empty_cache(self) -> None:
         cache = self._cache
-        with cache.transaction("sync", maintenance=True) as tx:
+        with transaction(cache, "sync", maintenance=True) as tx:
             tx.record(Refs(tx.refs.position), LoggedCommand("follow a filter"))
             for key in list(cache.backend.keys()):
                 if key.partition("/")[0] in _CACHED:
@@ -200,7 +201,7 @@ class _BucketRefs(RefStore):
         theirs = remote.pull()
         if remote.is_rolled_back:
             # The bucket may hold another repository now, which must get nothing of ours.
-            with cache.transaction("sync") as tx:
+            with transaction(cache, "sync") as tx:
                 tx.record(Refs(tx.refs.position), LoggedCommand("follow the bucket back"))
         if not (remote.exists or theirs.branches):
             raise nothing_there(remote.files.name)

@@ -25,6 +25,7 @@ from pyvcs.objects.store.tree_files import commit_differences, file_at
 from pyvcs.paths import is_selected
 from pyvcs.refs.ref_codec import decode_position
 from pyvcs.replica import Replica
+from pyvcs.transaction import recover_checkout
 from pyvcs.worktree.conflict_notes import CONFLICT_NOTES, MarkedFile
 from pyvcs.worktree.marked_files import conflict_files_beside
 
@@ -76,7 +77,7 @@ def edited_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenCon
 
 def unmarked_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenConflict]:
     """Return the open conflicts at or below `paths` whose markers were edited away."""
-    replica.recover_checkout()  # A commit that was killed may have removed their conflict files.
+    recover_checkout(replica)  # A commit that was killed may have removed their conflict files.
     worktree = replica.worktree
     once_marked = {note.path for note in CONFLICT_NOTES.read(replica.backend).marked_files}
     # Files stay on record after their conflicts are resolved. Filter them out cheaply, so that

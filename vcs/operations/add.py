@@ -41,6 +41,7 @@ from pyvcs.refs.stage import with_staged
 from pyvcs.replica import Replica
 from pyvcs.state.programs import hook_variable
 from pyvcs.state.watcher import read_watcher
+from pyvcs.transaction import recover_checkout, transaction
 from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.held_files import check_not_held
 from pyvcs.worktree.skipped import skipped_summaries
@@ -63,7 +64,7 @@ def add(
     Raises PathUnknown if a path doesn't exist or is ignored. The errors of `resolve` and
     `prepare_commit` can also occur.
     """
-    replica.recover_checkout()
+    recover_checkout(replica)
     typed = paths
     if force:
         _check_no_pattern(replica, typed)
@@ -162,7 +163,7 @@ def _stage_contents(replica: Replica, scan: WorktreeScan, contents: Contents) ->
     """
     changes = [change for path, change in scan.changes.items() if path in contents]
     warn_of_secrets(replica, scan, changes)
-    with replica.transaction("add") as tx:
+    with transaction(replica, "add") as tx:
         if tx.refs.index != scan.cache.commit:
             raise Refused("another command has changed what is staged", hint="try again")
         check_not_held(tx.refs.held, contents)
@@ -183,7 +184,7 @@ def unstage(replica: Replica, paths: Sequence[bytes], source: Oid | None = None)
     merge in progress has a conflict in one of the files, or if the reset would start tracking an
     ignored file that is not listed in `paths`.
     """
-    with replica.transaction("reset") as tx:
+    with transaction(replica, "reset") as tx:
         refs = tx.refs
         pathspec = parse_pathspec(replica, paths, source)
         paths = expand_tracked(replica, paths, refs.index, source or refs.position.commit)

@@ -29,6 +29,7 @@ from pyvcs.refs.operation_log import command_text
 from pyvcs.refs.ref import Merging
 from pyvcs.refs.stage import with_staged
 from pyvcs.replica import Replica
+from pyvcs.transaction import transaction
 from pyvcs.worktree.held_files import base_file, check_not_held
 
 _OTHER_CONFLICTS = "`pyvcs conflicts` shows the sides of any conflict, and how to take each"
@@ -88,7 +89,7 @@ def check_out_conflicts(replica: Replica, paths: Sequence[bytes]) -> list[Restor
     Your uncommitted resolution is unstaged and saved as a blob. Raises Refused if one of `paths`
     has no conflict to bring back.
     """
-    with replica.ref_store.one_command(), replica.transaction("checkout") as tx:
+    with replica.ref_store.one_command(), transaction(replica, "checkout") as tx:
         here = tx.refs.position.commit
         paths = expand(replica, paths, _unresolved_versions(replica, ()))
         files = _unresolved_versions(replica, paths)

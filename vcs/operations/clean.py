@@ -11,11 +11,12 @@ from pyvcs.queries.pathspec import parse_pathspec
 from pyvcs.queries.taken_changes import taken_changes
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
+from pyvcs.transaction import transaction
 
 
 def clean(replica: Replica, patterns: Sequence[bytes], *, folders: bool) -> list[Restored]:
     """Delete untracked files that match `patterns`, and return them. `undo` can restore them."""
-    with replica.transaction("clean") as tx:
+    with transaction(replica, "clean") as tx:
         files = dict.fromkeys(files_to_clean(replica, patterns, folders=folders))
         if not files:
             return []

@@ -20,6 +20,7 @@ from pyvcs.refs.operation_log import command_text
 from pyvcs.refs.ref import Refs
 from pyvcs.refs.stage import with_staged
 from pyvcs.replica import Replica
+from pyvcs.transaction import transaction
 from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.held_files import base_file
 from pyvcs.worktree.unwanted_files import becomes_secret
@@ -43,7 +44,7 @@ def move(
     selected = replica.paths(sources)
     target = replica.path(target, "target")
     worktree = replica.worktree
-    with replica.transaction("mv") as tx:
+    with transaction(replica, "mv") as tx:
         refs = tx.refs
         moves = _plan_targets(worktree, selected, target)
         scan = WorktreeScan(replica, refs.index)

@@ -21,7 +21,7 @@ from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
 from pyvcs.refs.operation_log import command_text
 from pyvcs.refs.stage import staged_files, with_staged
 from pyvcs.replica import Replica
-from pyvcs.transaction import Transaction
+from pyvcs.transaction import Transaction, transaction
 from pyvcs.worktree.held_files import base_file, tied_among
 
 
@@ -57,7 +57,7 @@ def restore(
     Raises PathUnknown if the revision lacks one of `paths`, unless that is a new, uncommitted file.
     """
     selected = replica.paths(paths)
-    with replica.ref_store.one_command(), replica.transaction("restore") as tx:
+    with replica.ref_store.one_command(), transaction(replica, "restore") as tx:
         file_paths, restored = _restore(
             replica, tx, selected, revision, removes=True, stages=stages
         )
@@ -77,7 +77,7 @@ def overlay(
 
     This is how `git checkout PATH` behaves. Raises PathUnknown if a path is not in the revision.
     """
-    with replica.transaction("restore") as tx:
+    with transaction(replica, "restore") as tx:
         _, restored = _restore(
             replica, tx, replica.paths(paths), revision, removes=False, stages=stages
         )

@@ -32,6 +32,7 @@ from pyvcs.refs.operation_log import LoggedCommand, command_text
 from pyvcs.refs.stage import staged_files, with_staged
 from pyvcs.replica import Replica
 from pyvcs.state.watcher import read_watcher
+from pyvcs.transaction import transaction
 from pyvcs.worktree.ignore_rules import Ignore, committed_ignore, worktree_ignore
 from pyvcs.worktree.local_deletions import is_ignored_only_here
 
@@ -48,7 +49,7 @@ def remove(
     instead.
     """
     selected = replica.paths(paths)
-    with replica.transaction("rm") as tx:
+    with transaction(replica, "rm") as tx:
         refs = tx.refs
         scan = WorktreeScan(replica, refs.index)
         wanted = {
@@ -88,7 +89,7 @@ def without_local_deletions(scan: WorktreeScan, paths: Iterable[bytes]) -> list[
 
 def stage_removal(replica: Replica, paths: Sequence[bytes], *, recursive: bool) -> list[bytes]:
     """Stage the removal of the files at `paths`, but keep them on disk. Return them."""
-    with replica.transaction("rm") as tx:
+    with transaction(replica, "rm") as tx:
         scan = WorktreeScan(replica, tx.refs.index)
         files = [
             file for path in paths for file in _files_to_remove(scan, path, recursive=recursive)
@@ -188,7 +189,7 @@ def _untrack_at_tip(
         _check_recursive(path, below, recursive=recursive)
     removals = _checked_removals(replica, tip, files)
     with_conflict_files = {file: None for file in tracked if subject_of(file) in removals}
-    with replica.transaction("rm") as tx:
+    with transaction(replica, "rm") as tx:
         edit = NewEdit(message, with_conflict_files, onto=tip)
         oid = commit_one(replica, tx, edit, command=LoggedCommand("rm --cached"))
     return Untracked(oid, update_worktree(replica))
@@ -203,7 +204,7 @@ def _remove_conflict_files(
     saved.
     """
     if paths := [path for path in sorted(paths) if replica.worktree.look(path)]:
-        with replica.transaction("rm") as tx:
+        with transaction(replica, "rm") as tx:
             update = replica.planner.plan_overwrite(tx.refs.position.commit, dict.fromkeys(paths))
             edits = [file for file in update.replacements if file.path in uncommitted]
             tx.commit(tx.refs, command_text("rm", paths), replace(update, displaced=edits))

@@ -32,6 +32,7 @@ from pyvcs.sync.storage.bucket import BucketStorage
 from pyvcs.sync.storage.files import new_key
 from pyvcs.sync.storage.open_storage import init_folder
 from pyvcs.sync.sync import SyncPolicy, sync
+from pyvcs.transaction import transaction
 from support.heads import commit_changes
 from support.people import ADA
 from support.replication.moto_service import MotoBucket, moto_bucket
@@ -153,7 +154,7 @@ def test_a_read_shows_what_was_confirmed_while_the_cache_is_locked(
 ) -> None:
     one, two = machines.open("one"), machines.open("two")
     with ThreadPoolExecutor() as pool:
-        with one.transaction("commit"):
+        with transaction(one, "commit"):
             latest = commit_changes(two, "two", {"b": b"1"}, author=ADA)
             bucket.requests.clear()
             reading = pool.submit(lambda: tip(machines.open("one")))

@@ -24,6 +24,7 @@ from pyvcs.refs.ref import Ref
 from pyvcs.replica import ForeignReplica, Replica
 from pyvcs.state.location import RepositoryLocation
 from pyvcs.sync.sync import sync
+from pyvcs.transaction import transaction
 from support.generators.git_histories import GitHistory, odd_history
 from support.git_exchange import export_history, import_history
 from support.heads import commit_changes
@@ -152,7 +153,7 @@ def test_a_tag_leads_to_the_same_commit_in_git(git: GitHistory) -> None:
     [honest] = create_tag(ours, "v1", message="release").heads
     raw = b"object %s\ntype commit\ntag v1\n\n" % private.encode()
     forged = publish_object(ours, replace(ours.store.tag(honest), extra=(("git-tag", raw),)))
-    with ours.transaction("tag") as tx:
+    with transaction(ours, "tag") as tx:
         tx.commit(tx.refs.with_tag("v1", Ref().moved([forged])), "tag v1")
     export_history(ours, git.folder)
     assert git.git("rev-parse", "v1^{}") == git.git("rev-parse", "main")

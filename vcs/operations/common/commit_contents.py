@@ -30,7 +30,7 @@ from pyvcs.queries.revision import is_included
 from pyvcs.refs.operation_log import LoggedCommand, OperationKind
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
-from pyvcs.transaction import Transaction
+from pyvcs.transaction import Transaction, transaction
 
 if TYPE_CHECKING:
     from pyvcs.merge.json.value import Json
@@ -92,7 +92,7 @@ def commit_together(replica: Replica, edits: Sequence[NewEdit]) -> list[Oid | Py
 
     Returns one result for each edit: its commit, or the error that prevented it.
     """
-    with replica.transaction("commit") as tx:
+    with transaction(replica, "commit") as tx:
         return _commit_in(replica, tx, edits)
 
 

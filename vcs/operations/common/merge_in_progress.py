@@ -41,7 +41,7 @@ from pyvcs.refs.ref import Merging, Position, Refs, Verb
 from pyvcs.refs.ref_codec import decode_merging, decode_position
 from pyvcs.refs.stage import staged_files
 from pyvcs.replica import Replica
-from pyvcs.transaction import Transaction
+from pyvcs.transaction import Transaction, transaction
 from pyvcs.worktree.conflict_notes import CONFLICT_NOTES
 from pyvcs.worktree.held_files import WorktreeBase, base_file, still_held
 from pyvcs.worktree.marked_files import file_has_markers
@@ -127,7 +127,7 @@ def skip(replica: Replica) -> Oid:
     `resume` applies the remaining commits. Raises Refused if there is no conflicting commit, or if
     it is a merge, since skipping that would lose all the work of one parent.
     """
-    with replica.transaction("skip") as tx:
+    with transaction(replica, "skip") as tx:
         merging = in_progress(tx.refs)
         parents = replica.store.commit(merging.draft).parents if merging.draft else ()
         if len(parents) != 1:
@@ -139,7 +139,7 @@ def skip(replica: Replica) -> Oid:
 
 def abort(replica: Replica) -> Merging:
     """Abort the merge in progress, and return its last state. Raises Refused if there is none."""
-    with replica.transaction("abort") as tx:
+    with transaction(replica, "abort") as tx:
         merging = in_progress(tx.refs)
         position = Position(tx.refs.position.branch, merging.before)
         refs = replace(tx.refs, position=position, merging=None)

@@ -37,6 +37,7 @@ from pyvcs.operations.for_programs.idempotency import RecentRequests, request_ke
 from pyvcs.refs.operation_log import LoggedCommand, OperationKind
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
+from pyvcs.transaction import transaction
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,7 +83,7 @@ def commit_save(
     `edit.onto` defaults to the tip, and `edit.changed` may include dicts and lists, which become
     JSON. Raises the errors of `put_edit`.
     """
-    with replica.transaction("commit") as tx:
+    with transaction(replica, "commit") as tx:
         branch = existing_branch(tx.refs, edit.branch)
         tip = tx.refs.tips.get(branch)
         onto = edit.onto or tip

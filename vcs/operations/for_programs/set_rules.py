@@ -17,6 +17,7 @@ from pyvcs.operations.common.commit_contents import NewEdit, commit_one
 from pyvcs.operations.common.new_commit import warn_of_unfit_rules
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
+from pyvcs.transaction import transaction
 
 
 def set_rules(
@@ -32,7 +33,7 @@ def set_rules(
     rules_of_mapping(rules)
     tables = [_table_to_store(pointer, rule) for pointer, rule in rules.items()]
     # Read under the lock, or we could overwrite the rules that another process is setting.
-    with replica.transaction("commit") as tx:
+    with transaction(replica, "commit") as tx:
         tip = tx.refs.current_tip
         old = None
         if tip is not None:

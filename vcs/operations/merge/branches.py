@@ -42,7 +42,7 @@ from pyvcs.refs.operation_log import LoggedCommand, OperationKind
 from pyvcs.refs.ref import Merging, Position, Refs
 from pyvcs.replica import Replica
 from pyvcs.state.config import ConflictPolicy, configured_policy
-from pyvcs.transaction import Transaction
+from pyvcs.transaction import Transaction, transaction
 
 FastForward: TypeAlias = Literal["only", "never", "if-possible"] | None
 """git's --ff-only, --no-ff and --ff. With None, a merge fast-forwards unless it has a message."""
@@ -110,7 +110,7 @@ def merge(
 
 def _merge(replica: Replica, request: _Request, log_as: OperationKind) -> MergeOutcome:
     """Commit the merge, and update the files and the refs."""
-    with replica.transaction("merge") as tx:
+    with transaction(replica, "merge") as tx:
         refs = tx.refs
         refs.check_not_merging()
         ours = _our_tip(refs)
@@ -262,7 +262,7 @@ def merge_other_heads(replica: Replica) -> MergeOutcome | None:
     Returns None, and changes nothing, if there is no conflict, or if HEAD is not one of the
     branch's heads. See `merge` for the errors.
     """
-    with replica.transaction("merge") as tx:
+    with transaction(replica, "merge") as tx:
         branch, ours = tx.refs.position.branch, tx.refs.position.commit
         heads = tx.refs.branch(branch or "").oids
         if ours is None or ours not in heads or not 1 < len(heads) <= MAX_HEADS:

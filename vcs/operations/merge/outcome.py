@@ -15,6 +15,7 @@ from pyvcs.conflicts.stop import new_conflicts
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.objects.oid import Oid
 from pyvcs.replica import Replica
+from pyvcs.transaction import transaction
 
 
 class MergeKind(Enum):
@@ -67,7 +68,7 @@ def with_new_conflicts_marked(replica: Replica, merged: MergeOutcome) -> MergeOu
     else:
         old = conflicts_in_commit(replica, merged.before) if merged.before else ()
         new = tuple(set(merged.conflicts) - set(old))
-    with replica.transaction("merge") as tx:
+    with transaction(replica, "merge") as tx:
         marked = write_markers(replica, tx, new)
     return replace(merged, marked=tuple(marked))
 

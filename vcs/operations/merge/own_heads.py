@@ -22,7 +22,7 @@ from pyvcs.operations.update_files.update_worktree import plan_update_to_tip, up
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
 from pyvcs.state.config import ConflictPolicy
-from pyvcs.transaction import Transaction
+from pyvcs.transaction import Transaction, transaction
 
 
 def merge_heads(
@@ -45,7 +45,7 @@ def merge_heads(
     progress.
     """
     with replica.ref_store.one_command():
-        with replica.transaction("merge") as tx:
+        with transaction(replica, "merge") as tx:
             branch = _branch_to_merge(tx.refs, message)
             merged = update_to_tip(
                 replica, tx, branch, "merge", message=message, author=author, merge_edits=True

@@ -21,6 +21,7 @@ from pyvcs.refs.operation_log import LoggedCommand, OperationKind
 from pyvcs.refs.ref import Ref, Refs
 from pyvcs.replica import Replica
 from pyvcs.state.remote_state import RemoteState
+from pyvcs.transaction import transaction
 
 
 def with_pushed_branches(replica: Replica, refs: Refs, pushed: Mapping[str, Ref]) -> Refs:
@@ -45,7 +46,7 @@ def copy_pushed_branches(replica: Replica, theirs: Refs) -> None:
     """Copy the unshared branches that were pushed to a remote, for a bare clone or bucket cache."""
     ours = replica.refs
     if with_pushed_branches(replica, ours, theirs.pushed) != ours:  # Else we need no lock.
-        with replica.transaction("sync") as tx:
+        with transaction(replica, "sync") as tx:
             replica.shared.add(oid for ref in theirs.pushed.values() for oid in ref.heads)
             copied = with_pushed_branches(replica, tx.refs, theirs.pushed)
             tx.record(copied, LoggedCommand("sync", OperationKind.SYNC))

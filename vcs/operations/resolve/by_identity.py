@@ -24,6 +24,7 @@ from pyvcs.operations.resolve.in_worktree import select_conflicts
 from pyvcs.path_text import in_quotes, printable
 from pyvcs.refs.stage import with_staged
 from pyvcs.replica import Replica
+from pyvcs.transaction import transaction
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,7 +41,7 @@ def resolve_by_identity(replica: Replica, *paths: FilePath, key: Sequence[str]) 
     Returns the outcome for each file. Your other edits of `.pyvcs.toml` are kept, and not staged.
     Raises Refused if the key can't apply to one of the files. Then nothing changes.
     """
-    with replica.transaction("resolve") as tx:
+    with transaction(replica, "resolve") as tx:
         in_conflict = sorted({each.path for each in select_conflicts(replica, paths, None)})
         if open_conflicts(replica, paths=[RULES_PATH]):
             raise rules_in_conflict()

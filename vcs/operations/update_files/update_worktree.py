@@ -32,7 +32,7 @@ from pyvcs.refs.ref import Held, Position, Refs
 from pyvcs.refs.stage import unstaged_by
 from pyvcs.replica import Replica
 from pyvcs.state.config import ConflictPolicy, unattended_policy
-from pyvcs.transaction import Transaction
+from pyvcs.transaction import Transaction, transaction
 from pyvcs.worktree.held_files import TiedPaths
 from pyvcs.worktree.obstacles import local_only_test
 
@@ -93,13 +93,13 @@ def update_worktree(
     if not _has_old_files(replica.refs):
         return UP_TO_DATE
     conflicts = conflicts or unattended_policy(replica.config)
-    with replica.transaction("follow") as tx:
+    with transaction(replica, "follow") as tx:
         return retry_if_file_changes(lambda: _follow(replica, tx, conflicts, hold=hold))
 
 
 def check_out_tip(replica: Replica) -> None:
     """Do the first checkout in a new repository, of the tip of the current branch."""
-    with replica.transaction("follow") as tx:
+    with transaction(replica, "follow") as tx:
         branch = tx.refs.position.branch
         if tip := tx.refs.tips.get(branch or ""):
             tx.move_head(tx.refs, Position(branch, tip), _follow_command(branch))

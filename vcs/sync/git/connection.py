@@ -46,6 +46,7 @@ from pyvcs.sync.transfer.merge_refs import are_related, heads_of, unrelated, wit
 from pyvcs.sync.transfer.reachable_objects import leaving_out_lost
 from pyvcs.sync.transfer.send import begin_sending
 from pyvcs.sync.wording import why_not_sent
+from pyvcs.transaction import transaction
 
 _Updates = Mapping[str, Oid | None]
 """The new target of each branch and `tag:NAME` of a host. None deletes it."""
@@ -97,7 +98,7 @@ class GitConnection(Connection):
         """Import the new commits, and return the refs to join."""
         replica = self._replica
         if heads_of(self.list_refs()) and not replica.refs.tips:
-            with replica.transaction("sync"):  # Otherwise a clone is five times as large.
+            with transaction(replica, "sync"):  # Otherwise a clone is five times as large.
                 commits = replica.store.commits_of(heads_of(self.theirs))
                 replace(replica.repacker, heads=commits).repack()
                 index_packs(replica.store)  # or the first `show GIT_ID` would read every commit

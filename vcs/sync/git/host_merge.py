@@ -21,6 +21,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.operations.common.heads import publish
 from pyvcs.replica import Replica
+from pyvcs.transaction import transaction
 
 
 def next_tip(replica: Replica, *, ours: Collection[Oid], theirs: tuple[Oid, ...]) -> Oid:
@@ -55,6 +56,6 @@ def next_tip(replica: Replica, *, ours: Collection[Oid], theirs: tuple[Oid, ...]
     )
     oid = overlay.put(merge)
     if not replica.store.has(oid):
-        with replica.transaction("sync"):
+        with transaction(replica, "sync"):
             publish(replica, overlay, oid)
     return oid

@@ -27,6 +27,7 @@ from pyvcs.state.lock import lock
 from pyvcs.sync.git.export_git import exporting
 from pyvcs.sync.git.host import Host, url_for_git
 from pyvcs.sync.git.import_git import importing, rename_notes
+from pyvcs.transaction import transaction
 
 _TIPS = "refs/tips/"
 
@@ -127,7 +128,7 @@ class Mirror:
         if self.git.attempt(*check, stdin="\n".join(refs.values()).encode()).code:
             hint = "if it is a shallow clone, run `git fetch --unshallow` there"
             raise ObjectMissing("the git repository has sent an incomplete history", hint=hint)
-        with self.replica.transaction("sync"):
+        with transaction(self.replica, "sync"):
             old_packs = set(self.replica.store.packs)
             with importing(self.replica, self.git) as importer:
                 commit_count = importer.commits(refs.values())

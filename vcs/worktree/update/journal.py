@@ -57,11 +57,6 @@ def write_journal(
     store.backend.append(REPLACED_KEY, with_checksum(_MAGIC, record), at=0)
 
 
-def has_journal(store: ObjectStore) -> bool:
-    """Return whether there is a journal, complete or not."""
-    return store.backend.size(REPLACED_KEY) is not None
-
-
 def read_journal(store: ObjectStore) -> Journal | None:
     """Return the journal, or None if it is missing, incomplete or in another format."""
     record = read_cache(store.backend, REPLACED_KEY, _MAGIC)

@@ -35,7 +35,7 @@ from pyvcs.worktree.git_excludes import settings_paths
 from pyvcs.worktree.ignore_rules import IGNORE_FILES, local_excludes, worktree_ignore
 from pyvcs.worktree.obstacles import entered_repositories, is_open_database
 from pyvcs.worktree.stat_cache import StatCache
-from pyvcs.worktree.update.journal import has_journal, read_journal, remove_journal, write_journal
+from pyvcs.worktree.update.journal import read_journal, remove_journal, write_journal
 from pyvcs.worktree.update.plan_checkout import CheckoutPlan
 from pyvcs.worktree.update.plan_update import UpdatePlan, UpdatePlanner
 from pyvcs.worktree.update.replace_files import FileWriter, rename_paths
@@ -101,11 +101,6 @@ class WorktreeUpdater:
         if plan.checkout is not None:
             self._warn_of_removed_markers(plan.checkout)
             self._save_stat_cache(plan.checkout)
-
-    @property
-    def is_interrupted(self) -> bool:
-        """Whether a command is changing files, or was killed while it did."""
-        return has_journal(self._store)
 
     def recover(
         self,

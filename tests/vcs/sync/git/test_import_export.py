@@ -25,6 +25,7 @@ from pyvcs.queries.revision import resolve_commit
 from pyvcs.refs.ref import Ref
 from pyvcs.replica import Replica
 from pyvcs.sync.sync import sync
+from pyvcs.transaction import transaction
 from support.generators.git_histories import GitHistory, odd_history
 from support.generators.packs import put_all, put_nested
 from support.git_exchange import Converted, export_git, git_at, import_git
@@ -254,7 +255,7 @@ def test_what_an_earlier_version_signed_keeps_its_id(tmp_path: Path) -> None:
     [unsigned_tag] = create_tag(ada, "v1", message="release").heads
     tag = replace(replica.store.tag(unsigned_tag), signature=b"signed\nby Ada")
     signed_tag = publish_object(replica, tag)
-    with replica.transaction("tag") as tx:
+    with transaction(replica, "tag") as tx:
         tx.commit(tx.refs.with_tag("v1", Ref().moved([signed_tag])), "tag v1")
 
     import_git(eve, exported_to_git(ada, tmp_path / "back"))

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from pyvcs.objects.store.tree_files import file_at
+from pyvcs.transaction import recover_checkout
 from pyvcs.worktree.update.journal import write_journal
 from pyvcs.worktree.update.replace_files import Replacement
 from support.people import commit, new_repository
@@ -28,6 +29,6 @@ def test_a_rollback_writes_only_into_the_working_tree(tmp_path: Path, path: str)
         (tmp_path / "here/link").symlink_to("..")
     removals = [Replacement(name, None, file, None) for name in (path.encode(), b"honest")]
     write_journal(replica.store, replica.worktree, removals, replica.refs.operation)
-    replica.recover_checkout()
+    recover_checkout(replica)
     assert (tmp_path / "here/honest").exists()
     assert not (tmp_path / "here" / path).exists()

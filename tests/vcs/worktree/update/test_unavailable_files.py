@@ -28,6 +28,7 @@ from pyvcs.queries.revision import resolve_commit
 from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
 from pyvcs.sync.sync import sync
+from pyvcs.transaction import transaction
 from pyvcs.worktree.repeated_folders import listed_files, repeated_folders
 from support.heads import commit_changes
 from support.people import ADA, commit, files_in, new_repository
@@ -83,7 +84,7 @@ def with_repeated_folder(replica: Replica, *, width: int, depth: int, empty: boo
         new = writer.put(made)
         writer.publish()
     refs = replica.refs
-    with replica.transaction("commit") as tx:
+    with transaction(replica, "commit") as tx:
         tx.commit(with_heads(replica, refs, "main", [new]), "commit big")
 
 

@@ -32,6 +32,7 @@ from pyvcs.state.remote import parse_remote
 from pyvcs.sync.clone import clone
 from pyvcs.sync.repair import repair
 from pyvcs.sync.sync import sync
+from pyvcs.transaction import transaction
 from pyvcs.worktree.update import replace_files
 from support.people import commit, files_in, new_repository, write
 from support.unwritable import unwritable_or_skip
@@ -51,7 +52,7 @@ def repository(
 
 def change_files(repository: Replica, files: dict[bytes, File | None]) -> dict[bytes, File | None]:
     """Replace files in a transaction, and return the old ones."""
-    with repository.transaction("test") as tx:
+    with transaction(repository, "test") as tx:
         update = repository.planner.plan_overwrite(tx.refs.position.commit, files)
         tx.commit(tx.refs, "test", update)
     return update.old_files
