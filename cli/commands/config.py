@@ -14,7 +14,14 @@ from pyvcs.cli.parser.parameters import git_defaults
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
 from pyvcs.state.address_secrets import without_secret
-from pyvcs.state.config import KNOWN_KEYS, Config, Setting, is_address_key, load_config
+from pyvcs.state.config import (
+    KNOWN_KEYS,
+    RENAMED_KEYS,
+    Config,
+    Setting,
+    is_address_key,
+    load_config,
+)
 
 _MAX_DIGITS = 18
 """TOML integers have 64 bits. Longer numbers are stored as strings."""
@@ -86,7 +93,8 @@ def _get(config: Config, key: str, as_json: bool) -> int:
 
 
 def _is_known(key: str) -> bool:
-    return any(fnmatchcase(key, known.replace("NAME", "*")) for known in KNOWN_KEYS)
+    patterns = (known.replace("NAME", "*") for known in KNOWN_KEYS)
+    return key in RENAMED_KEYS or any(fnmatchcase(key, pattern) for pattern in patterns)
 
 
 def _note_unused(key: str) -> None:
