@@ -311,3 +311,16 @@ def test_ui_tells_you_of_your_other_window(browser: Any, replica: Replica) -> No
             one.go("#/edit/a.json")
             start_draft(other)
             expect(one.page.locator(".here")).to_have_text("You are editing this in another window")
+
+
+def test_a_message_is_optional_and_counts_for_one_save(ada: Person, replica: Replica) -> None:
+    start_draft(ada)
+    message = ada.page.get_by_label("Commit message")
+    message.fill("Wait longer")
+    message.press("Enter")
+    ada.sees_state("Saved")
+    expect(message).to_have_value("")
+    ada.field("/host").fill("pier")
+    ada.save()
+    subjects = [replica.store.commit(step.oid).subject for step in log(replica)]
+    assert subjects == ["update a.json", "Wait longer", "start"]

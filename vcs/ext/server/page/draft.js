@@ -8,6 +8,7 @@ import {LiveDocument, append, applied, newId, splice} from './live.js';
 // Its edits never reach the outbox, which is all that `save` and `unsaved` are about.
 export class Draft extends LiveDocument {
   isCommitting = false;
+  message = ''; // of the next commit, if you have typed one
   #ops = [];
   #unconfirmed; // a request that the server may have committed, although we have no response
   #isComposing = false;
@@ -58,7 +59,7 @@ export class Draft extends LiveDocument {
     const {branch} = await ask('status');
     const isSwitched = branch && branch !== this.branch;
     if (isSwitched && !confirm(`The current branch is now ${branch}. Save to ${branch}?`)) return;
-    const message = `update ${this.path}`;
+    const message = this.message.trim() || `update ${this.path}`;
     const request = {id: newId(), time: Date.now(), rev: this.rev, message, ops, branch};
     const {warning} = this.text ? await this.#post('syntax', request) : {};
     if (warning && !confirm(`${this.path} doesn't parse: ${warning}\n\nSave it anyway?`)) return;
@@ -67,6 +68,7 @@ export class Draft extends LiveDocument {
 
   async #send() {
     const {mine} = await this.#post('documents', this.#unconfirmed);
+    if (this.message.trim() === this.#unconfirmed.message) this.message = '';
     [this.rev, this.branch, this.#unconfirmed] = [mine, this.#unconfirmed.branch, undefined];
   }
 

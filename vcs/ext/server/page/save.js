@@ -1,4 +1,4 @@
-// The bar above a draft, with Save and Cancel.
+// The bar above a draft, with a message, Save and Cancel.
 
 import {$, button, counted, link, session, span} from './common.js';
 import {element} from './form.js';
@@ -26,6 +26,16 @@ export function saveBar(draft, body, failure) {
     className: 'primary',
     title: 'Ctrl-S or Cmd-S',
   });
+  const message = element('input', {
+    ariaLabel: 'Commit message',
+    placeholder: 'Message (optional)',
+    oninput: () => {
+      draft.message = message.value;
+    },
+    onkeydown: event => {
+      if (event.key === 'Enter' && !event.isComposing) save.click();
+    },
+  });
   const cancel = button('Cancel', () => {
     location.hash = link('tree', draft.path); // the page then asks, as it does for any link
   });
@@ -39,6 +49,7 @@ export function saveBar(draft, body, failure) {
   const update = () => {
     const also = session.status.worktree ? ', and updates your files' : '';
     note.textContent = `Saving makes a commit on ${draft.branch || session.status.branch}${also}.`;
+    if (message.value !== draft.message) message.value = draft.message;
     save.disabled = !draft.isChanged || draft.isCommitting;
     conflicts.hidden = !draft.conflicts.length;
     count.textContent = `This file has ${counted(draft.conflicts.length, 'conflict')}.`;
@@ -48,8 +59,9 @@ export function saveBar(draft, body, failure) {
   return element(
     'div',
     {className: 'save'},
-    note,
+    message,
     span('actions', cancel, save),
+    note,
     failure,
     conflicts,
   );
