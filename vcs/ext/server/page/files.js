@@ -9,6 +9,7 @@ import {
   conflictMark,
   empty,
   escaped,
+  jsonText,
   link,
   pager,
   revisionMenu,
@@ -106,7 +107,7 @@ export async function blameView(path, query) {
 }
 
 function blameRow({pointer, line, value, ...commit}, path, rev) {
-  const text = line ? value.trimEnd() : JSON.stringify(value);
+  const text = line ? value.trimEnd() : jsonText(value);
   const showHistory = () => showValueHistory(path, pointer, {rev});
   return element(
     'div',

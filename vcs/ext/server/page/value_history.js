@@ -1,6 +1,18 @@
 // The panel beside a view that lists the commits that set one value.
 
-import {$, address, anchor, ask, button, link, shown, span, subject, when} from './common.js';
+import {
+  $,
+  address,
+  anchor,
+  ask,
+  button,
+  isString,
+  link,
+  shown,
+  span,
+  subject,
+  when,
+} from './common.js';
 import {element} from './form.js';
 
 // Show the history of the value at `pointer` in a file, up to the revision `rev`. If you pass
@@ -28,7 +40,7 @@ function entry({value, ...commit}, setAgain) {
   return element(
     'li',
     {},
-    element('pre', {}, typeof value === 'string' ? `"${value}"` : shown(value)),
+    element('pre', {}, isString(value) ? `"${value}"` : shown(value)),
     anchor(subject(commit), link('commit', commit.rev)),
     span('soft', [commit.author, when(commit.time)].filter(Boolean).join(' · ')),
     setAgain ? button('Set again', () => setAgain(value)) : null,
