@@ -29,13 +29,14 @@ def table_lines(diff: TableDiff, paint: Paint) -> Iterator[str]:
         yield f"{sign} column {change(before, after)}"
     for what in diff.moved:
         yield f"> the {what} are in another order"
-    for sign, key, cells in diff.rows:
-        row = f"{sign} {paint('location', ','.join(map(_text, key)))}"
-        if sign == "~":
-            yield from (f"{row} {_text(column)}: {change(old, new)}" for column, old, new in cells)
+    for row in diff.rows:
+        start = f"{row.sign} {paint('location', ','.join(map(_text, row.key)))}"
+        cells = [(_text(column), old, new) for column, old, new in row.cells]
+        if row.sign == "~":
+            yield from (f"{start} {name}: {change(old, new)}" for name, old, new in cells)
         else:
-            values = (f" {_text(c)}: {change(old or None, new or None)}" for c, old, new in cells)
-            yield row + ",".join(values)
+            values = (f" {name}: {change(old or None, new or None)}" for name, old, new in cells)
+            yield start + ",".join(values)
 
 
 def _text(cell: bytes) -> str:

@@ -32,19 +32,29 @@ class CellChange(NamedTuple):
 
 
 class RowChange(NamedTuple):
-    """A row that was added (+), removed (-) or changed (~), with the cells that differ."""
+    """A row that was added (+), removed (-) or changed (~), with the cells that differ.
+
+    `before` and `after` are its text in each version, and empty in a version that lacks it.
+    """
 
     sign: str
     key: Cells
     cells: tuple[CellChange, ...]
+    before: bytes
+    after: bytes
 
 
 class TableDiff(NamedTuple):
-    """The changes of a table. `moved` may name "rows" and "columns"."""
+    """The changes of a table. `moved` may name "rows" and "columns".
+
+    `old` and `new` have the columns of each version, and can split its rows into cells.
+    """
 
     columns: list[ColumnChange]
     rows: list[RowChange]
     moved: list[str]
+    old: KeyedTable
+    new: KeyedTable
 
 
 def compare_tables(before: bytes, after: bytes, key: Sequence[str] = ()) -> TableDiff | None:
@@ -72,7 +82,7 @@ def compare_tables(before: bytes, after: bytes, key: Sequence[str] = ()) -> Tabl
     moved = ["rows"] if _is_reordered(old.rows, new.rows) else []
     moved += ["columns"] if _is_reordered(old_names, new_names) else []
     rows = list(_row_changes(old, new))
-    return TableDiff(columns, rows, moved) if columns or rows or moved else None
+    return TableDiff(columns, rows, moved, old, new) if columns or rows or moved else None
 
 
 def _is_reordered(old: Collection[Hashable], new: Collection[Hashable]) -> bool:
@@ -94,7 +104,7 @@ def _row_changes(old: KeyedTable, new: KeyedTable) -> Iterator[RowChange]:
             if cell.before != cell.after and (sign == "~" or column not in new.key)
         )
         if cells or sign != "~":
-            yield RowChange(sign, name.key, cells)
+            yield RowChange(sign, name.key, cells, before, after)
 
 
 def _in_order(old: KeyedTable, new: KeyedTable) -> list[RowName]:

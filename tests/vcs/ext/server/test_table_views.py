@@ -1,4 +1,4 @@
-"""CSV and TSV files are shown as tables, unless that would hide something."""
+"""CSV and TSV files are shown as tables, and their changes as the cells of `pyvcs diff`."""
 
 from __future__ import annotations
 
@@ -28,11 +28,17 @@ def change(old: bytes | None, new: bytes | None) -> Any:
     return commit["files"][0]
 
 
-def drawn(row: Any) -> str:
-    """Return a row of a diff with its sign, and with its edited cells in brackets."""
-    sign = {"added": "+", "removed": "-", "gap": "...", None: ""}[row.get("kind")]
-    changed = row.get("changed", [])
-    return sign + ",".join(f"[{it}]" if n in changed else it for n, it in enumerate(row["cells"]))
+def drawn(table: Any) -> str:
+    """Return the columns and the rows of a diff, with `>` between two versions that differ."""
+    columns = [
+        each["after"] if each["before"] == each["after"] else "{before}>{after}".format(**each)
+        for each in table["columns"]
+    ]
+    rows = [
+        ">".join(",".join(row[version] or ()) for version in ("before", "after"))
+        for row in table["rows"]
+    ]
+    return " ".join([",".join(columns), *rows, *table["moved"]])
 
 
 @pytest.mark.parametrize(
@@ -65,33 +71,40 @@ def test_a_large_table_is_text() -> None:
 @pytest.mark.parametrize(
     ("old", "new", "rows"),
     [
-        (None, MENU, "+tea,2 +pie,4"),
-        (MENU, None, "-tea,2 -pie,4"),
-        (MENU, MENU + b"\n", "tea,2 pie,4 +"),
-        (MENU, MENU.replace(b"pie,4", b"jam,1\npie,5"), "tea,2 +jam,1 -pie,[4] +pie,[5]"),
-        (MENU, MENU.replace(b"tea", b'"tea,hot"'), "-[tea],2 +[tea,hot],2 pie,4"),
-        (b"n\n1\n2\n3\n4\n5\n6\n", b"n\n1\n2\n3\n4\n5\n", "... 3 4 5 -6"),
+        (None, MENU, "name,price >tea,2 >pie,4"),
+        (MENU, None, "name,price tea,2> pie,4>"),
+        (MENU, MENU.replace(b"pie,4", b"jam,1\npie,5"), "name,price >jam,1 pie,4>pie,5"),
+        (MENU, MENU.replace(b"price", b"cost"), "name,price>cost"),
+        (MENU, b"name,hot,price\ntea,yes,2\npie,,4\n", "name,None>hot,price tea,,2>tea,yes,2"),
+        (b"name,hot,price\ntea,yes,2\npie,,4\n", MENU, "name,price,hot>None"),
+        (MENU, b"name,price\npie,4\ntea,2\n", "name,price rows"),
+        (MENU + b"jam,\xa3\n", MENU + b"jam,\xa5\n", r"name,price jam,\xa3>jam,\xa5"),
     ],
 )
-def test_a_diff_marks_rows_and_cells(old: bytes | None, new: bytes | None, rows: str) -> None:
-    assert " ".join(map(drawn, change(old, new)["table"]["rows"])) == rows
+def test_a_diff_has_rows_and_columns(old: bytes | None, new: bytes | None, rows: str) -> None:
+    assert drawn(change(old, new)["table"]) == rows
 
 
-@pytest.mark.parametrize("price", [b"4", b"5"], ids=["alone", "beside an edit"])
 @pytest.mark.parametrize(
     "new",
     [
         b"\xef\xbb\xbf" + MENU,
         MENU.replace(b",", b";"),
-        MENU.replace(b"price", b"cost"),
         MENU.replace(b"pie", b'"pie"'),
-        MENU.replace(b"2", b'"2"'),
         MENU.replace(b"4\n", b"4\r\n"),
-        MENU.replace(b"4\n", b"4,more\n"),
         MENU.rstrip(),
     ],
 )
-def test_a_change_that_cells_would_hide_is_shown_as_text(new: bytes, price: bytes) -> None:
-    shown = change(MENU, new.replace(b"4", price))
+def test_a_change_of_no_cell_is_shown_as_text(new: bytes) -> None:
+    shown = change(MENU, new)
     assert "table" not in shown
     assert shown["lines"]
+
+
+@pytest.mark.parametrize("surplus", [0, 1])
+def test_a_long_diff_says_that_it_is_cut(surplus: int) -> None:
+    most = MAX_CELLS // 100
+    header = b",".join(b"c%d" % n for n in range(100)) + b"\n"
+    rows = b"".join(b"%d%sold\n" % (n, b"," * 99) for n in range(most + surplus))
+    table = change(header + rows, header + rows.replace(b"old", b"new"))["table"]
+    assert (len(table["rows"]), table["cut"]) == (most, surplus > 0)

@@ -1,41 +1,115 @@
 // The rows of a CSV or TSV file as a table. Cells are always text, never markup.
 
+import {button, counted, span} from './common.js';
 import {element} from './form.js';
 
 const NUMBER = /^[-+]?\d[\d.,]*%?$/;
-const SIGNS = {added: '+ ', removed: '− ', gap: '⋯'};
+const SIGNS = {added: '+', removed: '−', changed: '~'};
 
-// Return a table with the given names of columns. A row is {label, cells, kind, changed}.
-// `label` is a text or an element before its cells. The optional `kind` becomes its class, such as
-// 'added' or 'removed', and `changed` has the indices of the cells that stand out.
+// Return a table. A column is {heading, kind, folds}, and a row is {label, cells, kind}.
+// Headings, labels and cells are texts or nodes. The optional `kind` becomes a class, such as
+// 'added' or 'removed'. A column that `folds` is hidden at first if the table is too wide.
 export function table(columns, rows) {
-  const alignments = columns.map((_, n) => (hasOnlyNumbers(rows, n) ? 'numeric' : ''));
-  const heading = (name, n) => element('th', {scope: 'col', className: alignments[n]}, name);
-  const row = ({label = '', cells, kind = '', changed = []}) =>
+  const classes = columns.map(({kind, folds}, n) =>
+    [kind, folds && 'folds', hasOnlyNumbers(rows, n) && 'numeric'].filter(Boolean).join(' '),
+  );
+  const head = ({heading}, n) => element('th', {scope: 'col', className: classes[n]}, heading);
+  const row = ({label = '', cells, kind = ''}) =>
     element(
       'tr',
       {className: kind},
       element('th', {scope: 'row'}, label),
-      ...alignments.map((className, n) =>
-        element('td', {className}, changed.includes(n) ? element('mark', {}, cells[n]) : cells[n]),
-      ),
+      ...classes.map((className, n) => element('td', {className}, cells[n])),
     );
-  return element(
+  const box = element(
     'div',
     {className: 'table', tabIndex: 0},
     element(
       'table',
       {},
-      element('thead', {}, element('tr', {}, element('td'), ...columns.map(heading))),
+      element('thead', {}, element('tr', {}, element('td'), ...columns.map(head))),
       element('tbody', {}, ...rows.map(row)),
     ),
   );
+  const foldable = columns.filter(column => column.folds).length;
+  if (foldable) foldIfTooWide(box, foldable);
+  return box;
 }
 
-// Return a file or its diff, as the server sends it. Rows are labelled with their line numbers.
+// Hide `count` columns as soon as the table overflows its box, and add a button that shows them.
+function foldIfTooWide(box, count) {
+  const toggle = () => {
+    const isFolded = box.classList.toggle('folded');
+    toggler.textContent = isFolded ? `Show ${counted(count, 'more column')}` : 'Show fewer columns';
+    toggler.ariaExpanded = String(!isFolded);
+  };
+  const toggler = button('', toggle, {className: 'fold'});
+  const observer = new ResizeObserver(() => {
+    if (box.scrollWidth <= box.clientWidth) return;
+    observer.disconnect();
+    box.prepend(toggler);
+    toggle();
+  });
+  observer.observe(box);
+}
+
+// Return a file as the server sends it. Rows are labelled with their line numbers.
 export function numberedTable({columns, rows}) {
-  const labelled = row => ({...row, label: `${SIGNS[row.kind] ?? ''}${row.line ?? ''}`});
-  return table(columns, rows.map(labelled));
+  return table(
+    columns.map(heading => ({heading})),
+    rows.map(({line, cells}) => ({label: line, cells})),
+  );
+}
+
+// Return the changes of a table, given a TableChanges of openapi.json.
+export function tableChanges({columns, rows, moved, cut}) {
+  const edited = rows.filter(row => row.before && row.after);
+  const isChanged = columns.map(
+    ({before, after}, n) => before !== after || edited.some(row => row.before[n] !== row.after[n]),
+  );
+  // If rows were only added or removed, no column matters more than another.
+  const mayFold = isChanged.includes(true);
+  const shownColumns = columns.map((column, n) => ({
+    heading: columnHeading(column),
+    kind: kindOf(column),
+    folds: mayFold && !isChanged[n] && !column.key,
+  }));
+  const note = text => element('p', {className: 'soft rest'}, text);
+  const shownRows = rows.map(row => changedRow(columns, row));
+  return element(
+    'div',
+    {className: 'table-changes'},
+    rows.length || mayFold ? table(shownColumns, shownRows) : null,
+    ...moved.map(what => note(`The order of the ${what} has changed.`)),
+    cut ? note('There are more changes than fit here.') : null,
+  );
+}
+
+// Say what has happened to a row or a column. The version that lacks it has null.
+function kindOf({before, after}) {
+  if (before === null) return 'added';
+  return after === null ? 'removed' : 'changed';
+}
+
+function columnHeading({before, after}) {
+  const kind = kindOf({before, after});
+  return kind === 'changed' ? editedText(before, after) : `${SIGNS[kind]} ${before ?? after}`;
+}
+
+function changedRow(columns, {before, after}) {
+  const kind = kindOf({before, after});
+  const cell = (column, n) =>
+    kindOf(column) === 'changed' ? editedText(before[n], after[n]) : before[n] || after[n];
+  return {
+    kind,
+    label: SIGNS[kind],
+    cells: kind === 'changed' ? columns.map(cell) : (before ?? after),
+  };
+}
+
+function editedText(before, after) {
+  if (before === after) return after;
+  return span('edited', element('del', {}, before), ' → ', element('ins', {}, after));
 }
 
 // Return the indices of the cells that differ from those of another row.
@@ -43,4 +117,6 @@ export const differingCells = (cells, other) =>
   [...cells.keys()].filter(n => cells[n] !== other[n]);
 
 const hasOnlyNumbers = (rows, column) =>
-  rows.every(({cells}) => !cells[column] || NUMBER.test(cells[column]));
+  rows.every(
+    ({cells}) => !cells[column] || NUMBER.test(cells[column].textContent ?? cells[column]),
+  );
