@@ -4,6 +4,7 @@ import {button, counted, span} from './common.js';
 import {element} from './form.js';
 
 const NUMBER = /^[-+]?\d[\d.,]*%?$/;
+const MAX_UNBROKEN = 10; // characters of a cell that stays on one line, such as K-12 or a date
 const SIGNS = {added: '+', removed: '−', changed: '~'};
 
 // Return a table. A column is {heading, kind, folds}, and a row is {label, cells, kind}.
@@ -11,7 +12,7 @@ const SIGNS = {added: '+', removed: '−', changed: '~'};
 // 'added' or 'removed'. A column that `folds` is hidden at first if the table is too wide.
 export function table(columns, rows) {
   const classes = columns.map(({kind, folds}, n) =>
-    [kind, folds && 'folds', hasOnlyNumbers(rows, n) && 'numeric'].filter(Boolean).join(' '),
+    [kind, folds && 'folds', ...classesOfTexts(rows, n)].filter(Boolean).join(' '),
   );
   const head = ({heading}, n) => element('th', {scope: 'col', className: classes[n]}, heading);
   const row = ({label = '', cells, kind = ''}) =>
@@ -116,7 +117,11 @@ function editedText(before, after) {
 export const differingCells = (cells, other) =>
   [...cells.keys()].filter(n => cells[n] !== other[n]);
 
-const hasOnlyNumbers = (rows, column) =>
-  rows.every(
-    ({cells}) => !cells[column] || NUMBER.test(cells[column].textContent ?? cells[column]),
-  );
+// Return the classes that align and wrap the cells of a column.
+function classesOfTexts(rows, column) {
+  const texts = rows.map(({cells}) => cells[column]?.textContent ?? cells[column]).filter(Boolean);
+  return [
+    texts.every(text => NUMBER.test(text)) && 'numeric',
+    texts.every(text => text.length <= MAX_UNBROKEN) && 'unbroken',
+  ];
+}
