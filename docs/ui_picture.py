@@ -72,7 +72,7 @@ def take_conflicts(folder: Path, browser: Browser) -> None:
     with opened(ada, browser) as page:
         page.locator("#waiting a").click()
         page.get_by_text("Edit the row").wait_for()
-        page.set_viewport_size({"width": 1100, "height": 1080})
+        page.set_viewport_size({"width": 1100, "height": 1290})
         page.screenshot(path=HERE / "conflicts.png")
 
 

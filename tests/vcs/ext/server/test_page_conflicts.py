@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+import json
+import subprocess
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import closing, contextmanager
 from pathlib import Path
 from typing import Any
@@ -11,11 +13,13 @@ import pytest
 from playwright.sync_api import expect
 
 from pyvcs.replica import Replica
-from pyvcs.sync.peer.push_rules import READ_ONLY
+from pyvcs.sync.peer.push_rules import ALL_RIGHTS, READ_ONLY, Rights
 from support.browsers import Person
 from support.people import files_in
+from support.processes import STOPPABLE_PYVCS, ask_to_stop
 from support.replication.servers import new_token, serving
 from support.terminals.terminal import Terminal
+from support.waiting import wait_until
 
 pytestmark = pytest.mark.needs("chromium")
 
@@ -87,7 +91,7 @@ def test_you_resolve_values_lines_and_a_row_with_your_own(
         expect(port.locator(".disputed")).to_have_text(["8080", '"8080"', "null"])
         expect(port.locator(".origin a")).to_have_text(["Her change", "His change"])
         expect(title.locator(".side .disputed")).to_have_text(['"Kiosk"', '""'])
-        expect(row.locator("thead th")).to_have_text(["name", "price", "stock", "note"])
+        expect(row.locator("> .table thead th")).to_have_text(["name", "price", "stock", "note"])
         expect(row.locator("td mark")).to_have_text(["3", "7"])
         expect(row.locator("tbody td").first).to_have_text("<b>Tea")
 
@@ -100,7 +104,7 @@ def test_you_resolve_values_lines_and_a_row_with_your_own(
         type_into(port, value=LARGE)
         type_into(title, text='The "Pier"')
         type_into(plan, lines="Open on Sunday\nat noon")
-        type_into(row, stock="7", note='hot; "new"')
+        type_into(row, note='hot; "new"')
         for card in (port, title, plan, row):
             submit(card)
             expect(card).to_have_count(0)
@@ -180,3 +184,195 @@ def test_choosing_a_file_over_a_folder_finishes_the_merge_unless_you_have_edited
         page.locator(".side", has_text="Yours").get_by_role("button").click()
         expect(page.locator(".said")).to_contain_text("in your files" if is_edited else "committed")
     assert bool(ada.run("status", "--short").out) == is_edited
+
+
+def wide_table(fee: int, stock: int, *, has_shelf: bool = False) -> bytes:
+    """Return 25 columns. The fee and the stock are those of the rows K-2 and K-7."""
+    fillers = [f"property{n}" for n in range(21)]
+    rows = [["name", "sku", *fillers, "fee", "stock", "shelf"]]
+    for n in range(10):
+        numbers = (fee, stock) if n in (2, 7) else (5, 70)
+        rows.append([f"Item {n}", f"K-{n}", *fillers, *map(str, numbers), "top"])
+    return "".join(",".join(row if has_shelf else row[:-1]) + "\n" for row in rows).encode()
+
+
+def records(fee: int, stock: int) -> bytes:
+    others = [{"sku": f"K-{n}", "fee": n, "stock": n} for n in (3, 4)]
+    return json.dumps([{"sku": "K-2", "fee": fee, "stock": stock}, *others], indent=1).encode()
+
+
+STOCK_FILES: dict[str, Callable[[int, int], bytes]] = {"a.csv": wide_table, "a.json": records}
+
+
+def fee_against_stock(folder: Path, path: str, command: str) -> Terminal:
+    """Return a clone in which a command has met our new fee and their new stock."""
+    numbers = (12, 40), (14, 40), (12, 35)
+    ada = diverged(folder, [{path: STOCK_FILES[path](*each)} for each in numbers])
+    ada.run(*command.split(), check=False)
+    return ada
+
+
+@contextmanager
+def visitors_page(browser: Any, terminal: Terminal, rights: Rights = ALL_RIGHTS) -> Iterator[Any]:
+    with Replica.open(terminal.folder) as replica, serving(replica) as url:
+        visitor = Person(browser, url, new_token(replica, "guest", rights))
+        with closing(visitor.context):
+            yield visitor.page
+        assert visitor.errors == []
+
+
+def keep_both(page: Any, *, key: str | None) -> None:
+    suggestion = page.locator(".suggestion").first
+    if key:
+        suggestion.get_by_label("Always match").check()
+        suggestion.get_by_label("Key").select_option(key)
+    suggestion.get_by_role("button", name="Keep both changes").click()
+
+
+@pytest.mark.parametrize("key", [None, "sku"])
+@pytest.mark.parametrize("path", STOCK_FILES)
+@pytest.mark.parametrize(
+    ("command", "opened"),
+    [("pull", owners_page), ("watch --once", owners_page), ("watch --once", visitors_page)],
+)
+def test_you_keep_both_changes_and_are_asked_again_unless_you_declare_the_key(
+    browser: Any, tmp_path: Path, command: str, opened: Any, path: str, key: str | None
+) -> None:
+    content = STOCK_FILES[path]
+    ada = fee_against_stock(tmp_path, path, command)
+    with opened(browser, ada) as page:
+        page.locator("#waiting a").click()
+        keep_both(page, key=key)
+        expect(page.locator(".said")).to_contain_text("Your choice is committed")
+        expect(page.locator(".conflict")).to_have_count(0)
+    if opened is visitors_page:  # A server leaves the working tree alone.
+        ada.run("watch", "--once")
+    assert files_in(ada.folder)[path] == content(14, 35)
+    assert ada.run("status", "--short").out == ""
+
+    cleo = Terminal(tmp_path / "cleo")
+    cleo.run("clone", "../ada", ".")
+    ada.commit("Raise the fee", {path: content(16, 35)})
+    cleo.commit("Sell some", {path: content(14, 30)})
+    assert cleo.run("pull", check=False).code == (0 if key else 1)
+    if key:
+        assert 'identity = "sku"' in cleo.read(".pyvcs.toml")
+        assert files_in(cleo.folder)[path] == content(16, 30)
+
+
+@pytest.mark.parametrize("command", ["pull", "watch --once"])
+def test_a_key_that_repeats_is_refused(browser: Any, tmp_path: Path, command: str) -> None:
+    ada = fee_against_stock(tmp_path, "a.csv", command)
+    before = files_in(ada.folder)
+    with owners_page(browser, ada) as page:
+        page.locator("#waiting a").click()
+        keep_both(page, key="property3")
+        expect(page.locator(".said.refused")).to_contain_text("property3")
+        expect(page.locator(".conflict")).to_have_count(2)
+    assert files_in(ada.folder) == before
+
+
+@pytest.mark.parametrize("command", ["pull", "watch --once"])
+def test_a_key_merges_the_rows_beside_a_true_conflict(
+    browser: Any, tmp_path: Path, command: str
+) -> None:
+    theirs = wide_table(12, 35).replace(b"12,35", b"13,35", 1)
+    versions = wide_table(12, 40), wide_table(14, 40), theirs
+    ada = diverged(tmp_path, [{"a.csv": content} for content in versions])
+    ada.run(*command.split(), check=False)
+    with owners_page(browser, ada) as page:
+        page.locator("#waiting a").click()
+        expect(page.locator(".conflict")).to_have_count(2)
+        page.get_by_role("button", name="Merge again").click()
+        expect(page.locator(".conflict")).to_have_count(1)
+        expect(page.get_by_text("Always match")).to_have_count(0)
+        page.locator(".side", has_text="Yours").get_by_role("button", name="Keep this").click()
+        expect(page.locator(".conflict")).to_have_count(0)
+        expect(page.locator(".said")).to_contain_text("Your choice is committed")
+    assert files_in(ada.folder)["a.csv"] == wide_table(14, 35)
+    assert ada.run("status", "--short").out == ""
+
+
+@pytest.mark.parametrize("rights", [READ_ONLY, Rights(move=("topic",))])
+def test_without_the_right_you_can_neither_keep_both_changes_nor_declare_a_key(
+    browser: Any, tmp_path: Path, rights: Rights
+) -> None:
+    ada = fee_against_stock(tmp_path, "a.csv", "watch --once")
+    before = ada.run("rev-parse", "main").out
+    send = """async take => {
+      const {ask} = await import('./common.js');
+      const {branch, conflicts: [{fingerprint}]} = await ask('conflicts');
+      return ask('conflicts', {branch, fingerprint, take}).catch(error => error.status);
+    }"""
+    with visitors_page(browser, ada, rights) as page:
+        page.locator('[data-section="conflicts"]').click()
+        expect(page.locator(".suggestion")).to_have_count(2)
+        expect(page.locator(".conflict :is(button:not(.fold), input, select)")).to_have_count(0)
+        for take in ("suggestion", {"identity": ["sku"]}):
+            assert page.evaluate(send, take) == 403
+    assert ada.run("rev-parse", "main").out == before
+
+
+@pytest.mark.parametrize("width", [1280, 375])
+def test_the_key_and_the_changed_cells_of_a_wide_table_are_on_the_screen(
+    browser: Any, tmp_path: Path, width: int
+) -> None:
+    def shows(table: Any, *columns: str) -> None:
+        expect(table.get_by_role("columnheader")).to_have_text(columns)
+        assert table.evaluate("box => box.scrollWidth <= box.clientWidth")
+
+    ada = fee_against_stock(tmp_path, "a.csv", "pull")
+    with owners_page(browser, ada) as page:
+        page.set_viewport_size({"width": width, "height": 800})
+        page.locator("#waiting a").click()
+        tables = page.locator(".conflict").first.locator(".table")
+        for table in (tables.first, tables.last):
+            shows(table, "sku", "fee", "stock")
+        expect(tables.first.get_by_role("cell")).to_have_text(["", "K-2", "12 → 14", "40 → 35"])
+        keep_both(page, key="name")
+        expect(page.locator(".said")).to_contain_text("committed")
+
+        ada.commit("Add shelves", {"a.csv": wide_table(15, 35, has_shelf=True)})
+        page.evaluate("location.hash = '#/commit/main'")
+        shows(page.locator(".table"), "name", "fee", "+ shelf")
+        expect(page.locator("td.added")).to_have_text(["top"] * 10)
+        page.get_by_role("button", name="Show 23 more columns").click()
+        expect(page.get_by_role("columnheader")).to_have_count(26)
+
+
+@pytest.mark.parametrize("command", ["pull", "watch --once"])
+def test_after_you_resolve_one_row_the_other_can_still_be_merged(
+    browser: Any, tmp_path: Path, command: str
+) -> None:
+    ada = fee_against_stock(tmp_path, "a.csv", command)
+    with owners_page(browser, ada) as page:
+        page.locator("#waiting a").click()
+        page.locator(".side", has_text="Yours").get_by_text("Keep this").first.click()
+        expect(page.locator(".conflict")).to_have_count(1)
+        page.get_by_role("button", name="Merge again").click()
+        expect(page.locator(".conflict")).to_have_count(0)
+    assert files_in(ada.folder)["a.csv"] == wide_table(14, 35).replace(b"14,35", b"14,40", 1)
+
+
+def test_a_running_watcher_shares_the_key_that_you_declare(browser: Any, tmp_path: Path) -> None:
+    ada = fee_against_stock(tmp_path, "a.csv", "watch --once")
+    ben = Terminal(tmp_path / "ben")
+
+    def has_reached_ben(path: str) -> bool:
+        return ben.run("show", f"main:{path}", check=False).code == 0
+
+    command = [*STOPPABLE_PYVCS, "watch", "--every", "0.2"]
+    with subprocess.Popen(
+        command, cwd=ada.folder, env=ada.environ, stdin=subprocess.PIPE
+    ) as watcher:
+        try:
+            ada.write("note.txt", "watching")
+            wait_until(lambda: has_reached_ben("note.txt"), "the watcher syncs")
+            with owners_page(browser, ada) as page:
+                page.locator("#waiting a").click()
+                keep_both(page, key="sku")
+                expect(page.locator(".said")).to_contain_text("Your choice is committed")
+            wait_until(lambda: has_reached_ben(".pyvcs.toml"), "the rule arrives")
+        finally:
+            ask_to_stop(watcher)
+    assert ben.run("show", "main:a.csv").out == ada.read("a.csv") == wide_table(14, 35).decode()

@@ -7,16 +7,19 @@ but not a rebase, cherry-pick or revert.
 
 from __future__ import annotations
 
+from pyvcs.conflicts.open_conflicts import conflicts_listed_in
 from pyvcs.conflicts.plan_resolutions import SideChoice
-from pyvcs.conflicts.planned_files import CommittedFiles
+from pyvcs.conflicts.planned_files import CommittedFiles, PlannedFiles
 from pyvcs.conflicts.removed_markers import shown_ids
 from pyvcs.errors import Usage
+from pyvcs.ext.server.browse.identity import requested_key
 from pyvcs.ext.server.browse.typed import typed_content
 from pyvcs.ext.server.documents import Documents, path_json
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
 from pyvcs.merge.conflicts.names import marker_lines
 from pyvcs.merge.json.value import Json
 from pyvcs.objects.oid import Oid
+from pyvcs.operations.resolve.by_identity import resolve_by_identity
 from pyvcs.operations.resolve.by_suggestion import accept_suggestions
 from pyvcs.operations.resolve.in_worktree import (
     finish_if_resolved,
@@ -24,11 +27,21 @@ from pyvcs.operations.resolve.in_worktree import (
     resolve,
     undecided_conflicts,
 )
-from pyvcs.operations.resolve.on_branch import find_conflict, resolution_does_not_fit
+from pyvcs.operations.resolve.on_branch import conflict_among, resolution_does_not_fit
 from pyvcs.replica import Replica
-from pyvcs.worktree.marked_files import has_own_markers, unmark
+from pyvcs.worktree.marked_files import has_own_markers, unmark, unmarked_content
 
 _CHOICES: dict[str, SideChoice | None] = {"base": "base", "both": "both", "current": None}
+
+
+class UnmarkedFiles(PlannedFiles):
+    """The working files without their markers, for a conflict that is newer than the draft."""
+
+    def read(self, path: bytes) -> bytes | None:
+        """Return a file's content, or None if it is missing or was edited inside its markers."""
+        content = super().read(path)
+        replica = self.replica
+        return content and unmarked_content(replica.store, replica.worktree, path, content)
 
 
 def draft_on(documents: Documents, branch: str) -> Oid | None:
@@ -82,7 +95,10 @@ def resolve_in_draft(replica: Replica, draft: Oid, fingerprint: str, take: Json)
     Raises Usage for an invalid `take`, NotFound if the conflict is gone, and Refused if the choice
     doesn't fit the file.
     """
-    conflict = find_conflict(replica, draft, fingerprint)
+    conflict = conflict_among(undecided_conflicts(replica, draft), fingerprint)
+    if key := requested_key(take):
+        resolve_by_identity(replica, conflict.path, key=key)
+        return finish_if_resolved(replica, draft)
     if take == "suggestion":
         is_whole_file = conflict.form is ConflictForm.LINES
         hunk_id = None if is_whole_file else conflict.hunk.id
@@ -92,7 +108,9 @@ def resolve_in_draft(replica: Replica, draft: Oid, fingerprint: str, take: Json)
     elif isinstance(take, str) and take in _CHOICES:
         resolve(replica, conflict.path, hunk_id=conflict.hunk.id, take=_CHOICES[take])
     elif isinstance(take, dict) and isinstance(text := take.get("text"), str):
-        content = typed_content(CommittedFiles(replica, draft), conflict, text)
+        is_in_draft = conflict in conflicts_listed_in(replica.store, draft, conflict.file)
+        files = CommittedFiles(replica, draft) if is_in_draft else UnmarkedFiles(replica)
+        content = typed_content(files, conflict, text)
         if conflict.form is ConflictForm.VALUES:
             resolve(replica, conflict.path, hunk_id=conflict.hunk.id, value=content)
         else:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pyvcs.conflicts.plan_resolutions import conflict_file_of
-from pyvcs.conflicts.planned_files import CommittedFiles
+from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.errors import InvalidDocument, Usage
 from pyvcs.ext.server.browse.tables import Row, read_table
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
@@ -46,7 +46,7 @@ def rows_below(header: Row, path: bytes, lines: bytes) -> list[Row] | None:
     return None if rows is None else rows[1:]
 
 
-def typed_content(files: CommittedFiles, conflict: OpenConflict, text: str) -> bytes:
+def typed_content(files: PlannedFiles, conflict: OpenConflict, text: str) -> bytes:
     """Return the JSON or the lines that resolve a conflict. Raises Usage for an invalid text."""
     file = conflict_file_of(files, conflict)
     if not accepts_text(file, conflict):
