@@ -24,6 +24,11 @@ FILES = {
         b'{"dependencies": {"a": "%s", "b": "%s"}}' % versions
         for versions in [(b"1.0", b"1.0"), (b"1.1", b"1.1"), (b"1.2", b"1.2"), (b"1.2", b"1.1")]
     ),
+    "a.csv": tuple(
+        b"item,kilos\nbeans,8\n" + rows
+        for rows in [b"", b"mint,1\n", b"leeks,6\n", b"leeks,6\nmint,1\n"]
+    ),
+    "large.txt": tuple(letter * 300_000 for letter in (b"a", b"b", b"c", b"d")),
     "a.png": (b"\0a", b"\0b", b"\0c", b"\0d"),
 }
 """Base, ours, theirs, and what people committed."""
@@ -47,6 +52,8 @@ def test_each_file_and_each_conflict_gets_its_verdict(tmp_path: Path) -> None:
         "TOML": {"files": 1, "git stops": 1, "as committed": 1},
         "YAML": {"files": 1, "as git": 1},
         "JSON": {"files": 2, "worse": 1, "git stops": 1, "both stop": 1},
+        "tables": {"files": 1, "git stops": 1, "as committed": 1},
+        "other": {"files": 1, "git stops": 1, "both stop": 1},
         "code": {"files": 1, "git stops": 1, "both stop": 1},
         "Markdown": {"files": 1, "git stops": 1, "both stop": 1},
         "sentences": {"files": 1, "git stops": 1, "differs": 1},
@@ -60,3 +67,4 @@ def test_each_file_and_each_conflict_gets_its_verdict(tmp_path: Path) -> None:
     [kept] = tmp_path.glob("kept/*package.json/suggestion-*")
     assert kept.name == "suggestion-2-higher-version"
     assert b"@@ suggested\n'1.2'\n" in kept.read_bytes()
+    assert not replay(history.folder, newest=0).files

@@ -11,7 +11,7 @@ The other tables count the conflicts of the files at which pyvcs stops, by forma
 their suggestion. A suggestion is *as committed* if people have its value at its pointer.
 
 With `KEEP=FOLDER`, you get all versions of the files that differ or are worse, and each suggestion
-that differs.
+that differs. Large files take a while, so `MERGES=N` replays only the newest N merge commits.
 """
 
 # ruff: noqa: T201
@@ -46,11 +46,7 @@ from pyvcs.merge.suggestions.suggest_file import accept_suggestions, with_sugges
 FILE_COLUMNS = ("files", "git stops", "both stop", "as git", "as committed", "differs", "worse")
 CONFLICT_COLUMNS = ("conflicts", "no suggestion", "as committed", "differs")
 
-MAX_BYTES = 250_000
-"""Larger files are left out. Most of them are generated, and they would take most of the time."""
-
-
-_DOCUMENTS = {"json": "JSON", "yaml": "YAML", "toml": "TOML"}
+_DATA = {"json": "JSON", "yaml": "YAML", "toml": "TOML", "table": "tables"}
 _CODE = frozenset(
     b"c cc cpp cs elm go h hpp java js jsx kt mjs mts php py rb rs sh swift ts tsx vue".split()
 )
@@ -82,7 +78,7 @@ class RealMerge:
             return "code"
         if suffix == b"md":
             return "Markdown"
-        return _DOCUMENTS.get(format_of(self.path) or "", "other")
+        return _DATA.get(format_of(self.path) or "", "other")
 
     @property
     def sides(self) -> dict[str, bytes]:
@@ -99,16 +95,12 @@ def _modified(repo: Path, before: bytes, after: bytes) -> set[bytes]:
     return set(listing.split(b"\0")[:-1])
 
 
-def _is_small_text(content: bytes) -> bool:
-    return len(content) <= MAX_BYTES and not is_binary(content)
-
-
-def _real_merges(repo: Path) -> Iterator[RealMerge]:
+def _real_merges(repo: Path, newest: int | None) -> Iterator[RealMerge]:
     """Yield the text files whose three versions differ, unless the merge removed them."""
     merges = _git(repo, "rev-list", "--parents", "--min-parents=2", "--max-parents=2", "HEAD")
     if merges.returncode:
         sys.exit(merges.stderr.decode(errors="replace").strip())
-    for commit, ours, theirs in map(bytes.split, merges.stdout.splitlines()):
+    for commit, ours, theirs in map(bytes.split, merges.stdout.splitlines()[:newest]):
         bases = _git(repo, "merge-base", "--all", ours, theirs).stdout.split()
         if len(bases) != 1 or bases[0] in (ours, theirs):
             continue
@@ -118,8 +110,8 @@ def _real_merges(repo: Path) -> Iterator[RealMerge]:
             blobs = [_git(repo, "cat-file", "blob", name) for name in names]
             merge = RealMerge(commit.decode(), path, *(blob.stdout for blob in blobs))
             is_complete = not any(blob.returncode for blob in blobs)
-            is_small_text = all(_is_small_text(blob.stdout) for blob in blobs)
-            if is_complete and is_small_text and len(set(merge.sides.values())) == 3:
+            is_text = not any(is_binary(blob.stdout) for blob in blobs)
+            if is_complete and is_text and len(set(merge.sides.values())) == 3:
                 yield merge
 
 
@@ -230,10 +222,10 @@ class Counts:
             self.suggestions[conflict.suggestion.name].update(["conflicts", verdict])
 
 
-def replay(repo: Path, keep: Path | None = None) -> Counts:
+def replay(repo: Path, keep: Path | None = None, newest: int | None = None) -> Counts:
     """Judge the merges of a repository. Write what a person should read into the folder `keep`."""
     counts = Counts()
-    for merge in _real_merges(repo):
+    for merge in _real_merges(repo, newest):
         by_git = _by_git(merge)
         for row, merged in _by_pyvcs(merge).items():
             verdict = _verdict(merge, merged, by_git)
@@ -265,6 +257,7 @@ def main() -> None:
     parser = ArgumentParser(description=__doc__)
     parser.add_argument("repo", type=Path)
     parser.add_argument("--keep", type=Path)
+    parser.add_argument("--newest", type=int)
     counts = replay(**vars(parser.parse_args()))
     _print_table(counts.files, FILE_COLUMNS)
     _print_table(counts.conflicts, CONFLICT_COLUMNS)
