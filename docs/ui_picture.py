@@ -66,13 +66,13 @@ def take_conflicts(folder: Path, browser: Browser) -> None:
     subprocess.run([*PYVCS, "init", "-q", bob], check=True)
     commit(bob, "Bob", "List the fees", opens="April", berth="Dinghy,North,40,12")
     subprocess.run([*PYVCS, "clone", "-q", bob, ada], check=True)
-    commit(bob, "Bob", "Allow for the repairs", opens="May", berth="Dinghy,North,40,8")
+    commit(bob, "Bob", "Allow for the repairs", opens="May", berth="Dinghy,North,50,12")
     commit(ada, "Ada", "Plan a longer season", opens="March", berth="Dinghy,North,45,12")
     subprocess.run([*PYVCS, "pull"], cwd=ada, check=False, capture_output=True)
     with opened(ada, browser) as page:
         page.locator("#waiting a").click()
         page.get_by_text("Edit the row").wait_for()
-        page.set_viewport_size({"width": 1100, "height": 1290})
+        page.set_viewport_size({"width": 1100, "height": 1050})
         page.screenshot(path=HERE / "conflicts.png")
 
 
