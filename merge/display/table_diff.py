@@ -72,9 +72,11 @@ def compare_tables(before: bytes, after: bytes, key: Sequence[str] = ()) -> Tabl
     except InvalidDocument:
         return None
     _drop_equal_ends(old, new)
+    if _splits_differently(old, new):
+        return None
     match_rows(old, new)
     old_names, new_names = (
-        dict(zip(table.columns, table.dialect.cells(table.header), strict=True))
+        dict(zip(table.columns, table.dialect.values(table.header), strict=True))
         for table in (old, new)
     )
     names = [ColumnChange(old_names.get(c), new_names.get(c)) for c in old_names | new_names]
@@ -83,6 +85,18 @@ def compare_tables(before: bytes, after: bytes, key: Sequence[str] = ()) -> Tabl
     moved += ["columns"] if _is_reordered(old_names, new_names) else []
     rows = list(_row_changes(old, new))
     return TableDiff(columns, rows, moved, old, new) if columns or rows or moved else None
+
+
+def _splits_differently(old: KeyedTable, new: KeyedTable) -> bool:
+    """Return whether the delimiter has changed, or a changed row has more cells than its header.
+
+    Both break the programs that read the table, but would look harmless in a list of values.
+    """
+    return old.dialect.delimiter != new.dialect.delimiter or any(
+        len(table.dialect.spelled_cells(row)) > len(table.columns)
+        for table, other in ((old, new), (new, old))
+        for row in set(table.body).difference(other.body)
+    )
 
 
 def _is_reordered(old: Collection[Hashable], new: Collection[Hashable]) -> bool:

@@ -54,6 +54,18 @@ def test_a_declared_key_comes_before_a_guess(tmp_path: Path, key: str, row: str)
         assert f"~ {row} price: 1 -> 4" in text
 
 
+@pytest.mark.parametrize(
+    ("old", "new", "line"),
+    [(",", ";", "+id;name;price"), ("2", "2,50", "+b,box,2,50"), ("price", "price ", '"price "')],
+    ids=["another delimiter", "a cell too many", "a space in the header"],
+)
+def test_an_edit_hides_no_damage(tmp_path: Path, old: str, new: str, line: str) -> None:
+    terminal = Terminal.init(tmp_path)
+    terminal.commit("base", {"t.csv": OLD, ".pyvcs.toml": RULES % "id"})
+    terminal.write("t.csv", OLD.replace("1", "4").replace(old, new))
+    assert line in terminal.run("diff").out
+
+
 @pytest.mark.git
 @pytest.mark.slow
 def test_git_diff_uses_the_declared_key(tmp_path: Path) -> None:
