@@ -370,3 +370,17 @@ def test_a_list_in_review_merges_together_with_the_conflicts_in_it(tmp_path: Pat
     assert "needs a review" in way.me.run("conflicts", check=False).out
     way.me.run(*JSON.command)
     assert way.me.read("t.json") == text("1230", a2="O2", b0="O3", a0="T3", a3="T2")
+
+
+@rows_and_records
+def test_after_stash_pop_the_file_is_committed_with_its_rule(tmp_path: Path, file: Format) -> None:
+    me = Terminal.init(tmp_path)
+    me.commit("base", {file.name: file.text()})
+    me.write(file.name, file.text(price0=2))
+    me.run("stash")
+    me.commit("edit", {file.name: file.text(shelf0=8)})
+    me.run("stash", "pop", check=False)
+    me.run(*file.command)
+    me.run("commit", "-m", "resolved")
+    assert me.run("cat", f"HEAD:{file.name}").out == file.text(price0=2, shelf0=8)
+    assert me.run("status", "--short").out == ""

@@ -20,7 +20,7 @@ from pyvcs.merge.file_format import RULES_PATH
 from pyvcs.merge.suggestions.new_identity import IdentityRule
 from pyvcs.merge.tree.new_conflicts import conflict_name
 from pyvcs.objects.store.tree_files import content_at
-from pyvcs.operations.resolve.in_worktree import select_conflicts
+from pyvcs.operations.resolve.in_worktree import select_conflicts, with_resolutions_staged
 from pyvcs.path_text import in_quotes, printable
 from pyvcs.refs.stage import with_staged
 from pyvcs.replica import Replica
@@ -42,7 +42,8 @@ def resolve_by_identity(replica: Replica, *paths: FilePath, key: Sequence[str]) 
     Raises Refused if the key can't apply to one of the files. Then nothing changes.
     """
     with transaction(replica, "resolve") as tx:
-        in_conflict = sorted({each.path for each in select_conflicts(replica, paths, None)})
+        conflicts = select_conflicts(replica, paths, None)
+        in_conflict = sorted({each.path for each in conflicts})
         if open_conflicts(replica, paths=[RULES_PATH]):
             raise rules_in_conflict()
         files, staged = PlannedFiles(replica), PlannedFiles(replica)
@@ -52,7 +53,10 @@ def resolve_by_identity(replica: Replica, *paths: FilePath, key: Sequence[str]) 
         for outcome in outcomes:
             rules_file = outcome.rule.added_to(rules_file)
             staged.write(RULES_PATH, rules_file)
-        tx.commit(with_staged(store, tx.refs, staged.changes), "resolve", files.plan_update())
+        resolved = {outcome.rule.path for outcome in outcomes if not outcome.left}
+        done = [each for each in conflicts if each.path in resolved]
+        refs = with_resolutions_staged(replica, tx.refs, files, done)
+        tx.commit(with_staged(store, refs, staged.changes), "resolve", files.plan_update())
     return outcomes
 
 
