@@ -6,7 +6,7 @@ Not handled. A new key counts as a removed and an added row. Moves are noted, bu
 
 from __future__ import annotations
 
-from collections.abc import Collection, Hashable, Iterator, Sequence
+from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from pyvcs.errors import InvalidDocument
@@ -83,7 +83,7 @@ def compare_tables(before: bytes, after: bytes, key: Sequence[str] = ()) -> Tabl
     columns = [name for name in names if name.before != name.after]
     moved = ["rows"] if _is_reordered(old.rows, new.rows) else []
     moved += ["columns"] if _is_reordered(old_names, new_names) else []
-    rows = list(_row_changes(old, new))
+    rows = _edits_first(_row_changes(old, new), columns)
     return TableDiff(columns, rows, moved, old, new) if columns or rows or moved else None
 
 
@@ -119,6 +119,16 @@ def _row_changes(old: KeyedTable, new: KeyedTable) -> Iterator[RowChange]:
         )
         if cells or sign != "~":
             yield RowChange(sign, name.key, cells, before, after)
+
+
+def _edits_first(rows: Iterable[RowChange], columns: Iterable[ColumnChange]) -> list[RowChange]:
+    """Put last the rows that only fill a new column, since they would bury the other changes."""
+    added = {column.after for column in columns if column.before is None}
+
+    def only_fills(row: RowChange) -> bool:
+        return row.sign == "~" and all(cell.column in added for cell in row.cells)
+
+    return sorted(rows, key=only_fills)
 
 
 def _in_order(old: KeyedTable, new: KeyedTable) -> list[RowName]:

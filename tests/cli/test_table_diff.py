@@ -32,6 +32,11 @@ def test_changes_have_their_row_and_column(tmp_path: Path, table: str) -> None:
     assert diff(tmp_path, table) == CHANGES[table]
 
 
+def test_a_new_column_buries_no_other_change(tmp_path: Path) -> None:
+    lines = diff(tmp_path, "id,name,price,bin|a,ash,1,top|b,box,3,|c,,,low|")
+    assert lines == '+ column bin|~ b price: 2 -> 3|+ c bin: low|~ a bin: "" -> top|'
+
+
 def test_text_gives_lines(tmp_path: Path) -> None:
     assert "+a,ash,4|" in diff(tmp_path, BASE.replace("1", "4"), "--text")
 
