@@ -101,6 +101,10 @@ def identity_rule(
 
     Raises InvalidDocument if no record in conflict has the fields in `key`.
     """
+    try:
+        "".join((path.decode(), *key)).encode()
+    except UnicodeError:
+        raise InvalidDocument(".pyvcs.toml can only have names that are valid UTF-8") from None
     if merge_format(path, rules) == "table":
         return IdentityRule(path, ("",), key)
     lists = {list_with_key(document, pointer, key) for pointer in pointers}

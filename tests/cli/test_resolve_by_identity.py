@@ -248,7 +248,8 @@ def test_a_missing_or_repeated_field_changes_nothing(
     way = start(tmp_path, file.name, file.text())
     way.meet(ours=file.text(price0=2), theirs=file.text(shelf0=8))
     before = files_of(way.me)
-    for field, reason in (("skuu", "no column|have this field"), ("shelf", "have the same")):
+    reasons = {"skuu": "no column|have this field", "shelf": "have the same", "gr\udcfcn": "UTF-8"}
+    for field, reason in reasons.items():
         assert re.search(reason, way.me.run("resolve", ".", "--identity", field, check=False).err)
         assert files_of(way.me) == before
 
