@@ -20,7 +20,7 @@ from itertools import repeat
 
 from pyvcs.merge.json.equality import ValueKeys, all_differ
 from pyvcs.merge.json.lists.match_items import ListVersion, can_be_id, identity_of, is_record
-from pyvcs.merge.json.lists.unique_strings import FieldString, strings_of, unique_strings
+from pyvcs.merge.json.lists.unique_strings import FieldString, UniqueStrings, strings_of
 from pyvcs.merge.json.value import Json
 
 MIN_UNIQUE_STRINGS = 10
@@ -41,7 +41,7 @@ def lookalikes(
     without_id = base.without_id(range(len(base.items)))
     # If only some steps of a workflow have an `id`, the others may still have a name of their own.
     holders = Counter(identity_of(base.items[index], keys) for index in without_id)
-    unique: list[set[FieldString]] = []
+    unique: UniqueStrings | None = None
     for index in without_id:
         old = base.items[index]
         versions = old, ours.get(index, old), theirs.get(index, old)
@@ -52,8 +52,8 @@ def lookalikes(
         in_base, in_ours, in_theirs = (set(_possible_ids(version, keys)) for version in versions)
         if in_base & in_ours == in_base & in_theirs:
             continue
-        unique = unique or unique_strings(base.items, keys)  # Most merges never need them.
-        if not _keeps_unique_strings(unique[index], versions, keys):
+        unique = unique or UniqueStrings(base.items, keys)  # Most merges never need them.
+        if not _keeps_unique_strings(unique.of(index), versions, keys):
             yield index
 
 

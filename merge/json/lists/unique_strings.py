@@ -10,10 +10,9 @@ Not handled. A date or a city can be unique by chance, so a replacement may keep
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Hashable, Iterable, Mapping, Sequence
+from collections import Counter, defaultdict
+from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from decimal import Decimal
-from itertools import chain
 from typing import TypeAlias
 
 from pyvcs.merge.json.equality import ValueKeys
@@ -41,8 +40,9 @@ def match_by_strings(
     >>> match_by_strings([tea, pie], [0, 1], {0: pie | {"price": 4}}, ValueKeys())
     {0: 1}
     """
-    unique = unique_strings(before, keys)
-    owners = {string: index for index in old for string in unique[index]}
+    in_list = UniqueStrings(before, keys)
+    unique = {index: in_list.of(index) for index in old}
+    owners = {string: index for index, strings in unique.items() for string in strings}
     kept = Counter(
         (index, owners[string])
         for index, item in new.items()
@@ -59,18 +59,52 @@ def match_by_strings(
     }
 
 
-def unique_strings(items: Sequence[Json], keys: ValueKeys) -> list[set[FieldString]]:
-    """Return the strings that tell each item from the others. A lone record has none.
+class UniqueStrings:
+    """Finds the strings that tell an item of a list from the others.
 
-    >>> unique_strings([{"sku": sku, "shelf": "B", "price": 3} for sku in "xy"], ValueKeys())
-    [{(('sku',), 'x')}, {(('sku',), 'y')}]
+    >>> UniqueStrings([{"sku": sku, "shelf": "B", "price": 3} for sku in "xy"], ValueKeys()).of(0)
+    {(('sku',), 'x')}
     """
-    if sum(isinstance(item, dict) for item in items) < 2:
-        return [set() for _ in items]
-    strings = [strings_of(item, keys) for item in items]
-    holders = Counter(chain.from_iterable(strings))
-    shared = {string for string, times in holders.items() if times > 1}
-    return [of_item - shared for of_item in strings]
+
+    def __init__(self, items: Sequence[Json], keys: ValueKeys) -> None:
+        self._items, self._keys = items, keys
+        records = [item for item in items if isinstance(item, dict)]
+        self._has_several_records = len(records) > 1
+        self._shared = set(_shared_strings(records, (), keys))
+
+    def of(self, index: int) -> set[FieldString]:
+        """Return the unique strings of one item. A lone record has none."""
+        if not self._has_several_records:
+            return set()
+        return strings_of(self._items[index], self._keys) - self._shared
+
+
+def _shared_strings(
+    objects: Sequence[dict[str, Json]], above: tuple[str, ...], keys: ValueKeys
+) -> Iterator[FieldString]:
+    """Yield the strings that several objects have in the same field.
+
+    Going field by field builds each path once for the list, instead of once for each object.
+    """
+    columns = defaultdict(list)
+    for members in objects:
+        for key, member in members.items():
+            columns[key].append(member)
+    for key, column in columns.items():
+        if len(column) < 2:
+            continue
+        path = (*above, key)
+        strings: list[Hashable] = []
+        nested = []
+        for member in column:
+            if type(member) is str:  # A string is its own key.
+                strings.append(member)
+            elif isinstance(member, dict):
+                nested.append(member)
+            else:
+                strings += _strings_in(member, keys)
+        yield from ((path, string) for string, times in Counter(strings).items() if times > 1)
+        yield from _shared_strings(nested, path, keys)
 
 
 def strings_of(item: Json, keys: ValueKeys) -> set[FieldString]:
@@ -80,13 +114,19 @@ def strings_of(item: Json, keys: ValueKeys) -> set[FieldString]:
     def collect(members: dict[str, Json], above: tuple[str, ...]) -> None:
         for key, member in members.items():
             path = (*above, key)
-            if isinstance(member, dict):
+            if type(member) is str:
+                strings.add((path, member))
+            elif isinstance(member, dict):
                 collect(member, path)
-                continue
-            for value in member if isinstance(member, list) else [member]:
-                if not isinstance(value, _NOT_STRINGS):
-                    strings.add((path, keys.of(value)))
+            else:
+                strings.update((path, string) for string in _strings_in(member, keys))
 
     if isinstance(item, dict):
         collect(item, ())
     return strings
+
+
+def _strings_in(member: Json, keys: ValueKeys) -> set[Hashable]:
+    """Return the keys of the strings in a field that holds a scalar or a list."""
+    values = member if isinstance(member, list) else [member]
+    return {keys.of(value) for value in values if not isinstance(value, _NOT_STRINGS)}

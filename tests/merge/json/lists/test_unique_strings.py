@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from pyvcs.merge import merge_file, merge_json
+from support.counted_work import counted_calls
 
 KETTLE, PAN = (
     {"sku": sku, "price": 12, "title": title, "maker": maker, "shelf": shelf}
@@ -81,3 +82,11 @@ def test_no_edit_follows_a_single_string_to_another_record() -> None:
         theirs=desks("taken", "free", "free", chairs=2),
     )
     assert all(desk["desk"] == 0 for desk in merged.shown if "chairs" in desk)
+
+
+def test_only_edited_records_have_their_strings_listed() -> None:
+    others = [PAN | {"sku": f"P-{number}"} for number in range(100)]
+    with counted_calls() as calls:
+        merged = merge_json(**edited(KETTLE, *others, ours={"price": 1}, theirs={"shelf": "A"}))
+    assert merged.is_clean
+    assert 0 < calls["strings_of"] < len(others)
