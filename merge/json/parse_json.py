@@ -31,6 +31,9 @@ _PLAIN = re.compile(r"(?:0|-?[1-9][0-9]{0,14})|-?(?:0|[1-9][0-9]{0,14})\.[0-9]{1
 _ESCAPED_SURROGATE = re.compile(rb"\\u[dD][89a-fA-F]")
 _BACKSLASH_OR_PAIR = re.compile(rb"\\(?:\\|u[dD][89abAB]..\\u[dD][c-fC-F]..)")
 
+_MANY_BRACKETS = re.compile(rb"(?>[^\[{]*+[\[{]){%d}" % (MAX_DEPTH + 1))
+"""Enough opening brackets to exceed the limit. Unlike a count, a match stops when it has them."""
+
 _DEPTH_STEPS = dict(zip(b"[{]}", (1, 1, -1, -1), strict=True))
 _NO_BRACKETS = bytes(range(256)).translate(None, b"[{]}")
 _NO_SIGNS = _NO_BRACKETS.translate(None, b'"/')
@@ -163,7 +166,7 @@ _DECODER = json.JSONDecoder(
 
 def check_nesting(content: bytes) -> None:
     """Raise OverLimit if a JSON text is nested so deeply that the decoder must not read it."""
-    if content.count(b"[") + content.count(b"{") > MAX_DEPTH:
+    if _MANY_BRACKETS.match(content):
         check_brackets(_outside_strings(content))
 
 
