@@ -32,7 +32,7 @@ from pyvcs.worktree.marked_files import conflict_files_beside
 MAX_OPERATIONS = 200
 """How far back a commit reads the operation log. Older markers need `pyvcs resolve`."""
 
-_MARKER_LINE = re.compile(rb"(?m)^[ \t]*[<|=>]{7}")
+_MARKER_LINE = re.compile(rb"\n[ \t]*+[<|=>]{7}")
 
 
 def decided_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenConflict]:
@@ -167,5 +167,9 @@ def _is_finished(replica: Replica, note: MarkedFile, content: bytes | None) -> b
     if not content or not replica.store.has(note.before):
         return False
     # A text can have such lines of its own, as `=======` under a heading.
-    own_lines = _MARKER_LINE.findall(replica.store.blob(note.before))
-    return len(_MARKER_LINE.findall(content)) <= len(own_lines)
+    return _count_marker_lines(content) <= _count_marker_lines(replica.store.blob(note.before))
+
+
+def _count_marker_lines(content: bytes) -> int:
+    # A pattern that starts with a line break is found far faster than one that starts with `^`.
+    return len(_MARKER_LINE.findall(b"\n" + content))
