@@ -247,12 +247,6 @@ class FollowedRows:
         spelled = (sides.get(self._dialect.values(row), row) for row in self._dialect.rows(rows))
         return b"".join(without_ending(row) + ending for row in spelled)
 
-    def markable(self) -> ConflictFile:
-        """Return `file` with only the hunks that are as stored. Other markers would look edited."""
-        if not self.rows:
-            return self._stored
-        return self.file.without({hunk.id for hunk in {*self.file.hunks} - {*self._stored.hunks}})
-
     def updated(self, chosen: Mapping[str, bytes]) -> dict[str, bytes]:
         """Return resolutions of the stored conflicts, by id, as they fit into `file`."""
         updated = dict(chosen)
@@ -265,6 +259,19 @@ class FollowedRows:
                     rows = self._as_in_the_table(rows, hunk)
                 updated[hunk.id] = rows if hunk.shown.endswith(LF) else without_ending(rows)
         return updated
+
+
+def markable(stored: ConflictFile, path: bytes, content: bytes, key: Sequence[str]) -> ConflictFile:
+    """Return the conflicts that can get markers in `content`.
+
+    In a table with a key, these are the ones that are still as stored. Others would look edited.
+    """
+    if not key:
+        return stored
+    followed = FollowedRows(stored, path, content, key)
+    if not followed.rows:
+        return stored
+    return followed.file.without({hunk.id for hunk in {*followed.file.hunks} - {*stored.hunks}})
 
 
 def file_of_rows(parts: Sequence[bytes | ConflictHunk], *, is_ended: bool) -> ConflictFile:

@@ -85,7 +85,8 @@ _OVERRULED = "another rule in .pyvcs.toml overrides it"
 
 
 def _check_rows(table: KeyedTable) -> None:
-    keys = Counter(table.key_of(row) for row in table.body if any(table.dialect.cells(row)))
+    rows = zip(table.body, map(table.key_of, table.body), strict=True)
+    keys = Counter(key for row, key in rows if any(key) or any(table.dialect.cells(row)))
     for key, count in keys.items():
         if not any(key):
             raise InvalidDocument("it is empty in a row")

@@ -46,12 +46,13 @@ class KeyedTable:
             raise InvalidDocument("its lines end with a carriage return alone")
         self.key_names = key
         self._key_indexes = [self.names.index(name) for name in key]
+        self._key_width = max(self._key_indexes, default=0) + 1
         self.key = [self.columns[index] for index in self._key_indexes]
         self.rows: dict[RowName, bytes] = {}
 
     def key_of(self, row: bytes) -> Cells:
         """Return the cells of a row's key."""
-        cells = self.dialect.cells(row)
+        cells = self.dialect.cells(row, self._key_width)
         return tuple([cells[index] if index < len(cells) else b"" for index in self._key_indexes])
 
     def cells(self, row: bytes) -> dict[Column, bytes]:
