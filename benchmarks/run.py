@@ -28,6 +28,7 @@ import many_writers
 import replication
 import report
 import servers
+import wide_records
 from measure import BenchmarkFailed, Row, Scale, run
 
 BENCHMARKS = {
@@ -39,6 +40,7 @@ BENCHMARKS = {
     "large_documents": large_documents.benchmark,
     "large_table": large_table.benchmark,
     "lock_conflict": lock_conflict.benchmark,
+    "wide_records": wide_records.benchmark,
     "json_merges": json_merges.benchmark,
     "line_merges": line_merges.benchmark,
     "document_store": document_store.benchmark,
