@@ -118,3 +118,21 @@ def test_the_git_driver(tmp_path: Path, migrated: int, command: str) -> None:
     follow_hint(ann, ann.type_line(f"git {command} topic").err)
     assert 'identity = "code"' in ann.type_line("git show :.pyvcs.toml").out
     assert ann.read(NAME) == towns(migrated=migrated, size=1)
+
+
+def test_a_conflict_that_only_the_branch_still_has_gets_no_hint(tmp_path: Path) -> None:
+    table = "sku,price,stock\nash,{},{}\nbox,5,6\nelm,8,{}\n".format
+    ann = Terminal.init(tmp_path / "ann")
+    ann.commit("base", {"t.csv": table(1, 2, 9)})
+    ann.run("clone", ".", "../bob")
+    bob = ann.at(tmp_path / "bob")
+    bob.commit("theirs", {"t.csv": table(1, 3, 9)})
+    ann.commit("ours", {"t.csv": table(4, 2, 9)})
+    ann.run("config", "sync.conflicts", "continue")
+    ann.run("sync", "--pull", "../bob", check=False)
+    ann.run("resolve", "t.csv", "--ours")
+    bob.commit("later", {"t.csv": table(1, 3, 7)})
+    done = ann.run("sync", "--pull", "../bob", check=False)
+    assert done.code in (0, 1), done
+    assert "--identity" not in done.err
+    assert ann.read("t.csv") == table(4, 2, 7)

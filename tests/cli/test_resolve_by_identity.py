@@ -337,7 +337,7 @@ def test_without_a_working_tree(tmp_path: Path, file: Format) -> None:
     with Replica.open(tmp_path / "hub") as hub:
         tip = hub.refs.tips["main"]
         [conflict] = open_conflicts(hub)
-        assert proposed_keys(hub, [conflict], tip) == {path: [file.key]}
+        assert proposed_keys(hub, [conflict.path], tip) == {path: [file.key]}
         files = CommittedFiles(hub, tip)
         assert plan_identity(files, path, file.key).left == 0
         assert files.changes.keys() == {path, conflict.file, b".pyvcs.toml"}

@@ -7,6 +7,7 @@ from contextlib import suppress
 
 from pyvcs.conflicts.file_rules import key_of_table, rules_of_file
 from pyvcs.conflicts.merge_again import FileInConflict
+from pyvcs.conflicts.open_conflicts import conflicts_about, open_conflicts
 from pyvcs.conflicts.planned_files import CommittedFiles, PlannedFiles
 from pyvcs.conflicts.removed_markers import edited_conflicts
 from pyvcs.errors import InvalidDocument, InvalidRules
@@ -24,14 +25,20 @@ from pyvcs.worktree.marked_files import unmarked_content
 
 
 def proposed_keys(
-    replica: Replica, conflicts: Iterable[OpenConflict], commit: Oid | None = None
+    replica: Replica, paths: Iterable[bytes], commit: Oid | None = None
 ) -> dict[bytes, list[Key]]:
     """Return keys that could identify the records in conflict, as in `{b"t.csv": [("sku",)]}`.
 
-    Each was tried, and resolves or narrows a conflict. `conflicts` must be complete for each file.
-    Files are read from `commit`, or by default from the working tree.
+    Each was tried, and resolves or narrows a conflict. The files at `paths` and their conflicts are
+    read from `commit`, or by default from the working tree, which a sync may not have updated.
     """
-    files = PlannedFiles(replica) if commit is None else CommittedFiles(replica, commit)
+    selected = {RULES_PATH, *paths}  # Rules that are in conflict can't take a key.
+    if commit is None:
+        files = PlannedFiles(replica)
+        conflicts = open_conflicts(replica, paths=selected)
+    else:
+        files = CommittedFiles(replica, commit)
+        conflicts = conflicts_about(replica.store, commit, selected)
     by_path: dict[bytes, list[OpenConflict]] = {}
     for conflict in conflicts:
         by_path.setdefault(conflict.path, []).append(conflict)
