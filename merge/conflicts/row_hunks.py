@@ -132,14 +132,29 @@ def find_rows(file: ConflictFile, rows: Rows, dialect: Dialect) -> list[tuple[Co
         if hunk.shown not in present:
             sides = (side for side in hunk.contents if side in present and counts[side] == 1)
             merged[index] = next(sides, hunk.shown)
-    before, after, _ = RowsByContent(Versions(merged, rows, merged), dialect).tables
+    matching = RowsByContent(Versions(merged, rows, merged), dialect)
+    before, after, _ = matching.tables
     indexes = {name: index for index, name in enumerate(after, start=1)}
     places, end = {}, 1
     for index, name in enumerate(before, start=1):
         start = indexes.get(name, end)
-        end = start + 1 if name in indexes else start
+        is_kept = name in after and (
+            index not in hunks or _is_about(hunks[index], after[name], matching)
+        )
+        end = start + 1 if is_kept else start
         places[index] = slice(start, end)
     return [(hunk, places[index]) for index, hunk in hunks.items()]
+
+
+def _is_about(hunk: ConflictHunk, row: bytes, matching: RowsByContent) -> bool:
+    """Return whether a row is an edit of a side, and not a new one in the place of a deleted one.
+
+    A merge can afford to confuse the two. Here, the new row would become a side.
+    """
+    return any(
+        matching.cells(side)[0] == matching.cells(row)[0] or matching.is_edit(side, row)
+        for side in filter(None, hunk.contents)
+    )
 
 
 def _respelling(old: Rows, new: Rows, dialect: Dialect) -> Callable[[bytes], bytes]:

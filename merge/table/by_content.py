@@ -213,7 +213,7 @@ class RowsByContent(MatchedRows):
             if our_name == their_name and our_row.base:
                 continue  # Both made the same edit.
             if our_name != their_name and our_row.theirs and their_row.ours:
-                if not all(self._is_edit(row.base, our_row.ours) for row in (our_row, their_row)):
+                if not all(self.is_edit(row.base, our_row.ours) for row in (our_row, their_row)):
                     self.doubtful.update((our_name, their_name))
             elif (
                 (lines_conflict and self._has_ids)
@@ -228,7 +228,7 @@ class RowsByContent(MatchedRows):
                 self.doubtful.update((our_name, their_name))
         self._rename(our_names, their_names)
 
-    def _is_edit(self, old: bytes, new: bytes) -> bool:
+    def is_edit(self, old: bytes, new: bytes) -> bool:
         """Return whether a row kept half of its cells. With only one, its position must do."""
         return len(self.cells(old)) == 1 or _are_alike(self.cells(old), self.cells(new))
 

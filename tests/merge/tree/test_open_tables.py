@@ -187,3 +187,15 @@ def test_a_second_conflict_about_a_row_does_not_pass_to_a_newer_neighbour() -> N
     merged = past.merge(ann, bob)
     assert past.rows(merged) == ["c,soup", "d,bun"]
     assert past.sides(merged) == [{"c,tea", "c,soup", ""}]
+
+
+def test_a_new_row_in_the_place_of_a_deleted_one_does_not_join_its_conflict() -> None:
+    past = Tables(header="id,dish,size")
+    start = past.in_conflict(
+        base="a,egg,S c,old,S", ours="a,egg,S c,tea,S", theirs="a,egg,S c,soup,S"
+    )
+    appended = past.edit("a,egg,S d,pie,S", past.edit("a,egg,S", start))
+    merged = past.merge(past.edit("a,egg,S d,bun,S", appended), past.edit("d,pie,S", appended))
+    later = past.merge(merged, past.resolve("a,egg,S c,soup,S d,pie,S", appended))
+    assert "d,bun,S" in past.rows(later)
+    assert all("d,bun,S" not in sides for sides in past.sides(later))
