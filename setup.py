@@ -1,6 +1,7 @@
 """Build the package, or link it for an editable install. All settings are in pyproject.toml."""
 
 import shutil
+import sys
 from contextlib import suppress
 from pathlib import Path
 
@@ -8,7 +9,8 @@ from setuptools import setup
 from setuptools.command.build_py import build_py
 from setuptools.command.editable_wheel import editable_wheel
 
-LINKS = Path("build/editable")
+LINKS = Path(f"build/editable-{sys.platform}")
+"""Two systems can share a checkout, and wine would follow the links of Linux as it deletes them."""
 
 
 class CleanBuild(build_py):
