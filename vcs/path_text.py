@@ -86,3 +86,8 @@ def some_in_quotes(paths: Iterable[bytes], limit: int = 5) -> str:
 def printable(text: str) -> str:
     """Return a text that somebody else wrote, with its control characters escaped."""
     return "".join(letter if letter.isprintable() else repr(letter)[1:-1] for letter in text)
+
+
+def key_text(key: Sequence[str]) -> str:
+    """Return the fields of an identity for a sentence: `'town' with 'year'`."""
+    return " with ".join(map(repr, key))

@@ -15,7 +15,6 @@ import click
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.conflict import choice_lines
 from pyvcs.cli.format.conflict_hints import hint_for_markers, resolution_hints
-from pyvcs.cli.format.identity_rule import key_text
 from pyvcs.cli.format.json import JsonObject, conflict_shape, path_shape
 from pyvcs.cli.format.suggestion import accepted_line, location_text, suggestion_shape, taken_line
 from pyvcs.cli.format.text import counted, refresh_hints
@@ -36,7 +35,7 @@ from pyvcs.operations.resolve.by_suggestion import Acceptance, accept_suggestion
 from pyvcs.operations.resolve.in_worktree import Resolved, edit_conflicts, resolve
 from pyvcs.operations.resolve.with_tool import resolve_with_tool
 from pyvcs.operations.status import status
-from pyvcs.path_text import path_text, printable, show_paths_from
+from pyvcs.path_text import key_text, path_text, printable, show_paths_from
 from pyvcs.paths import base_name
 from pyvcs.replica import Replica
 from pyvcs.state.git_checkout import is_git_rebasing

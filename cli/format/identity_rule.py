@@ -5,7 +5,7 @@ from __future__ import annotations
 import shlex
 from collections.abc import Mapping, Sequence
 
-from pyvcs.path_text import path_argument
+from pyvcs.path_text import key_text, path_argument
 
 
 def identity_rule_hints(proposed: Mapping[bytes, Sequence[Sequence[str]]]) -> list[str]:
@@ -19,8 +19,3 @@ def identity_rule_hints(proposed: Mapping[bytes, Sequence[Sequence[str]]]) -> li
                 f" `pyvcs resolve {path_argument(path)} {options}` merges by it from now on"
             )
     return list(filter(str.isprintable, lines))
-
-
-def key_text(key: Sequence[str]) -> str:
-    """Return the fields of an identity for a sentence: `'town' with 'year'`."""
-    return " with ".join(map(repr, key))

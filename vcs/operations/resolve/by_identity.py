@@ -21,7 +21,7 @@ from pyvcs.merge.suggestions.new_identity import IdentityRule
 from pyvcs.merge.tree.new_conflicts import conflict_name
 from pyvcs.objects.store.tree_files import content_at
 from pyvcs.operations.resolve.in_worktree import select_conflicts, with_resolutions_staged
-from pyvcs.path_text import in_quotes, printable
+from pyvcs.path_text import in_quotes, key_text, printable
 from pyvcs.refs.stage import with_staged
 from pyvcs.replica import Replica
 from pyvcs.transaction import transaction
@@ -130,7 +130,7 @@ def _write(files: PlannedFiles, again: MergedAgain) -> list[OpenConflict]:
 def unfit_key(path: bytes, key: Sequence[str], reason: str) -> Refused:
     """Return the error for a key that can't apply to a file."""
     return Refused(
-        printable(f"cannot merge {in_quotes(path)} by {' with '.join(map(repr, key))}: {reason}"),
+        printable(f"cannot merge {in_quotes(path)} by {key_text(key)}: {reason}"),
         hint="nothing has changed; name other fields, or resolve the conflict in another way",
     )
 
