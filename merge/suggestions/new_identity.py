@@ -22,8 +22,8 @@ from pyvcs.merge.json.rule_fit import misfit
 from pyvcs.merge.json.value import SideValue
 from pyvcs.merge.json.value_rules import FileRules, PointerPattern, ValueRule, trie_of
 from pyvcs.merge.merged_file import MergedFile
-from pyvcs.merge.rules.rules import BUILTIN, declared_key, merge_format, rules_for_path
-from pyvcs.merge.rules.rules_file import read_rules
+from pyvcs.merge.rules.rules import declared_key, merge_format
+from pyvcs.merge.rules.rules_file import rules_from
 from pyvcs.merge.rules.write_rules import with_rules
 from pyvcs.merge.table.keyed_table import KeyedTable
 from pyvcs.merge.versions import Versions
@@ -42,7 +42,7 @@ class IdentityRule:
 
     def added_to(self, rules_file: bytes | None) -> bytes:
         """Return the text of `.pyvcs.toml` with this rule. Raises InvalidRules."""
-        pattern = "/" + re.sub(r"[*?[\\]| $", r"\\\g<0>", self.path.decode(errors="replace"))
+        pattern = "/" + re.sub(r"[*?[\\]| $", r"\\\g<0>", self.path.decode())
         identity = self.key[0] if len(self.key) == 1 else list(self.key)
         tables = [{"pointer": pointer, "identity": identity} for pointer in self.pointers]
         return with_rules(rules_file, pattern, tables, keep_other_keys=True)
@@ -156,8 +156,3 @@ def helpful_keys(
 
 def _blocks(merged: MergedFile) -> set[Sequence[bytes]]:
     return {part.contents for part in merged.text if not isinstance(part, bytes)}
-
-
-def rules_from(rules_file: bytes | None, path: bytes) -> FileRules:
-    """Return the rules that a text of `.pyvcs.toml` has for a file. Raises InvalidRules."""
-    return rules_for_path(BUILTIN if rules_file is None else read_rules(rules_file), path)

@@ -36,12 +36,12 @@ from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.merged_file import FileConflict, MergedFile
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.rules.rules import declared_key, merge_format
+from pyvcs.merge.rules.rules_file import rules_from
 from pyvcs.merge.suggestions.new_identity import (
     IdentityRule,
     Key,
     identity_rule,
     list_with_key,
-    rules_from,
 )
 from pyvcs.merge.table.dialect import Cells
 from pyvcs.merge.table.keyed_table import KeyedTable
