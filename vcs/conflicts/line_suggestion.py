@@ -17,6 +17,7 @@ from collections import Counter
 from dataclasses import replace
 
 from pyvcs.conflicts.file_rules import rules_of_file
+from pyvcs.conflicts.side_commits import SideCommits
 from pyvcs.merge.conflicts.conflict import ConflictForm
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.value_hunks import encode_value
@@ -30,7 +31,6 @@ from pyvcs.merge.suggestions.suggest_lines import suggest_lines
 from pyvcs.merge.versions import Versions
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import content_at
-from pyvcs.queries.revision import commits_of_side
 from pyvcs.replica import Replica
 
 
@@ -46,7 +46,7 @@ def line_suggestion(
     is_json = (file.format or format_of(path, content)) in JSON_FORMATS
     if not is_json or commit is None or content is None:
         return None
-    versions = _versions_of_writers(replica, path, file)
+    versions = _versions_of_writers(replica, commit, path, file)
     if versions is None or not versions.base:
         return None
     base, ours, theirs = versions
@@ -71,7 +71,7 @@ def merged_cells(
     """Return `content` with all conflicts of a table merged by a guessed key, or else None."""
     rules = rules_of_file(replica, commit, path)
     is_table = file.form is ConflictForm.LINES and merge_format(path, rules) == "table"
-    versions = _versions_of_writers(replica, path, file) if is_table else None
+    versions = _versions_of_writers(replica, commit, path, file) if is_table else None
     if not (content and versions and (cells := merge_cells(path, rules, versions))):
         return None
     base, ours, theirs = versions
@@ -87,21 +87,22 @@ def merged_cells(
 
 
 def _versions_of_writers(
-    replica: Replica, path: bytes, file: ConflictFile
+    replica: Replica, commit: Oid | None, path: bytes, file: ConflictFile
 ) -> Versions[bytes] | None:
     """Recover the base, ours and theirs versions of a conflicted file from history, or None.
 
     They are read from the two latest commits that wrote a conflicting side, and their merge base.
     """
     sides = {side for hunk in file.hunks for side in hunk.sides}
-    writers = {commit for side in sides for commit in commits_of_side(replica, side)}
+    commits = SideCommits(replica, commit, path)
+    writers = {writer for side in sides for writer in commits.writers(side)}
     heads = replica.history.heads(writers)
     if len(heads) != 2:
         return None
     bases = replica.history.merge_bases(heads[:1], heads[1:])
     if len(bases) != 1:
         return None
-    trees = (replica.store.commit(commit).tree for commit in (*bases, *heads))
+    trees = (replica.store.commit(oid).tree for oid in (*bases, *heads))
     base, ours, theirs = (content_at(replica.store, tree, path) for tree in trees)
     if ours is None or theirs is None:
         return None

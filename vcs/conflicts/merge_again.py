@@ -206,7 +206,7 @@ class FileInConflict:
         by_id = {conflict.hunk.id: content for conflict, content in chosen.items()}
         if self._is_table:
             return file.text_with(by_id)
-        like = versions_with(self._files.replica, chosen)
+        like = versions_with(self._files, self._path, chosen)
         text = take_sides(file, self._path, self._content, by_id, overwrite=True, like=like)
         if text is None:
             raise InvalidDocument(_EDITED)

@@ -13,12 +13,13 @@ from typing import Literal, NamedTuple, TypeAlias
 
 from pyvcs.conflicts.file_rules import key_of_table, rules_of_file
 from pyvcs.conflicts.planned_files import PlannedFiles
+from pyvcs.conflicts.side_commits import SideCommits
 from pyvcs.errors import Refused
 from pyvcs.history.path_history import name_before
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
 from pyvcs.merge.conflicts.conflict_file import ConflictFile, parse_conflict_file
 from pyvcs.merge.conflicts.names import ConflictName, aside_path, parse_conflict_name
-from pyvcs.merge.conflicts.origins import last_change, stored_commit
+from pyvcs.merge.conflicts.origins import last_change
 from pyvcs.merge.conflicts.row_hunks import sides_share_a_key
 from pyvcs.merge.conflicts.take_sides import take_sides
 from pyvcs.merge.conflicts.value_hunks import (
@@ -243,7 +244,7 @@ def _take_sides(
         return False
     by_id = {conflict.hunk.id: sides[conflict] for conflict in group}
     file = conflict_file_of(files, group[0])
-    like = versions_with(files.replica, {conflict: sides[conflict] for conflict in group})
+    like = versions_with(files, path, {conflict: sides[conflict] for conflict in group})
     key = key_of_table(files.replica, files.commit, path)
     result = take_sides(file, path, content, by_id, overwrite=overwrite, like=like, key=key)
     if result is None:
@@ -262,28 +263,27 @@ def _check_stays_valid(files: PlannedFiles, path: bytes, *, before: bytes) -> No
         )
 
 
-def versions_with(replica: Replica, chosen: Mapping[OpenConflict, bytes]) -> Iterator[bytes]:
+def versions_with(
+    files: PlannedFiles, path: bytes, chosen: Mapping[OpenConflict, bytes]
+) -> Iterator[bytes]:
     """Yield the committed versions of a file that the chosen values came from.
 
     They let a resolution write each value with its original formatting.
     """
-    store = replica.store
-    paths: dict[Oid, bytes] = {}
+    store = files.replica.store
+    commits = SideCommits(files.replica, files.commit, path)
+    sources: list[Oid] = []
     for conflict, content in chosen.items():
         # `--both` joins the YAML lists `["NO"]` and `[SE]`. The result equals no side, so we need
         # the versions of all sides to keep the quotes around NO.
         may_mix_sides = content not in (conflict.hunk.base, *conflict.hunk.contents)
         for side in reversed(conflict.hunk.sides):  # The file has the text of the first already.
-            commits = commits_of_side(replica, side)
-            # A value from before the merge base has no origin, but a commit that had it.
-            if not commits and (holder := stored_commit(store, side.commit)):
-                commits = [holder]
-            for commit in commits:
+            for commit in commits.holders(side):
                 if content == side.content or may_mix_sides:
-                    paths[commit] = conflict.path
+                    sources.append(commit)
                 elif content == conflict.hunk.base:
-                    paths |= dict.fromkeys(store.commit(commit).parents, conflict.path)
-    for commit, path in paths.items():
+                    sources += store.commit(commit).parents
+    for commit in dict.fromkeys(sources):
         if version := content_at(store, store.commit(commit).tree, path):
             yield version
 

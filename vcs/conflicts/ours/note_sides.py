@@ -35,7 +35,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.queries.revision import commits_of_side
 from pyvcs.refs.operation_log import NO_FILES, FileChanges
 from pyvcs.replica import Replica
-from pyvcs.worktree.conflict_notes import CONFLICT_NOTES, ConflictNotes, SideNote
+from pyvcs.worktree.conflict_notes import CONFLICT_NOTES, ConflictNotes, LastMerge, SideNote
 from pyvcs.worktree.repeated_folders import checkout_differences
 
 if TYPE_CHECKING:
@@ -138,6 +138,9 @@ def _note_commit(
                 known |= _keys_in(replica, before)
             verdicts = _Judge(replica, files, theirs).verdicts(known)
             _store_notes(replica, verdicts)
+            if checked_out := replica.refs.position.commit:  # side_commits.py needs this.
+                last = LastMerge(checked_out, (ours, *theirs))
+                CONFLICT_NOTES.update(replica.backend, lambda old: replace(old, last_merge=last))
 
 
 def _our_files(
