@@ -76,7 +76,7 @@ def compare_tables(before: bytes, after: bytes, key: Sequence[str] = ()) -> Tabl
         return None
     match_rows(old, new)
     old_names, new_names = (
-        dict(zip(table.columns, table.dialect.values(table.header), strict=True))
+        dict(zip(table.columns, table.values(table.header, table.columns), strict=True))
         for table in (old, new)
     )
     names = [ColumnChange(old_names.get(c), new_names.get(c)) for c in old_names | new_names]

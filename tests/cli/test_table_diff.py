@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from pyvcs.merge.display.table_diff import compare_tables
 from support.generators.git_histories import GitHistory
 from support.terminals.terminal import Terminal
 
@@ -35,6 +36,11 @@ def test_changes_have_their_row_and_column(tmp_path: Path, table: str) -> None:
 def test_a_new_column_buries_no_other_change(tmp_path: Path) -> None:
     lines = diff(tmp_path, "id,name,price,bin|a,ash,1,top|b,box,3,|c,,,low|")
     assert lines == '+ column bin|~ b price: 2 -> 3|+ c bin: low|~ a bin: "" -> top|'
+
+
+def test_a_second_byte_order_mark_is_part_of_a_name() -> None:
+    header = '\ufeff\ufeff"x,y",id,price\n'.encode()
+    assert compare_tables(header + b"x,y,a,1\n", header + b"x,y,a,2\n", ["id"])
 
 
 def test_text_gives_lines(tmp_path: Path) -> None:
