@@ -53,15 +53,14 @@ class RowHunk:
         repeated: Mapping[Cells, list[RowName]],
     ) -> None:
         self._old, self._table, self._shown = old, table, old.cells(stored.shown)
-        sides = [old.dialect.rows(side) for side in stored.contents if side]
-        keys = {old.key_of(row) for rows in sides for row in rows}
-        if len(keys) != 1 or max(map(len, sides)) > 1 or not stored.shown:
+        if not is_about_one_row(stored, old):
             raise InvalidDocument("a conflict is not about one row")
+        sides = [old.dialect.rows(side) for side in stored.contents if side]
         columns = zip(old.columns, *(old.values(row, old.columns) for [row] in sides), strict=True)
         self.disputed = {column for column, *values in columns if len(set(values)) > 1}
         if not self.disputed.issubset(table.columns):
             raise InvalidDocument("the column of a conflict is gone")
-        [key] = keys
+        [key] = {old.key_of(row) for [row] in sides}
         self.name = RowName(key, (), 0)
         # If one row still owns the key, a hidden side among the others is a row of its own.
         wanted = [stored.shown] if self.name in table.rows else stored.contents
@@ -95,6 +94,13 @@ class RowHunk:
         return table.dialect.delimiter.join(cells.values()) + row_ending(self.now or table.header)
 
 
+def is_about_one_row(hunk: ConflictHunk, table: KeyedTable) -> bool:
+    """Return whether a conflict shows a row, and each side has only a row with its key, or none."""
+    sides = [table.dialect.rows(side) for side in hunk.contents if side]
+    keys = {table.key_of(row) for rows in sides for row in rows}
+    return bool(hunk.shown) and len(keys) == 1 and all(len(rows) == 1 for rows in sides)
+
+
 def row_hunks(file: ConflictFile, table: KeyedTable) -> list[RowHunk]:
     """Return the conflicts of a file of lines as they are in a table. Raises InvalidDocument."""
     if isinstance(file.parts[0], ConflictHunk):
@@ -110,7 +116,15 @@ def row_hunks(file: ConflictFile, table: KeyedTable) -> list[RowHunk]:
     for name in table.rows:
         if name.values:
             repeated[name.key].append(name)
-    return [RowHunk(hunk, old, table, repeated) for hunk in file.hunks]
+    rows = []
+    for hunk in reversed(file.hunks):
+        rows.append(row := RowHunk(hunk, old, table, repeated))
+        # A moved row is shown in both positions, and each conflict is about its own copy. Among
+        # equal rows, `RowHunk` takes the last, so the one that is now taken goes to the front.
+        if row.name in (copies := repeated[row.name.key]):
+            copies.remove(row.name)
+            copies.insert(0, row.name)
+    return rows[::-1]
 
 
 def _values_in(table: KeyedTable, column: Column) -> set[bytes]:

@@ -147,3 +147,21 @@ def test_taking_the_base_drops_no_later_edit(tmp_path: Path) -> None:
     commit(bob, table_of(bob).replace("Ash", "oak"))
     assert bob.run("resolve", "t.csv", "--base", check=False).code == 1
     assert "a,oak," in table_of(bob)
+
+
+@pytest.mark.parametrize("side", ["--ours", "--theirs"])
+@pytest.mark.parametrize("bobs", ["c,fir,3|d,oak,4|e,yew,5|", "x,elm,3|"], ids=["hidden", "shown"])
+def test_a_side_that_is_older_than_the_key_fits_after_a_sort(
+    tmp_path: Path, bobs: str, side: str
+) -> None:
+    by_lines = 'version = 1\n[[file]]\npath = "t.csv"\ndriver = "text"\n'
+    anns, bobs = BASE.replace("elm,3|", "ivy,3|f,bay,6|"), BASE.replace("c,elm,3|", bobs)
+    ann, bob = in_conflict(tmp_path, anns=anns, bobs=bobs, rules=by_lines)
+    bob.commit("declare the key", {".pyvcs.toml": RULES}, check=False)
+    header, *rows, _ = table_of(bob).split("|")
+    commit(bob, "|".join([header, *reversed(rows), ""]))
+    commit(ann, anns.replace("ash", "Ash"))
+    bob.run("sync", "--pull", check=False)
+    bob.run("resolve", "t.csv", side)
+    expected = (bobs if side == "--ours" else anns).replace("ash", "Ash")
+    assert sorted(table_of(bob).split("|")) == sorted(expected.split("|"))

@@ -21,6 +21,7 @@ from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.names import short_id
 from pyvcs.merge.conflicts.row_hunks import file_of_rows, find_rows, row_hunks
 from pyvcs.merge.conflicts.siblings import Content, Siblings, merge_siblings
+from pyvcs.merge.conflicts.split_by_key import split_by_key
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.rules.rules import declared_key
 from pyvcs.merge.shown_head import HeadContents, choose_head
@@ -54,7 +55,8 @@ def merge_open_table(
     dialect = dialect_of(texts)
     with suppress(InvalidDocument):
         if key := declared_key(merge.path, merge.rules):
-            by_key = RowsByKey(texts, key)
+            split = Versions(*map(partial(split_by_key, key=key), texts, files))
+            by_key, files = RowsByKey(split.map(itemgetter(0)), key), split.map(itemgetter(1))
             return _OpenCells(merge, by_key, files, contested).merge(is_ended=is_ended)
         if rows := read_rows(texts, dialect):
             sides = {side for file in files.base for hunk in file.hunks for side in hunk.contents}

@@ -2,14 +2,18 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 
+from pyvcs.merge.conflicts.conflict import ConflictSide
 from pyvcs.merge.conflicts.conflict_file import parse_conflict_file
 from pyvcs.merge.conflicts.row_hunks import file_of_rows
 from pyvcs.objects.oid import Oid
 from support.generators.pasts import Past
 
 KEY = 'version = 1\n[[file]]\npath = "t.csv"\n[[file.place]]\npointer = ""\nidentity = "id"\n'
+BY_LINES = 'version = 1\n[[file]]\npath = "t.csv"\ndriver = "text"\n'
 
 with_and_without_key = pytest.mark.parametrize("rules", [KEY, "version = 1"], ids=["key", "no key"])
 
@@ -39,6 +43,10 @@ class Tables(Past):
 
     def edit(self, rows: str, parent: Oid) -> Oid:
         return self.go_on(parent, self._files(rows))
+
+    def declare_key(self, parent: Oid) -> Oid:
+        self._rules = KEY
+        return self.go_on(parent, {".pyvcs.toml": KEY})
 
     def in_conflict(self, *, base: str, ours: str, theirs: str) -> Oid:
         root = self.resolve(base)
@@ -199,3 +207,102 @@ def test_a_new_row_in_the_place_of_a_deleted_one_does_not_join_its_conflict() ->
     later = past.merge(merged, past.resolve("a,egg,S c,soup,S d,pie,S", appended))
     assert "d,bun,S" in past.rows(later)
     assert all("d,bun,S" not in sides for sides in past.sides(later))
+
+
+@pytest.mark.parametrize(
+    ("base", "ours", "theirs", "sides"),
+    [
+        ("c,old", "d,old", "c,tea", [{"c,tea", ""}, {"d,old", ""}]),
+        ("c,old d,old", "c,tea d,old", "c,old d,pie", [{"c,old", "c,tea"}, {"d,old", "d,pie"}]),
+        ("c,old", "c,soup d,pie", "c,tea", [{"c,soup", "c,tea"}, {"d,pie", ""}]),
+        ("c,old d,old", "d,old c,tea", "d,pie c,tea", [{"d,old", "d,pie"}]),
+    ],
+    ids=["two keys", "two rows", "a hidden row", "an undisputed row"],
+)
+def test_a_conflict_that_is_older_than_the_key_follows_its_moved_rows(
+    base: str, ours: str, theirs: str, sides: list[set[str]]
+) -> None:
+    past, others = Tables(BY_LINES), "a,egg b,jam e,bun"
+    old = past.in_conflict(
+        base=f"{others} {base}", ours=f"{others} {ours}", theirs=f"{others} {theirs}"
+    )
+    start = past.declare_key(old)
+    shown = " ".join(past.rows(start)[3:])
+    ann = past.edit(f"{shown} {others}", start)
+    merged = past.merge(ann, past.edit(f"{others} {shown} f,ham", start))
+    keys = {row[0] for row in f"{others} {ours} {theirs} f,ham".split()}
+    assert sorted(row[0] for row in past.rows(merged)) == sorted(keys)
+    assert sorted(past.sides(merged), key=max) == sides
+    for side in (ours, theirs):  # Somebody may still resolve the conflict as a whole.
+        resolved = past.merge(past.go_on(merged), past.resolve(f"{others} {side}", start))
+        assert sorted(past.rows(resolved)) == sorted(f"{others} {side} f,ham".split())
+        assert not past.sides(resolved)
+
+
+def test_a_hidden_row_competes_with_a_later_one_that_takes_its_key() -> None:
+    past = Tables(BY_LINES)
+    old = past.in_conflict(base="a,egg", ours="a,egg b,tea", theirs="a,egg b,soup c,pie")
+    start = past.declare_key(past.edit("a,egg b,tea c,bun", old))
+    ann, bob = past.edit("c,bun b,tea a,egg", start), past.edit("a,ham b,tea c,bun", start)
+    assert past.sides(past.merge(ann, bob)) == [{"c,bun", "c,pie"}, {"b,tea", "b,soup"}]
+
+
+def test_a_key_that_a_hidden_side_repeats_enters_the_table_once() -> None:
+    past = Tables(BY_LINES)
+    old = past.in_conflict(base="a,egg", ours="a,egg d,tea", theirs="a,egg c,bun c,pie")
+    start = past.declare_key(old)
+    merged = past.merge(past.edit("d,tea a,egg", start), past.edit("a,ham d,tea", start))
+    assert sorted(row[0] for row in past.rows(merged)) == ["a", "c", "d"]
+    assert {"c,bun", "c,pie", ""} in past.sides(merged)
+
+
+def test_both_positions_of_a_moved_row_keep_their_own_conflict_under_a_later_key() -> None:
+    past, top = Tables(BY_LINES), "x,old y,fig z,new w,nut"
+    old = past.in_conflict(
+        base=f"{top} c,egg a,jam e,pie b,tea d,bun",
+        ours=f"{top} e,pie b,tea c,egg d,bun",
+        theirs=f"{top} b,tea c,egg a,ham e,pie d,bun",
+    )
+    start = past.declare_key(old)
+    shown = " ".join(past.rows(start))
+    merged = past.merge(*(past.edit(shown.replace(dish, "yam"), start) for dish in ("old", "new")))
+    first, second = (c.hunk.sides for c in past.conflicts(merged) if c.hunk.shown == b"b,tea\n")
+    assert [side.origins for side in first] == [side.origins for side in reversed(second)]
+
+
+def with_sides(past: Tables, shown: bytes, *hidden: bytes) -> Oid:
+    """Return a commit with the rows `a,egg` and `c,tea`, whose conflict lists these sides."""
+    old = past.in_conflict(base="a,egg", ours="a,egg c,tea", theirs="a,egg b,tea")
+    [conflict] = past.conflicts(old)
+    hunk = replace(conflict.hunk, shown=shown, sides=tuple(map(ConflictSide, (shown, *hidden))))
+    file = file_of_rows([b"id,dish\na,egg\n", hunk], is_ended=True)
+    return past.go_on(old, {conflict.file.decode(): file.encode().decode()})
+
+
+def test_a_row_that_only_the_sides_of_an_older_conflict_have_stays_listed() -> None:
+    past = Tables(BY_LINES)
+    old = with_sides(past, b"c,tea\nb,jam\n", b"b,jam\nc,tea\n")
+    start = past.declare_key(past.edit("a,egg b,jam", old))
+    merged = past.merge(past.edit("b,jam a,egg", start), past.edit("a,ham b,jam", start))
+    assert past.rows(merged) == ["b,jam", "a,ham"]
+    assert past.sides(merged) == [{"c,tea", ""}]
+
+
+@pytest.mark.parametrize(("count", "is_split"), [(64, True), (65, False)])
+def test_an_older_conflict_is_split_only_up_to_64_sides(count: int, is_split: bool) -> None:
+    past = Tables(BY_LINES)
+    hidden = (b"k%d,tea\n" % number for number in range(count - 1))
+    start = past.declare_key(with_sides(past, b"c,tea\n", *hidden))
+    merged = past.merge(
+        past.edit("d,pie a,egg c,tea", start), past.edit("e,bun a,egg c,tea", start)
+    )
+    assert len(past.sides(merged)) == (count if is_split else 1)
+
+
+def test_the_rows_of_a_ledger_stay_in_one_conflict_despite_the_key() -> None:
+    past = Tables(KEY, "id,amount,balance")
+    base = "a,100,100 b,20,120 c,35,155 d,12,167 e,41,208"
+    start = past.in_conflict(base=base, ours=f"{base} f,11,219", theirs=f"{base} g,17,225")
+    shown = " ".join(past.rows(start))
+    ann, bob = (past.edit(shown.replace(name, name.upper()), start) for name in "ac")
+    assert past.sides(past.merge(ann, bob)) == [{"f,11,219", "g,17,225"}]

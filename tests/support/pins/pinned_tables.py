@@ -259,8 +259,11 @@ def _equal_new_rows(dice: Dice) -> str:
     return _merged(dice, [base, side(), side()], dice.pick(("", "", _key_rule(dice))))
 
 
-def _long_conflicts(dice: Dice, *, has_key: bool) -> str:
-    """Let three replicas merge in rounds. They edit, delete, move and resolve disputed rows."""
+def _long_conflicts(dice: Dice, *, has_key: bool, is_late: bool = False) -> str:
+    """Let three replicas merge in rounds. They edit, delete, move and resolve disputed rows.
+
+    A key that `is_late` is declared after a first round that merges by lines.
+    """
     past = Past()
     rules = {".pyvcs.toml": f"version = 1\n{_key_rule(dice)}"} if has_key else {}
 
@@ -282,6 +285,10 @@ def _long_conflicts(dice: Dice, *, has_key: bool) -> str:
         return past.go_on(parent, {"a.csv": _csv(table)})
 
     tips = [past.commit({**rules, "a.csv": _text([_row(dice) for _ in dice.times(4, 9)])})] * 3
+    if is_late:
+        by_lines = 'version = 1\n[[file]]\npath = "a.csv"\ndriver = "text"\n'
+        root = past.go_on(tips[0], {".pyvcs.toml": by_lines})
+        tips = [past.go_on(past.merge(child(root), child(root)), rules)] * 3
     for _ in dice.times(2, 3):
         heads = [*map(child, tips)]
         tips = [past.merge(head, dice.pick(heads)) for head in heads]
@@ -305,5 +312,6 @@ FAMILIES: dict[str, tuple[Family, int]] = {
     "equal new rows": (_equal_new_rows, 100),
     "long conflicts in tables": (partial(_long_conflicts, has_key=False), 60),
     "long conflicts with keys": (partial(_long_conflicts, has_key=True), 100),
+    "conflicts older than the key": (partial(_long_conflicts, has_key=True, is_late=True), 60),
 }
 """Each family, with its number of merges."""
