@@ -25,7 +25,9 @@ class SideCommits:
     """
 
     def __init__(self, replica: Replica, commit: Oid | None, path: bytes) -> None:
-        self._replica, self._commit, self._path = replica, commit, path
+        self._replica = replica
+        self._commit = commit
+        self._path = path
         self._may_read = cache(self._is_readable)  # Thousands of sides can name the same commit.
 
     def writers(self, side: ConflictSide) -> list[Oid]:
@@ -45,7 +47,8 @@ class SideCommits:
     @cached_property
     def _tips(self) -> list[Oid]:
         """The commits whose histories may be read."""
-        store, refs, commit = self._replica.store, self._replica.refs, self._commit
+        store, refs = self._replica.store, self._replica.refs
+        commit = self._commit
         if commit is None:
             return []
         tips = [commit, *refs.shared_heads()]

@@ -137,10 +137,9 @@ def _note_commit(
             if before is not None and before != ours:
                 known |= _keys_in(replica, before)
             verdicts = _Judge(replica, files, theirs).verdicts(known)
-            _store_notes(replica, verdicts)
-            if checked_out := replica.refs.position.commit:  # side_commits.py needs this.
-                last = LastMerge(checked_out, (ours, *theirs))
-                CONFLICT_NOTES.update(replica.backend, lambda old: replace(old, last_merge=last))
+            checked_out = replica.refs.position.commit
+            merge = LastMerge(checked_out, (ours, *theirs)) if checked_out else None
+            _store_notes(replica, verdicts, merge)
 
 
 def _our_files(
@@ -167,13 +166,17 @@ def _old_keys(files: OurFiles) -> set[str]:
     return keys
 
 
-def _store_notes(replica: Replica, verdicts: Mapping[str, bool]) -> None:
+def _store_notes(
+    replica: Replica, verdicts: Mapping[str, bool], merge: LastMerge | None = None
+) -> None:
+    """Record which sides are ours, and for side_commits.py the `merge` that made them."""
     branch = replica.refs.position.branch
     new = [SideNote(branch, key, is_ours) for key, is_ours in verdicts.items()]
 
     def with_new(notes: ConflictNotes) -> ConflictNotes:
         old = [note for note in notes.sides if note.branch != branch or note.key not in verdicts]
-        return replace(notes, sides=(*old[-MAX_OLD_NOTES:], *new))
+        sides = (*old[-MAX_OLD_NOTES:], *new)
+        return replace(notes, sides=sides, last_merge=merge or notes.last_merge)
 
     CONFLICT_NOTES.update(replica.backend, with_new)
 
