@@ -16,6 +16,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 from itertools import product
+from typing import NamedTuple
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.conflicts.conflict import ConflictHunk, ConflictSide
@@ -28,9 +29,14 @@ from pyvcs.merge.table.merge_table import order_and_check
 from pyvcs.merge.versions import Versions
 
 
-def split_by_key(
-    text: bytes, files: Sequence[ConflictFile], key: Sequence[str]
-) -> tuple[bytes, Sequence[ConflictFile]]:
+class SplitTable(NamedTuple):
+    """The text of a table, and its conflict files."""
+
+    text: bytes
+    files: Sequence[ConflictFile]
+
+
+def split_by_key(text: bytes, files: Sequence[ConflictFile], key: Sequence[str]) -> SplitTable:
     """Return a table and its conflict files, with one row in each conflict. Ids can repeat.
 
     For example, `a,tea` against `b,tea` becomes `a,tea` against nothing, and `b,tea` against
@@ -48,7 +54,7 @@ def split_by_key(
             split = _Split(file, KeyedTable(text, key))
             result.append(split.file)
             text = split.table_with_hidden_rows()
-    return text, result
+    return SplitTable(text, result)
 
 
 class _Split:
@@ -142,7 +148,6 @@ def _narrowed(hunk: ConflictHunk, *, base: bytes, rows: Sequence[bytes]) -> Conf
     """Return the conflict about one row, given what each side has of it."""
     sides: dict[bytes, ConflictSide] = {}
     for index, row in enumerate(rows):
-        side = hunk.sides[min(index, len(hunk.sides) - 1)]
-        sides.setdefault(row, replace(side, content=row))
+        sides.setdefault(row, replace(hunk.side_or_last(index), content=row))
     shown = next(filter(None, rows))  # A deletion is never shown.
     return replace(hunk, base=base, shown=shown, sides=(sides.pop(shown), *sides.values()))

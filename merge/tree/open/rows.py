@@ -56,7 +56,8 @@ def merge_open_table(
     with suppress(InvalidDocument):
         if key := declared_key(merge.path, merge.rules):
             split = Versions(*map(partial(split_by_key, key=key), texts, files))
-            by_key, files = RowsByKey(split.map(itemgetter(0)), key), split.map(itemgetter(1))
+            by_key = RowsByKey(split.map(lambda table: table.text), key)
+            files = split.map(lambda table: table.files)
             return _OpenCells(merge, by_key, files, contested).merge(is_ended=is_ended)
         if rows := read_rows(texts, dialect):
             sides = {side for file in files.base for hunk in file.hunks for side in hunk.contents}
