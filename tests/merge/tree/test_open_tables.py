@@ -306,3 +306,22 @@ def test_the_rows_of_a_ledger_stay_in_one_conflict_despite_the_key() -> None:
     shown = " ".join(past.rows(start))
     ann, bob = (past.edit(shown.replace(name, name.upper()), start) for name in "ac")
     assert past.sides(past.merge(ann, bob)) == [{"f,11,219", "g,17,225"}]
+
+
+_DROPS_A_CHOICE = pytest.mark.xfail(
+    strict=True, reason="with a key, choices are compared only if a version lists the conflict"
+)
+
+
+@pytest.mark.parametrize(
+    "rules", [pytest.param(KEY, marks=_DROPS_A_CHOICE), "version = 1"], ids=["key", "no key"]
+)
+def test_a_choice_stays_although_an_equal_one_was_overruled(rules: str) -> None:
+    past = Tables(rules)
+    start = tea_or_soup(past)
+    ann, bob, cid = (
+        past.resolve(f"a,egg b,jam c,{dish}", start) for dish in ("tea", "soup", "tea")
+    )
+    overruled = past.resolve("a,egg b,jam c,soup", past.merge(ann, bob))
+    agreed = past.go_on(past.merge(ann, cid))
+    assert past.sides(past.merge(overruled, agreed)) == [{"c,tea", "c,soup"}]
