@@ -40,6 +40,7 @@ from pyvcs.merge.table.matched_rows import MatchedRows
 from pyvcs.merge.table.merge_table import order_and_check
 from pyvcs.merge.text.lines import LF, merge_setting
 from pyvcs.merge.tree.merge_entries import EntryMerge
+from pyvcs.merge.tree.open.cell_choices import CellSide
 from pyvcs.merge.tree.open.resolutions import Sides
 from pyvcs.merge.versions import Versions
 
@@ -116,10 +117,12 @@ class _OpenRows(Generic[_Matching]):
             found = with_a_side or deleted_since or elsewhere or names[place] or deleted
             yield found[0] if found else hunk.contents, hunk
 
+    def _hunks_of(self, name: Hashable) -> Versions[list[ConflictHunk]]:
+        return self._hunks.get(name, Versions([], [], []))
+
     def _merge_row(self, name: Hashable) -> Siblings[bytes]:
         if name in self._hunks or self._is_chosen_differently(name):
-            hunks = self._hunks.get(name, Versions([], [], []))
-            held = Versions(*map(Siblings.of, self._matching.row(name), hunks))
+            held = Versions(*map(Siblings.of, self._matching.row(name), self._hunks_of(name)))
             return self._merge_open_row(name, held)
         shown = self._rows[name].shown(self._head)
         return Siblings(shown, frozenset(self._rows[name]), shown)
@@ -134,7 +137,7 @@ class _OpenRows(Generic[_Matching]):
 
     def _merge_open_row(self, name: Hashable, held: Versions[Siblings[bytes]]) -> Siblings[bytes]:
         """Merge the sides of one row. If both heads have chosen one, both choices stay."""
-        ids = {hunk.id for version in self._hunks.get(name, ()) for hunk in version}
+        ids = {hunk.id for version in self._hunks_of(name) for hunk in version}
         if held.base in held.heads and ids and ids <= self._contested.unopposed:
             return merge_siblings(held)  # Only one head has resolved this very conflict.
         saved = set(filter(self._is_contested, held.ours.contents | held.theirs.contents))
@@ -162,7 +165,7 @@ class _OpenRows(Generic[_Matching]):
         """Return what the conflict file has for a row."""
         if len(row.sides) < 2 or not row.shown:
             return row.now
-        hunks = self._hunks.get(name, Versions([], [], []))
+        hunks = self._hunks_of(name)
         old = sorted(hunks.ours + hunks.theirs) or hunks.base
         contents = [row.shown, *sorted(row.sides - {row.shown})]
         sides = tuple(
@@ -208,8 +211,36 @@ class _OpenCells(_OpenRows[RowsByKey]):
                 raise InvalidDocument("a side removed the column of a conflict")
             yield row.name, row.hunk.with_contents(partial(self._matching.rewritten, table))
 
-    def _is_chosen_differently(self, _name: Hashable, /) -> bool:
-        return False  # Whole rows don't show that, because they may differ in other cells.
+    def _is_chosen_differently(self, name: Hashable, /) -> bool:
+        """Return whether an ordinary merge would drop what a head has chosen in this row."""
+        assert isinstance(name, RowName)
+        if name.key not in self._contested_keys:
+            return False
+        heads, merged = self._matching.row(name).heads, self._rows[name]
+        # If the key is repeated, a row that only one head has can simply be a new one.
+        drops_a_deletion = all(merged) and not all(heads) and not name.values
+        return drops_a_deletion or self._choices(name, heads) != self._choices(name, merged)
+
+    def _choices(self, name: RowName, rows: Iterable[bytes]) -> list[set[bytes]]:
+        """Return for each column the contested values that some versions of a row have."""
+        columns = self._result.columns
+        choices: list[set[bytes]] = [set() for _ in columns]
+        for row in filter(None, rows):
+            for index, value in enumerate(self._values(row)):
+                cells = CellSide(name.key, columns[index], value), CellSide(name.key, None, value)
+                if not self._contested_cells.isdisjoint(cells):
+                    choices[index].add(value)
+        return choices
+
+    @cached_property
+    def _contested_cells(self) -> set[CellSide]:
+        """The contested cells. A column may also have been renamed after all resolutions."""
+        columns, cells = set(self._result.columns), self._contested.cells
+        return {cell if cell.column in columns else cell._replace(column=None) for cell in cells}
+
+    @cached_property
+    def _contested_keys(self) -> set[Cells]:
+        return {cell.key for cell in self._contested.cells}
 
     def _as_written(self, name: Hashable) -> Versions[bytes]:
         assert isinstance(name, RowName)
@@ -220,19 +251,23 @@ class _OpenCells(_OpenRows[RowsByKey]):
         # A head that has deleted the row has changed none of its cells.
         old = held.base if any(held.base.contents) else Siblings(self._before_deletion(name))
         cells = held.map(lambda row: self._cells(row if any(row.contents) else old))
-        contested = self._contested_values(name)
+        rows = sorted(filter(None, held.ours.contents | held.theirs.contents))
+        is_contested = name.key in self._contested_keys
+        in_lines = self._in_contested_lines(name)
         base, *heads = cells.map(lambda row: [cell.contents for cell in row])
         # An edit counts even if it is only a side, and that head has deleted the row from its file.
         edited = [row for row, own in zip(held.heads, heads, strict=True) if own != base]
         exists = self._merge_part(
             held.map(lambda row: _part_of(row, bool)),
-            contested={True, False} if contested else set(),
-            saved={True} if edited else set(),
+            saved={True, False} if is_contested else {True} if edited else set(),
+            saved_if_open={True, False} if in_lines else set(),
         )
         if exists.contents == {False}:
             return Siblings(b"")
-        merged = [self._merge_part(each, contested, set()) for each in map(Versions, *cells)]
-        rows = sorted(filter(None, held.ours.contents | held.theirs.contents))
+        merged = [
+            self._merge_part(cell, saved=values, saved_if_open=in_lines)
+            for cell, values in zip(map(Versions, *cells), self._choices(name, rows), strict=True)
+        ]
         like = [*sorted(held.base.contents), *rows, *sorted(self._rows.get(name, ()))]
         write = partial(self._write, like=like)
         shown, *others = map(write, _sides(merged, map(self._values, rows)))
@@ -243,21 +278,15 @@ class _OpenCells(_OpenRows[RowsByKey]):
 
     def _before_deletion(self, name: RowName) -> bytes:
         """Return the row that the base has deleted, if both heads' conflicts agree on it."""
-        ours, theirs = self._hunks[name].heads
+        ours, theirs = self._hunks_of(name).heads
         bases = {hunk.base for hunk in ours + theirs}
         return bases.pop() if ours and theirs and len(bases) == 1 else b""
 
-    def _contested_values(self, name: RowName) -> set[bytes]:
-        """Return the values of a row about which both heads have resolved a conflict."""
-
-        def values_in(lines: Iterable[bytes]) -> set[bytes]:
-            # These lines may be from a version with other columns.
-            rows = (set(self._matching.cells(line)) for line in lines)
-            return {value for row in rows if row.issuperset(name.key) for value in row}
-
-        by_head = [values_in(lines) for lines in self._contested.rows]
-        by_both = set.intersection(*by_head) if by_head else set()
-        return by_both | values_in(self._contested.lines)
+    def _in_contested_lines(self, name: RowName) -> set[bytes]:
+        """Return the values of a row that was chosen as a whole, such as with its entire file."""
+        # These lines may be from a version with other columns.
+        rows = (set(self._matching.cells(line)) for line in self._contested.lines)
+        return {value for row in rows if row.issuperset(name.key) for value in row}
 
     def _cells(self, row: Siblings[bytes]) -> list[Siblings[bytes]]:
         row = Siblings(row.now or row.shown or b"", row.sides - {b""}, row.shown)
@@ -265,14 +294,18 @@ class _OpenCells(_OpenRows[RowsByKey]):
         return [_part_of(values, itemgetter(index)) for index in range(len(values.now))]
 
     def _merge_part(
-        self, versions: Versions[Siblings[Content]], contested: set[Content], saved: set[Content]
+        self,
+        versions: Versions[Siblings[Content]],
+        *,
+        saved: set[Content],
+        saved_if_open: set[Content],
     ) -> Siblings[Content]:
         """Merge a cell, or the existence of a row. Opposite choices don't cancel each other out."""
         base, ours, theirs = versions
         if base.sides.isdisjoint(ours.contents & theirs.contents):
             saved = saved | base.sides
         if any(version.sides for version in versions):
-            saved = saved | contested
+            saved = saved | saved_if_open
         return merge_siblings(versions, must_stay=saved.__contains__, shown_head=self._head)
 
     def _write(self, values: Iterable[bytes], like: Sequence[bytes]) -> bytes:

@@ -6,9 +6,11 @@ from dataclasses import replace
 
 import pytest
 
-from pyvcs.merge.conflicts.conflict import ConflictSide
+from pyvcs.merge.conflicts.conflict import ConflictHunk, ConflictSide
 from pyvcs.merge.conflicts.conflict_file import parse_conflict_file
 from pyvcs.merge.conflicts.row_hunks import file_of_rows
+from pyvcs.merge.result import ConflictKind
+from pyvcs.merge.tree.open.cell_choices import ResolvedTable, contested_cells
 from pyvcs.objects.oid import Oid
 from support.generators.pasts import Past
 
@@ -308,20 +310,123 @@ def test_the_rows_of_a_ledger_stay_in_one_conflict_despite_the_key() -> None:
     assert past.sides(past.merge(ann, bob)) == [{"f,11,219", "g,17,225"}]
 
 
-_DROPS_A_CHOICE = pytest.mark.xfail(
-    strict=True, reason="with a key, choices are compared only if a version lists the conflict"
+@with_and_without_key
+@pytest.mark.parametrize(
+    ("chosen", "opposed"), [(" c,tea", " c,soup"), (" c,tea", ""), ("", " c,soup")]
 )
+def test_a_choice_stays_although_an_equal_one_was_overruled(
+    rules: str, chosen: str, opposed: str
+) -> None:
+    past = Tables(rules)
+    start = past.in_conflict(base="a,egg c,old", ours=f"a,egg{chosen}", theirs=f"a,egg{opposed}")
+    ann, bob, cid = (past.resolve(f"a,egg{row}", start) for row in (chosen, opposed, chosen))
+    overruled = past.resolve(f"a,egg{opposed}", past.merge(ann, bob))
+    agreed = past.go_on(past.merge(ann, cid))
+    assert past.sides(past.merge(overruled, agreed)) == [{chosen.strip(), opposed.strip()}]
 
 
 @pytest.mark.parametrize(
-    "rules", [pytest.param(KEY, marks=_DROPS_A_CHOICE), "version = 1"], ids=["key", "no key"]
+    ("header", "row"),
+    [
+        ("id,dish,size", "c,{},L"),
+        ("id,meal,size", "c,{},S"),
+        ("id,new,dish,size", "c,x,{},S"),
+        ("id,new,meal,size", "c,x,{},S"),
+    ],
+    ids=["another cell", "a renamed column", "a new column", "both"],
 )
-def test_a_choice_stays_although_an_equal_one_was_overruled(rules: str) -> None:
+def test_an_overruled_choice_stays_although_the_table_has_changed(header: str, row: str) -> None:
+    past = Tables(KEY, "id,dish,size")
+    others = [f"{name},{name}{name},S" for name in "defgh"]
+    old, tea, soup = (" ".join([f"c,{dish},S", *others]) for dish in ("old", "tea", "soup"))
+    start = past.in_conflict(base=old, ours=tea, theirs=soup)
+    ann, bob, cid = (past.resolve(rows, start) for rows in (tea, soup, tea))
+    overruled = past.resolve(soup, past.merge(ann, bob))
+    rows = [row.format("tea"), *(name + row[1:].format(name * 2) for name in "defgh")]
+    changed = past.go_on(past.merge(ann, cid), {"t.csv": "\n".join([header, *rows, ""])})
+    assert past.sides(past.merge(overruled, changed)) == [{row.format("tea"), row.format("soup")}]
+
+
+def test_an_overruled_choice_stays_although_it_was_made_beside_another_undisputed_cell() -> None:
+    past = Tables(KEY, "id,dish,size")
+    start = past.in_conflict(base="a,old,S", ours="a,tea,S", theirs="a,soup,S")
+    larger = past.merge(past.edit("a,tea,L", start), past.edit("a,tea,S b,jam,S", start))
+    ann, bob = past.resolve("a,tea,S", start), past.resolve("a,soup,S", start)
+    overruled = past.resolve("a,soup,S", past.merge(ann, bob))
+    agreed = past.go_on(past.merge(ann, past.resolve("a,tea,L b,jam,S", larger)))
+    assert past.sides(past.merge(overruled, agreed)) == [{"a,tea,L", "a,soup,L"}]
+
+
+@with_and_without_key
+def test_a_kept_row_stays_although_its_opponent_has_received_another_edit(rules: str) -> None:
     past = Tables(rules)
-    start = tea_or_soup(past)
-    ann, bob, cid = (
-        past.resolve(f"a,egg b,jam c,{dish}", start) for dish in ("tea", "soup", "tea")
-    )
-    overruled = past.resolve("a,egg b,jam c,soup", past.merge(ann, bob))
+    root = past.resolve("a,egg c,old")
+    start = past.merge(past.edit("a,egg c,tea", root), past.edit("a,egg", root))
+    ann, bob = past.resolve("a,egg c,tea", start), past.resolve("a,egg", start)
+    received = past.go_on(past.merge(bob, past.edit("a,egg c,wine", root)))
+    assert past.sides(past.merge(ann, received)) == [{"c,tea", "c,wine", ""}]
+
+
+@pytest.mark.parametrize("rejected", ["a,no,no c,no,yes", "a,no,no"], ids=["a cell", "a deletion"])
+def test_an_undisputed_cell_merges_although_both_have_resolved_its_row(rejected: str) -> None:
+    past = Tables(KEY, "id,paid,sent")
+    start = past.in_conflict(base="a,no,no c,,yes", ours="a,no,no c,yes,yes", theirs=rejected)
+    ann, bob = past.resolve("a,no,no c,yes,yes", start), past.resolve("a,no,no c,yes,no", start)
+    merged = past.merge(ann, bob)
+    assert past.rows(merged) == ["a,no,no", "c,yes,no"]
+    assert not past.sides(merged)
+
+
+def test_a_cell_that_you_cleared_in_a_kept_row_stays_empty_beside_its_deletion() -> None:
+    past = Tables(KEY, "id,dish,size")
+    start = past.in_conflict(base="a,egg,S c,old,S", ours="a,egg,S c,tea,S", theirs="a,egg,S")
+    ann = past.edit("a,egg,S c,tea,", past.resolve("a,egg,S c,tea,S", start))
+    assert past.sides(past.merge(ann, past.resolve("a,egg,S", start))) == [{"c,tea,", ""}]
+
+
+@pytest.mark.parametrize(
+    ("taken", "later"),
+    [(" c,tea", " c,wine"), (" c,tea", " c,"), (" c,tea", ""), ("", " c,wine")],
+    ids=["edit", "clear", "delete", "reuse the key"],
+)
+def test_you_can_change_a_row_after_two_people_have_taken_the_same_side(
+    taken: str, later: str
+) -> None:
+    past = Tables(KEY)
+    root = past.resolve("a,egg c,old")
+    main = past.edit(f"a,egg{taken}", root)
+    ann = past.resolve(f"a,egg{taken}", past.merge(main, past.edit("a,egg c,soup", root)))
+    bob = past.resolve(f"a,ham{taken}", past.merge(main, past.edit("a,ham c,rice", root)))
+    merged = past.merge(past.edit(f"a,egg{later}", ann), bob)
+    assert past.rows(merged) == f"a,ham{later}".split()
+    assert not past.sides(merged)
+
+
+def test_choices_in_different_cells_of_a_row_are_not_opposed() -> None:
+    past = Tables(KEY, "id,dish,size")
+    root = past.resolve("c,old,S")
+    main = past.edit("c,tea,M", root)
+    ann = past.resolve("c,soup,M", past.merge(main, past.edit("c,soup,S", root)))
+    bob = past.resolve("c,tea,L", past.merge(main, past.edit("c,old,L", root)))
+    merged = past.merge(ann, bob)
+    assert past.rows(merged) == ["c,soup,L"]
+    assert not past.sides(merged)
+
+
+@pytest.mark.parametrize("opposed", [" c,soup", ""])
+def test_an_overruled_choice_stays_although_its_key_is_repeated(opposed: str) -> None:
+    past = Tables(KEY)
+    start = past.in_conflict(base="c,egg c,old", ours="c,egg c,tea", theirs=f"c,egg{opposed}")
+    ann, bob, cid = (past.resolve(f"c,egg{row}", start) for row in (" c,tea", opposed, " c,tea"))
+    overruled = past.resolve(f"c,egg{opposed}", past.merge(ann, bob))
     agreed = past.go_on(past.merge(ann, cid))
-    assert past.sides(past.merge(overruled, agreed)) == [{"c,tea", "c,soup"}]
+    assert past.sides(past.merge(overruled, agreed)) == [{"c,tea", opposed.strip()}]
+
+
+def test_short_rows_under_a_wide_header_cost_only_their_own_cells() -> None:
+    header = b"id" + b"".join(b",c%d" % number for number in range(100)) + b"\n"
+    rows = b"".join(b"%d\n" % number for number in range(100))
+    sides = ConflictSide(rows), ConflictSide(b"")
+    hunk = ConflictHunk("0" * 8, ConflictKind.CONTENTS, b"", sides, rows)
+    kept = ResolvedTable(file_of_rows([header, hunk], is_ended=True), header + rows, header + rows)
+    assert 0 < len(contested_cells([kept], [kept._replace(after=header)], ["id"])) <= len(rows)
