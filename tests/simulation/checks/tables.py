@@ -31,6 +31,7 @@ def check_merged_tables(world: World, merge: Oid) -> None:
         undisputed = _ids(*tables) - disputed
         if not merged.declares_key:
             undisputed -= _possible_replacements(*tables) & _in_conflict(merged, path)
+            undisputed -= _replacements_of_kept_rows(merged, path, disputed, *tables)
         for row_id in sorted(undisputed):
             ours, theirs, base, *other_bases = (_with_id(table, row_id) for table in tables)
             if any(other != base for other in other_bases):
@@ -67,10 +68,37 @@ def _possible_replacements(ours: list[Row], theirs: list[Row], *bases: list[Row]
     """Return the ids of the new and deleted rows, if a deletion has met a change of the same row.
 
     Without a key, a new row in the place of a deleted one may be an edit of it, so pyvcs may ask.
+    An edited row also looks deleted if its id is repeated, which then no longer identifies it.
     """
-    everywhere = _ids(ours).intersection(*map(_ids, (theirs, *bases)))
+    everywhere = _unique_ids(ours).intersection(*map(_unique_ids, (theirs, *bases)))
     changed_by_both = [row for base in bases for row in base if row not in ours + theirs]
     return _ids(ours, theirs) - everywhere if _ids(changed_by_both) - everywhere else set()
+
+
+def _replacements_of_kept_rows(
+    merged: Version,
+    path: str,
+    disputed: Tokens,
+    ours: list[Row],
+    theirs: list[Row],
+    *bases: list[Row],
+) -> set[str]:
+    """Return the ids of the new rows that are shown in conflict with a row that their side deleted.
+
+    Keeping a `disputed` row opposes its deletion just as a change does, so the same guess applies.
+    """
+    found = set()
+    for side, other in ((ours, theirs), (theirs, ours)):
+        deleted = (_ids(other) & _ids(*bases) & disputed) - _ids(side)
+        new = _ids(side) - _ids(other, *bases)
+        for question in merged.questions:
+            if question.in_sides & deleted:
+                found |= new & question.in_sides
+    return found & _ids(merged.tables[path])
+
+
+def _unique_ids(table: list[Row]) -> set[str]:
+    return {row_id for row_id, times in Counter(row["id"] for row in table).items() if times == 1}
 
 
 def _ids(*tables: list[Row]) -> set[str]:
