@@ -4,8 +4,8 @@ A conflict stores whole rows, but these don't show what two people have decided.
 `a,tea,S`. Bob first receives a new size, and then rejects `a,tea,L`, which is the same tea.
 
 Idea.        Take the rows of each resolved conflict apart into cells. A resolution decides about
-             those in which the sides differ. If it deletes the row, or keeps it against a deletion,
-             it decides about all. Anyone may still edit a cell about which nobody has disagreed.
+             those in which the sides differ. Deleting the row rejects all its cells, and keeping it
+             against a deletion chooses all. Anyone may still edit a cell that nobody has rejected.
 Cost.        Linear in the size of the table, for each resolution.
 Not handled. We don't follow a renamed column, but look for its values in the whole row.
 """
@@ -98,11 +98,11 @@ class _DecisionReader:
 
         before, after = rows_in(resolved.before), rows_in(resolved.after)
         for key, rows in listed.items():
-            # Somebody may have edited the row while its conflict was open.
-            offered = set.union(*rows, *before[key])
             columns = {cell.column for cell in disputed(rows)}
+            # Somebody may have edited the row while its conflict was open.
+            offered = _all_cells(key, [*rows, *before[key]], columns)
             in_dispute = {cell for cell in offered if cell.column in columns}
-            kept = {cell for row in after[key] for cell in row}
+            kept = _all_cells(key, after[key], columns)
             yield _Decision(
                 chosen=kept & (offered if key in deleted_by_a_side else in_dispute),
                 rejected=in_dispute - kept if kept else offered,
@@ -118,3 +118,11 @@ class _DecisionReader:
                 values = table.values(row, table.columns)
             by_key[key].append({CellSide(key, *c) for c in zip(columns, values, strict=False)})
         return by_key
+
+
+def _all_cells(key: Cells, rows: list[set[CellSide]], columns: set[Column | None]) -> set[CellSide]:
+    """Return the cells of some rows, and an empty one in each of `columns` that a row lacks."""
+    if not rows:
+        return set()
+    in_all = set.intersection(*({cell.column for cell in row} for row in rows))
+    return set.union(*rows, {CellSide(key, column, b"") for column in columns - in_all})

@@ -430,3 +430,12 @@ def test_short_rows_under_a_wide_header_cost_only_their_own_cells() -> None:
     hunk = ConflictHunk("0" * 8, ConflictKind.CONTENTS, b"", sides, rows)
     kept = ResolvedTable(file_of_rows([header, hunk], is_ended=True), header + rows, header + rows)
     assert 0 < len(contested_cells([kept], [kept._replace(after=header)], ["id"])) <= len(rows)
+
+
+def test_you_can_choose_the_empty_cell_that_a_short_row_leaves_out() -> None:
+    past = Tables(KEY, "id,dish,size")
+    start = past.in_conflict(base="c,tea,S", ours="c,tea", theirs="c,tea,M")
+    ann, bob, cid = (past.resolve(row, start) for row in ("c,tea", "c,tea,M", "c,tea"))
+    overruled = past.resolve("c,tea,M", past.merge(ann, bob))
+    agreed = past.go_on(past.merge(ann, cid))
+    assert past.sides(past.merge(overruled, agreed)) == [{"c,tea,", "c,tea,M"}]
