@@ -88,6 +88,9 @@ class _DecisionReader:
             in_conflict |= disputed(sides)
             deleted_by_a_side |= disputed([set(map(stored.key_of, side)) for side in sides])
         listed = self._cells(stored, in_conflict)
+        old_rows = (row for hunk in closed.hunks for row in stored.dialect.rows(hunk.base))
+        # The cells of an edit that has met a deletion are in dispute, too.
+        bases = self._cells(stored, (r for r in old_rows if stored.key_of(r) in deleted_by_a_side))
         # If a key is repeated, its other rows say nothing about what was chosen.
         unrelated = set(stored.dialect.rows(closed.text_with({}))) - in_conflict
 
@@ -98,7 +101,7 @@ class _DecisionReader:
 
         before, after = rows_in(resolved.before), rows_in(resolved.after)
         for key, rows in listed.items():
-            columns = {cell.column for cell in disputed(rows)}
+            columns = {cell.column for cell in disputed([*rows, *bases[key]])}
             # Somebody may have edited the row while its conflict was open.
             offered = _all_cells(key, [*rows, *before[key]], columns)
             in_dispute = {cell for cell in offered if cell.column in columns}

@@ -439,3 +439,11 @@ def test_you_can_choose_the_empty_cell_that_a_short_row_leaves_out() -> None:
     overruled = past.resolve("c,tea,M", past.merge(ann, bob))
     agreed = past.go_on(past.merge(ann, cid))
     assert past.sides(past.merge(overruled, agreed)) == [{"c,tea,", "c,tea,M"}]
+
+
+@with_and_without_key
+def test_a_kept_edit_stays_although_somebody_else_has_taken_the_base(rules: str) -> None:
+    past = Tables(rules)
+    start = past.in_conflict(base="a,egg c,old", ours="a,egg c,tea", theirs="a,egg")
+    merged = past.merge(past.resolve("a,egg c,tea", start), past.resolve("a,egg c,old", start))
+    assert past.sides(merged) == [{"c,tea", "c,old"}]
