@@ -106,8 +106,10 @@ class _DecisionReader:
             offered = _all_cells(key, [*rows, *before[key]], columns)
             in_dispute = {cell for cell in offered if cell.column in columns}
             kept = _all_cells(key, after[key], columns)
+            choices = offered if key in deleted_by_a_side else in_dispute
             yield _Decision(
-                chosen=kept & (offered if key in deleted_by_a_side else in_dispute),
+                # A table that is gone may have been renamed, with any of the choices in it.
+                chosen=choices & kept if resolved.after else choices,
                 rejected=in_dispute - kept if kept else offered,
             )
 

@@ -447,3 +447,19 @@ def test_a_kept_edit_stays_although_somebody_else_has_taken_the_base(rules: str)
     start = past.in_conflict(base="a,egg c,old", ours="a,egg c,tea", theirs="a,egg")
     merged = past.merge(past.resolve("a,egg c,tea", start), past.resolve("a,egg c,old", start))
     assert past.sides(merged) == [{"c,tea", "c,old"}]
+
+
+@with_and_without_key
+def test_a_choice_counts_in_the_commit_that_renames_its_table_a_second_time(rules: str) -> None:
+    past = Tables(rules.replace("t.csv", "*.csv"))
+    start = tea_or_soup(past)
+    ann, bob = (past.resolve(f"a,egg b,jam c,{dish}", start) for dish in ("tea", "soup"))
+
+    def renamed(commit: Oid, name: str, parent: Oid) -> Oid:
+        files = past.files(commit).items()
+        return past.commit({path.replace("t.csv", name): text for path, text in files}, parent)
+
+    cid = renamed(ann, "v.csv", renamed(start, "u.csv", start))
+    overruled = past.resolve("a,egg b,jam c,soup", past.merge(ann, bob))
+    agreed = past.go_on(past.merge(ann, cid))
+    assert past.sides(past.merge(overruled, agreed)) == [{"c,tea", "c,soup"}]
