@@ -252,14 +252,16 @@ class _OpenCells(_OpenRows[RowsByKey]):
         old = held.base if any(held.base.contents) else Siblings(self._before_deletion(name))
         cells = held.map(lambda row: self._cells(row if any(row.contents) else old))
         rows = sorted(filter(None, held.ours.contents | held.theirs.contents))
-        is_contested = name.key in self._contested_keys
         in_lines = self._in_contested_lines(name)
         base, *heads = cells.map(lambda row: [cell.contents for cell in row])
         # An edit counts even if it is only a side, and that head has deleted the row from its file.
         edited = [row for row, own in zip(held.heads, heads, strict=True) if own != base]
+        saved = {True} if edited else set()
+        if name.key in self._contested_keys:
+            saved = {True, False}  # Both the row and its deletion may be somebody's choice.
         exists = self._merge_part(
             held.map(lambda row: _part_of(row, bool)),
-            saved={True, False} if is_contested else {True} if edited else set(),
+            saved=saved,
             saved_if_open={True, False} if in_lines else set(),
         )
         if exists.contents == {False}:
