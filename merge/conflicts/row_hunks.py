@@ -8,9 +8,11 @@ Not handled. Conflicts of several rows, or of a column that was removed since.
 
 from __future__ import annotations
 
+from codecs import BOM_UTF8
 from collections import Counter, defaultdict
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import dataclass
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk
@@ -290,17 +292,40 @@ class FollowedRows:
         return updated
 
 
-def markable(stored: ConflictFile, path: bytes, content: bytes, key: Sequence[str]) -> ConflictFile:
-    """Return the conflicts that can get markers in `content`.
+@dataclass(frozen=True, slots=True)
+class Markable:
+    """A conflict `file`, its `hunks` that can get markers, and what is `now` at each one, by id."""
 
-    In a table with a key, these are the ones that are still as stored. Others would look edited.
+    file: ConflictFile
+    hunks: Sequence[ConflictHunk]
+    now: Mapping[str, bytes]
+
+
+def markable(stored: ConflictFile, path: bytes, content: bytes, key: Sequence[str]) -> Markable:
+    """Return the conflicts that can get markers in `content`. In a table, they follow their rows.
+
+    A row gets none if its sides are no longer as stored, because they would look edited.
     """
-    if not key:
-        return stored
+    by_lines = Markable(stored, stored.hunks, {hunk.id: hunk.shown for hunk in stored.hunks})
+    merged = stored.text_with({})
+    # Without a key, the sides keep their old columns, so they don't fit under another header.
+    if content == merged or (not key and _first_line(content) != _first_line(merged)):
+        return by_lines
     followed = FollowedRows(stored, path, content, key)
-    if not followed.rows:
-        return stored
-    return followed.file.without({hunk.id for hunk in {*followed.file.hunks} - {*stored.hunks}})
+    if not followed.now:
+        return by_lines
+    as_stored = {hunk.with_contents(without_ending) for hunk in stored.hunks}
+    hunks, now = [], {}
+    for hunk in followed.file.hunks:
+        row = followed.now[hunk.id]
+        now[hunk.id] = row if hunk.shown.endswith(LF) else without_ending(row)
+        if hunk.with_contents(without_ending) in as_stored:
+            hunks.append(hunk)
+    return Markable(followed.file, hunks, now)
+
+
+def _first_line(text: bytes) -> bytes:
+    return text.partition(LF)[0].removeprefix(BOM_UTF8).rstrip()
 
 
 def file_of_rows(parts: Sequence[bytes | ConflictHunk], *, is_ended: bool) -> ConflictFile:

@@ -54,13 +54,54 @@ def test_a_side_fits_after_your_own_later_edits(tmp_path: Path) -> None:
     assert table_of(bob) == "id,name,cost,bin|c,elm,3,|b,box,2,|a,Ash,7,top"
 
 
-def test_markers_follow_a_sorted_row(tmp_path: Path) -> None:
-    _, bob = in_conflict(tmp_path, anns=BASE.replace("1", "8"), bobs=BASE.replace("1", "7"))
-    commit(bob, "id,name,price|c,elm,3|b,box,2|a,ash,8|")
+def with_blocks(person: Terminal) -> str:
+    """Return the table with each block of conflict markers shortened to `[ours/base/theirs]`."""
+    block = r"<{7} .*?\n(.*?)\|{7} .*?\n(.*?)={7}\n(.*?)>{7} .*?\n"
+    return re.sub(block, r"[\1/\2/\3]", person.read("t.csv"), flags=re.DOTALL).replace("\n", "|")
+
+
+@pytest.mark.parametrize("rules", [RULES, "version = 1"], ids=["key", "no key"])
+@pytest.mark.parametrize("end", ["|", ""], ids=["final newline", "none"])
+def test_markers_follow_a_sorted_row(tmp_path: Path, rules: str, end: str) -> None:
+    anns, bobs = BASE.replace("1", "8"), BASE.replace("1", "7")
+    _, bob = in_conflict(tmp_path, anns=anns, bobs=bobs, rules=rules)
+    commit(bob, f"id,name,price|c,elm,3|b,box,2|a,ash,8{end}")
     bob.run("merge", check=False)
-    assert table_of(bob).startswith("id,name,price|c,elm,3|b,box,2|<<<<<<<")
+    assert with_blocks(bob) == "id,name,price|c,elm,3|b,box,2|[a,ash,7|/a,ash,1|/a,ash,8|]"
+    bob.write("t.csv", bob.read("t.csv").replace("box", "Box"))
     bob.run("resolve", "t.csv", "--ours")
-    assert table_of(bob) == "id,name,price|c,elm,3|b,box,2|a,ash,7|"
+    assert table_of(bob) == f"id,name,price|c,elm,3|b,Box,2|a,ash,7{end}"
+
+
+@pytest.mark.parametrize("rules", [RULES, "version = 1"], ids=["key", "no key"])
+def test_markers_do_not_show_an_adjacent_row_whose_deletion_you_took(
+    tmp_path: Path, rules: str
+) -> None:
+    anns, bobs = "id,name,price|a,ash,8|b,box,8|c,elm,3|", "id,name,price|b,box,7|c,elm,3|"
+    _, bob = in_conflict(tmp_path, anns=anns, bobs=bobs, rules=rules)
+    bob.run("merge", check=False)
+    first_id = re.findall(r"\[conflict (\w+)\]", bob.read("t.csv"))[0]
+    bob.run("resolve", "t.csv", "--id", first_id, "--ours")
+    assert with_blocks(bob) == "id,name,price|[b,box,7|/b,box,2|/b,box,8|]c,elm,3|"
+
+
+@pytest.mark.parametrize("rules", [RULES, "version = 1"], ids=["key", "no key"])
+def test_an_edited_row_has_its_own_markers_beside_another_conflict(
+    tmp_path: Path, rules: str
+) -> None:
+    anns, bobs = re.sub("[13]", "8", BASE), re.sub("[13]", "7", BASE)
+    _, bob = in_conflict(tmp_path, anns=anns, bobs=bobs, rules=rules)
+    commit(bob, "id,name,price|b,box,2|c,elm,9|a,ash,8|")
+    bob.run("merge", check=False)
+    assert with_blocks(bob).endswith("2|[c,elm,7|/c,elm,3|/c,elm,9|][a,ash,7|/a,ash,1|/a,ash,8|]")
+
+
+def test_markers_offer_no_row_under_the_wrong_header(tmp_path: Path) -> None:
+    anns, bobs = BASE.replace("2", "8"), BASE.replace("2", "7")
+    _, bob = in_conflict(tmp_path, anns=anns, bobs=bobs, rules="version = 1")
+    commit(bob, "id,price,name|a,1,ash|b,8,box|c,3,elm|")
+    bob.run("merge", check=False)
+    assert with_blocks(bob).startswith(f"[{bobs}/")
 
 
 def test_an_arriving_side_is_yours_although_it_has_their_other_cells(tmp_path: Path) -> None:
