@@ -89,7 +89,10 @@ def _replacements_of_kept_rows(
     """
     found = set()
     for side, other in ((ours, theirs), (theirs, ours)):
-        deleted = (_ids(other) & _ids(*bases) & disputed) - _ids(side)
+        missing = _ids([row for row in other if row not in side])
+        # A row whose id is unique on both sides was edited. A repeated id doesn't tell.
+        edited = _unique_ids(side) & _unique_ids(other)
+        deleted = (missing & _ids(*bases) & disputed) - edited
         new = _ids(side) - _ids(other, *bases)
         for question in merged.questions:
             if question.in_sides & deleted:
