@@ -288,8 +288,13 @@ class FollowedRows:
                     rows = self.rows[hunk.id].updated(rows)
                 elif rows:
                     rows = self._as_in_the_table(rows, hunk)
-                updated[hunk.id] = rows if hunk.shown.endswith(LF) else without_ending(rows)
+                updated[hunk.id] = _ended_like(hunk, rows)
         return updated
+
+
+def _ended_like(hunk: ConflictHunk, rows: bytes) -> bytes:
+    """Return rows for the place of a conflict, which may end a table that has no final newline."""
+    return rows if hunk.shown.endswith(LF) else without_ending(rows)
 
 
 @dataclass(frozen=True, slots=True)
@@ -315,13 +320,12 @@ def markable(stored: ConflictFile, path: bytes, content: bytes, key: Sequence[st
     if not followed.now:
         return by_lines
     as_stored = {hunk.with_contents(without_ending) for hunk in stored.hunks}
-    hunks, now = [], {}
-    for hunk in followed.file.hunks:
-        row = followed.now[hunk.id]
-        now[hunk.id] = row if hunk.shown.endswith(LF) else without_ending(row)
-        if hunk.with_contents(without_ending) in as_stored:
-            hunks.append(hunk)
-    return Markable(followed.file, hunks, now)
+    hunks = followed.file.hunks
+    return Markable(
+        followed.file,
+        hunks=[hunk for hunk in hunks if hunk.with_contents(without_ending) in as_stored],
+        now={hunk.id: _ended_like(hunk, followed.now[hunk.id]) for hunk in hunks},
+    )
 
 
 def _first_line(text: bytes) -> bytes:
