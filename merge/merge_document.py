@@ -1,7 +1,7 @@
 """Merge documents of all formats: their values with `merge_values`, and their text as well.
 
-In JSON, the values alone decide, because a program has often chosen the layout. People lay out the
-other formats, so there, a clean merge by lines may show which record or key an edit belongs to.
+If the values conflict, but the lines merge cleanly and pass our checks, the lines are the result.
+So we only stop where git doesn't if we can show what is wrong with git's result.
 """
 
 from __future__ import annotations
@@ -83,26 +83,6 @@ def merge_by_value(
     )
 
 
-def trusted_line_merge(
-    name: str, *, base: bytes, ours: bytes, theirs: bytes, rules: FileRules
-) -> bytes | None:
-    """Return the clean merge by lines of a document, if it can stand in for the merge by value.
-
-    It has to pass the checks that let lines settle a conflict in YAML. Returns None otherwise, or
-    if a version is invalid.
-    """
-    contents = base, ours, theirs
-    lines = _merge_lines(contents)
-    if lines is None:
-        return None
-    try:
-        versions = first_valid(formats_of(name, lenient=True), lambda form: _read(form, *contents))
-        merged = _merge_values(versions, rules)
-    except InvalidDocument:
-        return None
-    return lines if _check_line_merge(lines, versions, merged, rules) else None
-
-
 def _read(form: DocumentFormat, base: bytes | None, ours: bytes, theirs: bytes) -> _Documents:
     """Parse all versions. If one has several YAML documents, all become a list of documents."""
     base_document = None if base is None else form.read(base)
@@ -125,7 +105,8 @@ def _merge(
     base, ours, theirs = versions
     rules = with_toml_keys(rules, [version for version in versions if version])
     merged = _merge_values(versions, rules, shown_head)
-    if _should_try_lines(merged, ours.format) and (lines := merge_lines()):
+    # Without conflicts, lines only supply the text with its comments, and strict JSON has none.
+    if (merged.conflicts or ours.format is not JSON) and (lines := merge_lines()):
         merged_by_lines = _check_line_merge(lines, versions, merged, rules)
         if merged_by_lines:
             return lines, merged_by_lines
@@ -135,7 +116,7 @@ def _merge(
 
 
 def _merge_values(
-    versions: _Documents, rules: FileRules, shown_head: SideName | None = None
+    versions: _Documents, rules: FileRules, shown_head: SideName | None
 ) -> MergedValue:
     """Merge only the values of documents. Raises DuplicateKey if that repeats a key."""
     base, ours, theirs = versions
@@ -173,14 +154,6 @@ def _write(merged: MergedValue, versions: _Documents) -> bytes:
             return write(is_clean=False, has_copies=merged.has_rival_moves)
     pointers = ", ".join(join_pointer(conflict.path) or "/" for conflict in merged.conflicts[:3])
     raise CannotWrite(f"only lines can show the changes of both sides at {pointers}")
-
-
-def _should_try_lines(merged: MergedValue, form: DocumentFormat) -> bool:
-    """Return whether a merge by lines could do better than this merge by value."""
-    if merged.conflicts:
-        return form.name not in JSON_FORMATS
-    # Without conflicts, lines only supply the text with its comments, and strict JSON has none.
-    return form is not JSON
 
 
 def _check_keys(base: Document | None, ours: Document, theirs: Document, merged: Json) -> None:

@@ -18,8 +18,8 @@ Suppose that Ann and Bob both change "port" in app.json. Their conflict takes th
 A `FileConflict` is never stored. It describes a merge of one file in memory, as for `merge-file`,
 git's merge driver and suggestions.
 
-messages.py formats a conflict as a sentence, or for `--json`. line_suggestion.py suggests
-resolutions for a whole file, using the merge rules from file_rules.py. identity_rules.py finds a
+messages.py formats a conflict as a sentence, or for `--json`. cell_suggestion.py suggests
+a resolution for a whole table, using the merge rules from file_rules.py. identity_rules.py finds a
 rule that would have avoided many conflicts. side_commits.py keeps them all out of private commits.
 
 The other parts follow the life of a conflict, which docs/guides/conflicts.md shows in a diagram:

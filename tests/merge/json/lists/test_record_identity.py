@@ -10,7 +10,7 @@ import yaml
 
 from pyvcs.merge import Merged, merge_file, merge_json, suggest
 from pyvcs.merge.json.check_line_merge import has_both_edits
-from support.file_merges import merge_trusting_lines
+from support.file_merges import merge_and_suggest
 
 DETAILS = {"team": "shop", "city": "Oslo", "floor": 3, "admin": False}
 
@@ -149,7 +149,7 @@ def test_lines_bypass_no_rule_inside_a_lookalike() -> None:
 def test_lines_merge_a_lookalike_that_a_built_in_identity_does_not_fit() -> None:
     lists = replaced_and_edited({"title": "Mill"}, {"title": "Old mill"})
     texts = {side: json.dumps({"features": lists[side]}, indent=2).encode() for side in lists}
-    assert merge_trusting_lines("a.geojson", **texts).is_clean
+    assert merge_and_suggest("a.geojson", **texts).is_clean
 
 
 @pytest.mark.parametrize("pointer", ["/shop", "/shop/staff", "/shop.staff"])

@@ -1,6 +1,6 @@
-"""Suggest resolving all stored conflicts of a file: JSON by its lines, or a table by its cells.
+"""Suggest resolving all stored conflicts of a table by merging its cells.
 
-Idea.        A conflict file stores the conflicting values, but not the lines that they were on. So
+Idea.        A conflict file stores the conflicting rows, but not what else each side changed. So
              we read the file from the two commits that wrote the sides, and from their merge base.
              We merge these versions twice: as usual, and as suggested. The difference between the
              two results is an ordinary edit, which we merge into the working file, because that may
@@ -13,56 +13,17 @@ Not handled. Conflicts that come from an uncommitted edit, a stash, or a merge o
 
 from __future__ import annotations
 
-from collections import Counter
-from dataclasses import replace
-
 from pyvcs.conflicts.file_rules import rules_of_file
 from pyvcs.conflicts.side_commits import SideCommits
 from pyvcs.merge.conflicts.conflict import ConflictForm
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
-from pyvcs.merge.conflicts.value_hunks import encode_value
 from pyvcs.merge.driver import merge_versions
-from pyvcs.merge.file_format import JSON_FORMATS, format_of
-from pyvcs.merge.json.value_conflict import ValueConflicts
-from pyvcs.merge.result import ConflictKind, Suggestion
 from pyvcs.merge.rules.rules import merge_format
 from pyvcs.merge.suggestions.suggest_cells import MergedCells, merge_cells
-from pyvcs.merge.suggestions.suggest_lines import suggest_lines
 from pyvcs.merge.versions import Versions
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import content_at
 from pyvcs.replica import Replica
-
-
-def line_suggestion(
-    replica: Replica, path: bytes, file: ConflictFile, content: bytes | None
-) -> Suggestion | None:
-    """Suggest resolving all conflicts of a JSON file by merging it line by line instead.
-
-    `content` is the working file without conflict markers, and the suggestion's value is a complete
-    replacement for it. Returns None if there is nothing to suggest.
-    """
-    commit = replica.refs.position.commit
-    is_json = (file.format or format_of(path, content)) in JSON_FORMATS
-    if not is_json or commit is None or content is None:
-        return None
-    versions = _versions_of_writers(replica, commit, path, file)
-    if versions is None or not versions.base:
-        return None
-    base, ours, theirs = versions
-    rules = rules_of_file(replica, commit, path)
-    suggestion = suggest_lines(path, rules, base=base, ours=ours, theirs=theirs)
-    if suggestion is None:
-        return None
-    repeated = merge_versions(path, base=base, ours=ours, theirs=theirs, rules=rules)
-    if not _are_stored_in(file, repeated.value_conflicts):
-        return None
-    with_later_edits = merge_versions(
-        path, base=repeated.content, ours=content, theirs=suggestion.value, rules=rules
-    )
-    if not with_later_edits.is_clean:
-        return None
-    return replace(suggestion, value=with_later_edits.content)
 
 
 def merged_cells(
@@ -107,19 +68,3 @@ def _versions_of_writers(
     if ours is None or theirs is None:
         return None
     return Versions(base=base or b"", ours=ours, theirs=theirs)
-
-
-def _are_stored_in(file: ConflictFile, conflicts: ValueConflicts) -> bool:
-    """Return whether a conflict file lists exactly the given conflicts.
-
-    Conflicts over list order are stored in a different form, so only their number is compared.
-    """
-    found = Counter(
-        ConflictKind.ORDER if conflict.is_order else frozenset(map(encode_value, conflict.sides))
-        for conflict in conflicts
-    )
-    stored = Counter(
-        ConflictKind.ORDER if hunk.kind is ConflictKind.ORDER else frozenset(hunk.contents)
-        for hunk in file.hunks
-    )
-    return found == stored
