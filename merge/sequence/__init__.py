@@ -5,6 +5,7 @@
     diff.py          turns one matching into a Hunk for each change
     diff3.py         turns two matchings into a MergedSequence of Chunks (merge/result.py)
     merge_order.py   merges the order of unique items, such as keys, into a MergedOrder
+    sort_order.py    finds out how the rows of a table or the records of a list are sorted
 
 Why not take any shortest edit script? There are often several, and the choice decides which edits
 conflict. matching.py follows git's choice, so a change there changes the results of merges.

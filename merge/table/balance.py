@@ -7,9 +7,9 @@ from collections.abc import Hashable, Iterable, Iterator, Sequence
 from itertools import filterfalse, islice, pairwise, product
 from typing import NamedTuple, TypeAlias
 
+from pyvcs.merge.sequence.sort_order import CONTEXT
 from pyvcs.merge.table.dialect import Cells, Table
 from pyvcs.merge.table.matched_rows import MatchedRows
-from pyvcs.merge.table.row_order import CONTEXT
 
 _Pair: TypeAlias = tuple[Cells, Cells]
 

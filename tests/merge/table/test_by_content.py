@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pyvcs.merge.driver import merge_versions
-from pyvcs.merge.table.row_order import CONTEXT
+from pyvcs.merge.sequence.sort_order import CONTEXT
 from pyvcs.merge.text.conflict_markers import Labels
 from support.counted_work import at_most_steps
 from support.mirrored import merge_texts, with_side
