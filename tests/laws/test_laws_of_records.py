@@ -1,8 +1,6 @@
 """Each format that holds records, against each law, on replicas that sync in a random order.
 
-A new format is a line in `FORMATS`, and a new law a function in `LAWS`. Each cell must hold, unless
-`EXCEPTIONS` says why not. Then it must fail, so that no reason outlives its cause, and it must hold
-with each rule that the exception names.
+A new format is a line in `FORMATS`, and a new law a function in `LAWS`. Each cell must hold.
 """
 
 from __future__ import annotations
@@ -53,6 +51,15 @@ def write_list(records: Records) -> str:
     return json.dumps([{"id": key, "note": note} for key, note in records.items()], indent=1)
 
 
+def list_with(field: str) -> Format:
+    """Return a JSON list whose records have their id in a field that pyvcs doesn't trust."""
+    return Format(
+        "a.json",
+        lambda records: write_list(records).replace('"id"', f'"{field}"'),
+        lambda text: json.loads(text.replace(f'"{field}"', '"id"')),
+    )
+
+
 def write_object(records: Records) -> str:
     return json.dumps({key: {"note": note} for key, note in records.items()}, indent=1)
 
@@ -74,6 +81,8 @@ CSV = Format(
 
 FORMATS = {
     "JSON list": Format("a.json", write_list, json.loads),
+    "JSON list with names": list_with("name"),
+    "JSON list without ids": list_with("code"),
     "YAML list": Format(
         "a.yaml", each_as("- id: %s\n  note: %s\n"), lambda text: yaml.load(text, yaml.CSafeLoader)
     ),
@@ -228,25 +237,6 @@ LAWS: list[Law] = [
 ]
 
 
-@dataclass(frozen=True)
-class Exemption:
-    """Why a cell doesn't hold, as the law's assertion says it, and the rules that help."""
-
-    reason: str
-    rules: tuple[str, ...]
-
-
-# Replicas that merge the same additions in different orders seem to have moved these records.
-CROSSING = Exemption("a conflict about order", ('order = "free"', 'order = "appended"'))
-
-EXCEPTIONS: dict[tuple[str, Law], Exemption] = {
-    ("JSON list", additions_arrive_without_a_conflict): CROSSING,
-    ("YAML list", additions_arrive_without_a_conflict): CROSSING,
-    ("TOML list", additions_arrive_without_a_conflict): CROSSING,
-    ("Kubernetes", additions_arrive_without_a_conflict): CROSSING,
-}
-
-
 @pytest.mark.parametrize("name", FORMATS)
 def test_records_merge_around_a_conflict_in_a_short_story(name: str) -> None:
     open_conflict_hides_no_other_change(Story(FORMATS[name], seed=0, rounds=2))
@@ -256,27 +246,5 @@ def test_records_merge_around_a_conflict_in_a_short_story(name: str) -> None:
 @pytest.mark.parametrize("name", FORMATS)
 @pytest.mark.parametrize("law", LAWS)
 def test_each_format_keeps_each_law(name: str, law: Law) -> None:
-    form = FORMATS[name]
-    if exemption := EXCEPTIONS.get((name, law)):
-        form = replace(form, rule=exemption.rules[0])
     for seed in seed_range(3):  # three, four and five replicas
-        law(Story(form, seed))
-
-
-def failures(form: Format, law: Law) -> Iterator[tuple[int, AssertionError]]:
-    """Yield the seeds that break a law. They depend on commit ids, so each engine has others."""
-    for seed in range(2, 200, 3):  # five replicas
-        try:
-            law(Story(form, seed))
-        except AssertionError as error:
-            yield seed, error
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(("name", "law"), EXCEPTIONS)
-def test_each_exception_occurs_and_its_rules_prevent_it(name: str, law: Law) -> None:
-    exemption = EXCEPTIONS[name, law]
-    seed, error = next(failures(FORMATS[name], law))
-    assert str(error).startswith(exemption.reason)
-    for rule in exemption.rules:
-        law(Story(replace(FORMATS[name], rule=rule), seed))
+        law(Story(FORMATS[name], seed))

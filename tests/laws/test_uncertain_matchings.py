@@ -35,14 +35,14 @@ def note(text: str) -> Any:
 
 
 DOUBTS = {
-    "new or edited": versions(bills("b1 a0"), bills("b1"), bills("a1")),
+    "new or edited": versions(bills("b1 a0"), bills("b1"), bills("c2")),
     "which twin": versions(bills("b1 a1 a1"), bills("b1 a1"), bills("a2 a1")),
     "sides of two lengths": versions(bills("a0 b1"), [], bills("c2 d3 e4")),
     "moved or edited": versions(bills("a0 b0"), bills("b0 a0"), bills("a1 b0")),
 }
 UNRELATED = {
     "value": versions([note("0")], [note("1")], [note("2")]),
-    "order": versions([], [{"x": 1}], [{"y": 2}]),
+    "order": versions([], [1], [2]),
 }
 UNDISPUTED = versions(
     [{"wall": 0}, note("door") | {"room": "hall"}, {"fence": 0}],
@@ -229,7 +229,8 @@ def test_a_writer_still_replaces_their_side_after_an_edit_beside_it() -> None:
     ],
 )
 def test_you_are_not_asked_twice_about_one_record(ours: str, theirs: str) -> None:
-    assert len(kinds(versions(bills("a0 b1 c2"), bills(ours), bills(theirs)))) == 1
+    lists: dict[str, Any] = versions(bills("a0 b1 c2"), bills(ours), bills(theirs))
+    assert len(merge_json(**lists, rules={"": {"ordered": True}}).conflicts) == 1
 
 
 def test_two_new_lists_are_not_united_silently_beside_a_conflict() -> None:

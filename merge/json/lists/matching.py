@@ -12,11 +12,13 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection, Hashable, Iterable, Mapping, Sequence
+from dataclasses import replace
 from functools import cached_property
 from types import MappingProxyType
 from typing import TypeAlias
 
 from pyvcs.merge.json.equality import ValueKeys, canonical_text, equal_values
+from pyvcs.merge.json.lists.free_order import settle_order
 from pyvcs.merge.json.lists.name_items import ItemNames, name_items
 from pyvcs.merge.json.lists.sorted_lists import sort_key
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
@@ -43,7 +45,7 @@ class Matching:
             dict(zip(names, items, strict=True))
             for names, items in zip(naming.names, lists, strict=True)
         ]
-        self.order = _order(self.versions, rule)
+        self.order = _order(self.versions, rule, naming)
 
     def item(self, name: Hashable) -> Triple:
         """Return the versions of an item."""
@@ -85,7 +87,7 @@ def match_records(
     rule = merge.rule_at(path)
     is_strict = merge.rules.has_strict_items(path, length=max(map(len, lists)))
     naming = name_items(lists, rule, merge.keys, is_strict=is_strict, doubts=doubts)
-    return Matching(lists, naming, rule)
+    return Matching(lists, replace(naming, has_free_moves=merge.rules.has_virtual_base), rule)
 
 
 def match_by_position(lists: Lists, rule: ValueRule) -> Matching:
@@ -94,7 +96,7 @@ def match_by_position(lists: Lists, rule: ValueRule) -> Matching:
     return Matching(lists, ItemNames(names), rule)
 
 
-def _order(versions: Sequence[Items], rule: ValueRule) -> MergedOrder[Hashable]:
+def _order(versions: Sequence[Items], rule: ValueRule, naming: ItemNames) -> MergedOrder[Hashable]:
     """Return the items that are kept, in order, with the conflicts that no rule resolves."""
     base, ours, theirs = versions
     kept = ours.keys() & theirs.keys()
@@ -110,7 +112,11 @@ def _order(versions: Sequence[Items], rule: ValueRule) -> MergedOrder[Hashable]:
         kept=kept,
         ranks=(_RunRank(base, ours, rule), _RunRank(base, theirs, rule)),
     )
-    return order if rule.has_positions and not rule.union else MergedOrder(order.items)
+    if rule.union or not rule.has_positions:
+        return MergedOrder(order.items)
+    if naming.has_free_order and order.conflicts:
+        return settle_order(order, versions, rule, has_free_moves=naming.has_free_moves)
+    return order
 
 
 class _RunRank:

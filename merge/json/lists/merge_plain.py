@@ -5,15 +5,18 @@ Idea.        diff3 matches the values (see plain_lists.py). If the lists may be 
              result has a value twice, although no version repeats any, ask for a review.
              Such a review covers whole runs of changed items, because neighbours may belong
              together, like an option and its value.
+             If both sides insert distinct strings at one position, all stay: see string_lists.py.
 """
 
 from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection, Hashable
+from dataclasses import replace
 from typing import TypeAlias
 
 from pyvcs.merge.json.equality import ValueKeys, all_differ, equal_values
+from pyvcs.merge.json.lists.free_order import has_three_orders
 from pyvcs.merge.json.lists.matching import (
     Lists,
     Matching,
@@ -25,7 +28,9 @@ from pyvcs.merge.json.lists.matching import (
     report_review,
     trivial_merge,
 )
+from pyvcs.merge.json.lists.name_items import ItemNames
 from pyvcs.merge.json.lists.plain_lists import comparable, has_repeats, may_be_vectors, name_values
+from pyvcs.merge.json.lists.string_lists import are_distinct_strings, may_match_by_value
 from pyvcs.merge.json.value import ABSENT, Json
 from pyvcs.merge.json.value_merge import ValueMerge
 from pyvcs.merge.json.value_rules import NO_RULE, Path, ValueRule
@@ -38,9 +43,14 @@ def merge_plain(merge: ValueMerge, path: Path, lists: Lists) -> list[Json] | Non
     """Merge plain values by diff3. Return None if only the whole lists are safe resolutions."""
     rule = merge.rule_at(path)
     matching = _match_plain(lists, rule, merge.keys, item_by_item=rule.union)
+    is_open = matching is None or matching.naming.ambiguous or matching.order.conflicts
+    if is_open and _has_free_order(merge, path, lists):
+        matching = _match_strings(merge, rule, lists, by_diff3=matching)
     if matching is None:
         return None
     in_conflict = matching.naming.ambiguous
+    if matching.naming.has_free_order:
+        in_conflict |= matching.in_open_order()  # These are rivals, so a side must be one of them.
     if in_conflict and (added_twice := _added_at_two_positions(matching, merge.keys)):
         # A review would check only the shown side, so widen the conflict to both additions.
         names = _chunks_with_values(matching, added_twice, merge.keys)
@@ -97,6 +107,26 @@ def _match_plain(
         if not naming.ambiguous:
             return by_position  # the values are the same, and comments stay where they are
     return matching
+
+
+def _has_free_order(merge: ValueMerge, path: Path, lists: Lists) -> bool:
+    """Return whether lists have distinct strings, and no rule says how to treat their order."""
+    rule = merge.rule_at(path)
+    is_strict = merge.rules.has_strict_items(path, length=max(map(len, lists)))
+    return not (rule.ordered or rule.union or is_strict) and are_distinct_strings(lists)
+
+
+def _match_strings(
+    merge: ValueMerge, rule: ValueRule, lists: Lists, *, by_diff3: Matching | None
+) -> Matching | None:
+    """Match distinct strings in a free order: as diff3 did, or by value if only moves stop it."""
+    if by_diff3 is None or by_diff3.naming.ambiguous:
+        strings = comparable(lists, merge.keys)
+        has_free_moves = merge.rules.has_virtual_base
+        if may_match_by_value(strings) and (has_free_moves or not has_three_orders(strings)):
+            naming = ItemNames(strings, has_free_order=True, has_free_moves=has_free_moves)
+            return Matching(lists, naming, rule)
+    return by_diff3 and Matching(lists, replace(by_diff3.naming, has_free_order=True), rule)
 
 
 def _has_first_repeat(merged: list[Json], lists: Lists, keys: ValueKeys) -> bool:

@@ -10,11 +10,9 @@ Not handled. Taking a side may still drop or double a record. `merge_lists` chec
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
-from itertools import pairwise
+from collections.abc import Hashable
 
 from pyvcs.merge.json.equality import ValueKeys, all_differ
-from pyvcs.merge.json.lists.match_items import PERMANENT_IDS, field_ids, qualified_name
 from pyvcs.merge.json.lists.matching import (
     Items,
     Lists,
@@ -35,7 +33,6 @@ from pyvcs.merge.json.value_conflict import with_disputed
 from pyvcs.merge.json.value_merge import ValueMerge
 from pyvcs.merge.json.value_rules import Path, ValueRule
 from pyvcs.merge.result import ConflictKind
-from pyvcs.merge.sequence.merge_order import OrderConflict
 
 
 def merge_records(merge: ValueMerge, path: Path, lists: Lists) -> list[Json] | None:
@@ -69,9 +66,8 @@ def merge_new_records(
 def _merge_traced(merge: ValueMerge, path: Path, matching: Matching) -> list[Json]:
     """Merge records, or the items of a set. Ask for a review if their matching is uncertain."""
     items, in_conflict = merge_items(merge, path, matching)
-    rule = merge.rule_at(path)
-    if rule.has_positions:
-        report_orders(merge, path, items, _open_orders(merge, rule, matching, items))
+    if merge.rule_at(path).has_positions:
+        report_orders(merge, path, items, matching.order.conflicts)
         report_uncertainty(merge, path, matching, items, in_conflict)
     return as_list(merge, matching, items)
 
@@ -121,8 +117,7 @@ def _merge_beside_untraced(merge: ValueMerge, path: Path, matching: Matching) ->
     >>> merge_json(base=[a, b], ours=renamed, theirs=[a, b | {"read": True}]).take("theirs")
     [{'isbn': 'a'}, {'isbn': 'b', 'read': True}]
     """
-    rule = merge.rule_at(path)
-    disputed = all_doubts(matching, rule, merge.keys)
+    disputed = all_doubts(matching, merge.rule_at(path), merge.keys)
     if disputed is None:
         return None
     if not merge.is_preview:  # A preview in a preview would double the work at each level.
@@ -136,8 +131,7 @@ def _merge_beside_untraced(merge: ValueMerge, path: Path, matching: Matching) ->
     given = {name: item for name, item in shown.items() if name in disputed}
     layout = _layout(matching, shown, disputed)
     merged, _ = merge_items(merge, path, matching, names=layout, given=given)
-    open_orders = _open_orders(merge, rule, matching, merged)
-    report_orders(merge, path, merged, open_orders, left_out=disputed)
+    report_orders(merge, path, merged, matching.order.conflicts, left_out=disputed)
 
     sides = []
     for version in matching.versions:
@@ -162,57 +156,3 @@ def _records_with_two_sides(preview: ValueMerge, path: Path, matching: Matching)
     names = list(merged)
     hiding = [conflict for conflict in preview.conflicts if conflict.hides_sides]
     return {names[int(conflict.path[len(path)])] for conflict in hiding}
-
-
-def _open_orders(
-    merge: ValueMerge, rule: ValueRule, matching: Matching, items: Items
-) -> list[OrderConflict[Hashable]]:
-    """Return the stretches of a list of records whose order a person has to choose."""
-    return [run for run in matching.order.conflicts if not _only_adds_ids(merge, rule, items, run)]
-
-
-def _only_adds_ids(
-    merge: ValueMerge, rule: ValueRule, items: Items, run: OrderConflict[Hashable]
-) -> bool:
-    """Return whether the sides only insert records with different ids, so that any order will do.
-
-    A guessed `name` is not enough, because two names can mean one thing. An inserted record may be
-    a moved one, since replicas that merge in different orders seem to move their new records.
-    """
-    order_matters = rule.ordered or rule.content  # The cells of a notebook have `content`.
-    if order_matters:
-        return False
-    on_a_side = {*run.ours, *run.theirs}
-    if not on_a_side.issuperset(run.base):
-        return False  # Both sides deleted a record, so both new ones may replace it.
-    if _adds_among_deleted(run.ours, items) or _adds_among_deleted(run.theirs, items):
-        return False
-    shared = set(run.ours).intersection(run.theirs)
-    our_order = [name for name in run.ours if name in shared]
-    their_order = [name for name in run.theirs if name in shared]
-    if our_order != their_order:
-        return False
-    records = [items[name] for name in on_a_side if name in items]
-    return have_ids(records, rule, merge.keys)
-
-
-def _adds_among_deleted(side: Sequence[Hashable], kept: Items) -> bool:
-    """Return whether a side put a record between two that the other side deleted or replaced.
-
-    Ann renames the steps `build` and `deploy`, and Bob adds a check between them. Her new steps
-    stay together, so his check would run too early or too late.
-    """
-    deleted = [index for index, name in enumerate(side) if name not in kept]
-    return any(later - earlier > 1 for earlier, later in pairwise(deleted))
-
-
-def have_ids(records: Sequence[Json], rule: ValueRule, keys: ValueKeys) -> bool:
-    """Return whether each record has its own id: a rule's, a permanent or a Kubernetes one."""
-    if callable(rule.merge_key):
-        columns = rule.merge_key([records])
-    elif rule.merge_key:
-        columns = [field_ids(records, rule.merge_key, keys)]
-    else:
-        columns = [field_ids(records, field, keys) for field in PERMANENT_IDS]
-        columns.append(list(map(qualified_name, records)))
-    return any(None not in ids and len(set(ids)) == len(ids) for ids in columns)

@@ -122,6 +122,8 @@ def _disagreeing_matching(first: Matching, rule: ValueRule, keys: ValueKeys) -> 
         return None
     mirrored = [version[::-1] for version in lists]
     from_the_end = Matching(mirrored, name_items(mirrored, rule, keys), rule)
+    if first.naming.has_free_order and _differ_only_in_order(first, from_the_end, keys):
+        return None
     return None if from_the_end.agrees(first.items()[::-1]) else from_the_end
 
 

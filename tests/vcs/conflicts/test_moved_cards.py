@@ -71,9 +71,9 @@ def test_each_gets_the_side_that_they_ask_for(
 
 
 def test_each_gets_their_own_order(tmp_path: Path) -> None:
-    moved, edited = CARD | {"tags": ["red", "big"]}, CARD | {"tags": ["red", "new"]}
+    moved, edited = CARD | {"tags": ["red", 1]}, CARD | {"tags": ["red", 2]}
     mover, editor, _ = diverged(tmp_path, moved=moved, edited=edited)
-    for replica, tags in ((mover, ["red", "big", "new"]), (editor, ["red", "new", "big"])):
+    for replica, tags in ((mover, ["red", 1, 2]), (editor, ["red", 2, 1])):
         assert not resolve(replica, b"board.json", take="ours").left
         result = json.loads(files_in(root_of(replica))["board.json"])
         assert result == board("done", CARD | {"tags": tags})
