@@ -6,6 +6,7 @@ import json
 import re
 import shlex
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -45,13 +46,20 @@ class Format:
         return ["resolve", self.name, *(word for name in self.key for word in ("--identity", name))]
 
 
-RECORD = '{"sku": "%s", "price": %d, "shelf": %d}'
+with_numbers = partial(Format, skus=("311", "512", "713"))
+"""A number doesn't identify a record of a document, as a unique string would."""
+
+RECORD = '{"sku": %s, "price": %d, "shelf": %d}'
 FORMATS = {
     "csv": Format("t.csv", "%s,%d,%d\n", "sku,price,shelf\n%s"),
-    "json": Format("t.json", RECORD, "[\n%s\n]\n", ",\n"),
-    "yaml": Format("t.yaml", "- sku: %s\n  price: %d  # net\n  shelf: %d\n", "# stock\nitems:\n%s"),
-    "toml": Format("t.toml", '[[shop.items]]\nsku = "%s"\nprice = %d\nshelf = %d\n', "%s", "\n"),
-    "nested": Format("t.json", RECORD, '{"2024": [{"id": "a", "items": [\n%s\n]}]}\n', ",\n"),
+    "json": with_numbers("t.json", RECORD, "[\n%s\n]\n", ",\n"),
+    "yaml": with_numbers(
+        "t.yaml", "- sku: %s\n  price: %d  # net\n  shelf: %d\n", "# stock\nitems:\n%s"
+    ),
+    "toml": with_numbers(
+        "t.toml", "[[shop.items]]\nsku = %s\nprice = %d\nshelf = %d\n", "%s", "\n"
+    ),
+    "nested": with_numbers("t.json", RECORD, '{"2024": [{"id": "a", "items": [\n%s\n]}]}\n', ",\n"),
     "two columns": Format(
         "t.csv",
         "%s,%d,%d\n",
@@ -66,7 +74,7 @@ FORMATS = {
         "[\n%s\n]\n",
         ",\n",
         ("sku", "size"),
-        ('a", "size": "S', 'a", "size": "M', 'b", "size": "S'),
+        ('"a", "size": "S"', '"a", "size": "M"', '"b", "size": "S"'),
     ),
 }
 CSV, JSON = FORMATS["csv"], FORMATS["json"]
@@ -314,7 +322,7 @@ def test_a_third_side_stays(tmp_path: Path, file: Format, arrives: str) -> None:
     watch_once(third)
     conflicts = json.loads(third.run("conflicts", "--json", check=False).out)
     text = third.read(file.name)
-    assert file.record % ("elm", 4, 9) in text
+    assert file.record % (file.skus[2], 4, 9) in text
     text += "".join(side["text"] for conflict in conflicts for side in conflict["sides"])
     assert all(value in text for value in ("202", "303", "808"))
 

@@ -26,7 +26,7 @@ class Case(NamedTuple):
 
 
 def account(user: str, visits: int, *, admin: bool = False) -> str:
-    details = {"team": "shop", "city": "Oslo", "floor": 3, "desk": 7}
+    details = {"team": 4, "room": 12, "floor": 3, "desk": 7}
     return json.dumps([{"user": user, **details, "admin": admin, "n": visits}])
 
 

@@ -1,15 +1,15 @@
 """Find list records that one side edited, while the other may have replaced them by similar ones.
 
-Idea.        If a record has no id or name, any of its strings or numbers may be what identifies it.
-             Say Ann changes the `street` of an address, and Bob changes its `floor`. She may mean
-             another house, to which his edit doesn't apply. So if both sides changed a record, we
-             report it unless they kept the same strings and numbers of the base. Adding a member,
-             flipping a boolean or editing a nested list of records doesn't count.
-             Nor do we report a large record that keeps many strings that no other record has.
+Idea.        Say Ann changes the `street` of an address without an id, and Bob changes its `floor`.
+             She may mean another house, to which his edit doesn't apply. We take it for the same
+             record if more unique strings stay, such as a `sku`, than any side has changed, and
+             none passed between records. Otherwise, any string or number may be what identifies
+             it, so we report it unless both sides kept the same ones. Adding a member, flipping a
+             boolean or editing a nested list of records doesn't count.
 Invariant.   A reported record only leads to a conflict. It never changes how items are matched.
 Cost.        Linear in the size of the lists.
-Not handled. A replacement that differs only in the ways that don't count, or that keeps that many
-             unique strings. Declare the rule `strict` to catch those.
+Not handled. A replacement that keeps most unique strings, like a payment with a new payee but
+             the same date and memo. Declare the rule `strict` to catch those.
 """
 
 from __future__ import annotations
@@ -20,11 +20,8 @@ from itertools import repeat
 
 from pyvcs.merge.json.equality import ValueKeys, all_differ
 from pyvcs.merge.json.lists.match_items import ListVersion, can_be_id, identity_of, is_record
-from pyvcs.merge.json.lists.unique_strings import FieldString, UniqueStrings, strings_of
+from pyvcs.merge.json.lists.unique_strings import UniqueStrings
 from pyvcs.merge.json.value import Json
-
-MIN_UNIQUE_STRINGS = 10
-"""How many unique strings identify a record. A payment can keep a few, but have a new payee."""
 
 
 def lookalikes(
@@ -41,7 +38,8 @@ def lookalikes(
     without_id = base.without_id(range(len(base.items)))
     # If only some steps of a workflow have an `id`, the others may still have a name of their own.
     holders = Counter(identity_of(base.items[index], keys) for index in without_id)
-    unique: UniqueStrings | None = None
+    unique = UniqueStrings(base.items, keys)
+    in_sides = [UniqueStrings([*side.values()], keys) for side in (ours, theirs)]
     for index in without_id:
         old = base.items[index]
         versions = old, ours.get(index, old), theirs.get(index, old)
@@ -50,10 +48,8 @@ def lookalikes(
         if _keeps_identity(versions, keys) and holders[identity_of(old, keys)] == 1:
             continue
         in_base, in_ours, in_theirs = (set(_possible_ids(version, keys)) for version in versions)
-        if in_base & in_ours == in_base & in_theirs:
-            continue
-        unique = unique or UniqueStrings(base.items, keys)  # Most merges never need them.
-        if not _keeps_unique_strings(unique.of(index), versions, keys):
+        sides = [*zip(versions[1:], in_sides, strict=True)]
+        if in_base & in_ours != in_base & in_theirs and not unique.identify(index, sides):
             yield index
 
 
@@ -61,19 +57,6 @@ def _keeps_identity(versions: tuple[Json, Json, Json], keys: ValueKeys) -> bool:
     """Return whether all versions of a record have the same id, or else the same name."""
     base, ours, theirs = (identity_of(version, keys) for version in versions)
     return base is not None and base == ours == theirs
-
-
-def _keeps_unique_strings(
-    unique: set[FieldString], versions: tuple[Json, Json, Json], keys: ValueKeys
-) -> bool:
-    """Return whether all versions of a record have enough of its `unique` strings.
-
-    Each field and each string counts once, or else a user's many permissions would be enough.
-    """
-    kept = unique.intersection(*(strings_of(side, keys) for side in versions[1:]))
-    fields = {field for field, _ in kept}
-    strings = {string for _, string in kept}
-    return min(len(fields), len(strings)) >= MIN_UNIQUE_STRINGS
 
 
 def _possible_ids(value: Json, keys: ValueKeys) -> Iterator[Hashable]:

@@ -13,8 +13,9 @@ from pyvcs.merge import Merged, merge_file, merge_json
 
 
 def _versions(rows: list[Any], their_field: str = "b") -> dict[str, Any]:
-    base = [row | {"a": 0, "b": 0} for row in rows]
-    ours, theirs = ([row | edit for row in base] for edit in ({"a": 1}, {their_field: 2}))
+    """Return lists in which our side changes a unique string, and so may replace, each row."""
+    base = [row | {"a": f"old {n}", "b": 0} for n, row in enumerate(rows)]
+    ours, theirs = ([row | edit for row in base] for edit in ({"a": "new"}, {their_field: 2}))
     return {"base": {"rows": base}, "ours": {"rows": ours}, "theirs": {"rows": theirs}}
 
 

@@ -11,7 +11,7 @@ from support.generators.pasts import Past
 
 def test_a_later_edit_of_a_record_does_not_go_to_its_lookalike() -> None:
     past = Past()
-    ann = {"user": "Ann", "team": "shop", "city": "Oslo", "floor": 3}
+    ann = {"user": "Ann", "team": "shop", "room": 12, "floor": 3}
     base = past.commit({"a.json": json.dumps([ann])})
     sides = ann | {"user": "Eve"}, ann | {"floor": 4}
     merge = past.merge(*(past.commit({"a.json": json.dumps([side])}, base) for side in sides))

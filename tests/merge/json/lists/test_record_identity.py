@@ -12,7 +12,8 @@ from pyvcs.merge import Merged, merge_file, merge_json, suggest
 from pyvcs.merge.json.check_line_merge import has_both_edits
 from support.file_merges import merge_and_suggest
 
-DETAILS = {"team": "shop", "city": "Oslo", "floor": 3, "admin": False}
+DETAILS = {"team": 7, "room": 12, "floor": 3, "admin": False}
+"""The other fields of a record. They have no string, so they don't identify it."""
 
 
 def replaced_and_edited(old: dict[str, Any], new: dict[str, Any], *others: Any) -> dict[str, Any]:
@@ -69,7 +70,7 @@ def test_lines_still_merge_a_record_that_got_or_lost_its_id() -> None:
 @pytest.mark.parametrize(
     ("old", "new"), [("Ann", "Eve"), (1, 2), ({"login": "ann"}, {"login": "eve"}), ([1], [2])]
 )
-def test_mixing_lookalikes_is_only_suggested_unless_lines_of_yaml_merge(
+def test_mixing_lookalikes_is_only_suggested_unless_the_lines_merge(
     field: str, old: Any, new: Any
 ) -> None:
     versions = replaced_and_edited({field: old}, {field: new})
@@ -79,8 +80,8 @@ def test_mixing_lookalikes_is_only_suggested_unless_lines_of_yaml_merge(
     guess = suggest(conflict)
     assert guess is not None
     assert (guess.name, guess.value) == ("same-record", {field: new, **DETAILS, "admin": True})
-    assert not as_file(versions).is_clean
-    assert yaml.safe_load(as_file(versions, "a.yaml").value) == [guess.value]
+    for path in ("a.json", "a.yaml"):
+        assert yaml.safe_load(as_file(versions, path).value) == [guess.value]
 
 
 def test_a_row_with_another_number_inherits_nothing() -> None:
@@ -127,12 +128,13 @@ def test_strict_lets_no_edit_follow_a_guessed_move() -> None:
     ).is_clean
 
 
-def test_only_lines_of_yaml_without_strict_take_an_edit_to_a_new_key() -> None:
+@pytest.mark.parametrize("path", ["a.json", "a.yaml"])
+def test_only_lines_without_strict_take_an_edit_to_a_new_key(path: str) -> None:
     admin = DETAILS | {"admin": True}
     versions: Any = {"base": {"ann": DETAILS}, "ours": {"eve": DETAILS}, "theirs": {"ann": admin}}
-    assert as_file(versions, "a.yaml").is_clean
-    assert not as_file(versions).is_clean
-    assert not as_file(versions, "a.yaml", rules={"/**": {"strict": True}}).is_clean
+    assert as_file(versions, path).is_clean
+    assert not merge_json(**versions).is_clean
+    assert not as_file(versions, path, rules={"/**": {"strict": True}}).is_clean
 
 
 def test_lines_bypass_no_rule_inside_a_lookalike() -> None:

@@ -85,7 +85,8 @@ def test_only_the_first_parts_of_a_record_count(filler: int, is_found: bool) -> 
 
 @pytest.mark.parametrize(("filler", "is_found"), [(MAX_LENGTH - 1, True), (MAX_LENGTH, False)])
 def test_only_the_start_of_a_string_counts(filler: int, is_found: bool) -> None:
-    base = [{"text": " " * filler + letter} for letter in "abc"]
+    # In a nested record, a text is no unique string, so only its words can identify the record.
+    base = [{"notes": [{"text": " " * filler + letter}]} for letter in "abc"]
     assert is_traced(base, [record | {"b": True} for record in base]) == is_found
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from functools import partial
 from typing import Any
 
 import pytest
@@ -39,23 +40,41 @@ def test_a_clash_in_one_field_leaves_the_other_edits_merged() -> None:
     assert merged.take("ours") == [KETTLE | {"price": 1, "shelf": "A"}, PAN]
 
 
-@pytest.mark.parametrize("people", [("ann", "bob", "eve"), ("ann", "ann", "eve"), (1, 2, 3)])
-@pytest.mark.parametrize("theirs", [{"role": "admin"}, {"verified": True}])
+@pytest.mark.parametrize("others", range(3))
 @pytest.mark.parametrize(
-    "details",
+    ("field", "values"), [("sku", "ABCZ"), ("pk", range(4)), ("userId", range(4))]
+)
+def test_one_key_identifies_a_record_until_it_changes(field: str, values: Any, others: int) -> None:
+    old, *rest, new = ({field: key, "price": n, "stock": 5 + n} for n, key in enumerate(values))
+    lists = partial(edited, old, *rest[:others])
+    merged = merge_json(**lists(ours={"price": 8, "stock": 0}, theirs={"sale": True}))
+    assert merged.value[0] == old | {"price": 8, "stock": 0, "sale": True}
+    assert not merge_json(**lists(ours={field: new[field]}, theirs={"stock": 0})).is_clean
+
+
+@pytest.mark.parametrize(
+    ("ours", "theirs", "is_clean"),
     [
-        pytest.param({f"note{number}": str(number) for number in range(9)}, id="nine strings"),
-        pytest.param({"doors": [f"door{number}" for number in range(20)]}, id="one field"),
-        pytest.param({f"door{number}": "open" for number in range(20)}, id="one string"),
+        pytest.param({"mail": "a@b.org"}, {"age": 31}, True, id="two stay, one changes"),
+        pytest.param({"mail": "a@b.org"}, {"desk": "z"}, False, id="one stays, one changes"),
+        pytest.param({"mail": "a@b.org", "user": "eve"}, {"age": 31}, False, id="two change"),
     ],
 )
-def test_a_new_person_inherits_no_edit(people: Any, theirs: Any, details: Any) -> None:
-    ann, other, eve = ({"user": person, "role": "guest"} for person in people)
-    assert not merge_json(**edited(ann | details, other, ours=eve, theirs=theirs)).is_clean
+def test_more_unique_strings_must_stay_than_change(ours: Any, theirs: Any, is_clean: bool) -> None:
+    ann, bob = ({"user": n, "mail": f"{n}@x.org", "desk": n[0], "age": 30} for n in ("ann", "bob"))
+    assert merge_json(**edited(ann, bob, ours=ours, theirs=theirs)).is_clean == is_clean
+    assert merge_json(**edited(ann, bob, ours=theirs, theirs=ours)).is_clean == is_clean
 
 
-def test_nothing_is_unique_to_the_only_record() -> None:
-    assert not merge_json(**edited(KETTLE, "sale", ours={"sku": "X"}, theirs={"price": 9})).is_clean
+def test_a_new_payee_with_the_same_date_inherits_no_approval() -> None:
+    old, other = ({"payee": n, "date": f"2026-01-0{len(n)}", "sum": 9} for n in ("Orr", "Veld"))
+    lists = edited(old, other, ours={"payee": "Ash"}, theirs={"approved": True})
+    assert not merge_json(**lists).is_clean
+
+
+def test_a_new_person_inherits_no_edit_through_common_strings_or_numbers() -> None:
+    ann, bob = ({"user": user, "team": "shop", "desk": ord(user)} for user in "ab")
+    assert not merge_json(**edited(ann, bob, ours={"user": "e"}, theirs={"admin": True})).is_clean
 
 
 def test_a_record_with_a_rewritten_text_takes_the_edit_of_the_other_side() -> None:

@@ -23,7 +23,8 @@ BY_SKU = {"identity": ["sku"]}
 
 
 def stock(fee: int, count: int) -> str:
-    records = [{"sku": "tea", "fee": fee, "count": count}, {"sku": "pie", "fee": 7, "count": 8}]
+    """Return records without a string, so that only a declared key identifies them."""
+    records = [{"sku": 301, "fee": fee, "count": count}, {"sku": 502, "fee": 7, "count": 8}]
     return json.dumps(records, indent=1)
 
 

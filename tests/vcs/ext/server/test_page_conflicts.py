@@ -197,8 +197,9 @@ def wide_table(fee: int, stock: int, *, has_shelf: bool = False) -> bytes:
 
 
 def records(fee: int, stock: int) -> bytes:
-    others = [{"sku": f"K-{n}", "fee": n, "stock": n} for n in (3, 4)]
-    return json.dumps([{"sku": "K-2", "fee": fee, "stock": stock}, *others], indent=1).encode()
+    """Return records without a string, so that only a declared key identifies them."""
+    others = [{"sku": 100 + n, "fee": n, "stock": n} for n in (3, 4)]
+    return json.dumps([{"sku": 102, "fee": fee, "stock": stock}, *others], indent=1).encode()
 
 
 STOCK_FILES: dict[str, Callable[[int, int], bytes]] = {"a.csv": wide_table, "a.json": records}
