@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator, Sequence
+from functools import cache
 from itertools import permutations
 
 from pyvcs.errors import InvalidDocument
@@ -44,7 +45,7 @@ class RowsByKey(MatchedRows):
         self.columns = _merge_columns(tables)
         old = set(tables.base.columns) - set(tables.base.key)
         self.old_columns = [column for column in self.columns if column in old]
-        has_same_columns = all(table.columns == self.columns for table in tables)
+        self._has_same_columns = all(table.columns == self.columns for table in tables)
         self.header = self._merge_header()
         self.tables = tables.map(self._with_merged_columns)
         self.doubtful.update(_doubtful_rows(tables, self.columns))
@@ -54,15 +55,13 @@ class RowsByKey(MatchedRows):
         for names, (side, other) in zip(shifted, permutations(tables.heads), strict=True):
             if self._is_disputed_shift(names, side, other):
                 self.doubtful.update(names)
-        self._merged: dict[Hashable, tuple[bytes, bytes]] = {
-            name: self._merge_row(name)
-            for name in tables.ours.rows | tables.theirs.rows
-            if not has_same_columns or len(set(self.row(name))) == 3
-        }
+        self._merged = cache(self._merge_row)
 
     def merged(self, name: Hashable) -> tuple[bytes, bytes]:
         """Return the row with our side and with theirs. Both have the cells that did merge."""
-        return self._merged.get(name) or super().merged(name)
+        row = self.row(name)
+        is_simple = self._has_same_columns and len(set(row)) < 3
+        return super().merged(name) if is_simple or not any(row.heads) else self._merged(name)
 
     def _merge_header(self) -> bytes:
         ours, theirs = self._merge_cells(self.sources.map(lambda table: table.header))
@@ -75,8 +74,9 @@ class RowsByKey(MatchedRows):
     def _with_merged_columns(self, table: KeyedTable) -> NamedRows:
         return {name: self.rewritten(table, row) for name, row in table.rows.items()}
 
-    def _merge_row(self, name: RowName) -> tuple[bytes, bytes]:
+    def _merge_row(self, name: Hashable) -> tuple[bytes, bytes]:
         """Merge by cells if both sides surely have this very row, and otherwise as a whole."""
+        assert isinstance(name, RowName)
         rows = self.sources.map(lambda table: table.rows.get(name, b""))
         is_guessed = name.values and any(name.key)  # among the rows of a repeated key
         if all(map(bytes.strip, rows.heads)) and not (self.is_renumbered or is_guessed):

@@ -21,6 +21,7 @@ from pyvcs.merge.result import Chunk, ChunkKind
 from pyvcs.merge.sequence.diff3 import diff3_despite_moves
 from pyvcs.merge.table.balance import breaks_a_balance
 from pyvcs.merge.table.by_content import RowsByContent
+from pyvcs.merge.table.by_evident_key import RowsByEvidentKey
 from pyvcs.merge.table.dialect import dialect_of, read_rows
 from pyvcs.merge.table.matched_rows import MatchedRows
 from pyvcs.merge.table.moved_rows import spread_conflicts
@@ -39,7 +40,9 @@ def merge_table(matching: MatchedRows, texts: Versions[bytes]) -> _Chunks:
     return _as_lines(_chunks(matching, order_and_check(matching)), texts)
 
 
-def merge_without_key(texts: Versions[bytes], style: Style = "diff3") -> _Chunks:
+def merge_without_key(
+    texts: Versions[bytes], style: Style = "diff3", *, guesses_key: bool = True
+) -> _Chunks:
     r"""Merge a table by the content of its rows. If that isn't safe, merge it by lines.
 
     `style` is that of the markers, which decides how finely a conflict of lines can be split.
@@ -54,14 +57,15 @@ def merge_without_key(texts: Versions[bytes], style: Style = "diff3") -> _Chunks
         return by_lines.chunks
     texts = _texts_of(by_lines.chunks)  # If a side converted the line endings, all have these now.
     dialect = dialect_of(texts)
+    if not by_lines.is_clean:
+        with suppress(InvalidDocument):
+            return merge_table(RowsByEvidentKey(texts, dialect, guesses_key=guesses_key), texts)
     rows = read_rows(texts, dialect)
     if rows is None:
         return split_conflicts(spread_conflicts(by_lines.chunks, dialect), style)
     if by_lines.is_clean:
         matching = RowsByContent(rows, dialect, lines_conflict=False)
         return _recounted(by_lines.chunks, matching, texts)
-    with suppress(InvalidDocument):
-        return merge_table(RowsByContent(rows, dialect), texts)
     # A check has objected. We prefer conflicts of whole rows, as a row can have several lines.
     by_rows = diff3_despite_moves(base=rows.base, ours=rows.ours, theirs=rows.theirs)
     if by_rows.is_clean:

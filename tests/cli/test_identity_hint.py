@@ -20,7 +20,7 @@ NAME = "data/towns [1].json"
 def towns(*, migrated: int = 0, size: int = 0) -> str:
     """Return six records, in each of which `migrated` fields have been rewritten."""
     rows = [
-        {"code": f"C{n}", "size": size}
+        {"code": 500 + n, "size": size}  # A unique string would need no rule.
         | {f"f{field}": n + (100 if field < migrated else 0) for field in range(9)}
         for n in range(6)
     ]
@@ -126,12 +126,12 @@ def test_a_conflict_that_only_the_branch_still_has_gets_no_hint(tmp_path: Path) 
     ann.commit("base", {"t.csv": table(1, 2, 9)})
     ann.run("clone", ".", "../bob")
     bob = ann.at(tmp_path / "bob")
-    bob.commit("theirs", {"t.csv": table(1, 3, 9)})
+    bob.commit("theirs", {"t.csv": table(5, 3, 9)})
     ann.commit("ours", {"t.csv": table(4, 2, 9)})
     ann.run("config", "sync.conflicts", "continue")
     ann.run("sync", "--pull", "../bob", check=False)
     ann.run("resolve", "t.csv", "--ours")
-    bob.commit("later", {"t.csv": table(1, 3, 7)})
+    bob.commit("later", {"t.csv": table(5, 3, 7)})
     done = ann.run("sync", "--pull", "../bob", check=False)
     assert done.code in (0, 1), done
     assert "--identity" not in done.err

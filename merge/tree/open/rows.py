@@ -25,7 +25,7 @@ from pyvcs.merge.conflicts.split_by_key import split_by_key
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.rules.rules import declared_key
 from pyvcs.merge.shown_head import HeadContents, choose_head
-from pyvcs.merge.table.by_content import RowsByContent
+from pyvcs.merge.table.by_evident_key import RowsByEvidentKey
 from pyvcs.merge.table.by_key import RowsByKey
 from pyvcs.merge.table.dialect import (
     Cells,
@@ -60,10 +60,11 @@ def merge_open_table(
             by_key = RowsByKey(split.map(lambda table: table.text), key)
             files = split.map(lambda table: table.files)
             return _OpenCells(merge, by_key, files, contested).merge(is_ended=is_ended)
-        if rows := read_rows(texts, dialect):
+        if read_rows(texts, dialect):
             sides = {side for file in files.base for hunk in file.hunks for side in hunk.contents}
             known = {row for side in sides | contested.lines for row in dialect.rows(side)}
-            matching = RowsByContent(rows, dialect, known=known)
+            guesses_key = not merge.rules.has_declared_rules
+            matching = RowsByEvidentKey(texts, dialect, guesses_key=guesses_key, known=known)
             return _OpenRows(merge, matching, files, contested).merge(is_ended=is_ended)
     return None
 

@@ -11,13 +11,21 @@ from support.terminals.terminal import Terminal
 STOCK = "id,name,price|a,ash,1|b,box,2|c,elm,3|"
 LEDGER = "what,amount,balance|gift,100,100|tea,-12,88|bus,-25,63|"
 BOUGHT = "who,what|Ann,tea|Bob,jam|Ann,oil|"
+VISITS = "who,what,n|Ann,tea,1|Bob,tea,1|Ann,oil,1|"
 CAUSES = {
-    "changed the same row": (STOCK, STOCK.replace("1", "4"), STOCK.replace("ash", "oak")),
+    "changed the same row in t.csv\n": (STOCK, STOCK.replace("1", "4"), STOCK.replace("1", "5")),
+    "no column identifies": (
+        VISITS,
+        VISITS.replace("oil,1", "oil,2"),
+        VISITS.replace("oil", "fig"),
+    ),
+    "too many or too few cells": (STOCK, STOCK.replace("1", "4"), STOCK.replace("ash", "ash, old")),
+    "may have replaced the row": (STOCK, STOCK.replace("1", "4"), STOCK.replace("|a,", "|d,")),
     "changed a row in t.csv, but": (STOCK, STOCK.replace("1", "4"), STOCK.replace("a,ash,1|", "")),
     "used the same id": (STOCK, STOCK + "d,oak,4|", STOCK + "d,fir,5|"),
     "added an equal row": (BOUGHT, BOUGHT + "Bob,egg|Cid,ham|", BOUGHT + "Ann,fig|Bob,egg|"),
     "would break a running balance": (LEDGER, LEDGER + "jam,-10,53|", LEDGER + "oil,-20,43|"),
-    "their columns differ": (STOCK, STOCK.replace("|", ",x|"), STOCK.replace("1", "4")),
+    "their columns differ": (VISITS, VISITS.replace("|", ",x|"), VISITS.replace("oil", "fig")),
 }
 
 
@@ -52,8 +60,8 @@ def test_no_key_is_proposed_that_would_not_help(tmp_path: Path, cause: str) -> N
 @pytest.mark.parametrize(
     ("name", "text"),
     [
-        ("t.csv", "about,sku,a,b|tall,17,%d,%d|short,18,0,0|"),
-        ("t.json", '[{"about": "tall", "sku": 17, "a": %d, "b": %d}, {"about": "x", "sku": 18}]'),
+        ("t.csv", "about,sku,a,b|1.5,1.7,%d,%d|2.5,1.8,0,0|"),
+        ("t.json", '[{"about": "", "sku": 17, "a": %d, "b": %d}, {"about": "x", "sku": 18}]'),
     ],
 )
 def test_a_field_that_is_named_like_a_key_is_preferred(
@@ -64,7 +72,7 @@ def test_a_field_that_is_named_like_a_key_is_preferred(
 
 
 def test_the_hint_says_which_file_has_a_suggestion(tmp_path: Path) -> None:
-    record = '[{"sku": "ash", "a": %d, "b": %d}]'
+    record = '[{"sku": 17, "a": %d, "b": %d}]'
     files = {
         "a.json": (record % (0, 0), record % (1, 0), record % (0, 1)),
         "b.csv": CAUSES["used the same id"],

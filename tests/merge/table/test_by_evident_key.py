@@ -1,0 +1,71 @@
+"""An evident key settles conflicts of cells and columns, if no check objects. `|` ends a line."""
+
+from __future__ import annotations
+
+import pytest
+
+from pyvcs.merge import Merged, merge_file
+
+BASE = "id,name,n|1,ash,4|2,elm,5|"
+WIDE = "id,name,n,bin|1,ash,4,A|2,elm,5,B|"
+EDITED = BASE.replace("elm,5", "elm,7")
+
+
+def merge(*versions: str) -> Merged[bytes]:
+    base, ours, theirs = (text.replace("|", "\n").encode() for text in versions)
+    merged = merge_file("a.csv", base=base, ours=ours, theirs=theirs)
+    mirrored = merge_file("a.csv", base=base, ours=theirs, theirs=ours)
+    assert merged.take("ours") == mirrored.take("theirs")
+    return merged
+
+
+def text_of(content: bytes) -> str:
+    return content.decode().replace("\n", "|")
+
+
+CLEAN = {
+    "cells": (BASE, BASE.replace("elm", "Elm"), EDITED, EDITED.replace("elm", "Elm")),
+    "new column": (BASE, WIDE, EDITED + "3,oak,1|", WIDE.replace("5", "7") + "3,oak,1,|"),
+    "removed column": (WIDE, BASE, WIDE.replace("5", "7"), EDITED),
+    "renamed column": (BASE, BASE.replace(",n|", ",qty|"), EDITED, EDITED.replace(",n|", ",qty|")),
+    "second column": tuple(
+        f"kind,id,n|x,a,1|{row}|" for row in ("x,b,2", "x,b,3", "y,b,2", "y,b,3")
+    ),
+}
+
+
+@pytest.mark.parametrize("name", CLEAN)
+def test_changes_of_different_cells_merge(name: str) -> None:
+    *versions, expected = CLEAN[name]
+    merged = merge(*versions)
+    assert (text_of(merged.shown), merged.conflicts) == (expected, ())
+
+
+DOUBTFUL = {
+    "one cell": ("id,n|a,1|", "b,2|", "b,3|", "b,4|"),
+    "a new key": ("id,m,n|a,1,1|", "b,1,1|", "c,1,1|", "b,1,2|"),
+    "no key": ("id,m,n|a,1,1|a,1,1|", "b,2,2|", "b,3,2|", "b,2,3|"),
+    "dates": ("day,m,n|1/5,1,1|", "1/6,1,1|", "1/6,2,1|", "1/6,1,2|"),
+    "measurements": ("kg,m,n|1.5,1,1|", "2.5,1,1|", "2.5,2,1|", "2.5,1,2|"),
+    "blank row": ("id,m,n|a,1,1|", ",,|b,2,2|", ",|b,3,2|", ",,,|b,2,3|b,2,3|"),
+    "one id twice": ("", BASE, WIDE + "3,oak,1,A|", BASE + "3,fir,2|"),
+    "renumbered": ("n,is,to|", "1,new,dig|2,new,pour|", "1,new,pour|", "1,done,dig|2,new,pour|"),
+    "unit": ("id,len", "|a,1.2|b,3.4|", ",unit|a,120,cm|b,340,cm|", "|a,1.2|b,3.4|c,2.5|"),
+    "balance": (
+        "id,sum,left",
+        "|a,90,90|b,-2,88|",
+        ",memo|a,90,90,|b,-2,88,|c,-5,83,|",
+        "|a,90,90|b,-2,88|d,-3,85|",
+    ),
+}
+
+
+@pytest.mark.parametrize("name", DOUBTFUL)
+def test_a_doubtful_merge_stays_a_conflict(name: str) -> None:
+    start, *ends = DOUBTFUL[name]
+    assert merge(*(start + end for end in ends)).conflicts
+
+
+def test_a_disputed_cell_leaves_the_other_rows_and_the_new_column_merged() -> None:
+    merged = merge(BASE, WIDE.replace("5", "6"), EDITED.replace("ash", "Ash"))
+    assert text_of(merged.take("theirs")) == "id,name,n,bin|1,Ash,4,A|2,elm,7,B|"
