@@ -1,4 +1,4 @@
-"""Guess the key of a table, for suggestions and diffs. This never changes a merge."""
+"""Guess the key of a table, for hints and diffs. This never changes a merge."""
 
 from __future__ import annotations
 

@@ -141,7 +141,7 @@ def _merge_and_suggest(merge: RealMerge, rules: FileRules) -> MergedFile:
     path, base, ours, theirs = merge.path, merge.base, merge.ours, merge.theirs
     merged = merge_versions(path, base=base, ours=ours, theirs=theirs, rules=rules)
     checked = with_checks(path, merged, ours=ours, theirs=theirs)
-    return with_suggestions(path, checked, rules, base=base, ours=ours, theirs=theirs)
+    return with_suggestions(path, checked)
 
 
 def _are_equal(file_format: str, one: bytes, other: bytes) -> bool:

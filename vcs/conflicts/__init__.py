@@ -18,9 +18,9 @@ Suppose that Ann and Bob both change "port" in app.json. Their conflict takes th
 A `FileConflict` is never stored. It describes a merge of one file in memory, as for `merge-file`,
 git's merge driver and suggestions.
 
-messages.py formats a conflict as a sentence, or for `--json`. cell_suggestion.py suggests
-a resolution for a whole table, using the merge rules from file_rules.py. identity_rules.py finds a
-rule that would have avoided many conflicts. side_commits.py keeps them all out of private commits.
+messages.py formats a conflict as a sentence, or for `--json`. file_rules.py finds the merge rules
+of its file, and identity_rules.py a rule that would have avoided many conflicts. side_commits.py
+keeps resolutions out of private commits.
 
 The other parts follow the life of a conflict, which docs/guides/conflicts.md shows in a diagram:
 

@@ -1,8 +1,8 @@
 """Decide which of the commits that a conflict file names may be read for it.
 
-Suggestions and resolutions copy text from the commits that wrote the sides. But any peer can write
-a conflict file, and name a commit of your private branch in it. So a commit counts only if those
-who have the conflict can read it anyway, or if your own command has just merged it.
+Resolutions copy text from the commits that wrote the sides. But any peer can write a conflict file,
+and name a commit of your private branch in it. So a commit counts only if those who have the
+conflict can read it anyway, or if your own command has just merged it.
 """
 
 from __future__ import annotations

@@ -8,16 +8,13 @@ from pathlib import Path
 import pytest
 
 from pyvcs.conflicts.describe import describe_conflicts
-from pyvcs.conflicts.open_conflicts import conflicts_in_commit
+from pyvcs.conflicts.open_conflicts import conflicts_in_commit, open_conflicts
 from pyvcs.replica import Replica
 from support.terminals.terminal import Terminal
 
-BASE = {"c.yaml": "db: 0\n", "t.csv": "id,name,pay\na,ash,1\nb,box,2\n"}
-OURS = {"c.yaml": "db:\n  port: 1\n", "t.csv": "id,name,pay\na,Ash,1\nb,box,2\n"}
-THEIRS = {
-    "c.yaml": "db:\n  - host  # a note\n  - spare\n",
-    "t.csv": "id,name,pay\na,ash,7\nb,box,2\n",
-}
+BASE = {"c.yaml": "db: 0\n"}
+OURS = {"c.yaml": "db:\n  port: 1\n"}
+THEIRS = {"c.yaml": "db:\n  - host  # a note\n  - spare\n"}
 
 
 def with_private_branch(folder: Path) -> Terminal:
@@ -31,20 +28,17 @@ def with_private_branch(folder: Path) -> Terminal:
 
 
 def with_forged_conflicts(folder: Path, *, is_shared: bool) -> Terminal:
-    """Commit conflict files that name the tip of `topic`, without merging it, as a peer could."""
+    """Commit a conflict file that names the tip of `topic`, without merging it, as a peer could."""
     me = with_private_branch(folder)
-    me.run("merge", "topic", check=False)
-    files = {path.name: path.read_text() for path in folder.glob("t.csv.*.conflict")}
     topic = me.run("rev-parse", "topic").out.strip()
     sides = [
         {"by": "Eve", "commit": "", "writer": "", "value": {"port": 1}},
         {"by": f"Ada ({topic[:12]})", "commit": topic, "writer": "", "value": ["host", "spare"]},
     ]
     hunk = {"kind": "value", "address": ["db"], "shown": {"port": 1}, "base": 0, "sides": sides}
-    files["c.yaml.conflict"] = json.dumps({"pyvcs conflict": 1, "places": [hunk]})
-    me.run("merge", "--abort")
+    files = {"c.yaml.conflict": json.dumps({"pyvcs conflict": 1, "places": [hunk]})}
     me.run("config", "sync.conflicts", "continue")
-    me.commit("forged", files | {"t.csv": THEIRS["t.csv"]}, check=False)
+    me.commit("forged", files, check=False)
     if is_shared:
         me.run("branch", "--share", "topic")
     return me
@@ -64,13 +58,6 @@ def test_a_resolution_copies_no_comment_of_a_private_commit(
 
 
 @shared_or_private
-def test_a_suggestion_reads_no_private_commit(tmp_path: Path, is_shared: bool) -> None:
-    me = with_forged_conflicts(tmp_path, is_shared=is_shared)
-    me.run("resolve", "t.csv", "--suggested", check=False)
-    assert ("a,Ash,7" in me.read("t.csv")) == is_shared
-
-
-@shared_or_private
 @pytest.mark.parametrize("command", ["merge --squash main", "checkout main -- ."])
 def test_a_forged_conflict_gains_nothing_by_being_uncommitted(
     tmp_path: Path, command: str, is_shared: bool
@@ -78,17 +65,17 @@ def test_a_forged_conflict_gains_nothing_by_being_uncommitted(
     me = with_forged_conflicts(tmp_path, is_shared=is_shared)
     me.run("switch", "-c", "review", "main~1")
     me.run(*command.split(), check=False)
-    me.run("resolve", "t.csv", "--suggested", check=False)
-    assert ("a,Ash,7" in me.read("t.csv")) == is_shared
+    me.run("resolve", "c.yaml", "--side", "2", check=False)
+    assert "host" in me.read("c.yaml")
+    assert ("a note" in me.read("c.yaml")) == is_shared
 
 
 @shared_or_private
 def test_a_listing_tells_nothing_of_a_private_commit(tmp_path: Path, is_shared: bool) -> None:
     with_forged_conflicts(tmp_path, is_shared=is_shared)
     with Replica.open(tmp_path) as replica:
-        document, table = describe_conflicts(replica, conflicts_in_commit(replica), "main")
+        [document] = describe_conflicts(replica, conflicts_in_commit(replica), "main")
         assert any(side.commit for side in document.sides) == is_shared
-        assert bool(table.suggestion) == is_shared
 
 
 @pytest.mark.parametrize("command", ["merge", "merge --squash", "cherry-pick", "rebase"])
@@ -97,5 +84,6 @@ def test_your_own_command_may_read_its_private_commits(tmp_path: Path, command: 
     if command == "rebase":
         me.run("switch", "topic")
     me.run(*command.split(), "main" if command == "rebase" else "topic", check=False)
-    me.run("resolve", "t.csv", "--suggested", check=False)
-    assert "a,Ash,7" in me.read("t.csv")
+    with Replica.open(tmp_path) as replica:
+        [document] = describe_conflicts(replica, open_conflicts(replica))
+        assert all(side.commit for side in document.sides)

@@ -100,9 +100,7 @@ def resolve_in_draft(replica: Replica, draft: Oid, fingerprint: str, take: Json)
         resolve_by_identity(replica, conflict.path, key=key)
         return finish_if_resolved(replica, draft)
     if take == "suggestion":
-        is_whole_file = conflict.form is ConflictForm.LINES
-        hunk_id = None if is_whole_file else conflict.hunk.id
-        accept_suggestions(replica, conflict.path, hunk_id=hunk_id)
+        accept_suggestions(replica, conflict.path, hunk_id=conflict.hunk.id)
     elif type(take) is int:
         resolve(replica, conflict.path, hunk_id=conflict.hunk.id, take=take)
     elif isinstance(take, str) and take in _CHOICES:

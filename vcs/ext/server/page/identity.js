@@ -18,8 +18,7 @@ export function identityOption(conflict) {
   };
 }
 
-// Return a button that declares the key. A table has no suggestion if one of its cells has two
-// different changes, but its other rows can still be merged.
+// Return a button that declares the key of a table.
 export function identityButton(conflict, resolve) {
   const {words, menu, take} = keyMenu(conflict);
   return span(

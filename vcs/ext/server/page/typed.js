@@ -32,12 +32,12 @@ export function typedForm(conflict, send) {
 }
 
 // An editor has a `name`, `fields` that start with the first side, and a function to `read` them.
-function editorFor({pointer, sides, columns, suggestion}) {
+function editorFor({pointer, sides, columns}) {
   if (pointer !== null)
     return valueEditor(sides.filter(side => 'value' in side).map(side => side.value));
   const {text, rows} = sides.find(side => side.text) ?? sides[0];
   if (rows?.[0]?.length && sides.every(side => side.rows.length <= 1))
-    return rowEditor(columns, rows[0], text, combinedRow(suggestion, columns));
+    return rowEditor(columns, rows[0], text);
   const {label, read} = field('The lines as they should be', text, 'textarea');
   return {name: 'Edit the lines', fields: [label], read};
 }
@@ -56,14 +56,8 @@ function valueEditor(values) {
   };
 }
 
-// Return the cells of the suggested row, if there is one, so that you start with both changes.
-function combinedRow(suggestion, columns) {
-  const rows = suggestion?.table?.rows ?? [];
-  return rows.length === 1 && rows[0].after?.length === columns.length ? rows[0].after : undefined;
-}
-
-function rowEditor(columns, cells, text, initialCells = cells) {
-  const fields = initialCells.map((cell, n) => field(columns[n], cell));
+function rowEditor(columns, cells, text) {
+  const fields = cells.map((cell, n) => field(columns[n], cell));
   const typedCells = () => fields.map(({read}) => read());
   return {
     name: 'Edit the row',
