@@ -28,16 +28,18 @@ def required_rule(rules: FileRules, path: Path, value: Json) -> ValueRule:
     return combined
 
 
-def misfit(rule: ValueRule, versions: Sequence[Json]) -> str:
+def misfit(rule: ValueRule, versions: Sequence[Json], *, may_repeat: bool = False) -> str:
     """Return why a rule can't apply to the versions of a value, or "" if it can.
 
     >>> misfit(ValueRule(merge_key="id"), [[{"id": 1}, {"id": 1}]])
     "two records have the same 'id'"
+
+    In a merge, an id `may_repeat`: the rule still applies to all other records.
     """
     if reason := wrong_type(rule, versions):
         return reason
     for version in versions:
-        if isinstance(version, list) and (reason := _misfit_of_items(rule, version)):
+        if isinstance(version, list) and (reason := _misfit_of_items(rule, version, may_repeat)):
             return reason
     members = _members(versions)
     for group in rule.together:
@@ -76,13 +78,13 @@ def _records(items: Sequence[Json]) -> list[dict[str, Json]]:
     return [item for item in items if isinstance(item, dict)]
 
 
-def _misfit_of_items(rule: ValueRule, items: list[Json]) -> str:
+def _misfit_of_items(rule: ValueRule, items: list[Json], may_repeat: bool) -> str:
     """Return why a rule can't identify the records of a list, or "" if it can."""
     records = _records(items)
     has_texts = bool(rule.content) and item_texts(items, rule.content) is not None
     if isinstance(rule.merge_key, (str, tuple)):
         ids = [key for key in field_ids(records, rule.merge_key, ValueKeys()) if key is not None]
-        if len(set(ids)) < len(ids):
+        if len(set(ids)) < len(ids) and not may_repeat:
             return f"two records have the same {rule.merge_key!r}"
         if len(ids) < len(records) and not has_texts:
             return f"a record has no string or number in {rule.merge_key!r}"

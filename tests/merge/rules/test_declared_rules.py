@@ -29,7 +29,7 @@ RECORDS = [{"id": 1, "team": "x", "user": "Ann", "a": 10}, {"id": 2, "team": "x"
     [
         *((OBJECT, name) for name in ("counter", "max", "set", "two-phase-set", "words")),
         *((OBJECT, name) for name in ("sorted", "fixed", "appended")),
-        *((RECORDS, {"identity": field}) for field in ("typo", "team", "user", ["id", "typo"])),
+        *((RECORDS, {"identity": field}) for field in ("typo", "user", ["id", "typo"])),
         (OBJECT, {"identity": "id"}),
         (OBJECT, {"merge": "register", "by": "typo"}),
         (OBJECT, {"together": ["a", "typo"]}),

@@ -1,0 +1,30 @@
+"""Records whose declared identity repeats merge as a whole, and all others by that identity."""
+
+from typing import Any
+
+from pyvcs.merge import Merged, merge_json
+
+
+def pools(*rows: str) -> list[dict[str, str]]:
+    return [dict(zip(("pool", "fee", "owner"), row, strict=True)) for row in rows]
+
+
+def merged(ours: str, theirs: str) -> Merged[Any]:
+    base, mine, yours = (pools(*rows.split()) for rows in ("a1x b2x b3y c4x", ours, theirs))
+    return merge_json(base=base, ours=mine, theirs=yours, rules={"": {"identity": "pool"}})
+
+
+def test_other_records_merge_by_identity() -> None:
+    result = merged("a7x b2x b3y c4x d5x", "a1z b2x b3y c4x e6x")
+    assert result.value == pools("a7z", "b2x", "b3y", "c4x", "d5x", "e6x")
+    assert "two records have the same 'pool'" in result.warnings[0]
+
+
+def test_a_duplicate_can_be_removed() -> None:
+    assert merged("a1x b3y c4x", "a1x b2x b3y c9x").value == pools("a1x", "b3y", "c9x")
+
+
+def test_a_repeated_record_never_gets_the_fields_of_both_sides() -> None:
+    result = merged("a7x b8x b3y c4x", "a1x b2z b3y c9x")
+    assert result.take("ours") == pools("a7x", "b8x", "b3y", "c9x")
+    assert result.take("theirs") == pools("a7x", "b2z", "b3y", "c9x")
