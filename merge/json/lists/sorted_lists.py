@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Sequence
+from contextlib import suppress
 from datetime import UTC, datetime
 from decimal import Decimal
 from itertools import pairwise
+from numbers import Real
 from string import ascii_lowercase, ascii_uppercase
 from typing import Any
 
@@ -52,8 +54,9 @@ def _rank(item: Json, field: str) -> tuple[int, object, str]:
 
 def _sortable_json(scalar: object) -> Number | str:
     """Return a number or a text that sorts like a scalar of Python, such as a date."""
-    if isinstance(scalar, Decimal):
-        return Number(str(scalar))
+    if isinstance(scalar, (Decimal, Real)):  # The numbers of numpy are real.
+        with suppress(ValueError):  # such as 1/3
+            return Number(str(scalar))
     if isinstance(scalar, datetime) and scalar.tzinfo is not None:
         return str(scalar.astimezone(UTC))
     return str(scalar)
