@@ -6,15 +6,21 @@ from collections.abc import Callable, Hashable, Sequence
 from contextlib import suppress
 from datetime import UTC, datetime
 from decimal import Decimal
+from functools import partial
 from itertools import pairwise
 from numbers import Real
 from string import ascii_lowercase, ascii_uppercase
+from sys import maxsize
 from typing import Any
 
 from pyvcs.merge.json.check_value import is_python_scalar
 from pyvcs.merge.json.equality import canonical_text
 from pyvcs.merge.json.value import Json, Number, decimal
 from pyvcs.merge.json.value_rules import ValueRule
+from pyvcs.merge.sequence.sort_order import Row, find_order
+
+_MIN_SORTED_ITEMS = 3
+"""A shorter base may be in some order by chance."""
 
 _PACKAGE_SORT_TABLE = str.maketrans(ascii_uppercase + "<=>~![;@", ascii_lowercase + " " * 8)
 
@@ -24,8 +30,7 @@ def sort_key(
 ) -> Callable[[Any], Any] | None:
     """Return how to sort a list: as its rule says, or as all versions of a set are sorted."""
     if rule.sorted_by is not None:
-        field = rule.sorted_by
-        return lambda item: _rank(item, field)
+        return _declared_key([list(items.values()) for items in versions], rule.sorted_by)
     if not all(isinstance(item, str) for items in versions for item in items.values()):
         return None
     keys: list[Callable[[Any], Any]] = [_package_sort_key, str]
@@ -35,6 +40,23 @@ def sort_key(
     return None
 
 
+def _declared_key(lists: Sequence[list[Json]], field: str) -> Callable[[Any], Any]:
+    """Sort by `_rank`, unless all versions agree on another order that a table could have."""
+    rank = partial(_rank, field=field)
+    follows_rank = all(a[:2] <= b[:2] for items in lists for a, b in pairwise(map(rank, items)))
+    if follows_rank or len(lists[0]) < _MIN_SORTED_ITEMS:
+        return rank
+
+    def row(item: Json) -> Row:
+        value = _sorted_value(item, field)
+        text = value.spelling if isinstance(value, Number) else "" if value is None else str(value)
+        return (text.encode(errors="surrogatepass"),)
+
+    base, *sides = ([row(item) for item in items] for items in lists)
+    order = find_order(base, sides)
+    return lambda item: (order.key(row(item)) or [maxsize], rank(item))
+
+
 def _package_sort_key(text: str) -> Any:
     """Order texts as package managers do: without case, and `a>=1` before `a-b`."""
     return text.translate(_PACKAGE_SORT_TABLE), text
@@ -42,14 +64,17 @@ def _package_sort_key(text: str) -> Any:
 
 def _rank(item: Json, field: str) -> tuple[int, object, str]:
     """Order the items of a sorted list: numbers, then strings, then all others by their text."""
-    value = item.get(field) if field and isinstance(item, dict) else item
-    if is_python_scalar(value):
-        value = _sortable_json(value)
+    value = _sorted_value(item, field)
     if isinstance(value, (int, float, Number)) and not isinstance(value, bool):
         return 0, _number_sort_key(value), canonical_text(item)
     if isinstance(value, str):
         return 1, value, canonical_text(item)
     return 2, "", canonical_text(item)
+
+
+def _sorted_value(item: Json, field: str) -> Json:
+    value = item.get(field) if field and isinstance(item, dict) else item
+    return _sortable_json(value) if is_python_scalar(value) else value
 
 
 def _sortable_json(scalar: object) -> Number | str:
