@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
 from pyvcs.cli.format.colour import Paint
@@ -19,6 +19,9 @@ _NEEDS_QUOTES = re.compile(r'^$|^\s|\s$|[",\\]|: |->')
 def table_lines(diff: TableDiff, paint: Paint) -> Iterator[str]:
     """Yield a line for each changed column and cell, and for each added or removed row."""
 
+    def row_name(key: Iterable[bytes]) -> str:
+        return paint("location", ",".join(map(_text, key)))
+
     def change(before: bytes | None, after: bytes | None) -> str:
         old = [] if before is None else [paint("removed", _text(before))]
         new = [] if after is None else [paint("added", _text(after))]
@@ -29,9 +32,13 @@ def table_lines(diff: TableDiff, paint: Paint) -> Iterator[str]:
         yield f"{sign} column {change(before, after)}"
     for what in diff.moved:
         yield f"> the {what} are in another order"
+    for row_count, key, cell in diff.bulk:
+        rows = f"{row_count:,} of {diff.shared_rows:,} rows"
+        example = f"{row_name(key)}: {change(cell.before, cell.after)}"
+        yield f"~ column {_text(cell.title)} changed in {rows}, such as {example}"
     for row in diff.rows:
-        start = f"{row.sign} {paint('location', ','.join(map(_text, row.key)))}"
-        cells = [(_text(column), old, new) for column, old, new in row.cells]
+        start = f"{row.sign} {row_name(row.key)}"
+        cells = [(_text(cell.title), cell.before, cell.after) for cell in row.cells]
         if row.sign == "~":
             yield from (f"{start} {name}: {change(old, new)}" for name, old, new in cells)
         else:

@@ -1,11 +1,13 @@
 """Compare two versions of a table by rows and columns, for people.
 
 Invariant.   Each new value is in the result, and so is each old one, unless its column is gone.
+             Only `fold_bulk_changes` leaves values out, and it counts them.
 Not handled. A new key counts as a removed and an added row. Moves are noted, but not listed.
 """
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
@@ -13,7 +15,10 @@ from pyvcs.errors import InvalidDocument
 from pyvcs.merge.display.guess_key import guess_key
 from pyvcs.merge.sequence.myers import common_prefix, common_suffix
 from pyvcs.merge.table.dialect import Cells
-from pyvcs.merge.table.keyed_table import KeyedTable, RowName, match_rows
+from pyvcs.merge.table.keyed_table import Column, KeyedTable, RowName, match_rows
+
+MIN_BULK_ROWS = 10
+"""Fewer changes of a column are always listed, because you can read them at a glance."""
 
 
 class ColumnChange(NamedTuple):
@@ -26,7 +31,8 @@ class ColumnChange(NamedTuple):
 class CellChange(NamedTuple):
     """The old and the new value in a column. A missing cell is empty."""
 
-    column: bytes
+    column: Column
+    title: bytes
     before: bytes
     after: bytes
 
@@ -44,10 +50,19 @@ class RowChange(NamedTuple):
     after: bytes
 
 
+class BulkChange(NamedTuple):
+    """A column that changed in most rows: in how many, and the key and the cell of the first."""
+
+    row_count: int
+    key: Cells
+    example: CellChange
+
+
 class TableDiff(NamedTuple):
     """The changes of a table. `moved` may name "rows" and "columns".
 
     `old` and `new` have the columns of each version, and can split its rows into cells.
+    `shared_rows` counts the rows that both versions have, whether or not they changed.
     """
 
     columns: list[ColumnChange]
@@ -55,13 +70,15 @@ class TableDiff(NamedTuple):
     moved: list[str]
     old: KeyedTable
     new: KeyedTable
+    shared_rows: int
+    bulk: Sequence[BulkChange] = ()
 
 
 def compare_tables(before: bytes, after: bytes, key: Sequence[str] = ()) -> TableDiff | None:
     r"""Compare by a key, or else guess one. Return None if lines show the change better.
 
     >>> compare_tables(b"id,n\na,1\n", b"id,n\na,2\n").rows[0].cells
-    (CellChange(column=b'n', before=b'1', after=b'2'),)
+    (CellChange(column=(b'n', 0), title=b'n', before=b'1', after=b'2'),)
     """
     if not key:
         key = guess_key(before, after)
@@ -71,6 +88,7 @@ def compare_tables(before: bytes, after: bytes, key: Sequence[str] = ()) -> Tabl
         old, new = KeyedTable(before, key), KeyedTable(after, key)
     except InvalidDocument:
         return None
+    row_count = len(new.body)
     _drop_equal_ends(old, new)
     if _splits_differently(old, new):
         return None
@@ -84,7 +102,34 @@ def compare_tables(before: bytes, after: bytes, key: Sequence[str] = ()) -> Tabl
     moved = ["rows"] if _is_reordered(old.rows, new.rows) else []
     moved += ["columns"] if _is_reordered(old_names, new_names) else []
     rows = _edits_first(_row_changes(old, new), columns)
-    return TableDiff(columns, rows, moved, old, new) if columns or rows or moved else None
+    shared_rows = row_count - len(new.rows.keys() - old.rows.keys())
+    if not (columns or rows or moved):
+        return None
+    return TableDiff(columns, rows, moved, old, new, shared_rows)
+
+
+def fold_bulk_changes(diff: TableDiff) -> TableDiff:
+    """Move the cells of each column that changed in most rows from `rows` into one of `bulk`.
+
+    A spreadsheet that saves `008` as `8` would otherwise bury the edits in other columns.
+    """
+    changes: defaultdict[Column, list[tuple[Cells, CellChange]]] = defaultdict(list)
+    for row in diff.rows:
+        if row.sign == "~":
+            for cell in row.cells:
+                changes[cell.column].append((row.key, cell))
+    bulk = {
+        column: BulkChange(len(cells), *cells[0])
+        for column, cells in changes.items()
+        if len(cells) >= MIN_BULK_ROWS and 2 * len(cells) > diff.shared_rows
+    }
+    rows = []
+    for row in diff.rows:
+        if row.sign != "~":
+            rows.append(row)
+        elif others := tuple(cell for cell in row.cells if cell.column not in bulk):
+            rows.append(row._replace(cells=others))
+    return diff._replace(rows=_edits_first(rows, diff.columns), bulk=list(bulk.values()))
 
 
 def _splits_differently(old: KeyedTable, new: KeyedTable) -> bool:
@@ -114,8 +159,8 @@ def _row_changes(old: KeyedTable, new: KeyedTable) -> Iterator[RowChange]:
         values = old.values(before, new.columns), new.values(after, new.columns)
         cells = tuple(
             cell
-            for column, cell in zip(new.columns, map(CellChange, titles, *values), strict=True)
-            if cell.before != cell.after and (sign == "~" or column not in new.key)
+            for cell in map(CellChange, new.columns, titles, *values)
+            if cell.before != cell.after and (sign == "~" or cell.column not in new.key)
         )
         if cells or sign != "~":
             yield RowChange(sign, name.key, cells, before, after)
@@ -126,7 +171,7 @@ def _edits_first(rows: Iterable[RowChange], columns: Iterable[ColumnChange]) -> 
     added = {column.after for column in columns if column.before is None}
 
     def only_fills(row: RowChange) -> bool:
-        return row.sign == "~" and all(cell.column in added for cell in row.cells)
+        return row.sign == "~" and all(cell.title in added for cell in row.cells)
 
     return sorted(rows, key=only_fills)
 

@@ -47,6 +47,59 @@ def test_text_gives_lines(tmp_path: Path) -> None:
     assert "+a,ash,4|" in diff(tmp_path, BASE.replace("1", "4"), "--text")
 
 
+def codes(rows: int, *, stripped: int = 0, header: str = "id,code,price") -> str:
+    """Return a table in whose first rows a spreadsheet has `stripped` the leading zeros."""
+    lines = [f"r{n},{'' if n < stripped else '00'}{n},1" for n in range(rows)]
+    return "\n".join([header, *lines, ""])
+
+
+def edited(folder: Path, old: str, new: str) -> Terminal:
+    terminal = Terminal.init(folder)
+    terminal.commit("base", {"t.csv": old})
+    terminal.write("t.csv", new)
+    return terminal
+
+
+def changes(terminal: Terminal, *command: str) -> list[str]:
+    return terminal.run(*command).out.partition("@@\n")[2].splitlines()
+
+
+@pytest.mark.parametrize("header", ["id,code,price", "id,code,code"])
+def test_a_column_that_changed_in_most_rows_buries_no_other_change(
+    tmp_path: Path, header: str
+) -> None:
+    new = codes(12, stripped=12, header=header).replace("r7,7,1", "r7,7,4").replace("r9,", "new,")
+    terminal = edited(tmp_path, codes(12, header=header), new)
+    expected = [
+        "~ column code changed in 11 of 11 rows, such as r0: 000 -> 0",
+        f"~ r7 {header.split(',')[-1]}: 1 -> 4",
+        f"- r9 code: 009, {header.split(',')[-1]}: 1",
+        f"+ new code: 9, {header.split(',')[-1]}: 1",
+    ]
+    assert changes(terminal, "diff") == expected
+    terminal.run("commit", "-am", "save")
+    assert changes(terminal, "show") == changes(terminal, "log", "-p", "-1") == expected
+
+
+@pytest.mark.parametrize(
+    ("rows", "stripped", "lines"), [(9, 9, 9), (10, 10, 1), (30, 15, 15), (30, 16, 1)]
+)
+def test_few_changes_of_a_column_are_listed(
+    tmp_path: Path, rows: int, stripped: int, lines: int
+) -> None:
+    terminal = edited(tmp_path, codes(rows), codes(rows, stripped=stripped))
+    assert len(changes(terminal, "diff")) == lines
+
+
+def test_patches_and_hooks_get_each_row_of_a_changed_column(tmp_path: Path) -> None:
+    new = codes(12, stripped=12)
+    terminal = edited(tmp_path, codes(12), new)
+    added = {f"+{row}" for row in new.splitlines()[1:]}
+    assert added <= set(changes(terminal, "diff", "--text"))
+    terminal.environ["PYVCS_HOOK"] = "pre-commit"
+    assert added <= set(changes(terminal, "diff"))
+
+
 RULES = 'version = 1\n[[file]]\npath = "t.csv"\n[[file.place]]\npointer = ""\nidentity = "%s"\n'
 OLD = BASE.replace("|", "\n")
 

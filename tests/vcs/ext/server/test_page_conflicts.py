@@ -192,7 +192,8 @@ def wide_table(fee: int, stock: int, *, has_shelf: bool = False) -> bytes:
     rows = [["name", "sku", *fillers, "fee", "stock", "shelf"]]
     for n in range(10):
         numbers = (fee, stock) if n in (2, 7) else (5, 70)
-        rows.append([f"Item {n}", f"K-{n}", *fillers, *map(str, numbers), "top"])
+        shelf = "top" if n < 5 else ""  # A column that is filled in most rows would be one note.
+        rows.append([f"Item {n}", f"K-{n}", *fillers, *map(str, numbers), shelf])
     return "".join(",".join(row if has_shelf else row[:-1]) + "\n" for row in rows).encode()
 
 
@@ -336,7 +337,7 @@ def test_the_key_and_the_changed_cells_of_a_wide_table_are_on_the_screen(
         ada.commit("Add shelves", {"a.csv": wide_table(15, 35, has_shelf=True)})
         page.evaluate("location.hash = '#/commit/main'")
         shows(page.locator(".table"), "name", "fee", "+ shelf")
-        expect(page.locator("td.added")).to_have_text(["top"] * 10)
+        expect(page.locator("td.added")).to_have_text(["top"] * 5 + [""])
         page.get_by_role("button", name="Show 23 more columns").click()
         expect(page.get_by_role("columnheader")).to_have_count(26)
 

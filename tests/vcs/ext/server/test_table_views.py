@@ -101,10 +101,19 @@ def test_a_change_of_no_cell_is_shown_as_text(new: bytes) -> None:
     assert shown["lines"]
 
 
+def test_a_column_that_changed_in_most_rows_is_one_note() -> None:
+    old = b"id,code,price\n" + b"".join(b"r%d,00%d,1\n" % (n, n) for n in range(12))
+    table = change(old, old.replace(b",00", b",").replace(b"r7,7,1", b"r7,7,4"))["table"]
+    assert drawn(table) == "id,code,price r7,007,1>r7,7,4"
+    assert table["bulk"] == [
+        {"column": "code", "changed": 12, "of": 12, "key": ["r0"], "before": "000", "after": "0"}
+    ]
+
+
 @pytest.mark.parametrize("surplus", [0, 1])
 def test_a_long_diff_says_that_it_is_cut(surplus: int) -> None:
     most = MAX_CELLS // 100
     header = b",".join(b"c%d" % n for n in range(100)) + b"\n"
-    rows = b"".join(b"%d%sold\n" % (n, b"," * 99) for n in range(most + surplus))
-    table = change(header + rows, header + rows.replace(b"old", b"new"))["table"]
+    rows = b"".join(b"%d%snew\n" % (n, b"," * 99) for n in range(most + surplus))
+    table = change(header, header + rows)["table"]
     assert (len(table["rows"]), table["cut"]) == (most, surplus > 0)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pyvcs.ext.server.browse.tables import MAX_BYTES, Row, read_table
-from pyvcs.merge.display.table_diff import RowChange, TableDiff
+from pyvcs.merge.display.table_diff import BulkChange, RowChange, TableDiff
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.table.keyed_table import Column, KeyedTable
 from pyvcs.queries.diff import FileDiff
@@ -50,16 +50,30 @@ def diff_json(diff: TableDiff) -> Json:
             {"before": _cells(old, row.before, columns), "after": _cells(new, row.after, columns)}
             for row in rows
         ],
+        "bulk": [_bulk_json(change, diff.shared_rows) for change in diff.bulk],
         "moved": list(diff.moved),
         "cut": len(rows) < len(diff.rows),
     }
 
 
+def _bulk_json(change: BulkChange, shared_rows: int) -> Json:
+    return {
+        "column": _text(change.example.title),
+        "changed": change.row_count,
+        "of": shared_rows,
+        "key": [_text(cell) for cell in change.key],
+        "before": _text(change.example.before),
+        "after": _text(change.example.after),
+    }
+
+
 def _cells(table: KeyedTable, row: bytes, columns: list[Column]) -> Json:
-    if not row:
-        return None
+    return [_text(cell) for cell in table.values(row, columns)] if row else None
+
+
+def _text(cell: bytes) -> str:
     # With replacement characters, two different cells in Latin-1 could look equal.
-    return [cell.decode(errors="backslashreplace") for cell in table.values(row, columns)]
+    return cell.decode(errors="backslashreplace")
 
 
 def _first_rows(rows: list[RowChange], *, width: int) -> list[RowChange]:
@@ -82,6 +96,7 @@ def _added_or_deleted(file: FileDiff) -> Json:
     return {
         "columns": [{"before": name, "after": name, "key": False} for name in header.cells],
         "rows": [{present: list(row.cells), missing: None} for row in rows],
+        "bulk": [],
         "moved": [],
         "cut": False,
     }

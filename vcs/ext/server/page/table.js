@@ -63,7 +63,7 @@ export function numberedTable({columns, rows}) {
 }
 
 // Return the changes of a table, given a TableChanges of openapi.json.
-export function tableChanges({columns, rows, moved, cut}) {
+export function tableChanges({columns, rows, bulk, moved, cut}) {
   const edited = rows.filter(row => row.before && row.after);
   const isChanged = columns.map(
     ({before, after}, n) => before !== after || edited.some(row => row.before[n] !== row.after[n]),
@@ -75,15 +75,23 @@ export function tableChanges({columns, rows, moved, cut}) {
     kind: kindOf(column),
     folds: mayFold && !isChanged[n] && !column.key,
   }));
-  const note = text => element('p', {className: 'soft rest'}, text);
+  const note = (...parts) => element('p', {className: 'soft rest'}, ...parts);
   const shownRows = rows.map(row => changedRow(columns, row));
   return element(
     'div',
     {className: 'table-changes'},
+    ...bulk.map(change => note(...bulkText(change))),
     rows.length || mayFold ? table(shownColumns, shownRows) : null,
     ...moved.map(what => note(`The order of the ${what} has changed.`)),
     cut ? note('There are more changes than fit here.') : null,
   );
+}
+
+// Return the parts of a sentence about a column that has changed in most rows.
+function bulkText({column, changed, of, key, before, after}) {
+  const rows = `${changed.toLocaleString()} of ${counted(of, 'row')}`;
+  const start = `The column ${column} has changed in ${rows}, such as ${key.join(', ')}: `;
+  return [start, editedText(before, after)];
 }
 
 // Say what has happened to a row or a column. The version that lacks it has null.
