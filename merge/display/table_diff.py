@@ -90,7 +90,7 @@ def compare_tables(before: bytes, after: bytes, key: Sequence[str] = ()) -> Tabl
         return None
     row_count = len(new.body)
     _drop_equal_ends(old, new)
-    if _splits_differently(old, new):
+    if splits_differently(old, new):
         return None
     match_rows(old, new)
     old_names, new_names = (
@@ -132,7 +132,7 @@ def fold_bulk_changes(diff: TableDiff) -> TableDiff:
     return diff._replace(rows=_edits_first(rows, diff.columns), bulk=list(bulk.values()))
 
 
-def _splits_differently(old: KeyedTable, new: KeyedTable) -> bool:
+def splits_differently(old: KeyedTable, new: KeyedTable) -> bool:
     """Return whether the delimiter has changed, or a changed row has more cells than its header.
 
     Both break the programs that read the table, but would look harmless in a list of values.
