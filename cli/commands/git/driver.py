@@ -10,7 +10,7 @@ import click
 from pyvcs.cli.exit_codes import DONE
 from pyvcs.cli.format.identity_rule import identity_rule_hints
 from pyvcs.cli.format.suggestion import accepted_line, check_lines, location_text, suggestion_line
-from pyvcs.cli.format.text import order_hints, refresh_hints
+from pyvcs.cli.format.text import refresh_hints
 from pyvcs.cli.output import info
 from pyvcs.cli.parser.groups import LazyGroup
 from pyvcs.cli.parser.parameters import number
@@ -151,5 +151,4 @@ def _hints(path: bytes, result: MergedForGit) -> Iterator[str]:
     if suggestions:
         them = "it" if len(suggestions) == 1 else f"all {len(suggestions)}"
         yield f"hint: `pyvcs resolve --suggested` accepts {them}"
-    yield from order_hints(conflict.kind for conflict in conflicts)
     yield from refresh_hints([path], [path] if conflicts else [])
