@@ -209,9 +209,22 @@ def test_open_conflicts_outlast_new_neighbours_and_a_sort(side: str, tmp_path: P
 
 
 @pytest.mark.parametrize(
-    ("name", "rule"), [(NAME, {"strict": True, "identity": "id"}), ("a.txt", {"strict": True})]
+    ("name", "rule"),
+    [
+        (NAME, {"strict": True, "identity": "id"}),
+        (NAME, {"whole": True}),
+        ("a.txt", {"strict": True}),
+    ],
 )
 def test_a_rule_without_effect_still_gets_a_warning(name: str, rule: dict[str, object]) -> None:
     text = BASE.encode()
     [warning] = merge_file(name, base=text, ours=text, theirs=text, rules={"": rule}).warnings
     assert "can't apply" in warning
+
+
+def test_whole_rows_keep_their_cells_together_without_a_warning() -> None:
+    base = b"invoice,euros,approved\nr1,90,no\nr2,120,no\n"
+    ours, theirs = base.replace(b"120", b"1200"), base.replace(b"120,no", b"120,yes")
+    merged = merge_file(NAME, base=base, ours=ours, theirs=theirs, rules={"/*": {"whole": True}})
+    assert merged.conflicts
+    assert not merged.warnings
