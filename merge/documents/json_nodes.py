@@ -15,9 +15,12 @@ from pyvcs.merge.json.value import Json
 
 _BEFORE_ITEM = re.compile(r"[ \t\r\n,]*+()")
 _BEFORE_VALUE = re.compile(r'[ \t\r\n,]*+("(?>[^"\\]++|\\.)*+"[ \t\r\n]*+:[ \t\r\n]*+)')
+_BLOCK_COMMENTS = r"(?>[ \t]*+/\*(?>[^*\n]|\*(?!/))*+\*/)"
 _COMMENTS_ON_LINE = re.compile(
-    r",?+(?>[ \t]*+/\*(?>[^*\n]|\*(?!/))*+\*/)*+[ \t]*+(?://[^\n]*+|(?<=/)(?=\n))|"
+    rf"(?>{_BLOCK_COMMENTS}*+[ \t]*+,)?+{_BLOCK_COMMENTS}*+[ \t]*+(?://[^\n]*+|(?<=/)(?=\n))"
+    rf"|{_BLOCK_COMMENTS}*+"
 )
+"""The comments of a member: those that end its line, or else those before its comma or bracket."""
 
 _make_scanner: Any = scanner.make_scanner
 _scan: Final = _make_scanner(JSONDecoder(parse_int=len, parse_float=len, object_hook=len))

@@ -5,10 +5,14 @@ The readers of all formats return this tree, and `write_document` writes a merge
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Collection, Sequence
 from typing import Any, NamedTuple, TypeAlias
 
 from pyvcs.merge.json.value import Json
+
+COMMENT_AFTER_ITEM = re.compile(r"[ \t]*+,?+[ \t]*+#[^\n]*+|")
+"""The end of a member between brackets in TOML and YAML: its comment, if it has one."""
 
 
 class Member(NamedTuple):
@@ -130,6 +134,10 @@ class Members(Sequence[Member]):
     def value_end(self, index: int) -> int:
         """Return where the value of a member ends."""
         return self.starts[index] + self.shapes[index].value_end
+
+    def end(self, index: int) -> int:
+        """Return where a member ends, with the comment on its line."""
+        return self.starts[index] + self.shapes[index].end
 
 
 def layout_of(members: Collection[Member], start: int, known: dict[Shape, Shape]) -> Layout | None:
