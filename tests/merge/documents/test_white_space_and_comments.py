@@ -22,6 +22,23 @@ def test_white_space_gives_way(base: str, spaced: str, edited: str, merged: str)
         assert result.value.decode() == merged
 
 
-def test_two_wordings_of_a_comment_still_conflict() -> None:
-    base, ours, theirs = (f"# {word}\na: 1\n".encode() for word in ("old", "new", "other"))
-    assert not merge_file("a.yaml", base=base, ours=ours, theirs=theirs).is_clean
+FILES = {
+    "a.yaml": "#%s\na: 1\n",
+    "a.toml": "a = 1 #%s\n",
+    "a.ini": ";%s\na = 1\n",
+    "a.jsonc": '{\n//%s\n"a": 1}\n',
+}
+
+
+@pytest.mark.parametrize("path", FILES)
+@pytest.mark.parametrize("spaced", [" old note", "old  note", "old note "])
+def test_white_space_inside_a_comment_gives_way(path: str, spaced: str) -> None:
+    base, ours, theirs = ((FILES[path] % text).encode() for text in ("old note", spaced, "new"))
+    assert merge_file(path, base=base, ours=ours, theirs=theirs).value == theirs
+
+
+@pytest.mark.parametrize("path", FILES)
+@pytest.mark.parametrize("edited", ["other", "old, note"])
+def test_two_wordings_of_a_comment_still_conflict(path: str, edited: str) -> None:
+    base, ours, theirs = ((FILES[path] % text).encode() for text in ("old note", edited, "new"))
+    assert not merge_file(path, base=base, ours=ours, theirs=theirs).is_clean
