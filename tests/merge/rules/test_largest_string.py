@@ -1,24 +1,72 @@
-"""`max` and `min` compare amounts and versions in strings by their value."""
+"""The rules `max`, `min` and `register` compare amounts and versions in strings by value."""
+
+from itertools import permutations
 
 import pytest
 
-from pyvcs.merge import merge_json
+from pyvcs.merge import merge_file, merge_json
+
+ASCENDING = [
+    ("10.00", "95.00", "120.00"),
+    ("-20", "-3.5", "1E+2"),
+    ("9", "10", "10.5"),
+    ("1.9.0", "1.10.0", "1.11"),
+    ("v1.2", "v1.9", "v1.10"),
+    ("1.9", "1.10", "1.10.1"),
+    ("1.9.0", "1.10.0-rc9", "1.10.0-rc10"),
+    ("1.0.0b2", "1.0.0rc1", "1.0.0"),
+    ("2027-01-03T09:00:00.125Z", "2027-01-03T09:00:00.25Z", "2027-01-03T09:00:00.5Z"),
+    ("10ab", "9abc", "a000"),
+]
+
+
+@pytest.mark.parametrize("texts", ASCENDING)
+def test_the_extreme_of_all_three_versions_wins(texts: tuple[str, ...]) -> None:
+    for base, ours, theirs in permutations(texts):
+        assert merge_json(base=base, ours=ours, theirs=theirs, rules={"": "max"}).value == texts[-1]
+        assert merge_json(base=base, ours=ours, theirs=theirs, rules={"": "min"}).value == texts[0]
+
+
+def test_the_higher_bid_of_one_side_stays() -> None:
+    merged = merge_json(base="95.00", ours="120.00", theirs="95.00", rules={"": "max"})
+    assert merged.value == "120.00"
+
+
+@pytest.mark.parametrize("base", ["", "none", None])
+@pytest.mark.parametrize(("rule", "expected"), [("max", "120.00"), ("min", "95.00")])
+def test_a_placeholder_in_the_base_does_not_count(base: object, rule: str, expected: str) -> None:
+    assert merge_json(base=base, ours="95.00", theirs="120.00", rules={"": rule}).value == expected
 
 
 @pytest.mark.parametrize(
-    ("small", "large"),
-    [
-        ("95.00", "120.00"),
-        ("-2", "-1"),
-        ("95", "1.2E+2"),
-        ("1.0", "1.00"),
-        ("v1.9.0", "v1.10.0"),
-        ("19", "1a"),
-        ("1e9", "200"),
-        ("2026-01-01T00:00:00.25Z", "2026-01-01T00:00:00.5Z"),
-    ],
+    ("rule", "base", "ours", "theirs"),
+    [("max", "1.0", "1.10", "1.9"), ("min", "2.0", "1.10", "1.9"), ("max", "1.9", "1.10", "1.11")],
 )
-def test_the_larger_string_wins(small: str, large: str) -> None:
-    for rule, winner, loser in ("max", large, small), ("min", small, large):
-        for base, ours, theirs in (loser, winner, loser), (loser, loser, winner):
-            assert merge_json(base=base, ours=ours, theirs=theirs, rules={"": rule}).value == winner
+def test_you_are_asked_if_amount_and_version_disagree(
+    rule: str, base: str, ours: str, theirs: str
+) -> None:
+    [conflict] = merge_json(base=base, ours=ours, theirs=theirs, rules={"": rule}).conflicts
+    assert (conflict.ours, conflict.theirs) == (ours, theirs)
+
+
+@pytest.mark.parametrize(("old", "new"), list(permutations(["1.9", "1.10"])))
+def test_an_ambiguous_change_of_one_side_stays(old: str, new: str) -> None:
+    assert merge_json(base=old, ours=new, theirs=old, rules={"": "max"}).value == new
+
+
+def test_a_register_compares_its_times_in_the_same_way() -> None:
+    rules = {"": {"merge": "register", "by": "at"}}
+    base, early, late, unclear = ({"at": at} for at in ("1", "9.5", "10.5", "9.25"))
+    assert merge_json(base=base, ours=early, theirs=late, rules=rules).value == late
+    assert not merge_json(base=base, ours=early, theirs=unclear, rules=rules).is_clean
+
+
+@pytest.mark.parametrize(
+    ("path", "text"),
+    [("a.ini", b"bid = %d\n"), ("a.yaml", b"bid: '%d'\n"), ("a.toml", b'bid = "%d"\n')],
+)
+def test_every_format_compares_by_value(path: str, text: bytes) -> None:
+    base, ours, theirs = (text % bid for bid in (10, 120, 95))
+    assert (
+        merge_file(path, base=base, ours=ours, theirs=theirs, rules={"/bid": "max"}).value == ours
+    )
