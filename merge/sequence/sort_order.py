@@ -39,7 +39,7 @@ def natural_key(cell: bytes, number: re.Pattern[bytes] = _INTEGER) -> _Key:
     return tuple(float(part) if index % 2 else part for index, part in enumerate(parts))
 
 
-_COLLATIONS: tuple[Callable[[bytes], _Key], ...] = (
+COLLATIONS: tuple[Callable[[bytes], _Key], ...] = (
     lambda cell: natural_key(cell.replace(b",", b"."), _DECIMAL),  # -2 < 1.25 < 1.5
     natural_key,  # 1.9 < 1.10
     lambda cell: natural_key(_DATE.sub(rb"\3-\2-\1", cell)),  # 31.01.2026 < 01.02.2026
@@ -102,7 +102,7 @@ def _values(column: int, run: _Rows) -> list[bytes]:
 def _ranks(column: int, runs: Sequence[_Rows]) -> _Ranks:
     """Rank the values of a column. The result is empty unless all runs are sorted by it."""
     values = [_values(column, run) for run in runs]
-    for collation in _COLLATIONS:
+    for collation in COLLATIONS:
         for in_order in (le, ge):
             pairs = (pair for run in values for pair in pairwise(map(collation, run)))
             if all(in_order(upper, lower) for upper, lower in pairs):

@@ -2,59 +2,112 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Sequence
+from collections.abc import Callable, Hashable, Iterable, Sequence
 from contextlib import suppress
+from dataclasses import dataclass
 from datetime import UTC, datetime
 from decimal import Decimal
 from functools import partial
 from itertools import pairwise
 from numbers import Real
 from string import ascii_lowercase, ascii_uppercase
-from sys import maxsize
-from typing import Any
+from typing import Any, TypeAlias
 
 from pyvcs.merge.json.check_value import is_python_scalar
 from pyvcs.merge.json.equality import canonical_text
 from pyvcs.merge.json.value import Json, Number, decimal
 from pyvcs.merge.json.value_rules import ValueRule
-from pyvcs.merge.sequence.sort_order import Row, find_order
+from pyvcs.merge.sequence.sort_order import COLLATIONS
 
-_MIN_SORTED_ITEMS = 3
-"""A shorter base may be in some order by chance."""
+_SortKey: TypeAlias = Callable[[Any], Any]
+
+_MIN_SORTED_VALUES = 3
+"""Two values are always in some order, so they don't show how a list is sorted."""
 
 _PACKAGE_SORT_TABLE = str.maketrans(ascii_uppercase + "<=>~![;@", ascii_lowercase + " " * 8)
 
 
-def sort_key(
-    versions: Sequence[dict[Hashable, Json]], rule: ValueRule
-) -> Callable[[Any], Any] | None:
+def sort_key(versions: Sequence[dict[Hashable, Json]], rule: ValueRule) -> _SortKey | None:
     """Return how to sort a list: as its rule says, or as all versions of a set are sorted."""
     if rule.sorted_by is not None:
         return _declared_key([list(items.values()) for items in versions], rule.sorted_by)
     if not all(isinstance(item, str) for items in versions for item in items.values()):
         return None
-    keys: list[Callable[[Any], Any]] = [_package_sort_key, str]
+    keys: list[_SortKey] = [_package_sort_key, str]
     for key in keys:
-        if all(a <= b for items in versions for a, b in pairwise(map(key, items.values()))):
+        if all(_is_sorted(items.values(), key) for items in versions):
             return key
     return None
 
 
-def _declared_key(lists: Sequence[list[Json]], field: str) -> Callable[[Any], Any]:
-    """Sort by `_rank`, unless all versions agree on another order that a table could have."""
-    rank = partial(_rank, field=field)
-    follows_rank = all(a[:2] <= b[:2] for items in lists for a, b in pairwise(map(rank, items)))
-    if follows_rank or len(lists[0]) < _MIN_SORTED_ITEMS:
-        return rank
+def _declared_key(lists: Sequence[list[Json]], field: str) -> _SortKey:
+    """Return the key for the rule `sorted`. Items without a number or a string come last."""
 
-    def row(item: Json) -> Row:
+    def sortable_values(items: list[Json]) -> list[Json]:
+        values = (_sorted_value(item, field) for item in items)
+        return list(filter(_is_sortable, values))
+
+    base, *sides = map(sortable_values, lists)
+    order = _order_of(base, sides)
+
+    def key(item: Json) -> tuple[object, ...]:
         value = _sorted_value(item, field)
-        text = value.spelling if isinstance(value, Number) else "" if value is None else str(value)
-        return (text.encode(errors="surrogatepass"),)
+        if not _is_sortable(value):
+            return 1, canonical_text(item)
+        return 0, order(value), _default_order(value), canonical_text(item)
 
-    base, *sides = ([row(item) for item in items] for items in lists)
-    order = find_order(base, sides)
-    return lambda item: (order.key(row(item)) or [maxsize], rank(item))
+    return key
+
+
+def _order_of(base: list[Json], sides: Sequence[list[Json]]) -> _SortKey:
+    """Return the way in which the base is sorted. If several fit it, the sides decide.
+
+    A side need not be sorted, because the rule lets people add items anywhere.
+    """
+    if len(set(map(_text, base))) < _MIN_SORTED_VALUES:
+        return _default_order
+    if all(_is_sorted(values, _default_order) for values in (base, *sides)):
+        return _default_order  # This is the usual case, and saves trying all others.
+    fitting = (order for order in _all_orders() if _is_sorted(base, order))
+    return max(
+        fitting,
+        key=lambda order: len([side for side in sides if _is_sorted(side, order)]),
+        default=_default_order,
+    )
+
+
+def _all_orders() -> list[_SortKey]:
+    """Return the ways in which people sort numbers and strings, the most likely one first."""
+    ascending: list[_SortKey] = [
+        _default_order,
+        *(partial(_collated, collation) for collation in COLLATIONS),
+        lambda value: _package_sort_key(_text(value)),
+    ]
+    return [*ascending, *map(_descending, ascending)]
+
+
+def _descending(order: _SortKey) -> _SortKey:
+    return lambda value: _Reversed(order(value))
+
+
+@dataclass(frozen=True, slots=True)
+class _Reversed:
+    key: Any
+
+    def __lt__(self, other: _Reversed) -> bool:
+        return bool(other.key < self.key)
+
+
+def _is_sorted(values: Iterable[Json], order: _SortKey) -> bool:
+    return not any(later < earlier for earlier, later in pairwise(map(order, values)))
+
+
+def _collated(collation: Callable[[bytes], object], value: Json) -> object:
+    return collation(_text(value).encode(errors="surrogatepass"))
+
+
+def _text(value: Json) -> str:
+    return value.spelling if isinstance(value, Number) else str(value)
 
 
 def _package_sort_key(text: str) -> Any:
@@ -62,14 +115,13 @@ def _package_sort_key(text: str) -> Any:
     return text.translate(_PACKAGE_SORT_TABLE), text
 
 
-def _rank(item: Json, field: str) -> tuple[int, object, str]:
-    """Order the items of a sorted list: numbers, then strings, then all others by their text."""
-    value = _sorted_value(item, field)
-    if isinstance(value, (int, float, Number)) and not isinstance(value, bool):
-        return 0, _number_sort_key(value), canonical_text(item)
-    if isinstance(value, str):
-        return 1, value, canonical_text(item)
-    return 2, "", canonical_text(item)
+def _default_order(value: Any) -> tuple[int, object]:
+    """Order numbers by their value, and then strings by code point."""
+    return (1, value) if isinstance(value, str) else (0, _number_sort_key(value))
+
+
+def _is_sortable(value: Json) -> bool:
+    return isinstance(value, (str, int, float, Number)) and not isinstance(value, bool)
 
 
 def _sorted_value(item: Json, field: str) -> Json:
