@@ -6,7 +6,7 @@ on it, so the merge must not fall back to the guesses that the rule was meant to
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 
 from pyvcs.merge.json.equality import ValueKeys, equal_values
 from pyvcs.merge.json.lists.match_items import field_ids
@@ -28,18 +28,31 @@ def required_rule(rules: FileRules, path: Path, value: Json) -> ValueRule:
     return combined
 
 
-def misfit(rule: ValueRule, versions: Sequence[Json], *, may_repeat: bool = False) -> str:
-    """Return why a rule can't apply to the versions of a value, or "" if it can.
+def misfit(rule: ValueRule, versions: Sequence[Json]) -> str:
+    """Return why a rule doesn't fit the versions of a value, or "" if it does.
 
     >>> misfit(ValueRule(merge_key="id"), [[{"id": 1}, {"id": 1}]])
     "two records have the same 'id'"
+    """
+    if reason := why_inapplicable(rule, versions):
+        return reason
+    if isinstance(rule.merge_key, (str, tuple)):
+        for items in (version for version in versions if isinstance(version, list)):
+            ids = _ids(items, rule.merge_key)
+            if len(set(ids)) < len(ids):
+                return f"two records have the same {rule.merge_key!r}"
+    return ""
 
-    In a merge, an id `may_repeat`: the rule still applies to all other records.
+
+def why_inapplicable(rule: ValueRule, versions: Sequence[Json]) -> str:
+    """Return why a merge can't follow a rule at all, or "" if it can.
+
+    A repeated id is no such reason, because the rule still applies to all other records.
     """
     if reason := wrong_type(rule, versions):
         return reason
     for version in versions:
-        if isinstance(version, list) and (reason := _misfit_of_items(rule, version, may_repeat)):
+        if isinstance(version, list) and (reason := _misfit_of_items(rule, version)):
             return reason
     members = _members(versions)
     for group in rule.together:
@@ -78,15 +91,16 @@ def _records(items: Sequence[Json]) -> list[dict[str, Json]]:
     return [item for item in items if isinstance(item, dict)]
 
 
-def _misfit_of_items(rule: ValueRule, items: list[Json], may_repeat: bool) -> str:
+def _ids(items: Sequence[Json], merge_key: str | tuple[str, ...]) -> list[Hashable]:
+    return [key for key in field_ids(items, merge_key, ValueKeys()) if key is not None]
+
+
+def _misfit_of_items(rule: ValueRule, items: list[Json]) -> str:
     """Return why a rule can't identify the records of a list, or "" if it can."""
     records = _records(items)
     has_texts = bool(rule.content) and item_texts(items, rule.content) is not None
     if isinstance(rule.merge_key, (str, tuple)):
-        ids = [key for key in field_ids(records, rule.merge_key, ValueKeys()) if key is not None]
-        if len(set(ids)) < len(ids) and not may_repeat:
-            return f"two records have the same {rule.merge_key!r}"
-        if len(ids) < len(records) and not has_texts:
+        if len(_ids(records, rule.merge_key)) < len(records) and not has_texts:
             return f"a record has no string or number in {rule.merge_key!r}"
     elif rule.content and not has_texts:
         return f"a record has no text in {rule.content[0]!r}"

@@ -28,3 +28,16 @@ def test_a_repeated_record_never_gets_the_fields_of_both_sides() -> None:
     result = merged("a7x b8x b3y c4x", "a1x b2z b3y c9x")
     assert result.take("ours") == pools("a7x", "b8x", "b3y", "c9x")
     assert result.take("theirs") == pools("a7x", "b2z", "b3y", "c9x")
+
+
+def test_other_records_still_move_between_lists() -> None:
+    def board(todo: str, done: str) -> dict[str, object]:
+        return {"todo": pools(*todo.split()), "done": pools(*done.split())}
+
+    result = merge_json(
+        base=board("a1x b2x b3y", "c4x"),
+        ours=board("b2x b3y", "c4x a1x"),
+        theirs=board("a7x b2x b3y", "c4x"),
+        rules={"/*": {"identity": "pool", "moves": True}},
+    )
+    assert result.value == board("b2x b3y", "c4x a7x")
