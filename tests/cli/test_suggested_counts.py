@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from pathlib import Path
 from typing import NamedTuple
+from typing import Any
 
 import pytest
 
@@ -56,7 +57,7 @@ pointer = "{counter}"
 merge = "counter"
 '''
     versions = {"base": case.base, "ours": case.ours, "theirs": case.theirs}
-    contents = {name: text.encode() for name, text in versions.items()}
+    contents: dict[str, Any] = {name: text.encode() for name, text in versions.items()}
     [of_file] = merge_file(case.path, **contents, rules={counter: "counter"}).conflicts
 
     base: Files = {case.path: case.base, ".pyvcs.toml": rules}

@@ -7,6 +7,7 @@ import re
 from collections.abc import Sequence
 from itertools import product
 from random import Random
+from typing import Any
 
 import pytest
 
@@ -100,7 +101,7 @@ def test_the_library_shows_one_side_whichever_is_ours(swap: bool) -> None:
     ann = {"host": "pool", "port": 6432, "run": ["a", "b", "c", "z"]}
     bob = {"host": "db2", "port": 7000, "run": ["a", "x", "z"]}
     values = {"base": base, "ours": bob if swap else ann, "theirs": ann if swap else bob}
-    texts = {name: json.dumps(value).encode() for name, value in values.items()}
+    texts: dict[str, Any] = {name: json.dumps(value).encode() for name, value in values.items()}
 
     assert merge_json(**values, strict=False).shown == ann
     assert json.loads(merge_file("f.json", rules=None, **texts).shown) == ann

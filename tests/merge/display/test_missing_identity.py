@@ -35,7 +35,7 @@ def test_the_named_rule_avoids_the_conflicts(is_nested: bool) -> None:
     rows = [{"kind": "town", "code": f"C{n}"} for n in range(6)]
     versions = _versions([{"about": row} if is_nested else row for row in rows])
     assert merge_json(**versions, rules=_named_rules(merge_json(**versions))).is_clean
-    texts = {name: json.dumps(value).encode() for name, value in versions.items()}
+    texts: dict[str, Any] = {name: json.dumps(value).encode() for name, value in versions.items()}
     rules = _named_rules(merge_file("a.yaml", **texts, rules=None))
     assert merge_file("a.yaml", **texts, rules=rules).is_clean
 

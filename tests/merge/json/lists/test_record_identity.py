@@ -33,7 +33,7 @@ def as_file(versions: dict[str, Any], path: str = "a.json", rules: Any = None) -
             return yaml.safe_dump(value, sort_keys=False)
         return json.dumps(value, indent=2)
 
-    contents = {side: text(value).encode() for side, value in versions.items()}
+    contents: dict[str, Any] = {side: text(value).encode() for side, value in versions.items()}
     return merge_file(path, **contents, rules=rules)
 
 
