@@ -81,6 +81,8 @@ def _by_list(conflicts: Iterable[FileConflict]) -> dict[str, list[FileConflict]]
     for conflict in conflicts:
         if conflict.pointer is None or conflict.kind is ConflictKind.ORDER:
             continue
+        if conflict.shared_by_lookalikes:
+            continue  # As one record, they would still differ.
         parent, _, step = conflict.pointer.rpartition("/")
         if isinstance(conflict.base, list) and any(isinstance(x, dict) for x in conflict.base):
             groups.setdefault(conflict.pointer, []).append(conflict)

@@ -83,7 +83,7 @@ def find_order(base: _Rows, sides: Sequence[_Rows]) -> RowOrder:
             columns[column] = ranks
             old_ties, new_ties = _split_by(column, old_ties), _split_by(column, new_ties)
     # The base may be too short to show an order, as when it has only a header.
-    return RowOrder(columns or {0: _ranks(0, [base, *sides])})
+    return RowOrder(columns or {0: _ranks(0, _having(0, [base, *sides]))})
 
 
 def _having(column: int, runs: Sequence[_Rows]) -> list[_Rows]:

@@ -21,9 +21,10 @@ from pyvcs.ext.git.merge_driver import (
     merge_for_git,
     new_hints,
 )
+from pyvcs.merge.json.lists.lookalikes import lookalike_sentence
 from pyvcs.merge.json.lists.renumbered_records import renumbering_note
 from pyvcs.merge.text.conflict_markers import STYLES, Style
-from pyvcs.path_text import some_of
+from pyvcs.path_text import printable, some_of
 from pyvcs.state.atomic_write import replace_file
 
 MAX_SUGGESTIONS = 10
@@ -128,8 +129,11 @@ def _result_lines(path: str, result: MergedForGit) -> Iterator[str]:
         where = f" at {some_of(pointers, limit=3)}" if pointers else ""
         yield f"conflict in {path}{where}"
     for conflict in conflicts:
-        if note := renumbering_note((conflict.base, conflict.ours, conflict.theirs)):
-            yield f"both sides changed {location_text(name, conflict.pointer)}{note}"
+        location = location_text(name, conflict.pointer)
+        if shared := conflict.shared_by_lookalikes:
+            yield lookalike_sentence(who="both sides", location=location, shared=printable(shared))
+        elif note := renumbering_note((conflict.base, conflict.ours, conflict.theirs)):
+            yield f"both sides changed {location}{note}"
     for line in check_lines(name, [*result.accepted, *conflicts]):
         yield f"failed check: {line}"
     for conflict in result.accepted:

@@ -1,10 +1,9 @@
-"""Settle the order of records, or of distinct strings. As in a table, it alone is no conflict.
+"""Keep all records or distinct strings that two sides add at one position, without asking.
 
 Idea.        `merge_order` keeps all items, and reports where their order is open: where both sides
-             inserted items, or moved one. Replicas that merge the same insertions in different
-             orders also seem to have moved them. We accept that order, and sort the new items like
-             those around them. We only ask about rivals (see rivals.py), and about an item that
-             both sides moved, unless earlier merges may be to blame for that.
+             inserted items, or moved one. As in a table, that alone is no conflict. We accept the
+             order, and sort the new items like those around them. You are only asked about
+             look-alikes (see lookalikes.py), and in the cases that `_needs_a_person` lists.
 Invariant.   Only the order changes, and it doesn't depend on which side is ours.
 Cost.        Linear in the size of the list, if it has an open order.
 Not handled. Lists in which the first match wins: they need the rule `ordered`.
@@ -12,15 +11,30 @@ Not handled. Lists in which the first match wins: they need the rule `ordered`.
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Collection, Hashable, Mapping, Sequence
+from itertools import pairwise
+from typing import NamedTuple, TypeAlias
 
 from pyvcs.merge.json.equality import ValueKeys
-from pyvcs.merge.json.lists.rivals import MIN_RECORDS, Field, Items, Rivalry, field_values, have_ids
-from pyvcs.merge.json.lists.string_lists import is_option
+from pyvcs.merge.json.lists.lookalikes import MIN_RECORDS, Lookalikes, field_texts
+from pyvcs.merge.json.lists.match_items import PERMANENT_IDS, field_ids, qualified_name
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.json.value_rules import ValueRule
-from pyvcs.merge.sequence.merge_order import MergedOrder
+from pyvcs.merge.sequence.merge_order import MergedOrder, OrderConflict
 from pyvcs.merge.sequence.sort_order import CONTEXT, Row, find_order
+
+_Items: TypeAlias = Mapping[Hashable, Json]
+"""The items of one version of a list, by their names."""
+
+_Run: TypeAlias = OrderConflict[Hashable]
+"""A stretch of the merged list whose order is open."""
+
+
+class SettledOrder(NamedTuple):
+    """An order with the conflicts that remain, and the names of the new items that look alike."""
+
+    order: MergedOrder[Hashable]
+    lookalikes: frozenset[Hashable] = frozenset()
 
 
 def has_free_order(
@@ -35,14 +49,29 @@ def has_free_order(
     return all(have_ids(items, rule, keys) for items in versions)
 
 
+def have_ids(records: Sequence[Json], rule: ValueRule, keys: ValueKeys) -> bool:
+    """Return whether each record has its own id: a rule's, a permanent or a Kubernetes one."""
+    if callable(rule.merge_key):
+        columns = rule.merge_key([records])
+    elif rule.merge_key:
+        columns = [field_ids(records, rule.merge_key, keys)]
+    else:
+        columns = [field_ids(records, field, keys) for field in PERMANENT_IDS]
+        columns.append(list(map(qualified_name, records)))
+    return any(None not in ids and len(set(ids)) == len(ids) for ids in columns)
+
+
 def settle_order(
     order: MergedOrder[Hashable],
-    versions: Sequence[Items],
+    versions: Sequence[_Items],
     rule: ValueRule,
     *,
     has_free_moves: bool,
-) -> MergedOrder[Hashable]:
-    """Return a free order with only those conflicts that are about rivals, or about two moves.
+) -> SettledOrder:
+    """Settle the open stretches of a free order, as far as no person has to look at them.
+
+    `versions` are the items of base, ours and theirs. If the list `has_free_moves`, it is no
+    conflict that the sides moved an item differently.
 
     >>> from pyvcs.merge import merge_json
     >>> a, b, c, d, e = ({"city": city} for city in "abcde")
@@ -50,16 +79,78 @@ def settle_order(
     True
     """
     index_of = {name: index for index, name in enumerate(order.items)}
-    rivalry = Rivalry(versions, index_of, rule)
-    names, conflicts = list(order.items), []
+    additions = _Additions(versions, rule)
+    names = list(order.items)
+    conflicts = []
+    lookalikes: set[Hashable] = set()
     for run in order.conflicts:
-        is_moved_twice = not has_free_moves and has_three_orders((run.base, run.ours, run.theirs))
-        if is_moved_twice or rivalry.is_in(run):
+        if _needs_a_person(run, additions, kept=index_of, has_free_moves=has_free_moves):
             conflicts.append(run)
-        elif not run.base:  # A record that moved, or replaced another one, keeps its place.
+            continue
+        lookalikes |= additions.lookalikes(run)
+        if not run.base:  # A record that moved, or replaced another one, keeps its place.
             indices = sorted(index_of[name] for name in {*run.ours, *run.theirs})
             _sort_like_neighbours(names, indices, versions)
-    return MergedOrder(tuple(names), tuple(conflicts))
+    return SettledOrder(MergedOrder(tuple(names), tuple(conflicts)), frozenset(lookalikes))
+
+
+class _Additions:
+    """Answers questions about the items that the sides have added in a run."""
+
+    def __init__(self, versions: Sequence[_Items], rule: ValueRule) -> None:
+        self._base, self._ours, self._theirs = versions
+        self._rule = rule
+        self._lookalikes = Lookalikes(ours=self._ours, theirs=self._theirs)
+
+    def lookalikes(self, run: _Run) -> set[Hashable]:
+        """Return the names of the look-alikes. Records with different ids are different things."""
+        ours, theirs = self._own(run)
+        return set() if self._have_ids(run) else self._lookalikes.among(ours=ours, theirs=theirs)
+
+    def have_an_equal_item_that_may_be_two(self, run: _Run) -> bool:
+        """Return whether both sides added an item of which a list can well have two.
+
+        The merge has it once, but two equal purchases, or the cleanups of two steps, may both be
+        meant.
+        """
+        new = (name for name in run.ours if name not in self._base)
+        equal = (self._ours[name] for name in new if name in self._ours and name in self._theirs)
+        return not all(map(self._is_identified, equal))
+
+    def lack_ids_of_their_format(self, run: _Run) -> bool:
+        """Return whether a built-in rule gives some no id, as it does where their order matters."""
+        return callable(self._rule.merge_key) and not self._have_ids(run)
+
+    def _own(self, run: _Run) -> tuple[list[Hashable], list[Hashable]]:
+        """Return the names that only ours has added, and those that only theirs has."""
+        new = set(run.ours).symmetric_difference(run.theirs).difference(self._base)
+        ours = [name for name in run.ours if name in new]
+        theirs = [name for name in run.theirs if name in new]
+        return ours, theirs
+
+    def _have_ids(self, run: _Run) -> bool:
+        ours, theirs = self._own(run)
+        records = [self._ours[name] for name in ours] + [self._theirs[name] for name in theirs]
+        return have_ids(records, self._rule, ValueKeys())
+
+    def _is_identified(self, item: Json) -> bool:
+        has_id = have_ids([item], self._rule, ValueKeys())
+        return has_id or self._lookalikes.has_identifying_value(item)
+
+
+def _needs_a_person(
+    run: _Run, additions: _Additions, *, kept: Collection[Hashable], has_free_moves: bool
+) -> bool:
+    """Return whether a run stays a conflict of order. `kept` are the names of the merged items."""
+    if not has_free_moves and has_three_orders((run.base, run.ours, run.theirs)):
+        return True
+    if not {*run.ours, *run.theirs}.issuperset(run.base):
+        return True  # Both sides deleted a record, so both new ones may replace it.
+    if _adds_among_deleted(run.ours, kept) or _adds_among_deleted(run.theirs, kept):
+        return True
+    if additions.have_an_equal_item_that_may_be_two(run):
+        return True
+    return additions.lack_ids_of_their_format(run)
 
 
 def has_three_orders(versions: Sequence[Sequence[Hashable]]) -> bool:
@@ -68,12 +159,24 @@ def has_three_orders(versions: Sequence[Sequence[Hashable]]) -> bool:
     >>> has_three_orders(["abc", "bac", "bca"]), has_three_orders(["abc", "bac", "xabc"])
     (True, False)
     """
-    kept = set(versions[0]).intersection(*versions[1:])
-    return len({tuple(name for name in names if name in kept) for names in versions}) == 3
+    base, ours, theirs = versions
+    kept = set(base).intersection(ours, theirs)
+    orders = {tuple(name for name in names if name in kept) for names in versions}
+    return len(orders) == len(versions)
+
+
+def _adds_among_deleted(side: Sequence[Hashable], kept: Collection[Hashable]) -> bool:
+    """Return whether a side put a record between two that the other side deleted or replaced.
+
+    Ann renames the steps `build` and `deploy`, and Bob adds a check between them. Her new steps
+    stay together, so his check would run too early or too late.
+    """
+    deleted = [index for index, name in enumerate(side) if name not in kept]
+    return any(later - earlier > 1 for earlier, later in pairwise(deleted))
 
 
 def _sort_like_neighbours(
-    names: list[Hashable], indices: Sequence[int], versions: Sequence[Items]
+    names: list[Hashable], indices: Sequence[int], versions: Sequence[_Items]
 ) -> None:
     """Sort the names at some indices in place, if the items there are sorted in all versions.
 
@@ -82,23 +185,41 @@ def _sort_like_neighbours(
     and never among the options of a command.
     """
     near = names[max(0, indices[0] - CONTEXT) : indices[-1] + 1 + CONTEXT]
-    if any(is_option(each.get(name)) for each in versions for name in near):
+    near_items = [{name: items[name] for name in near if name in items} for items in versions]
+    if any(_is_option(item) for items in near_items for item in items.values()):
         return
-    records = [{n: dict(field_values(each[n])) for n in near if n in each} for each in versions]
-    fields = sorted(set.intersection(*(set(r) for each in records for r in each.values())))
-    if not fields:
-        return
+    base, *sides = _as_tables(near_items)
+    order = find_order(list(base.values()), [list(side.values()) for side in sides])
 
-    def row(record: dict[Field, str]) -> Row:
-        return tuple(record[field].encode(errors="surrogatepass") for field in fields)
+    def shows_an_order(side: Mapping[Hashable, Row]) -> bool:
+        return len({tuple(order.key(row)) for row in side.values()}) >= MIN_RECORDS
 
-    base, *sides = ({name: row(each[name]) for name in each} for each in records)
-    order = find_order([*base.values()], [[*side.values()] for side in sides])
-    key_counts = (len({tuple(order.key(row)) for row in side.values()}) for side in sides)
-    if len(indices) > 2 and min(key_counts) < MIN_RECORDS:
-        return
     run = [names[index] for index in indices]
-    ranks = {name: order.key(max(side.get(name, ()) for side in sides)) for name in run}
+    may_tear_a_run = len(run) > len(sides)
+    if may_tear_a_run and not all(map(shows_an_order, sides)):
+        return
+    # Both sides may have an item, in two versions. Take the greater, whichever side is ours.
+    rows = {name: max(side[name] for side in sides if name in side) for name in run}
+    ranks = {name: order.key(row) for name, row in rows.items()}
     if all(ranks.values()):
         for index, name in zip(indices, sorted(run, key=ranks.__getitem__), strict=True):
             names[index] = name
+
+
+def _is_option(item: Json) -> bool:
+    """Return whether an item is an option of a command, so that the next one may be its value."""
+    return isinstance(item, str) and item.startswith("-")
+
+
+def _as_tables(versions: Sequence[_Items]) -> list[dict[Hashable, Row]]:
+    """Return the items of each version as rows, with a column for each field that all have."""
+    tables = [{name: dict(field_texts(item)) for name, item in each.items()} for each in versions]
+    records = [record for table in tables for record in table.values()]
+    fields = sorted(set(records[0]).intersection(*records))
+    return [
+        {
+            name: tuple(record[field].encode(errors="surrogatepass") for field in fields)
+            for name, record in table.items()
+        }
+        for table in tables
+    ]

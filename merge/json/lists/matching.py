@@ -18,7 +18,7 @@ from types import MappingProxyType
 from typing import TypeAlias
 
 from pyvcs.merge.json.equality import ValueKeys, canonical_text, equal_values
-from pyvcs.merge.json.lists.free_order import settle_order
+from pyvcs.merge.json.lists.free_order import SettledOrder, settle_order
 from pyvcs.merge.json.lists.name_items import ItemNames, name_items
 from pyvcs.merge.json.lists.sorted_lists import sort_key
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
@@ -36,7 +36,10 @@ _NONE_GIVEN: Mapping[Hashable, Json] = MappingProxyType({})
 
 
 class Matching:
-    """One way to match the items of three lists, and the order that follows from it."""
+    """One way to match the items of three lists, and the order that follows from it.
+
+    `lookalikes` are the names of the new items that may be one thing in two forms.
+    """
 
     def __init__(self, lists: Lists, naming: ItemNames, rule: ValueRule) -> None:
         self.lists = lists
@@ -45,7 +48,7 @@ class Matching:
             dict(zip(names, items, strict=True))
             for names, items in zip(naming.names, lists, strict=True)
         ]
-        self.order = _order(self.versions, rule, naming)
+        self.order, self.lookalikes = _order(self.versions, rule, naming)
 
     def item(self, name: Hashable) -> Triple:
         """Return the versions of an item."""
@@ -87,7 +90,8 @@ def match_records(
     rule = merge.rule_at(path)
     is_strict = merge.rules.has_strict_items(path, length=max(map(len, lists)))
     naming = name_items(lists, rule, merge.keys, is_strict=is_strict, doubts=doubts)
-    return Matching(lists, replace(naming, has_free_moves=merge.rules.has_virtual_base), rule)
+    has_free_moves = merge.rules.has_virtual_base and not is_strict
+    return Matching(lists, replace(naming, has_free_moves=has_free_moves), rule)
 
 
 def match_by_position(lists: Lists, rule: ValueRule) -> Matching:
@@ -96,7 +100,7 @@ def match_by_position(lists: Lists, rule: ValueRule) -> Matching:
     return Matching(lists, ItemNames(names), rule)
 
 
-def _order(versions: Sequence[Items], rule: ValueRule, naming: ItemNames) -> MergedOrder[Hashable]:
+def _order(versions: Sequence[Items], rule: ValueRule, naming: ItemNames) -> SettledOrder:
     """Return the items that are kept, in order, with the conflicts that no rule resolves."""
     base, ours, theirs = versions
     kept = ours.keys() & theirs.keys()
@@ -113,10 +117,10 @@ def _order(versions: Sequence[Items], rule: ValueRule, naming: ItemNames) -> Mer
         ranks=(_RunRank(base, ours, rule), _RunRank(base, theirs, rule)),
     )
     if rule.union or not rule.has_positions:
-        return MergedOrder(order.items)
+        return SettledOrder(MergedOrder(order.items))
     if naming.has_free_order and order.conflicts:
         return settle_order(order, versions, rule, has_free_moves=naming.has_free_moves)
-    return order
+    return SettledOrder(order)
 
 
 class _RunRank:

@@ -5,7 +5,8 @@ Idea.        diff3 matches the values (see plain_lists.py). If the lists may be 
              result has a value twice, although no version repeats any, ask for a review.
              Such a review covers whole runs of changed items, because neighbours may belong
              together, like an option and its value.
-             If both sides insert distinct strings at one position, all stay: see string_lists.py.
+             If both sides insert distinct strings at one position, all stay (see string_lists.py).
+             The same review asks about those that look alike.
 """
 
 from __future__ import annotations
@@ -49,22 +50,22 @@ def merge_plain(merge: ValueMerge, path: Path, lists: Lists) -> list[Json] | Non
     if matching is None:
         return None
     in_conflict = matching.naming.ambiguous
-    if matching.naming.has_free_order:
-        in_conflict |= matching.in_open_order()  # These are rivals, so a side must be one of them.
     if in_conflict and (added_twice := _added_at_two_positions(matching, merge.keys)):
         # A review would check only the shown side, so widen the conflict to both additions.
         names = _chunks_with_values(matching, added_twice, merge.keys)
-        return report_disputed(merge, path, matching, in_conflict | names)
+        return report_disputed(merge, path, matching, in_conflict | matching.lookalikes | names)
     conflicts_are_single_items = all(all_differ(*matching.item(name)) for name in in_conflict)
     if not conflicts_are_single_items:
-        return report_disputed(merge, path, matching, in_conflict)
+        return report_disputed(merge, path, matching, in_conflict | matching.lookalikes)
     items, _ = merge_items(merge, path, matching)
     report_orders(merge, path, items, matching.order.conflicts)
     merged = as_list(merge, matching, items)
+    disputed = set(matching.lookalikes)
     if _has_first_repeat(merged, lists, merge.keys):
         counts = Counter(map(merge.keys.of, merged))
         repeated = [value for value, count in counts.items() if count > 1]
-        disputed = _chunks_with_values(matching, repeated, merge.keys)
+        disputed |= _chunks_with_values(matching, repeated, merge.keys)
+    if disputed:
         report_review(merge, path, matching, items, disputed)
     return merged
 
@@ -126,7 +127,9 @@ def _match_strings(
         if may_match_by_value(strings) and (has_free_moves or not has_three_orders(strings)):
             naming = ItemNames(strings, has_free_order=True, has_free_moves=has_free_moves)
             return Matching(lists, naming, rule)
-    return by_diff3 and Matching(lists, replace(by_diff3.naming, has_free_order=True), rule)
+    if by_diff3 is None:
+        return None
+    return Matching(lists, replace(by_diff3.naming, has_free_order=True), rule)
 
 
 def _has_first_repeat(merged: list[Json], lists: Lists, keys: ValueKeys) -> bool:

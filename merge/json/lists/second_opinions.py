@@ -45,7 +45,8 @@ def report_uncertainty(
 
     Each of these questions has a function below, with an example:
 
-    1. Is the matching itself unsure about some records? They are disputed.
+    1. Is the matching itself unsure about some records, or do new ones look alike? They are
+       disputed.
     2. Does another matching of the rest give another list?
     3. If so, does that list differ only in its order? Then only the order is in conflict.
     4. If it differs in more, on which records do the two matchings disagree? They are disputed.
@@ -78,7 +79,7 @@ def _ambiguous_records(matching: Matching, in_conflict: set[Hashable]) -> set[Ha
     >>> merge_json(base=[a, b, c], ours=[a, b], theirs=[a, x]).conflicts
     (Conflict(kind='review', ...),)
     """
-    return matching.left_to_review(matching.naming.ambiguous, in_conflict)
+    return matching.left_to_review(matching.naming.ambiguous | matching.lookalikes, in_conflict)
 
 
 def _rest(
@@ -251,6 +252,7 @@ def all_doubts(matching: Matching, rule: ValueRule, keys: ValueKeys) -> set[Hash
     ambiguous = {*matching.naming.ambiguous, *(name for name in base if base[name] in doubted)}
     if not rule.has_positions:
         return ambiguous
+    ambiguous |= matching.lookalikes
     rest = _rest(matching, rule, reverted=set(), left_out=ambiguous | matching.in_open_order())
     alternative = _disagreeing_matching(rest, rule, keys)
     if alternative is None:

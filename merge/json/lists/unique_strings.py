@@ -87,19 +87,12 @@ class UniqueStrings:
         """Return the unique strings of one item. In a lone record, all strings are unique."""
         return strings_of(self._items[index], self._keys) & self._all
 
-    def identify(self, index: int, sides: Sequence[tuple[Json, UniqueStrings]]) -> bool:
-        """Return whether more unique strings of an item stay than any side has changed.
+    def has_passed(self, changed: set[FieldString], *, later: UniqueStrings) -> bool:
+        """Return whether a string that an item has gained or lost belongs to another item now.
 
-        Each side is its version of the item, with its list. If a unique string has passed from one
-        record to another there, as when people swap seats, an edit may have to follow it.
+        It is unique here and in the `later` version of the list, as when two people swap seats.
         """
-        old, unique = strings_of(self._items[index], self._keys), self.of(index)
-        changed = []
-        for item, in_side in sides:
-            changed.append(old ^ strings_of(item, self._keys))
-            if any(string in self._all and string in in_side._all for string in changed[-1]):
-                return False
-        return len(unique.difference(*changed)) > max(len(unique & each) for each in changed)
+        return any(string in self._all and string in later._all for string in changed)
 
     @cached_property
     def _all(self) -> set[FieldString]:

@@ -25,6 +25,15 @@ def test_records_need_no_field_in_common() -> None:
     assert appended([{"a": 1}], [{"c": 1}], [{"b": 1}]) == [{"a": 1}, {"b": 1}, {"c": 1}]
 
 
+@pytest.mark.parametrize(
+    "values",
+    [[2, 9, 10, 95, 100, 120], [900, 80, 7.5, 7.25, 0, -3], list("aBcDeF")],
+)
+def test_a_sorted_list_stays_sorted(values: list[Any]) -> None:
+    a, b, c, d, e, f = records = [{"at": value, "by": "Ann"} for value in values]
+    assert merge_json(base=[a, b, f], ours=[a, b, c, e, f], theirs=[a, b, d, f]).value == records
+
+
 def test_runs_that_are_sorted_by_chance_stay_together() -> None:
     docs, web = [{"run": "cd docs"}, {"run": "make"}], [{"run": "cd web"}, {"run": "npm ci"}]
     assert appended([], docs, web) == docs + web
@@ -104,11 +113,6 @@ def test_a_rule_asks_about_new_strings(rule: str) -> None:
 
 def test_the_lines_of_a_text_are_ordered() -> None:
     assert appended(["n = 1\n"], ["n += 1\n"], ["print(n)\n"]) is None
-
-
-def test_a_side_has_only_one_of_two_rival_strings() -> None:
-    merged = merge_json(base=["a"], ours=["a", "N=1"], theirs=["a", "N=2"])
-    assert (merged.take("ours"), merged.take("theirs")) == (["a", "N=1"], ["a", "N=2"])
 
 
 @pytest.mark.parametrize(
