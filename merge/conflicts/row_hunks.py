@@ -2,19 +2,22 @@
 
 Idea.        Match the rows that the merge wrote with those of the table: by key, or by content.
              With a key, a conflict is only about the cells in which its sides differ. So each side
-             takes its other cells, and its columns, from the table as it is now.
+             takes its other cells, and its columns, from the table as it is now. Without a key, a
+             side is a whole row, and only takes the cells of new columns from the table.
 Not handled. Conflicts of several rows, or of a column that was removed since.
 """
 
 from __future__ import annotations
 
-from codecs import BOM_UTF8
 from collections import Counter, defaultdict
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import partial
+from typing import NamedTuple
 
 from pyvcs.errors import InvalidDocument
+from pyvcs.merge.conflicts.column_change import column_change, follow_renamed_columns
 from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.file_format import format_of
@@ -28,7 +31,7 @@ from pyvcs.merge.table.dialect import (
     unquoted,
     without_ending,
 )
-from pyvcs.merge.table.keyed_table import Column, KeyedTable, RowName, match_rows, replaced_columns
+from pyvcs.merge.table.keyed_table import KeyedTable, RowName, match_rows
 from pyvcs.merge.text.lines import LF
 from pyvcs.merge.versions import Versions
 
@@ -108,10 +111,7 @@ def row_hunks(file: ConflictFile, table: KeyedTable) -> list[RowHunk]:
     if isinstance(file.parts[0], ConflictHunk):
         raise InvalidDocument("the header is in conflict")
     old = KeyedTable(file.text_with({}), table.key_names)
-    for index, column in replaced_columns(table, old):
-        # A renamed column has kept some values, unlike a new one that was inserted there.
-        if _values_in(old, old.columns[index]) & _values_in(table, column):
-            old.columns[index] = column
+    follow_renamed_columns(old, table)
     if old.dialect.delimiter != table.dialect.delimiter:
         raise InvalidDocument("the delimiter has changed")
     repeated = defaultdict(list)
@@ -129,16 +129,44 @@ def row_hunks(file: ConflictFile, table: KeyedTable) -> list[RowHunk]:
     return rows[::-1]
 
 
-def _values_in(table: KeyedTable, column: Column) -> set[bytes]:
-    return {unquoted(table.cells(row)[column]) for row in table.body} - {b""}
+class FoundRow(NamedTuple):
+    """A conflict in a table without a declared key.
 
-
-def find_rows(file: ConflictFile, rows: Rows, dialect: Dialect) -> list[tuple[ConflictHunk, slice]]:
-    """Find the conflicts among the rows of a table without a key. Raises InvalidDocument.
-
-    A slice has one row, or is where the row was deleted. Each side gets a line ending.
+    Attributes:
+        hunk: The conflict with the table's columns. Each side has a line ending.
+        place: Its row in the table. The slice is empty where that row was deleted.
+        with_new_columns: Gives the table's columns to rows that have the stored ones.
     """
+
+    hunk: ConflictHunk
+    place: slice
+    with_new_columns: Callable[[bytes], bytes] = bytes
+
+
+def find_rows(file: ConflictFile, rows: Rows, dialect: Dialect) -> list[FoundRow]:
+    """Find the conflicts among the rows of a table without a key. Raises InvalidDocument."""
     merged, hunks = _shown_rows(file, dialect)
+    change = column_change(merged, rows)
+    if change is None:
+        return _find_by_content(merged, hunks, rows, dialect)
+    if any(change.removes_a_difference(hunk.contents) for hunk in hunks.values()):
+        raise InvalidDocument("the column of a conflict is gone")
+    in_shared_columns = _find_by_content(
+        change.old_rows,
+        {index: hunk.with_contents(change.narrowed) for index, hunk in hunks.items()},
+        change.new_rows,
+        dialect,
+    )
+    found = []
+    for hunk, narrow in zip(hunks.values(), in_shared_columns, strict=True):
+        with_new_columns = partial(change.applied, now=b"".join(rows[narrow.place]))
+        found.append(FoundRow(hunk.with_contents(with_new_columns), narrow.place, with_new_columns))
+    return found
+
+
+def _find_by_content(
+    merged: Rows, hunks: Mapping[int, ConflictHunk], rows: Rows, dialect: Dialect
+) -> list[FoundRow]:
     respell = _respelling(merged, rows, dialect)
     merged = list(map(respell, merged))
     hunks = {index: hunk.with_contents(respell) for index, hunk in hunks.items()}
@@ -159,7 +187,7 @@ def find_rows(file: ConflictFile, rows: Rows, dialect: Dialect) -> list[tuple[Co
         )
         end = start + 1 if is_kept else start
         places[index] = slice(start, end)
-    return [(hunk, places[index]) for index, hunk in hunks.items()]
+    return [FoundRow(hunk, places[index]) for index, hunk in hunks.items()]
 
 
 def _is_about(hunk: ConflictHunk, row: bytes, matching: RowsByContent) -> bool:
@@ -261,10 +289,11 @@ class FollowedRows:
         rows = dialect.rows(content)
         self._header = rows[0]
         found = sorted(
-            find_rows(self._stored, rows, dialect), key=lambda each: each[1].indices(len(rows))
+            find_rows(self._stored, rows, dialect), key=lambda row: row.place.indices(len(rows))
         )
         parts: list[bytes | ConflictHunk] = [*rows]
-        for hunk, place in reversed(found):
+        self._found = {row.hunk.id: row for row in found}
+        for hunk, place, _ in reversed(found):
             self.now[hunk.id] = b"".join(rows[place])
             parts[place] = [hunk]
         return parts
@@ -287,7 +316,7 @@ class FollowedRows:
                 if hunk.id in self.rows:
                     rows = self.rows[hunk.id].updated(rows)
                 elif rows:
-                    rows = self._as_in_the_table(rows, hunk)
+                    rows = self._as_in_the_table(self._found[hunk.id].with_new_columns(rows), hunk)
                 updated[hunk.id] = _ended_like(hunk, rows)
         return updated
 
@@ -312,9 +341,7 @@ def markable(stored: ConflictFile, path: bytes, content: bytes, key: Sequence[st
     A row gets none if its sides are no longer as stored, because they would look edited.
     """
     by_lines = Markable(stored, stored.hunks, {hunk.id: hunk.shown for hunk in stored.hunks})
-    merged = stored.text_with({})
-    # Without a key, the sides keep their old columns, so they don't fit under another header.
-    if content == merged or (not key and _first_line(content) != _first_line(merged)):
+    if content == stored.text_with({}):
         return by_lines
     followed = FollowedRows(stored, path, content, key)
     if not followed.now:
@@ -326,10 +353,6 @@ def markable(stored: ConflictFile, path: bytes, content: bytes, key: Sequence[st
         hunks=[hunk for hunk in hunks if hunk.with_contents(without_ending) in as_stored],
         now={hunk.id: _ended_like(hunk, followed.now[hunk.id]) for hunk in hunks},
     )
-
-
-def _first_line(text: bytes) -> bytes:
-    return text.partition(LF)[0].removeprefix(BOM_UTF8).rstrip()
 
 
 def file_of_rows(parts: Sequence[bytes | ConflictHunk], *, is_ended: bool) -> ConflictFile:

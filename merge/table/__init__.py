@@ -7,8 +7,8 @@
     5. Check  balance.py       objects to a wrong running total; without a key, also row_checks.py
     6. Write  merge_table.py   returns chunks of lines, in which a conflict is one row
 
-Where rows that match by content conflict, or the headers differ, by_evident_key.py looks for a key
-that nobody has declared, and merges their cells and columns by it. All checks still run.
+If rows that match by content conflict, or the headers differ, by_evident_key.py looks for a key
+that nobody has declared, and merges the cells and columns by it. All checks still run.
 
 If step 1 or 5 objects, a table with a key merges without it, and needs a review. One without a key
 merges by lines, and moved_rows.py makes sure that choosing a side neither drops nor doubles a row.

@@ -10,6 +10,7 @@ import re
 from codecs import BOM_UTF8
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
+from itertools import zip_longest
 from typing import TypeAlias
 
 from pyvcs.merge.text.lines import CRLF, LF, line_ending, merge_setting
@@ -81,6 +82,12 @@ def unquoted(cell: bytes) -> bytes:
     if cell.startswith(b'"') and re.fullmatch(_QUOTED, cell):
         return cell[1:-1].replace(b'""', b'"').replace(CRLF, LF)
     return cell
+
+
+def changed_columns(old: Cells, new: Cells) -> set[int]:
+    """Return the indexes at which two rows differ. A missing cell counts as an empty one."""
+    pairs = enumerate(zip_longest(old, new, fillvalue=b""))
+    return {column for column, (before, after) in pairs if before != after}
 
 
 def row_ending(row: bytes) -> bytes:

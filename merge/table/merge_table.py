@@ -17,6 +17,7 @@ from contextlib import suppress
 from typing import TypeAlias
 
 from pyvcs.errors import InvalidDocument
+from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.result import Chunk, ChunkKind
 from pyvcs.merge.sequence.diff3 import diff3_despite_moves
 from pyvcs.merge.table.balance import breaks_a_balance
@@ -40,16 +41,14 @@ def merge_table(matching: MatchedRows, texts: Versions[bytes]) -> _Chunks:
     return _as_lines(_chunks(matching, order_and_check(matching)), texts)
 
 
-def merge_without_key(
-    texts: Versions[bytes], style: Style = "diff3", *, guesses_key: bool = True
-) -> _Chunks:
-    r"""Merge a table by the content of its rows. If that isn't safe, merge it by lines.
+def merge_without_key(texts: Versions[bytes], rules: FileRules, style: Style = "diff3") -> _Chunks:
+    r"""Merge a table that has no declared key: by rows, or if that isn't safe, by lines.
 
     `style` is that of the markers, which decides how finely a conflict of lines can be split.
 
     >>> old = b"id,name\n1,ash\n"
     >>> texts = Versions(base=old, ours=old + b"3,oak\n", theirs=old + b"2,elm\n")
-    >>> merge_without_key(texts)[-1].result[-2:]
+    >>> merge_without_key(texts, FileRules())[-1].result[-2:]
     (b'2,elm\n', b'3,oak\n')
     """
     by_lines = diff3_of_lines(texts, diff3_despite_moves)
@@ -59,7 +58,7 @@ def merge_without_key(
     dialect = dialect_of(texts)
     if not by_lines.is_clean:
         with suppress(InvalidDocument):
-            return merge_table(RowsByEvidentKey(texts, dialect, guesses_key=guesses_key), texts)
+            return merge_table(RowsByEvidentKey(texts, dialect, rules), texts)
     rows = read_rows(texts, dialect)
     if rows is None:
         return split_conflicts(spread_conflicts(by_lines.chunks, dialect), style)

@@ -60,12 +60,12 @@ def merge_open_table(
             by_key = RowsByKey(split.map(lambda table: table.text), key)
             files = split.map(lambda table: table.files)
             return _OpenCells(merge, by_key, files, contested).merge(is_ended=is_ended)
-        if read_rows(texts, dialect):
-            sides = {side for file in files.base for hunk in file.hunks for side in hunk.contents}
-            known = {row for side in sides | contested.lines for row in dialect.rows(side)}
-            guesses_key = not merge.rules.has_declared_rules
-            matching = RowsByEvidentKey(texts, dialect, guesses_key=guesses_key, known=known)
-            return _OpenRows(merge, matching, files, contested).merge(is_ended=is_ended)
+        if contested.lines and not read_rows(texts, dialect):
+            return None  # Under other columns, we wouldn't recognize the rows that people chose.
+        sides = {side for file in files.base for hunk in file.hunks for side in hunk.contents}
+        known = {row for side in sides | contested.lines for row in dialect.rows(side)}
+        matching = RowsByEvidentKey(texts, dialect, merge.rules, known=known)
+        return _OpenRows(merge, matching, files, contested).merge(is_ended=is_ended)
     return None
 
 
@@ -107,8 +107,8 @@ class _OpenRows(Generic[_Matching]):
         names = [None, *table]  # The header has no name.
         gone = {row: n for other in matching.tables for n, row in other.items() if n not in table}
         placed = find_rows(file, [matching.header, *table.values()], matching.dialect)
-        in_conflict = {table[name]: name for _, place in placed for name in names[place]}
-        for hunk, place in placed:
+        in_conflict = {table[name]: name for row in placed for name in names[row.place]}
+        for hunk, place, _ in placed:
             deleted = [gone[side] for side in hunk.contents if side in gone]
             # If the row was deleted since the base, another one in its position is a neighbour.
             deleted_since = [name for name in deleted if name in matching.tables.base]

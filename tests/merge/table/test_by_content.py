@@ -189,7 +189,7 @@ DOUBTFUL = {
     "one event with two ids": appended(EVENTS, "c3d,wed,Cy,5|", "e81,wed,Cy,5|"),
     "one row": (TREES, TREES.replace("ash", "oak"), TREES.replace("1,", "2,")),
     "deleted": (TREES, TREES.replace("1,ash|", ""), TREES.replace("1,", "2,")),
-    "other columns": ("a,b|1,x|", "b,a|x,1|", "a,b|1,x|2,y|"),
+    "other columns": ("a,b|1,x|1,x|", "b,a|x,1|x,1|", "a,b|1,x|1,x|2,y|"),
     "one id below a title": appended("trees|1,ash|", "2,elm|", "2,oak|"),
     "other group": (TEAMS, TEAMS.replace("blue,Cy|", ""), TEAMS + ",Ed|"),
     "other heading": (HOSTS, HOSTS.replace("# test|try,81|", ""), HOSTS + "new,82|"),

@@ -9,11 +9,9 @@ from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk
 from pyvcs.merge.conflicts.conflict_file import MAX_BYTES, ConflictFile, load_conflict_file
 from pyvcs.merge.conflicts.find_files import find_conflict_files
 from pyvcs.merge.conflicts.names import parse_conflict_name, path_before_aside, subject_of
-from pyvcs.merge.conflicts.row_hunks import FollowedRows, header_of
+from pyvcs.merge.conflicts.row_hunks import FollowedRows
 from pyvcs.merge.display.side_in_file import Match, sides_in_file
-from pyvcs.merge.file_format import format_of
 from pyvcs.merge.rules.rules import declared_key, rules_for_path
-from pyvcs.merge.table.by_evident_key import evident_key
 from pyvcs.merge.tree.directory_cache import is_folder
 from pyvcs.merge.tree.renames.detect import detect_renames
 from pyvcs.merge.tree.renames.in_history import follow_files
@@ -95,10 +93,7 @@ class OurFiles:
         if self.commit is None or file.form is not ConflictForm.LINES:
             return {}
         rules = rules_in(self._store, self._store.commit(self.commit).tree)
-        key = declared_key(path, rules_for_path(rules, path))
-        if not key and format_of(path) == "table" and not content.startswith(header_of(file)):
-            key = evident_key(file.text_with({}), content)  # The sides have got new columns.
-        if not key:
+        if not (key := declared_key(path, rules_for_path(rules, path))):
             return {}
         shown_by_a_merge = {
             row.hunk.shown
