@@ -12,7 +12,8 @@ from functools import cache, cached_property
 from pyvcs.merge.conflicts.conflict import ConflictHunk, TableCause
 from pyvcs.merge.table.balance import breaks_a_balance
 from pyvcs.merge.table.by_content import RowsByContent
-from pyvcs.merge.table.dialect import Cells, dialect_of, read_rows
+from pyvcs.merge.table.by_evident_key import evident_key
+from pyvcs.merge.table.dialect import Cells, Table, changed_columns, dialect_of, read_rows
 from pyvcs.merge.table.row_order import merge_row_order
 from pyvcs.merge.versions import Versions
 
@@ -33,7 +34,7 @@ class TableCauses:
         if hunk == self._hunks[0] and self._differ_in_columns():
             return TableCause.COLUMNS
         if set(base).difference(*sides):
-            return TableCause.SAME_ROW if all(sides) else TableCause.DELETED_ROW
+            return self._why_cells_conflict(base, sides) if all(sides) else TableCause.DELETED_ROW
         if not base and any(self._new_rows[row] > 1 for side in sides for row in side):
             return TableCause.EQUAL_ROW
         if self._breaks_a_balance:
@@ -42,6 +43,28 @@ class TableCauses:
         if is_one_new_row and self._share_an_id([row for [row] in sides]):
             return TableCause.SAME_ID
         return TableCause.RELATED_ROWS
+
+    def _why_cells_conflict(self, base: Table, sides: Sequence[Table]) -> TableCause:
+        """Return why the edits of a row didn't merge cell by cell."""
+        is_one_row = all(len(rows) == 1 for rows in (base, *sides))
+        if not is_one_row or len(sides) != 2:
+            return TableCause.SAME_ROW
+        [old], [ours], [theirs] = base, *sides
+        usual_widths = {len(old), len(self._header)}
+        if not usual_widths.issuperset((len(ours), len(theirs))):
+            return TableCause.RAGGED_ROW
+        changed_by_both = changed_columns(old, ours) & changed_columns(old, theirs)
+        if changed_by_both & changed_columns(ours, theirs):
+            return TableCause.SAME_ROW
+        return TableCause.REPLACED_ROW if self._has_evident_key else TableCause.NO_KEY
+
+    @cached_property
+    def _header(self) -> Cells:
+        return self._dialect.values(self._dialect.rows(self._texts.ours)[0])
+
+    @cached_property
+    def _has_evident_key(self) -> bool:
+        return bool(evident_key(*self._texts))
 
     def _rows(self, text: bytes) -> list[Cells]:
         return list(map(self._dialect.values, self._dialect.rows(text))) if text else []
