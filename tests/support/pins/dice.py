@@ -28,6 +28,11 @@ class Dice:
         """Return one of the items."""
         return items[self.below(len(items))]
 
+    def sample(self, items: Sequence[T], count: int) -> list[T]:
+        """Return some of the items, each at most once, in a random order."""
+        rest = list(items)
+        return [rest.pop(self.below(len(rest))) for _ in range(count)]
+
     def times(self, least: int, most: int) -> range:
         """Return a range with a length from `least` to `most`."""
         return range(least + self.below(most - least + 1))

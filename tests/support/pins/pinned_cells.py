@@ -1,0 +1,185 @@
+"""Families of pinned merges of tables by an evident key, and of the signs that contradict it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from functools import partial
+from itertools import product
+
+from pyvcs.objects.oid import Oid
+from support.generators.pasts import Past
+from support.pins.dice import Dice
+from support.pins.pinned_files import Family, merged_as_written, rule_for
+from support.pins.pinned_histories import described
+
+_Table = list[list[str]]
+"""A header, and the rows."""
+
+_Edit = Callable[[Dice, _Table], None]
+
+_TREES = ("oak", "ash", "yew", "elm")
+_CODES = ("K7", "B2", "X9", "D4")
+
+
+def _table() -> _Table:
+    """Return a table whose first three columns have unique strings."""
+    header = ["code", "tree", "keeper", "soil", "price", "stock"]
+    rows = zip(_CODES, _TREES, ("Ann", "Eve", "Bob", "Ida"), strict=True)
+    return [header, *([*cells, "clay", "3", "9"] for cells in rows)]
+
+
+def _text(table: _Table) -> str:
+    return "".join(",".join(row) + "\n" for row in table)
+
+
+def _edited(dice: Dice, text: str, edit: _Edit) -> str:
+    table = [line.split(",") for line in text.splitlines()]
+    edit(dice, table)
+    return _text(table)
+
+
+def _merged(dice: Dice, table: _Table, edits: Sequence[_Edit], rules: str = "") -> str:
+    """Merge a table with two copies, each of which has one of the two edits."""
+    base = _text(table)
+    return merged_as_written("a.csv", [base, *(_edited(dice, base, edit) for edit in edits)], rules)
+
+
+def _edit_a_number(dice: Dice, table: _Table) -> None:
+    table[1][-1 - dice.below(2)] = str(10 + dice.below(50))
+
+
+def _edit_stock(_dice: Dice, table: _Table) -> None:
+    table[1][-1] = "8"
+
+
+def _edit_price(_dice: Dice, table: _Table) -> None:
+    table[1][-2] = "4"
+
+
+def _edit_columns(dice: Dice, table: _Table) -> None:
+    """Add, remove, rename or move a column."""
+    way = dice.pick(("add", "add", "remove", "rename", "move"))
+    at, name = 1 + dice.below(len(table[0]) - 1), dice.pick(("age", "height"))
+    if way == "rename":
+        table[0][at] = name
+    for row in table:
+        if way == "add":
+            row.insert(at, name if row is table[0] else "5")
+        elif way == "remove":
+            del row[at]
+        elif way == "move":
+            row.append(row.pop(at))
+
+
+def _add_a_row(_dice: Dice, table: _Table) -> None:
+    table.append(["M5", "fir", "Kim", "sand", "2", "7"])
+
+
+def _delete_a_row(_dice: Dice, table: _Table) -> None:
+    del table[2]
+
+
+def _cells(dice: Dice) -> str:
+    return _merged(dice, _table(), [_edit_a_number, _edit_a_number])
+
+
+def _columns(dice: Dice) -> str:
+    other = dice.pick((_edit_a_number, _edit_a_number, _add_a_row, _delete_a_row, _edit_columns))
+
+    def edit_columns_and_cell(dice: Dice, table: _Table) -> None:
+        _edit_a_number(dice, table)
+        _edit_columns(dice, table)
+
+    return _merged(dice, _table(), [dice.pick((_edit_columns, edit_columns_and_cell)), other])
+
+
+def _columns_beside_a_conflict(dice: Dice) -> str:
+    """Merge a change of the columns with another edit, while a row is in conflict."""
+    past = Past()
+
+    def child(parent: Oid, edit: _Edit) -> Oid:
+        return past.go_on(parent, {"a.csv": _edited(dice, past.files(parent)["a.csv"], edit)})
+
+    def set_price(price: str, _dice: Dice, table: _Table) -> None:
+        table[2][-2] = price
+
+    root = past.commit({"a.csv": _text(_table())})
+    fork = past.merge(*(child(root, partial(set_price, price)) for price in "45"))
+    other = dice.pick((_edit_a_number, _add_a_row))
+    return described(past, past.merge(child(fork, _edit_columns), child(fork, other)))
+
+
+def _candidates(dice: Dice) -> str:
+    """Merge cells of each table in which only the first column might be a key."""
+    headers = (["code", "soil"], ["", "soil"], ["code", "price"])
+    first_columns = (
+        _CODES,
+        ("17", "52", "38", "94"),
+        ("2027-01-03", "2027-03-01", "2027-02-07", "2027-01-20"),
+        ("0.5", "2.25", "1.5", "7.75"),
+        ("K7", "B2", "X9", ""),
+        ("K7", "B2", "X9", "X9"),
+    )
+    tables = (
+        [[*header, "price", "stock"], *([cell, "clay", "3", "9"] for cell in cells)]
+        for header, cells in product(headers, first_columns)
+    )
+    return " ".join(_merged(dice, table, [_edit_price, _edit_stock]) for table in tables)
+
+
+def _replace_strings(dice: Dice, table: _Table) -> None:
+    """Change one or both of the unique strings beside a key, as if the key was used again."""
+    for column in dice.pick(((1,), (2,), (1, 2))):
+        table[1][column] = f"new {column}"
+
+
+def _pass_a_string(dice: Dice, table: _Table) -> None:
+    """Swap a string between two rows, as in a new ranking."""
+    column, other = 1 + dice.below(2), 2 + dice.below(3)
+    table[1][column], table[other][column] = table[other][column], table[1][column]
+
+
+def _slip(dice: Dice, table: _Table) -> None:
+    """Give a row one cell too many or too few."""
+    table[1][-1:] = dice.pick((["9", "500"], []))
+
+
+def _beside_an_edit(edit: _Edit, dice: Dice) -> str:
+    return _merged(dice, _table(), [edit, dice.pick((_edit_price, _edit_stock))])
+
+
+def _without_header(dice: Dice) -> str:
+    """Merge changes of a first row that only looks like a header."""
+
+    def edit(dice: Dice, table: _Table) -> None:
+        first = table[0]
+        if dice.one_in(2):
+            first[1 + dice.below(2)] = dice.pick(("fir", "Kim"))
+        elif dice.one_in(2):
+            first[-1], first[-2] = first[-2], first[-1]
+        else:
+            table[1][-1] = "8"
+
+    return _merged(dice, _table()[1:], [edit, edit])
+
+
+def _with_rules(dice: Dice) -> str:
+    pointer, settings = dice.pick(
+        (("/*", "whole = true"), ("/*", 'together = ["price", "stock"]'), ("", "strict = true"))
+    )
+    edits = [dice.pick((_edit_price, _edit_columns)), _edit_stock]
+    return _merged(dice, _table(), edits, rule_for(pointer, settings))
+
+
+FAMILIES: dict[str, tuple[Family, int]] = {
+    "cells by an evident key": (_cells, 15),
+    "columns by an evident key": (_columns, 80),
+    "columns beside an open conflict": (_columns_beside_a_conflict, 15),
+    "candidates for an evident key": (_candidates, 1),
+    "keys that are used again": (partial(_beside_an_edit, _replace_strings), 15),
+    "strings that pass to another row": (partial(_beside_an_edit, _pass_a_string), 15),
+    "ragged rows": (partial(_beside_an_edit, _slip), 15),
+    "tables without a header": (_without_header, 50),
+    "rules against an evident key": (_with_rules, 15),
+}
+"""Each family, with its number of merges."""

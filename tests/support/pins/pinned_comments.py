@@ -1,0 +1,89 @@
+"""Families of pinned merges about the text of documents: comments, white space and spellings."""
+
+from __future__ import annotations
+
+from functools import partial
+from itertools import count
+from typing import NamedTuple
+
+from support.pins.dice import Dice
+from support.pins.pinned_files import Family, merged_as_written
+
+
+class _Layout(NamedTuple):
+    """How to write some items. `document` has %s for them, and each form has {} for a name."""
+
+    path: str
+    document: str
+    plain: str
+    commented: str
+    separator: str = ""
+
+
+_IN_BRACKETS = (
+    _Layout("a.toml", "x = [\n%s]\n", '  "{0}",\n', '  "{0}",  # about {0}\n'),
+    _Layout("a.yaml", "x: [\n%s ]\n", "  {0},\n", "  {0},  # about {0}\n"),
+)
+_SPACE_BEFORE_COMMA = (
+    _Layout("a.toml", "x = [\n%s]\n", '  "{0}" ,\n', '  "{0}" , # about {0}\n'),
+    _Layout("a.yaml", "x: [\n%s ]\n", "  {0} ,\n", "  {0} , # about {0}\n"),
+    _Layout("a.jsonc", "[\n%s]\n", '  "{0}" ,\n', '  "{0}" , // about {0}\n'),
+)
+_WITHIN_A_LINE = (
+    _Layout("a.jsonc", "[%s]\n", '"{0}"', '"{0}" /* about {0} */', ", "),
+    _Layout("a.jsonc", "[%s]\n", '"{0}"', '/* about {0} */ "{0}"', ", "),
+    _Layout("a.toml", "x = [%s]\n", '"{0}", ', '"{0}", # about {0}\n  '),
+)
+_IN_INI = (
+    _Layout("a.ini", "[s]\n%s", "{0} = 1\n", "; about {0}\n{0} = 1\n"),
+    _Layout("a.cfg", "[s]\n%s", "{0} = 1\n", "! about {0}\n{0} = 1\n"),
+)
+
+
+def _commented_items(layouts: tuple[_Layout, ...], dice: Dice) -> str:
+    """Merge two additions at the start or at the end. Half of all items have a comment."""
+    layout, numbers = dice.pick(layouts), count()
+
+    def new() -> str:
+        name = f"{dice.pick('abcdef')}{next(numbers)}"
+        return dice.pick((layout.plain, layout.commented)).format(name)
+
+    base = [new() for _ in dice.times(1, 3)]
+    at = dice.pick((0, len(base)))
+    versions = [base, *([*base[:at], new(), *base[at:]] for _ in range(2))]
+    texts = [layout.document % layout.separator.join(items) for items in versions]
+    return merged_as_written(layout.path, texts)
+
+
+def _white_space(dice: Dice) -> str:
+    """Merge changes of a comment, of the white space in and around it, and of its value."""
+    path, document = dice.pick(
+        (
+            ("a.yaml", "a: {value} {gap}#{words}\nb: 1\n"),
+            ("a.toml", "#{words}\n{gap}\na = {value}\n"),
+            ("a.ini", "{gap};{words}\na = {value}\n"),
+            ("a.jsonc", '{{\n"a": {value} {gap}//{words}\n}}\n'),
+        )
+    )
+    base = {"value": "1", "gap": "", "words": "old note"}
+    spaced = dice.pick(({"gap": "  "}, {"words": " old note"}, {"words": "old  note "}))
+    edited = dice.pick(({"words": "new note"}, {"words": "old, note"}, {"value": "2"}))
+    versions = base, base | spaced, base | edited
+    return merged_as_written(path, [document.format(**version) for version in versions])
+
+
+def _toml_times(dice: Dice) -> str:
+    document = dice.pick(("at = %s\n", "at = [%s, 1]\n", "at = { start = %s }\n"))
+    time = dice.pick("Tt ") + "07:32:00" + dice.pick(("Z", "z", "z", "+01:00"))
+    return merged_as_written("a.toml", [document % f"2020-05-{day}{time}" for day in (27, 28, 29)])
+
+
+FAMILIES: dict[str, tuple[Family, int]] = {
+    "comments in brackets": (partial(_commented_items, _IN_BRACKETS), 30),
+    "spaces before commas": (partial(_commented_items, _SPACE_BEFORE_COMMA), 40),
+    "comments within a line": (partial(_commented_items, _WITHIN_A_LINE), 60),
+    "comments in ini": (partial(_commented_items, _IN_INI), 30),
+    "white space and comments": (_white_space, 60),
+    "toml times": (_toml_times, 30),
+}
+"""Each family, with its number of merges."""

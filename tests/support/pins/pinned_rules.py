@@ -1,0 +1,119 @@
+"""Families of pinned merges about the details of declared rules, and of built-in ones."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from support.pins.dice import Dice
+from support.pins.pinned_files import Family, merged_as_written, rule_for
+from support.pins.pinned_writers import write_json
+
+_STRINGS = (
+    ("9.50", "95.00", "120.00", "-3", "1E+2"),
+    ("1.9", "1.10", "1.11", "2.0", "1.25"),
+    ("1.9.0", "1.10", "v1.10.1", "2.0.0-rc9", "2.0.0-rc10", "2.0.0"),
+    ("2027-01-03", "2027-01-10", "09:00:00.25", "09:00:00.5", "10ab", "9abc"),
+)
+_SORTED_LISTS: tuple[Sequence[Any], ...] = (
+    ("Ash", "Oak", "alder", "birch", "cedar", "elm"),
+    ("alder", "Ash", "birch", "cedar", "Elm", "oak"),
+    ("part 1", "part 2", "part 9", "part 10", "part 11", "part 20"),
+    ("awl", "tongs>=2", "tongs-a", "vise>=1", "vise-a", "wedge"),
+    (30, 20, 10, 2.5, 1, -4),
+)
+_FILES_WITH_ORDERS = {
+    ".gitlab-ci.yml": "stages job/rules job/script job/before_script job/tags",
+    "compose.yaml": "web/command web/entrypoint web/env_file web/ports",
+    "kustomization.yaml": "components patches patchesJson6902 transformers replacements resources",
+    ".github/workflows/ci.yml": "jobs/test/steps jobs/test/needs",
+    "action.yml": "runs/steps",
+    "a.ipynb": "cells/0/source cells/0/metadata/tags",
+}
+"""Lists that a built-in rule calls `ordered`, and some that it doesn't."""
+
+
+def _merged(values: Sequence[Any], rules: str) -> str:
+    return merged_as_written("a.json", [write_json(value, 0) for value in values], rules)
+
+
+def _largest_strings(dice: Dice) -> str:
+    strings = dice.pick(_STRINGS)
+    versions = [{"v": {"at": dice.pick(strings)}} for _ in range(3)]
+    if dice.one_in(5):
+        versions[0] = {"v": {"at": dice.pick(("", "none"))}}
+    rules = (
+        rule_for("/v/at", 'merge = "max"'),
+        rule_for("/v/at", 'merge = "min"'),
+        rule_for("/v", 'merge = "register"\nby = "at"'),
+    )
+    return _merged(versions, dice.pick(rules))
+
+
+def _sorted_lists(dice: Dice) -> str:
+    """Merge additions to a sorted list. A side keeps its order, or just appends."""
+    items = dice.pick(_SORTED_LISTS)
+    ours, theirs, *old = dice.sample(items, 4 + dice.below(3))
+    base = [item for item in items if item in old]
+
+    def with_item(new: Any) -> list[Any]:
+        return [*base, new] if dice.one_in(3) else [item for item in items if item in (*old, new)]
+
+    return _merged([base, with_item(ours), with_item(theirs)], rule_for("", 'order = "sorted"'))
+
+
+def _repeated_identities(dice: Dice) -> str:
+    """Merge edits, additions and moves to another list, beside two records with one identity."""
+    base = [{"pool": pool, "fee": fee, "size": 0} for fee, pool in enumerate("abbc")]
+
+    def edited() -> dict[str, Any]:
+        open_pools = [dict(record) for record in base]
+        closed = []
+        at = dice.below(len(base))
+        if dice.one_in(4):
+            closed.append(open_pools.pop(at))
+        else:
+            open_pools[at][dice.pick(("fee", "size"))] = 10 + dice.below(9)
+        if dice.one_in(3):
+            open_pools.append({"pool": dice.pick("bdef"), "fee": 9})
+        return {"open": open_pools, "closed": closed}
+
+    versions = [{"open": base, "closed": []}, edited(), edited()]
+    return _merged(versions, rule_for("/*", 'identity = "pool"\nmoves = true'))
+
+
+def _null_maps(dice: Dice) -> str:
+    sides = [{"v": {dice.pick("abc"): dice.below(2)}} for _ in range(2)]
+    return _merged([{"v": None}, *sides], dice.pick(("", rule_for("/v", "whole = false"))))
+
+
+def _built_in_orders(dice: Dice) -> str:
+    """Merge two additions to each list of `_FILES_WITH_ORDERS`, and to the rules file."""
+    words = dice.sample(("lint", "build", "test", "ship"), 3)
+    results = []
+    for path, pointers in _FILES_WITH_ORDERS.items():
+        for pointer in pointers.split():
+            for old, ours, theirs in (words, [{"run": word} for word in words]):
+                lists = [old], [old, ours], [old, theirs]
+                texts = [write_json(_nested(pointer, items), 0) for items in lists]
+                results.append(merged_as_written(path, texts))
+    base = "version = 1\n" + rule_for(f"/{words[0]}", "whole = true")
+    sides = [f'{base}[[file.place]]\npointer = "/{word}"\nwhole = true\n' for word in words[1:]]
+    return " ".join([*results, merged_as_written(".pyvcs.toml", [base, *sides])])
+
+
+def _nested(pointer: str, value: Any) -> Any:
+    """Return a document that has a value at a pointer. The step 0 is a record with an id."""
+    for step in reversed(pointer.split("/")):
+        value = [{"id": "first", **value}] if step == "0" else {step: value}
+    return value
+
+
+FAMILIES: dict[str, tuple[Family, int]] = {
+    "largest strings": (_largest_strings, 150),
+    "sorted lists": (_sorted_lists, 100),
+    "repeated identities": (_repeated_identities, 80),
+    "null maps": (_null_maps, 15),
+    "built-in orders": (_built_in_orders, 2),
+}
+"""Each family, with its number of merges."""
