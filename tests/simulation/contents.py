@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-import csv
 import json
 import re
 import tomllib
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from functools import lru_cache
 from typing import Any, NamedTuple
 
@@ -35,7 +34,13 @@ KEY_RULE = 'version = 1\n[[file]]\npath = "*.csv"\n[[file.place]]\npointer = ""\
 Tokens = frozenset[str]
 
 Row = dict[str, str]
-"""The cells of a row, by the name of their column."""
+"""The filled cells of a row by their column, or a list item in that form. Each has an "id"."""
+
+ID_FIELDS = ("id", "sku")
+"""The fields that identify a record, and that no step edits. pyvcs doesn't know that of a `sku`."""
+
+WORDS, STOCK = "words", "stock"
+"""The keys of a list of distinct strings, and of a list of records with a `sku` but no id."""
 
 
 class File(NamedTuple):
@@ -74,9 +79,51 @@ def is_table(path: str) -> bool:
     return path.endswith(".csv")
 
 
+def cells_in(text: str) -> list[list[str]]:
+    """Return the cells in each line of a table. No cell has a comma or quotes."""
+    return [line.split(",") for line in text.splitlines()]
+
+
+def table_of(lines: Iterable[Iterable[str]]) -> str:
+    """Return the text of a table with these cells."""
+    return "".join(",".join(cells) + "\n" for cells in lines)
+
+
+def has_header(text: str) -> bool:
+    """Return whether some line of a text is the header of a table."""
+    return any("id" in cells for cells in cells_in(text))
+
+
+def header_in(text: str) -> list[str]:
+    """Return the names of the columns, or none if they are between markers."""
+    first, *_ = cells_in(BLOCK.sub("", text)) or [[]]
+    return first if "id" in first else []
+
+
+def column_of(name: str) -> str:
+    """Return what a column was first called. A renamed `note` has a name like `note-1201`."""
+    return name.partition("-")[0]
+
+
 def rows_in(text: str) -> list[Row]:
     """Return the rows of a table, except those between markers."""
-    return list(csv.DictReader(BLOCK.sub("", text).splitlines()))
+    columns = list(map(column_of, header_in(text)))
+    rows = (
+        {column: cell for column, cell in zip(columns, cells, strict=False) if cell}
+        for cells in cells_in(BLOCK.sub("", text))[1:]
+    )
+    return [row for row in rows if "id" in row]
+
+
+def lists_in(document: Any) -> dict[str, list[Row]]:
+    """Return the items of WORDS and STOCK as rows, by these keys. Most documents have neither."""
+    if not isinstance(document, dict) or STOCK not in document:
+        return {}
+    words = (word.rpartition("=") for word in document[WORDS])
+    return {
+        WORDS: [{"id": token, "label": label} for label, _, token in words],
+        STOCK: [{"id": record["sku"], **record} for record in document[STOCK]],
+    }
 
 
 @lru_cache(maxsize=1024)
@@ -123,7 +170,7 @@ def all_values(value: Any) -> Iterator[Any]:
 def records_in(document: Any) -> dict[str, Any]:
     """Return the objects with an id at any depth of a document, by their id."""
     objects = (value for value in all_values(document) if isinstance(value, dict))
-    return {record["id"]: record for record in objects if "id" in record}
+    return {record[field]: record for record in objects for field in ID_FIELDS if field in record}
 
 
 def _members(table: dict[str, str]) -> list[str]:

@@ -6,14 +6,23 @@ from collections import Counter
 from pathlib import PurePath
 from typing import NamedTuple
 
-from simulation.contents import is_document, is_table
+from pyvcs.objects.oid import Oid
+from simulation.contents import STOCK, WORDS, column_of, is_document, is_table, tokens
+from simulation.row_merges import RowMerge, row_merges
 from simulation.versions import Version, Versions, merge_bases
 
 FORMATS = ("text", "binary", "json", "yaml", "toml", "table without a key", "table with a key")
 
+_LISTS = {WORDS: "list of strings", STOCK: "list of records without ids"}
+_BY_EVIDENT_KEY = "table by an evident key"
+_WITH_OTHER_COLUMNS = "table by an evident key, with other columns"
+
+COMBINED = (*_LISTS.values(), _BY_EVIDENT_KEY, _WITH_OTHER_COLUMNS)
+"""What only counts if the result shows changes of both sides that no conflict asks about."""
+
 
 class FileMerge(NamedTuple):
-    """The merge of a file that both sides have changed, in different ways."""
+    """The merge of a file or a list that both sides have changed, in different ways."""
 
     format: str
     had_open_conflict: bool
@@ -25,7 +34,7 @@ def count_merges(versions: Versions) -> Counter[FileMerge]:
     This is a lower bound. It skips renamed files, merges of more than two heads, and merges that
     leave no merge commit, as in a rebase. Several merges of the same two texts count once.
     """
-    merges: dict[frozenset[str], FileMerge] = {}
+    merges: dict[frozenset[str], list[FileMerge]] = {}
     for oid, commit in versions.commits.items():
         if len(commit.parents) != 2:
             continue
@@ -35,8 +44,51 @@ def count_merges(versions: Versions) -> Counter[FileMerge]:
             texts = frozenset({ours.text(path), theirs.text(path)})
             if len(texts) == 2 and texts.isdisjoint(base.text(path) for base in bases):
                 was_open = path in ours.paths_in_conflict | theirs.paths_in_conflict
-                merges[texts] = FileMerge(_format_of(path, versions[oid]), was_open)
-    return Counter(merges.values())
+                merges[texts] = [FileMerge(_format_of(path, versions[oid]), was_open)]
+                merges[texts] += _combined_in(versions, oid, path)
+    return Counter(merge for found in merges.values() for merge in found)
+
+
+def _combined_in(versions: Versions, oid: Oid, path: str) -> list[FileMerge]:
+    return [
+        FileMerge(name, merge.stays_open)
+        for merge in row_merges(versions, oid)
+        if merge.location.path == path
+        for name in _combined(merge)
+    ]
+
+
+def _combined(merge: RowMerge) -> list[str]:
+    """Return those of COMBINED that apply. Without a key, whole rows would have conflicted."""
+    if key := merge.location.key:
+        return [_LISTS[key]] if _shows_both_sides(merge, merge.ids) else []
+    if merge.merged.declares_key or merge.asks_about_columns:
+        return []
+    if _has_rewritten_edited_rows(merge):
+        return [_BY_EVIDENT_KEY, _WITH_OTHER_COLUMNS]
+    has_merged_cells = any(_shows_both_sides(merge, {row_id}) for row_id in merge.unique_ids)
+    return [_BY_EVIDENT_KEY] if has_merged_cells else []
+
+
+def _shows_both_sides(merge: RowMerge, ids: set[str]) -> bool:
+    """Return whether some of these rows have a new token of each side, and are in no conflict."""
+    settled = ids - merge.ids_in(merge.asked)
+    shown, ours, theirs, *bases = (
+        tokens([row for row in rows if row["id"] in settled])
+        for rows in (merge.result, *merge.inputs)
+    )
+    new = shown.difference(*bases)
+    return bool(new - ours and new - theirs)
+
+
+def _has_rewritten_edited_rows(merge: RowMerge) -> bool:
+    """Return whether one side's columns change every line, while the other side wrote in a row."""
+    ours, theirs, *bases = (list(map(column_of, header)) for header in merge.headers)
+    if ours == theirs or any(base != bases[0] for base in bases):
+        return False
+    our_rows, their_rows, *old_rows = merge.inputs
+    written = tokens(our_rows if theirs != bases[0] else their_rows) - tokens(*old_rows)
+    return bool(written & tokens(merge.result) - merge.asked)
 
 
 def _format_of(path: str, version: Version) -> str:

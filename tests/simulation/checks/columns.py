@@ -1,0 +1,63 @@
+"""Check the law: a merged table has the columns that each side added, renamed, moved or removed."""
+
+from __future__ import annotations
+
+from simulation.contents import Row, Tokens, column_of, header_in
+from simulation.row_merges import RowMerge, unique_ids_of
+from simulation.world import World
+
+
+def check_columns(world: World, where: str, merge: RowMerge, disputed: Tokens) -> None:
+    """Check the header of a merged table, and that it is only in conflict for a reason."""
+    ours, theirs, base, *other_bases = merge.headers
+    if any(other != base for other in other_bases):
+        return
+    if merge.asks_about_columns:
+        if not _may_ask(merge, disputed):
+            world.fault("needless-conflict", f"{where} asks about {ours} and {theirs}")
+        return
+    found = header_in(merge.merged.text(merge.location.path))
+    expected = {*ours, *theirs} - {name for name in base if name not in ours or name not in theirs}
+    if sorted(found) != sorted(expected) or not _has_order_of_sides(found, merge):
+        world.fault("wrong-column", f"{where} has {found} for {base}, {ours} and {theirs}")
+
+
+def has_id_as_key(merge: RowMerge) -> bool:
+    """Return whether the evident key is the `id`. People may edit any other column."""
+    is_first = all(header[:1] == ["id"] for header in merge.headers)
+    return is_first and all(len(unique_ids_of(rows)) == len(rows) for rows in merge.inputs)
+
+
+def _has_order_of_sides(found: list[str], merge: RowMerge) -> bool:
+    """Return whether the old columns are in the order of the only side that has moved some."""
+    headers = [list(map(column_of, header)) for header in (found, *merge.headers)]
+    kept = set.intersection(*map(set, headers))
+    result, ours, theirs, base, *_ = ([x for x in header if x in kept] for header in headers)
+    if base not in (ours, theirs):
+        return True
+    return result == (theirs if ours == base else ours)
+
+
+def _may_ask(merge: RowMerge, disputed: Tokens) -> bool:
+    """Return whether the sides disagree about a column, or pyvcs can't know that they don't."""
+    our_header, their_header, old_header, *_ = merge.headers
+    if not has_id_as_key(merge) or disputed:
+        return True
+    ours, theirs, base, *_ = merge.inputs
+    is_changed_by_both = old_header not in (our_header, their_header)
+    for header, side, other in ((our_header, ours, theirs), (their_header, theirs, ours)):
+        gone = set(old_header) - set(header)
+        if is_changed_by_both and gone and set(header) - set(old_header):
+            return True  # This might be an edit of the first row, in a table without a header.
+        for column in map(column_of, gone):
+            # A column with a new name and new values may be another one.
+            seems_removed = column not in map(column_of, header) or _has_written(side, base, column)
+            if seems_removed and _has_written(other, base, column):
+                return True
+    return False
+
+
+def _has_written(side: list[Row], base: list[Row], column: str) -> bool:
+    """Return whether a side has changed a cell in a column, or added one."""
+    old = {row["id"]: row.get(column) for row in base}
+    return any(row.get(column) != old.get(row["id"]) for row in side)

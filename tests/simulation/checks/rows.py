@@ -1,0 +1,201 @@
+"""Check the law: a merged table or list has each side's additions, edits and deletions.
+
+`losses.py` would accept a deleted row that comes back, or a new row that only a conflict has.
+The items of a list without ids count as its rows.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+
+from pyvcs.objects.oid import Oid
+from simulation.checks.columns import check_columns, has_id_as_key
+from simulation.contents import STOCK, WORDS, Row, Tokens, tokens
+from simulation.row_merges import RowMerge, ids_of, row_merges, unique_ids_of
+from simulation.versions import Version, Versions, ancestors, merge_bases
+from simulation.world import World
+
+_MIN_RECORDS = 3
+"""In a shorter list, pyvcs can't tell that labels are meant to differ."""
+
+
+def check_merged_rows(world: World, oid: Oid) -> None:
+    """Check the undisputed rows in a merge of two commits, whatever else is in conflict."""
+    versions = world.versions
+    for merge in row_merges(versions, oid):
+        where = f"{oid.short()}: {'/'.join(filter(None, merge.location))}"
+        if merge.merged.declares_key:
+            _check_keys(world, oid)
+        disputed = _disputed_since_fork(versions, *versions.commits[oid].parents)
+        if merge.location.key:
+            _check_lookalikes(world, where, merge, disputed)
+        else:
+            check_columns(world, where, merge, disputed)
+        if not merge.asks_about_columns:
+            _check_rows(world, where, merge, disputed)
+
+
+def _check_rows(world: World, where: str, merge: RowMerge, disputed: Tokens) -> None:
+    in_conflict = merge.ids_in(merge.asked)
+    doubtful = _doubtful_ids(merge, disputed)
+    for row_id in sorted(merge.ids - merge.ids_in(disputed) - (doubtful & in_conflict)):
+        ours, theirs, base, *other_bases = (_with_id(rows, row_id) for rows in merge.inputs)
+        expected = _expected(base=base, ours=ours, theirs=theirs)
+        if expected is None or any(other != base for other in other_bases):
+            continue
+        if row_id in in_conflict:
+            world.fault("needless-conflict", f"{where} asks about {row_id}")
+        elif (found := _with_id(merge.result, row_id)) != expected:
+            world.fault("wrong-row", f"{where} has {found}, not {expected}")
+
+
+def _expected(*, base: list[Row], ours: list[Row], theirs: list[Row]) -> list[Row] | None:
+    """Return the merged rows for one id, or None if the sides disagree about them."""
+    if ours == base:
+        return theirs
+    if theirs == base:
+        return ours
+    if not ours and not theirs:
+        return []
+    if not len(base) == len(ours) == len(theirs) == 1:
+        return None
+    merged = _merged_cells(base=base[0], ours=ours[0], theirs=theirs[0])
+    return None if merged is None else [merged]
+
+
+def _merged_cells(*, base: Row, ours: Row, theirs: Row) -> Row | None:
+    """Return a row with the edits of both sides, or None if they disagree about a cell."""
+    merged = {}
+    for column in base | ours | theirs:
+        edits = {ours.get(column), theirs.get(column)} - {base.get(column)}
+        if len(edits) > 1:
+            return None
+        cell = edits.pop() if edits else base[column]
+        if cell is not None:
+            merged[column] = cell
+    return merged
+
+
+def _with_id(table: list[Row], row_id: str) -> list[Row]:
+    """Return the rows with an id. There are several if someone kept both sides of a conflict."""
+    return sorted(
+        (row for row in table if row["id"] == row_id), key=lambda row: sorted(row.items())
+    )
+
+
+def _disputed_since_fork(versions: Versions, ours: Oid, theirs: Oid) -> Tokens:
+    """Return the tokens of all conflicts that either side has had. A merge may ask again."""
+    since_fork = ancestors(versions, [ours]) ^ ancestors(versions, [theirs])
+    seen = [*(versions[oid] for oid in since_fork), *merge_bases(versions, ours, theirs)]
+    seen += filter(None, map(versions.started_from, since_fork))
+    return Tokens().union(*(each.about for version in seen for each in version.questions))
+
+
+def _doubtful_ids(merge: RowMerge, disputed: Tokens) -> set[str]:
+    """Return the rows that pyvcs may ask about, because it doesn't know their ids as we do."""
+    if merge.merged.declares_key:
+        return set()
+    if any(question.has_several_items for question in merge.earlier_questions):
+        return merge.ids  # A later change becomes a part of a side.
+    if merge.location.key == WORDS:
+        # As in diff3, a deletion or an edit conflicts with any change next to it.
+        return merge.ids if _lookalikes(merge) or not _only_adds(merge) else set()
+    doubtful = _possible_replacements(merge) | _replacements_of_kept_rows(merge, disputed)
+    doubtful |= {row_id for row_id in merge.ids if _may_be_another_thing(merge, row_id)}
+    if merge.location.key == STOCK and (_lookalikes(merge) or not _only_adds(merge)):
+        in_open_order = (each.about for each in merge.questions if each.kind == "order")
+        doubtful |= merge.ids_in(Tokens().union(*in_open_order)) | _lookalikes(merge)
+    return doubtful
+
+
+def _only_adds(merge: RowMerge) -> bool:
+    """Return whether both sides have all old items, in their old order."""
+    ours, theirs, *bases = merge.inputs
+    return ids_of(*bases) <= ids_of(ours) & ids_of(theirs) and not _has_moved_items(merge)
+
+
+def _has_moved_items(merge: RowMerge) -> bool:
+    """Return whether a side has some old items in another order."""
+    ours, theirs, *bases = ([row["id"] for row in rows] for rows in merge.inputs)
+    return any(
+        [x for x in side if x in base] != [x for x in base if x in side]
+        for side in (ours, theirs)
+        for base in bases
+    )
+
+
+def _may_be_another_thing(merge: RowMerge, row_id: str) -> bool:
+    """Return whether both sides edited a row, and too little of it stays to be sure which it is."""
+    ours, theirs, base, *_ = (_with_id(rows, row_id) for rows in merge.inputs)
+    if base in (ours, theirs) or not (ours and theirs):
+        return False
+    kept = len(tokens(base) & tokens(ours) & tokens(theirs))
+    changed = max(len(tokens(base) - tokens(side)) for side in (ours, theirs))
+    if merge.location.key:
+        return changed >= kept or _has_moved_items(merge)
+    return changed > kept or not has_id_as_key(merge)
+
+
+def _possible_replacements(merge: RowMerge) -> set[str]:
+    """Return the ids of the new and deleted rows, if a deletion has met a change of the same row.
+
+    Without a key, a new row in the place of a deleted one may be an edit of it, so pyvcs may ask.
+    An edited row also looks deleted if its id is repeated, which then no longer identifies it.
+    """
+    ours, theirs, *bases = merge.inputs
+    changed_by_both = [row for base in bases for row in base if row not in ours + theirs]
+    if ids_of(changed_by_both) <= merge.unique_ids:
+        return set()
+    return ids_of(ours, theirs) - merge.unique_ids
+
+
+def _replacements_of_kept_rows(merge: RowMerge, disputed: Tokens) -> set[str]:
+    """Return the ids of the new rows that are shown in conflict with a row that their side deleted.
+
+    Keeping a `disputed` row opposes its deletion just as a change does, so the same guess applies.
+    """
+    ours, theirs, *bases = merge.inputs
+    found = set()
+    for side, other in ((ours, theirs), (theirs, ours)):
+        missing = ids_of([row for row in other if row not in side])
+        # A row whose id is unique on both sides was edited. A repeated id doesn't tell.
+        edited = unique_ids_of(side) & unique_ids_of(other)
+        deleted = (missing & ids_of(*bases) & disputed) - edited
+        new = ids_of(side) - ids_of(other, *bases)
+        for question in merge.questions:
+            if question.about & deleted:
+                found |= new & question.about
+    return found & ids_of(merge.result)
+
+
+def _lookalikes(merge: RowMerge) -> set[str]:
+    """Return the ids of the items whose label is that of another item."""
+    labels = {row["id"]: row["label"] for rows in merge.inputs for row in rows if row["label"]}
+    counts = Counter(labels.values())
+    return {row_id for row_id, label in labels.items() if counts[label] > 1}
+
+
+def _check_lookalikes(world: World, where: str, merge: RowMerge, disputed: Tokens) -> None:
+    """Check that a person is asked if each side has appended an item with the same label."""
+    ours, theirs, *bases = merge.inputs
+    if min(len(ours), len(theirs)) < _MIN_RECORDS or not _only_adds(merge):
+        return
+    appended = {ours[-1]["id"], theirs[-1]["id"]} - ids_of(*bases) - disputed
+    # If other items share labels as well, that may be common in this list.
+    if len(appended) == 2 and appended == _lookalikes(merge) and not appended <= merge.asked:
+        world.fault("missed-lookalike", f"{where} has {sorted(appended)}")
+
+
+def _check_keys(world: World, merge: Oid) -> None:
+    """Check that a merge repeats a key only if an earlier commit does."""
+    versions = world.versions
+    if repeated := _repeated_ids(versions[merge]):
+        for oid in ancestors(versions, versions.commits[merge].parents):
+            repeated -= _repeated_ids(versions[oid])
+        if repeated:
+            world.fault("doubled", f"{merge.short()} repeats the keys {sorted(repeated)}")
+
+
+def _repeated_ids(version: Version) -> set[str]:
+    tables = version.tables.values()
+    return {row_id for rows in tables for row_id in ids_of(rows) - unique_ids_of(rows)}

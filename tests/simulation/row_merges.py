@@ -1,0 +1,99 @@
+"""Read the versions of a table, or of a list without ids, that meet in a merge commit."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from dataclasses import dataclass
+from functools import cached_property
+
+from pyvcs.objects.oid import Oid
+from simulation.conflict_files import Question
+from simulation.contents import Row, Tokens, header_in, tokens
+from simulation.versions import Location, Version, Versions, merge_bases
+
+
+@dataclass(frozen=True)
+class RowMerge:
+    """The merge of one table or list."""
+
+    location: Location
+    ours: Version
+    theirs: Version
+    bases: list[Version]
+    merged: Version
+
+    @cached_property
+    def inputs(self) -> list[list[Row]]:
+        """The rows of ours, of theirs, and of each merge base."""
+        return [version.rows[self.location] for version in (self.ours, self.theirs, *self.bases)]
+
+    @property
+    def result(self) -> list[Row]:
+        return self.merged.rows[self.location]
+
+    @cached_property
+    def headers(self) -> list[list[str]]:
+        """The names of the columns in ours, in theirs, and in each merge base of a table."""
+        versions = (self.ours, self.theirs, *self.bases)
+        return [header_in(version.text(self.location.path)) for version in versions]
+
+    @cached_property
+    def ids(self) -> set[str]:
+        return ids_of(*self.inputs)
+
+    @cached_property
+    def unique_ids(self) -> set[str]:
+        """The ids that each input has exactly once."""
+        return set.intersection(*map(unique_ids_of, self.inputs))
+
+    def ids_in(self, wanted: Tokens) -> set[str]:
+        """Return the ids of the rows that have one of these tokens in some input."""
+        return {row["id"] for rows in self.inputs for row in rows if tokens(row) & wanted}
+
+    @cached_property
+    def questions(self) -> list[Question]:
+        """The conflicts in the result."""
+        return self.merged.questions_at(self.location)
+
+    @cached_property
+    def asked(self) -> Tokens:
+        """The tokens that these conflicts ask about."""
+        return Tokens().union(*(question.about for question in self.questions))
+
+    @property
+    def asks_about_columns(self) -> bool:
+        return any(question.has_header for question in self.questions)
+
+    @property
+    def earlier_questions(self) -> list[Question]:
+        """The conflicts that the sides or the merge bases had."""
+        versions = (self.ours, self.theirs, *self.bases)
+        return [each for version in versions for each in version.questions_at(self.location)]
+
+    @property
+    def stays_open(self) -> bool:
+        """Whether an earlier conflict is still open in the result."""
+        return any(question.about & self.asked for question in self.earlier_questions)
+
+
+def row_merges(versions: Versions, merge: Oid) -> Iterator[RowMerge]:
+    """Yield the tables and lists in a merge of two commits, unless files were added or renamed."""
+    parents = versions.commits[merge].parents
+    merged = versions[merge]
+    if len(parents) != 2 or not merged.rows:
+        return
+    ours, theirs = (versions[parent] for parent in parents)
+    bases = merge_bases(versions, *parents)
+    # After a rename, the same path may be another table.
+    if bases and all(each.rows.keys() == merged.rows.keys() for each in (ours, theirs, *bases)):
+        for location in merged.rows:
+            yield RowMerge(location, ours=ours, theirs=theirs, bases=bases, merged=merged)
+
+
+def ids_of(*tables: list[Row]) -> set[str]:
+    return {row["id"] for table in tables for row in table}
+
+
+def unique_ids_of(table: list[Row]) -> set[str]:
+    return {row_id for row_id, times in Counter(row["id"] for row in table).items() if times == 1}
