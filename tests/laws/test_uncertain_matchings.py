@@ -30,6 +30,11 @@ def bills(text: str) -> list[Any]:
     return [{"who": who, "n": int(n), "paid": False} for who, n in map(tuple, text.split())]
 
 
+def sizes(text: str) -> list[Any]:
+    """Return records without a string, which may be known by nothing but their positions."""
+    return [{"w": int(w), "h": int(h), "unit": 1} for w, h in map(tuple, text.split())]
+
+
 def note(text: str) -> Any:
     return {"about": "rent", "room": "attic", "text": text}
 
@@ -38,7 +43,7 @@ DOUBTS = {
     "new or edited": versions(bills("b1 a0"), bills("b1"), bills("c2")),
     "which twin": versions(bills("b1 a1 a1"), bills("b1 a1"), bills("a2 a1")),
     "sides of two lengths": versions(bills("a0 b1"), [], bills("c2 d3 e4")),
-    "moved or edited": versions(bills("a0 b0"), bills("b0 a0"), bills("a1 b0")),
+    "moved or edited": versions(sizes("10 20"), sizes("20 10"), sizes("11 20")),
 }
 UNRELATED = {
     "value": versions([note("0")], [note("1")], [note("2")]),

@@ -3,6 +3,7 @@
 Idea.        Match the records again: by position, and from the end of the lists, so that ties fall
              the other way. If that gives another list, there is a conflict. If the matchings have
              the same records, it is only about their order, and no resolution drops a record.
+             Positions don't count against records that have a unique string.
              A conflict in some records doesn't spare the others this second opinion.
 Use.         `report_uncertainty` adds these conflicts after the records are merged. `all_doubts`
              and `shifted_in_doubt` only name records, for a caller that puts them in one conflict.
@@ -31,6 +32,7 @@ from pyvcs.merge.json.lists.matching import (
 )
 from pyvcs.merge.json.lists.name_items import name_items
 from pyvcs.merge.json.lists.plain_lists import have_one_length
+from pyvcs.merge.json.lists.unique_strings import UniqueStrings
 from pyvcs.merge.json.value import ABSENT, Json, members_of
 from pyvcs.merge.json.value_merge import Triple, ValueMerge
 from pyvcs.merge.json.value_rules import Path, ValueRule
@@ -114,8 +116,7 @@ def _disagreeing_matching(first: Matching, rule: ValueRule, keys: ValueKeys) -> 
     (Conflict(kind='review', ...),)
     """
     lists = first.lists
-    may_be_table = not first.naming.has_ids and have_one_length(lists)
-    if may_be_table:
+    if _may_be_table(first, keys):
         by_position = match_by_position(lists, rule)
         if not by_position.agrees(first.items()):
             return by_position
@@ -123,9 +124,48 @@ def _disagreeing_matching(first: Matching, rule: ValueRule, keys: ValueKeys) -> 
         return None
     mirrored = [version[::-1] for version in lists]
     from_the_end = Matching(mirrored, name_items(mirrored, rule, keys), rule)
-    if first.naming.has_free_order and _differ_only_in_order(first, from_the_end, keys):
+    if first.naming.has_free_order and _give_the_same_records(first, from_the_end, keys):
         return None
     return None if from_the_end.agrees(first.items()[::-1]) else from_the_end
+
+
+def _may_be_table(matching: Matching, keys: ValueKeys) -> bool:
+    """Return whether nothing but their positions may tell the records of some lists apart.
+
+    A record with a unique string is the same wherever it stands, unless a rule asks for caution.
+    Ann deletes a and appends d, while Bob edits b. That her list kept its length is mere chance:
+
+    >>> from pyvcs.merge import merge_json
+    >>> a, b, c, d = ({"task": task} for task in "abcd")
+    >>> merge_json(base=[a, b, c], ours=[b, c, d], theirs=[a, b | {"done": True}, c]).value
+    [{'task': 'b', 'done': True}, {'task': 'c'}, {'task': 'd'}]
+    """
+    if matching.naming.has_ids or not have_one_length(matching.lists):
+        return False
+    if not matching.naming.has_free_order:
+        return True
+    unique = UniqueStrings(matching.lists[0], keys)
+    shifted = _shifted_records(matching)
+    base = matching.versions[0]
+    return any(name in shifted and not unique.of(index) for index, name in enumerate(base))
+
+
+def _shifted_records(matching: Matching) -> set[Hashable]:
+    """Return the records at those positions where three lists of one length have different ones."""
+    positions = zip(*matching.versions, strict=True)
+    return {name for names in positions if len(set(names)) > 1 for name in names}
+
+
+def _give_the_same_records(first: Matching, second: Matching, keys: ValueKeys) -> bool:
+    """Return whether two matchings give the same merged records, in whatever order.
+
+    If only Ann touched a record, it is the same whether she edited it, or deleted it and added one.
+    """
+    return _counted_results(first, keys) == _counted_results(second, keys)
+
+
+def _counted_results(matching: Matching, keys: ValueKeys) -> Counter[Hashable]:
+    return Counter(_result_key(item, keys) for item in matching.items())
 
 
 def _differ_only_in_order(first: Matching, second: Matching, keys: ValueKeys) -> bool:
@@ -267,8 +307,7 @@ def shifted_in_doubt(matching: Matching, rule: ValueRule, keys: ValueKeys) -> se
     In a list without ids that keeps its length, they may just have been edited to look like their
     neighbours. A side is only right in both readings if it has all of them as that side wrote them.
     """
-    is_table = not matching.naming.has_ids and have_one_length(matching.lists)
-    if not is_table or not rule.has_positions or rule.union:
+    if not rule.has_positions or rule.union or not _may_be_table(matching, keys):
         return set()
     base, ours, theirs = matching.versions
     if not any(_may_be_edited_in_place(base, side, keys) for side in (ours, theirs)):
@@ -276,8 +315,7 @@ def shifted_in_doubt(matching: Matching, rule: ValueRule, keys: ValueKeys) -> se
     is_unsure = matching.order.conflicts or _ambiguous_records(matching, in_conflict=set())
     if not is_unsure and _disagreeing_matching(matching, rule, keys) is None:
         return set()
-    positions = zip(base, ours, theirs, strict=True)
-    return {name for names in positions if len(set(names)) > 1 for name in names}
+    return _shifted_records(matching)
 
 
 def _may_be_edited_in_place(base: Items, side: Items, keys: ValueKeys) -> bool:
