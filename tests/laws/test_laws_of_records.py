@@ -1,6 +1,8 @@
 """Each format that holds records, against each law, on replicas that sync in a random order.
 
-A new format is a line in `FORMATS`, and a new law a function in `LAWS`. Each cell must hold.
+A new format is a line in `FORMATS`, and a new law a function in `LAWS`. Each cell must hold, unless
+`EXCEPTIONS` says why not. Then it must fail, so that no reason outlives its cause, and it must hold
+with the rule that the exception names.
 """
 
 from __future__ import annotations
@@ -16,7 +18,9 @@ import pytest
 import yaml
 
 from pyvcs.conflicts.open_conflicts import conflicts_in_commit
+from pyvcs.merge import merge_json
 from pyvcs.merge.conflicts.conflict import OpenConflict
+from pyvcs.merge.conflicts.value_hunks import KINDS_THAT_HIDE_NOTHING
 from pyvcs.merge.result import ConflictKind
 from pyvcs.objects.clock import REPLICA_BYTES, new_replica_id
 from pyvcs.queries.commit_files import read_file
@@ -29,13 +33,18 @@ Records = dict[str, str]
 
 @dataclass(frozen=True)
 class Format:
-    """A file of records. `rule` is a merge rule for the value at `pointer`, which holds them."""
+    """A file of records. `rule` is a merge rule for the value at `pointer`, which holds them.
+
+    Unless the format `has_ids`, a new record in the place of a deleted one may be an edit of it. If
+    another replica seems to have moved the old one, you get a review, which hides nothing.
+    """
 
     path: str
     write: Callable[[Records], str]
     read: Callable[[str], Iterable[dict[str, str]]]
     pointer: str = ""
     rule: str = ""
+    has_ids: bool = True
 
     def rules_file(self) -> dict[str, bytes]:
         place = f'[[file.place]]\npointer = "{self.pointer}"\n{self.rule}\n'
@@ -51,13 +60,23 @@ def write_list(records: Records) -> str:
     return json.dumps([{"id": key, "note": note} for key, note in records.items()], indent=1)
 
 
-def list_with(field: str) -> Format:
-    """Return a JSON list whose records have their id in a field that pyvcs doesn't trust."""
-    return Format(
-        "a.json",
-        lambda records: write_list(records).replace('"id"', f'"{field}"'),
-        lambda text: json.loads(text.replace(f'"{field}"', '"id"')),
+def with_ids_in(field: str, form: Format) -> Format:
+    """Return a format whose records have their ids in a field that pyvcs doesn't know as one."""
+    return replace(
+        form,
+        write=lambda records: form.write(records).replace("id", field),
+        read=lambda text: form.read(text.replace(field, "id")),
+        has_ids=False,
     )
+
+
+def write_strings(records: Records) -> str:
+    return json.dumps([f"{key} {note}" for key, note in records.items()], indent=1)
+
+
+def read_strings(text: str) -> Iterator[dict[str, str]]:
+    for key, note in map(str.split, json.loads(text)):
+        yield {"id": key, "note": note}
 
 
 def write_object(records: Records) -> str:
@@ -75,17 +94,21 @@ def read_manifests(text: str) -> Iterator[dict[str, str]]:
 
 
 MANIFEST = "---\napiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: %s\ndata:\n  note: %s\n"
+JSON_LIST = Format("a.json", write_list, json.loads)
+YAML_LIST = Format(
+    "a.yaml", each_as("- id: %s\n  note: %s\n"), lambda text: yaml.load(text, yaml.CSafeLoader)
+)
 CSV = Format(
     "a.csv", each_as("%s,%s\n", "id,note\n"), lambda text: csv.DictReader(text.splitlines())
 )
 
 FORMATS = {
-    "JSON list": Format("a.json", write_list, json.loads),
-    "JSON list with names": list_with("name"),
-    "JSON list without ids": list_with("code"),
-    "YAML list": Format(
-        "a.yaml", each_as("- id: %s\n  note: %s\n"), lambda text: yaml.load(text, yaml.CSafeLoader)
-    ),
+    "JSON list": JSON_LIST,
+    "JSON list with names": with_ids_in("name", JSON_LIST),
+    "JSON list without ids": with_ids_in("code", JSON_LIST),
+    "JSON list of strings": Format("a.json", write_strings, read_strings),
+    "YAML list": YAML_LIST,
+    "YAML list without ids": with_ids_in("code", YAML_LIST),
     "TOML list": Format(
         "a.toml",
         each_as('[[items]]\nid = "%s"\nnote = "%s"\n\n'),
@@ -139,9 +162,12 @@ class Story:
             del self.expected[key]
             self._commit(person, key, None)
 
-    def dispute(self, ours: str | None, theirs: str) -> str:
-        """Let two people change one record, which then has no owner. Return its id."""
-        key = self._random.choice(list(self.expected))
+    def dispute(self, ours: str | None, theirs: str, key: str = "") -> str:
+        """Let two people change a record, by default a random one. Return its id.
+
+        From then on, it has no owner.
+        """
+        key = key or self._random.choice(list(self.expected))
         del self.expected[key]
         self._commit(0, key, ours)
         self._commit(1, key, theirs)
@@ -170,14 +196,21 @@ class Story:
         return list(conflicts_in_commit(self._team.replicas[0]))
 
     def disputes(self) -> list[bytes]:
-        """Return the joined sides of each conflict, except those about order."""
-        conflicts = (each for each in self.conflicts() if each.kind is not ConflictKind.ORDER)
+        """Return the joined sides of each conflict, except those that only ask about a position."""
+        left_out = (ConflictKind.ORDER,) if self._format.has_ids else KINDS_THAT_HIDE_NOTHING
+        conflicts = (each for each in self.conflicts() if each.kind not in left_out)
         return [b"".join(conflict.hunk.contents) for conflict in conflicts]
+
+    def only_dispute(self) -> bytes:
+        disputes = self.disputes()
+        assert len(disputes) == 1
+        return disputes[0]
 
     def _commit(self, person: int, key: str, note: str | None) -> None:
         """Set the note of a record, or delete the record if that is None."""
         records = self.records(person)
         if note is None:
+            assert key in records
             del records[key]
         else:
             records[key] = note
@@ -193,8 +226,15 @@ class Story:
 def additions_arrive_without_a_conflict(story: Story) -> None:
     story.play(story.add)
     assert story.records() == story.expected
-    assert not story.disputes()
-    assert not story.conflicts(), "a conflict about order"
+    assert not story.conflicts()
+
+
+def additions_arrive_around_an_open_conflict(story: Story) -> None:
+    first = next(iter(story.expected))
+    story.dispute("tea", "soup", key=first)
+    story.play(story.add)
+    assert story.records(without=first) == story.expected
+    assert len(story.conflicts()) == 1
 
 
 def edits_of_different_records_arrive(story: Story) -> None:
@@ -213,7 +253,7 @@ def deletion_against_an_edit_asks(story: Story) -> None:
     disputed = story.dispute(None, "soup")
     story.play(story.add, story.edit, story.delete)
     assert story.records(without=disputed) == story.expected
-    [sides] = story.disputes()
+    sides = story.only_dispute()
     assert b"soup" in sides
 
 
@@ -221,7 +261,7 @@ def open_conflict_hides_no_other_change(story: Story) -> None:
     disputed = story.dispute("tea", "soup")
     story.play(story.add, story.edit, story.delete)
     assert story.records(without=disputed) == story.expected
-    [sides] = story.disputes()
+    sides = story.only_dispute()
     assert b"tea" in sides
     assert b"soup" in sides
 
@@ -230,6 +270,7 @@ Law = Callable[[Story], None]
 
 LAWS: list[Law] = [
     additions_arrive_without_a_conflict,
+    additions_arrive_around_an_open_conflict,
     edits_of_different_records_arrive,
     deleted_records_stay_deleted,
     deletion_against_an_edit_asks,
@@ -237,14 +278,64 @@ LAWS: list[Law] = [
 ]
 
 
-@pytest.mark.parametrize("name", FORMATS)
-def test_records_merge_around_a_conflict_in_a_short_story(name: str) -> None:
-    open_conflict_hides_no_other_change(Story(FORMATS[name], seed=0, rounds=2))
+@dataclass(frozen=True)
+class Exemption:
+    """Why a cell doesn't hold, and the rule with which it does, if there is one."""
+
+    reason: str
+    rule: str = ""
+
+
+NEIGHBOURS = "As in diff3, an edit or a deletion of a string conflicts with a change next to it."
+UNLESS_A_SET = Exemption(NEIGHBOURS, rule='order = "free"')
+EVEN_AS_A_SET = Exemption(f"{NEIGHBOURS} A set has no edits, so it doesn't ask about them.")
+
+EXCEPTIONS: dict[tuple[str, Law], Exemption] = {
+    ("JSON list of strings", edits_of_different_records_arrive): UNLESS_A_SET,
+    ("JSON list of strings", deleted_records_stay_deleted): UNLESS_A_SET,
+    ("JSON list of strings", deletion_against_an_edit_asks): EVEN_AS_A_SET,
+    ("JSON list of strings", open_conflict_hides_no_other_change): EVEN_AS_A_SET,
+}
+
+
+def cells_that_hold(*laws: Law) -> list[tuple[str, Law]]:
+    return [(name, law) for name in FORMATS for law in laws if (name, law) not in EXCEPTIONS]
+
+
+def check(law: Law, form: Format, stories: int = 3) -> None:
+    """Check a law with three, four and five replicas in turn."""
+    for seed in seed_range(stories):
+        law(Story(form, seed))
+
+
+@pytest.mark.parametrize(("name", "law"), cells_that_hold(open_conflict_hides_no_other_change))
+def test_records_merge_around_a_conflict_in_a_short_story(name: str, law: Law) -> None:
+    law(Story(FORMATS[name], seed=0, rounds=2))
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", FORMATS)
-@pytest.mark.parametrize("law", LAWS)
+@pytest.mark.parametrize(("name", "law"), cells_that_hold(*LAWS))
 def test_each_format_keeps_each_law(name: str, law: Law) -> None:
-    for seed in seed_range(3):  # three, four and five replicas
-        law(Story(FORMATS[name], seed))
+    check(law, FORMATS[name])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("name", "law"), EXCEPTIONS)
+def test_each_exception_occurs_and_its_rule_prevents_it(name: str, law: Law) -> None:
+    with pytest.raises(AssertionError):
+        check(law, FORMATS[name], stories=30)
+    if rule := EXCEPTIONS[name, law].rule:
+        check(law, replace(FORMATS[name], rule=rule))
+
+
+@pytest.mark.parametrize(
+    ("field", "kinds"), [("id", []), ("name", ["review"]), ("code", ["review"])]
+)
+def test_without_ids_a_move_against_a_deletion_can_need_a_review(
+    field: str, kinds: list[str]
+) -> None:
+    """This is why a format without ids may have reviews. Stories only rarely lead to one."""
+    base, ours, theirs = ([{field: key} for key in keys] for keys in ("abcd", "adbc", "abcxy"))
+    merged = merge_json(base=base, ours=ours, theirs=theirs)
+    assert [conflict.kind for conflict in merged.conflicts] == kinds
+    assert merged.shown == theirs
