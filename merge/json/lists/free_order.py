@@ -67,11 +67,13 @@ def settle_order(
     rule: ValueRule,
     *,
     has_free_moves: bool,
+    is_strict: bool,
 ) -> SettledOrder:
     """Settle the open stretches of a free order, as far as no person has to look at them.
 
     `versions` are the items of base, ours and theirs. If the list `has_free_moves`, it is no
-    conflict that the sides moved an item differently.
+    conflict that the sides moved an item differently. If it `is_strict`, they have to agree on the
+    order of all items that both have.
 
     >>> from pyvcs.merge import merge_json
     >>> a, b, c, d, e = ({"city": city} for city in "abcde")
@@ -84,7 +86,10 @@ def settle_order(
     conflicts = []
     lookalikes: set[Hashable] = set()
     for run in order.conflicts:
-        if _needs_a_person(run, additions, kept=index_of, has_free_moves=has_free_moves):
+        needs_a_person = _needs_a_person(
+            run, additions, kept=index_of, has_free_moves=has_free_moves
+        )
+        if needs_a_person or (is_strict and _has_two_orders(run)):
             conflicts.append(run)
             continue
         lookalikes |= additions.lookalikes(run)
@@ -163,6 +168,14 @@ def has_three_orders(versions: Sequence[Sequence[Hashable]]) -> bool:
     kept = set(base).intersection(ours, theirs)
     orders = {tuple(name for name in names if name in kept) for names in versions}
     return len(orders) == len(versions)
+
+
+def _has_two_orders(run: _Run) -> bool:
+    """Return whether the sides have their common items in different orders."""
+    common = set(run.ours).intersection(run.theirs)
+    ours = [name for name in run.ours if name in common]
+    theirs = [name for name in run.theirs if name in common]
+    return ours != theirs
 
 
 def _adds_among_deleted(side: Sequence[Hashable], kept: Collection[Hashable]) -> bool:

@@ -90,8 +90,7 @@ def match_records(
     rule = merge.rule_at(path)
     is_strict = merge.rules.has_strict_items(path, length=max(map(len, lists)))
     naming = name_items(lists, rule, merge.keys, is_strict=is_strict, doubts=doubts)
-    has_free_moves = merge.rules.has_virtual_base and not is_strict
-    return Matching(lists, replace(naming, has_free_moves=has_free_moves), rule)
+    return Matching(lists, replace(naming, has_free_moves=merge.rules.has_virtual_base), rule)
 
 
 def match_by_position(lists: Lists, rule: ValueRule) -> Matching:
@@ -119,7 +118,9 @@ def _order(versions: Sequence[Items], rule: ValueRule, naming: ItemNames) -> Set
     if rule.union or not rule.has_positions:
         return SettledOrder(MergedOrder(order.items))
     if naming.has_free_order and order.conflicts:
-        return settle_order(order, versions, rule, has_free_moves=naming.has_free_moves)
+        return settle_order(
+            order, versions, rule, has_free_moves=naming.has_free_moves, is_strict=naming.is_strict
+        )
     return SettledOrder(order)
 
 

@@ -56,8 +56,7 @@ def report_uncertainty(
     """
     rule = merge.rule_at(path)
     ambiguous = _ambiguous_records(matching, in_conflict)
-    left_out = ambiguous | matching.in_open_order()
-    rest = _rest(matching, rule, reverted=in_conflict, left_out=left_out)
+    rest = _rest(matching, rule, reverted=in_conflict, left_out=ambiguous)
     alternative = _disagreeing_matching(rest, rule, merge.keys)
     if alternative is None:
         disputed = ambiguous
@@ -90,8 +89,13 @@ def _rest(
     """Return a matching without the changes that you are asked about anyway.
 
     They would make any other matching disagree. The `reverted` records lose their edits, but keep
-    their positions, so that the rows of a table stay aligned. The new ones among them are left out.
+    their positions, so that the rows of a table stay aligned. The new ones among them are left out,
+    and so are the records whose order is open.
     """
+    if matching.naming.is_strict and matching.naming.has_free_order:
+        # Only the order of new records is free, so they are left out, and the others are checked.
+        matching = Matching(matching.lists, replace(matching.naming, has_free_order=False), rule)
+    left_out = left_out | matching.in_open_order()
     if not reverted and not left_out:
         return matching
     base = matching.versions[0]
@@ -123,8 +127,10 @@ def _disagreeing_matching(first: Matching, rule: ValueRule, keys: ValueKeys) -> 
     if rule.union or not first.naming.may_have_ties:
         return None
     mirrored = [version[::-1] for version in lists]
-    from_the_end = Matching(mirrored, name_items(mirrored, rule, keys), rule)
-    if first.naming.has_free_order and _give_the_same_records(first, from_the_end, keys):
+    has_free_order = first.naming.has_free_order
+    naming = replace(name_items(mirrored, rule, keys), has_free_order=has_free_order)
+    from_the_end = Matching(mirrored, naming, rule)
+    if has_free_order and _give_the_same_records(first, from_the_end, keys):
         return None
     return None if from_the_end.agrees(first.items()[::-1]) else from_the_end
 
@@ -293,7 +299,7 @@ def all_doubts(matching: Matching, rule: ValueRule, keys: ValueKeys) -> set[Hash
     if not rule.has_positions:
         return ambiguous
     ambiguous |= matching.lookalikes
-    rest = _rest(matching, rule, reverted=set(), left_out=ambiguous | matching.in_open_order())
+    rest = _rest(matching, rule, reverted=set(), left_out=ambiguous)
     alternative = _disagreeing_matching(rest, rule, keys)
     if alternative is None:
         return ambiguous

@@ -41,3 +41,10 @@ def test_other_records_still_move_between_lists() -> None:
         rules={"/*": {"identity": "pool", "moves": True}},
     )
     assert result.value == board("b2x b3y", "c4x a7x")
+
+
+def test_a_strict_list_with_a_repeated_identity_is_in_conflict_as_a_whole() -> None:
+    base, ours, theirs = (pools("b2x", "b3y", last) for last in ("c4x", "c9x", "c4z"))
+    rules = {"": {"identity": "pool", "strict": True}}
+    result = merge_json(base=base, ours=ours, theirs=theirs, rules=rules)
+    assert [conflict.pointer for conflict in result.conflicts] == [""]
