@@ -148,6 +148,13 @@ def markers_left(story: Story) -> bool:
     return story.keeps_out("menu.json", story.ann.read("menu.json").replace('"n": 2', '"n": 5'))
 
 
+def markers_in_cells(story: Story) -> bool:
+    """A spreadsheet has saved the file, with numbered rows and quoted cells."""
+    lines = story.ann.read("menu.json").splitlines()
+    rows = "".join(f'{number};"{line}"\n' for number, line in enumerate(lines))
+    return story.keeps_out("menu.json", rows)
+
+
 def broken_resolution(story: Story) -> bool:
     return story.keeps_out("menu.json", '{\n "n": 4\n "other": 5\n}\n')
 
@@ -243,7 +250,10 @@ def rename_stays_whole(story: Story) -> bool:
     return bool(story.committed("logins") or story.committed("users"))
 
 
-IN_CONFLICT = (markers_left, broken_resolution, conflict_is_closed, hook_can_add_a_resolution)
+IN_CONFLICT = (
+    *(markers_left, markers_in_cells, broken_resolution),
+    *(conflict_is_closed, hook_can_add_a_resolution),
+)
 NEED_THE_HOOK = (hook_can_stop_it, hook_sees_it, hook_can_unstage_it, edit_behind_the_hook)
 GUARDS = (
     *(ignored, formerly_ignored, ignored_outside, secret, filtered, temporary_file),

@@ -32,7 +32,8 @@ from pyvcs.worktree.marked_files import conflict_files_beside
 MAX_OPERATIONS = 200
 """How far back a commit reads the operation log. Older markers need `pyvcs resolve`."""
 
-_MARKER_LINE = re.compile(rb"\n[ \t]*+[<|=>]{7}")
+_MARKER_LINE = re.compile(rb"""\n[ \t"'0-9,;]*+[<|=>]{7}""")
+"""A marker with or without a label. A spreadsheet may have quoted it, or numbered its row."""
 
 
 def decided_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenConflict]:
