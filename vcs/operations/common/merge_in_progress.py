@@ -17,8 +17,9 @@ Invariant.   Your branch moves only at the end, to a commit without new conflict
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
+from typing import NamedTuple
 
 from pyvcs.conflicts.open_conflicts import (
     command_to_resolve,
@@ -30,8 +31,9 @@ from pyvcs.conflicts.stop import new_conflicts
 from pyvcs.errors import Refused, WouldOverwrite
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.conflicts.names import parse_conflict_name
+from pyvcs.merge.file_format import RULES_PATH
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.store.tree_files import commit_differences
+from pyvcs.objects.store.tree_files import File, commit_differences
 from pyvcs.operations.common.heads import with_heads
 from pyvcs.path_text import some_in_quotes
 from pyvcs.queries.taken_changes import taken_changes
@@ -133,7 +135,8 @@ def skip(replica: Replica) -> Oid:
         if len(parents) != 1:
             raise Refused(f"the {merging.command} has no commit to skip here", hint=merging.hint)
         refs = _after_draft(replica, tx.refs, parents[0])
-        _discard_draft(replica, tx, refs, f"{merging.command} --skip")
+        keys = [key for key in _declared_keys(replica) if key.head == merging.draft]
+        _discard_draft(replica, tx, refs, keys, f"{merging.command} --skip")
         return merging.todo[0]
 
 
@@ -143,7 +146,7 @@ def abort(replica: Replica) -> Merging:
         merging = in_progress(tx.refs)
         position = Position(tx.refs.position.branch, merging.before)
         refs = replace(tx.refs, position=position, merging=None)
-        _discard_draft(replica, tx, refs, f"{merging.command} --abort")
+        _discard_draft(replica, tx, refs, _declared_keys(replica), f"{merging.command} --abort")
         if merging.replaced.keys() - merging.todo:
             replica.warn(f"dropped the commits that the {merging.command} had made; {_UNDO}")
         return merging
@@ -285,10 +288,35 @@ def after_pick(merging: Merging, result: Oid) -> Merging:
     return after
 
 
-def _discard_draft(replica: Replica, tx: Transaction, refs: Refs, command: str) -> None:
+class _DeclaredKey(NamedTuple):
+    """A run of `resolve --identity`: the checked out commit, and `.pyvcs.toml` as it found it."""
+
+    head: Oid | None
+    rules_before: File | None
+
+
+def _declared_keys(replica: Replica) -> list[_DeclaredKey]:
+    """Return the runs of `resolve --identity` during the merge in progress, oldest first."""
+    keys = []
+    head = replica.refs.position.commit
+    for operation in replica.ref_store.operations():
+        if operation.kind is OperationKind.DECLARE and RULES_PATH in operation.files_before():
+            keys.append(_DeclaredKey(head, operation.files_before()[RULES_PATH]))
+        if old := operation.before.get("head"):
+            head = decode_position(old).commit
+            is_resumed = operation.kind in (OperationKind.UNDO, OperationKind.REDO)
+            if decode_merging(old) is None and not is_resumed:
+                break
+    return keys[::-1]
+
+
+def _discard_draft(
+    replica: Replica, tx: Transaction, refs: Refs, keys: Sequence[_DeclaredKey], command: str
+) -> None:
     """Abandon a conflicted merge result and check out `refs`, for `--abort` and `--skip`.
 
-    Edits to the conflicted files are discarded with a warning. `undo` restores them.
+    Edits to the conflicted files are discarded with a warning, and so are the rules for `keys`.
+    `undo` restores them.
     """
     before, after = tx.refs.position.commit, refs.position.commit
     draft = in_progress(tx.refs).draft
@@ -298,15 +326,21 @@ def _discard_draft(replica: Replica, tx: Transaction, refs: Refs, command: str) 
     paths = [path for path in changes if path in in_conflict or parse_conflict_name(path)]
     held = still_held(replica.store, WorktreeBase(before, tx.refs.held), after)
     wanted = {path: base_file(replica.store, after, held, path) for path in paths}
-    known = replica.planner.plan_overwrite(before, wanted).logged
     created = _created_meanwhile(replica)
+    if keys:
+        head, rules = keys[0]
+        is_yours = RULES_PATH in created or rules != base_file(replica.store, head, {}, RULES_PATH)
+        committed = base_file(replica.store, after, held, RULES_PATH)
+        wanted.setdefault(RULES_PATH, rules if is_yours else committed)
+    known = replica.planner.plan_overwrite(before, wanted).logged
     differences = commit_differences(replica.store, before, after)
     to_keep = dict.fromkeys(path for path, _, new in differences if new is None and path in created)
     on_disk = replica.planner.plan_overwrite(before, to_keep).old_files
     known = {**{path: (file, file) for path, file in on_disk.items()}, **known}
     marked = {note.after for note in CONFLICT_NOTES.read(replica.backend).marked_files}
     update = None if before == after else replica.planner.plan_undo(before, after, known=known)
-    tx.commit(replace(refs, stage=None), command, update)
+    only_keys_are_staged = bool(keys) and set(staged_files(replica.store, tx.refs)) == {RULES_PATH}
+    tx.commit(replace(refs, stage=None), command, update, replaces_staged=only_keys_are_staged)
     edited = [
         path
         for path, (old, new) in known.items()

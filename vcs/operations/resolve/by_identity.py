@@ -22,6 +22,7 @@ from pyvcs.merge.tree.new_conflicts import conflict_name
 from pyvcs.objects.store.tree_files import content_at
 from pyvcs.operations.resolve.in_worktree import select_conflicts, with_resolutions_staged
 from pyvcs.path_text import in_quotes, key_text, printable
+from pyvcs.refs.operation_log import LoggedCommand, OperationKind
 from pyvcs.refs.stage import with_staged
 from pyvcs.replica import Replica
 from pyvcs.transaction import transaction
@@ -56,7 +57,8 @@ def resolve_by_identity(replica: Replica, *paths: FilePath, key: Sequence[str]) 
         resolved = {outcome.rule.path for outcome in outcomes if not outcome.left}
         done = [each for each in conflicts if each.path in resolved]
         refs = with_resolutions_staged(replica, tx.refs, files, done)
-        tx.commit(with_staged(store, refs, staged.changes), "resolve", files.plan_update())
+        command = LoggedCommand("resolve", OperationKind.DECLARE)
+        tx.commit(with_staged(store, refs, staged.changes), command, files.plan_update())
     return outcomes
 
 
