@@ -25,6 +25,11 @@ def test_a_marker_is_found_at_the_start_of_any_cell(row: str) -> None:
     assert all(has_markers(f"tool\n{row % marker}\n".encode()) for marker in MARKERS)
 
 
+@pytest.mark.parametrize("encoding", ["utf-16-le", "utf-16-be"])
+def test_a_marker_is_found_in_a_table_that_was_saved_as_utf16(encoding: str) -> None:
+    assert has_markers(f"\ufefftool\r\n{MARKERS[0]}\t\r\n".encode(encoding))
+
+
 @pytest.mark.parametrize("text", ["I saw %s today", 'It says "%s".', "- `%s`", "> %s", "+%s"])
 def test_a_sentence_or_a_patch_only_mentions_a_marker(text: str) -> None:
     assert not has_markers((text % MARKERS[0]).encode())
