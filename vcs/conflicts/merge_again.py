@@ -24,7 +24,7 @@ from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, ConflictS
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.names import short_id
 from pyvcs.merge.conflicts.take_sides import take_sides
-from pyvcs.merge.conflicts.value_hunks import decode_value, document_value, value_hunk
+from pyvcs.merge.conflicts.value_hunks import decode_value, document_value, locate_value, value_hunk
 from pyvcs.merge.display.guess_key import key_to_propose
 from pyvcs.merge.display.missing_identity import missing_identities
 from pyvcs.merge.driver import merge_versions
@@ -223,7 +223,7 @@ class FileInConflict:
         hunks += [hunk for file in again.opened for hunk in file.hunks if hunk.address]
         if hunks:
             addresses = Addresses(document_value(self._path, again.content, self._format))
-            if any(addresses.locate(decode_value(hunk.address)).value is ABSENT for hunk in hunks):
+            if any(locate_value(addresses, hunk).value is ABSENT for hunk in hunks):
                 raise InvalidDocument(_ENTANGLED)
 
 
