@@ -101,7 +101,9 @@ def test_markers_offer_no_row_under_the_wrong_header(tmp_path: Path) -> None:
     _, bob = in_conflict(tmp_path, anns=anns, bobs=bobs, rules="version = 1")
     commit(bob, "id,price,name|a,1,ash|b,8,box|c,3,elm|")
     bob.run("merge", check=False)
-    assert with_blocks(bob).startswith(f"[{bobs}/")
+    assert table_of(bob) == "id,price,name|a,1,ash|b,8,box|c,3,elm|"
+    bob.run("resolve", "t.csv", "--ours")
+    assert table_of(bob) == "id,price,name|a,1,ash|b,7,box|c,3,elm|"
 
 
 def test_an_arriving_side_is_yours_although_it_has_their_other_cells(tmp_path: Path) -> None:
@@ -127,14 +129,49 @@ def test_you_learn_why_the_key_did_not_apply(tmp_path: Path, table: str, reason:
     assert reason in bob.run("conflicts", check=False).err
 
 
-@pytest.mark.parametrize("later", ["box", "Box"])
-def test_without_a_key_the_cells_are_suggested(tmp_path: Path, later: str) -> None:
-    wider = "id,name,price,bin|a,ash,1,top|b,box,2,|c,elm,3,|"
-    _, bob = in_conflict(tmp_path, anns=wider, bobs=BASE.replace("1", "7"), rules="version = 1")
-    assert "--identity id`" in bob.run("conflicts", check=False).err
-    commit(bob, table_of(bob).replace("box", later))
-    bob.run("resolve", "--suggested")
-    assert table_of(bob) == wider.replace("1", "7").replace("box", later)
+NEW_COLUMNS = {
+    "added": "id,name,price,bin|a,ash,%s,top|b,box,2,low|c,elm,3,|",
+    "added in front": "bin,id,name,price|top,a,ash,%s|top,b,box,2|,c,elm,3|",
+    "removed": "id,price|a,%s|b,2|c,3|",
+    "moved": "id,price,name|a,%s,ash|b,2,box|c,3,elm|",
+    "replaced": "id,bin,price|a,top,%s|b,top,2|c,,3|",
+    "renamed": "id,tree,price|a,ash,%s|b,box,2|c,elm,3|",
+}
+
+
+@pytest.mark.parametrize("change", NEW_COLUMNS)
+@pytest.mark.parametrize("when", ["with their side", "in a later merge", "in your own commit"])
+@pytest.mark.parametrize(("side", "price"), [("--ours", "7"), ("--theirs", "8")])
+def test_without_a_declared_key_each_side_keeps_a_change_of_the_columns(
+    tmp_path: Path, change: str, when: str, side: str, price: str
+) -> None:
+    changed = NEW_COLUMNS[change]
+    anns = changed % 8 if when == "with their side" else BASE.replace("1", "8")
+    ann, bob = in_conflict(tmp_path, anns=anns, bobs=BASE.replace("1", "7"), rules="version = 1")
+    if when == "in a later merge":
+        bob.commit("Keep the next merge from starting afresh", {"a.txt": ""}, check=False)
+        commit(ann, changed % 8)
+        bob.run("sync", "--pull", check=False)
+    elif when == "in your own commit":
+        commit(bob, changed % 8)
+    bob.run("resolve", "t.csv", side)
+    assert table_of(bob) == changed % price
+
+
+def test_a_side_is_refused_once_its_column_is_gone(tmp_path: Path) -> None:
+    anns, bobs = BASE.replace("1", "8"), BASE.replace("1", "7")
+    _, bob = in_conflict(tmp_path, anns=anns, bobs=bobs, rules="version = 1")
+    commit(bob, "id,name|a,ash|b,box|c,elm|")
+    assert bob.run("resolve", "t.csv", "--ours", check=False).code == 1
+    assert table_of(bob) == "id,name|a,ash|b,box|c,elm|"
+
+
+def test_an_arriving_side_is_yours_although_it_has_their_new_column(tmp_path: Path) -> None:
+    wider = NEW_COLUMNS["added"]
+    ann, _ = in_conflict(tmp_path, anns=BASE.replace("1", "7"), bobs=wider % 8, rules="version = 1")
+    ann.run("sync", "--pull", "../bob", check=False)
+    ann.run("resolve", "t.csv", "--ours")
+    assert table_of(ann) == wider % 7
 
 
 @pytest.mark.parametrize("rules", [RULES, "version = 1"], ids=["declared", "guessed"])

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path
@@ -23,11 +24,13 @@ MOVED = BASE.replace("3,elm\n", "") + "3,elm\n"
 
 
 class Case(NamedTuple):
-    """Their version, the result (None for a conflict), and the name of a rule to turn on."""
+    """Their version, the result (None for a conflict), a rule to turn on, and other versions."""
 
     theirs: str
     expected: str | None
     rule: str = ""
+    base: str = BASE
+    ours: str = OURS
 
     @property
     def first_files(self) -> dict[str, str]:
@@ -36,10 +39,25 @@ class Case(NamedTuple):
             rules += 'driver = "text"\n'
         elif self.rule == "identity":
             rules += '[[file.place]]\npointer = ""\nidentity = "id"\n'
+        elif self.rule == "whole":
+            rules += '[[file.place]]\npointer = "/*"\nwhole = true\n'
         elif self.rule:
             rules += f'[[file.place]]\npointer = ""\n{self.rule} = true\n'
-        return {NAME: BASE, ".pyvcs.toml": rules}
+        return {NAME: self.base, ".pyvcs.toml": rules}
 
+
+def with_column(table: str, name: str, cell: str) -> str:
+    header, *rows = table.splitlines()
+    return "".join([f"{header},{name}\n", *(f"{row},{cell}\n" for row in rows)])
+
+
+COUNTED = with_column(BASE, "n", "0")
+RENAMED = COUNTED.replace("elm", "Elm")
+BY_EVIDENT_KEY = {
+    "different cells": (COUNTED.replace("elm,0", "elm,7"), RENAMED.replace("Elm,0", "Elm,7")),
+    "a new column": (with_column(COUNTED, "bin", "A"), with_column(RENAMED, "bin", "A")),
+}
+OPT_OUTS = ("text", "strict", "ordered", "whole")
 
 CASES = {
     "different rows": Case(BASE + "5,oak\n", BASE + "5,oak\n6,yew\n"),
@@ -47,6 +65,13 @@ CASES = {
     "one key far apart": Case(BASE.replace("4,", "6,oak\n4,"), None, "identity"),
     "moved, with a key": Case(MOVED, MOVED + "6,yew\n", "identity"),
     **{rule: Case(BASE + "5,oak\n", None, rule) for rule in ("text", "strict", "ordered")},
+    **{
+        f"{name}, {rule or 'no rule'}": Case(
+            theirs, None if rule in OPT_OUTS else merged, rule, base=COUNTED, ours=RENAMED
+        )
+        for name, (theirs, merged) in BY_EVIDENT_KEY.items()
+        for rule in ("", "identity", *OPT_OUTS)
+    },
 }
 
 
@@ -68,7 +93,7 @@ def from_a_branch(command: str, folder: Path, case: Case) -> str | None:
     ann.run("switch", "-c", "topic")
     ann.commit("theirs", {NAME: case.theirs})
     ann.run("switch", "main")
-    ann.commit("ours", {NAME: OURS})
+    ann.commit("ours", {NAME: case.ours})
     return table_after(ann.run(command, "topic", check=False), ann)
 
 
@@ -76,7 +101,7 @@ def stash_pop(folder: Path, case: Case) -> str | None:
     ann = started(folder, case)
     ann.write(NAME, case.theirs)
     ann.run("stash")
-    ann.commit("ours", {NAME: OURS})
+    ann.commit("ours", {NAME: case.ours})
     return table_after(ann.run("stash", "pop", check=False), ann)
 
 
@@ -89,34 +114,35 @@ def sync(folder: Path, case: Case, *, is_committed: bool) -> str | None:
     ann = started(folder, case)
     bob = clone_of(ann)
     ann.commit("theirs", {NAME: case.theirs})
-    bob.write(NAME, OURS)
+    bob.write(NAME, case.ours)
     if is_committed:
         bob.commit("ours", {})
     return table_after(bob.run("sync", check=False), bob)
 
 
 def beside_an_open_conflict(folder: Path, case: Case) -> str | None:
-    """Ann and Bob disagree about the first row, and both append a row before they resolve that."""
+    """Ann and Bob disagree about the first row, and make their changes while that is open."""
     ann = started(folder, case)
     bob = clone_of(ann)
     bob.run("config", "sync.conflicts", "continue")
-    ann.commit("one name", {NAME: BASE.replace("ash", "alder")})
-    bob.commit("another", {NAME: BASE.replace("ash", "aspen")})
+    ann.commit("one name", {NAME: case.base.replace("ash", "alder")})
+    bob.commit("another", {NAME: case.base.replace("ash", "aspen")})
     bob.run("sync", "--pull", check=False)
-    shown = bob.read(NAME)
+    shown = "alder" if "alder" in bob.read(NAME) else "aspen"
     ann.commit("theirs", {NAME: case.theirs.replace("ash", "alder")})
-    bob.commit("ours", {NAME: OURS.replace(BASE, shown)}, check=False)
+    bob.commit("ours", {NAME: case.ours.replace("ash", shown)}, check=False)
     bob.run("sync", "--pull", check=False)
     listed = bob.run("conflicts", "--json", check=False).out
     assert "alder" in listed
     assert "aspen" in listed
-    table = bob.read(NAME).replace(shown.split()[1], "1,ash")
-    return table if len(json.loads(listed)) == 1 else None
+    is_only_that_row = len(json.loads(listed)) == 1 and "box" not in listed
+    return re.sub("alder|aspen", "ash", bob.read(NAME)) if is_only_that_row else None
 
 
 def merge_file_command(folder: Path, case: Case) -> str | None:
     ann = Terminal(folder)
-    for name, text in {**case.first_files, "base": BASE, NAME: OURS, "theirs": case.theirs}.items():
+    versions = {"base": case.base, NAME: case.ours, "theirs": case.theirs}
+    for name, text in (case.first_files | versions).items():
         ann.write(name, text)
     done = ann.run("merge-file", "--rules", ".pyvcs.toml", NAME, "base", "theirs", check=False)
     assert "warning" not in done.err
@@ -126,10 +152,10 @@ def merge_file_command(folder: Path, case: Case) -> str | None:
 def library(_folder: Path, case: Case) -> str | None:
     if case.rule == "text":
         pytest.skip("the library's rules name values, and have no drivers")
-    rules = {"": {case.rule: "id" if case.rule == "identity" else True}} if case.rule else None
-    merged = merge_file(
-        NAME, base=BASE.encode(), ours=OURS.encode(), theirs=case.theirs.encode(), rules=rules
-    )
+    pointer = "/*" if case.rule == "whole" else ""
+    rules = {pointer: {case.rule: "id" if case.rule == "identity" else True}} if case.rule else None
+    base, ours, theirs = map(str.encode, (case.base, case.ours, case.theirs))
+    merged = merge_file(NAME, base=base, ours=ours, theirs=theirs, rules=rules)
     assert not merged.warnings
     return None if merged.conflicts else merged.shown.decode()
 
@@ -143,7 +169,7 @@ def git_driver(folder: Path, case: Case) -> str | None:
     git.git("switch", "-qc", "topic")
     git.commit({NAME: case.theirs.encode()})
     git.git("switch", "-q", "-")
-    git.commit({NAME: OURS.encode()})
+    git.commit({NAME: case.ours.encode()})
     return table_after(ann.type_line("git merge -m merged topic"), ann)
 
 

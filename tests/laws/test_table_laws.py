@@ -5,6 +5,8 @@ from __future__ import annotations
 import csv
 import io
 from collections import Counter
+from operator import itemgetter
+from typing import TypeAlias
 
 import pytest
 from hypothesis import assume, given
@@ -165,3 +167,81 @@ def test_with_a_key_a_side_has_each_row_once_and_all_undisputed_cells(data: st.D
     assert merged.is_clean == ours.keys().isdisjoint(theirs)
     assert cells_of(merged.take("ours")) == sorted((base | theirs | ours).items())
     assert cells_of(merged.take("theirs")) == sorted((base | ours | theirs).items())
+
+
+Sheet: TypeAlias = dict[str, dict[str, str]]
+"""The rows of a table by their id, each with its cells by the name of their column."""
+
+TREES = ["ash", "box", "elm", "fir", "oak", "yew"]
+SHEET: Sheet = {key: {"id": key, "x": "0", "y": "0", "z": "0"} for key in TREES}
+CELLS = st.tuples(st.sampled_from(TREES[:3]), st.sampled_from("xyz"))
+
+
+def with_cells(cells: dict[tuple[str, str], str]) -> Sheet:
+    """Return SHEET with some other cells, each given by its row and column."""
+    sheet = {key: dict(row) for key, row in SHEET.items()}
+    for (key, column), value in cells.items():
+        sheet[key][column] = value
+    return sheet
+
+
+def shuffled_text(sheet: Sheet, data: st.DataObject) -> bytes:
+    """Return a sheet with its rows in any order."""
+    columns = list(sheet["ash"])
+    rows = ([sheet[key][name] for name in columns] for key in data.draw(st.permutations([*sheet])))
+    return "".join(",".join(row) + "\n" for row in [columns, *rows]).encode()
+
+
+def rows_by_id(text: bytes) -> list[dict[str, str]]:
+    return sorted(csv.DictReader(io.StringIO(text.decode())), key=itemgetter("id"))
+
+
+@given(st.sets(CELLS), st.sets(CELLS), st.booleans(), st.data())
+def test_by_an_evident_key_only_two_edits_of_one_cell_conflict(
+    ours: set[tuple[str, str]], theirs: set[tuple[str, str]], is_widened: bool, data: st.DataObject
+) -> None:
+    """Both sides edit cells, and sort the rows. Ours may add a column."""
+    new_column = {(key, "w"): f"new {key}" for key in SHEET} if is_widened else {}
+    our_cells, their_cells = dict.fromkeys(ours, "1") | new_column, dict.fromkeys(theirs, "2")
+    merged = merge(
+        Versions(
+            base=shuffled_text(SHEET, data),
+            ours=shuffled_text(with_cells(our_cells), data),
+            theirs=shuffled_text(with_cells(their_cells), data),
+        )
+    )
+    disputed = {key for key, _ in ours & theirs}
+    assert len(merged.conflicts) == len(disputed)
+    undisputed = {cell: value for cell, value in their_cells.items() if cell[0] not in disputed}
+    assert rows_by_id(merged.take("ours")) == [*with_cells(our_cells | undisputed).values()]
+    undisputed = {cell: value for cell, value in our_cells.items() if cell[0] not in disputed}
+    expected = with_cells(their_cells | undisputed | new_column)
+    assert rows_by_id(merged.take("theirs")) == [*expected.values()]
+
+
+@given(st.permutations(["red", "blue", "teal", "grey"]), st.integers(0, 3))
+def test_no_edit_reaches_another_row_through_a_new_ranking(ranking: list[str], banned: int) -> None:
+    def league(teams: list[str], *, points: int, banned: str = "") -> bytes:
+        rows = (
+            f"{rank},{points},{team},{'banned' if team == banned else ''}\n"
+            for rank, team in enumerate(teams)
+        )
+        return "".join(["rank,points,team,note\n", *rows]).encode()
+
+    teams = ["red", "blue", "teal", "grey"]
+    merged = merge(
+        Versions(
+            base=league(teams, points=1),
+            ours=league(ranking, points=2),
+            theirs=league(teams, points=1, banned=teams[banned]),
+        )
+    )
+    assert merged.conflicts or merged.shown == league(ranking, points=2, banned=teams[banned])
+
+
+@given(untidy_tables())
+def test_an_evident_key_changes_no_merge_that_is_clean_without_it(texts: Versions[bytes]) -> None:
+    base, ours, theirs = texts
+    no_guess = {"/*": {"whole": True}}
+    without = merge_file("a.csv", base=base, ours=ours, theirs=theirs, rules=no_guess)
+    assert without.conflicts or merge(texts).shown == without.shown

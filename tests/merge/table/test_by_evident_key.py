@@ -66,6 +66,82 @@ def test_a_doubtful_merge_stays_a_conflict(name: str) -> None:
     assert merge(*(start + end for end in ends)).conflicts
 
 
+LEAGUE = "rank,points,team,note|1,9,red,|2,8,blue,|"
+USERS = "id,name,mail,role|1,ann,a@x,user|2,bob,b@x,user|"
+COUNTS = "wren,1,yes,3|rook,7,yes,3|"
+CONTRADICTED = {
+    "a new ranking": (
+        LEAGUE,
+        "rank,points,team,note|1,11,blue,|2,10,red,|",
+        LEAGUE.replace("red,", "red,banned"),
+    ),
+    "a new ranking against a new column": (
+        LEAGUE,
+        "rank,points,team,note|1,11,blue,|2,10,red,|",
+        "rank,points,team,note,coach|1,9,red,,Ann|2,8,blue,,Bob|",
+    ),
+    "a reused number": (
+        USERS,
+        USERS.replace("bob,b@x", "eve,e@x"),
+        USERS.replace("b@x,user", "b@x,admin"),
+    ),
+    "a comma without quotes": (
+        "id,name,a,b,c|1,ann,0,0,0|2,bob,0,0,0|",
+        "id,name,a,b,c|1,ann,0,0,0|2,bob, jr,0,0,0|",
+        "id,name,a,b,c|1,ann,0,0,0|2,bob,0,7,0|",
+    ),
+    "a missing cell": (
+        "id,a,b,c|1,0,0,0|2,0,0,0|",
+        "id,a,b,c|1,0,0,0|2,0,0|",
+        "id,a,b,c|1,0,0,0|2,0,7,0|",
+    ),
+    "no header, and two edits of one cell": (
+        COUNTS,
+        "wren,1,yes,6|rook,7,yes,7|",
+        "wren,1,yes,5|rook,7,yes,3|",
+    ),
+    "no header, and a cell that seems to move": (
+        "wren,3,1,2|rook,1,1,1|kite,1,1,1|",
+        "wren,1,4,2|rook,1,1,1|kite,1,1,1|",
+        "wren,3,1,2|rook,1,9,1|kite,1,1,1|",
+    ),
+    "no header, and a repeated cell": (
+        "wren,0,0|rook,0,0|",
+        "wren,1,0|rook,0,0|",
+        "wren,0,2|rook,0,0|",
+    ),
+    "the index of pandas": (",m,n|0,1,1|1,1,1|", ",m,n|0,1,1|1,2,1|", ",m,n|0,1,1|1,1,2|"),
+}
+
+
+@pytest.mark.parametrize("name", CONTRADICTED)
+def test_you_are_asked_if_a_row_or_the_header_contradicts_the_key(name: str) -> None:
+    assert merge(*CONTRADICTED[name]).conflicts
+
+
+@pytest.mark.parametrize("new", ["Bob,b@x", "bob,bob@x"])
+def test_a_row_is_the_same_as_long_as_most_of_its_unique_strings_stay(new: str) -> None:
+    promoted = USERS.replace("b@x,user", "b@x,admin")
+    merged = merge(USERS, USERS.replace("bob,b@x", new), promoted)
+    assert (text_of(merged.shown), merged.conflicts) == (promoted.replace("bob,b@x", new), ())
+
+
+def test_a_short_row_merges_if_no_side_changes_its_length() -> None:
+    merged = merge(*(f"id,a,b,note|1,0,0,x|2,{cells}|" for cells in ("0,0", "1,0", "0,2")))
+    assert (text_of(merged.shown), merged.conflicts) == ("id,a,b,note|1,0,0,x|2,1,2,|", ())
+
+
+def test_cells_merge_after_both_sides_have_added_the_same_column() -> None:
+    merged = merge(BASE, WIDE.replace("elm", "Elm"), WIDE.replace("5", "7"))
+    assert (text_of(merged.shown), merged.conflicts) == (WIDE.replace("elm,5", "Elm,7"), ())
+
+
+def test_a_side_is_a_whole_row_with_the_cell_of_a_new_column() -> None:
+    merged = merge(BASE, WIDE.replace("elm,5", "Elm,6"), EDITED)
+    assert text_of(merged.take("ours")) == WIDE.replace("elm,5", "Elm,6")
+    assert text_of(merged.take("theirs")) == WIDE.replace("elm,5", "elm,7")
+
+
 def test_a_disputed_cell_leaves_the_other_rows_and_the_new_column_merged() -> None:
     merged = merge(BASE, WIDE.replace("5", "6"), EDITED.replace("ash", "Ash"))
     assert text_of(merged.take("theirs")) == "id,name,n,bin|1,Ash,4,A|2,elm,7,B|"
