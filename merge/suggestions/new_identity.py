@@ -25,11 +25,15 @@ from pyvcs.merge.merged_file import MergedFile
 from pyvcs.merge.rules.rules import declared_key, merge_format
 from pyvcs.merge.rules.rules_file import rules_from
 from pyvcs.merge.rules.write_rules import with_rules
+from pyvcs.merge.table.dialect import Cells, changed_columns, dialect_of
 from pyvcs.merge.table.keyed_table import KeyedTable
 from pyvcs.merge.versions import Versions
 
 Key: TypeAlias = tuple[str, ...]
 """The fields or columns that together identify a record or row."""
+
+_Sides: TypeAlias = Sequence[bytes]
+"""The rows that the two sides of a conflict have."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -143,16 +147,43 @@ def helpful_keys(
     except InvalidRules:
         return
     keys: list[Key] = [(field,) for field in missing_identities_in(merged, rules).values()]
-    if merge_format(path, rules) == "table" and not rules.has_declared_rules:
+    is_table = merge_format(path, rules) == "table"
+    if is_table and not rules.has_declared_rules:
         keys = [key_to_propose(*filter(None, texts))]
     pointers = [conflict.pointer for conflict in merged.conflicts]
     for key in dict.fromkeys(filter(None, keys)):
         with suppress(InvalidDocument, InvalidRules):
             rule = identity_rule(path, key, rules, merged.value, pointers)
             again = rule.merge(texts, rules_from(rule.added_to(rules_file), path))
-            if (again.value_conflicts, _blocks(again)) != (merged.value_conflicts, _blocks(merged)):
+            if is_table:
+                helps = settles_cells(texts.ours, before=_blocks(merged), after=_blocks(again))
+            else:
+                helps = again.value_conflicts != merged.value_conflicts
+            if helps:
                 yield key
 
 
-def _blocks(merged: MergedFile) -> set[Sequence[bytes]]:
-    return {part.contents for part in merged.text if not isinstance(part, bytes)}
+def settles_cells(table: bytes, *, before: Iterable[_Sides], after: Iterable[_Sides]) -> bool:
+    r"""Return whether a new merge of a table leaves fewer conflicts, or fewer disputed cells.
+
+    It isn't enough that the conflicts differ. If a side has changed the key of a row, a merge by
+    that key only turns two edits into an edit against a deletion:
+
+    >>> edits, deletion = (b"elm,5\n", b"ash,7\n"), (b"", b"ash,7\n")
+    >>> settles_cells(b"name,n\n", before=[edits], after=[deletion])
+    False
+    """
+    dialect = dialect_of([table])
+
+    def cells(side: bytes) -> Cells:
+        return tuple(cell for row in dialect.rows(side) for cell in dialect.cells(row))
+
+    def count_disputed(conflicts: Iterable[_Sides]) -> int:
+        return sum(len(changed_columns(cells(ours), cells(theirs))) for ours, theirs in conflicts)
+
+    old, new = list(before), list(after)
+    return len(new) < len(old) or count_disputed(new) < count_disputed(old)
+
+
+def _blocks(merged: MergedFile) -> list[_Sides]:
+    return [part.contents for part in merged.text if not isinstance(part, bytes)]

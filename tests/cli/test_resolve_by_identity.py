@@ -49,9 +49,12 @@ class Format:
 with_numbers = partial(Format, skus=("311", "512", "713"))
 """A number doesn't identify a record of a document, as a unique string would."""
 
+with_decimals = partial(Format, skus=("3.1", "5.1", "7.1"))
+"""Decimals are no evident key of a table."""
+
 RECORD = '{"sku": %s, "price": %d, "shelf": %d}'
 FORMATS = {
-    "csv": Format("t.csv", "%s,%d,%d\n", "sku,price,shelf\n%s"),
+    "csv": with_decimals("t.csv", "%s,%d,%d\n", "sku,price,shelf\n%s"),
     "json": with_numbers("t.json", RECORD, "[\n%s\n]\n", ",\n"),
     "yaml": with_numbers(
         "t.yaml", "- sku: %s\n  price: %d  # net\n  shelf: %d\n", "# stock\nitems:\n%s"
@@ -242,7 +245,7 @@ def test_a_new_column_shrinks_to_a_row_that_you_can_edit(tmp_path: Path) -> None
     assert "changed the same row" in way.me.run("conflicts", check=False).out
     assert "repeat a key" in way.me.run("resolve", "t.csv", "--both", check=False).err
     assert way.me.run("commit", "-m", "too early", check=False).code
-    way.me.write("t.csv", re.sub("(?s)<<<<<<<.*", "elm,6,7,x\n", way.me.read("t.csv")))
+    way.me.write("t.csv", re.sub("(?s)<<<<<<<.*", "7.1,6,7,x\n", way.me.read("t.csv")))
     way.finish()
     way.do("conflicts")
     assert way.me.run("cat", "HEAD:t.csv").out == wider(CSV.text(shelf0=8, price2=6))
@@ -262,6 +265,25 @@ def test_a_missing_or_repeated_field_changes_nothing(
         assert files_of(way.me) == before
 
 
+@each_way
+@pytest.mark.parametrize(
+    ("ours", "theirs"),
+    [
+        pytest.param("ash,2,7", "ash,3,7", id="only one cell"),
+        pytest.param("yew,1,7", "ash,1,8", id="a new key against an edit"),
+        pytest.param("ash,2,8\n,1,7", "ash,3,7", id="an empty key, which would be refused"),
+    ],
+)
+def test_no_key_is_offered_that_would_settle_nothing(
+    tmp_path: Path, start: type[Merge], ours: str, theirs: str
+) -> None:
+    table = "sku,price,shelf\n%s\n" + "".join(f"box{n},1,7\n" for n in range(30))
+    way = start(tmp_path, "t.csv", table % "ash,1,7")
+    printed = way.meet(ours=table % ours, theirs=table % theirs)
+    assert way.me.type_line("git diff --quiet" if start is Git else "pyvcs conflicts").code == 1
+    assert not hinted(printed)
+
+
 @rows_and_records
 @pytest.mark.parametrize("side", ["ours", "theirs"])
 def test_what_you_decided_by_hand_stays(tmp_path: Path, file: Format, side: str) -> None:
@@ -276,7 +298,7 @@ def test_what_you_decided_by_hand_stays(tmp_path: Path, file: Format, side: str)
 
 @pytest.mark.parametrize("start", [Merge, pytest.param(Git, marks=pytest.mark.git)])
 @pytest.mark.parametrize(
-    ("old", "new", "merged"), [("ash,2,7", "ash,3,7", "ash,3,8"), ("ash,1,8", "ash,1,9", "ash,2,9")]
+    ("old", "new", "merged"), [("3.1,2,7", "3.1,3,7", "3.1,3,8"), ("3.1,1,8", "3.1,1,9", "3.1,2,9")]
 )
 def test_an_edit_between_markers_stays(
     tmp_path: Path, start: type[Merge], old: str, new: str, merged: str
@@ -288,7 +310,7 @@ def test_an_edit_between_markers_stays(
     if "you have edited" in way.me.run(*CSV.command, check=False).err:
         assert files_of(way.me) == before
     else:  # An edit of the side that the merge chose counts as an edit of the file.
-        assert way.me.read("t.csv") == CSV.text().replace("ash,1,7", merged)
+        assert way.me.read("t.csv") == CSV.text().replace("3.1,1,7", merged)
 
 
 @rows_and_records
@@ -368,17 +390,19 @@ def test_the_other_writer_keeps_their_side(tmp_path: Path, file: Format, declare
 
 
 def test_a_list_in_review_merges_together_with_the_conflicts_in_it(tmp_path: Path) -> None:
-    def text(order: str, **edits: str) -> str:
+    def text(order: str, **edits: int) -> str:
+        starts = {"sku": 100, "a": 200, "b": 300}
         fields = [
-            {name: edits.get(name + n, name + n) for name in ("sku", "a", "b")} for n in order
+            {name: edits.get(name + n, start + int(n)) for name, start in starts.items()}
+            for n in order
         ]
         return json.dumps(fields, indent=1)
 
     way = Merge(tmp_path, "t.json", text("0123"))
-    way.meet(ours=text("1230", a2="O2", b0="O3"), theirs=text("0123", a0="T3", a3="T2"))
+    way.meet(ours=text("1230", a2=12, b0=13), theirs=text("0123", a0=23, a3=22))
     assert "needs a review" in way.me.run("conflicts", check=False).out
     way.me.run(*JSON.command)
-    assert way.me.read("t.json") == text("1230", a2="O2", b0="O3", a0="T3", a3="T2")
+    assert way.me.read("t.json") == text("1230", a2=12, b0=13, a0=23, a3=22)
 
 
 @rows_and_records

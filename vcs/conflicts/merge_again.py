@@ -42,6 +42,7 @@ from pyvcs.merge.suggestions.new_identity import (
     Key,
     identity_rule,
     list_with_key,
+    settles_cells,
 )
 from pyvcs.merge.table.dialect import Cells
 from pyvcs.merge.table.keyed_table import KeyedTable
@@ -60,12 +61,6 @@ class MergedAgain:
     content: bytes
     closed: tuple[OpenConflict, ...]
     opened: tuple[ConflictFile, ...]
-
-    @property
-    def is_progress(self) -> bool:
-        """Whether any conflict is gone, or has become smaller."""
-        new = {frozenset(hunk.contents) for file in self.opened for hunk in file.hunks}
-        return any(frozenset(old.hunk.contents) not in new for old in self.closed)
 
 
 class FileInConflict:
@@ -95,8 +90,16 @@ class FileInConflict:
         with suppress(InvalidDocument):
             for key in dict.fromkeys(filter(None, self._guessed_keys())):
                 with suppress(InvalidDocument, InvalidRules):
-                    if self.merge_by(key).is_progress:
+                    if self._is_progress(self.merge_by(key)):
                         yield key
+
+    def _is_progress(self, again: MergedAgain) -> bool:
+        """Return whether a conflict is gone, or has become smaller."""
+        before = [conflict.hunk.contents for conflict in again.closed]
+        after = [hunk.contents for file in again.opened for hunk in file.hunks]
+        if self._is_table:
+            return settles_cells(self._content, before=before, after=after)
+        return not set(map(frozenset, before)) <= set(map(frozenset, after))
 
     def merge_by(self, key: Key) -> MergedAgain:
         """Merge the conflicts by a key. Raises InvalidDocument with the reason if it can't."""

@@ -39,7 +39,7 @@ def shop(port: str, title: str, day: str, tea: str) -> dict[str, bytes]:
 SHOPS = (
     shop("null", "Shop", "Monday", "2;10;"),
     shop("8080", "Kiosk", "Tuesday", "3;10;"),
-    shop('"8080"', "", "Friday", "2;7;"),
+    shop('"8080"', "", "Friday", "5;7;"),
 )
 
 
@@ -92,7 +92,7 @@ def test_you_resolve_values_lines_and_a_row_with_your_own(
         expect(port.locator(".origin a")).to_have_text(["Her change", "His change"])
         expect(title.locator(".side .disputed")).to_have_text(['"Kiosk"', '""'])
         expect(row.locator("> .table thead th")).to_have_text(["name", "price", "stock", "note"])
-        expect(row.locator("td mark")).to_have_text(["3", "7"])
+        expect(row.locator("td mark")).to_have_text(["3", "5", "7"])
         expect(row.locator("tbody td").first).to_have_text("<b>Tea")
 
         type_into(port, value="80,5")
@@ -104,7 +104,7 @@ def test_you_resolve_values_lines_and_a_row_with_your_own(
         type_into(port, value=LARGE)
         type_into(title, text='The "Pier"')
         type_into(plan, lines="Open on Sunday\nat noon")
-        type_into(row, note='hot; "new"')
+        type_into(row, stock="7", note='hot; "new"')
         for card in (port, title, plan, row):
             submit(card)
             expect(card).to_have_count(0)
@@ -187,13 +187,16 @@ def test_choosing_a_file_over_a_folder_finishes_the_merge_unless_you_have_edited
 
 
 def wide_table(fee: int, stock: int, *, has_shelf: bool = False) -> bytes:
-    """Return 25 columns. The fee and the stock are those of the rows K-2 and K-7."""
+    """Return 25 columns. The fee and the stock are those of the rows 1.2 and 1.7.
+
+    The names repeat, and the `sku` is a decimal, so there is no evident key.
+    """
     fillers = [f"property{n}" for n in range(21)]
     rows = [["name", "sku", *fillers, "fee", "stock", "shelf"]]
     for n in range(10):
         numbers = (fee, stock) if n in (2, 7) else (5, 70)
         shelf = "top" if n < 5 else ""  # A column that is filled in most rows would be one note.
-        rows.append([f"Item {n}", f"K-{n}", *fillers, *map(str, numbers), shelf])
+        rows.append([f"Item {n % 9}", f"1.{n}", *fillers, *map(str, numbers), shelf])
     return "".join(",".join(row if has_shelf else row[:-1]) + "\n" for row in rows).encode()
 
 
@@ -223,16 +226,17 @@ def visitors_page(browser: Any, terminal: Terminal, rights: Rights = ALL_RIGHTS)
         assert visitor.errors == []
 
 
-def keep_both(page: Any, *, key: str | None) -> None:
+def keep_both(page: Any, path: str, *, key: str | None) -> None:
+    if path == "a.csv":
+        page.locator(".identity", has_text=f"rows by {key}").get_by_text("Merge again").click()
+        return
     suggestion = page.locator(".suggestion").first
     if key:
-        suggestion.get_by_label("Always match").check()
-        suggestion.get_by_label("Key").select_option(key)
+        suggestion.get_by_label(f"Always match records by {key}").check()
     suggestion.get_by_role("button", name="Keep both changes").click()
 
 
-@pytest.mark.parametrize("key", [None, "sku"])
-@pytest.mark.parametrize("path", STOCK_FILES)
+@pytest.mark.parametrize(("path", "key"), [("a.csv", "sku"), ("a.json", "sku"), ("a.json", None)])
 @pytest.mark.parametrize(
     ("command", "opened"),
     [("pull", owners_page), ("watch --once", owners_page), ("watch --once", visitors_page)],
@@ -244,7 +248,7 @@ def test_you_keep_both_changes_and_are_asked_again_unless_you_declare_the_key(
     ada = fee_against_stock(tmp_path, path, command)
     with opened(browser, ada) as page:
         page.locator("#waiting a").click()
-        keep_both(page, key=key)
+        keep_both(page, path, key=key)
         expect(page.locator(".said")).to_contain_text("Your choice is committed")
         expect(page.locator(".conflict")).to_have_count(0)
     if opened is visitors_page:  # A server leaves the working tree alone.
@@ -263,15 +267,17 @@ def test_you_keep_both_changes_and_are_asked_again_unless_you_declare_the_key(
 
 
 @pytest.mark.parametrize("command", ["pull", "watch --once"])
-def test_a_key_that_repeats_is_refused(browser: Any, tmp_path: Path, command: str) -> None:
-    ada = fee_against_stock(tmp_path, "a.csv", command)
-    before = files_in(ada.folder)
+def test_a_key_that_would_be_refused_is_not_offered(
+    browser: Any, tmp_path: Path, command: str
+) -> None:
+    tables = wide_table(12, 40), wide_table(14, 40), wide_table(12, 35)
+    more = b"".join(b"Item,2.%d\n" % n for n in (*range(20), 0))  # The last key is repeated.
+    ada = diverged(tmp_path, [{"a.csv": table + more} for table in tables])
+    ada.run(*command.split(), check=False)
     with owners_page(browser, ada) as page:
         page.locator("#waiting a").click()
-        keep_both(page, key="property3")
-        expect(page.locator(".said.refused")).to_contain_text("property3")
         expect(page.locator(".conflict")).to_have_count(2)
-    assert files_in(ada.folder) == before
+        expect(page.get_by_text("Always match")).to_have_count(0)
 
 
 @pytest.mark.parametrize("command", ["pull", "watch --once"])
@@ -299,7 +305,7 @@ def test_a_key_merges_the_rows_beside_a_true_conflict(
 def test_without_the_right_you_can_neither_keep_both_changes_nor_declare_a_key(
     browser: Any, tmp_path: Path, rights: Rights
 ) -> None:
-    ada = fee_against_stock(tmp_path, "a.csv", "watch --once")
+    ada = fee_against_stock(tmp_path, "a.json", "watch --once")
     before = ada.run("rev-parse", "main").out
     send = """async take => {
       const {ask} = await import('./common.js');
@@ -308,7 +314,7 @@ def test_without_the_right_you_can_neither_keep_both_changes_nor_declare_a_key(
     }"""
     with visitors_page(browser, ada, rights) as page:
         page.locator('[data-section="conflicts"]').click()
-        expect(page.locator(".suggestion")).to_have_count(2)
+        expect(page.locator(".suggestion")).to_have_count(1)
         expect(page.locator(".conflict :is(button:not(.fold), input, select)")).to_have_count(0)
         for take in ("suggestion", {"identity": ["sku"]}):
             assert page.evaluate(send, take) == 403
@@ -327,16 +333,13 @@ def test_the_key_and_the_changed_cells_of_a_wide_table_are_on_the_screen(
     with owners_page(browser, ada) as page:
         page.set_viewport_size({"width": width, "height": 800})
         page.locator("#waiting a").click()
-        tables = page.locator(".conflict").first.locator(".table")
-        for table in (tables.first, tables.last):
-            shows(table, "sku", "fee", "stock")
-        expect(tables.first.get_by_role("cell")).to_have_text(["", "K-2", "12 → 14", "40 → 35"])
-        keep_both(page, key="name")
+        shows(page.locator(".conflict").first.locator(".table"), "sku", "fee", "stock")
+        keep_both(page, "a.csv", key="sku")
         expect(page.locator(".said")).to_contain_text("committed")
 
         ada.commit("Add shelves", {"a.csv": wide_table(15, 35, has_shelf=True)})
         page.evaluate("location.hash = '#/commit/main'")
-        shows(page.locator(".table"), "name", "fee", "+ shelf")
+        shows(page.locator(".table"), "sku", "fee", "+ shelf")
         expect(page.locator("td.added")).to_have_text(["top"] * 5 + [""])
         page.get_by_role("button", name="Show 23 more columns").click()
         expect(page.get_by_role("columnheader")).to_have_count(26)
@@ -372,7 +375,7 @@ def test_a_running_watcher_shares_the_key_that_you_declare(browser: Any, tmp_pat
             wait_until(lambda: has_reached_ben("note.txt"), "the watcher syncs")
             with owners_page(browser, ada) as page:
                 page.locator("#waiting a").click()
-                keep_both(page, key="sku")
+                keep_both(page, "a.csv", key="sku")
                 expect(page.locator(".said")).to_contain_text("Your choice is committed")
             wait_until(lambda: has_reached_ben(".pyvcs.toml"), "the rule arrives")
         finally:
