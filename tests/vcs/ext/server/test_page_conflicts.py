@@ -340,7 +340,7 @@ def test_the_key_and_the_changed_cells_of_a_wide_table_are_on_the_screen(
         ada.commit("Add shelves", {"a.csv": wide_table(15, 35, has_shelf=True)})
         page.evaluate("location.hash = '#/commit/main'")
         shows(page.locator(".table"), "sku", "fee", "+ shelf")
-        expect(page.locator("td.added")).to_have_text(["top"] * 5 + [""])
+        expect(page.locator("td.added")).to_have_text(["top", ""] + ["top"] * 4)
         page.get_by_role("button", name="Show 23 more columns").click()
         expect(page.get_by_role("columnheader")).to_have_count(26)
 
