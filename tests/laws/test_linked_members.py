@@ -189,7 +189,7 @@ def test_you_can_take_a_side_in_either_order(
 @pytest.mark.slow
 @each_layout
 @pytest.mark.parametrize("amount", [0, 2], ids=["note", "note and amount"])
-def test_removing_the_markers_leaves_the_review_open(
+def test_their_lines_in_each_block_are_their_linked_members(
     tmp_path: Path, layout: Layout, amount: int
 ) -> None:
     ours = BASE | {"amount": 1, "note": 3}
@@ -207,7 +207,5 @@ def test_removing_the_markers_leaves_the_review_open(
     terminal.write(layout.path, their_lines)
     terminal.run("commit", "-A", "-m", "take their lines", check=False)
     with Repository.open(tmp_path) as repository:
-        assert [conflict.kind for conflict in repository.conflicts()] == ["review"]
-
-    terminal.run("resolve", "--theirs", layout.path)
+        assert not repository.conflicts()
     assert layout.read(terminal.read(layout.path).encode()) == theirs

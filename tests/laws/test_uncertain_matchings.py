@@ -134,15 +134,13 @@ def test_you_can_resolve_in_either_order(
 
 @pytest.mark.slow
 @each_doubt
-def test_the_review_outlasts_the_markers_of_another_record(tmp_path: Path, doubt: Versions) -> None:
+def test_markers_show_the_review_beside_another_conflict(tmp_path: Path, doubt: Versions) -> None:
     parts = doubt, UNDISPUTED, UNRELATED["value"]
     terminal = merged_by_hand(tmp_path, files("a.json", *parts))
     terminal.write("a.json", re.sub(r"(?s)<{7}.*?={7}\n|>{7}.*?\n", "", terminal.read("a.json")))
     terminal.run("commit", "-A", "-m", "take their lines", check=False)
     with Repository.open(tmp_path) as repository:
-        assert [conflict.kind for conflict in repository.conflicts()] == ["review"]
-
-    terminal.run("resolve", "--theirs", "a.json")
+        assert not repository.conflicts()
     assert json.loads(terminal.read("a.json")) == taken_apart("theirs", *parts)
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
 from typing import Any
 
@@ -10,6 +11,7 @@ import pytest
 
 from pyvcs.cli.exit_codes import CONFLICTS
 from support.generators.git_histories import GitHistory
+from support.marked_texts import ConflictText, parse_conflicts
 from support.terminals.terminal import Terminal
 
 OLD = [f"crow{number}=0" for number in range(40)]
@@ -87,7 +89,12 @@ def test_you_are_told_what_they_share_and_can_keep_either_or_both(
     assert "Ann and Bob both added items to /hosts in net.json that look alike" in stop.out
     assert '"heron"' in stop.out
     assert "--identity" not in stop.err
-    assert people.new_hosts(people.bob) == ["heron=1", "heron=2"]
+    _, block, _ = parse_conflicts(people.bob.read("net.json").encode())
+    assert isinstance(block, ConflictText)
+    assert [re.findall(rb"heron|crow|\d+", side) for side in (block.ours, block.theirs)] == [
+        [b"heron", b"2"],
+        [b"heron", b"1"],
+    ]
     listing = people.bob.run("conflicts", check=False).out
     assert "--both" in listing
     assert "suggested" not in listing

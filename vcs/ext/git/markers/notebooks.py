@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator, Sequence
 from itertools import count
 from typing import Any, TypeAlias
 
-from pyvcs.ext.git.markers.narrow import differing_spans
+from pyvcs.merge.display.narrow import differing_spans
 from pyvcs.merge.json.equality import equal_values
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.json.write_json import JsonStyle, dump_json

@@ -2,7 +2,7 @@
 
 Idea.        Write the document three times, with base, ours and theirs at each conflict. Cut these
              texts at the lines on which the items in conflict begin and end. A diff of lines would
-             cut wherever two items have a line in common.
+             cut wherever two items have a line in common, such as a closing brace.
 Invariant.   Any choice of ours or theirs in each block gives a valid document. If both sides added
              items on lines of their own to a list that has others, keeping both does, too.
 Cost.        Writing and parsing the document three times.
@@ -15,7 +15,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import accumulate
 from typing import NamedTuple
 
-from pyvcs.ext.git.markers.narrow import Span
+from pyvcs.merge.display.narrow import Span
 from pyvcs.merge.documents.document import Document
 from pyvcs.merge.documents.node import Member, Node
 from pyvcs.merge.json.value import Json

@@ -1,0 +1,230 @@
+"""An order or a review gets markers like any other conflict, although the merge hides no side."""
+
+from __future__ import annotations
+
+import json
+import re
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from pyvcs.cli.exit_codes import CONFLICTS
+from support.marked_texts import ConflictText, parse_conflicts
+from support.people import files_in
+from support.sample_sizes import sweep
+from support.terminals.terminal import Terminal
+
+RULES = """\
+version = 1
+[[file]]
+path = "net.json"
+place = [
+  {pointer = "/steps", ordered = true},
+  {pointer = "/exports", ordered = true},
+  {pointer = "/size", together = ["width", "height"]},
+]
+"""
+BASE: dict[str, Any] = {
+    "note": "old",
+    "hosts": [{"host": name, "port": 0} for name in ("crow", "ibis", "kite", "wren")],
+    "steps": ["fetch", "ship"],
+    "size": {"width": 1, "height": 1},
+    "exports": {"first": 0, "last": 0},
+}
+
+
+def hosts(*herons: int, crow: int = 0) -> dict[str, Any]:
+    """Return the member `hosts`, with a new host for each port in `herons`."""
+    _, *others, last = BASE["hosts"]
+    new = [{"host": "heron", "port": port} for port in herons]
+    return {"hosts": [{"host": "crow", "port": crow}, *others, *new, last]}
+
+
+def steps(*new: str) -> dict[str, Any]:
+    return {"steps": ["fetch", *new, "ship"]}
+
+
+def size(width: int, height: int) -> dict[str, Any]:
+    return {"size": {"width": width, "height": height}}
+
+
+def exports(*new: str) -> dict[str, Any]:
+    return {"exports": dict.fromkeys(["first", *new, "last"], 0)}
+
+
+WRITTEN = {
+    "look-alikes": (hosts(1), hosts(2)),
+    "order": (steps("lint"), steps("test")),
+    "together": (size(2, 1), size(1, 2)),
+    "order of keys": (exports("a"), exports("b")),
+}
+"""What we and they wrote."""
+
+SIDES = WRITTEN | {
+    "order": (steps("lint", "test"), steps("test", "lint")),
+    "order of keys": (exports("a", "b"), exports("b", "a")),
+}
+"""What the sides of the conflict are."""
+
+each_kind = pytest.mark.parametrize("kind", sweep(list(WRITTEN), quick=2))
+each_side = pytest.mark.parametrize("side", ["ours", "theirs"])
+
+
+def text(changes: dict[str, Any]) -> str:
+    return json.dumps(BASE | changes, indent=1) + "\n"
+
+
+def side_of(kind: str, side: str) -> dict[str, Any]:
+    ours, theirs = SIDES[kind]
+    return ours if side == "ours" else theirs
+
+
+def stopped(folder: Path, ours: dict[str, Any], theirs: dict[str, Any]) -> Terminal:
+    terminal = Terminal.init(folder)
+    terminal.commit("base", {"net.json": text({}), ".pyvcs.toml": RULES})
+    terminal.run("switch", "-c", "topic")
+    terminal.commit("theirs", {"net.json": text(theirs)})
+    terminal.run("switch", "main")
+    terminal.commit("ours", {"net.json": text(ours)})
+    stop = terminal.run("merge", "topic", check=False)
+    assert stop.code == CONFLICTS
+    assert "don't show all" not in stop.err
+    assert blocks(terminal)
+    return terminal
+
+
+def blocks(terminal: Terminal) -> list[ConflictText]:
+    pieces = parse_conflicts(terminal.read("net.json").encode())
+    return [piece for piece in pieces if isinstance(piece, ConflictText)]
+
+
+def keep(terminal: Terminal, *sides: str, block: int = 0) -> None:
+    """Replace a block with some of its sides, as the buttons of an editor do."""
+    content = terminal.read("net.json")
+    lines = "".join(getattr(blocks(terminal)[block], side).decode() for side in sides)
+    start, end = list(re.finditer(r"(?s)<{7}.*?>{7}[^\n]*\n", content))[block].span()
+    terminal.write("net.json", content[:start] + lines + content[end:])
+
+
+def edit(terminal: Terminal, old: str, new: str) -> None:
+    content = terminal.read("net.json")
+    assert old in content
+    terminal.write("net.json", content.replace(old, new, 1))
+
+
+def committed(terminal: Terminal) -> str:
+    """Finish the merge, check that no conflict is left, and return the file."""
+    terminal.run("commit", "--no-edit")
+    assert set(files_in(terminal.folder)) == {"net.json", ".pyvcs.toml"}
+    return terminal.run("cat", "HEAD:net.json").out
+
+
+@each_kind
+@each_side
+def test_what_you_keep_by_hand_is_committed(tmp_path: Path, kind: str, side: str) -> None:
+    terminal = stopped(tmp_path, *WRITTEN[kind])
+    while blocks(terminal):
+        keep(terminal, side)
+    assert committed(terminal) == text(side_of(kind, side))
+
+
+def test_you_can_keep_both_lookalikes_by_hand_and_change_one(tmp_path: Path) -> None:
+    terminal = stopped(tmp_path, *WRITTEN["look-alikes"])
+    keep(terminal, "ours", "theirs")
+    edit(terminal, '"port": 2', '"port": 3')
+    assert committed(terminal) == text(hosts(1, 3))
+
+
+@each_kind
+@each_side
+def test_a_side_keeps_an_edit_beside_the_markers(tmp_path: Path, kind: str, side: str) -> None:
+    terminal = stopped(tmp_path, *WRITTEN[kind])
+    terminal.run("resolve", "net.json", f"--{side}")
+    assert terminal.read("net.json") == text(side_of(kind, side))
+    terminal.run("undo")
+    edit(terminal, '"old"', '"new"')
+    terminal.run("resolve", "net.json", f"--{side}")
+    assert committed(terminal) == text(side_of(kind, side) | {"note": "new"})
+
+
+@pytest.mark.parametrize(
+    ("kind", "both"), [("order", steps("lint", "test")), ("together", size(2, 2))]
+)
+def test_both_keeps_the_changes_of_both_sides(
+    tmp_path: Path, kind: str, both: dict[str, Any]
+) -> None:
+    terminal = stopped(tmp_path, *WRITTEN[kind])
+    assert "--both" in terminal.run("conflicts", check=False).out or kind == "order"
+    terminal.run("resolve", "net.json", "--both")
+    assert committed(terminal) == text(both)
+
+
+@pytest.mark.slow
+@each_kind
+def test_the_markers_are_never_committed_and_abort_removes_them(tmp_path: Path, kind: str) -> None:
+    ours, theirs = WRITTEN[kind]
+    terminal = stopped(tmp_path, ours, theirs)
+    assert "until its markers are gone" in terminal.run("status", check=False).out
+    for command in ("commit -A -m done", "resolve net.json", "add net.json"):
+        assert "still has conflict markers" in terminal.run(*command.split(), check=False).err
+    terminal.run("merge", "--abort")
+    assert files_in(tmp_path) == {"net.json": text(ours).encode(), ".pyvcs.toml": RULES.encode()}
+
+
+@pytest.mark.parametrize(
+    ("kind", "old", "new"),
+    [
+        ("look-alikes", '"port": 1', '"port": 7'),
+        ("look-alikes", '"port": 1', '"port": 1}, {"host": "heron", "port": 2'),
+        ("order", '"lint",', '"lint", "scan",'),
+        ("order", '"lint",', ""),
+        ("together", '"width": 2', '"width": 7'),
+    ],
+)
+def test_an_edit_between_the_markers_is_not_dropped(
+    tmp_path: Path, kind: str, old: str, new: str
+) -> None:
+    terminal = stopped(tmp_path, *WRITTEN[kind])
+    edit(terminal, old, new)
+    files = files_in(tmp_path)
+    refusal = terminal.run("resolve", "net.json", "--ours", check=False)
+    assert "you have edited a conflict" in refusal.err
+    assert files_in(tmp_path) == files
+
+
+@pytest.mark.parametrize(
+    ("block", "result"), [(0, hosts(2, crow=8)), (1, hosts(1, crow=9))], ids=["value", "review"]
+)
+def test_you_decide_one_block_of_a_list_by_hand_and_take_a_side_in_the_other(
+    tmp_path: Path, block: int, result: dict[str, Any]
+) -> None:
+    terminal = stopped(tmp_path, hosts(1, crow=8), hosts(2, crow=9))
+    keep(terminal, "ours", block=block)
+    terminal.run("resolve", "net.json", "--theirs")
+    assert committed(terminal) == text(result)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("note", ["old", "new"])
+@pytest.mark.parametrize("first", range(3))
+def test_the_other_conflicts_keep_their_markers(tmp_path: Path, first: int, note: str) -> None:
+    terminal = stopped(tmp_path, hosts(1, crow=8) | steps("lint"), hosts(2, crow=9) | steps("test"))
+    pointers = ["/hosts", "/hosts/0/port", "/steps"]
+    edit(terminal, "old", note)
+    for done, pointer in enumerate(pointers[first:] + pointers[:first]):
+        assert len(blocks(terminal)) == len(pointers) - done
+        terminal.run("resolve", "net.json", "--pointer", pointer, "--theirs")
+    assert committed(terminal) == text(hosts(2, crow=9) | steps("test", "lint") | {"note": note})
+
+
+def test_a_hidden_side_is_spelled_as_its_writer_did(tmp_path: Path) -> None:
+    terminal = Terminal.init(tmp_path)
+    terminal.commit("base", {"a.yaml": "land: DE\n"})
+    terminal.run("switch", "-c", "topic")
+    terminal.commit("theirs", {"a.yaml": "land: 'NO'\n"})
+    terminal.run("switch", "main")
+    terminal.commit("ours", {"a.yaml": "land: [SE]\n"})
+    terminal.run("merge", "topic", check=False)
+    [block] = parse_conflicts(terminal.read("a.yaml").encode())
+    assert block == ConflictText(b"land: DE\n", b"land: [SE]\n", b"land: 'NO'\n")
