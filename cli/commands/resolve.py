@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import subprocess
 import tempfile
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
@@ -24,17 +25,15 @@ from pyvcs.cli.session import Session, check_pathspec
 from pyvcs.conflicts.choose_sides import Writer
 from pyvcs.conflicts.describe import describe_conflicts
 from pyvcs.conflicts.messages import conflict_location
-from pyvcs.conflicts.open_conflicts import expand_conflicted
+from pyvcs.conflicts.open_conflicts import expand_conflicted, open_conflicts
 from pyvcs.conflicts.plan_resolutions import SideChoice
 from pyvcs.errors import Refused, Usage
 from pyvcs.merge.conflicts.conflict import OpenConflict
-from pyvcs.merge.file_format import REFRESH
 from pyvcs.merge.result import SideName
 from pyvcs.operations.resolve.by_identity import resolve_by_identity
 from pyvcs.operations.resolve.by_suggestion import Acceptance, accept_suggestions
 from pyvcs.operations.resolve.in_worktree import Resolved, edit_conflicts, resolve
 from pyvcs.operations.resolve.with_tool import resolve_with_tool
-from pyvcs.operations.status import status
 from pyvcs.path_text import key_text, path_text, printable, show_paths_from
 from pyvcs.paths import base_name
 from pyvcs.replica import Replica
@@ -205,14 +204,25 @@ def print_resolved(replica: Replica, resolved: Sequence[OpenConflict], *, as_jso
     if as_json:
         write_json([conflict_shape(conflict) for conflict in resolved])
     elif resolved:
-        for location in dict.fromkeys(map(conflict_location, resolved)):
-            write_data(f"Resolved {location}")
-        paths = {conflict.path for conflict in resolved}
-        if lock_files := sorted(path for path in paths if base_name(path) in REFRESH):
-            still_open = {conflict.path for conflict in status(replica, paths=lock_files).conflicts}
-            info("\n".join(refresh_hints(lock_files, still_open)))
-        for hint in resolution_hints(replica):
+        paths = sorted({conflict.path for conflict in resolved})
+        left = open_conflicts(replica, paths=paths, with_pointers=False)
+        still_open = Counter(conflict.path for conflict in left)
+        for line in dict.fromkeys(_resolved_lines(resolved, still_open)):
+            write_data(line)
+        for hint in (*refresh_hints(paths, still_open), *resolution_hints(replica)):
             info(hint)
+
+
+def _resolved_lines(resolved: Sequence[OpenConflict], still_open: Counter[bytes]) -> Iterator[str]:
+    """Yield a line for each conflict. Call a file resolved only if no conflict is left in it."""
+    done = Counter(conflict.path for conflict in resolved)
+    for conflict in resolved:
+        path = conflict.path
+        if conflict.pointer or not still_open[path]:
+            yield f"Resolved {conflict_location(conflict)}"
+        else:
+            total = done[path] + still_open[path]
+            yield f"Resolved {done[path]} of {total} conflicts in {path_text(path)}"
 
 
 def _in_rebase(options: _ResolveOptions) -> _ResolveOptions:
