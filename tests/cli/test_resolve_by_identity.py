@@ -417,3 +417,21 @@ def test_after_stash_pop_the_file_is_committed_with_its_rule(tmp_path: Path, fil
     me.run("commit", "-m", "resolved")
     assert me.run("cat", f"HEAD:{file.name}").out == file.text(price0=2, shelf0=8)
     assert me.run("status", "--short").out == ""
+
+
+def test_a_second_identity_adds_to_the_staged_rules_without_a_warning(tmp_path: Path) -> None:
+    names = "a.csv", "b.csv"
+    two_columns = FORMATS["two columns"]
+    me = Terminal.init(tmp_path)
+    me.commit("base", dict.fromkeys(names, two_columns.text()))
+    me.run("switch", "-c", "topic")
+    me.commit("theirs", dict.fromkeys(names, two_columns.text(shelf0=8)))
+    me.run("switch", "main")
+    me.commit("ours", dict.fromkeys(names, two_columns.text(price0=2)))
+    me.run("merge", "topic", check=False)
+    for name in names:
+        done = me.run("resolve", name, "--identity", "sku", "--identity", "size")
+        assert "staged" not in done.err
+    me.run("commit", "--no-edit")
+    rules = me.run("cat", "HEAD:.pyvcs.toml").out
+    assert all(name in rules for name in names)

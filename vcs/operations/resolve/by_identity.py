@@ -58,7 +58,9 @@ def resolve_by_identity(replica: Replica, *paths: FilePath, key: Sequence[str]) 
         done = [each for each in conflicts if each.path in resolved]
         refs = with_resolutions_staged(replica, tx.refs, files, done)
         command = LoggedCommand("resolve", OperationKind.DECLARE)
-        tx.commit(with_staged(store, refs, staged.changes), command, files.plan_update())
+        refs = with_staged(store, refs, staged.changes)
+        # The rules that were staged before are all in the new version.
+        tx.commit(refs, command, files.plan_update(), replaces_staged=True)
     return outcomes
 
 
