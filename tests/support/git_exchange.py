@@ -11,7 +11,7 @@ from pyvcs.operations.common.heads import with_heads
 from pyvcs.refs.names import HEADS, TAGS
 from pyvcs.refs.ref import Ref
 from pyvcs.replica import Replica
-from pyvcs.sync.git.import_git import importing, rename_notes
+from pyvcs.sync.git.import_git import importing
 from pyvcs.sync.git.mirror import Mirror
 from pyvcs.transaction import transaction
 
@@ -50,7 +50,7 @@ def import_git(replica: Replica, git: GitRepository) -> Converted:
         tx.commit(refs, "import")
         replica.repacker.repack()
     new = set(importer.known.values()) - before
-    return Converted(len(new), in_git, (*notes, *rename_notes(importer.renamed)))
+    return Converted(len(new), in_git, (*notes, *importer.rename_notes(targets)))
 
 
 def export_git(replica: Replica, git: GitRepository) -> Converted:

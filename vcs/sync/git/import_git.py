@@ -22,6 +22,7 @@ from pyvcs.objects.commit import Commit, CommitFacts
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.objects.store.tree_files import entry_at
 from pyvcs.path_text import quoted_path
 from pyvcs.paths import folder_of, join
 from pyvcs.refs.names import HEADS, TAGS
@@ -31,15 +32,6 @@ from pyvcs.state.location import is_filtered
 _MIN_PACK_OBJECTS, _MAX_PACK_OBJECTS = 1_000, 100_000
 """A pack is published when it has as many objects as all before it, within these limits. So a
 process that is killed loses at most half of its work, and there are few packs to search."""
-
-
-def rename_notes(renamed: Mapping[bytes, bytes]) -> list[str]:
-    """Return a note for each path that has another name in git."""
-    return [
-        f"renamed {quoted_path(join(folder_of(path), name))} to {quoted_path(path)}:"
-        " its name is reserved, or is the same as another one on macOS or Windows"
-        for path, name in sorted(renamed.items())
-    ]
 
 
 @contextmanager
@@ -206,6 +198,23 @@ class CommitImport:
         """Return the parents of a canonical merge that was exported, otherwise []."""
         shas = git.parents if is_canonical(git) else ()
         return [MergedParent.of_git(read_commit(self.git.read(sha, "commit"))) for sha in shas]
+
+    def rename_notes(self, targets: Mapping[str, Oid]) -> list[str]:
+        """Return a note for each path that has another name in git, if a branch still has it.
+
+        `targets` is what `refs` returned. Their commits must be published.
+        """
+        if not self.renamed:
+            return []
+        store = self.replica.store
+        tips = store.commits_of(oid for name, oid in targets.items() if name.startswith(HEADS))
+        trees = [store.commit(tip).tree for tip in tips]
+        return [
+            f"renamed {quoted_path(join(folder_of(path), name))} to {quoted_path(path)}:"
+            " its name is reserved, or is the same as another one on macOS or Windows"
+            for path, name in sorted(self.renamed.items())
+            if any(entry_at(store, tree, path) for tree in trees)
+        ]
 
     def refs(self, refs: Mapping[str, Sha]) -> tuple[dict[str, Oid], list[str]]:
         """Return the oids of refs of git, by full name, and a note for each that can't exist here.

@@ -26,7 +26,7 @@ from pyvcs.state.location import MIRRORS
 from pyvcs.state.lock import lock
 from pyvcs.sync.git.export_git import exporting
 from pyvcs.sync.git.host import Host, url_for_git
-from pyvcs.sync.git.import_git import importing, rename_notes
+from pyvcs.sync.git.import_git import importing
 from pyvcs.transaction import transaction
 
 _TIPS = "refs/tips/"
@@ -137,7 +137,7 @@ class Mirror:
             # each other. `GitConnection.receive` repacks a repository without branches as a whole.
             if commit_count > 1 and self.replica.refs.tips:
                 self.replica.repacker.merge(self.replica.store.packs.keys() - old_packs)
-        for note in (*skipped, *rename_notes(importer.renamed)):
+        for note in (*skipped, *importer.rename_notes(targets)):
             self.replica.warn(note)
         return targets
 

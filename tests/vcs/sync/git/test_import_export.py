@@ -117,6 +117,18 @@ def test_what_people_see_of_an_odd_history(tmp_path: Path) -> None:
     assert replica.store.commit(resolve_commit(replica, "before-1970")).committed.seconds == -5000
 
 
+def test_a_renamed_file_is_not_mentioned_if_only_old_commits_have_it(tmp_path: Path) -> None:
+    git = GitHistory(tmp_path / "git")
+    blob = bytes.fromhex(git.put("blob", b"hello\n"))
+    upper, lower = (b"100644 %s\0%s" % (name, blob) for name in (b"README", b"readme"))
+    old = git.raw_commit(git.put("tree", upper + lower), [])
+    git.git("tag", "v1", old)
+    git.branch("main", git.raw_commit(git.put("tree", upper), [old]))
+    replica = new(tmp_path / "ours")
+    assert not brought(replica, git).notes
+    assert read_file(replica, "v1", "git-1-readme") == b"hello\n"
+
+
 def test_the_log_of_an_imported_history_has_the_order_of_git(tmp_path: Path) -> None:
     git = GitHistory(tmp_path / "git")
     tree = git.put("tree", b"")
