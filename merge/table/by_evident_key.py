@@ -158,6 +158,8 @@ class _EvidentKey:
     def _moves_names_without_cells(self, side: KeyedTable) -> bool:
         """Return whether a row that a side didn't touch would be changed by that side's header."""
         base = self._sources.base
+        if side.columns == base.columns:
+            return False
         untouched = (row for name, row in base.rows.items() if side.rows.get(name) == row)
         rewritten = self._by_key.rewritten
         return any(rewritten(side, row) != rewritten(base, row) for row in untouched)

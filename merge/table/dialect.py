@@ -134,6 +134,8 @@ def read_rows(texts: Versions[bytes], dialect: Dialect) -> Versions[Rows] | None
     if not all(texts.heads) or differ_in_encoding(texts.heads):
         return None
     rows = texts.map(dialect.rows)
+    if dialect.values(rows.ours[0]) != dialect.values(rows.theirs[0]):
+        return None
     if not texts.base:
         rows = rows._replace(base=[min(rows.ours[0], rows.theirs[0])])
     rows = _with_one_spelling(rows, dialect)
