@@ -123,7 +123,7 @@ def _list(config: Config, as_json: bool) -> None:
 
 
 def _shown(key: str, value: Setting) -> Setting:
-    """Return a value to print. An editor or an older pyvcs may have put a secret in an address."""
+    """Return a value to print. An address that was written in an editor may have a secret."""
     return without_secret(value) if is_address_key(key) and isinstance(value, str) else value
 
 

@@ -87,7 +87,6 @@ def test_a_clone_gets_only_what_shared_refs_reach(steps: list[str]) -> None:
 
 
 def test_the_heads_of_a_copied_closure_reach_all_of_it(tmp_path: Path) -> None:
-    """Version 0.6.0 relies on that if it serves this repository."""
     ada = new_repository(tmp_path)
     for step in ["commit", "gc", "tag", "amend"]:
         take_step(ada, tmp_path, step, step)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -16,7 +15,6 @@ from pyvcs.operations.merge.branches import merge
 from pyvcs.operations.reset import reset_branch
 from pyvcs.operations.rewrite.rebase import rebase
 from pyvcs.operations.undo import undo
-from pyvcs.refs.shared_commits import SHARED_KEY
 from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
 from pyvcs.sync.sync import sync
@@ -141,18 +139,6 @@ def test_a_branch_that_was_deleted_keeps_what_its_tombstones_would_remove(pair: 
     delete_branch(pair.ann, "main", force=True)
     undo(pair.ann)
     switch(pair.ann, "main")
-    assert_kept(pair.ann)
-
-
-def test_a_record_of_0_7_0_counts_for_every_branch(pair: Pair) -> None:
-    backend = pair.ann.backend
-    old = json.dumps({"format": 1, "heads": [str(pair.work)], "tagged": []}).encode()
-    assert backend.swap(SHARED_KEY, expected=backend.read(SHARED_KEY), new=old)
-    switch(pair.ben, "topic")
-    later = commit(pair.ben, {"work": "2"})
-    sync(pair.ann, pair.ben)
-    merge(pair.ann, later)
-    reset_branch(pair.ann, pair.work, hard=True)
     assert_kept(pair.ann)
 
 

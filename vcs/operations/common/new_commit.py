@@ -167,7 +167,7 @@ def put_files(
             files[path] = content
         if path == RULES_PATH and isinstance(content, bytes | WorktreeEntry):
             # A program may save an unchanged rules file along with its edits. That must work even
-            # if the file has a rule that 0.3.0 accepted and that is now retired, such as `schema`.
+            # if a merge or a newer pyvcs has left it invalid.
             is_changed = tree is None or files[path] != file_at(replica.store, tree, path)
             if is_changed:
                 _check_new_rules(replica, content)
@@ -185,9 +185,9 @@ def _in_place_of_merge(replica: Replica, commit: Commit, merge: Commit, files: C
 
 
 def _check_new_rules(replica: Replica, content: WorktreeEntry | bytes) -> None:
-    """Raise InvalidRules if a new `.pyvcs.toml` is invalid, or uses a discontinued merge rule."""
+    """Raise InvalidRules if a new `.pyvcs.toml` is invalid."""
     # Most commits change no rules, and needn't load their parser.
-    from pyvcs.merge.rules.rules_file import MAX_RULES_BYTES, check_no_retired_rules, read_rules
+    from pyvcs.merge.rules.rules_file import MAX_RULES_BYTES, read_rules
 
     try:
         if isinstance(content, WorktreeEntry):
@@ -195,7 +195,6 @@ def _check_new_rules(replica: Replica, content: WorktreeEntry | bytes) -> None:
                 raise InvalidRules(f"it is not a file, or has more than {MAX_RULES_BYTES:,} bytes")
             content = replica.worktree.content(content)
         read_rules(content)
-        check_no_retired_rules(content)
     except InvalidRules as error:
         raise InvalidRules(
             f"cannot commit {in_quotes(RULES_PATH)}: {error.message}",

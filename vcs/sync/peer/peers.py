@@ -15,7 +15,7 @@ from pyvcs.errors import InvalidObject, NotFound, Refused
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.clock import Stamp
 from pyvcs.replica import Replica
-from pyvcs.state.address_secrets import check_no_secret, has_secret, without_secret
+from pyvcs.state.address_secrets import check_no_secret, without_secret
 from pyvcs.state.remote_state import Negotiation, RemoteState
 from pyvcs.state.state_file import StateFile
 from pyvcs.state.trust import trust_command
@@ -205,7 +205,7 @@ def add_peer(replica: Replica, address: str, name: str = "") -> None:
 def remove_peer(replica: Replica, address: str) -> None:
     """Remove a peer from the list. Later syncs pass the removal on to other repositories.
 
-    If an older pyvcs stored the address with a password, the redacted form that `pyvcs peers`
+    If another repository has sent an address with a password, the redacted form that `pyvcs peers`
     prints also matches. Raises NotFound if the peer is not in the list.
     """
     listed = PeerStore(replica.backend).addresses()
@@ -246,8 +246,6 @@ def list_peers(replica: Replica) -> list[PeerStatus]:
 
 
 def _status(peer: Peer, record: PeerRecord) -> PeerStatus:
-    if record.error and has_secret(peer.address):  # The errors of pyvcs 0.5.0 repeat the address.
-        record = replace(record, error="its address seems to contain a secret")
     return PeerStatus(without_secret(peer.address), peer.name, record)
 
 
