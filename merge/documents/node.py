@@ -6,7 +6,7 @@ The readers of all formats return this tree, and `write_document` writes a merge
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from typing import Any, NamedTuple, TypeAlias
 
 from pyvcs.merge.json.value import Json
@@ -100,6 +100,10 @@ class Shape(NamedTuple):
         return Member(at, at + label_end, node, at + end)
 
 
+NewShape: TypeAlias = Callable[..., Shape]
+"""`Shape`, or a reader's `cache(Shape)`, which makes the equal shapes of a text only once."""
+
+
 class Layout(NamedTuple):
     """The content of a container: where its members start, from its own start, and their shapes.
 
@@ -140,13 +144,55 @@ class Members(Sequence[Member]):
         return self.starts[index] + self.shapes[index].end
 
 
-def layout_of(members: Collection[Member], start: int, known: dict[Shape, Shape]) -> Layout | None:
-    """Return the content of a container that starts at a position; None if it has no members.
+class LayoutBuilder:
+    """Collects the members of a container while a reader finds them, without making `Member`s.
 
-    `known` collects the shapes of a text, so that equal ones are kept once.
+    `start` is the position of the container.
+
+    Attributes:
+        values: The values of the members so far.
+        end: Where the last member ends, or `start` if there is none yet.
     """
-    shapes = tuple([known.setdefault(shape, shape) for shape in map(Shape.of, members)])
-    return Layout(tuple([member.start - start for member in members]), shapes) if shapes else None
+
+    __slots__ = ("_new_shape", "_offsets", "_shapes", "_start", "end", "values")
+
+    def __init__(self, start: int, new_shape: NewShape = Shape) -> None:
+        self._start = start
+        self._new_shape = new_shape
+        self._offsets: list[int] = []
+        self._shapes: list[Shape] = []
+        self.values: list[Json] = []
+        self.end = start
+
+    def add(self, start: int, label_end: int, node: Node, end: int) -> None:
+        """Append a member. The arguments are the fields of a `Member`."""
+        _, value, value_start, value_end, content, is_flow, column, scope, _ = node
+        shape = self._new_shape(
+            label_end - start,
+            value_start - start,
+            value_end - start,
+            end - start,
+            content,
+            is_flow,
+            column,
+            scope,
+        )
+        self._shapes.append(shape)
+        self._offsets.append(start - self._start)
+        self.values.append(value)
+        self.end = end
+
+    def layout(self) -> Layout | None:
+        """Return the content of the container; None if it has no members."""
+        return Layout(tuple(self._offsets), tuple(self._shapes)) if self._shapes else None
+
+
+def layout_of(members: Iterable[Member], start: int, new_shape: NewShape = Shape) -> Layout | None:
+    """Return the content of a container that starts at a position; None if it has no members."""
+    builder = LayoutBuilder(start, new_shape)
+    for member in members:
+        builder.add(*member)
+    return builder.layout()
 
 
 def stream_of(documents: Sequence[Node]) -> Node:
@@ -156,7 +202,7 @@ def stream_of(documents: Sequence[Node]) -> Node:
     text = documents[0].text
     start = members[0].start
     end = members[-1].end
-    return Node(text, values, start, end, layout_of(members, start, {}), is_stream=True)
+    return Node(text, values, start, end, layout_of(members, start), is_stream=True)
 
 
 def column_of(text: str, position: int) -> int:
@@ -164,12 +210,12 @@ def column_of(text: str, position: int) -> int:
     return position - text.rfind("\n", 0, position) - 1
 
 
-def table(text: str, members: dict[str, Member], end: int, known: dict[Shape, Shape]) -> Node:
+def table(text: str, members: dict[str, Member], end: int, new_shape: NewShape) -> Node:
     """Return a mapping with these members, each on a new line. An empty one ends at `end`."""
     if not members:
         return Node(text, {}, end, end)
     in_order = tuple(members.values())
     value: dict[str, Json] = {name: member.node.value for name, member in members.items()}
     start = in_order[0].start
-    content = layout_of(in_order, start, known)
+    content = layout_of(in_order, start, new_shape)
     return Node(text, value, start, in_order[-1].end, content, column=column_of(text, start))
