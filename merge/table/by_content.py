@@ -93,6 +93,8 @@ class RowsByContent(MatchedRows):
 
     def _origins(self, side: Rows) -> dict[int, int]:
         """Map the index of each row of a side that we can recognize to its index in the base."""
+        if side == self._base:
+            return {index: index for index in range(len(side))}
         origins = self._equal_rows(side)
         return origins | self._edited_rows(side, origins)
 

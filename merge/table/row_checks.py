@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Hashable, Iterator
+from collections.abc import Hashable, Iterable, Iterator
 from itertools import permutations
 
 from pyvcs.merge.table.by_content import DATE_OR_TIME, ENOUGH_ROWS, HEADINGS, MOST, NEARLY_ALL
@@ -31,19 +31,35 @@ def rows_with_one_id(matching: MatchedRows) -> Iterator[tuple[Hashable, Hashable
     groups = [slice(0, 2), slice(0, 3), slice(1, None)] if width > 2 else []
     for part in (*(slice(n, n + 1) for n in range(width)), *groups):
         mine, yours = ({_value(row[part]): n for n, row in t.items()} for t in (ours, theirs))
-        shared = [value for value in mine.keys() & yours.keys() if mine[value] != yours[value]]
-        if not any(shared):
+        in_both = filter(None, mine.keys() & yours.keys())
+        shared = [value for value in in_both if mine[value] != yours[value]]
+        if not shared or _all_repeat(shared, _column(matching, tables.ours, part)):
             continue
-        columns = [
-            Counter(filter(None, (_value(matching.cells(row)[part]) for row in side.values())))
-            for side in tables.heads
-        ]
+        columns = [Counter(_column(matching, side, part)) for side in tables.heads]
         rows = min(column.total() for column in columns)
         distinct = min(len(column) / column.total() for column in columns)
         for value in shared:
             pair = ours[mine[value]], theirs[yours[value]]
             if columns[0][value] == columns[1][value] == 1 and _is_id(part, pair, rows, distinct):
                 yield mine[value], yours[value]
+
+
+def _column(matching: MatchedRows, table: NamedRows, part: slice) -> Iterator[bytes]:
+    """Yield the values that the rows have in some cells, except empty ones."""
+    return filter(None, (_value(matching.cells(row)[part]) for row in table.values()))
+
+
+def _all_repeat(values: Iterable[bytes], column: Iterable[bytes]) -> bool:
+    """Return whether a column has each value several times. Its first rows usually show that."""
+    pending = set(values)
+    seen = set()
+    for value in column:
+        if value in seen:
+            pending.discard(value)
+        if not pending:
+            return True
+        seen.add(value)
+    return False
 
 
 def _is_id(part: slice, pair: tuple[Cells, Cells], rows: int, distinct: float) -> bool:

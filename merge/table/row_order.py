@@ -27,6 +27,9 @@ def merge_row_order(matching: MatchedRows) -> _Names:
     base = matching.tables.base
     ours, theirs = ([name for name in side if name in base] for side in matching.tables.heads)
     old = merge_order(base=[*base], ours=ours, theirs=theirs, kept=base, ranks=(list, list)).items
+    has_new_rows = any(side.keys() - base.keys() for side in matching.tables.heads)
+    if not has_new_rows:
+        return list(old)
     our_runs, their_runs = (_new_runs(matching, side, old) for side in matching.tables.heads)
     names: _Names = []
     for above in (None, *old):

@@ -7,7 +7,7 @@ import pytest
 from pyvcs.merge.driver import merge_versions
 from pyvcs.merge.sequence.sort_order import CONTEXT
 from pyvcs.merge.text.conflict_markers import Labels
-from support.counted_work import at_most_steps
+from support.counted_work import at_most_steps, counted_calls
 from support.mirrored import merge_texts, with_side
 
 TREES = 'id,name|1,ash|5,"elm,|old"|'
@@ -333,6 +333,16 @@ def test_a_sort_costs_about_as_much_as_any_edit(repeated: str) -> None:
     base, ours = ("id,name|" + "".join(each) + repeated for each in (rows, sorted(rows)))
     with at_most_steps(1_500_000):
         assert merged(base, ours, base + "new,oak|") == ours + "new,oak|"
+
+
+def test_the_search_for_ids_stops_early_in_a_column_whose_values_repeat() -> None:
+    def table(*closed: int) -> str:
+        states = ("shut" if n in closed or n < 2 else "open" for n in range(200))
+        return "id,state|" + "".join(f"t{n},{state}|" for n, state in enumerate(states))
+
+    with counted_calls() as calls:
+        assert merged(table(), table(50), table(51)) == table(50, 51)
+    assert 0 < calls["_value"] < 100
 
 
 def test_a_conflict_is_a_whole_row_although_its_sides_share_a_line() -> None:
