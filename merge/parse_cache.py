@@ -1,6 +1,8 @@
 """Let the steps of one command share the large documents that they have parsed.
 
 A merge writes a file, and three later steps read it again, to list and to mark its conflicts.
+The same goes for its conflict file.
+
 The key is the content itself, so an entry is never out of date. But all callers get the same
 values, and must not change them. That is why the cache is off by default: a program that uses the
 library may do what it likes with its values.
