@@ -14,7 +14,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Container, Hashable
+from collections.abc import Container, Hashable, Sequence
 from contextlib import suppress
 from functools import cache, cached_property
 
@@ -30,6 +30,7 @@ from pyvcs.merge.table.dialect import (
     changed_columns,
     read_rows,
     row_ending,
+    with_one_spelling,
 )
 from pyvcs.merge.table.keyed_table import Column, KeyedTable, RowName
 from pyvcs.merge.versions import Versions
@@ -88,8 +89,10 @@ class RowsByEvidentKey(RowsByContent):
         self._texts, self._rules = texts, rules
         if rows := read_rows(texts, dialect):
             super().__init__(rows, dialect, known=known)
+            self._match_by_key(list(filter(self._is_edited_and_deleted, self.tables.base)))
         elif self._key and self._key.may_merge_columns():
             super().__init__(self._key.rows_with_merged_columns(), dialect, known=known)
+            self._match_by_key(list(self.tables.base))
             self._share_new_cells(self._key)
         else:
             raise InvalidDocument("the sides aren't tables whose columns merge")
@@ -111,6 +114,33 @@ class RowsByEvidentKey(RowsByContent):
             if key := evident_key(*self._texts):
                 return _EvidentKey(self._texts, key)
         return None
+
+    def _is_edited_and_deleted(self, name: Hashable) -> bool:
+        base, ours, theirs = self.row(name)
+        return not (ours and theirs) and (ours or theirs) not in (base, b"")
+
+    def _match_by_key(self, old_names: Sequence[Hashable]) -> None:
+        """Match those of some old rows that a side lacks with its new rows that have their keys.
+
+        A row that was moved, and had most of its cells edited, looks deleted and added. A conflict
+        about that deletion would show its key twice.
+        """
+        if not old_names or self._key is None:
+            return
+        key_of = self._key.key_of
+        base, ours, theirs = self.tables
+        new_names = []
+        for side, other in ((ours, theirs), (theirs, ours)):
+            missing = (name for name in old_names if name not in side)
+            by_key = {key_of(other.get(name, base[name])): name for name in missing}
+            by_key.pop(b"", None)
+            added = (name for name in side if name not in base and name not in other)
+            keys = {name: key_of(side[name]) for name in added}
+            new_names.append({name: by_key[key] for name, key in keys.items() if key in by_key})
+        self._rename(*new_names)
+        self.doubtful.update(
+            [names[name] for names in new_names for name in names if name in self.doubtful]
+        )
 
     def _share_new_cells(self, key: _EvidentKey) -> None:
         """Copy the cells of a side's new columns into the other versions of each row.
@@ -166,7 +196,12 @@ class _EvidentKey:
 
     def rows_with_merged_columns(self) -> Versions[Rows]:
         """Return each version with the merged header. Cells are empty where it lacks a column."""
-        return self._by_key.tables.map(lambda rows: [self._by_key.header, *rows.values()])
+        tables = self._by_key.tables.map(lambda rows: [self._by_key.header, *rows.values()])
+        return with_one_spelling(tables, self._by_key.dialect)
+
+    def key_of(self, row: bytes) -> bytes:
+        """Return the key of a row that has the merged columns. That of a blank row is empty."""
+        return _cell_at(self._by_key.cells(row), self._key_index)
 
     def merge_cells(self, row: Versions[bytes]) -> bytes | None:
         """Return the merged row, or None if a cell is disputed or the row doesn't keep its key."""
@@ -202,7 +237,7 @@ class _EvidentKey:
 
     def _kept_key(self, row: Versions[bytes]) -> RowName | None:
         """Return the old key that both sides of a row have, unless the row contradicts it."""
-        ours, theirs = (_cell_at(self._by_key.cells(side), self._key_index) for side in row.heads)
+        ours, theirs = map(self.key_of, row.heads)
         name = RowName(key=(ours,), values=(), number=0)
         if not all(row) or ours != theirs or name not in self._sources.base.rows:
             return None

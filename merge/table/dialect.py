@@ -109,7 +109,7 @@ def with_one_row_ending(tables: Versions[Rows]) -> Versions[Rows]:
     return tables.map(lambda rows: [without_ending(row) + ending for row in rows])
 
 
-def _with_one_spelling(tables: Versions[Rows], dialect: Dialect) -> Versions[Rows]:
+def with_one_spelling(tables: Versions[Rows], dialect: Dialect) -> Versions[Rows]:
     """Give rows that differ only in quotes, a BOM or their ending one spelling: the newest."""
 
     tables = with_one_row_ending(tables)
@@ -138,7 +138,7 @@ def read_rows(texts: Versions[bytes], dialect: Dialect) -> Versions[Rows] | None
         return None
     if not texts.base:
         rows = rows._replace(base=[min(rows.ours[0], rows.theirs[0])])
-    rows = _with_one_spelling(rows, dialect)
+    rows = with_one_spelling(rows, dialect)
     header = rows.ours[0]
     if len(dialect.cells(header)) == 1 and re.search(rb"[\t,;|]", b"".join(texts)):
         return None  # There may be columns that the first line doesn't show.

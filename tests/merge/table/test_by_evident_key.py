@@ -145,3 +145,22 @@ def test_a_side_is_a_whole_row_with_the_cell_of_a_new_column() -> None:
 def test_a_disputed_cell_leaves_the_other_rows_and_the_new_column_merged() -> None:
     merged = merge(BASE, WIDE.replace("5", "6"), EDITED.replace("ash", "Ash"))
     assert text_of(merged.take("theirs")) == "id,name,n,bin|1,Ash,4,A|2,elm,7,B|"
+
+
+@pytest.mark.parametrize("new_column", ["", ",bin"])
+def test_a_row_that_was_moved_and_mostly_edited_is_known_by_its_key(new_column: str) -> None:
+    elm, oak = "red,low,dry,10,elm|", "red,low,wet,20,oak|"
+    base = f"a,b,c,n,tree|red,low,dry,20,ash|{elm}{oak}"
+    ours = f"a,b,c,n,tree|{elm}{oak}blue,high,wet,20,ash|"
+    if new_column:
+        ours = ours.replace("|", ",|").replace("tree,", "tree" + new_column)
+    other_cell = merge(base, ours, base.replace("20,ash", "50,ash"))
+    assert text_of(other_cell.value) == ours.replace("20,ash", "50,ash")
+    same_cell = merge(base, ours, base.replace("dry,20", "damp,20"))
+    assert len(same_cell.conflicts) == 1
+    assert [text_of(same_cell.take(side)).count("ash") for side in ("ours", "theirs")] == [1, 1]
+
+
+def test_other_quotes_beside_other_columns_are_no_edit_of_a_deleted_row() -> None:
+    quoted = '"id","name"|1,"ash"|2,"elm"|'
+    assert text_of(merge(BASE, quoted, "id,name,n|1,ash,4|").value) == '"id","name"|1,"ash"|'
