@@ -1,12 +1,18 @@
-"""Report the conflicts of a merge, sync, pick or stash, in the same words for all of them."""
+"""Report the conflicts of a merge, sync, pick or stash, in the same words for all of them.
+
+A stop lists its conflicts, and ends with one hint: what to do next.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Collection
+from itertools import islice
 
-from pyvcs.cli.format.conflict_hints import conflict_hints
+from pyvcs.cli.format.conflict_hints import conflict_hint
+from pyvcs.cli.format.suggestion import MAX_SUGGESTIONS, location_text, suggested_line
 from pyvcs.cli.format.text import conflict_lines, refresh_hints
 from pyvcs.cli.output import info, write, write_warning
+from pyvcs.conflicts.ours.our_side import whose_versions
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.oid import Oid
@@ -23,22 +29,52 @@ def report_conflicts(
     commit: Oid | None,
     marked: Collection[bytes] = (),
     lock_files: Collection[bytes] = (),
-    advise: bool = True,
 ) -> None:
-    """Print a line for each file in conflict, the `marked` files, and what to do next.
+    """List the conflicts, and say what to do next. Print nothing after this."""
+    list_conflicts(replica, conflicts, commit=commit, marked=marked)
+    print_next_step(replica, conflicts, lock_files=lock_files)
 
-    The history of `commit` tells who wrote a file and its copy. `lock_files` were merged without
-    a conflict, but need their package manager, too.
+
+def list_conflicts(
+    replica: Replica,
+    conflicts: Collection[OpenConflict],
+    *,
+    commit: Oid | None,
+    marked: Collection[bytes],
+) -> None:
+    """Print a line for each file in conflict, and the `marked` files.
+
+    The history of `commit` tells who wrote a file and its copy.
     """
     for line in conflict_lines(replica, conflicts, commit):
         write_warning(f"Conflict: {line}")
     if marked:
         write(f"Wrote markers into {some_paths(marked)}")
-    if advise:
-        in_conflict = {conflict.path for conflict in conflicts}
-        lock_hints = refresh_hints(sorted(in_conflict.union(lock_files)), in_conflict)
-        for line in conflict_hints(replica, conflicts, then=lock_hints):
-            info(line)
+
+
+def print_next_step(
+    replica: Replica, conflicts: Collection[OpenConflict], *, lock_files: Collection[bytes]
+) -> None:
+    """Print what you need to know to resolve conflicts, and then one hint.
+
+    `lock_files` were merged, so they need their package manager even without a conflict.
+    """
+    merged_cleanly = sorted(set(lock_files) - {conflict.path for conflict in conflicts})
+    for line in refresh_hints(merged_cleanly, label="note" if conflicts else "hint"):
+        info(line)
+    if not conflicts or not replica.has_worktree:
+        return
+    if replica.refs.merging is not None:  # Unlike in git, the file may have their version.
+        for sentence in whose_versions(replica, conflicts).values():
+            info(f"note: {sentence}")
+    from pyvcs.conflicts.describe import suggestions_for  # It loads the merge engine.
+
+    # A suggestion may take a merge of values, so only those that we print are worked out.
+    first = list(islice(conflicts, MAX_SUGGESTIONS))
+    suggestions = suggestions_for(replica, first)
+    for conflict, suggestion in suggestions.items():
+        info(suggested_line(location_text(conflict.path, conflict.pointer), suggestion))
+    info(conflict_hint(replica, conflicts, has_suggestions=len(suggestions) == len(first)))
 
 
 def merged_edits_line(paths: Collection[bytes], conflict_files: Collection[bytes]) -> str:

@@ -88,7 +88,7 @@ def revert_command(
     result = revert(session.replica, *revisions, parent=parent)
     code = report_picks(session.replica, result, as_json=as_json)
     sources = [*(commit.source for commit in result.created), *result.dropped]
-    if _may_be_merged_again(session.replica, sources):
+    if not result.conflicts and _may_be_merged_again(session.replica, sources):
         info(
             "hint: merging the same branch again won't bring these changes back;"
             " for that, revert the new commit first"

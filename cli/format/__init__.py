@@ -3,7 +3,7 @@
 A function named `*_line` or `*_lines` returns text for people. One named `*_shape` returns a value
 for `--json`, usually a `JsonObject`. Both start from the same result, so a sentence can change
 without breaking a script. A shape that only one command prints may be in that command's module.
-conflict_hints.py chooses the advice for a conflict.
+conflict_hints.py chooses the advice for a conflict, and stop_hint.py the one hint of a stop.
 
 To add a field to `conflicts --json`:
 

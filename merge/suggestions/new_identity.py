@@ -7,14 +7,13 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any, TypeAlias
 
-from pyvcs.errors import InvalidDocument, InvalidRules
-from pyvcs.merge.display.guess_key import key_to_propose
-from pyvcs.merge.display.missing_identity import missing_identities_in, pattern_for
+from pyvcs.errors import InvalidDocument
+from pyvcs.merge.display.missing_identity import pattern_for
 from pyvcs.merge.documents.read_document import parse_document
 from pyvcs.merge.driver import merge_versions
 from pyvcs.merge.json.pointer import resolve_pointer
@@ -23,7 +22,6 @@ from pyvcs.merge.json.value import SideValue
 from pyvcs.merge.json.value_rules import FileRules, PointerPattern, ValueRule, trie_of
 from pyvcs.merge.merged_file import MergedFile
 from pyvcs.merge.rules.rules import declared_key, merge_format
-from pyvcs.merge.rules.rules_file import rules_from
 from pyvcs.merge.rules.write_rules import with_rules
 from pyvcs.merge.table.dialect import Cells, changed_columns, dialect_of
 from pyvcs.merge.table.keyed_table import KeyedTable
@@ -80,7 +78,8 @@ class IdentityRule:
         )
         if merged.note:
             raise InvalidDocument(merged.note.removeprefix("merged without its identity: "))
-        if not (merged.is_clean or merged.value_conflicts or _blocks(merged)):
+        has_blocks = any(not isinstance(part, bytes) for part in merged.text)
+        if not (merged.is_clean or merged.value_conflicts or has_blocks):
             raise InvalidDocument("the whole file would need a review")
         return merged
 
@@ -138,31 +137,6 @@ def list_with_key(document: Any, pointer: str | None, key: Key) -> str | None:
     return None
 
 
-def helpful_keys(
-    path: bytes, texts: Versions[bytes], merged: MergedFile, rules_file: bytes | None
-) -> Iterator[Key]:
-    """Yield the guessed keys that would resolve or narrow the conflicts of a merge of `texts`."""
-    try:
-        rules = rules_from(rules_file, path)
-    except InvalidRules:
-        return
-    keys: list[Key] = [(field,) for field in missing_identities_in(merged, rules).values()]
-    is_table = merge_format(path, rules) == "table"
-    if is_table and not rules.has_declared_rules:
-        keys = [key_to_propose(*filter(None, texts))]
-    pointers = [conflict.pointer for conflict in merged.conflicts]
-    for key in dict.fromkeys(filter(None, keys)):
-        with suppress(InvalidDocument, InvalidRules):
-            rule = identity_rule(path, key, rules, merged.value, pointers)
-            again = rule.merge(texts, rules_from(rule.added_to(rules_file), path))
-            if is_table:
-                helps = settles_cells(texts.ours, before=_blocks(merged), after=_blocks(again))
-            else:
-                helps = again.value_conflicts != merged.value_conflicts
-            if helps:
-                yield key
-
-
 def settles_cells(table: bytes, *, before: Iterable[_Sides], after: Iterable[_Sides]) -> bool:
     r"""Return whether a new merge of a table leaves fewer conflicts, or fewer disputed cells.
 
@@ -183,7 +157,3 @@ def settles_cells(table: bytes, *, before: Iterable[_Sides], after: Iterable[_Si
 
     old, new = list(before), list(after)
     return len(new) < len(old) or count_disputed(new) < count_disputed(old)
-
-
-def _blocks(merged: MergedFile) -> list[_Sides]:
-    return [part.contents for part in merged.text if not isinstance(part, bytes)]

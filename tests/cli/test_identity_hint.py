@@ -1,4 +1,4 @@
-"""Every way to merge names the missing `identity` rule, and the hint works as printed."""
+"""After any merge, `pyvcs conflicts` names the missing `identity`, in a hint that works."""
 
 from __future__ import annotations
 
@@ -32,7 +32,8 @@ def migrated(request: pytest.FixtureRequest) -> int:
     return int(request.param)
 
 
-def follow_hint(person: Terminal, printed: str) -> None:
+def follow_hint(person: Terminal) -> None:
+    printed = person.run("conflicts", check=False).err
     [command] = re.findall("`pyvcs (resolve .* --identity .*)`", printed)
     person.run(*shlex.split(command))
 
@@ -70,10 +71,8 @@ def test_commands(tmp_path: Path, migrated: int, command: str, rules: dict[str, 
     ann.commit("migrate", {NAME: towns(migrated=migrated)})
     ann.run("switch", "main")
     ann.commit("grow", {NAME: towns(size=1)})
-    printed = ann.run(command, "topic", check=False).err
-    assert "--identity code" in ann.run("conflicts", check=False).err
-
-    follow_hint(ann, printed)
+    ann.run(command, "topic", check=False)
+    follow_hint(ann)
     ann.run(command, "--continue")
     assert 'identity = "code"' in ann.run("cat", "HEAD:.pyvcs.toml").out
     assert ann.read(NAME) == towns(migrated=migrated, size=1)
@@ -86,8 +85,8 @@ def test_sync(tmp_path: Path, migrated: int) -> None:
     bob = Terminal(tmp_path / "bob")
     ann.commit("migrate", {NAME: towns(migrated=migrated)})
     bob.commit("grow", {NAME: towns(size=1)})
-    printed = bob.run("sync", check=False).err
-    follow_hint(bob, printed)
+    bob.run("sync", check=False)
+    follow_hint(bob)
     bob.run("commit", "-m", "merge")
     bob.run("sync")
     assert bob.read(NAME) == towns(migrated=migrated, size=1)
@@ -105,7 +104,7 @@ def test_merge_file(tmp_path: Path, migrated: int) -> None:
 
 @pytest.mark.git
 @pytest.mark.parametrize("command", ["merge", "rebase"])
-def test_the_git_driver(tmp_path: Path, migrated: int, command: str) -> None:
+def test_a_merge_of_git_takes_the_same_command(tmp_path: Path, migrated: int, command: str) -> None:
     git = GitHistory(tmp_path / "git")
     git.commit({NAME: towns().encode()})
     git.git("checkout", "--quiet", "-b", "topic")
@@ -115,7 +114,8 @@ def test_the_git_driver(tmp_path: Path, migrated: int, command: str) -> None:
     ann = Terminal(git.folder)
     ann.environ.update(git.environ)
     ann.run("git", "install-driver")
-    follow_hint(ann, ann.type_line(f"git {command} topic").err)
+    assert ann.type_line(f"git {command} topic").code == 1
+    ann.run("resolve", NAME, "--identity", "code")
     assert 'identity = "code"' in ann.type_line("git show :.pyvcs.toml").out
     assert ann.read(NAME) == towns(migrated=migrated, size=1)
 
@@ -134,5 +134,5 @@ def test_a_conflict_that_only_the_branch_still_has_gets_no_hint(tmp_path: Path) 
     bob.commit("later", {"t.csv": table(5, 3, 7)})
     done = ann.run("sync", "--pull", "../bob", check=False)
     assert done.code in (0, 1), done
-    assert "--identity" not in done.err
+    assert "--identity" not in ann.run("conflicts", check=False).err
     assert ann.read("t.csv") == table(4, 2, 7)

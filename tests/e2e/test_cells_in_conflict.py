@@ -215,7 +215,7 @@ def test_taking_a_deletion_drops_no_later_edit(tmp_path: Path, later: str) -> No
 def test_the_hint_for_a_review_keeps_both_changes(tmp_path: Path) -> None:
     renamed = BASE.replace("id", "code")
     _, bob = in_conflict(tmp_path, anns=renamed, bobs=BASE + "d,fir,4|")
-    assert "then run `pyvcs resolve FILE`" in bob.run("merge", check=False).err
+    assert "then run `pyvcs resolve t.csv`" in bob.run("merge", check=False).err
     bob.run("resolve", "t.csv")
     assert table_of(bob) == renamed + "d,fir,4|"
 

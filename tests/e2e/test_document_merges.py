@@ -87,5 +87,5 @@ def test_a_lock_file_in_conflict_starts_again_from_one_side(tmp_path: Path) -> N
     ada.type_line("pyvcs commit -A -m ours")
     done = ada.type_line("pyvcs merge topic")
     assert done.code == 1
-    assert "hint: take either side of uv.lock, then `uv lock` updates it; " in done.err
-    assert "don't run that while the file has markers\n" in done.err
+    assert "hint: take either side with `pyvcs resolve uv.lock --ours`; " in done.err
+    assert "once no file has markers, `uv lock` updates it\n" in done.err

@@ -4,7 +4,7 @@ Idea.        Putting the base or a side at each conflict gives three versions of
              no history, so this also works in a rebase. We merge them by the new rule, and then
              merge the result with whatever was edited since the first merge.
 Invariant.   Each change of a side ends up in the file, or in a new conflict with its author.
-             Later edits stay. Nothing is written here, so a hint can try out its own command.
+             Later edits stay. Nothing is written here, so `pyvcs conflicts` can try out a key.
 Not handled. A conflict with more than two sides stays as it is.
 """
 

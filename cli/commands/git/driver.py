@@ -8,8 +8,14 @@ from collections.abc import Iterator
 import click
 
 from pyvcs.cli.exit_codes import DONE
-from pyvcs.cli.format.identity_rule import identity_rule_hints
-from pyvcs.cli.format.suggestion import accepted_line, check_lines, location_text, suggestion_line
+from pyvcs.cli.format.stop_hint import stop_hint
+from pyvcs.cli.format.suggestion import (
+    MAX_SUGGESTIONS,
+    accepted_line,
+    check_lines,
+    location_text,
+    suggested_line,
+)
 from pyvcs.cli.format.text import refresh_hints
 from pyvcs.cli.output import info
 from pyvcs.cli.parser.groups import LazyGroup
@@ -24,11 +30,8 @@ from pyvcs.ext.git.merge_driver import (
 from pyvcs.merge.json.lists.lookalikes import lookalike_sentence
 from pyvcs.merge.json.lists.renumbered_records import renumbering_note
 from pyvcs.merge.text.conflict_markers import STYLES, Style
-from pyvcs.path_text import printable, some_of
+from pyvcs.path_text import path_argument, printable, some_of
 from pyvcs.state.atomic_write import replace_file
-
-MAX_SUGGESTIONS = 10
-"""Suggestions that the driver prints for one file."""
 
 
 @click.group(
@@ -104,9 +107,14 @@ def driver_command(
         replace_file(session.output(output or ours), result.content)
     for line in _result_lines(path, result):
         info(f"pyvcs: {line}")
-    hints = new_hints(list(_hints(os.fsencode(path), result)), session.folder)
-    for hint in hints + identity_rule_hints({os.fsencode(path): result.identities}):
-        info(hint)
+    name = os.fsencode(path)
+    reminders = [f"pyvcs: {error}" for error in result.errors]
+    if result.is_clean:
+        reminders += refresh_hints([name])
+    for line in new_hints(reminders, session.folder):
+        info(line)
+    if not result.is_clean:
+        info(_conflict_hint(name, result))
     return DONE if result.is_clean else IN_CONFLICT
 
 
@@ -140,19 +148,22 @@ def _result_lines(path: str, result: MergedForGit) -> Iterator[str]:
         assert conflict.suggestion is not None
         yield accepted_line(location_text(name, conflict.pointer), conflict.suggestion)
     suggestions = [
-        f"{location_text(name, conflict.pointer)}: suggested {suggestion_line(conflict.suggestion)}"
+        suggested_line(location_text(name, conflict.pointer), conflict.suggestion)
         for conflict in conflicts
         if conflict.suggestion
     ]
     yield from suggestions[:MAX_SUGGESTIONS]
 
 
-def _hints(path: bytes, result: MergedForGit) -> Iterator[str]:
-    """Yield what you should do next, or change in your settings."""
-    conflicts = result.merged.conflicts
-    yield from (f"pyvcs: {error}" for error in result.errors)
-    suggestions = [conflict.suggestion for conflict in conflicts if conflict.suggestion]
-    if suggestions:
-        them = "it" if len(suggestions) == 1 else f"all {len(suggestions)}"
-        yield f"hint: `pyvcs resolve --suggested` accepts {them}"
-    yield from refresh_hints([path], [path] if conflicts else [])
+def _conflict_hint(path: bytes, result: MergedForGit) -> str:
+    """Return the one hint for a file in conflict. Git tells the driver nothing of other files."""
+    if result.content is None:
+        step = f"take a side with `git checkout --ours {path_argument(path)}` or `--theirs`"
+    else:
+        step = "edit the file until it has what you want of each side"
+    return stop_hint(
+        [path],
+        has_suggestions=all(conflict.suggestion for conflict in result.merged.conflicts),
+        take_side=lambda lock_file: f"git checkout HEAD -- {path_argument(lock_file)}",
+        by_hand=f"{step}, then run `git add {path_argument(path)}`",
+    )

@@ -43,7 +43,8 @@ def merge(folder: Path, files: dict[str, tuple[str, str, str]]) -> str:
     ann.commit("ours", ours)
     done = ann.run("merge", "topic", check=False)
     assert done.code == 1
-    return done.out + done.err + ann.run("conflicts", check=False).out
+    listed = ann.run("conflicts", check=False)
+    return done.out + done.err + listed.out + listed.err
 
 
 @pytest.mark.parametrize("cause", CAUSES)
@@ -71,12 +72,11 @@ def test_a_field_that_is_named_like_a_key_is_preferred(
     assert "--identity sku`" in merge(tmp_path, {name: versions})
 
 
-def test_the_hint_says_which_file_has_a_suggestion(tmp_path: Path) -> None:
+def test_the_stop_says_which_file_has_a_suggestion(tmp_path: Path) -> None:
     record = '[{"sku": 17, "a": %d, "b": %d}]'
     files = {
         "a.json": (record % (0, 0), record % (1, 0), record % (0, 1)),
         "b.csv": CAUSES["used the same id"],
     }
-    [hint] = (line for line in merge(tmp_path, files).splitlines() if "pyvcs suggests" in line)
-    assert "a.json" in hint
-    assert "b.csv" not in hint
+    [line] = (line for line in merge(tmp_path, files).splitlines() if ": suggested " in line)
+    assert line.startswith("a.json at /0: ")

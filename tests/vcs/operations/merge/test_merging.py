@@ -756,7 +756,7 @@ def test_you_are_told_whose_version_of_a_binary_file_is_at_its_path(
     yours = "--side yours" if command == "rebase" else "--ours"
     for text in (report, ann.run("status").out, refuses(ann, "commit --no-edit")):
         assert f"b got {whose} version" in text
-        assert f"`pyvcs resolve b {yours}` takes yours" in text
+        assert f"`pyvcs resolve b {yours}`" in text
     ann.run("resolve", "b", *yours.split())
     assert (ann.folder / "b").read_bytes() == mine
 

@@ -1,0 +1,37 @@
+"""Choose the one hint with which a command ends when it stops at conflicts.
+
+The git driver uses this module too, so it must not load a repository.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+
+from pyvcs.merge.file_format import REFRESH
+from pyvcs.paths import base_name
+
+
+def stop_hint(
+    merged_paths: Iterable[bytes],
+    *,
+    has_suggestions: bool,
+    take_side: Callable[[bytes], str],
+    by_hand: str,
+) -> str:
+    """Return the hint for a stop: the least work that resolves its conflicts.
+
+    `merged_paths` are the files whose content is in conflict, and `has_suggestions` says whether
+    the stop has shown a suggestion for each conflict. The rest differs between pyvcs and git:
+    `take_side` returns the command that takes a side of a file, and `by_hand` says how to resolve
+    the conflicts yourself.
+    """
+    if has_suggestions:
+        return "hint: `pyvcs resolve --suggested` accepts what is suggested above"
+    for path in merged_paths:
+        # A lock file comes first, because its markers are not safe; see `refresh_hints`.
+        if refresh := REFRESH.get(base_name(path)):
+            return (
+                f"hint: take either side with `{take_side(path)}`;"
+                f" once no file has markers, `{refresh}` updates it"
+            )
+    return f"hint: {by_hand}"
