@@ -58,8 +58,7 @@ class _DocumentLines:
         """Return the lines of some members. If there are none, return where they would be."""
         node, members = self._container(span.path)
         chosen = members[span.start : span.stop]
-        earlier = members[: span.start]
-        previous = earlier[-1] if earlier else None
+        previous = members[span.start - 1] if span.start else None
         if not chosen:
             first = members[0].start if members else node.start
             line = self._line_after(previous) if previous else self._line(first)
