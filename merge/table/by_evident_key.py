@@ -14,7 +14,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Container, Hashable, Sequence
+from collections.abc import Callable, Container, Hashable, Sequence
 from contextlib import suppress
 from functools import cache, cached_property
 
@@ -93,6 +93,7 @@ class RowsByEvidentKey(RowsByContent):
         elif self._key and self._key.may_merge_columns():
             super().__init__(self._key.rows_with_merged_columns(), dialect, known=known)
             self._match_by_key(list(self.tables.base))
+            self._check_new_rows(self._key)
             self._share_new_cells(self._key)
         else:
             raise InvalidDocument("the sides aren't tables whose columns merge")
@@ -142,6 +143,26 @@ class RowsByEvidentKey(RowsByContent):
             [names[name] for names in new_names for name in names if name in self.doubtful]
         )
 
+    def _check_new_rows(self, key: _EvidentKey) -> None:
+        """Put new rows with one key in conflict. Raises InvalidDocument if one may be an old row.
+
+        A program that changes the columns often rewrites all cells, too, as pandas turns `008` into
+        `8`. A row that the other side has deleted would then come back as a new one.
+        """
+        base, ours, theirs = self.tables
+        our_rows, their_rows = (
+            {key.key_of(row): name for name, row in side.items() if name not in base}
+            for side in (ours, theirs)
+        )
+        both_lack_an_old_row = bool(base.keys() - ours.keys() - theirs.keys())
+        if both_lack_an_old_row and (our_rows or their_rows):
+            raise InvalidDocument("a new row may be a deleted one")
+        shared = filter(None, our_rows.keys() & their_rows.keys())
+        pairs = ((our_rows[value], their_rows[value]) for value in shared)
+        self.oppose(
+            (our_name, their_name) for our_name, their_name in pairs if our_name != their_name
+        )
+
     def _share_new_cells(self, key: _EvidentKey) -> None:
         """Copy the cells of a side's new columns into the other versions of each row.
 
@@ -164,9 +185,9 @@ class _EvidentKey:
         self._sources = self._by_key.sources
         [key_column] = self._sources.base.key
         self._key_index = self._by_key.columns.index(key_column)
-        self._strings = self._by_key.tables.map(
-            lambda rows: _UniqueStrings(list(map(self._by_key.cells, rows.values())))
-        )
+        tables = self._by_key.tables.map(lambda rows: list(map(self._by_key.cells, rows.values())))
+        self._strings = tables.map(lambda rows: _UniqueValues(rows, _as_string))
+        self._numbers = tables.map(lambda rows: _UniqueValues(rows, _as_number))
 
     def may_merge_columns(self) -> bool:
         """Return whether the sides have different headers, which surely aren't rows of data.
@@ -177,13 +198,32 @@ class _EvidentKey:
         if ours.names == theirs.names:
             return False  # They differ in something else, such as their encoding.
         both_changed_the_header = base.names not in (ours.names, theirs.names)
-        for side in (ours, theirs):
+        for side, other in ((ours, theirs), (theirs, ours)):
             # One edit of a cell would pass for a new column, which then replaces the other edit.
             if both_changed_the_header and _replaces_a_name(base, side):
                 return False
-            if self._moves_names_without_cells(side):
+            if self._moves_names_without_cells(side) or self._may_replace_a_column(side, other):
                 return False
         return True
+
+    def _may_replace_a_column(self, side: KeyedTable, other: KeyedTable) -> bool:
+        """Return whether `other` wrote in a column whose new name may belong to a new column.
+
+        Ann drops `newsletter`, which is mostly 0, and adds `admin`, which is always 0. That looks
+        like a rename, so Bob's subscription would make him an admin. We only trust a rename that
+        keeps all values, and these have to differ.
+        """
+        base = self._sources.base
+        for column, name in zip(side.columns, side.names, strict=True):
+            if name in base.names or column not in base.columns:
+                continue
+            old, new, written = (_column_by_row(table, column) for table in (base, side, other))
+            kept = old.keys() & new.keys()
+            keeps_all_values = all(old[row] == new[row] for row in kept)
+            is_evident = keeps_all_values and len({new[row] for row in kept}) > 1
+            if not is_evident and not written.items() <= old.items():
+                return True
+        return False
 
     def _moves_names_without_cells(self, side: KeyedTable) -> bool:
         """Return whether a row that a side didn't touch would be changed by that side's header."""
@@ -244,7 +284,11 @@ class _EvidentKey:
         if self._is_ragged(name):
             return None
         cells = self._by_key.row(name).map(self._by_key.cells)
-        if self._loses_most_unique_strings(cells) or self._passes_a_unique_string(cells):
+        if self._loses_most_unique_strings(cells) or _passes_a_value(cells, self._strings):
+            return None
+        # In `line,order,paid`, only the order's number shows that the lines were numbered anew.
+        has_only_numbers = not self._strings.base.columns_in(cells.base)
+        if has_only_numbers and _passes_a_value(cells, self._numbers):
             return None
         return name
 
@@ -264,38 +308,57 @@ class _EvidentKey:
 
         The key counts as one that stays, so you can correct a name in `id,name,qty`.
         """
-        identifying = {
-            column
-            for column, cell in enumerate(row.base)
-            if column == self._key_index or cell in self._strings.base.in_column(column)
-        }
+        identifying = {self._key_index, *self._strings.base.columns_in(row.base)}
         changed_by_us = identifying & changed_columns(row.base, row.ours)
         changed_by_them = identifying & changed_columns(row.base, row.theirs)
         kept = identifying - changed_by_us - changed_by_them
         return max(len(changed_by_us), len(changed_by_them)) > len(kept)
 
-    def _passes_a_unique_string(self, row: Versions[Cells]) -> bool:
-        """Return whether a side moved a unique string to or from another row, as in a ranking."""
-        for side, strings in zip(row.heads, self._strings.heads, strict=True):
-            for column in changed_columns(row.base, side):
-                unique_before = self._strings.base.in_column(column)
-                unique_after = strings.in_column(column)
-                for cell in (_cell_at(row.base, column), _cell_at(side, column)):
-                    if cell in unique_before and cell in unique_after:
-                        return True
-        return False
 
+class _UniqueValues:
+    """Finds the values that occur only once in their column of one version.
 
-class _UniqueStrings:
-    """Finds the cells that have a letter, and occur only once in their column of one version."""
+    `value_of` returns the value of a cell, or b"" if it doesn't count.
+    """
 
-    def __init__(self, rows: Table) -> None:
+    def __init__(self, rows: Table, value_of: Callable[[bytes], bytes]) -> None:
         self._rows = rows
+        self.value_of = value_of
         self.in_column = cache(self._in_column)
 
+    def columns_in(self, row: Cells) -> set[int]:
+        """Return the columns in which a row has a unique value."""
+        values = enumerate(map(self.value_of, row))
+        return {column for column, value in values if value in self.in_column(column)}
+
     def _in_column(self, column: int) -> set[bytes]:
-        counts = Counter(_cell_at(row, column) for row in self._rows)
-        return {cell for cell, count in counts.items() if count == 1 and _LETTER.search(cell)}
+        counts = Counter(self.value_of(_cell_at(row, column)) for row in self._rows)
+        return {value for value, count in counts.items() if value and count == 1}
+
+
+def _as_string(cell: bytes) -> bytes:
+    return cell if _LETTER.search(cell) else b""
+
+
+def _as_number(cell: bytes) -> bytes:
+    """Return a cell without letters in one form, whether a program wrote `007`, `7` or `7.0`."""
+    return b"" if _LETTER.search(cell) else cell.removesuffix(b".0").lstrip(b"0")
+
+
+def _passes_a_value(row: Versions[Cells], unique: Versions[_UniqueValues]) -> bool:
+    """Return whether a side moved a unique value to or from another row, as in a new ranking."""
+    old, *sides = (tuple(map(unique.base.value_of, cells)) for cells in row)
+    for new, unique_in_side in zip(sides, unique.heads, strict=True):
+        for column in changed_columns(old, new):
+            before, after = unique.base.in_column(column), unique_in_side.in_column(column)
+            values = _cell_at(old, column), _cell_at(new, column)
+            if any(value in before and value in after for value in values):
+                return True
+    return False
+
+
+def _column_by_row(table: KeyedTable, column: Column) -> dict[RowName, Cells]:
+    return {name: table.values(row, [column]) for name, row in table.rows.items()}
 
 
 def _replaces_a_name(old: KeyedTable, new: KeyedTable) -> bool:

@@ -164,3 +164,44 @@ def test_a_row_that_was_moved_and_mostly_edited_is_known_by_its_key(new_column: 
 def test_other_quotes_beside_other_columns_are_no_edit_of_a_deleted_row() -> None:
     quoted = '"id","name"|1,"ash"|2,"elm"|'
     assert text_of(merge(BASE, quoted, "id,name,n|1,ash,4|").value) == '"id","name"|1,"ash"|'
+
+
+ORDERS = "no,day,order,paid|1,1/10,00507,no|2,1/10,00311,no|3,1/10,00942,no|"
+FLAGS = "id,name,newsletter|1,Ann,0|2,Bob,0|3,Cy,1|4,Dee,0|5,Eve,0|"
+SAVED_BY_PANDAS = {
+    "a deleted row is sorted and rewritten": (
+        "sku,price,stock|K1,2.50,40|K2,9.00,|K3,1.20,7|",
+        ",sku,price,stock|2,K3,1.2,7.0|0,K1,2.5,40.0|1,K2,9.0,|",
+        "sku,price,stock|K1,2.50,40|K2,9.00,|",
+    ),
+    "a deleted row loses the zeros of its key": (
+        "sku,price|11,2.5|22,9.5|03,1.20|",
+        ",sku,price|2,3,1.2|0,11,2.5|1,22,9.5|",
+        "sku,price|11,2.5|22,9.5|",
+    ),
+    "sorted rows are numbered anew": (
+        ORDERS,
+        "no,day,order,paid|1,1/10,311,no|2,1/10,507,no|3,1/10,942,no|",
+        ORDERS.replace("507,no", "507,yes"),
+    ),
+    "a new column replaces a similar one": (
+        FLAGS,
+        FLAGS.replace("newsletter", "admin").replace("Cy,1", "Cy,0"),
+        FLAGS.replace("Ann,0", "Ann,1"),
+    ),
+    "both add one key, which is no longer first": (
+        BASE,
+        ",id,name,n|0,1,ash,4|1,2,elm,5|2,3,fir,1|",
+        BASE + "3,yew,9|",
+    ),
+}
+
+
+@pytest.mark.parametrize("name", SAVED_BY_PANDAS)
+def test_a_table_that_a_program_has_rewritten_does_not_mislead_the_key(name: str) -> None:
+    assert not merge(*SAVED_BY_PANDAS[name]).is_clean
+
+
+def test_numbers_that_only_lose_their_zeros_keep_their_row() -> None:
+    merged = merge(ORDERS, ORDERS.replace(",00", ","), ORDERS.replace("507,no", "507,yes"))
+    assert text_of(merged.value) == ORDERS.replace(",00", ",").replace("507,no", "507,yes")
