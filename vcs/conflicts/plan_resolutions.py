@@ -26,6 +26,7 @@ from pyvcs.merge.conflicts.value_hunks import (
     are_namesakes,
     decode_value,
     encode_value,
+    shared_by_lookalikes,
     united_objects,
 )
 from pyvcs.merge.driver import is_valid_result
@@ -84,6 +85,8 @@ def chosen_content(
             return b"".join(end_lines([*filter(None, above), last], ending or LF))
         case "both", ConflictForm.VALUES if conflict.kind is ConflictKind.ORDER:
             return own
+        case "both", ConflictForm.VALUES if shared_by_lookalikes(conflict.hunk):
+            return conflict.hunk.shown
         case "both", ConflictForm.VALUES if conflict.kind is ConflictKind.REVIEW:
             return None  # Without its markers, the file has the changes of both.
         case "both", ConflictForm.VALUES if _is_between_new_lists(conflict):

@@ -13,14 +13,17 @@ from collections.abc import Iterable
 from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.siblings import merge_sets
-from pyvcs.merge.conflicts.take_sides import order_in, take_sides
+from pyvcs.merge.conflicts.take_sides import indices_in, lookalikes_in, take_sides
 from pyvcs.merge.conflicts.value_hunks import (
     KINDS_THAT_HIDE_NOTHING,
     decode_value,
     document_value,
     leaves_of,
+    shared_by_lookalikes,
 )
 from pyvcs.merge.file_format import MAX_MERGE_BYTES
+from pyvcs.merge.json.address import locate
+from pyvcs.merge.json.value import SideValue
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.tree.merge_entries import EntryMerge, FileEntries
 from pyvcs.merge.tree.open.open_file import INNER_FORMS, OpenFile, Question
@@ -83,7 +86,8 @@ def compare_resolutions(
     before the conflict.
 
     A conflict over list order has no earlier content to reset to, so it is reopened directly if the
-    heads order the items differently.
+    heads order the items differently. So is one about look-alikes if a head has kept more of them
+    than the other, because the merge would take these for its additions.
     """
     if entries.base is None:
         return entries
@@ -92,6 +96,11 @@ def compare_resolutions(
         if ours and theirs and ours != theirs:
             merge.conflicts.add_values(merge.path, [hunk])
         return entries
+    if shared_by_lookalikes(hunk):
+        kept = (lookalikes_in(_value_at(merge, entry, hunk), hunk) for entry in entries.heads)
+        fewer, more = sorted(kept, key=len)
+        if fewer < more:
+            merge.conflicts.add_values(merge.path, [hunk])
     shown = merge.objects.blob_up_to(entries.base.oid, MAX_MERGE_BYTES)
     before = None if shown is None else take_sides(file, merge.path, shown, {hunk.id: hunk.base})
     if before is None:
@@ -101,9 +110,12 @@ def compare_resolutions(
 
 def _relative_order(merge: EntryMerge, entry: TreeEntry | None, hunk: ConflictHunk) -> list[int]:
     """Return the order of the conflicting list items in one version, or [] if any is missing."""
-    if entry is None:
-        return []
-    content = merge.objects.blob_up_to(entry.oid, MAX_MERGE_BYTES)
-    document = document_value(merge.path, content, hunk.format)
-    indices = order_in(document, hunk, hunk.shown) or []
+    indices = indices_in(_value_at(merge, entry, hunk), hunk.shown) or []
     return sorted(range(len(indices)), key=indices.__getitem__)
+
+
+def _value_at(merge: EntryMerge, entry: TreeEntry | None, hunk: ConflictHunk) -> SideValue:
+    """Return the value that one version of a document has at a conflict, or ABSENT."""
+    content = entry and merge.objects.blob_up_to(entry.oid, MAX_MERGE_BYTES)
+    document = document_value(merge.path, content, hunk.format)
+    return locate(document, decode_value(hunk.address)).value

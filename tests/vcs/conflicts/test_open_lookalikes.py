@@ -177,3 +177,31 @@ def test_opposed_choices_lose_neither_item(people: People) -> None:
         person.run("commit", "-am", "mine")
     pull(people.bob, people.ann)
     assert people.after_each_side(people.bob) == [["heron=1"], ["heron=2"]]
+
+
+def test_keeping_both_does_not_silently_overrule_a_choice(people: People) -> None:
+    pull(people.bob, people.ann)
+    pull(people.ann, people.bob)
+    for person, options in ((people.ann, ["--side", "Ann"]), (people.bob, ["--both"])):
+        person.run("resolve", "net.json", *options)
+        person.run("commit", "-am", "mine")
+    pull(people.bob, people.ann)
+    assert people.new_hosts(people.bob) == ["heron=1", "heron=2"]
+    assert people.after_each_side(people.bob) == [["heron=1"], ["heron=2"]]
+
+
+@pytest.mark.parametrize("options", [["--both"], ["--side", "Bob"]])
+def test_an_answer_is_refused_if_a_new_item_took_the_place_of_one_that_it_keeps(
+    people: People, options: list[str]
+) -> None:
+    pull(people.bob, people.ann)
+    people.write(people.bob, [*OLD, "heron=1", "swan=3"])
+    assert people.bob.run("resolve", "net.json", *options, check=False).code == CONFLICTS
+    assert people.new_hosts(people.bob) == ["heron=1", "swan=3"]
+
+
+def test_keeping_both_keeps_what_was_added_since(people: People) -> None:
+    pull(people.bob, people.ann)
+    people.add(people.bob, "swan=3")
+    people.bob.run("resolve", "net.json", "--both")
+    assert people.new_hosts(people.bob) == ["heron=1", "heron=2", "swan=3"]
