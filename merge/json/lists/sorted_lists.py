@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from decimal import Decimal
 from functools import partial
-from itertools import pairwise
+from itertools import chain, pairwise
 from numbers import Real
 from string import ascii_lowercase, ascii_uppercase
 from typing import Any, TypeAlias
@@ -60,29 +60,35 @@ def _declared_key(lists: Sequence[list[Json]], field: str) -> _SortKey:
 
 
 def _order_of(base: list[Json], sides: Sequence[list[Json]]) -> _SortKey:
-    """Return the way in which the base is sorted. If several fit it, the sides decide.
+    """Return the way in which the base is sorted, or both sides. Of several, the sides decide.
 
     A side need not be sorted, because the rule lets people add items anywhere.
     """
+    versions = [base, *sides]
     if len(set(map(_text, base))) < _MIN_SORTED_VALUES:
         return _default_order
-    if all(_is_sorted(values, _default_order) for values in (base, *sides)):
+    if all(_is_sorted(values, _default_order) for values in versions):
         return _default_order  # This is the usual case, and saves trying all others.
-    fitting = (order for order in _all_orders() if _is_sorted(base, order))
+
+    def fits(order: _SortKey) -> bool:
+        return _is_sorted(base, order) or all(_is_sorted(side, order) for side in sides)
+
     return max(
-        fitting,
+        filter(fits, _possible_orders(chain.from_iterable(versions))),
         key=lambda order: len([side for side in sides if _is_sorted(side, order)]),
         default=_default_order,
     )
 
 
-def _all_orders() -> list[_SortKey]:
-    """Return the ways in which people sort numbers and strings, the most likely one first."""
-    ascending: list[_SortKey] = [
-        _default_order,
-        *(partial(_collated, collation) for collation in COLLATIONS),
-        lambda value: _package_sort_key(_text(value)),
-    ]
+def _possible_orders(values: Iterable[Json]) -> list[_SortKey]:
+    """Return the ways in which people sort some values, the most likely one first.
+
+    Numbers only sort by their value. If you append 5 to `[10, 20]`, you don't mean to sort texts.
+    """
+    ascending: list[_SortKey] = [_default_order]
+    if all(isinstance(value, str) for value in values):
+        ascending += [partial(_collated, collation) for collation in COLLATIONS]
+        ascending.append(_package_sort_key)
     return [*ascending, *map(_descending, ascending)]
 
 

@@ -47,3 +47,19 @@ def test_a_merged_value_finds_its_place_in_a_descending_list() -> None:
 def test_a_short_list_shows_no_order() -> None:
     merged = merge_json(base=["c"], ours=["c", "b"], theirs=["c", "a"], rules={"": "sorted"})
     assert merged.value == ["a", "b", "c"]
+
+
+@pytest.mark.parametrize(
+    ("base", "ours", "theirs"),
+    [
+        ([10, 20, 30], [10, 20, 30, 5], [10, 20, 30, 7]),
+        ([20, 40, 80], [100, 20, 40, 80], [20, 40, 60, 80]),
+        ([1.1, 1.2, 1.3], [1.1, 1.2, 1.3, 1.15], [1.1, 1.2, 1.3, 1.4]),
+        ([3, 2, 1], [1, 2, 3, 4], [1, 2, 3, 5]),
+    ],
+)
+def test_ascending_numbers_never_sort_as_texts(
+    base: list[float], ours: list[float], theirs: list[float]
+) -> None:
+    merged = merge_json(base=base, ours=ours, theirs=theirs, rules={"": "sorted"})
+    assert merged.value == sorted({*ours, *theirs})
