@@ -2,6 +2,8 @@
 
 from typing import Any
 
+import pytest
+
 from pyvcs.merge import Merged, merge_json
 
 
@@ -48,3 +50,12 @@ def test_a_strict_list_with_a_repeated_identity_is_in_conflict_as_a_whole() -> N
     rules = {"": {"identity": "pool", "strict": True}}
     result = merge_json(base=base, ours=ours, theirs=theirs, rules=rules)
     assert [conflict.pointer for conflict in result.conflicts] == [""]
+
+
+@pytest.mark.parametrize("order", [{}, {"order": "free"}, {"order": "sorted", "sort-by": "pool"}])
+def test_two_edits_of_a_repeated_record_conflict_in_any_order(order: dict[str, str]) -> None:
+    base, ours, theirs = (pools(first, "a2x", "b4x") for first in ("a1x", "a5y", "a6z"))
+    rules = {"": {"identity": "pool", **order}}
+    result = merge_json(base=base, ours=ours, theirs=theirs, rules=rules)
+    assert len(result.conflicts) == 1
+    assert sorted(result.take("ours"), key=str) == ours[1::-1] + ours[2:]
