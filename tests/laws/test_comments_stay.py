@@ -1,4 +1,4 @@
-"""After a clean merge of a list in brackets, each comment is still at its item."""
+"""After a clean merge of a list, each comment is still at its item."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ class Layout(NamedTuple):
         """Return the value that each comment is next to. This uses no parser of ours."""
         value, comment = r'"(?P<value>\w+)"', r"(?P<comment>note\d+)"
         if self.item.index("{comment}") < self.item.index("{value}"):
-            pattern = rf"{comment}(?: \*/ |\n *){value}"
+            pattern = rf"{comment}(?: \*/ |\n *(?:- |\[\[x]]\nv = )?){value}"
         else:  # After the comma, a comment only describes the value if it ends the line.
             pattern = rf"{value}(?: *,(?=[^\"]*\n))? +(?:#|//|/\*) {comment}"
         return {match["comment"]: match["value"] for match in re.finditer(pattern, text)}
@@ -68,6 +68,8 @@ LAYOUTS = {
     **layouts("a.toml", "x = [", "#", "]\n"),
     **layouts("a.yaml", "x: [", "#", " ]\n"),
     **layouts("a.jsonc", '{"x": [', "//", "]}\n"),
+    "array of tables": Layout("a.toml", "a = 1\n", "\n<# {comment}\n>[[x]]\nv = {value}\n", ""),
+    "dashes": Layout("a.yaml", "x:\n", "<# {comment}\n>- {value}\n", ""),
     "one line, block before": JSON._replace(item="</* {comment} */ >{value}{comma}", comma=", "),
     "one line, block after": JSON._replace(item="{value}< /* {comment} */>{comma}", comma=", "),
     "block before the comma": JSON._replace(
