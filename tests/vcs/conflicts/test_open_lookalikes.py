@@ -205,3 +205,10 @@ def test_keeping_both_keeps_what_was_added_since(people: People) -> None:
     people.add(people.bob, "swan=3")
     people.bob.run("resolve", "net.json", "--both")
     assert people.new_hosts(people.bob) == ["heron=1", "heron=2", "swan=3"]
+
+
+def test_a_long_list_is_described_by_the_items_that_differ(people: People) -> None:
+    people.write(people.ann, [*OLD, "heron=0"])
+    pull(people.bob, people.ann)
+    listing = people.bob.run("conflicts", check=False).out.splitlines()
+    assert len([line for line in listing if "differs:" in line]) == 2

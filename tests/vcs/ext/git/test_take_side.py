@@ -111,3 +111,10 @@ def test_no_hint_advises_cloning_until_the_merge_is_over(tmp_path: Path) -> None
     assert "`git status`" in ann.run("conflicts", check=False).err
     ann.type_line("git commit --no-edit")
     assert "pyvcs clone" in ann.run("log", check=False).err
+
+
+def test_of_a_long_list_it_names_only_the_items_that_differ(tmp_path: Path) -> None:
+    old = [f"package{number}" for number in range(30)]
+    versions = [json.dumps(old + new) for new in ([], ["tea==1"], ["tea==2"])]
+    done = stopped(tmp_path, "s.json", versions).run("resolve", "--ours", ".")
+    assert done.out == 's.json: took ["tea==1"]; dropped ["tea==2"]\n'
