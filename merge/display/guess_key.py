@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import re
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from functools import cache, partial
 from operator import itemgetter
 
-from pyvcs.merge.table.keyed_table import KeyedTable
+from pyvcs.merge.table.dialect import Cells
+from pyvcs.merge.table.keyed_table import Column, KeyedTable
 
 MAX_COLUMNS = 8
 """How many leading columns are tried, since each costs passes over the table."""
@@ -50,17 +52,44 @@ def guess_key(*texts: bytes) -> tuple[str, ...]:
 
 
 def key_to_propose(*texts: bytes) -> tuple[str, ...]:
-    r"""Return the guessed key, unless it looks like a price or a date that is unique by chance.
+    r"""Return the guessed key, unless it looks like a rank, or like a price or date that is unique.
 
     >>> key_to_propose(b"item,price,shop\ntea,2.50,Ayr\ntea,3,Rye\n")
     ()
     """
     key = guess_key(*texts)
+    if not key or _has_passed_to_another_row(key, texts):
+        return ()
     table = KeyedTable(texts[0], key)
     if len(key) != 1 or key[0] == table.names[0] or is_named_like_a_key(key[0]):
         return key
     values = (table.key_of(row)[0] for row in table.body)
     return () if all(_NUMBER_OR_DATE.match(value) for value in values if value) else key
+
+
+def _has_passed_to_another_row(key: Sequence[str], texts: Sequence[bytes]) -> bool:
+    """Return whether a later version has a row's unique name under the key of another old row."""
+    old, *others = (_keys_by_unique_name(KeyedTable(text, key)) for text in texts)
+    old_keys = set(old.values())
+    return any(
+        name in old and row_key != old[name] and row_key in old_keys
+        for other in others
+        for name, row_key in other.items()
+    )
+
+
+def _keys_by_unique_name(table: KeyedTable) -> dict[tuple[Column, bytes], Cells]:
+    """Map each text that only one row has in its column to the key of that row."""
+    owners = defaultdict(list)
+    for row in table.body:
+        row_key = table.key_of(row)
+        for column, value in zip(table.columns, table.values(row, table.columns), strict=True):
+            owners[column, value].append(row_key)
+    return {
+        (column, value): row_keys[0]
+        for (column, value), row_keys in owners.items()
+        if len(row_keys) == 1 and value and not _NUMBER_OR_DATE.match(value)
+    }
 
 
 def is_named_like_a_key(name: str) -> bool:

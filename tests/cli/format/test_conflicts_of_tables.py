@@ -58,6 +58,19 @@ def test_no_key_is_proposed_that_would_not_help(tmp_path: Path, cause: str) -> N
     assert "--identity" not in merge(tmp_path, {"t.csv": CAUSES[cause]})
 
 
+def test_a_rank_is_not_proposed_as_the_key(tmp_path: Path) -> None:
+    def ranking(day: int, rows: str) -> str:
+        numbered = enumerate(rows.split(), start=1)
+        return "rank,name,n,day|" + "".join(f"{rank},{row},1/{day}|" for rank, row in numbered)
+
+    versions = (
+        ranking(1, "ash,9 elm,4 oak,3 yew,2 fir,1"),
+        ranking(2, "ash,9 fir,5 elm,4 oak,3 yew,2"),
+        ranking(3, "ash,9 elm,4 yew,4 oak,3 fir,1"),
+    )
+    assert "--identity rank" not in merge(tmp_path, {"t.csv": versions})
+
+
 @pytest.mark.parametrize(
     ("name", "text"),
     [
