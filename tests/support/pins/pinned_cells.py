@@ -171,6 +171,76 @@ def _with_rules(dice: Dice) -> str:
     return _merged(dice, _table(), edits, rule_for(pointer, settings))
 
 
+def _moved_and_rewritten_row(dice: Dice) -> str:
+    """Merge an edit of a row with a side that moves it and changes most cells, but not its key."""
+    table = [["soil", "light", "water", "tree", "price", "stock"]]
+    table += [["clay", "sun", "dry", tree, "3", "9"] for tree in _TREES]
+
+    def move(dice: Dice, table: _Table) -> None:
+        table.append(["sand", "shade", "wet", table.pop(1)[3], "2", "9"])
+        if dice.one_in(2):
+            _add_row_numbers(table)
+
+    return _merged(dice, table, [move, _edit_a_number])
+
+
+def _add_row_numbers(table: _Table) -> None:
+    """Add a first column without a name, as pandas does."""
+    for number, row in enumerate(table):
+        row.insert(0, str(number - 1) if number else "")
+
+
+def _other_quotes(dice: Dice) -> str:
+    """Merge the deletion of a row with a side that has quotes, and another column or one less."""
+
+    def quote(dice: Dice, table: _Table) -> None:
+        _edit_columns(dice, table)
+        for row in table:
+            row[0] = f'"{row[0]}"'
+
+    return _merged(dice, _table(), [quote, _delete_a_row])
+
+
+def _rewritten_by_a_program(dice: Dice) -> str:
+    """Merge a table that gets row numbers, and may be sorted, rewritten or have a new row."""
+
+    def rewrite(dice: Dice, table: _Table) -> None:
+        if dice.one_in(2):
+            table.append(["M5", "pine", "Joe", "peat", "6", "1"])
+        if dice.one_in(2):
+            table[2] = [cell.swapcase() for cell in table[2]]
+            table[1:] = sorted(table[1:])
+        _add_row_numbers(table)
+
+    return _merged(dice, _table(), [rewrite, dice.pick((_add_a_row, _delete_a_row))])
+
+
+def _renumbered_rows(dice: Dice) -> str:
+    """Merge an edit with rows that are numbered anew. Only a number, respelled, shows that."""
+    orders = ("0507", "0311", "0942")
+    spelling = dice.pick(("{:04}", "{}", "{}.0"))
+
+    def renumber(dice: Dice, table: _Table) -> None:
+        for row, order in zip(table[1:], dice.sample(orders, len(orders)), strict=True):
+            row[1] = spelling.format(int(order))
+
+    rows = ([str(line), order, "3", "9"] for line, order in enumerate(orders, start=1))
+    return _merged(dice, [["line", "order", "price", "stock"], *rows], [renumber, _edit_stock])
+
+
+def _replaced_column(dice: Dice) -> str:
+    """Merge an edit with a new name for the last column, whose values may differ or change."""
+    table = _table()
+    _add_a_row(dice, table)
+    table[-1][-1] = dice.pick("90")
+
+    def rename(dice: Dice, table: _Table) -> None:
+        table[0][-1] = "age"
+        table[-1][-1] = dice.pick("905")
+
+    return _merged(dice, table, [rename, dice.pick((_edit_stock, _edit_stock, _edit_price))])
+
+
 FAMILIES: dict[str, tuple[Family, int]] = {
     "cells by an evident key": (_cells, 15),
     "columns by an evident key": (_columns, 80),
@@ -181,5 +251,10 @@ FAMILIES: dict[str, tuple[Family, int]] = {
     "ragged rows": (partial(_beside_an_edit, _slip), 15),
     "tables without a header": (_without_header, 50),
     "rules against an evident key": (_with_rules, 15),
+    "moved and rewritten rows": (_moved_and_rewritten_row, 15),
+    "other quotes beside other columns": (_other_quotes, 15),
+    "tables that a program has rewritten": (_rewritten_by_a_program, 30),
+    "renumbered rows": (_renumbered_rows, 30),
+    "replaced columns": (_replaced_column, 40),
 }
 """Each family, with its number of merges."""

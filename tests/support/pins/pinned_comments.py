@@ -34,6 +34,12 @@ _WITHIN_A_LINE = (
     _Layout("a.jsonc", "[%s]\n", '"{0}"', '/* about {0} */ "{0}"', ", "),
     _Layout("a.toml", "x = [%s]\n", '"{0}", ', '"{0}", # about {0}\n  '),
 )
+_ABOVE_TABLES = (
+    _Layout(
+        "a.toml", "a = 1\n\n%s", '[[x]]\nid = "{0}"\n', '# about {0}\n[[x]]\nid = "{0}"\n', "\n"
+    ),
+    _Layout("a.toml", "%s", '[[x]]\nid = "{0}"\n', '# about\n# {0}\n[[x]]\nid = "{0}"\n', "\n"),
+)
 _IN_INI = (
     _Layout("a.ini", "[s]\n%s", "{0} = 1\n", "; about {0}\n{0} = 1\n"),
     _Layout("a.cfg", "[s]\n%s", "{0} = 1\n", "! about {0}\n{0} = 1\n"),
@@ -85,5 +91,6 @@ FAMILIES: dict[str, tuple[Family, int]] = {
     "comments in ini": (partial(_commented_items, _IN_INI), 30),
     "white space and comments": (_white_space, 60),
     "toml times": (_toml_times, 30),
+    "comments above tables": (partial(_commented_items, _ABOVE_TABLES), 30),
 }
 """Each family, with its number of merges."""

@@ -42,6 +42,10 @@ def _record(tree: str) -> dict[str, Any]:
     return {"tree": tree, "soil": "clay"}
 
 
+def _with_id(tree: str) -> dict[str, Any]:
+    return {"id": tree}
+
+
 def _numbered(tree: str) -> dict[str, Any]:
     return {"height": 7 + 3 * _TREES.index(tree)}
 
@@ -139,6 +143,38 @@ def _open_lookalikes(dice: Dice) -> str:
     return described(past, past.merge(*heads))
 
 
+def _answered_lookalikes(dice: Dice) -> str:
+    """Merge two answers to a review. Each keeps one look-alike or both, and may add an item."""
+    past = Past()
+
+    def files(*items: str) -> dict[str, str]:
+        return {"a.json": write_json(["oak", *items], _ONE_LINE)}
+
+    def answer() -> dict[str, str]:
+        kept = dice.sample(("elm=1", "elm=2"), 1 + dice.below(2))
+        return files(*sorted(kept), *dice.sample(("fir", "yew"), dice.below(2)))
+
+    root = past.commit(files())
+    fork = past.merge(past.commit(files("elm=1"), root), past.commit(files("elm=2"), root))
+    return described(past, past.merge(past.commit(answer(), fork), past.commit(answer(), fork)))
+
+
+def _answers_after_an_addition(dice: Dice) -> str:
+    """Merge two answers about the only string of a record, after somebody has appended another."""
+    past = Past()
+
+    def files(*trees: str) -> dict[str, str]:
+        return {"a.json": write_json([*map(_record, trees)], _ONE_LINE)}
+
+    other, old, added, *sides = dice.sample(_TREES, 5)
+    root = past.commit(files(other, old))
+    merge = past.merge(*(past.commit(files(other, side), root) for side in sides))
+    shown = json.loads(past.files(merge)["a.json"])
+    fork = past.go_on(merge, {"a.json": write_json([*shown, _record(added)], _ONE_LINE)})
+    answers = [past.commit(files(other, side, added), fork) for side in sides]
+    return described(past, past.merge(*answers))
+
+
 def _moved(dice: Dice, items: Sequence[Any], index: int) -> list[Any]:
     moved = list(items)
     moved.insert(dice.below(len(items)), moved.pop(index))
@@ -147,12 +183,65 @@ def _moved(dice: Dice, items: Sequence[Any], index: int) -> list[Any]:
 
 def _two_moves(dice: Dice) -> str:
     """Merge two moves, mostly of the same item. Sometimes a side also appends one."""
-    item = _any_form(dice, lambda tree: {"id": tree})
+    item = _any_form(dice, _with_id)
     base = dice.sample(_TREES[:-1], 5)
     index = dice.below(len(base))
     ours = _moved(dice, base, index) + [_TREES[-1]] * dice.below(2)
     theirs = _moved(dice, base, dice.below(len(base)) if dice.one_in(3) else index)
     return _merged([[*map(item, each)] for each in (base, ours, theirs)])
+
+
+def _shifted_records(dice: Dice, *, is_strict: bool) -> str:
+    """Merge one or two changes on each side: a record is moved, added, replaced or edited."""
+    item = dice.pick((_record, _record, _numbered, _with_id))
+    trees = dice.sample(_TREES, len(_TREES))
+    base = [item(trees.pop()) for _ in dice.times(2, 4)]
+
+    def changed() -> list[Any]:
+        side = list(base)
+        for _ in dice.times(1, 2):
+            way, at = dice.pick(("move", "add", "replace", "edit")), dice.below(len(side))
+            if way == "move":
+                side = _moved(dice, side, at)
+            elif way == "add":
+                side.insert(dice.below(len(side) + 1), item(dice.pick(trees[:3])))
+            elif way == "replace":
+                side = [*side[:at], *side[at + 1 :], item(trees.pop())]
+            else:
+                side[at] = side[at] | {"soil": "sand"}
+        return side
+
+    rules = rule_for("", "strict = true") if is_strict else _any_rule(dice)
+    return _merged([base, changed(), changed()], rules)
+
+
+def _swap_beside_a_replacement(dice: Dice) -> str:
+    """Merge a swap and an addition with a side that replaces a record, in a strict list."""
+    item = dice.pick((_record, _with_id))
+    *base, our_new, their_new = dice.sample(_TREES, 4)
+    ours, theirs = base[::-1], list(base)
+    ours.insert(dice.below(3), our_new)
+    theirs[dice.below(2)] = their_new
+    versions = [[*map(item, each)] for each in (base, ours, theirs)]
+    return _merged(versions, rule_for("", "strict = true"))
+
+
+def _edits_beside_a_move(dice: Dice) -> str:
+    """Merge two additions. One side also moves a record, and changes a string of another."""
+    *base, our_new, their_new = ({"tree": tree, "note": f"about {tree}"} for tree in _TREES[:6])
+    edited, moved = dice.sample(range(len(base)), 2)
+    ours = list(base)
+    ours[edited] = base[edited] | {"note": "sold"}
+    return _merged([base, [*_moved(dice, ours, moved), our_new], [*base, their_new]])
+
+
+def _sorted_versions(dice: Dice) -> str:
+    """Merge additions to a YAML list that is sorted by version, in which 1.10 is not 1.1."""
+    versions = ("1.1", "1.2", "1.9", "1.10", "1.11", "1.12", "1.13")
+    new = dice.sample(versions[2:-1], 3)
+    left_out = new, new[:1], new[1:]
+    texts = ["".join(f"- v: {v}\n" for v in versions if v not in each) for each in left_out]
+    return merged_as_written("a.yaml", texts)
 
 
 def _moves_over_virtual_base(dice: Dice) -> str:
@@ -251,5 +340,12 @@ FAMILIES: dict[str, tuple[Family, int]] = {
     "rewritten records": (_rewritten_records, 60),
     "strings that pass to another record": (_passed_strings, 30),
     "names of id fields": (_id_fields, 1),
+    "answered look-alikes": (_answered_lookalikes, 20),
+    "answers after an addition": (_answers_after_an_addition, 4),
+    "shifted records": (partial(_shifted_records, is_strict=False), 200),
+    "shifted records in a strict list": (partial(_shifted_records, is_strict=True), 200),
+    "swaps in a strict list": (_swap_beside_a_replacement, 40),
+    "edits beside a move": (_edits_beside_a_move, 30),
+    "sorted versions": (_sorted_versions, 20),
 }
 """Each family, with its number of merges."""

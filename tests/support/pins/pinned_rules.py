@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Sequence
 from typing import Any
 
+from support.generators.pasts import Past
 from support.pins.dice import Dice
 from support.pins.pinned_files import Family, merged_as_written, rule_for
+from support.pins.pinned_histories import described
 from support.pins.pinned_writers import write_json
 
 _STRINGS = (
@@ -62,6 +65,15 @@ def _sorted_lists(dice: Dice) -> str:
     return _merged([base, with_item(ours), with_item(theirs)], rule_for("", 'order = "sorted"'))
 
 
+def _sorted_numbers(dice: Dice) -> str:
+    """Merge numbers that are appended, and may fit the order of texts. Both sides may reverse."""
+    base = [10, 20, 30]
+    sides = [[*base, new] for new in dice.sample((4, 5, 40, 50, 100), 2)]
+    if dice.one_in(3):
+        sides = [sorted(side, reverse=True) for side in sides]
+    return _merged([base, *sides], rule_for("", 'order = "sorted"'))
+
+
 def _repeated_identities(dice: Dice) -> str:
     """Merge edits, additions and moves to another list, beside two records with one identity."""
     base = [{"pool": pool, "fee": fee, "size": 0} for fee, pool in enumerate("abbc")]
@@ -80,6 +92,29 @@ def _repeated_identities(dice: Dice) -> str:
 
     versions = [{"open": base, "closed": []}, edited(), edited()]
     return _merged(versions, rule_for("/*", 'identity = "pool"\nmoves = true'))
+
+
+def _rewritten_namesakes(dice: Dice) -> str:
+    """Merge two rewrites of records that have the same identity, in each kind of list."""
+    base = [{"pool": pool, "fee": fee, "size": fee} for fee, pool in enumerate("abb")]
+
+    def rewritten(number: int) -> list[Any]:
+        at = 1 + dice.below(2)
+        return [*base[:at], base[at] | {"fee": number, "size": number}, *base[at + 1 :]]
+
+    kind = dice.pick(("", "strict = true", 'order = "free"', 'order = "sorted"\nsort-by = "pool"'))
+    return _merged([base, rewritten(7), rewritten(8)], rule_for("", f'identity = "pool"\n{kind}'))
+
+
+def _invalid_rules(dice: Dice) -> str:
+    """Merge a counter in a history whose rules may have a setting that only old versions knew."""
+    setting = dice.pick(("", 'schema = "a.schema"', 'driver = "typing"'))
+    counter = rule_for("/n", 'merge = "counter"')
+    rules = f'version = 1\n[[file]]\npath = "*.md"\n{setting}\n{counter}'
+    past = Past()
+    root = past.commit({".pyvcs.toml": rules, "a.json": '{"n": 1}'})
+    heads = [past.go_on(root, {"a.json": json.dumps({"n": n})}) for n in (2, 3)]
+    return described(past, past.merge(*heads))
 
 
 def _null_maps(dice: Dice) -> str:
@@ -115,5 +150,8 @@ FAMILIES: dict[str, tuple[Family, int]] = {
     "repeated identities": (_repeated_identities, 80),
     "null maps": (_null_maps, 15),
     "built-in orders": (_built_in_orders, 2),
+    "sorted numbers": (_sorted_numbers, 20),
+    "rewritten records with one identity": (_rewritten_namesakes, 30),
+    "invalid rules": (_invalid_rules, 10),
 }
 """Each family, with its number of merges."""
