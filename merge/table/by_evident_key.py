@@ -93,6 +93,7 @@ class RowsByEvidentKey(RowsByContent):
         elif self._key and self._key.may_merge_columns():
             super().__init__(self._key.rows_with_merged_columns(), dialect, known=known)
             self._match_by_key(list(self.tables.base))
+            self._check_old_rows(self._key)
             self._check_new_rows(self._key)
             self._share_new_cells(self._key)
         else:
@@ -143,11 +144,24 @@ class RowsByEvidentKey(RowsByContent):
             [names[name] for names in new_names for name in names if name in self.doubtful]
         )
 
+    def _check_old_rows(self, key: _EvidentKey) -> None:
+        """Raise InvalidDocument if a row was matched with one that has the key of another row.
+
+        Pandas numbers the rows anew after a deletion, so that the next row looks like an edit.
+        """
+        base = self.tables.base
+        for side in self.tables.heads:
+            edited = [name for name in base if name in side and side[name] != base[name]]
+            keys = {key.key_of(side[name]): key.key_of(base[name]) for name in edited}
+            if any(new != old and key.is_old(new) for new, old in keys.items()):
+                raise InvalidDocument("the rows and their keys match differently")
+
     def _check_new_rows(self, key: _EvidentKey) -> None:
         """Put new rows with one key in conflict. Raises InvalidDocument if one may be an old row.
 
         A program that changes the columns often rewrites all cells, too, as pandas turns `008` into
-        `8`. A row that the other side has deleted would then come back as a new one.
+        `8`. A row that the other side has deleted would then come back as a new one, or under
+        the number of another row.
         """
         base, ours, theirs = self.tables
         our_rows, their_rows = (
@@ -155,7 +169,7 @@ class RowsByEvidentKey(RowsByContent):
             for side in (ours, theirs)
         )
         both_lack_an_old_row = bool(base.keys() - ours.keys() - theirs.keys())
-        if both_lack_an_old_row and (our_rows or their_rows):
+        if both_lack_an_old_row and (our_rows or their_rows or key.is_renumbered):
             raise InvalidDocument("a new row may be a deleted one")
         shared = filter(None, our_rows.keys() & their_rows.keys())
         pairs = ((our_rows[value], their_rows[value]) for value in shared)
@@ -183,6 +197,7 @@ class _EvidentKey:
     def __init__(self, texts: Versions[bytes], key: tuple[str, ...]) -> None:
         self._by_key = RowsByKey(texts, key)
         self._sources = self._by_key.sources
+        self.is_renumbered = self._by_key.is_renumbered
         [key_column] = self._sources.base.key
         self._key_index = self._by_key.columns.index(key_column)
         tables = self._by_key.tables.map(lambda rows: list(map(self._by_key.cells, rows.values())))
@@ -197,6 +212,8 @@ class _EvidentKey:
         base, ours, theirs = self._sources
         if ours.names == theirs.names:
             return False  # They differ in something else, such as their encoding.
+        if any(map(_has_a_name_as_a_value, self._sources)):
+            return False
         both_changed_the_header = base.names not in (ours.names, theirs.names)
         for side, other in ((ours, theirs), (theirs, ours)):
             # One edit of a cell would pass for a new column, which then replaces the other edit.
@@ -243,6 +260,10 @@ class _EvidentKey:
         """Return the key of a row that has the merged columns. That of a blank row is empty."""
         return _cell_at(self._by_key.cells(row), self._key_index)
 
+    def is_old(self, key: bytes) -> bool:
+        """Return whether a row of the base has a key."""
+        return RowName(key=(key,), values=(), number=0) in self._sources.base.rows
+
     def merge_cells(self, row: Versions[bytes]) -> bytes | None:
         """Return the merged row, or None if a cell is disputed or the row doesn't keep its key."""
         name = self._kept_key(row)
@@ -253,7 +274,7 @@ class _EvidentKey:
 
     def with_new_cells(self, row: Versions[bytes]) -> Versions[bytes] | None:
         """Fill in the columns that only one side has. Return None unless the row keeps its key."""
-        if not self._new_columns or self._by_key.is_renumbered:
+        if not self._new_columns or self.is_renumbered:
             return None
         name = self._kept_key(row)
         if name is None or self._by_key.row(name) != row:
@@ -278,9 +299,9 @@ class _EvidentKey:
     def _kept_key(self, row: Versions[bytes]) -> RowName | None:
         """Return the old key that both sides of a row have, unless the row contradicts it."""
         ours, theirs = map(self.key_of, row.heads)
-        name = RowName(key=(ours,), values=(), number=0)
-        if not all(row) or ours != theirs or name not in self._sources.base.rows:
+        if not all(row) or ours != theirs or not self.is_old(ours):
             return None
+        name = RowName(key=(ours,), values=(), number=0)
         if self._is_ragged(name):
             return None
         cells = self._by_key.row(name).map(self._by_key.cells)
@@ -359,6 +380,15 @@ def _passes_a_value(row: Versions[Cells], unique: Versions[_UniqueValues]) -> bo
 
 def _column_by_row(table: KeyedTable, column: Column) -> dict[RowName, Cells]:
     return {name: table.values(row, [column]) for name, row in table.rows.items()}
+
+
+def _has_a_name_as_a_value(table: KeyedTable) -> bool:
+    """Return whether a cell of the first row occurs again in its column, as data does."""
+    names = table.dialect.cells(table.header)
+    rows = map(table.dialect.cells, table.body)
+    return any(
+        name and name == cell for row in rows for name, cell in zip(names, row, strict=False)
+    )
 
 
 def _replaces_a_name(old: KeyedTable, new: KeyedTable) -> bool:

@@ -105,10 +105,35 @@ CONTRADICTED = {
         "wren,1,4,2|rook,1,1,1|kite,1,1,1|",
         "wren,3,1,2|rook,1,9,1|kite,1,1,1|",
     ),
+    "no header, no repeated value, and two edits of the first row": (
+        "wren,6,3,7|rook,1,2,9|kite,2,6,1|",
+        "wren,6,1,7|rook,1,2,9|kite,2,6,1|",
+        "wren,9,3,7|rook,1,2,9|kite,2,6,1|",
+    ),
+    "no header, no repeated value, and a column that seems replaced": (
+        "wren,6,5,8|rook,8,9,9|kite,5,9,2|",
+        "wren,6,5,4|rook,8,9,1|kite,5,9,2|",
+        "wren,6,5,8|rook,4,9,9|kite,5,9,2|",
+    ),
     "no header, and a repeated cell": (
         "wren,0,0|rook,0,0|",
         "wren,1,0|rook,0,0|",
         "wren,0,2|rook,0,0|",
+    ),
+    "no header, and another first row with a new column": (
+        "wren,no,,yes|rook,yes,,no|",
+        "wren,no,,yes|rook,yes,,yes|",
+        "rook,yes,,no,elm|wren,no,,yes,ash|",
+    ),
+    "a deleted row that the other side has renumbered, in other columns": (
+        "no,a,b,c,d|1,9,,ash,0|2,8,,box,9|3,9,,elm,8|4,9,,fir,4|5,1,x,oak,1|",
+        "no,a,b,c,d|1,9,,ash,0|2,8,,box,9|3,9,,elm,8|4,9,,fir,4|",
+        "no,a,c,d,b|1,1,oak,9,x|2,9,ash,0,|3,8,box,8,|4,9,elm,4,|",
+    ),
+    "two deletions that pandas has numbered alike, in other columns": (
+        ",a,b,c,d|1,0,,ash,4|2,8,x,box,7|3,6,,elm,5|",
+        ",b,c,d|1,,box,7|2,,elm,5|",
+        ",a,b,c,d|1,0,,ash,4|2,6,,elm,5|",
     ),
     "the index of pandas": (",m,n|0,1,1|1,1,1|", ",m,n|0,1,1|1,2,1|", ",m,n|0,1,1|1,1,2|"),
 }

@@ -241,6 +241,36 @@ def _replaced_column(dice: Dice) -> str:
     return _merged(dice, table, [rename, dice.pick((_edit_stock, _edit_stock, _edit_price))])
 
 
+def _doubtful_columns(dice: Dice) -> str:
+    """Merge other columns where the first row is data, or where a deleted row has a new number."""
+    tables = dice.pick(
+        (
+            (
+                ",a,b,c,d|1,0,,ash,4|2,8,x,box,7|3,6,,elm,5|",
+                ",b,c,d|1,,box,7|2,,elm,5|",
+                ",a,b,c,d|1,0,,ash,4|2,6,,elm,5|",
+            ),
+            (
+                "wren,6,3,7|rook,1,2,9|kite,2,6,1|",
+                "wren,6,1,7|rook,1,2,9|kite,2,6,1|",
+                "wren,9,3,7|rook,1,2,9|kite,2,6,1|",
+            ),
+            (
+                "wren,6,5,8|rook,8,9,9|kite,5,9,2|",
+                "wren,6,5,4|rook,8,9,1|kite,5,9,2|",
+                "wren,6,5,8|rook,4,9,9|kite,5,9,2|",
+            ),
+            ("a,no,,yes|b,yes,,no|", "a,no,,yes|b,yes,,yes|", "b,yes,,no,e|a,no,,yes,f|"),
+            (
+                "no,a,b,c,d|1,9,,ash,0|2,8,,box,9|3,9,,elm,8|4,9,,fir,4|5,1,x,oak,1|",
+                "no,a,b,c,d|1,9,,ash,0|2,8,,box,9|3,9,,elm,8|4,9,,fir,4|",
+                "no,a,c,d,b|1,1,oak,9,x|2,9,ash,0,|3,8,box,8,|4,9,elm,4,|",
+            ),
+        )
+    )
+    return merged_as_written("t.csv", [table.replace("|", "\n") for table in tables])
+
+
 FAMILIES: dict[str, tuple[Family, int]] = {
     "cells by an evident key": (_cells, 15),
     "columns by an evident key": (_columns, 80),
@@ -256,5 +286,6 @@ FAMILIES: dict[str, tuple[Family, int]] = {
     "tables that a program has rewritten": (_rewritten_by_a_program, 30),
     "renumbered rows": (_renumbered_rows, 30),
     "replaced columns": (_replaced_column, 40),
+    "doubtful columns": (_doubtful_columns, 30),
 }
 """Each family, with its number of merges."""
