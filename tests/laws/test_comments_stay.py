@@ -140,3 +140,19 @@ def test_each_comment_is_still_at_its_item(name: str) -> None:
 
     check()
     assert seen["clean, with a new comment"] > seen["merges"] / 3
+
+
+@pytest.mark.parametrize(
+    ("path", "top", "item"),
+    [(b"a.toml", "a = 1\n\n", '[[x]]\nv = "%s"\n'), (b"a.yaml", "x:\n", "- v: %s\n")],
+    ids=["array of tables", "dashes"],
+)
+@pytest.mark.parametrize("lists", ["bc c abc ac", "bdf df bndf ndf", "bc abc bcd abcd"])
+def test_a_heading_that_both_sides_leave_on_top_stays_there(
+    path: bytes, top: str, item: str, lists: str
+) -> None:
+    base, ours, theirs, merged = (
+        (top + "# Servers\n" + "".join(item % name for name in names)).encode()
+        for names in lists.split()
+    )
+    assert merge_file(path, base=base, ours=ours, theirs=theirs).value == merged

@@ -61,6 +61,17 @@ def _commented_items(layouts: tuple[_Layout, ...], dice: Dice) -> str:
     return merged_as_written(layout.path, texts)
 
 
+def _heading(dice: Dice) -> str:
+    """Merge changes at the top of a list below a comment, which its last item may repeat."""
+    path, top, item = dice.pick(
+        (("a.toml", "a = 1\n", '[[x]]\nid = "{}"\n'), ("a.yaml", "x:\n", "- id: {}\n"))
+    )
+    last = dice.pick(("", "", "# all\n")) + item.format("z")
+    versions = "bd", dice.pick(("d", "abd", "bde")), dice.pick(("bcd", "fbd", "bdg"))
+    texts = [f"{top}# all\n{''.join(map(item.format, names))}{last}" for names in versions]
+    return merged_as_written(path, texts)
+
+
 def _white_space(dice: Dice) -> str:
     """Merge changes of a comment, of the white space in and around it, and of its value."""
     path, document = dice.pick(
@@ -92,5 +103,6 @@ FAMILIES: dict[str, tuple[Family, int]] = {
     "white space and comments": (_white_space, 60),
     "toml times": (_toml_times, 30),
     "comments above tables": (partial(_commented_items, _ABOVE_TABLES), 30),
+    "headings of lists": (_heading, 40),
 }
 """Each family, with its number of merges."""
