@@ -70,11 +70,10 @@ def print_next_step(
     from pyvcs.conflicts.describe import suggestions_for  # It loads the merge engine.
 
     # A suggestion may take a merge of values, so only those that we print are worked out.
-    first = list(islice(conflicts, MAX_SUGGESTIONS))
-    suggestions = suggestions_for(replica, first)
+    suggestions = suggestions_for(replica, list(islice(conflicts, MAX_SUGGESTIONS)))
     for conflict, suggestion in suggestions.items():
         info(suggested_line(location_text(conflict.path, conflict.pointer), suggestion))
-    info(conflict_hint(replica, conflicts, has_suggestions=len(suggestions) == len(first)))
+    info(conflict_hint(replica, conflicts, suggestions))
 
 
 def merged_edits_line(paths: Collection[bytes], conflict_files: Collection[bytes]) -> str:

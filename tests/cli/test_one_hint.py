@@ -81,6 +81,7 @@ DISPUTES = {
     "binary": BINARY,
     "a lock file": LOCK,
     "a suggestion": RAISED,
+    "a guess": Dispute.at("menu.json", '{"soup": "%s"}\n', "a b c|a b x|y b c", EDIT),
     "lines and a suggestion": LINES.beside(RAISED),
     "lines and a deletion": LINES.beside(DELETED),
     "lines and a binary file": LINES.beside(BINARY),
@@ -212,6 +213,15 @@ def test_a_lock_file_in_conflict_comes_first(tmp_path: Path, other: Dispute) -> 
 def test_you_see_a_suggestion_before_you_accept_it(tmp_path: Path) -> None:
     _, printed = between_branches("merge", tmp_path, RAISED)
     assert 'package.json at /dependencies/tides: suggested higher-version: "^2.0.0"' in printed
+
+
+def test_you_are_not_told_to_accept_suggestions_that_were_not_shown(tmp_path: Path) -> None:
+    base, ours, theirs = (
+        json.dumps({"dependencies": {f"p{n}": version for n in range(11)}}, indent=1)
+        for version in ("1.0.0", "2.0.0", "1.4.0")
+    )
+    dispute = Dispute.about("package.json", base=base, ours=ours, theirs=theirs, words=EDIT)
+    assert EDIT in only_hint(between_branches("merge", tmp_path, dispute).printed)
 
 
 def test_a_stop_still_names_a_lock_file_that_needs_an_update(tmp_path: Path) -> None:

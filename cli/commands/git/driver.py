@@ -163,7 +163,7 @@ def _conflict_hint(path: bytes, result: MergedForGit) -> str:
         step = "edit the file until it has what you want of each side"
     return stop_hint(
         [path],
-        has_suggestions=all(conflict.suggestion for conflict in result.merged.conflicts),
+        suggestions=[conflict.suggestion for conflict in result.merged.conflicts],
         take_side=lambda lock_file: f"git checkout HEAD -- {path_argument(lock_file)}",
         by_hand=f"{step}, then run `git add {path_argument(path)}`",
     )
