@@ -152,19 +152,36 @@ def _differences(values: Sequence[Any]) -> list[list[Span]] | None:
     types = {type(value) for value in values}
     if types not in ({dict}, {list}):
         return None
-    return list(differing_spans(values))
+    differences = list(differing_spans(values))
+    if _has_moved_member(values, differences):
+        # With a block at each of its positions, a choice of sides could lose or double it.
+        ends = zip(differences[0], differences[-1], strict=True)
+        return [[first._replace(stop=last.stop) for first, last in ends]]
+    return differences
+
+
+def _has_moved_member(containers: Sequence[Any], differences: Sequence[Sequence[Span]]) -> bool:
+    """Return whether ours and theirs have the same member where they differ."""
+    _, ours, theirs = (
+        {member for span in spans for member in members[span.start : span.stop]}
+        for members, *spans in zip(_comparable(containers), *differences, strict=True)
+    )
+    return not ours.isdisjoint(theirs)
+
+
+def _comparable(containers: Sequence[Any]) -> Iterator[list[tuple[str | None, object]]]:
+    """Yield the members of each container in a form that can be hashed."""
+    keys = ValueKeys()
+    for container in containers:
+        if isinstance(container, dict):
+            yield [(key, keys.of(value)) for key, value in container.items()]
+        else:
+            yield [(None, keys.of(value)) for value in container]
 
 
 def differing_spans(containers: Sequence[Any]) -> Iterator[list[Span]]:
     """Yield the spans in base, ours and theirs of the members in which ours and theirs differ."""
-    keys = ValueKeys()
-
-    def comparable(container: Any) -> list[tuple[str | None, object]]:
-        if isinstance(container, dict):
-            return [(key, keys.of(value)) for key, value in container.items()]
-        return [(None, keys.of(value)) for value in container]
-
-    base, ours, theirs = map(comparable, containers)
+    base, ours, theirs = _comparable(containers)
     spans = [Span((), 0, 0)] * 3
     for chunk in diff3(base=base, ours=ours, theirs=theirs).chunks:
         runs = zip(spans, (chunk.base, chunk.ours, chunk.theirs), strict=True)
