@@ -65,7 +65,10 @@ SIDES = WRITTEN | {
     "order": (steps("lint", "test"), steps("test", "lint")),
     "order of keys": (exports("a", "b"), exports("b", "a")),
 }
-"""What the sides of the conflict are."""
+"""What `resolve` takes for each side."""
+
+IN_BLOCKS = SIDES | {"order": WRITTEN["order"]}
+"""What the sides between the markers are."""
 
 each_kind = pytest.mark.parametrize("kind", sweep(list(WRITTEN), quick=2))
 each_side = pytest.mark.parametrize("side", ["ours", "theirs"])
@@ -75,8 +78,8 @@ def text(changes: dict[str, Any]) -> str:
     return json.dumps(BASE | changes, indent=1) + "\n"
 
 
-def side_of(kind: str, side: str) -> dict[str, Any]:
-    ours, theirs = SIDES[kind]
+def side_of(kind: str, side: str, sides: dict[str, Any] = SIDES) -> Any:
+    ours, theirs = sides[kind]
     return ours if side == "ours" else theirs
 
 
@@ -126,7 +129,79 @@ def test_what_you_keep_by_hand_is_committed(tmp_path: Path, kind: str, side: str
     terminal = stopped(tmp_path, *WRITTEN[kind])
     while blocks(terminal):
         keep(terminal, side)
-    assert committed(terminal) == text(side_of(kind, side))
+    assert committed(terminal) == text(side_of(kind, side, IN_BLOCKS))
+
+
+@pytest.mark.parametrize("note", ["old", "new"])
+def test_keeping_both_sides_of_an_order_doubles_no_item(tmp_path: Path, note: str) -> None:
+    ours, theirs = ({"steps": [f"{name}1", "fetch", f"{name}2", name, "ship"]} for name in "ab")
+    terminal = stopped(tmp_path, ours, theirs)
+    edit(terminal, "old", note)
+    terminal.run("resolve", "net.json", "--theirs")
+    after_theirs = ["b1", "a1", "fetch", "b2", "b", "a2", "a", "ship"]
+    assert terminal.read("net.json") == text({"steps": after_theirs, "note": note})
+    terminal.run("undo")
+    while blocks(terminal):
+        keep(terminal, "theirs", "ours")
+    assert committed(terminal) == text({"steps": after_theirs, "note": note})
+
+
+@each_side
+def test_a_side_of_an_order_has_the_items_that_both_added(tmp_path: Path, side: str) -> None:
+    terminal = stopped(tmp_path, *SIDES["order"])
+    keep(terminal, side)
+    assert committed(terminal) == text(side_of("order", side))
+
+
+def yaml_stop(folder: Path, *, base: str, ours: str, theirs: str) -> Terminal:
+    terminal = Terminal.init(folder)
+    terminal.commit("base", {"a.yaml": base})
+    terminal.run("switch", "-c", "topic")
+    terminal.commit("theirs", {"a.yaml": theirs})
+    terminal.run("switch", "main")
+    terminal.commit("ours", {"a.yaml": ours})
+    assert terminal.run("merge", "topic", check=False).code == CONFLICTS
+    return terminal
+
+
+def test_an_item_that_moved_is_in_one_block(tmp_path: Path) -> None:
+    base, ours, theirs = (
+        "".join(f"- {name}\n" for name in names) for names in ("deaghf", "deafhz", "dezaghf")
+    )
+    terminal = yaml_stop(tmp_path, base=base, ours=ours, theirs=theirs)
+    pieces = parse_conflicts(terminal.read("a.yaml").encode())
+    [block] = [piece for piece in pieces if isinstance(piece, ConflictText)]
+    assert b"- f" in block.ours
+    assert b"- f" in block.theirs
+
+
+@pytest.mark.parametrize("marker", ["<<<<<<<", "======="])
+@pytest.mark.parametrize(
+    "versions", [("1", "2", "3"), ("a b c d", "b c a d", "b c d a")], ids=["value", "order"]
+)
+def test_a_comment_that_you_type_into_a_side_is_not_dropped(
+    tmp_path: Path, versions: tuple[str, ...], marker: str
+) -> None:
+    base, ours, theirs = (
+        "".join(
+            f"- {{id: {name}}}\n" if name.isalpha() else f"n: {name}\n" for name in names.split()
+        )
+        for names in versions
+    )
+    terminal = yaml_stop(tmp_path, base=base, ours=ours, theirs=theirs)
+    terminal.write("a.yaml", re.sub(f"({marker}.*\n)", r"\1# typed\n", terminal.read("a.yaml")))
+    terminal.run("resolve", "a.yaml", "--theirs", check=False)
+    assert "# typed" in terminal.read("a.yaml")
+
+
+@each_side
+def test_the_comments_of_the_writers_are_no_edit_of_yours(tmp_path: Path, side: str) -> None:
+    ours, theirs = "a: 0\nl:\n# by us\n- 1\n- 2\n", "a: 0\nl:\n  # by them\n  k: 1\n"
+    terminal = yaml_stop(tmp_path, base="a: 0\nl: 0\n", ours=ours, theirs=theirs)
+    assert terminal.read("a.yaml").count("# by") == 2
+    terminal.write("a.yaml", terminal.read("a.yaml").replace("a: 0", "a: 1 # typed"))
+    terminal.run("resolve", "a.yaml", f"--{side}")
+    assert "a: 1 # typed" in terminal.read("a.yaml")
 
 
 def test_you_can_keep_both_lookalikes_by_hand_and_change_one(tmp_path: Path) -> None:
@@ -219,12 +294,6 @@ def test_the_other_conflicts_keep_their_markers(tmp_path: Path, first: int, note
 
 
 def test_a_hidden_side_is_spelled_as_its_writer_did(tmp_path: Path) -> None:
-    terminal = Terminal.init(tmp_path)
-    terminal.commit("base", {"a.yaml": "land: DE\n"})
-    terminal.run("switch", "-c", "topic")
-    terminal.commit("theirs", {"a.yaml": "land: 'NO'\n"})
-    terminal.run("switch", "main")
-    terminal.commit("ours", {"a.yaml": "land: [SE]\n"})
-    terminal.run("merge", "topic", check=False)
+    terminal = yaml_stop(tmp_path, base="land: DE\n", ours="land: [SE]\n", theirs="land: 'NO'\n")
     [block] = parse_conflicts(terminal.read("a.yaml").encode())
     assert block == ConflictText(b"land: DE\n", b"land: [SE]\n", b"land: 'NO'\n")
