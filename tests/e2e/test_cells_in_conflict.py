@@ -166,6 +166,19 @@ def test_a_side_is_refused_once_its_column_is_gone(tmp_path: Path) -> None:
     assert table_of(bob) == "id,name|a,ash|b,box|c,elm|"
 
 
+@pytest.mark.parametrize("rules", [RULES, "version = 1"], ids=["declared", "guessed"])
+@pytest.mark.parametrize("side", ["--ours", "--theirs"])
+def test_a_row_that_you_append_gets_the_columns_of_the_side_that_you_take(
+    tmp_path: Path, side: str, rules: str
+) -> None:
+    # She has removed the column that he edits.
+    bobs, anns = "id,price,name|a,7,ash|b,2,box|c,3,elm|", "id,name|a,ash|b,box|c,elm|"
+    _, bob = in_conflict(tmp_path, anns=anns, bobs=bobs, rules=rules)
+    commit(bob, table_of(bob) + ("d,,fir|" if table_of(bob) == bobs else "d,fir|"))
+    bob.run("resolve", "t.csv", side)
+    assert table_of(bob) == (bobs + "d,,fir|" if side == "--ours" else anns + "d,fir|")
+
+
 def test_an_arriving_side_is_yours_although_it_has_their_new_column(tmp_path: Path) -> None:
     wider = NEW_COLUMNS["added"]
     ann, _ = in_conflict(tmp_path, anns=BASE.replace("1", "7"), bobs=wider % 8, rules="version = 1")
