@@ -43,13 +43,19 @@ def _may_ask(merge: RowMerge, disputed: Tokens) -> bool:
     our_header, their_header, old_header, *_ = merge.headers
     if not has_id_as_key(merge) or disputed:
         return True
+    old = set(old_header)
+    replaces_a_name = any(old - set(new) and set(new) - old for new in (our_header, their_header))
+    if replaces_a_name and old_header not in (our_header, their_header):
+        return True  # This might be an edit of the first row, in a table without a header.
+    return writes_in_a_lost_column(merge)
+
+
+def writes_in_a_lost_column(merge: RowMerge) -> bool:
+    """Return whether a side wrote in a column that the other one has removed, or seems to have."""
+    our_header, their_header, old_header, *_ = merge.headers
     ours, theirs, base, *_ = merge.inputs
-    is_changed_by_both = old_header not in (our_header, their_header)
     for header, side, other in ((our_header, ours, theirs), (their_header, theirs, ours)):
-        gone = set(old_header) - set(header)
-        if is_changed_by_both and gone and set(header) - set(old_header):
-            return True  # This might be an edit of the first row, in a table without a header.
-        for column in map(column_of, gone):
+        for column in map(column_of, set(old_header) - set(header)):
             # A column with a new name and new values may be another one.
             seems_removed = column not in map(column_of, header) or _has_written(side, base, column)
             if seems_removed and _has_written(other, base, column):

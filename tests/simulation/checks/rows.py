@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections import Counter
 
 from pyvcs.objects.oid import Oid
-from simulation.checks.columns import check_columns, has_id_as_key
+from simulation.checks.columns import check_columns, has_id_as_key, writes_in_a_lost_column
 from simulation.contents import STOCK, WORDS, Row, Tokens, tokens
 from simulation.row_merges import RowMerge, ids_of, row_merges, unique_ids_of
 from simulation.versions import Version, Versions, ancestors, merge_bases
@@ -97,6 +97,8 @@ def _doubtful_ids(merge: RowMerge, disputed: Tokens) -> set[str]:
         return set()
     if any(question.has_several_items for question in merge.earlier_questions):
         return merge.ids  # A later change becomes a part of a side.
+    if not merge.location.key and writes_in_a_lost_column(merge):
+        return merge.ids  # The table merges by lines, where a new header may well be clean.
     if merge.location.key == WORDS:
         # As in diff3, a deletion or an edit conflicts with any change next to it.
         return merge.ids if _lookalikes(merge) or not _only_adds(merge) else set()
