@@ -88,7 +88,10 @@ def _disputed_since_fork(versions: Versions, ours: Oid, theirs: Oid) -> Tokens:
     since_fork = ancestors(versions, [ours]) ^ ancestors(versions, [theirs])
     seen = [*(versions[oid] for oid in since_fork), *merge_bases(versions, ours, theirs)]
     seen += filter(None, map(versions.started_from, since_fork))
-    return Tokens().union(*(each.about for version in seen for each in version.questions))
+    questions = [each for version in seen for each in version.questions]
+    # A string is its own id, so `resolve --base` would look like the addition of another item.
+    old_strings = (each.base for each in questions if each.kind == "value" and len(each.base) == 1)
+    return Tokens().union(*(each.about for each in questions), *old_strings)
 
 
 def _doubtful_ids(merge: RowMerge, disputed: Tokens) -> set[str]:
