@@ -12,7 +12,6 @@ from functools import cache, cached_property
 from pyvcs.merge.conflicts.conflict import ConflictHunk, TableCause
 from pyvcs.merge.table.balance import breaks_a_balance
 from pyvcs.merge.table.by_content import RowsByContent
-from pyvcs.merge.table.by_evident_key import evident_key
 from pyvcs.merge.table.dialect import Cells, Table, changed_columns, dialect_of, read_rows
 from pyvcs.merge.table.row_order import merge_row_order
 from pyvcs.merge.versions import Versions
@@ -56,15 +55,11 @@ class TableCauses:
         changed_by_both = changed_columns(old, ours) & changed_columns(old, theirs)
         if changed_by_both & changed_columns(ours, theirs):
             return TableCause.SAME_ROW
-        return TableCause.REPLACED_ROW if self._has_evident_key else TableCause.NO_KEY
+        return TableCause.REPLACED_ROW
 
     @cached_property
     def _header(self) -> Cells:
         return self._dialect.values(self._dialect.rows(self._texts.ours)[0])
-
-    @cached_property
-    def _has_evident_key(self) -> bool:
-        return bool(evident_key(*self._texts))
 
     def _rows(self, text: bytes) -> list[Cells]:
         return list(map(self._dialect.values, self._dialect.rows(text))) if text else []

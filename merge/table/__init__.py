@@ -2,20 +2,17 @@
 
     1. Read   dialect.py       finds rows and cells, and keyed_table.py their keys and columns
     2. Match  by_key.py        gives a row one name in all versions, and by_content.py without a key
-    3. Merge  matched_rows.py  takes each row from the side that changed it; with a key, each cell
+    3. Merge  matched_rows.py  takes each row from the side that changed it, by_key.py each cell
     4. Order  row_order.py     orders the names, which never conflicts
     5. Check  balance.py       objects to a wrong running total; without a key, also row_checks.py
     6. Write  merge_table.py   returns chunks of lines, in which a conflict is one row
 
-If rows that match by content conflict, or the headers differ, by_evident_key.py looks for a key
-that nobody has declared, and merges the cells and columns by it. All checks still run.
+Without a key, without_key.py matches and checks the rows by their values in the columns that all
+versions have. Columns and cells then merge as with a key.
 
 If step 1 or 5 objects, a table with a key merges without it, and needs a review. One without a key
 merges by lines, and moved_rows.py makes sure that choosing a side neither drops nor doubles a row.
 
 While conflicts are open, merge/conflicts/row_hunks.py finds their rows, and merge/tree/open/rows.py
 runs the same steps, but merges those rows with all their sides.
-
-Why cells only with a key? Without one, it is a guess which row an edited row was. A wrong guess
-about whole rows misplaces one. A wrong guess about cells would write a row that nobody meant.
 """

@@ -33,6 +33,7 @@ ENOUGH_ROWS = 20
 """In fewer rows, the values of a column often differ by chance."""
 
 DATE_OR_TIME = re.compile(rb"\d{4}-\d\d\b|\d\d?[-/:]\d\d?\b|\d{4}/\d|\d\d?\.\d\d?\.\d{4}")
+LETTER = re.compile(rb"[A-Za-z\x80-\xff]")
 
 _GROUPS_OF_CELLS = (slice(1), slice(2), slice(3), slice(-1), slice(1, None))
 """What may identify an edited row: its first one to three cells, or all but its last or first."""
@@ -140,9 +141,14 @@ class RowsByContent(MatchedRows):
         def patterns() -> set[tuple[int, bytes]]:
             return {pattern for row in missing for pattern in _without_one_cell(row)}
 
+        @cache
+        def has_names(column: int) -> bool:
+            values = {b"".join(self.cells(row)[column : column + 1]) for row in self._base}
+            return len(values) == len(self._base) and all(map(LETTER.search, values))
+
         def is_plausible(part: slice, old: Cells, new: Cells) -> bool:
             if part.start and not _are_alike(old, new):  # Later cells are often equal by chance.
-                return False
+                return has_names(part.start) and not has_names(0)
             if part.stop == 1 or sum(map(ne, old, new)) <= 1:
                 return True
             return patterns().isdisjoint(_without_one_cell(new))  # or another row fits better

@@ -20,8 +20,10 @@ from pyvcs.merge.sequence.merge_order import merge_order
 from pyvcs.merge.table.dialect import (
     Cells,
     differ_in_encoding,
+    is_respelled,
     row_ending,
     unquoted,
+    with_newest_spelling,
     with_one_row_ending,
 )
 from pyvcs.merge.table.keyed_table import (
@@ -36,35 +38,43 @@ from pyvcs.merge.text.lines import merge_setting
 from pyvcs.merge.versions import Versions
 
 
-class RowsByKey(MatchedRows):
-    """Matches the `sources`, which keep their own columns. Raises InvalidDocument if it can't."""
+class RowsAndColumns(MatchedRows):
+    """Merges the columns of the `sources`, whose rows have names. Raises InvalidDocument."""
 
-    def __init__(self, texts: Versions[bytes], key: Sequence[str]) -> None:
-        self.sources = tables = _read_tables(texts, key)
+    def __init__(self, tables: Versions[KeyedTable]) -> None:
+        self.sources = tables
         super().__init__(tables.base.dialect)
         self.columns = _merge_columns(tables)
-        old = set(tables.base.columns) - set(tables.base.key)
-        self.old_columns = [column for column in self.columns if column in old]
-        self._has_same_columns = all(table.columns == self.columns for table in tables)
         self.header = self._merge_header()
         self.tables = tables.map(self._with_merged_columns)
-        self.doubtful.update(_doubtful_rows(tables, self.columns))
-        shifted = [self._shifted_rows(side) for side in tables.heads]
-        self.is_renumbered = any(shifted)
-        """Whether a key has passed to another row, which must not get the old row's edits."""
-        for names, (side, other) in zip(shifted, permutations(tables.heads), strict=True):
-            if self._is_disputed_shift(names, side, other):
-                self.doubtful.update(names)
-        self._merged = cache(self._merge_row)
+        base, ours, theirs = tables.map(lambda table: set(table.columns))
+        self.new_columns = (ours ^ theirs) - base
+        self._filled = {c for c in self.new_columns if any(t.fills(c) for t in tables.heads)}
 
-    def merged(self, name: Hashable) -> tuple[bytes, bytes]:
-        """Return the row with our side and with theirs. Both have the cells that did merge."""
-        row = self.row(name)
-        is_simple = self._has_same_columns and len(set(row)) < 3
-        return super().merged(name) if is_simple or not any(row.heads) else self._merged(name)
+    def as_written(self, name: Hashable) -> Versions[bytes]:
+        """Return a row with the columns of each version, or b"" where it is missing."""
+        return self.sources.map(lambda table: table.rows.get(name, b""))
+
+    def levelled(self, name: Hashable, *, is_sure: bool) -> Versions[bytes]:
+        """Give all versions of an old row its new spellings and columns, which are no edits of it.
+
+        But if a side deleted the row, a remark in a mostly empty column does count as an edit.
+        """
+        rows = self.row(name)
+        given = (self.new_columns if all(rows) else self._filled) if is_sure else ()
+        written = list(map(KeyedTable.cells, self.sources, self.as_written(name)))
+        old = [Versions(*(cells.get(column, b"") for cells in written)) for column in self.columns]
+        new = [
+            [max(cells)] * 3 if column in given else with_newest_spelling(cells)
+            for column, cells in zip(self.columns, old, strict=True)
+        ]
+        if new == old:
+            return rows
+        joined = map(self.dialect.delimiter.join, zip(*new, strict=True))
+        return Versions(*(row and j + row_ending(row) for row, j in zip(rows, joined, strict=True)))
 
     def _merge_header(self) -> bytes:
-        ours, theirs = self._merge_cells(self.sources.map(lambda table: table.header))
+        ours, theirs = self.merge_cells(self.sources.map(lambda table: table.header))
         names = self.dialect.cells(ours)
         is_doubled = len(set(names)) < len({name for name, _ in self.columns})
         if is_doubled or names != self.dialect.cells(theirs):
@@ -74,25 +84,7 @@ class RowsByKey(MatchedRows):
     def _with_merged_columns(self, table: KeyedTable) -> NamedRows:
         return {name: self.rewritten(table, row) for name, row in table.rows.items()}
 
-    def _merge_row(self, name: Hashable) -> tuple[bytes, bytes]:
-        """Merge by cells if both sides surely have this very row, and otherwise as a whole."""
-        assert isinstance(name, RowName)
-        rows = self.sources.map(lambda table: table.rows.get(name, b""))
-        is_guessed = name.values and any(name.key)  # among the rows of a repeated key
-        if all(map(bytes.strip, rows.heads)) and not (self.is_renumbered or is_guessed):
-            mine, yours = self._merge_cells(rows)
-            if rows.base or mine == yours:
-                return mine, yours
-        whole = self.row(name)
-        values = Versions(
-            *(
-                row and t.values(row, self.columns)
-                for t, row in zip(self.sources, rows, strict=True)
-            )
-        )
-        return whole.heads if name in self.doubtful else _merged(whole, values)
-
-    def _merge_cells(self, rows: Versions[bytes]) -> tuple[bytes, bytes]:
+    def merge_cells(self, rows: Versions[bytes]) -> tuple[bytes, bytes]:
         """Return the row with our value in each disputed cell, and the row with theirs."""
         base, ours, theirs = map(KeyedTable.cells, self.sources, rows)
         pairs = []
@@ -101,6 +93,9 @@ class RowsByKey(MatchedRows):
             if cells.ours == cells.theirs:
                 pairs.append(cells.heads)
                 continue
+            if not rows.base and any(is_respelled(*pair) for pair in permutations(cells.heads)):
+                cells = Versions(b"", *[max(cells.heads)] * 2)  # Two programs wrote one new row.
+            cells = with_newest_spelling(cells)
             values: Versions[object] = cells.map(unquoted)
             if not rows.base and column in ours and column in theirs:
                 values = values._replace(base=None)  # Two new rows may be about different things.
@@ -116,6 +111,54 @@ class RowsByKey(MatchedRows):
         cells = table.cells(row)
         in_order = (cells.get(column, b"") for column in self.columns)
         return self.dialect.delimiter.join(in_order) + row_ending(row)
+
+
+class RowsByKey(RowsAndColumns):
+    """Matches rows by their `key`. Raises InvalidDocument if it can't."""
+
+    def __init__(self, texts: Versions[bytes], key: Sequence[str]) -> None:
+        tables = read_tables(texts, key)
+        match_rows(*tables)
+        super().__init__(tables)
+        old = set(tables.base.columns) - set(tables.base.key)
+        self.old_columns = [column for column in self.columns if column in old]
+        self._has_same_columns = all(table.columns == self.columns for table in tables)
+        self.doubtful.update(_doubtful_rows(tables, self.columns))
+        shifted = [self._shifted_rows(side) for side in tables.heads]
+        self.is_renumbered = any(shifted)
+        """Whether a key has passed to another row, which must not get the old row's edits."""
+        for names, (side, other) in zip(shifted, permutations(tables.heads), strict=True):
+            if self._is_disputed_shift(names, side, other):
+                self.doubtful.update(names)
+        self._merged = cache(self._merge_row)
+
+    def merged(self, name: Hashable) -> tuple[bytes, bytes]:
+        """Return the row with our side and with theirs. Both have the cells that did merge."""
+        row = self.row(name)
+        is_simple = self._has_same_columns and len(set(row)) < 3
+        return super().merged(name) if is_simple or not any(row.heads) else self._merged(name)
+
+    def _merge_row(self, name: Hashable) -> tuple[bytes, bytes]:
+        """Merge by cells if both sides surely have this very row, and otherwise as a whole."""
+        assert isinstance(name, RowName)
+        rows = self.as_written(name)
+        is_guessed = name.values and any(name.key)  # among the rows of a repeated key
+        if all(map(bytes.strip, rows.heads)) and not (self.is_renumbered or is_guessed):
+            mine, yours = self.merge_cells(rows)
+            if rows.base or mine == yours:
+                return mine, yours
+        if rows.base and not all(rows) and name not in self.doubtful:
+            old, *heads = self.levelled(name, is_sure=not self.is_renumbered)
+            if old in heads:
+                return b"", b""
+        whole = self.row(name)
+        values = Versions(
+            *(
+                row and t.values(row, self.columns)
+                for t, row in zip(self.sources, rows, strict=True)
+            )
+        )
+        return whole.heads if name in self.doubtful else _merged(whole, values)
 
     def _values(self, table: KeyedTable, names: Iterable[RowName]) -> set[tuple[RowName, Cells]]:
         """Return those of some rows that a version has, each with its values beside the key."""
@@ -153,7 +196,8 @@ class RowsByKey(MatchedRows):
         return {name for name, cells in before ^ after if cells in passed}
 
 
-def _read_tables(texts: Versions[bytes], key: Sequence[str]) -> Versions[KeyedTable]:
+def read_tables(texts: Versions[bytes], key: Sequence[str] = ()) -> Versions[KeyedTable]:
+    """Return the versions with one line ending. Raises InvalidDocument unless they fit."""
     if differ_in_encoding(texts.heads):
         raise InvalidDocument("the sides have different encodings")
     ours, theirs = (KeyedTable(text, key) for text in texts.heads)
@@ -165,7 +209,6 @@ def _read_tables(texts: Versions[bytes], key: Sequence[str]) -> Versions[KeyedTa
     rows = with_one_row_ending(tables.map(lambda table: [table.header, *table.body]))
     for table, version in zip(tables, rows, strict=True):
         table.header, *table.body = version
-    match_rows(*tables)
     return tables
 
 
@@ -185,11 +228,14 @@ def _merge_columns(tables: Versions[KeyedTable]) -> list[Column]:
     dropped = set(base) - (set(ours) & set(theirs))
     if dropped.difference(ours, theirs) and (set(ours) ^ set(theirs)).difference(base):
         raise InvalidDocument("both sides removed or replaced a column")
-    for side in tables.heads:
+    for side, other in permutations(tables.heads):
         check_column_names(tables.base, side)
         lost = dropped.intersection(side.columns)
-        for name, row in side.rows.items() if lost else ():
-            if side.values(row, lost) != tables.base.values(tables.base.rows.get(name, b""), lost):
+        # A new row loses its cell with the column, unless that may live on under another name.
+        names = side.rows if set(other.columns) - set(base) else side.rows.keys() & tables.base.rows
+        pairs = ((tables.base.rows.get(name, b""), side.rows[name]) for name in names)
+        for old, new in ((tables.base.header, side.header), *pairs) if lost else ():
+            if not all(map(is_respelled, tables.base.values(old, lost), side.values(new, lost))):
                 raise InvalidDocument("a side wrote in a column that the other removed")
     kept = {*ours, *theirs} - dropped
     columns = [

@@ -28,6 +28,8 @@ _DELIMITERS = (b"\t", b";", b",")
 """The first one wins a tie, because it is the least likely to be part of a column's name."""
 
 _QUOTED = rb'"[^"]*+(?>""[^"]*+)*+"'
+_NEEDLESS_QUOTES = re.compile(rb'"[^"\t;,\r\n]*+"')
+_NUMBER = re.compile(rb"(-?)(\d++)(\.\d++)?")
 
 
 def guess_delimiter(text: bytes) -> bytes:
@@ -82,6 +84,31 @@ def unquoted(cell: bytes) -> bytes:
     if cell.startswith(b'"') and re.fullmatch(_QUOTED, cell):
         return cell[1:-1].replace(b'""', b'"').replace(CRLF, LF)
     return cell
+
+
+def plain(cell: bytes) -> bytes:
+    """Return a cell without needless quotes and zeros.
+
+    >>> [plain(cell) for cell in (b'"ash"', b"2.50", b"010.0")]
+    [b'ash', b'2.5', b'10']
+    """
+    cell = cell[1:-1] if _NEEDLESS_QUOTES.fullmatch(cell) else cell
+    if number := _NUMBER.fullmatch(cell):
+        sign, whole, fraction = number.groups(b"")
+        return sign + (whole.lstrip(b"0") or b"0") + fraction.rstrip(b".0")
+    return cell
+
+
+def is_respelled(old: bytes, new: bytes) -> bool:
+    """Return whether merely saving can turn one cell into another. It never makes 3.10 of 3.1."""
+    old, new = unquoted(old), unquoted(new)
+    return old == new or (plain(old) == plain(new) == new.removesuffix(b".0"))
+
+
+def with_newest_spelling(cell: Versions[bytes]) -> Versions[bytes]:
+    """If a side has only respelled a cell, write the old value like that in all versions."""
+    new = [side for side in cell.heads if side != cell.base and is_respelled(cell.base, side)]
+    return cell.map(lambda own: max(new) if own in (cell.base, *new) else own) if new else cell
 
 
 def changed_columns(old: Cells, new: Cells) -> set[int]:

@@ -9,7 +9,7 @@ from functools import cache
 from typing import NamedTuple, TypeAlias, TypeVar
 
 from pyvcs.errors import InvalidDocument
-from pyvcs.merge.table.dialect import Cells, dialect_of, unquoted
+from pyvcs.merge.table.dialect import Cells, dialect_of, plain, unquoted
 from pyvcs.merge.text.lines import LF
 
 T = TypeVar("T", bound=Hashable)
@@ -63,6 +63,10 @@ class KeyedTable:
         cells[last:] = [self.dialect.delimiter.join(cells[last:])]
         return dict(zip(self.columns, cells, strict=True))
 
+    def fills(self, column: Column) -> bool:
+        """Return whether nearly all rows have a value in a column."""
+        return 4 * sum(any(self.values(row, [column])) for row in self.body) > 3 * len(self.body)
+
     def has_surplus_cells(self) -> bool:
         """Return whether a row has more cells than the header."""
         widths = map(len, map(self.dialect.spelled_cells, self.body))
@@ -94,6 +98,11 @@ def match_rows(*tables: KeyedTable) -> None:
         names = ((each, next(values[each]) if each in unfit else ()) for each in keys[index])
         for (name, number), row in zip(_numbered(names), table.body, strict=True):
             table.rows[RowName(*name, number)] = row
+    rename_columns(*tables)
+
+
+def rename_columns(*tables: KeyedTable) -> None:
+    """Give each renamed column the name that it has in the first version. Rows must have names."""
     for table in tables[1:]:
         renamed = _renamed_columns(tables[0], table)
         table.columns = [renamed.get(column, column) for column in table.columns]
@@ -159,7 +168,7 @@ def _by_column(table: KeyedTable, columns: list[Column], other: KeyedTable) -> d
     """Return the values of some columns in the rows that both versions have, ordered by key."""
     names = sorted(table.rows.keys() & other.rows.keys())
     rows = [table.values(table.rows[name], columns) for name in names]
-    return {column: tuple(row[index] for row in rows) for index, column in enumerate(columns)}
+    return {column: tuple(plain(row[n]) for row in rows) for n, column in enumerate(columns)}
 
 
 def _by_unique_values(columns: dict[Column, Cells]) -> dict[Cells, Column]:
@@ -174,7 +183,8 @@ def _by_unique_values(columns: dict[Column, Cells]) -> dict[Cells, Column]:
 
 def _keeps_most(before: Cells, after: Cells) -> bool:
     kept = [old == new for old, new in zip(before, after, strict=True) if old]
-    return 4 * kept.count(True) > 3 * len(kept)
+    is_reset = len(set(after)) == 1 < len(set(before))  # like a new flag that is 0 everywhere
+    return 4 * kept.count(True) > 3 * len(kept) and not is_reset
 
 
 def _numbered(items: Iterable[T]) -> list[tuple[T, int]]:

@@ -22,12 +22,12 @@ from pyvcs.merge.result import Chunk, ChunkKind
 from pyvcs.merge.sequence.diff3 import diff3_despite_moves
 from pyvcs.merge.table.balance import breaks_a_balance
 from pyvcs.merge.table.by_content import RowsByContent
-from pyvcs.merge.table.by_evident_key import RowsByEvidentKey
 from pyvcs.merge.table.dialect import dialect_of, read_rows
 from pyvcs.merge.table.matched_rows import MatchedRows
 from pyvcs.merge.table.moved_rows import spread_conflicts
-from pyvcs.merge.table.row_checks import rows_depend_on_each_other, rows_with_one_id, shifts_a_grid
+from pyvcs.merge.table.row_checks import shifts_a_grid
 from pyvcs.merge.table.row_order import merge_row_order
+from pyvcs.merge.table.without_key import match_without_key
 from pyvcs.merge.text.conflict_markers import Style
 from pyvcs.merge.text.lines import LF, merge_setting, split_lines
 from pyvcs.merge.text.merge_text import diff3_of_lines, split_conflicts
@@ -58,7 +58,7 @@ def merge_without_key(texts: Versions[bytes], rules: FileRules, style: Style = "
     dialect = dialect_of(texts)
     if not by_lines.is_clean:
         with suppress(InvalidDocument):
-            return merge_table(RowsByEvidentKey(texts, dialect, rules), texts)
+            return merge_table(match_without_key(texts, dialect, rules), texts)
     rows = read_rows(texts, dialect)
     if rows is None:
         return split_conflicts(spread_conflicts(by_lines.chunks, dialect), style)
@@ -86,14 +86,7 @@ def _recounted(by_lines: _Chunks, matching: MatchedRows, texts: Versions[bytes])
 
 
 def order_and_check(matching: MatchedRows) -> list[Hashable]:
-    """Return the names of all rows in order, after putting rows with the same id in conflict.
-
-    Raises InvalidDocument if the rows aren't independent, such as those of a ledger.
-    """
-    if isinstance(matching, RowsByContent):  # A declared key is trusted.
-        matching.oppose(rows_with_one_id(matching))
-        if rows_depend_on_each_other(matching):
-            raise InvalidDocument("the rows seem to depend on each other")
+    """Return the names of all rows in order. Raises InvalidDocument if a balance breaks."""
     order = merge_row_order(matching)
     if breaks_a_balance(matching, order):
         raise InvalidDocument("a running total would be wrong")

@@ -9,15 +9,32 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator
+from contextlib import suppress
 from itertools import permutations
 
-from pyvcs.merge.table.by_content import DATE_OR_TIME, ENOUGH_ROWS, HEADINGS, MOST, NEARLY_ALL
+from pyvcs.errors import InvalidDocument
+from pyvcs.merge.table.by_content import (
+    DATE_OR_TIME,
+    ENOUGH_ROWS,
+    HEADINGS,
+    MOST,
+    NEARLY_ALL,
+    RowsByContent,
+)
 from pyvcs.merge.table.dialect import Cells, Table
 from pyvcs.merge.table.matched_rows import MatchedRows, NamedRows
 from pyvcs.merge.table.row_order import depth_of
 
 _GRID_CELL = re.compile(rb".|-?[\d.,]*")
 _NUMBER = re.compile(rb"\W{0,4}\d")
+
+
+def checked(matching: RowsByContent) -> RowsByContent:
+    """Put rows with one id in conflict. Raises InvalidDocument if rows aren't independent."""
+    matching.oppose(rows_with_one_id(matching))
+    if rows_depend_on_each_other(matching):
+        raise InvalidDocument("the rows seem to depend on each other")
+    return matching
 
 
 def rows_with_one_id(matching: MatchedRows) -> Iterator[tuple[Hashable, Hashable]]:
@@ -102,10 +119,15 @@ def _converts_a_column(matching: MatchedRows, side: NamedRows, other: NamedRows)
     for name, row in matching.written(side).items():
         pairs = list(zip(matching.cells(base.get(name, row)), matching.cells(row), strict=False))
         if row != other.get(name) and any(old == new for old, new in pairs):
-            counts.update(
-                n for n, (old, new) in enumerate(pairs) if old != new and _NUMBER.match(old)
-            )
+            counts.update(n for n, pair in enumerate(pairs) if _is_another_number(*pair))
     return any(count >= max(2, MOST * len(base)) for count in counts.values())
+
+
+def _is_another_number(old: bytes, new: bytes) -> bool:
+    """A number that was only rounded keeps its unit."""
+    with suppress(ValueError):
+        return abs(float(old) - float(new)) > 0.501 * 0.1 ** len(new.partition(b".")[2])
+    return old != new and bool(_NUMBER.match(old))
 
 
 def _renumbers_rows(matching: MatchedRows, side: NamedRows, other: NamedRows) -> bool:

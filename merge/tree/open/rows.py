@@ -25,7 +25,6 @@ from pyvcs.merge.conflicts.split_by_key import split_by_key
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.rules.rules import declared_key
 from pyvcs.merge.shown_head import HeadContents, choose_head
-from pyvcs.merge.table.by_evident_key import RowsByEvidentKey
 from pyvcs.merge.table.by_key import RowsByKey
 from pyvcs.merge.table.dialect import (
     Cells,
@@ -38,6 +37,7 @@ from pyvcs.merge.table.dialect import (
 from pyvcs.merge.table.keyed_table import KeyedTable, RowName
 from pyvcs.merge.table.matched_rows import MatchedRows
 from pyvcs.merge.table.merge_table import order_and_check
+from pyvcs.merge.table.without_key import match_without_key
 from pyvcs.merge.text.lines import LF, merge_setting
 from pyvcs.merge.tree.merge_entries import EntryMerge
 from pyvcs.merge.tree.open.cell_choices import CellSide
@@ -64,7 +64,7 @@ def merge_open_table(
             return None  # Under other columns, we wouldn't recognize the rows that people chose.
         sides = {side for file in files.base for hunk in file.hunks for side in hunk.contents}
         known = {row for side in sides | contested.lines for row in dialect.rows(side)}
-        matching = RowsByEvidentKey(texts, dialect, merge.rules, known=known)
+        matching = match_without_key(texts, dialect, merge.rules, known)
         return _OpenRows(merge, matching, files, contested).merge(is_ended=is_ended)
     return None
 
@@ -244,8 +244,7 @@ class _OpenCells(_OpenRows[RowsByKey]):
         return {cell.key for cell in self._contested.cells}
 
     def _as_written(self, name: Hashable) -> Versions[bytes]:
-        assert isinstance(name, RowName)
-        return self._matching.sources.map(lambda table: table.rows.get(name, b""))
+        return self._matching.as_written(name)
 
     def _merge_open_row(self, name: Hashable, held: Versions[Siblings[bytes]]) -> Siblings[bytes]:
         assert isinstance(name, RowName)
