@@ -12,6 +12,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple, TypeAlias
 
 from pyvcs.conflicts.file_rules import key_of_table, rules_of_file
+from pyvcs.conflicts.open_conflicts import both_doubles_a_row
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.conflicts.side_commits import SideCommits
 from pyvcs.errors import Refused
@@ -77,6 +78,11 @@ def chosen_content(
                 raise Refused(
                     f"keeping both would repeat a key in {in_quotes(conflict.path)}",
                     hint="take one side, or edit the file and give one of the rows another key",
+                )
+            if both_doubles_a_row(conflict):
+                raise Refused(
+                    f"keeping both could repeat rows in {in_quotes(conflict.path)}",
+                    hint="take one side, or edit the file",
                 )
             *above, last = own, *contents
             ending = line_ending(b"".join((conflict.hunk.base, *conflict.hunk.contents)))
