@@ -27,6 +27,8 @@ from pyvcs.merge.table.dialect import (
     Dialect,
     Rows,
     dialect_of,
+    is_respelled,
+    plain,
     row_ending,
     unquoted,
     without_ending,
@@ -204,7 +206,7 @@ def _is_about(hunk: ConflictHunk, row: bytes, matching: RowsByContent) -> bool:
 def _respelling(old: Rows, new: Rows, dialect: Dialect) -> Callable[[bytes], bytes]:
     """Return a function that gives a row the quotes and ending that it has after a later save."""
     present = set(new)
-    spellings = {dialect.values(row): row for row in sorted(present.difference(old))}
+    spellings = {(*map(plain, dialect.values(r)),): r for r in sorted(present.difference(old))}
     ending = row_ending(new[0])
 
     def respell(row: bytes) -> bytes:
@@ -212,7 +214,9 @@ def _respelling(old: Rows, new: Rows, dialect: Dialect) -> Callable[[bytes], byt
             return row
         if ending != row_ending(old[0]):
             row = without_ending(row) + ending
-        return spellings.get(dialect.values(row), row)
+        values = dialect.values(row)
+        saved = spellings.get((*map(plain, values),), row)
+        return saved if all(map(is_respelled, values, dialect.values(saved))) else row
 
     return respell
 
