@@ -38,6 +38,9 @@ LETTER = re.compile(rb"[A-Za-z\x80-\xff]")
 _GROUPS_OF_CELLS = (slice(1), slice(2), slice(3), slice(-1), slice(1, None))
 """What may identify an edited row: its first one to three cells, or all but its last or first."""
 
+_RowsByCell = dict[tuple[int, bytes], Cells]
+"""For each column and value, the last row that has it."""
+
 
 class RowsByContent(MatchedRows):
     """Matches the rows below the first one. The name of a row of the base is its index there.
@@ -135,11 +138,17 @@ class RowsByContent(MatchedRows):
         gone = {old: self.cells(row) for old, row in _others(self._base, set(origins.values()))}
         added = {new: self.cells(row) for new, row in _others(side, origins)}
         width = min(max(map(len, rows.values()), default=0) for rows in (gone, added))
-        missing = list(gone.values())
+        missing, written = list(gone.values()), list(added.values())
 
         @cache
         def patterns() -> set[tuple[int, bytes]]:
             return {pattern for row in missing for pattern in _without_one_cell(row)}
+
+        @cache
+        def rivals() -> tuple[_RowsByCell, _RowsByCell]:
+            if self._starts_with_ids(self._base) and self._starts_with_ids(side):
+                return {}, {}
+            return _by_cell(written), _by_cell(missing)
 
         @cache
         def has_names(column: int) -> bool:
@@ -149,8 +158,10 @@ class RowsByContent(MatchedRows):
         def is_plausible(part: slice, old: Cells, new: Cells) -> bool:
             if part.start and not _are_alike(old, new):  # Later cells are often equal by chance.
                 return has_names(part.start) and not has_names(0)
-            if part.stop == 1 or sum(map(ne, old, new)) <= 1:
+            if sum(map(ne, old, new)) <= 1:
                 return True
+            if part.stop == 1:  # In `status,id,task`, a status may have passed to the next task.
+                return max(map(_most_shared, (old, new), rivals())) <= sum(map(eq, old, new))
             return patterns().isdisjoint(_without_one_cell(new))  # or another row fits better
 
         edited = {}
@@ -164,6 +175,10 @@ class RowsByContent(MatchedRows):
                     edited[new] = old
                     del gone[old], added[new]
         return edited
+
+    def _starts_with_ids(self, rows: Rows) -> bool:
+        cells = [cell for row in rows if (cell := self.cells(row)[0])]
+        return len(set(cells)) == len(cells) and not any(map(DATE_OR_TIME.match, cells))
 
     def _may_be_edits(self, side: Rows, old: list[int], new: list[int]) -> bool:
         before = {cell for index in old for cell in self.cells(self._base[index]) if cell}
@@ -312,6 +327,16 @@ def _others(rows: Rows, matched: Container[int]) -> list[tuple[int, bytes]]:
 def _by_unique_value(rows: dict[int, Cells], part: slice) -> dict[Cells, int]:
     counts = Counter(row[part] for row in rows.values())
     return {row[part]: n for n, row in rows.items() if counts[row[part]] == 1 and any(row[part])}
+
+
+def _by_cell(rows: Iterable[Cells]) -> _RowsByCell:
+    return {cell: row for row in rows for cell in enumerate(row)}
+
+
+def _most_shared(row: Cells, others: _RowsByCell) -> int:
+    """Return how many cells a row has in common with the closest of some others."""
+    near = {others[cell] for cell in enumerate(row) if cell in others}
+    return max((sum(map(eq, row, other)) for other in near), default=0)
 
 
 def _are_alike(old: Cells, new: Cells) -> bool:

@@ -392,3 +392,11 @@ def test_a_rewritten_row_is_known_by_its_date_after_a_sort() -> None:
     versions = base, "day,sky,degrees|03-02,fog,11|03-01,rain,15|", base.replace("10", "19")
     result = merge_texts("a.csv", *(text.replace("|", "\n") for text in versions))
     assert with_side(result.content, b"theirs", (b"ours", b"theirs")).count(b"03-01") == 1
+
+
+def test_a_first_cell_that_passes_to_another_row_does_not_pair_the_two() -> None:
+    tasks = b"status,id,task,hours\n%s,T1,dig,%d\ntodo,T2,pour,2\ntodo,T3,dry,3\n%s,T4,paint,4\n"
+    base, ours = tasks % (b"doing", 1, b"todo"), tasks % (b"doing", 6, b"todo")
+    result = merge_versions(b"a.csv", base=base, ours=ours, theirs=tasks % (b"done", 1, b"doing"))
+    taken = with_side(result.content, b"ours", (b"ours", b"theirs"))
+    assert taken == tasks % (b"doing", 6, b"doing")
