@@ -199,7 +199,7 @@ def _sort_like_neighbours(
     """
     near = names[max(0, indices[0] - CONTEXT) : indices[-1] + 1 + CONTEXT]
     near_items = [{name: items[name] for name in near if name in items} for items in versions]
-    if any(_is_option(item) for items in near_items for item in items.values()):
+    if any(is_option(item) for items in near_items for item in items.values()):
         return
     base, *sides = _as_tables(near_items)
     order = find_order(list(base.values()), [list(side.values()) for side in sides])
@@ -219,7 +219,7 @@ def _sort_like_neighbours(
             names[index] = name
 
 
-def _is_option(item: Json) -> bool:
+def is_option(item: Json) -> bool:
     """Return whether an item is an option of a command, so that the next one may be its value."""
     return isinstance(item, str) and item.startswith("-")
 

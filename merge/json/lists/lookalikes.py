@@ -101,6 +101,16 @@ def _traits(item: Json) -> dict[_Trait, str]:
     return {_Trait(field, text.translate(_LOWER)): text for field, text in texts if text}
 
 
+def name_in(string: str) -> str:
+    """Return what a string shares with its look-alikes.
+
+    >>> name_in("Flask>=2"), name_in("tea")
+    ('flask', 'tea')
+    """
+    name = _NAME.match(string)
+    return (name[0] if name else string).translate(_LOWER)
+
+
 def field_texts(value: Json, field: Field = ()) -> Iterator[tuple[Field, str]]:
     """Yield the strings and numbers of an item as text, except those of nested records.
 

@@ -5,8 +5,8 @@ Idea.        diff3 matches the values (see plain_lists.py). If the lists may be 
              result has a value twice, although no version repeats any, ask for a review.
              Such a review covers whole runs of changed items, because neighbours may belong
              together, like an option and its value.
-             If both sides insert distinct strings at one position, all stay (see string_lists.py).
-             The same review asks about those that look alike.
+             Distinct strings match by value instead (see string_lists.py), unless one is an option.
+             If both sides insert some at one position, all stay. A review asks about look-alikes.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from dataclasses import replace
 from typing import TypeAlias
 
 from pyvcs.merge.json.equality import ValueKeys, all_differ, equal_values
-from pyvcs.merge.json.lists.free_order import has_three_orders
+from pyvcs.merge.json.lists.free_order import has_three_orders, is_option
 from pyvcs.merge.json.lists.matching import (
     Lists,
     Matching,
@@ -31,7 +31,7 @@ from pyvcs.merge.json.lists.matching import (
 )
 from pyvcs.merge.json.lists.name_items import ItemNames
 from pyvcs.merge.json.lists.plain_lists import comparable, has_repeats, may_be_vectors, name_values
-from pyvcs.merge.json.lists.string_lists import are_distinct_strings, may_match_by_value
+from pyvcs.merge.json.lists.string_lists import are_distinct_strings, name_strings
 from pyvcs.merge.json.value import ABSENT, Json
 from pyvcs.merge.json.value_merge import ValueMerge
 from pyvcs.merge.json.value_rules import NO_RULE, Path, ValueRule
@@ -41,12 +41,8 @@ _Chunk: TypeAlias = list[tuple[Hashable, Hashable]]
 
 
 def merge_plain(merge: ValueMerge, path: Path, lists: Lists) -> list[Json] | None:
-    """Merge plain values by diff3. Return None if only the whole lists are safe resolutions."""
-    rule = merge.rule_at(path)
-    matching = _match_plain(lists, rule, merge.keys, item_by_item=rule.union)
-    is_open = matching is None or matching.naming.ambiguous or matching.order.conflicts
-    if is_open and _has_free_order(merge, path, lists):
-        matching = _match_strings(merge, rule, lists, by_diff3=matching)
+    """Merge plain values. Return None if only the whole lists are safe resolutions."""
+    matching = _match_plain(lists, _name_plain(merge, path, lists), merge.rule_at(path), merge.keys)
     if matching is None:
         return None
     in_conflict = matching.naming.ambiguous
@@ -79,7 +75,8 @@ def merge_item_by_item(lists: Lists) -> list[Json] | None:
     [1, 3]
     """
     keys = ValueKeys()
-    matching = _match_plain(lists, NO_RULE, keys, item_by_item=True)
+    naming = name_values(comparable(lists, keys), item_by_item=True)
+    matching = _match_plain(lists, naming, NO_RULE, keys)
     if matching is None or matching.naming.ambiguous or matching.order.conflicts:
         return None
     merged: list[Json] = []
@@ -92,15 +89,13 @@ def merge_item_by_item(lists: Lists) -> list[Json] | None:
 
 
 def _match_plain(
-    lists: Lists, rule: ValueRule, keys: ValueKeys, *, item_by_item: bool
+    lists: Lists, naming: ItemNames | None, rule: ValueRule, keys: ValueKeys
 ) -> Matching | None:
-    """Match plain values by diff3. Return None if a move or their positions contradict it."""
-    versions = comparable(lists, keys)
-    naming = name_values(versions, item_by_item=item_by_item)
+    """Match plain values by their names. Return None without any, or if positions contradict."""
     if naming is None:
         return None
     matching = Matching(lists, naming, rule)
-    if may_be_vectors(versions) and not rule.union:
+    if may_be_vectors(comparable(lists, keys)) and not rule.union:
         by_position = match_by_position(lists, rule)
         # An open order may agree by luck, depending on how the values happen to sort.
         if matching.order.conflicts or not by_position.agrees(matching.items()):
@@ -110,26 +105,20 @@ def _match_plain(
     return matching
 
 
-def _has_free_order(merge: ValueMerge, path: Path, lists: Lists) -> bool:
-    """Return whether lists have distinct strings, and no rule says how to treat their order."""
+def _name_plain(merge: ValueMerge, path: Path, lists: Lists) -> ItemNames | None:
+    """Name distinct strings by their values, unless a rule asks for care, and others by diff3."""
     rule = merge.rule_at(path)
     is_strict = merge.rules.has_strict_items(path, length=max(map(len, lists)))
-    return not (rule.ordered or rule.union or is_strict) and are_distinct_strings(lists)
-
-
-def _match_strings(
-    merge: ValueMerge, rule: ValueRule, lists: Lists, *, by_diff3: Matching | None
-) -> Matching | None:
-    """Match distinct strings in a free order: as diff3 did, or by value if only moves stop it."""
-    if by_diff3 is None or by_diff3.naming.ambiguous:
-        strings = comparable(lists, merge.keys)
-        has_free_moves = merge.rules.has_virtual_base
-        if may_match_by_value(strings) and (has_free_moves or not has_three_orders(strings)):
-            naming = ItemNames(strings, has_free_order=True, has_free_moves=has_free_moves)
-            return Matching(lists, naming, rule)
-    if by_diff3 is None:
-        return None
-    return Matching(lists, replace(by_diff3.naming, has_free_order=True), rule)
+    versions = comparable(lists, merge.keys)
+    if rule.ordered or rule.union or is_strict or not are_distinct_strings(lists):
+        return name_values(versions, item_by_item=rule.union)
+    is_command = any(is_option(item) for items in lists for item in items)
+    has_free_moves = merge.rules.has_virtual_base
+    if is_command or (has_three_orders(versions) and not has_free_moves):
+        naming = name_values(versions, item_by_item=False)
+    else:
+        naming = name_strings(lists)
+    return naming and replace(naming, has_free_order=True, has_free_moves=has_free_moves)
 
 
 def _has_first_repeat(merged: list[Json], lists: Lists, keys: ValueKeys) -> bool:
