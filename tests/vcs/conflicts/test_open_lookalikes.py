@@ -211,4 +211,4 @@ def test_a_long_list_is_described_by_the_items_that_differ(people: People) -> No
     people.write(people.ann, [*OLD, "heron=0"])
     pull(people.bob, people.ann)
     listing = people.bob.run("conflicts", check=False).out.splitlines()
-    assert len([line for line in listing if "differs:" in line]) == 2
+    assert len([line for line in listing if " adds " in line]) == 2
