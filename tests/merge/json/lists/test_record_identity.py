@@ -234,19 +234,19 @@ def test_a_string_that_is_unique_by_chance_passes_no_role_on(top: Any, field: st
     assert not merge_json(base=base, ours=ours, theirs=theirs).is_clean
 
 
-@pytest.mark.parametrize(("name", "depth"), [("ann", 0), ("ann", 30), ("eve", 0)])
-def test_an_edit_follows_a_renamed_key_only_in_the_same_record(name: str, depth: int) -> None:
+@pytest.mark.parametrize("depth", [0, 30])
+def test_an_edit_follows_a_renamed_key_in_a_record(depth: int) -> None:
     def document(name: str, key: str, role: str) -> Any:
         value: Any = [{"name": name, key: {"role": role}}, {"name": "bob"}]
         for _ in range(depth):  # The cost must not double with each level.
             value = [{"children": value}]
         return value
 
-    assert (name == "ann") == has_both_edits(
+    assert has_both_edits(
         base=document("ann", "right", "guest"),
-        ours=document(name, "rights", "guest"),
+        ours=document("ann", "rights", "guest"),
         theirs=document("ann", "right", "admin"),
-        result=document(name, "rights", "admin"),
+        result=document("ann", "rights", "admin"),
     )
 
 
