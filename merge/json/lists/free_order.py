@@ -11,6 +11,7 @@ Not handled. Lists in which the first match wins: they need the rule `ordered`.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Collection, Hashable, Mapping, Sequence
 from itertools import pairwise
 from typing import NamedTuple, TypeAlias
@@ -225,13 +226,14 @@ def is_option(item: Json) -> bool:
 
 
 def _as_tables(versions: Sequence[_Items]) -> list[dict[Hashable, Row]]:
-    """Return the items of each version as rows, with a column for each field that all have."""
+    """Return the items of each version as rows, with a column for each field that most have."""
     tables = [{name: dict(field_texts(item)) for name, item in each.items()} for each in versions]
     records = [record for table in tables for record in table.values()]
-    fields = sorted(set(records[0]).intersection(*records))
+    counts = Counter(field for record in records for field in record)
+    fields = sorted(field for field, count in counts.items() if 2 * count > len(records))
     return [
         {
-            name: tuple(record[field].encode(errors="surrogatepass") for field in fields)
+            name: tuple(record.get(field, "").encode(errors="surrogatepass") for field in fields)
             for name, record in table.items()
         }
         for table in tables

@@ -34,6 +34,11 @@ def test_a_sorted_list_stays_sorted(values: list[Any]) -> None:
     assert merge_json(base=[a, b, f], ours=[a, b, c, e, f], theirs=[a, b, d, f]).value == records
 
 
+def test_a_neighbour_without_the_sorted_field_hides_no_order() -> None:
+    a, b, c, d, e = ({"by": by, "name": name} for by, name in zip("mzayb", "abcde", strict=True))
+    assert appended([a, {"by": "k"}, b, c], [d], [e]) == [a, {"by": "k"}, b, c, d, e]
+
+
 def test_runs_that_are_sorted_by_chance_stay_together() -> None:
     docs, web = [{"run": "cd docs"}, {"run": "make"}], [{"run": "cd web"}, {"run": "npm ci"}]
     assert appended([], docs, web) == docs + web
