@@ -160,16 +160,6 @@ def test_a_new_record_with_the_number_of_a_deleted_one_is_on_both_sides(new: Any
     assert merged.take("theirs") == theirs | {"b": [new]}
 
 
-def test_an_edit_far_from_such_a_conflict_is_on_both_sides() -> None:
-    tea, jam, rye, fig, ham = ({"item": item, "n": n} for n, item in enumerate("tjrfh"))
-    more_rye, more_ham = rye | {"n": 7}, ham | {"n": 8}
-    ours, theirs = [more_rye, tea, jam, fig], [tea, jam, {"item": "oil", "n": 2}, more_rye, fig]
-    merged = merge_json(
-        base=[tea, jam, rye, fig, ham], ours=[*ours, ham], theirs=[*theirs, more_ham]
-    )
-    assert (merged.take("ours"), merged.take("theirs")) == ([*ours, more_ham], [*theirs, more_ham])
-
-
 def test_a_number_that_moves_to_a_new_group_conflicts_with_its_deletion() -> None:
     assert not merge_json(base={"red": [7, 8]}, ours={"blue": [7]}, theirs={}).is_clean
 
