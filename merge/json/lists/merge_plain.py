@@ -46,6 +46,8 @@ def merge_plain(merge: ValueMerge, path: Path, lists: Lists) -> list[Json] | Non
     if matching is None:
         return None
     in_conflict = matching.naming.ambiguous
+    if path and merge.rule_at(path[:-1]).source == path[-1] and (ends := _rival_ends(matching)):
+        return report_disputed(merge, path, matching, in_conflict | ends)
     if in_conflict and (added_twice := _added_at_two_positions(matching, merge.keys)):
         # A review would check only the shown side, so widen the conflict to both additions.
         names = _chunks_with_values(matching, added_twice, merge.keys)
@@ -85,6 +87,9 @@ def merge_item_by_item(lists: Lists) -> list[Json] | None:
         if value is ABSENT:
             return None
         merged.append(value)
+    is_ended = [str(item).endswith("\n") for item in merged]
+    if any(str(item).endswith("\n") for item in lists[0] + merged) and not all(is_ended[:-1]):
+        return None  # These are lines, and two would run together.
     return None if _has_first_repeat(merged, lists, keys) else merged
 
 
@@ -119,6 +124,15 @@ def _name_plain(merge: ValueMerge, path: Path, lists: Lists) -> ItemNames | None
     else:
         naming = name_strings(lists)
     return naming and replace(naming, has_free_order=True, has_free_moves=has_free_moves)
+
+
+def _rival_ends(matching: Matching) -> set[Hashable]:
+    """Return the lines that both sides added to a cell, if an order would run two together."""
+    _, ours, theirs = matching.versions
+    lines = ours | theirs
+    runs = ({*conflict.ours, *conflict.theirs} for conflict in matching.order.conflicts)
+    unended = {name for name, line in lines.items() if not str(line).endswith("\n")}
+    return {name for run in runs if run & unended for name in run}
 
 
 def _has_first_repeat(merged: list[Json], lists: Lists, keys: ValueKeys) -> bool:
