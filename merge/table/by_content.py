@@ -51,6 +51,7 @@ class RowsByContent(MatchedRows):
         lines_conflict: Whether git would stop. If not, it keeps both copies of a twin that is in
             two positions, so we never drop one without asking.
         known: The sides of earlier conflicts. It is no accident if both heads have such a row.
+        has_new_columns: Whether the rows have new cells besides these, so that none is untouched.
     """
 
     def __init__(
@@ -60,8 +61,10 @@ class RowsByContent(MatchedRows):
         *,
         lines_conflict: bool = True,
         known: Container[bytes] = (),
+        has_new_columns: bool = False,
     ) -> None:
         super().__init__(dialect)
+        self._has_new_columns = has_new_columns
         self.header = rows.ours[0]
         rows = rows.map(lambda version: version[1:])
         self._base = rows.base
@@ -111,7 +114,8 @@ class RowsByContent(MatchedRows):
         replaced = []
         for above, new in self._gaps(side, origins).items():
             old = gone.get(origins.get(above, -1))
-            if old and (not kept_by_other.issuperset(old) or self._may_be_edits(side, old, new)):
+            is_contested = self._has_new_columns or not kept_by_other.issuperset(old or ())
+            if old and (is_contested or self._may_be_edits(side, old, new)):
                 replaced.append((old, new))
         origins = origins | {n: o for old, new in replaced for n, o in zip(new, old, strict=False)}
         contents = dict(self._contents(side, origins))

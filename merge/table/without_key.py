@@ -136,7 +136,8 @@ def _match_rows(
             values[table.header][row] = dialect.delimiter.join(map(plain_cell, cells)) + LF
     rows = tables.map(lambda table: [LF, *(values[table.header][row] for row in table.body)])
     known = {value for own in values.values() for row, value in own.items() if row in known}
-    matching = checked(RowsByContent(rows, dialect, known=known))
+    is_wider = not {*columns.ours, *columns.theirs}.issubset(columns.base)
+    matching = checked(RowsByContent(rows, dialect, known=known, has_new_columns=is_wider))
     for table, names in zip(tables, matching.tables, strict=True):
         table.rows = dict(zip(names, table.body, strict=True))
     return matching
