@@ -17,7 +17,7 @@ from operator import eq
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.json.value_rules import FileRules
-from pyvcs.merge.table.by_content import LETTER, RowsByContent
+from pyvcs.merge.table.by_content import LETTER, MOST, RowsByContent
 from pyvcs.merge.table.by_key import RowsAndColumns, read_tables
 from pyvcs.merge.table.dialect import Dialect, changed_columns, plain, read_rows
 from pyvcs.merge.table.keyed_table import Column, KeyedTable, rename_columns, replaced_columns
@@ -59,6 +59,7 @@ class RowsByValues(RowsAndColumns):
         super().__init__(tables)
         self.doubtful = self._shared.doubtful
         self._owners = cache(self._rows_by_value)
+        self._has_ids = cache(self._keeps_distinct_values)
         for name in self.tables.base.keys() - self.doubtful:
             if not any(self.row(name).heads) and not self._is_sure(name):
                 raise InvalidDocument("a deleted row may live on as another one")
@@ -104,8 +105,16 @@ class RowsByValues(RowsAndColumns):
         if len(changed) > 1 and len(labels & changed) > len(labels - changed):
             return False  # A new user may have got the number of a deleted one.
         # A first column without a name is the index of pandas, which says nothing about a row.
-        kept = [owners[n] for n in owners.keys() - changed if n or self.sources.base.names[0]]
+        telling = range(0 if self.sources.base.names[0] else 1, len(old))
+        # The cells after a new name or id only describe it, and the next invoice has them, too.
+        ids = [n for n in telling if n in labels & changed and self._has_ids(n, side)]
+        kept = [owners[n] for n in telling if n not in changed and n < min(ids, default=len(old))]
         return bool(kept) and len(set.intersection(*sorted(kept, key=len))) == 1
+
+    def _keeps_distinct_values(self, column: int, side: int) -> bool:
+        """If a side has changed all ids, it has only given them another form."""
+        old, new = ({v for v, rows in self._owners(n, column).items() if rows} for n in (0, side))
+        return len(old) > MOST * len(self.tables.base) and not old.isdisjoint(new)
 
     def _rows_by_value(self, version: int, column: int) -> defaultdict[bytes, set[bytes]]:
         rows = defaultdict(set)
