@@ -86,13 +86,18 @@ def unquoted(cell: bytes) -> bytes:
     return cell
 
 
+def bare(cell: bytes) -> bytes:
+    """Return a cell without needless quotes."""
+    return cell[1:-1] if cell[:1] == b'"' and _NEEDLESS_QUOTES.fullmatch(cell) else cell
+
+
 def plain(cell: bytes) -> bytes:
     """Return a cell without needless quotes and zeros.
 
     >>> [plain(cell) for cell in (b'"ash"', b"2.50", b"010.0")]
     [b'ash', b'2.5', b'10']
     """
-    cell = cell[1:-1] if _NEEDLESS_QUOTES.fullmatch(cell) else cell
+    cell = bare(cell)
     if number := _NUMBER.fullmatch(cell):
         sign, whole, fraction = number.groups(b"")
         return sign + (whole.lstrip(b"0") or b"0") + fraction.rstrip(b".0")

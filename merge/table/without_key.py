@@ -19,7 +19,7 @@ from pyvcs.errors import InvalidDocument
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.table.by_content import LETTER, MOST, RowsByContent
 from pyvcs.merge.table.by_key import RowsAndColumns, read_tables
-from pyvcs.merge.table.dialect import Dialect, changed_columns, plain, read_rows
+from pyvcs.merge.table.dialect import Dialect, bare, changed_columns, plain, read_rows
 from pyvcs.merge.table.keyed_table import Column, KeyedTable, rename_columns, replaced_columns
 from pyvcs.merge.table.matched_rows import MatchedRows
 from pyvcs.merge.table.row_checks import checked
@@ -136,13 +136,19 @@ def _match_rows(
     if not shared:
         raise InvalidDocument("the versions share no column")
     are_same = all(own == shared for own in columns)
-    dialect, plain_cell = tables.base.dialect, cache(plain)
+    dialect, join = tables.base.dialect, tables.base.dialect.delimiter.join
     values: defaultdict[bytes, dict[bytes, bytes]] = defaultdict(dict)  # by header and row
     for table, own in zip(tables, columns, strict=True):
         wanted = [table.columns[own.index(column)] for column in shared]
         for row in set(table.body).difference(values[table.header]):
             cells = dialect.spelled_cells(row) if are_same else map(table.cells(row).get, wanted)
-            values[table.header][row] = dialect.delimiter.join(map(plain_cell, cells)) + LF
+            values[table.header][row] = join(map(bare, cells)) + LF
+    distinct = tables.map(lambda table: {values[table.header][row] for row in table.body})
+    saved = {n for side in distinct.heads for n in _saved_columns(distinct.base, side, dialect)}
+    for by_row in values.values() if saved else ():
+        for row, value in by_row.items():
+            pairs = enumerate(dialect.spelled_cells(value))
+            by_row[row] = join(plain(c) if n in saved else c for n, c in pairs) + LF
     rows = tables.map(lambda table: [LF, *(values[table.header][row] for row in table.body)])
     known = {value for own in values.values() for row, value in own.items() if row in known}
     is_wider = not {*columns.ours, *columns.theirs}.issubset(columns.base)
@@ -150,6 +156,16 @@ def _match_rows(
     for table, names in zip(tables, matching.tables, strict=True):
         table.rows = dict(zip(names, table.body, strict=True))
     return matching
+
+
+def _saved_columns(base: set[bytes], side: set[bytes], dialect: Dialect) -> set[int]:
+    """Return the columns in which a side has respelled a number. Elsewhere, 3.10 is not 3.1."""
+    old, new = (
+        {cell for row in rows for cell in enumerate(dialect.spelled_cells(row))}
+        for rows in (base - side, side - base)
+    )
+    gone = {(n, plain(cell)) for n, cell in old - new}
+    return {n for n, cell in new - old if (n, cell.removesuffix(b".0")) in gone}
 
 
 def _check_headers(tables: Versions[KeyedTable]) -> None:
