@@ -21,6 +21,7 @@ from pyvcs.merge.table.dialect import (
     Cells,
     differ_in_encoding,
     is_respelled,
+    plain,
     row_ending,
     unquoted,
     with_newest_spelling,
@@ -231,8 +232,9 @@ def _merge_columns(tables: Versions[KeyedTable]) -> list[Column]:
     for side, other in permutations(tables.heads):
         check_column_names(tables.base, side)
         lost = dropped.intersection(side.columns)
-        # A new row loses its cell with the column, unless that may live on under another name.
-        names = side.rows if set(other.columns) - set(base) else side.rows.keys() & tables.base.rows
+        # A new row loses its cell with the column, unless that may still be needed.
+        is_needed = lost and _may_matter(lost, tables.base, side, other)
+        names = side.rows if is_needed else side.rows.keys() & tables.base.rows
         pairs = ((tables.base.rows.get(name, b""), side.rows[name]) for name in names)
         for old, new in ((tables.base.header, side.header), *pairs) if lost else ():
             if not all(map(is_respelled, tables.base.values(old, lost), side.values(new, lost))):
@@ -244,6 +246,23 @@ def _merge_columns(tables: Versions[KeyedTable]) -> list[Column]:
     if any(table.columns != columns and table.has_surplus_cells() for table in tables.heads):
         raise InvalidDocument("the columns changed, and a row has more cells than the header")
     return columns
+
+
+def _may_matter(lost: set[Column], base: KeyedTable, side: KeyedTable, other: KeyedTable) -> bool:
+    """Return whether `other` dropped columns for a reason that doesn't hold for rows of `side`.
+
+    It may have renamed them, joined them with another one, or found the same value in each row.
+    """
+
+    def values(table: KeyedTable, columns: Iterable[Column]) -> set[Cells]:
+        return {tuple(map(plain, table.values(row, columns))) for row in table.body}
+
+    if set(other.columns) - set(base.columns):
+        return True
+    if any(len(values(base, [column])) == 1 < len(values(side, [column])) for column in lost):
+        return True
+    old, new = values(base, other.columns), values(other, other.columns)
+    return min(len(old - new), len(new - old)) > len(old & new)
 
 
 def _doubtful_rows(tables: Versions[KeyedTable], columns: Sequence[Column]) -> set[RowName]:
