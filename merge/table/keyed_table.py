@@ -158,6 +158,9 @@ def check_column_names(old: KeyedTable, new: KeyedTable) -> None:
         return
     if any((name, 0) in shared for name, _ in set(old.columns) ^ set(new.columns)):
         raise InvalidDocument("a side added or removed one of several columns with the same name")
+    is_moved = [c for c in old.columns if c in shared] != [c for c in new.columns if c in shared]
+    if is_moved and any(number for _, number in shared):
+        raise InvalidDocument("a side moved columns, and several have the same name")
     owners = _by_unique_values(_by_column(old, old.columns, new))
     for values, column in _by_unique_values(_by_column(new, new.columns, old)).items():
         if owners.get(values, column) != column:
