@@ -201,6 +201,8 @@ def read_tables(texts: Versions[bytes], key: Sequence[str] = ()) -> Versions[Key
     """Return the versions with one line ending. Raises InvalidDocument unless they fit."""
     if differ_in_encoding(texts.heads):
         raise InvalidDocument("the sides have different encodings")
+    if any(b"\r" in text.rstrip() and b"\n" not in text.rstrip() for text in texts):
+        raise InvalidDocument("its lines end with a carriage return alone")
     ours, theirs = (KeyedTable(text, key) for text in texts.heads)
     if not texts.base and set(ours.columns) != set(theirs.columns):
         raise InvalidDocument("both sides added the table, with different columns")
