@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from functools import cache
-from itertools import permutations
+from itertools import compress, permutations
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.sequence.merge_order import merge_order
@@ -51,6 +51,7 @@ class RowsAndColumns(MatchedRows):
         base, ours, theirs = tables.map(lambda table: set(table.columns))
         self.new_columns = (ours ^ theirs) - base
         self._filled = {c for c in self.new_columns if any(t.fills(c) for t in tables.heads)}
+        self._adds_rows = tables.map(lambda t: bool(t.rows.keys() - tables.base.rows.keys()))
 
     def as_written(self, name: Hashable) -> Versions[bytes]:
         """Return a row with the columns of each version, or b"" where it is missing."""
@@ -60,8 +61,10 @@ class RowsAndColumns(MatchedRows):
         """Give all versions of an old row its new spellings and columns, which are no edits of it.
 
         But if a side deleted the row, a remark in a mostly empty column does count as an edit.
+        So does any new cell if that side has new rows, because one may be this row, rewritten.
         """
         rows = self.row(name)
+        is_sure &= all(compress(rows, self._adds_rows))
         given = (self.new_columns if all(rows) else self._filled) if is_sure else ()
         written = list(map(KeyedTable.cells, self.sources, self.as_written(name)))
         old = [Versions(*(cells.get(column, b"") for cells in written)) for column in self.columns]
