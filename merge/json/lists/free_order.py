@@ -38,14 +38,12 @@ class SettledOrder(NamedTuple):
     lookalikes: frozenset[Hashable] = frozenset()
 
 
-def has_free_order(
-    versions: Sequence[list[Json]], rule: ValueRule, keys: ValueKeys, *, is_strict: bool
-) -> bool:
+def has_free_order(versions: Sequence[list[Json]], rule: ValueRule, keys: ValueKeys) -> bool:
     """Return whether lists have only records, whose order no person has to confirm."""
     if rule.ordered or rule.content:  # The cells of a notebook have `content`.
         return False
     # Among other values, as in `["error", {"max": 3}]`, an object may be an argument.
-    if not is_strict and all(isinstance(item, dict) for items in versions for item in items):
+    if all(isinstance(item, dict) for items in versions for item in items):
         return True
     return all(have_ids(items, rule, keys) for items in versions)
 
@@ -68,13 +66,11 @@ def settle_order(
     rule: ValueRule,
     *,
     has_free_moves: bool,
-    is_strict: bool,
 ) -> SettledOrder:
     """Settle the open stretches of a free order, as far as no person has to look at them.
 
     `versions` are the items of base, ours and theirs. If the list `has_free_moves`, it is no
-    conflict that the sides moved an item differently. If it `is_strict`, they have to agree on the
-    order of all items that both have.
+    conflict that the sides moved an item differently.
 
     >>> from pyvcs.merge import merge_json
     >>> a, b, c, d, e = ({"city": city} for city in "abcde")
@@ -87,10 +83,7 @@ def settle_order(
     conflicts = []
     lookalikes: set[Hashable] = set()
     for run in order.conflicts:
-        needs_a_person = _needs_a_person(
-            run, additions, kept=index_of, has_free_moves=has_free_moves
-        )
-        if needs_a_person or (is_strict and _has_two_orders(run)):
+        if _needs_a_person(run, additions, kept=index_of, has_free_moves=has_free_moves):
             conflicts.append(run)
             continue
         lookalikes |= additions.lookalikes(run)
@@ -169,14 +162,6 @@ def has_three_orders(versions: Sequence[Sequence[Hashable]]) -> bool:
     kept = set(base).intersection(ours, theirs)
     orders = {tuple(name for name in names if name in kept) for names in versions}
     return len(orders) == len(versions)
-
-
-def _has_two_orders(run: _Run) -> bool:
-    """Return whether the sides have their common items in different orders."""
-    common = set(run.ours).intersection(run.theirs)
-    ours = [name for name in run.ours if name in common]
-    theirs = [name for name in run.theirs if name in common]
-    return ours != theirs
 
 
 def _adds_among_deleted(side: Sequence[Hashable], kept: Collection[Hashable]) -> bool:

@@ -88,8 +88,9 @@ def match_records(
 ) -> Matching:
     """Return the most likely matching of records. `doubts` are ids that may have been reused."""
     rule = merge.rule_at(path)
-    is_strict = merge.rules.has_strict_items(path, length=max(map(len, lists)))
-    naming = name_items(lists, rule, merge.keys, is_strict=is_strict, doubts=doubts)
+    naming = name_items(lists, rule, merge.keys, doubts=doubts)
+    if not merge.may_assume(path, lists):
+        naming = naming.without_guesses()
     return Matching(lists, replace(naming, has_free_moves=merge.rules.has_virtual_base), rule)
 
 
@@ -118,9 +119,7 @@ def _order(versions: Sequence[Items], rule: ValueRule, naming: ItemNames) -> Set
     if rule.union or not rule.has_positions:
         return SettledOrder(MergedOrder(order.items))
     if naming.has_free_order and order.conflicts:
-        return settle_order(
-            order, versions, rule, has_free_moves=naming.has_free_moves, is_strict=naming.is_strict
-        )
+        return settle_order(order, versions, rule, has_free_moves=naming.has_free_moves)
     return SettledOrder(order)
 
 

@@ -113,7 +113,7 @@ def _match_plain(
 def _name_plain(merge: ValueMerge, path: Path, lists: Lists) -> ItemNames | None:
     """Name distinct strings by their values, unless a rule asks for care, and others by diff3."""
     rule = merge.rule_at(path)
-    is_strict = merge.rules.has_strict_items(path, length=max(map(len, lists)))
+    is_strict = not merge.may_assume(path, lists)
     versions = comparable(lists, merge.keys)
     if rule.ordered or rule.union or is_strict or not are_distinct_strings(lists):
         return name_values(versions, item_by_item=rule.union)

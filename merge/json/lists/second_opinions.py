@@ -92,9 +92,6 @@ def _rest(
     their positions, so that the rows of a table stay aligned. The new ones among them are left out,
     and so are the records whose order is open.
     """
-    if matching.naming.is_strict and matching.naming.has_free_order:
-        # Only the order of new records is free, so they are left out, and the others are checked.
-        matching = Matching(matching.lists, replace(matching.naming, has_free_order=False), rule)
     left_out = left_out | matching.in_open_order()
     if not reverted and not left_out:
         return matching

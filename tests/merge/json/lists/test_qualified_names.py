@@ -104,9 +104,9 @@ def test_no_side_has_an_object_in_its_old_and_its_new_namespace() -> None:
 
 def test_other_records_with_a_kind_and_a_name_have_no_id() -> None:
     blur, crop = ({"kind": "filter", "metadata": {"name": name}} for name in ("blur", "crop"))
-    assert not merge_json(base=[], ours=[blur], theirs=[crop], strict=True).is_clean
+    assert not merge_json(base=None, ours=[blur], theirs=[crop]).is_clean
     blur, crop = (record | {"apiVersion": "v1"} for record in (blur, crop))
-    assert merge_json(base=[], ours=[blur], theirs=[crop], strict=True).is_clean
+    assert merge_json(base=None, ours=[blur], theirs=[crop]).is_clean
 
 
 def test_diffs_and_conflicts_name_an_object_alike() -> None:

@@ -1,4 +1,4 @@
-"""In a `strict` list, you are asked about every doubt, except where new records with ids go."""
+"""In a `strict` list, you are asked about every doubt."""
 
 from __future__ import annotations
 
@@ -17,6 +17,7 @@ def lists(base: str, ours: str, theirs: str, field: str = "id") -> dict[str, Any
 @pytest.mark.parametrize(
     "versions",
     [
+        pytest.param(lists("a", "ax", "ay"), id="both append a record with an id"),
         pytest.param(lists("ab", "axb", "xab"), id="both add a record, at different positions"),
         pytest.param(lists("abc", "bac", "axbc"), id="one adds a record between two that swap"),
         pytest.param(lists("ab", "abx", "bya", field="sku"), id="either record may have moved"),
@@ -28,6 +29,7 @@ def test_strict_asks_about_an_order_that_is_otherwise_free(versions: dict[str, A
     assert [conflict.kind for conflict in conflicts] == ["order"]
 
 
-def test_new_records_with_ids_merge_also_if_a_record_moves_elsewhere() -> None:
-    merged = merge_json(**lists("abc", "bacx", "abcy"), strict=True)
+def test_appended_records_merge_also_if_a_record_moves_elsewhere() -> None:
+    rules = {"": {"order": "appended"}}
+    merged = merge_json(**lists("abc", "bacx", "abcy"), rules=rules, strict=True)
     assert [record["id"] for record in merged.value] == list("bacxy")
