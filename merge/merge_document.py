@@ -13,6 +13,7 @@ from functools import cache, partial
 from typing import NamedTuple
 
 from pyvcs.errors import CannotWrite, DuplicateKey, InvalidDocument
+from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.documents.check_quotes import check_quotes
 from pyvcs.merge.documents.document import Document, DocumentFormat, write_merged
 from pyvcs.merge.documents.duplicate_keys import duplicate_keys, new_duplicate_keys
@@ -77,6 +78,7 @@ def merge_by_value(
         conflicts,
         versions.ours.format.name,
         settled=merged.settled,
+        assumed=merged.assumed,
         value=merged.value,
         value_conflicts=merged.conflicts,
         parsed=tuple(filter(None, versions)),
@@ -207,7 +209,9 @@ def _check_line_merge(
         return merged if equal_values(result, merged.value) else None
     if not has_both_edits(base=base.value, ours=ours.value, theirs=theirs.value, result=result):
         return None
-    return replace(merged, value=result, conflicts=())
+    pointers = dict.fromkeys(join_pointer(conflict.path) for conflict in merged.conflicts)
+    assumed = tuple(Assumption("lines", pointer) for pointer in pointers)
+    return replace(merged, value=result, conflicts=(), assumed=merged.assumed + assumed)
 
 
 def _may_lines_settle(merged: MergedValue, rules: FileRules) -> bool:

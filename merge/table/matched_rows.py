@@ -6,6 +6,7 @@ from collections.abc import Hashable
 from functools import cache
 from typing import TypeAlias
 
+from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.table.dialect import Dialect
 from pyvcs.merge.versions import Versions
 
@@ -24,6 +25,8 @@ class MatchedRows:
         self.cells = cache(dialect.cells)
         self.doubtful: set[Hashable] = set()
         """The rows that are in conflict even if only one side has changed them."""
+        self.assumed: dict[Hashable, Assumption] = {}
+        """The rows whose position or cells rely on a guess."""
 
     def row(self, name: Hashable) -> Versions[bytes]:
         """Return a row in each version, or b"" where it is missing."""

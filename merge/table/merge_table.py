@@ -14,9 +14,11 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from typing import TypeAlias
 
 from pyvcs.errors import InvalidDocument
+from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.result import Chunk, ChunkKind
 from pyvcs.merge.sequence.diff3 import diff3_despite_moves
@@ -41,10 +43,16 @@ def merge_table(matching: MatchedRows, texts: Versions[bytes]) -> _Chunks:
     return _as_lines(_chunks(matching, order_and_check(matching)), texts)
 
 
-def merge_without_key(texts: Versions[bytes], rules: FileRules, style: Style = "diff3") -> _Chunks:
+def merge_without_key(
+    texts: Versions[bytes],
+    rules: FileRules,
+    style: Style = "diff3",
+    assumed: list[Assumption] | None = None,
+) -> _Chunks:
     r"""Merge a table that has no declared key: by rows, or if that isn't safe, by lines.
 
     `style` is that of the markers, which decides how finely a conflict of lines can be split.
+    Guesses are added to `assumed`. If a rule names the driver `table`, the order is no guess.
 
     >>> old = b"id,name\n1,ash\n"
     >>> texts = Versions(base=old, ours=old + b"3,oak\n", theirs=old + b"2,elm\n")
@@ -58,7 +66,13 @@ def merge_without_key(texts: Versions[bytes], rules: FileRules, style: Style = "
     dialect = dialect_of(texts)
     if not by_lines.is_clean:
         with suppress(InvalidDocument):
-            return merge_table(match_without_key(texts, dialect, rules), texts)
+            matched = match_without_key(texts, dialect, rules)
+            order = order_and_check(matched)
+            chunks = _as_lines(_chunks(matched, order), texts)
+            if assumed is not None and matched.assumed:
+                guesses = _numbered_guesses(matched, order)
+                assumed += (each for each in guesses if each.column or rules.driver != "table")
+            return chunks
     rows = read_rows(texts, dialect)
     if rows is None:
         return split_conflicts(spread_conflicts(by_lines.chunks, dialect), style)
@@ -70,6 +84,16 @@ def merge_without_key(texts: Versions[bytes], rules: FileRules, style: Style = "
     if by_rows.is_clean:
         return split_conflicts(spread_conflicts(by_lines.chunks, dialect), style)
     return split_conflicts(_as_lines(spread_conflicts(by_rows.chunks, dialect), texts), style)
+
+
+def _numbered_guesses(matching: MatchedRows, order: list[Hashable]) -> Iterator[Assumption]:
+    """Yield the guesses with their rows in the result. A stretch in an open order counts once."""
+    above = None
+    for row, name in enumerate((name for name in order if any(matching.merged(name))), start=2):
+        guess = matching.assumed.get(name)
+        if guess and guess is not above:
+            yield replace(guess, row=row)
+        above = guess
 
 
 def _recounted(by_lines: _Chunks, matching: MatchedRows, texts: Versions[bytes]) -> _Chunks:

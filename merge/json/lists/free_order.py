@@ -20,6 +20,7 @@ from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.lists.lookalikes import MIN_RECORDS, Lookalikes, field_texts
 from pyvcs.merge.json.lists.match_items import PERMANENT_IDS, field_ids, qualified_name
 from pyvcs.merge.json.value import Json
+from pyvcs.merge.json.value_conflict import orders_differ
 from pyvcs.merge.json.value_rules import ValueRule
 from pyvcs.merge.sequence.merge_order import MergedOrder, OrderConflict
 from pyvcs.merge.sequence.sort_order import CONTEXT, Row, find_order
@@ -32,10 +33,14 @@ _Run: TypeAlias = OrderConflict[Hashable]
 
 
 class SettledOrder(NamedTuple):
-    """An order with the conflicts that remain, and the names of the new items that look alike."""
+    """An order with the conflicts that remain, and the names of the new items that look alike.
+
+    `guessed` has the first item of each stretch whose order was open, and is now settled.
+    """
 
     order: MergedOrder[Hashable]
     lookalikes: frozenset[Hashable] = frozenset()
+    guessed: Collection[Hashable] = ()
 
 
 def has_free_order(versions: Sequence[list[Json]], rule: ValueRule, keys: ValueKeys) -> bool:
@@ -82,15 +87,20 @@ def settle_order(
     names = list(order.items)
     conflicts = []
     lookalikes: set[Hashable] = set()
+    guessed = set()
     for run in order.conflicts:
         if _needs_a_person(run, additions, kept=index_of, has_free_moves=has_free_moves):
             conflicts.append(run)
             continue
         lookalikes |= additions.lookalikes(run)
+        ours = [index_of[name] for name in run.ours if name in index_of]
+        theirs = [index_of[name] for name in run.theirs if name in index_of]
+        indices = sorted({*ours, *theirs})
         if not run.base:  # A record that moved, or replaced another one, keeps its place.
-            indices = sorted(index_of[name] for name in {*run.ours, *run.theirs})
             _sort_like_neighbours(names, indices, versions)
-    return SettledOrder(MergedOrder(tuple(names), tuple(conflicts)), frozenset(lookalikes))
+        if orders_differ(ours, theirs):
+            guessed.add(names[indices[0]])
+    return SettledOrder(MergedOrder(tuple(names), tuple(conflicts)), frozenset(lookalikes), guessed)
 
 
 class _Additions:

@@ -11,14 +11,16 @@ the order in question, so taking a side keeps all other changes.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Hashable, Iterable, Mapping, Sequence
+from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property
 from types import MappingProxyType
 from typing import TypeAlias
 
-from pyvcs.merge.json.equality import ValueKeys, canonical_text, equal_values
+from pyvcs.merge.assumptions import AssumptionKind
+from pyvcs.merge.json.equality import ValueKeys, all_differ, canonical_text, equal_values
 from pyvcs.merge.json.lists.free_order import SettledOrder, settle_order
+from pyvcs.merge.json.lists.match_items import identity_of
 from pyvcs.merge.json.lists.name_items import ItemNames, name_items
 from pyvcs.merge.json.lists.sorted_lists import sort_key
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
@@ -48,7 +50,7 @@ class Matching:
             dict(zip(names, items, strict=True))
             for names, items in zip(naming.names, lists, strict=True)
         ]
-        self.order, self.lookalikes = _order(self.versions, rule, naming)
+        self.order, self.lookalikes, self.guessed_orders = _order(self.versions, rule, naming)
 
     def item(self, name: Hashable) -> Triple:
         """Return the versions of an item."""
@@ -58,6 +60,21 @@ class Matching:
     def items(self) -> list[Triple]:
         """Return the versions of all items that are kept, in their merged order."""
         return [self.item(name) for name in self.order.items]
+
+    def assumed_about(self, name: Hashable) -> Iterator[AssumptionKind]:
+        """Yield the guesses on which the position and the merged value of an item rely."""
+        if name in self.guessed_orders:
+            yield "order"
+        if name in self.naming.guessed and all_differ(*self.item(name)):
+            keys, holders = self._identities
+            old, *new = (identity_of(version, keys) for version in self.item(name))
+            yield "id" if old and new == [old, old] and holders[old] == 1 else "content"
+
+    @cached_property
+    def _identities(self) -> tuple[ValueKeys, Counter[Hashable]]:
+        """How many items of base have each id or name."""
+        keys = ValueKeys()
+        return keys, Counter(identity_of(item, keys) for item in self.lists[0])
 
     def in_open_order(self) -> set[Hashable]:
         """Return the names of the kept items whose order is in conflict."""
@@ -234,6 +251,9 @@ def merge_items(
             merged[name] = value
         if len(merge.conflicts) > conflicts_before:
             in_conflict.add(name)
+        for kind in matching.assumed_about(name):
+            if kind == "order" or name not in in_conflict:
+                merge.record_assumed(kind, item_path)
     return merged, in_conflict
 
 

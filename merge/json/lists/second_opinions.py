@@ -60,6 +60,8 @@ def report_uncertainty(
     alternative = _disagreeing_matching(rest, rule, merge.keys)
     if alternative is None:
         disputed = ambiguous
+        if _relies_on_free_order(rest, rule, merge.keys):
+            merge.record_assumed("moves", path)
     elif _differ_only_in_order(rest, alternative, merge.keys):
         disputed = ambiguous
         _report_uncertain_order(merge, path, matching, merged, rest, has_disputes=bool(disputed))
@@ -68,6 +70,18 @@ def report_uncertainty(
         if not disputed:  # The matchings differ only in what is new or deleted.
             report_review(merge, path, matching, merged, disputed=())
     _review_beside_conflicts(merge, path, matching, merged, disputed, in_conflict)
+
+
+def _relies_on_free_order(matching: Matching, rule: ValueRule, keys: ValueKeys) -> bool:
+    """Return whether a strict merge would find another matching, and nothing tells you yet."""
+    naming = matching.naming
+    if not naming.has_free_order or matching.guessed_orders:
+        return False
+    if not naming.may_have_ties and (naming.has_ids or not have_one_length(matching.lists)):
+        return False
+    strict = Matching(matching.lists, naming.without_guesses(), rule)
+    rest = _rest(strict, rule, reverted=set(), left_out=set())
+    return _disagreeing_matching(rest, rule, keys) is not None
 
 
 def _ambiguous_records(matching: Matching, in_conflict: set[Hashable]) -> set[Hashable]:
