@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
 from typing import Any
 
 import click
@@ -19,6 +20,7 @@ from pyvcs.cli.parser.parameters import CommandWithPaths, git_defaults
 from pyvcs.cli.parser.revisions_and_paths import commit_and_paths
 from pyvcs.cli.session import Session
 from pyvcs.conflicts.open_conflicts import conflicts_in_commit
+from pyvcs.errors import PyvcsError
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.tag import read_tag, tags_at
 from pyvcs.queries.branches import branches_at
@@ -76,6 +78,7 @@ def show_command(
             write_data(line)
         if not printer.is_short:
             _print_conflicts(replica, oid)
+            _print_guesses(replica, oid)
         if no_patch:
             return
         if files := show(replica, oid, paths=paths):
@@ -100,6 +103,20 @@ def _print_conflicts(replica: Replica, oid: Oid) -> None:
         write()
     for line in conflict_lines(replica, unresolved, oid):
         write(f"Conflict: {line}")
+
+
+def _print_guesses(replica: Replica, oid: Oid) -> None:
+    if len(read_commit(replica, oid).parents) < 2:
+        return
+    # Only a merge needs the merge engine.
+    from pyvcs.history.recent_assumptions import lines_by_file
+    from pyvcs.operations.common.trial_merge import assumed_by
+
+    with suppress(PyvcsError):  # A merge that can't be repeated here can still be shown.
+        for index, (path, line) in enumerate(lines_by_file(assumed_by(replica, oid))):
+            if index == 0:
+                write()
+            write_data(f"Assumed: {path}: {line}")
 
 
 def _shape(replica: Replica, oid: Oid, paths: Sequence[bytes]) -> JsonObject:

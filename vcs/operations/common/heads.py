@@ -286,7 +286,10 @@ def publish_merge(replica: Replica, heads: tuple[Oid, ...]) -> Oid:
 
     overlay = OverlayStore(replica.store)
     virtual_bases = VirtualBaseCache(replica.backend, overlay)
-    merge = canonical_merge(overlay, replica.history, heads, virtual_bases=virtual_bases)
+    remember = replica.assumptions.remember
+    merge = canonical_merge(
+        overlay, replica.history, heads, virtual_bases=virtual_bases, on_assumed=remember
+    )
     publish(replica, overlay, merge)
     record_verified(replica.backend, merge)
     virtual_bases.save(replica.store.has)

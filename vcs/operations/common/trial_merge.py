@@ -6,6 +6,8 @@ from dataclasses import dataclass
 
 from pyvcs.history.virtual_base_cache import VirtualBaseCache
 from pyvcs.identity import Identity
+from pyvcs.merge.assumptions import Assumption
+from pyvcs.merge.canonical import MAX_HEADS
 from pyvcs.merge.virtual_bases import merge_commits
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
@@ -29,7 +31,17 @@ def trial_merge(replica: Replica, parents: tuple[Oid, ...]) -> TrialMerge:
     cache = VirtualBaseCache(replica.backend, objects)
     merged = merge_commits(objects, replica.history, sorted(parents), virtual_bases=cache)
     cache.save(replica.store.has)
+    replica.assumptions.remember(parents, merged.assumed)
     return TrialMerge(parents, merged.tree, objects)
+
+
+def assumed_by(replica: Replica, commit: Oid) -> tuple[Assumption, ...]:
+    """Return what the merge of a commit's parents assumes. Merge them again if that is unknown."""
+    parents = sorted(replica.store.commit(commit).parents)[:MAX_HEADS]
+    known = replica.assumptions.get(parents) if len(parents) > 1 else ()
+    if known is not None:
+        return known
+    return merge_commits(OverlayStore(replica.store), replica.history, parents).assumed
 
 
 def commit_trial(replica: Replica, trial: TrialMerge, info: CommitInfo) -> Oid:
