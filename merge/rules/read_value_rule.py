@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from dataclasses import replace
 from functools import partial
 from typing import Any, TypeAlias
 
@@ -43,6 +44,15 @@ def rules_of_mapping(rules: Mapping[str, Any], call: _Call = _call_with_json) ->
     check_type("rules", rules, Mapping)
     value_rules = tuple(_rule_of_program(pointer, rule, call) for pointer, rule in rules.items())
     return FileRules(value_rules=value_rules)
+
+
+def with_strict(rules: FileRules, *, strict: bool) -> FileRules:
+    """Return the rules, with the one that a caller's argument `strict` stands for."""
+    check_type("strict", strict, bool)
+    if not strict:
+        return rules
+    everywhere = rules_of_mapping({"/**": {"strict": True}})
+    return replace(rules, value_rules=rules.value_rules + everywhere.value_rules)
 
 
 def _rule_of_program(pointer: str, rule: Any, call: _Call) -> tuple[PointerPattern, ValueRule]:
