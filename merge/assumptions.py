@@ -6,12 +6,13 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Literal, TypeAlias
 
-AssumptionKind: TypeAlias = Literal["id", "content", "lines", "moves", "order"]
+AssumptionKind: TypeAlias = Literal["id", "content", "lines", "moves", "neighbours", "order"]
 
 _PHRASES: dict[AssumptionKind, str] = {
     "id": "combined both sides' cells in {place}, guessing that {column!r} is the key",
     "content": "guessed that both sides edited the same record at {place}",
     "lines": "merged by lines where the values conflict, at {place}",
+    "neighbours": "kept a change next to an item that the other side removed, at {place}",
     "moves": "guessed which items have moved at {place}",
     "order": "kept both sides' items at {place}, and guessed their order",
 }
@@ -27,6 +28,7 @@ class Assumption:
     - "order": both sides put items at one position. All are meant, and their order is free.
     - "id": both sides edited a record or row, and its `id`, `name` or `column` identifies it.
     - "content": the same, but the record has no such field, and was recognized by its other values.
+    - "neighbours": a side removed or replaced a string, and the other's change beside it is meant.
     - "moves": a side has moved items of a list, but its change could be read in another way.
     - "lines": the values conflict, but the merge by lines is right.
 

@@ -24,6 +24,11 @@ def test_strict_asks_exactly_where_the_default_assumes(field: str | None) -> Non
         assert strict.is_clean == (default.is_clean and not default.assumed), versions
 
 
+def test_a_change_next_to_a_deletion_is_a_guess() -> None:
+    merged = merge_json(base=["read", "write"], ours=["read"], theirs=["read", "write", "admin"])
+    assert (merged.value, merged.assumed) == (["read", "admin"], (Assumption("neighbours", ""),))
+
+
 def test_a_declared_key_is_no_guess() -> None:
     rows = {"base": b"r2,120,no\n", "ours": b"r2,120,yes\n", "theirs": b"r2,1200,no\n"}
     versions: Any = {side: b"bill,sum,paid\n" + row for side, row in rows.items()}

@@ -42,10 +42,13 @@ _Chunk: TypeAlias = list[tuple[Hashable, Hashable]]
 
 def merge_plain(merge: ValueMerge, path: Path, lists: Lists) -> list[Json] | None:
     """Merge plain values. Return None if only the whole lists are safe resolutions."""
-    matching = _match_plain(lists, _name_plain(merge, path, lists), merge.rule_at(path), merge.keys)
+    naming = _name_plain(merge, path, lists)
+    matching = _match_plain(lists, naming, merge.rule_at(path), merge.keys)
     if matching is None:
         return None
     in_conflict = matching.naming.ambiguous
+    if naming and naming.has_free_order and not in_conflict:
+        _record_guess(merge, path, matching)
     if path and merge.rule_at(path[:-1]).source == path[-1] and (ends := _rival_ends(matching)):
         return report_disputed(merge, path, matching, in_conflict | ends)
     if in_conflict and (added_twice := _added_at_two_positions(matching, merge.keys)):
@@ -124,6 +127,20 @@ def _name_plain(merge: ValueMerge, path: Path, lists: Lists) -> ItemNames | None
     else:
         naming = name_strings(lists)
     return naming and replace(naming, has_free_order=True, has_free_moves=has_free_moves)
+
+
+def _record_guess(merge: ValueMerge, path: Path, matching: Matching) -> None:
+    """Record a guess if strings merge only by their values, and diff3 would have asked."""
+    base, *sides = versions = comparable(matching.lists, merge.keys)
+    naming = name_values(versions, item_by_item=False)
+    by_diff3 = _match_plain(matching.lists, naming, merge.rule_at(path), merge.keys)
+    if by_diff3 is None or by_diff3.naming.ambiguous:
+        index_of = {value: index for index, value in enumerate(base)}
+        kept = ([index_of[value] for value in side if value in index_of] for side in sides)
+        has_moves = any(indices != sorted(indices) for indices in kept)
+        merge.record_assumed("moves" if has_moves else "neighbours", path)
+    elif not matching.guessed_orders and not by_diff3.agrees(matching.items()):
+        merge.record_assumed("moves", path)
 
 
 def _rival_ends(matching: Matching) -> set[Hashable]:
