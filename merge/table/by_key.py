@@ -16,6 +16,7 @@ from functools import cache
 from itertools import compress, permutations
 
 from pyvcs.errors import InvalidDocument
+from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.sequence.merge_order import merge_order
 from pyvcs.merge.table.dialect import (
     Cells,
@@ -76,6 +77,25 @@ class RowsAndColumns(MatchedRows):
             return rows
         joined = map(self.dialect.delimiter.join, zip(*new, strict=True))
         return Versions(*(row and j + row_ending(row) for row, j in zip(rows, joined, strict=True)))
+
+    def assumed_about(self, name: Hashable, /) -> Iterator[Assumption]:
+        """Yield a guess for each new value that the row loses, and one if it mixes both sides."""
+        rows = self.as_written(name)
+        if rows.base and len(set(rows)) < 3:
+            return
+        merged, disputed = self.merged(name)
+        if merged != disputed:
+            return
+        old, *heads = map(KeyedTable.cells, self.sources, rows)
+        ours, theirs = (
+            {c: unquoted(new[c]) for c in new if row and not is_respelled(old.get(c, b""), new[c])}
+            for row, new in zip(rows.heads, heads, strict=True)
+        )
+        for column in sorted(ours.keys() | theirs.keys()):
+            if not (merged and column in self.columns) and (ours.get(column) or theirs.get(column)):
+                yield Assumption("dropped", column=column[0].decode(errors="replace"))
+        if ours.keys() - theirs and theirs.keys() - ours and not self.sources.base.key:
+            yield Assumption("cells")
 
     def _merge_header(self) -> bytes:
         ours, theirs = self.merge_cells(self.sources.map(lambda table: table.header))

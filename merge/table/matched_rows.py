@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Hashable, Iterator
 from functools import cache
 from typing import TypeAlias
 
@@ -25,8 +25,8 @@ class MatchedRows:
         self.cells = cache(dialect.cells)
         self.doubtful: set[Hashable] = set()
         """The rows that are in conflict even if only one side has changed them."""
-        self.assumed: dict[Hashable, Assumption] = {}
-        """The rows whose position or cells rely on a guess."""
+        self.in_guessed_order: set[Hashable] = set()
+        """The rows that both sides added at one position, once their order has been merged."""
 
     def row(self, name: Hashable) -> Versions[bytes]:
         """Return a row in each version, or b"" where it is missing."""
@@ -39,6 +39,10 @@ class MatchedRows:
         if name in self.doubtful:
             return ours, theirs
         return theirs if ours == base else ours, ours if theirs == base else theirs
+
+    def assumed_about(self, _name: Hashable, /) -> Iterator[Assumption]:
+        """Yield the guesses on which the merged cells of a row rely. Whole rows need none."""
+        yield from ()
 
     def written(self, side: NamedRows) -> NamedRows:
         """Return the rows that a side has added or edited."""

@@ -38,9 +38,17 @@ from pyvcs.merge.versions import Versions
 _Chunks: TypeAlias = Sequence[Chunk[bytes]]
 
 
-def merge_table(matching: MatchedRows, texts: Versions[bytes]) -> _Chunks:
-    """Merge the matched rows of three texts. Raises InvalidDocument if a check objects."""
-    return _as_lines(_chunks(matching, order_and_check(matching)), texts)
+def merge_table(
+    matching: MatchedRows,
+    texts: Versions[bytes],
+    rules: FileRules,
+    assumed: list[Assumption] | None = None,
+) -> _Chunks:
+    """Merge matched rows, and add to `assumed`. Raises InvalidDocument if a check objects."""
+    order = order_and_check(matching)
+    if assumed is not None:
+        assumed += dict.fromkeys(_numbered_guesses(matching, order, rules))
+    return _as_lines(_chunks(matching, order), texts)
 
 
 def merge_without_key(
@@ -52,7 +60,7 @@ def merge_without_key(
     r"""Merge a table that has no declared key: by rows, or if that isn't safe, by lines.
 
     `style` is that of the markers, which decides how finely a conflict of lines can be split.
-    Guesses are added to `assumed`. If a rule names the driver `table`, the order is no guess.
+    Guesses are added to `assumed`.
 
     >>> old = b"id,name\n1,ash\n"
     >>> texts = Versions(base=old, ours=old + b"3,oak\n", theirs=old + b"2,elm\n")
@@ -66,13 +74,7 @@ def merge_without_key(
     dialect = dialect_of(texts)
     if not by_lines.is_clean:
         with suppress(InvalidDocument):
-            matched = match_without_key(texts, dialect, rules)
-            order = order_and_check(matched)
-            chunks = _as_lines(_chunks(matched, order), texts)
-            if assumed is not None and matched.assumed:
-                guesses = _numbered_guesses(matched, order)
-                assumed += (each for each in guesses if each.column or rules.driver != "table")
-            return chunks
+            return merge_table(match_without_key(texts, dialect, rules), texts, rules, assumed)
     rows = read_rows(texts, dialect)
     if rows is None:
         return split_conflicts(spread_conflicts(by_lines.chunks, dialect), style)
@@ -86,14 +88,26 @@ def merge_without_key(
     return split_conflicts(_as_lines(spread_conflicts(by_rows.chunks, dialect), texts), style)
 
 
-def _numbered_guesses(matching: MatchedRows, order: list[Hashable]) -> Iterator[Assumption]:
+def _numbered_guesses(
+    matching: MatchedRows, order: list[Hashable], rules: FileRules
+) -> Iterator[Assumption]:
     """Yield the guesses with their rows in the result. A stretch in an open order counts once."""
-    above = None
-    for row, name in enumerate((name for name in order if any(matching.merged(name))), start=2):
-        guess = matching.assumed.get(name)
-        if guess and guess is not above:
-            yield replace(guess, row=row)
-        above = guess
+    unordered = _in_guessed_order(matching, rules)
+    row, above = 1, None
+    for name in order:
+        ours, theirs = matching.merged(name)
+        row += bool(ours or theirs)
+        for guess in matching.assumed_about(name):
+            yield replace(guess, row=row) if ours else guess
+        if ours == theirs:
+            if name in unordered and above not in unordered:
+                yield Assumption("order", row=row)
+            above = name
+
+
+def _in_guessed_order(matching: MatchedRows, rules: FileRules) -> set[Hashable]:
+    """A rule that names the driver `table` says that the order of new rows is free."""
+    return set() if rules.driver == "table" else matching.in_guessed_order
 
 
 def _recounted(by_lines: _Chunks, matching: MatchedRows, texts: Versions[bytes]) -> _Chunks:

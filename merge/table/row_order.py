@@ -13,7 +13,6 @@ from collections.abc import Hashable, Sequence
 from itertools import accumulate, groupby, pairwise
 from typing import TypeAlias
 
-from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.sequence.matching import longest_increasing
 from pyvcs.merge.sequence.merge_order import merge_order
 from pyvcs.merge.sequence.sort_order import CONTEXT, find_order, natural_key
@@ -86,8 +85,8 @@ def _joined(matching: MatchedRows, above: Hashable, ours: _Names, theirs: _Names
         return -depths[run[-1]], is_new_topic, natural_key(first), [rows[name] for name in run]
 
     united = merge_order(base=[], ours=ours, theirs=theirs, kept=depths, ranks=(rank, rank))
-    for run in united.conflicts:
-        matching.assumed |= dict.fromkeys((*run.ours, *run.theirs), Assumption("order"))
+    for conflict in united.conflicts:
+        matching.in_guessed_order.update(conflict.ours, conflict.theirs)
     return sorted(united.items, key=depths.__getitem__, reverse=True)
 
 

@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from pyvcs.merge import Assumption, merge_file, merge_json
+from pyvcs.merge.assumptions import assumed_line
 
 
 @pytest.mark.parametrize("field", ["id", "sku", None])
@@ -32,5 +33,31 @@ def test_a_change_next_to_a_deletion_is_a_guess() -> None:
 def test_a_declared_key_is_no_guess() -> None:
     rows = {"base": b"r2,120,no\n", "ours": b"r2,120,yes\n", "theirs": b"r2,1200,no\n"}
     versions: Any = {side: b"bill,sum,paid\n" + row for side, row in rows.items()}
-    assert merge_file("a.csv", **versions).assumed == (Assumption("id", row=2, column="bill"),)
+    assert merge_file("a.csv", **versions).assumed == (Assumption("cells", row=2),)
     assert not merge_file("a.csv", **versions, rules={"": {"identity": "bill"}}).assumed
+
+
+KEYS = [None, {"": {"identity": "id"}}]
+BILLS = "id,sum,by p1,10,ann p2,25,bob"
+GUESSES = [
+    (BILLS + " p3,40,cy", BILLS + " p4,7,di", Assumption("order", row=4)),
+    (BILLS + " p3,40,cy", "id,sum p1,10 p2,25", Assumption("dropped", row=4, column="by")),
+    (
+        "id,sum,by p1,10,ann",
+        "id,sum,by,tax p1,10,ann,1 p2,25,bob,3",
+        Assumption("dropped", column="tax"),
+    ),
+]
+
+
+def bills(ours: str, theirs: str) -> Any:
+    texts = {"base": BILLS, "ours": ours, "theirs": theirs}
+    return {side: f"{text} ".replace(" ", "\n").encode() for side, text in texts.items()}
+
+
+@pytest.mark.parametrize("rules", KEYS)
+@pytest.mark.parametrize(("ours", "theirs", "guess"), GUESSES)
+def test_the_guesses_of_a_table(rules: Any, ours: str, theirs: str, guess: Assumption) -> None:
+    merged = merge_file("a.csv", **bills(ours, theirs), rules=rules)
+    assert (merged.is_clean, merged.assumed) == (True, (guess,))
+    assert bool(assumed_line(merged.assumed)) == (guess.kind != "order")
