@@ -162,6 +162,11 @@ class RowsByKey(RowsAndColumns):
         is_simple = self._has_same_columns and len(set(row)) < 3
         return super().merged(name) if is_simple or not any(row.heads) else self._merged(name)
 
+    def doubt(self, names: Iterable[Hashable]) -> None:
+        """Put some more rows in conflict."""
+        self.doubtful.update(names)
+        self._merged.cache_clear()
+
     def _merge_row(self, name: Hashable) -> tuple[bytes, bytes]:
         """Merge by cells if both sides surely have this very row, and otherwise as a whole."""
         assert isinstance(name, RowName)

@@ -24,6 +24,7 @@ from pyvcs.merge.result import Chunk, ChunkKind
 from pyvcs.merge.sequence.diff3 import diff3_despite_moves
 from pyvcs.merge.table.balance import breaks_a_balance
 from pyvcs.merge.table.by_content import RowsByContent
+from pyvcs.merge.table.by_key import RowsByKey
 from pyvcs.merge.table.dialect import dialect_of, read_rows
 from pyvcs.merge.table.matched_rows import MatchedRows
 from pyvcs.merge.table.moved_rows import spread_conflicts
@@ -51,6 +52,17 @@ def merge_table(
     return _as_lines(_chunks(matching, order), texts)
 
 
+def match_by_key(texts: Versions[bytes], key: Sequence[str], rules: FileRules) -> RowsByKey:
+    """Match rows by a declared key. Under `strict`, each row that needs a guess is in conflict."""
+    matching = RowsByKey(texts, key)
+    if rules.has_strict_rule:
+        losing = {name for name in merge_row_order(matching) if any(matching.assumed_about(name))}
+        if not losing.issubset(matching.tables.base):  # A conflict of rows would lack that cell.
+            raise InvalidDocument("a side wrote in a column that the other removed")
+        matching.doubt(losing | _in_guessed_order(matching, rules))
+    return matching
+
+
 def merge_without_key(
     texts: Versions[bytes],
     rules: FileRules,
@@ -60,7 +72,7 @@ def merge_without_key(
     r"""Merge a table that has no declared key: by rows, or if that isn't safe, by lines.
 
     `style` is that of the markers, which decides how finely a conflict of lines can be split.
-    Guesses are added to `assumed`.
+    Guesses are added to `assumed`. Under `strict`, rows only check a clean merge by lines.
 
     >>> old = b"id,name\n1,ash\n"
     >>> texts = Versions(base=old, ours=old + b"3,oak\n", theirs=old + b"2,elm\n")
@@ -72,7 +84,7 @@ def merge_without_key(
         return by_lines.chunks
     texts = _texts_of(by_lines.chunks)  # If a side converted the line endings, all have these now.
     dialect = dialect_of(texts)
-    if not by_lines.is_clean:
+    if not by_lines.is_clean and not rules.has_strict_rule:
         with suppress(InvalidDocument):
             return merge_table(match_without_key(texts, dialect, rules), texts, rules, assumed)
     rows = read_rows(texts, dialect)
@@ -99,7 +111,7 @@ def _numbered_guesses(
         row += bool(ours or theirs)
         for guess in matching.assumed_about(name):
             yield replace(guess, row=row) if ours else guess
-        if ours == theirs:
+        if ours == theirs and name not in matching.doubtful:
             if name in unordered and above not in unordered:
                 yield Assumption("order", row=row)
             above = name

@@ -61,3 +61,12 @@ def test_the_guesses_of_a_table(rules: Any, ours: str, theirs: str, guess: Assum
     merged = merge_file("a.csv", **bills(ours, theirs), rules=rules)
     assert (merged.is_clean, merged.assumed) == (True, (guess,))
     assert bool(assumed_line(merged.assumed)) == (guess.kind != "order")
+    strict = merge_file("a.csv", **bills(ours, theirs), rules=rules, strict=True)
+    assert (strict.is_clean, strict.assumed) == (False, ())
+
+
+@pytest.mark.parametrize(("rules", "row"), [(None, " p9,900,cy"), (KEYS[1], " p9,5,di")])
+def test_a_strict_table_asks_where_the_default_does(rules: Any, row: str) -> None:
+    versions = bills(BILLS.replace(" p1", " p9,900,cy p1"), BILLS + row)
+    for strict in (False, True):
+        assert not merge_file("a.csv", **versions, rules=rules, strict=strict).is_clean

@@ -24,6 +24,7 @@ from pyvcs.merge.conflicts.siblings import Content, Siblings, merge_siblings
 from pyvcs.merge.conflicts.split_by_key import split_by_key
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.rules.rules import declared_key
+from pyvcs.merge.sequence.diff3 import diff3_despite_moves
 from pyvcs.merge.shown_head import HeadContents, choose_head
 from pyvcs.merge.table.by_key import RowsByKey
 from pyvcs.merge.table.dialect import (
@@ -36,9 +37,10 @@ from pyvcs.merge.table.dialect import (
 )
 from pyvcs.merge.table.keyed_table import KeyedTable, RowName
 from pyvcs.merge.table.matched_rows import MatchedRows
-from pyvcs.merge.table.merge_table import order_and_check
+from pyvcs.merge.table.merge_table import match_by_key, order_and_check
 from pyvcs.merge.table.without_key import match_without_key
 from pyvcs.merge.text.lines import LF, merge_setting
+from pyvcs.merge.text.merge_text import diff3_of_lines
 from pyvcs.merge.tree.merge_entries import EntryMerge
 from pyvcs.merge.tree.open.cell_choices import CellSide
 from pyvcs.merge.tree.open.resolutions import Sides
@@ -57,9 +59,11 @@ def merge_open_table(
     with suppress(InvalidDocument):
         if key := declared_key(merge.path, merge.rules):
             split = Versions(*map(partial(split_by_key, key=key), texts, files))
-            by_key = RowsByKey(split.map(lambda table: table.text), key)
+            by_key = match_by_key(split.map(lambda table: table.text), key, merge.rules)
             files = split.map(lambda table: table.files)
             return _OpenCells(merge, by_key, files, contested).merge(is_ended=is_ended)
+        if merge.rules.has_strict_rule and not diff3_of_lines(texts, diff3_despite_moves).is_clean:
+            return None
         if contested.lines and not read_rows(texts, dialect):
             return None  # Under other columns, we wouldn't recognize the rows that people chose.
         sides = {side for file in files.base for hunk in file.hunks for side in hunk.contents}
