@@ -38,3 +38,17 @@ def lines_by_file(assumed: Sequence[Assumption]) -> Iterator[tuple[str, str]]:
     for path, own in sorted(by_path.items()):
         if line := assumed_line(own):
             yield path_text(path.encode(errors="surrogateescape")), line
+
+
+def new_lines(
+    assumed: Sequence[Assumption], told: set[str], *, where: str, more: str
+) -> Iterator[str]:
+    """Yield a line for each of the first few files that aren't `told` yet, and add them to it."""
+    for path, line in lines_by_file(assumed):
+        if path + where in told:
+            continue
+        if len(told) < MAX_FILES:
+            yield f"{path}{where}: {line}"
+        elif len(told) == MAX_FILES:
+            yield f"the merge has guessed in more files{more}"
+        told.add(path + where)

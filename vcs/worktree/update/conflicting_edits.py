@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from dataclasses import replace
 
+from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.conflicts.conflict import Origin
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.merge.conflicts.origins import Source
@@ -33,7 +34,8 @@ def with_conflicting_edits(worktree: Worktree, plan: CheckoutPlan, origin: Origi
 
     `origin` says who made the edits. If they can't be merged, this returns `plan` itself.
     """
-    merged = _merge_edits(worktree, plan, origin)
+    assumed: list[Assumption] = []
+    merged = _merge_edits(worktree, plan, origin, assumed)
     if merged is None:
         return plan
     # The merge may move files and add conflict files, so all paths are planned again.
@@ -42,10 +44,12 @@ def with_conflicting_edits(worktree: Worktree, plan: CheckoutPlan, origin: Origi
     writes_all_results = all(
         new.merged_edits.get(path) == versions for path, versions in merged.items()
     )
-    return new if writes_all_results else plan
+    return replace(new, assumed=(*new.assumed, *assumed)) if writes_all_results else plan
 
 
-def _merge_edits(worktree: Worktree, plan: CheckoutPlan, origin: Origin) -> FileChanges | None:
+def _merge_edits(
+    worktree: Worktree, plan: CheckoutPlan, origin: Origin, assumed: list[Assumption]
+) -> FileChanges | None:
     """Merge the edits that `plan` could not merge one by one with its commit, as whole trees.
 
     Returns each file that is edited before or afterwards, with both versions. A file that is too
@@ -82,6 +86,7 @@ def _merge_edits(worktree: Worktree, plan: CheckoutPlan, origin: Origin) -> File
     our_tree = apply_changes(overlay, overlay, base_tree, without_markers)
     ours = TreeSide(overlay.tree(our_tree), Source(uncommitted=(origin,)))
     merged = merge_trees(overlay, base=base, ours=ours, theirs=side_of(overlay, to))
+    assumed += merged.assumed
 
     # The merge may also write to paths that had no edit, such as new conflict files.
     for difference in differences(overlay, overlay.commit(to).tree, merged.tree):

@@ -5,6 +5,7 @@ This loads the merge engine. Most checkouts meet no edit, so they import it only
 
 from __future__ import annotations
 
+from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.conflicts.origins import Source
 from pyvcs.merge.file_format import MAX_MERGE_BYTES
 from pyvcs.merge.rules.rules import BUILTIN, Rules, rules_for_path
@@ -30,11 +31,12 @@ def merge_edit(
     base: File | None,
     theirs: File,
     rules: Rules = BUILTIN,
+    assumed: list[Assumption] | None = None,
 ) -> Replacement | None:
     """Merge an edited file with `theirs`, and put both that file and the result into `overlay`.
 
     Returns None if there is a conflict, if the file is too large, or if it has edits between
-    conflict markers. Without `rules`, the built-in ones apply.
+    conflict markers. Without `rules`, the built-in ones apply. Guesses are added to `assumed`.
     """
 
     if edited.stat.size > MAX_MERGE_BYTES:
@@ -56,6 +58,8 @@ def merge_edit(
     )
     if conflicts.paths or merged is None:
         return None
+    if assumed is not None:
+        assumed += conflicts.assumed
     return Replacement(edited.path, edited, on_disk, File(merged.mode, merged.oid))
 
 

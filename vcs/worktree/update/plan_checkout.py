@@ -43,6 +43,7 @@ from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.update.replace_files import Replacement
 
 if TYPE_CHECKING:
+    from pyvcs.merge.assumptions import Assumption
     from pyvcs.merge.rules.rules import Rules
 
 
@@ -85,6 +86,8 @@ class CheckoutPlan:
     """Uncommitted work that would be lost. If there is any, the plan must not be applied."""
     merged_edits: FileChanges
     """Edited files before and after they are merged with the new commit. They stay uncommitted."""
+    assumed: tuple[Assumption, ...]
+    """The guesses that the `merged_edits` rely on."""
     redundant_edits: FileChanges
     """Edited files that already are as they should be. They are logged, so `undo` leaves them."""
     unmarked_paths: tuple[bytes, ...]
@@ -173,6 +176,7 @@ class _CheckoutPlanner:
         self._merged_edits: dict[bytes, tuple[File | None, File | None]] = {}
         self._redundant_edits: dict[bytes, tuple[File | None, File | None]] = {}
         self._unmarked_paths: list[bytes] = []
+        self._assumed: list[Assumption] = []
 
     def plan(self) -> CheckoutPlan:
         """Look at every path that the checkout may change, and return the plan."""
@@ -187,6 +191,7 @@ class _CheckoutPlanner:
             steps=tuple(self._steps),
             blocking_paths=tuple(self._blocking_paths),
             merged_edits=self._merged_edits,
+            assumed=tuple(self._assumed),
             redundant_edits=self._redundant_edits,
             unmarked_paths=tuple(self._unmarked_paths),
             resolved_by_both=tuple(filter(self._is_tracked_conflict_file, self._redundant_edits)),
@@ -305,8 +310,10 @@ class _CheckoutPlanner:
             return None  # after a merge, the next commit would publish it
         from pyvcs.worktree.update.merge_edit import merge_edit  # It loads the merge engine.
 
+        rules, guesses = self._rules, self._assumed
+        overlay, worktree = self._overlay, self._worktree
         return merge_edit(
-            self._overlay, self._worktree, ours, base=base, theirs=theirs, rules=self._rules
+            overlay, worktree, ours, base=base, theirs=theirs, rules=rules, assumed=guesses
         )
 
     # -- details ---------------------------------------------------------------------------------
