@@ -30,6 +30,12 @@ def test_a_change_next_to_a_deletion_is_a_guess() -> None:
     assert (merged.value, merged.assumed) == (["read", "admin"], (Assumption("neighbours", ""),))
 
 
+@pytest.mark.parametrize("strict", [False, True])
+def test_a_deleted_string_does_not_return_elsewhere_in_a_new_version(strict: bool) -> None:
+    base, theirs = ["tea==1", "pie==1"], ["pie==2", "tea==1"]
+    assert not merge_json(base=base, ours=["tea==1"], theirs=theirs, strict=strict).is_clean
+
+
 def test_a_declared_key_is_no_guess() -> None:
     rows = {"base": b"r2,120,no\n", "ours": b"r2,120,yes\n", "theirs": b"r2,1200,no\n"}
     versions: Any = {side: b"bill,sum,paid\n" + row for side, row in rows.items()}

@@ -118,7 +118,7 @@ def _name_plain(merge: ValueMerge, path: Path, lists: Lists) -> ItemNames | None
     rule = merge.rule_at(path)
     is_strict = not merge.may_assume(path, lists)
     versions = comparable(lists, merge.keys)
-    if rule.ordered or rule.union or is_strict or not are_distinct_strings(lists):
+    if rule.ordered or rule.union or not are_distinct_strings(lists):
         return name_values(versions, item_by_item=rule.union)
     is_command = any(is_option(item) for items in lists for item in items)
     has_free_moves = merge.rules.has_virtual_base
@@ -126,6 +126,10 @@ def _name_plain(merge: ValueMerge, path: Path, lists: Lists) -> ItemNames | None
         naming = name_values(versions, item_by_item=False)
     else:
         naming = name_strings(lists)
+    if is_strict:  # Ask if either way of naming has doubts.
+        by_diff3 = name_values(versions, item_by_item=False)
+        is_sure = by_diff3 is not None and not by_diff3.ambiguous
+        return naming if is_sure and naming and naming.ambiguous else by_diff3
     return naming and replace(naming, has_free_order=True, has_free_moves=has_free_moves)
 
 
