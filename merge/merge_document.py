@@ -123,7 +123,7 @@ def _merge_values(
     """Merge only the values of documents. Raises DuplicateKey if that repeats a key."""
     base, ours, theirs = versions
     if ours.format.name == "jsonl" and not rules.is_join:
-        keep_all_records = PointerPattern.parse(""), ValueRule(union=True)
+        keep_all_records = PointerPattern.parse(""), ValueRule(appended=True)
         rules = replace(rules, value_rules=(keep_all_records, *rules.value_rules))
     merged = merge_values(
         base=ABSENT if base is None else base.value,
@@ -228,7 +228,7 @@ def _comes_from_rule(conflict: ValueConflict, rules: FileRules) -> bool:
     has_identity = any(map(list_rule.has_key_for, (conflict.base, *conflict.sides)))
     # The review of a list asks how its items match. That of an object is about linked members.
     is_review_of_object = conflict.kind is ConflictKind.REVIEW and isinstance(conflict.base, dict)
-    return bool(has_identity or is_review_of_object or rule.atomic or rule.together or rule.outputs)
+    return bool(has_identity or is_review_of_object or rule.whole or rule.together or rule.outputs)
 
 
 def with_conflict_if_invalid(

@@ -41,7 +41,7 @@ def missing_identities(
         path = tuple(split_pointer(pointer))
         lists = [_value_at(document, pointer) for document in documents]
         rule = rules.rule_for(path)
-        has_rule = rule.merge_key or rule.content or rule.fixed or rule.atomic or rule.merger
+        has_rule = rule.identity or rule.content or rule.fixed or rule.whole or rule.merger
         are_lists = len(lists) == 3 and all(isinstance(items, list) and items for items in lists)
         field = _best_field(lists) if are_lists and not has_rule else None
         if field and any(_may_resolve(field, conflict) for conflict in own):

@@ -31,16 +31,16 @@ def required_rule(rules: FileRules, path: Path, value: Json) -> ValueRule:
 def misfit(rule: ValueRule, versions: Sequence[Json]) -> str:
     """Return why a rule doesn't fit the versions of a value, or "" if it does.
 
-    >>> misfit(ValueRule(merge_key="id"), [[{"id": 1}, {"id": 1}]])
+    >>> misfit(ValueRule(identity="id"), [[{"id": 1}, {"id": 1}]])
     "two records have the same 'id'"
     """
     if reason := why_inapplicable(rule, versions):
         return reason
-    if isinstance(rule.merge_key, (str, tuple)):
+    if isinstance(rule.identity, (str, tuple)):
         for items in (version for version in versions if isinstance(version, list)):
-            ids = _ids(items, rule.merge_key)
+            ids = _ids(items, rule.identity)
             if len(set(ids)) < len(ids):
-                return f"two records have the same {rule.merge_key!r}"
+                return f"two records have the same {rule.identity!r}"
     return ""
 
 
@@ -65,7 +65,7 @@ def why_inapplicable(rule: ValueRule, versions: Sequence[Json]) -> str:
 
 def wrong_type(rule: ValueRule, versions: Sequence[Json]) -> str:
     """Return why a rule is not for values of this type, or "" if it is."""
-    is_for_lists = rule.merge_key or rule.content or rule.union or rule.fixed
+    is_for_lists = rule.identity or rule.content or rule.appended or rule.fixed
     for value in versions:
         # A program's function decides for itself, and expects only calls for real changes.
         if rule.merger and rule.name != "function" and rule.merger(value, value, value) is ABSENT:
@@ -76,7 +76,7 @@ def wrong_type(rule: ValueRule, versions: Sequence[Json]) -> str:
         if not isinstance(value, list):
             if is_for_lists or not rule.has_positions:
                 return "it is not a list"
-        elif (rule.merge_key or rule.content) and value and not _records(value):
+        elif (rule.identity or rule.content) and value and not _records(value):
             return "it is not a list of records"
         elif rule.sorted_by and value and rule.sorted_by not in _members(value):
             return f"no record has {rule.sorted_by!r}"
@@ -91,17 +91,17 @@ def _records(items: Sequence[Json]) -> list[dict[str, Json]]:
     return [item for item in items if isinstance(item, dict)]
 
 
-def _ids(items: Sequence[Json], merge_key: str | tuple[str, ...]) -> list[Hashable]:
-    return [key for key in field_ids(items, merge_key, ValueKeys()) if key is not None]
+def _ids(items: Sequence[Json], identity: str | tuple[str, ...]) -> list[Hashable]:
+    return [key for key in field_ids(items, identity, ValueKeys()) if key is not None]
 
 
 def _misfit_of_items(rule: ValueRule, items: list[Json]) -> str:
     """Return why a rule can't identify the records of a list, or "" if it can."""
     records = _records(items)
     has_texts = bool(rule.content) and item_texts(items, rule.content) is not None
-    if isinstance(rule.merge_key, (str, tuple)):
-        if len(_ids(records, rule.merge_key)) < len(records) and not has_texts:
-            return f"a record has no string or number in {rule.merge_key!r}"
+    if isinstance(rule.identity, (str, tuple)):
+        if len(_ids(records, rule.identity)) < len(records) and not has_texts:
+            return f"a record has no string or number in {rule.identity!r}"
     elif rule.content and not has_texts:
         return f"a record has no text in {rule.content[0]!r}"
     return ""

@@ -53,7 +53,7 @@ def _tables_mixed_against_rules(
         if not all_differ(base, ours, theirs):
             continue
         rule = required_rule(rules, (*path, *table), {})
-        needs_whole_table = rule.atomic or rule.merger or wrong_type(rule, [ours])
+        needs_whole_table = rule.whole or rule.merger or wrong_type(rule, [ours])
         if table and needs_whole_table:  # The walk has applied this rule to the object itself.
             yield _members_below(keys_of, [table])
         for group in rule.together:

@@ -114,17 +114,17 @@ def read_value_rule(table: Mapping[str, Any], where: str) -> tuple[PointerPatter
     if moves and not identity:
         raise InvalidRules(f"{where}: moves needs an identity, such as identity = 'id'")
     return pattern, ValueRule(
-        merge_key=identity[0] if len(identity) == 1 else identity or None,
+        identity=identity[0] if len(identity) == 1 else identity or None,
         content=text_values(table, "content", where),
         moves=moves,
-        atomic=_flag(table, "whole", where),
+        whole=_flag(table, "whole", where),
         ordered=bool(_flag(table, "ordered", where)),
         together=(together,) if together else (),
         strict=bool(_flag(table, "strict", where)),
         transient=name == "either",
         sorted_by=(text_value(table, "sort-by", where) or "") if order == "sorted" else None,
         unordered=order == "free",
-        union=order == "appended",
+        appended=order == "appended",
         fixed=order == "fixed",
         merger=register_by(by or "") if name == "register" else MERGERS.get(name),
         name=name,

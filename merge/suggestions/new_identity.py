@@ -62,10 +62,10 @@ class IdentityRule:
             return
         document = parse_document(self.path, text, file_format or "").value
         for path, items, _ in trie_of(map(PointerPattern.parse, self.pointers)).find(document):
-            key = rules.rule_for(path).merge_key
+            key = rules.rule_for(path).identity
             if self.key not in (key, (key,)):
                 raise InvalidDocument(_OVERRULED)
-            if reason := misfit(ValueRule(merge_key=key), [items]):
+            if reason := misfit(ValueRule(identity=key), [items]):
                 raise InvalidDocument(reason)
 
     def merge(self, texts: Versions[bytes], rules: FileRules) -> MergedFile:
@@ -125,7 +125,7 @@ def list_with_key(document: Any, pointer: str | None, key: Key) -> str | None:
     """
     if pointer is None:
         return None
-    has_key = ValueRule(merge_key=key).has_key_for
+    has_key = ValueRule(identity=key).has_key_for
     parent, _, _ = pointer.rpartition("/")
     with suppress(KeyError):
         value: Any = resolve_pointer(document, pointer)

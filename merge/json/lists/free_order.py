@@ -55,10 +55,10 @@ def has_free_order(versions: Sequence[list[Json]], rule: ValueRule, keys: ValueK
 
 def have_ids(records: Sequence[Json], rule: ValueRule, keys: ValueKeys) -> bool:
     """Return whether each record has its own id: a rule's, a permanent or a Kubernetes one."""
-    if callable(rule.merge_key):
-        columns = rule.merge_key([records])
-    elif rule.merge_key:
-        columns = [field_ids(records, rule.merge_key, keys)]
+    if callable(rule.identity):
+        columns = rule.identity([records])
+    elif rule.identity:
+        columns = [field_ids(records, rule.identity, keys)]
     else:
         columns = [field_ids(records, field, keys) for field in PERMANENT_IDS]
         columns.append(list(map(qualified_name, records)))
@@ -128,7 +128,7 @@ class _Additions:
 
     def lack_ids_of_their_format(self, run: _Run) -> bool:
         """Return whether a built-in rule gives some no id, as it does where their order matters."""
-        return callable(self._rule.merge_key) and not self._have_ids(run)
+        return callable(self._rule.identity) and not self._have_ids(run)
 
     def _own(self, run: _Run) -> tuple[list[Hashable], list[Hashable]]:
         """Return the names that only ours has added, and those that only theirs has."""

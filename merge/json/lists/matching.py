@@ -133,7 +133,7 @@ def _order(versions: Sequence[Items], rule: ValueRule, naming: ItemNames) -> Set
         kept=kept,
         ranks=(_RunRank(base, ours, rule), _RunRank(base, theirs, rule)),
     )
-    if rule.union or not rule.has_positions:
+    if rule.appended or not rule.has_positions:
         return SettledOrder(MergedOrder(order.items))
     if naming.has_free_order and order.conflicts:
         return settle_order(order, versions, rule, has_free_moves=naming.has_free_moves)

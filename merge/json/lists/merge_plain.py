@@ -103,7 +103,7 @@ def _match_plain(
     if naming is None:
         return None
     matching = Matching(lists, naming, rule)
-    if may_be_vectors(comparable(lists, keys)) and not rule.union:
+    if may_be_vectors(comparable(lists, keys)) and not rule.appended:
         by_position = match_by_position(lists, rule)
         # An open order may agree by luck, depending on how the values happen to sort.
         if matching.order.conflicts or not by_position.agrees(matching.items()):
@@ -118,8 +118,8 @@ def _name_plain(merge: ValueMerge, path: Path, lists: Lists) -> ItemNames | None
     rule = merge.rule_at(path)
     is_strict = not merge.may_assume(path, lists)
     versions = comparable(lists, merge.keys)
-    if rule.ordered or rule.union or not are_distinct_strings(lists):
-        return name_values(versions, item_by_item=rule.union)
+    if rule.ordered or rule.appended or not are_distinct_strings(lists):
+        return name_values(versions, item_by_item=rule.appended)
     is_command = any(is_option(item) for items in lists for item in items)
     has_free_moves = merge.rules.has_virtual_base
     if is_command or (has_three_orders(versions) and not has_free_moves):

@@ -38,7 +38,7 @@ from pyvcs.merge.result import ConflictKind
 def merge_records(merge: ValueMerge, path: Path, lists: Lists) -> list[Json] | None:
     """Merge a list of records or a set, in the way that the doubts about its matching allow."""
     rule = merge.rule_at(path)
-    is_identity_guessed = rule.merge_key is None and not rule.content
+    is_identity_guessed = rule.identity is None and not rule.content
     doubts = doubtful_ids(lists, merge.keys) if is_identity_guessed else set()
     matching = match_records(merge, path, lists, doubts)
     if has_serial_id(doubts):

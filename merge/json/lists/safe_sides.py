@@ -20,7 +20,7 @@ from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.lists.match_items import item_ids
 from pyvcs.merge.json.value import Json, members_of
 from pyvcs.merge.json.value_conflict import ValueConflicts, take
-from pyvcs.merge.json.value_rules import MergeKey
+from pyvcs.merge.json.value_rules import ItemIdentity
 
 
 def has_safe_sides(
@@ -28,13 +28,13 @@ def has_safe_sides(
     conflicts: ValueConflicts,
     versions: Sequence[list[Json]],
     keys: ValueKeys,
-    merge_key: MergeKey | None,
+    identity: ItemIdentity | None,
 ) -> bool:
     """Return whether the invariant holds. The paths of the `conflicts` start at the list."""
     base, ours, theirs = (Counter(map(keys.of, version)) for version in versions)
     repeated = _repeated(base) | _repeated(ours) | _repeated(theirs)
     required = (base.keys() & ours.keys() & theirs.keys()) - repeated
-    required_strings = _identifying_strings(versions, keys, merge_key)
+    required_strings = _identifying_strings(versions, keys, identity)
     # An order drops and doubles nothing, and applying each one would cost a pass over the list.
     about_values = [conflict for conflict in conflicts if not conflict.is_order]
     for side in (0, 1):
@@ -51,10 +51,10 @@ def has_safe_sides(
 
 
 def _identifying_strings(
-    versions: Sequence[list[Json]], keys: ValueKeys, merge_key: MergeKey | None
+    versions: Sequence[list[Json]], keys: ValueKeys, identity: ItemIdentity | None
 ) -> set[Hashable]:
     """Return the strings that each version has exactly once, unless all records have ids."""
-    if all(None not in ids for ids in item_ids(versions, keys, merge_key)):
+    if all(None not in ids for ids in item_ids(versions, keys, identity)):
         return set()
     base, ours, theirs = map(_count_strings, versions)
     return {string for string in base if base[string] == ours[string] == theirs[string] == 1}

@@ -135,7 +135,7 @@ def _disagreeing_matching(first: Matching, rule: ValueRule, keys: ValueKeys) -> 
         by_position = match_by_position(lists, rule)
         if not by_position.agrees(first.items()):
             return by_position
-    if rule.union or not first.naming.may_have_ties:
+    if rule.appended or not first.naming.may_have_ties:
         return None
     mirrored = [version[::-1] for version in lists]
     has_free_order = first.naming.has_free_order
@@ -324,7 +324,7 @@ def shifted_in_doubt(matching: Matching, rule: ValueRule, keys: ValueKeys) -> se
     In a list without ids that keeps its length, they may just have been edited to look like their
     neighbours. A side is only right in both readings if it has all of them as that side wrote them.
     """
-    if not rule.has_positions or rule.union or not _may_be_table(matching, keys):
+    if not rule.has_positions or rule.appended or not _may_be_table(matching, keys):
         return set()
     base, ours, theirs = matching.versions
     if not any(_may_be_edited_in_place(base, side, keys) for side in (ours, theirs)):

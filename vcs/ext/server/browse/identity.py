@@ -16,7 +16,7 @@ def key_for_card(conflict: OpenConflict, proposed: Sequence[Key]) -> Json:
     """Return the key of a conflict's row or record, among those proposed for its file, or None."""
     if conflict.pointer is not None:  # Each list of a document may have another key.
         record = decode_value(conflict.hunk.base)
-        proposed = [key for key in proposed if ValueRule(merge_key=key).has_key_for(record)]
+        proposed = [key for key in proposed if ValueRule(identity=key).has_key_for(record)]
     return list(proposed[0]) if proposed else None
 
 
