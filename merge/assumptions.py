@@ -7,17 +7,25 @@ from dataclasses import dataclass
 from typing import Literal, TypeAlias
 
 AssumptionKind: TypeAlias = Literal[
-    "cells", "content", "dropped", "id", "lines", "moves", "neighbours", "order"
+    "independent-cells",
+    "same-record-by-values",
+    "dropped-value",
+    "same-record-by-id",
+    "merged-by-lines",
+    "moved-items",
+    "independent-neighbours",
+    "order-of-new-items",
+    "order-of-new-rows",
 ]
 
 _PHRASES: dict[AssumptionKind, str] = {
-    "dropped": "dropped a new value in {place}, as the other side deleted its row or column",
-    "cells": "combined both sides' cells in {place}, without a declared key",
-    "content": "guessed that both sides edited the same record at {place}",
-    "lines": "merged by lines where the values conflict, at {place}",
-    "neighbours": "kept a change next to an item that the other side removed, at {place}",
-    "moves": "guessed which items have moved at {place}",
-    "order": "kept both sides' items at {place}, and guessed their order",
+    "dropped-value": "dropped a new value in {place}, as the other side deleted its row or column",
+    "independent-cells": "combined both sides' cells in {place}, without a declared key",
+    "same-record-by-values": "guessed that both sides edited the same record at {place}",
+    "merged-by-lines": "merged by lines where the values conflict, at {place}",
+    "independent-neighbours": "kept a change next to an item that the other side removed, at {place}",
+    "moved-items": "guessed which items have moved at {place}",
+    "order-of-new-items": "kept both sides' items at {place}, and guessed their order",
 }
 """The riskiest comes first."""
 
@@ -28,14 +36,15 @@ class Assumption:
 
     The `kind` is one of these:
 
-    - "order": both sides put items at one position. All are meant, and their order is free.
-    - "id": both sides edited a record, and its `id` or `name` identifies it.
-    - "content": the same, but the record has no such field, and was recognized by its other values.
-    - "neighbours": a side removed or replaced a string, and the other's change beside it is meant.
-    - "moves": a side has moved items of a list, but its change could be read in another way.
-    - "cells": both sides wrote in a row without a declared key, and their cells fit together.
-    - "dropped": a new value in a `column` may go, since the other side deleted its row or column.
-    - "lines": the values conflict, but the merge by lines is right.
+    - "order-of-new-items": both sides put items at one position. All are meant, and their order is free.
+    - "order-of-new-rows": the same for the rows of a table.
+    - "same-record-by-id": both sides edited a record, and its `id` or `name` identifies it.
+    - "same-record-by-values": the same, but the record has no such field, and was recognized by its other values.
+    - "independent-neighbours": a side removed or replaced a string, and the other's change beside it is meant.
+    - "moved-items": a side has moved items of a list, but its change could be read in another way.
+    - "independent-cells": both sides wrote in a row without a declared key, and their cells fit together.
+    - "dropped-value": a new value in a `column` may go, since the other side deleted its row or column.
+    - "merged-by-lines": the values conflict, but the merge by lines is right.
 
     A document has a `pointer` into the result, and a table a `row`, of which the header is the
     first. A deleted row has none. `path` names the file in a repository.
@@ -51,7 +60,7 @@ class Assumption:
 def assumed_line(assumed: Iterable[Assumption]) -> str:
     """Return the one line that a person should read about a file, or else an empty string.
 
-    >>> assumed_line([Assumption("order", "/a/1"), Assumption("order", "/b/4")])
+    >>> assumed_line([Assumption("order-of-new-items", "/a/1"), Assumption("order-of-new-items", "/b/4")])
     "kept both sides' items at /a/1 and /b/4, and guessed their order"
     """
     told = list(dict.fromkeys(filter(_is_worth_a_line, assumed)))
@@ -66,7 +75,7 @@ def assumed_line(assumed: Iterable[Assumption]) -> str:
 
 def _is_worth_a_line(guess: Assumption) -> bool:
     """It is too common that an id identifies a record, or that both sides' new rows are meant."""
-    return guess.kind != "id" and not (guess.kind == "order" and guess.row)
+    return guess.kind not in ("same-record-by-id", "order-of-new-rows")
 
 
 def _place(guess: Assumption) -> str:

@@ -210,7 +210,7 @@ def _check_line_merge(
     if not has_both_edits(base=base.value, ours=ours.value, theirs=theirs.value, result=result):
         return None
     pointers = dict.fromkeys(join_pointer(conflict.path) for conflict in merged.conflicts)
-    assumed = tuple(Assumption("lines", pointer) for pointer in pointers)
+    assumed = tuple(Assumption("merged-by-lines", pointer) for pointer in pointers)
     return replace(merged, value=result, conflicts=(), assumed=merged.assumed + assumed)
 
 

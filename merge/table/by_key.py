@@ -93,9 +93,9 @@ class RowsAndColumns(MatchedRows):
         )
         for column in sorted(ours.keys() | theirs.keys()):
             if not (merged and column in self.columns) and (ours.get(column) or theirs.get(column)):
-                yield Assumption("dropped", column=column[0].decode(errors="replace"))
+                yield Assumption("dropped-value", column=column[0].decode(errors="replace"))
         if ours.keys() - theirs and theirs.keys() - ours and not self.sources.base.key:
-            yield Assumption("cells")
+            yield Assumption("independent-cells")
 
     def _merge_header(self) -> bytes:
         ours, theirs = self.merge_cells(self.sources.map(lambda table: table.header))

@@ -113,7 +113,7 @@ def _numbered_guesses(
             yield replace(guess, row=row) if ours else guess
         if ours == theirs and name not in matching.doubtful:
             if name in unordered and above not in unordered:
-                yield Assumption("order", row=row)
+                yield Assumption("order-of-new-rows", row=row)
             above = name
 
 

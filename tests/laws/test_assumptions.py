@@ -27,7 +27,10 @@ def test_strict_asks_exactly_where_the_default_assumes(field: str | None) -> Non
 
 def test_a_change_next_to_a_deletion_is_a_guess() -> None:
     merged = merge_json(base=["read", "write"], ours=["read"], theirs=["read", "write", "admin"])
-    assert (merged.value, merged.assumed) == (["read", "admin"], (Assumption("neighbours", ""),))
+    assert (merged.value, merged.assumed) == (
+        ["read", "admin"],
+        (Assumption("independent-neighbours", ""),),
+    )
 
 
 @pytest.mark.parametrize("strict", [False, True])
@@ -39,19 +42,19 @@ def test_a_deleted_string_does_not_return_elsewhere_in_a_new_version(strict: boo
 def test_a_declared_key_is_no_guess() -> None:
     rows = {"base": b"r2,120,no\n", "ours": b"r2,120,yes\n", "theirs": b"r2,1200,no\n"}
     versions: Any = {side: b"bill,sum,paid\n" + row for side, row in rows.items()}
-    assert merge_file("a.csv", **versions).assumed == (Assumption("cells", row=2),)
+    assert merge_file("a.csv", **versions).assumed == (Assumption("independent-cells", row=2),)
     assert not merge_file("a.csv", **versions, rules={"": {"identity": "bill"}}).assumed
 
 
 KEYS = [None, {"": {"identity": "id"}}]
 BILLS = "id,sum,by p1,10,ann p2,25,bob"
 GUESSES = [
-    (BILLS + " p3,40,cy", BILLS + " p4,7,di", Assumption("order", row=4)),
-    (BILLS + " p3,40,cy", "id,sum p1,10 p2,25", Assumption("dropped", row=4, column="by")),
+    (BILLS + " p3,40,cy", BILLS + " p4,7,di", Assumption("order-of-new-rows", row=4)),
+    (BILLS + " p3,40,cy", "id,sum p1,10 p2,25", Assumption("dropped-value", row=4, column="by")),
     (
         "id,sum,by p1,10,ann",
         "id,sum,by,tax p1,10,ann,1 p2,25,bob,3",
-        Assumption("dropped", column="tax"),
+        Assumption("dropped-value", column="tax"),
     ),
 ]
 
@@ -66,7 +69,7 @@ def bills(ours: str, theirs: str) -> Any:
 def test_the_guesses_of_a_table(rules: Any, ours: str, theirs: str, guess: Assumption) -> None:
     merged = merge_file("a.csv", **bills(ours, theirs), rules=rules)
     assert (merged.is_clean, merged.assumed) == (True, (guess,))
-    assert bool(assumed_line(merged.assumed)) == (guess.kind != "order")
+    assert bool(assumed_line(merged.assumed)) == (guess.kind != "order-of-new-rows")
     strict = merge_file("a.csv", **bills(ours, theirs), rules=rules, strict=True)
     assert (strict.is_clean, strict.assumed) == (False, ())
 

@@ -64,11 +64,15 @@ class Matching:
     def assumed_about(self, name: Hashable) -> Iterator[AssumptionKind]:
         """Yield the guesses on which the position and the merged value of an item rely."""
         if name in self.guessed_orders:
-            yield "order"
+            yield "order-of-new-items"
         if name in self.naming.guessed and all_differ(*self.item(name)):
             keys, holders = self._identities
             old, *new = (identity_of(version, keys) for version in self.item(name))
-            yield "id" if old and new == [old, old] and holders[old] == 1 else "content"
+            yield (
+                "same-record-by-id"
+                if old and new == [old, old] and holders[old] == 1
+                else "same-record-by-values"
+            )
 
     @cached_property
     def _identities(self) -> tuple[ValueKeys, Counter[Hashable]]:
@@ -252,7 +256,7 @@ def merge_items(
         if len(merge.conflicts) > conflicts_before:
             in_conflict.add(name)
         for kind in matching.assumed_about(name):
-            if kind == "order" or name not in in_conflict:
+            if kind == "order-of-new-items" or name not in in_conflict:
                 merge.record_assumed(kind, item_path)
     return merged, in_conflict
 

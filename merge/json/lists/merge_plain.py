@@ -142,9 +142,9 @@ def _record_guess(merge: ValueMerge, path: Path, matching: Matching) -> None:
         index_of = {value: index for index, value in enumerate(base)}
         kept = ([index_of[value] for value in side if value in index_of] for side in sides)
         has_moves = any(indices != sorted(indices) for indices in kept)
-        merge.record_assumed("moves" if has_moves else "neighbours", path)
+        merge.record_assumed("moved-items" if has_moves else "independent-neighbours", path)
     elif not matching.guessed_orders and not by_diff3.agrees(matching.items()):
-        merge.record_assumed("moves", path)
+        merge.record_assumed("moved-items", path)
 
 
 def _rival_ends(matching: Matching) -> set[Hashable]:

@@ -61,7 +61,7 @@ def report_uncertainty(
     if alternative is None:
         disputed = ambiguous
         if _relies_on_free_order(rest, rule, merge.keys):
-            merge.record_assumed("moves", path)
+            merge.record_assumed("moved-items", path)
     elif _differ_only_in_order(rest, alternative, merge.keys):
         disputed = ambiguous
         _report_uncertain_order(merge, path, matching, merged, rest, has_disputes=bool(disputed))
