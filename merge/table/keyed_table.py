@@ -1,4 +1,4 @@
-"""Read the versions of a table whose key is declared, and give each row and column a name."""
+"""Read the versions of a table, and give each row and column a name."""
 
 from __future__ import annotations
 
@@ -9,8 +9,15 @@ from functools import cache
 from typing import NamedTuple, TypeAlias, TypeVar
 
 from pyvcs.errors import InvalidDocument
-from pyvcs.merge.table.dialect import Cells, dialect_of, plain, unquoted
-from pyvcs.merge.text.lines import LF
+from pyvcs.merge.table.dialect import (
+    Cells,
+    dialect_of,
+    differ_in_encoding,
+    plain,
+    unquoted,
+    with_one_row_ending,
+)
+from pyvcs.merge.versions import Versions
 
 T = TypeVar("T", bound=Hashable)
 
@@ -42,13 +49,19 @@ class KeyedTable:
         for name in key:
             if name not in self.names:
                 raise InvalidDocument(f"the table has no column {name!r}")
-        if key and b"\r" in text and LF not in text:
-            raise InvalidDocument("its lines end with a carriage return alone")
+        if key:
+            self.check_line_endings()
         self.key_names = key
         self._key_indexes = [self.names.index(name) for name in key]
         self._key_width = max(self._key_indexes, default=0) + 1
         self.key = [self.columns[index] for index in self._key_indexes]
         self.rows: dict[RowName, bytes] = {}
+
+    def check_line_endings(self) -> None:
+        """Raise InvalidDocument for the old Macintosh format, which reads as one long header."""
+        cells = self.dialect.spelled_cells(self.header.rstrip())
+        if any(b"\r" in cell and unquoted(cell) == cell for cell in cells):
+            raise InvalidDocument("its lines end with a carriage return alone")
 
     def key_of(self, row: bytes) -> Cells:
         """Return the cells of a row's key."""
@@ -76,6 +89,24 @@ class KeyedTable:
         """Return what a row has in some columns, which this version may lack."""
         cells = self.cells(row)
         return tuple([unquoted(cells.get(column, b"")) for column in columns])
+
+
+def read_tables(texts: Versions[bytes], key: Sequence[str] = ()) -> Versions[KeyedTable]:
+    """Return the versions with one line ending. Raises InvalidDocument unless they fit."""
+    if differ_in_encoding(texts.heads):
+        raise InvalidDocument("the sides have different encodings")
+    ours, theirs = (KeyedTable(text, key) for text in texts.heads)
+    if not texts.base and set(ours.columns) != set(theirs.columns):
+        raise InvalidDocument("both sides added the table, with different columns")
+    tables = Versions(KeyedTable(texts.base or min(ours.header, theirs.header), key), ours, theirs)
+    for table in tables:
+        table.check_line_endings()
+    if len({table.dialect.delimiter for table in tables}) > 1:
+        raise InvalidDocument("a side changed the delimiter")
+    rows = with_one_row_ending(tables.map(lambda table: [table.header, *table.body]))
+    for table, version in zip(tables, rows, strict=True):
+        table.header, *table.body = version
+    return tables
 
 
 def match_rows(*tables: KeyedTable) -> None:
@@ -139,42 +170,28 @@ def _renamed_columns(old: KeyedTable, new: KeyedTable) -> dict[Column, Column]:
     added = [column for column in new.columns if column not in old.columns]
     if not (gone and added):
         return {}
-    before, after = _by_column(old, gone, new), _by_column(new, added, old)
+    before, after = values_by_column(old, gone, new), values_by_column(new, added, old)
     renamed = {}
     for index, column in replaced_columns(old, new):
         if _keeps_most(before[column], after[new.columns[index]]):
             renamed[new.columns[index]] = column
             del before[column], after[new.columns[index]]
     # Elsewhere, we need all values, because columns of flags are often nearly equal.
-    old_columns, new_columns = _by_unique_values(before), _by_unique_values(after)
+    old_columns, new_columns = by_unique_values(before), by_unique_values(after)
     moved = old_columns.keys() & new_columns.keys()
     return renamed | {new_columns[values]: old_columns[values] for values in moved}
 
 
-def check_column_names(old: KeyedTable, new: KeyedTable) -> None:
-    """Raise InvalidDocument if a name that both versions have may mean another column in each."""
-    shared = set(old.columns) & set(new.columns)
-    if all(before == after for before, after in zip(old.columns, new.columns, strict=False)):
-        return
-    if any((name, 0) in shared for name, _ in set(old.columns) ^ set(new.columns)):
-        raise InvalidDocument("a side added or removed one of several columns with the same name")
-    is_moved = [c for c in old.columns if c in shared] != [c for c in new.columns if c in shared]
-    if is_moved and any(number for _, number in shared):
-        raise InvalidDocument("a side moved columns, and several have the same name")
-    owners = _by_unique_values(_by_column(old, old.columns, new))
-    for values, column in _by_unique_values(_by_column(new, new.columns, old)).items():
-        if owners.get(values, column) != column:
-            raise InvalidDocument("a side gave the name of one column to another")
-
-
-def _by_column(table: KeyedTable, columns: list[Column], other: KeyedTable) -> dict[Column, Cells]:
+def values_by_column(
+    table: KeyedTable, columns: list[Column], other: KeyedTable
+) -> dict[Column, Cells]:
     """Return the values of some columns in the rows that both versions have, ordered by key."""
     names = sorted(table.rows.keys() & other.rows.keys())
     rows = [table.values(table.rows[name], columns) for name in names]
     return {column: tuple(plain(row[n]) for row in rows) for n, column in enumerate(columns)}
 
 
-def _by_unique_values(columns: dict[Column, Cells]) -> dict[Cells, Column]:
+def by_unique_values(columns: dict[Column, Cells]) -> dict[Cells, Column]:
     """Return the columns by their values, except those that are constant or equal to another."""
     counts = Counter(columns.values())
     return {

@@ -18,9 +18,15 @@ from operator import eq
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.table.by_content import LETTER, MOST, RowsByContent
-from pyvcs.merge.table.by_key import RowsAndColumns, read_tables
+from pyvcs.merge.table.cells import RowsAndColumns
 from pyvcs.merge.table.dialect import Dialect, bare, changed_columns, plain, read_rows
-from pyvcs.merge.table.keyed_table import Column, KeyedTable, rename_columns, replaced_columns
+from pyvcs.merge.table.keyed_table import (
+    Column,
+    KeyedTable,
+    read_tables,
+    rename_columns,
+    replaced_columns,
+)
 from pyvcs.merge.table.matched_rows import MatchedRows
 from pyvcs.merge.table.row_checks import checked
 from pyvcs.merge.text.lines import LF

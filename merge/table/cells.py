@@ -1,0 +1,136 @@
+"""Merge the cells of rows that are already matched, with or without a key.
+
+Idea.        Each version is rewritten with the merged columns. A cell then comes from the side that
+             changed its value. Other quotes, respelled numbers and new columns are no such change.
+Invariant.   Each cell has the bytes that a side wrote. It doesn't matter who is ours.
+Cost.        Linear in the rows. Only those that differ are compared cell by cell.
+Not handled. Cells that depend on each other, like a length and a unit.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterator
+from itertools import compress, permutations
+
+from pyvcs.errors import InvalidDocument
+from pyvcs.merge.assumptions import Assumption
+from pyvcs.merge.table.columns import merge_columns
+from pyvcs.merge.table.dialect import (
+    is_respelled,
+    row_ending,
+    unquoted,
+    with_newest_spelling,
+)
+from pyvcs.merge.table.keyed_table import (
+    KeyedTable,
+)
+from pyvcs.merge.table.matched_rows import MatchedRows, NamedRows
+from pyvcs.merge.text.lines import merge_setting
+from pyvcs.merge.versions import Versions
+
+
+class RowsAndColumns(MatchedRows):
+    """Merges the columns of the `sources`, whose rows have names. Raises InvalidDocument."""
+
+    def __init__(self, tables: Versions[KeyedTable]) -> None:
+        self.sources = tables
+        super().__init__(tables.base.dialect)
+        self.columns = merge_columns(tables)
+        self.header = self._merge_header()
+        self.tables = tables.map(self._with_merged_columns)
+        base, ours, theirs = tables.map(lambda table: set(table.columns))
+        self.new_columns = (ours ^ theirs) - base
+        self._filled = {c for c in self.new_columns if any(t.fills(c) for t in tables.heads)}
+        self._adds_rows = tables.map(lambda t: bool(t.rows.keys() - tables.base.rows.keys()))
+
+    def as_written(self, name: Hashable) -> Versions[bytes]:
+        """Return a row with the columns of each version, or b"" where it is missing."""
+        return self.sources.map(lambda table: table.rows.get(name, b""))
+
+    def levelled(self, name: Hashable, *, is_sure: bool) -> Versions[bytes]:
+        """Give all versions of an old row its new spellings and columns, which are no edits of it.
+
+        But if a side deleted the row, a remark in a mostly empty column does count as an edit.
+        So does any new cell if that side has new rows, because one may be this row, rewritten.
+        """
+        rows = self.row(name)
+        is_sure &= all(compress(rows, self._adds_rows))
+        given = (self.new_columns if all(rows) else self._filled) if is_sure else ()
+        written = list(map(KeyedTable.cells, self.sources, self.as_written(name)))
+        old = [Versions(*(cells.get(column, b"") for cells in written)) for column in self.columns]
+        new = [
+            [max(cells)] * 3 if column in given else with_newest_spelling(cells)
+            for column, cells in zip(self.columns, old, strict=True)
+        ]
+        if new == old:
+            return rows
+        joined = map(self.dialect.delimiter.join, zip(*new, strict=True))
+        return Versions(*(row and j + row_ending(row) for row, j in zip(rows, joined, strict=True)))
+
+    def assumed_about(self, name: Hashable, /) -> Iterator[Assumption]:
+        """Yield a guess for each new value that the row loses, and one if it mixes both sides."""
+        rows = self.as_written(name)
+        if rows.base and len(set(rows)) < 3:
+            return
+        merged, disputed = self.merged(name)
+        if merged != disputed:
+            return
+        old, *heads = map(KeyedTable.cells, self.sources, rows)
+        ours, theirs = (
+            {c: unquoted(new[c]) for c in new if row and not is_respelled(old.get(c, b""), new[c])}
+            for row, new in zip(rows.heads, heads, strict=True)
+        )
+        for column in sorted(ours.keys() | theirs.keys()):
+            if not (merged and column in self.columns) and (ours.get(column) or theirs.get(column)):
+                yield Assumption("dropped-value", column=column[0].decode(errors="replace"))
+        if ours.keys() - theirs and theirs.keys() - ours and not self.sources.base.key:
+            yield Assumption("independent-cells")
+
+    def _merge_header(self) -> bytes:
+        ours, theirs = self.merge_cells(self.sources.map(lambda table: table.header))
+        names = self.dialect.cells(ours)
+        is_doubled = len(set(names)) < len({name for name, _ in self.columns})
+        if is_doubled or names != self.dialect.cells(theirs):
+            raise InvalidDocument("the sides disagree about the name of a column")
+        return merge_setting(*self.sources.map(lambda table: table.bom)) + max(ours, theirs)
+
+    def _with_merged_columns(self, table: KeyedTable) -> NamedRows:
+        return {name: self.rewritten(table, row) for name, row in table.rows.items()}
+
+    def merge_cells(self, rows: Versions[bytes]) -> tuple[bytes, bytes]:
+        """Return the row with our value in each disputed cell, and the row with theirs."""
+        base, ours, theirs = map(KeyedTable.cells, self.sources, rows)
+        pairs = []
+        for column in self.columns:
+            cells = Versions(base.get(column, b""), ours.get(column, b""), theirs.get(column, b""))
+            if cells.ours == cells.theirs:
+                pairs.append(cells.heads)
+                continue
+            if not rows.base and any(is_respelled(*pair) for pair in permutations(cells.heads)):
+                cells = Versions(b"", *[max(cells.heads)] * 2)  # Two programs wrote one new row.
+            cells = with_newest_spelling(cells)
+            values: Versions[object] = cells.map(unquoted)
+            if not rows.base and column in ours and column in theirs:
+                values = values._replace(base=None)  # Two new rows may be about different things.
+            pairs.append(merge_by_value(cells, values))
+        end = merge_setting(*rows.map(row_ending))
+        mine, yours = map(self.dialect.delimiter.join, zip(*pairs, strict=True))
+        return mine + end, yours + end
+
+    def rewritten(self, table: KeyedTable, row: bytes) -> bytes:
+        """Return a row of one version with the columns of the result."""
+        if not bytes.strip(row) or table.columns == self.columns:
+            return row
+        cells = table.cells(row)
+        in_order = (cells.get(column, b"") for column in self.columns)
+        return self.dialect.delimiter.join(in_order) + row_ending(row)
+
+
+def merge_by_value(texts: Versions[bytes], values: Versions[object]) -> tuple[bytes, bytes]:
+    """Return the merged text twice, or both sides in a conflict. A new value beats new quotes."""
+    if values.ours == values.theirs:
+        return (merge_setting(*texts),) * 2
+    return (
+        texts.theirs if values.ours == values.base else texts.ours,
+        texts.ours if values.theirs == values.base else texts.theirs,
+    )

@@ -1,0 +1,94 @@
+"""Merge the columns of a table. They match by name, or by their values if a side renamed them.
+
+Idea.        The result has the columns that no side dropped. Two things can go wrong, and each has
+             its checks: a name may mean another column in each version, and a dropped column may
+             take a value along that someone still needs.
+Cost.        Nothing if the headers are equal, and otherwise a few passes over the rows.
+Not handled. A new row loses its cell of a dropped column, unless that column seems to live on.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from itertools import permutations
+
+from pyvcs.errors import InvalidDocument
+from pyvcs.merge.sequence.merge_order import merge_order
+from pyvcs.merge.table.dialect import Cells, is_respelled, plain
+from pyvcs.merge.table.keyed_table import Column, KeyedTable, by_unique_values, values_by_column
+from pyvcs.merge.versions import Versions
+
+
+def merge_columns(tables: Versions[KeyedTable]) -> list[Column]:
+    """Return the columns of the result. Raises InvalidDocument if a cell could get lost or slip.
+
+    The rows of the `tables` must have names.
+    """
+    base, ours, theirs = tables.map(lambda table: table.columns)
+    dropped = set(base) - (set(ours) & set(theirs))
+    if dropped.difference(ours, theirs) and (set(ours) ^ set(theirs)).difference(base):
+        raise InvalidDocument("both sides removed or replaced a column")
+    for side, other in permutations(tables.heads):
+        _check_names(tables.base, side)
+        if lost := dropped.intersection(side.columns):
+            _check_dropped_columns(lost, base=tables.base, side=side, dropper=other)
+    kept = {*ours, *theirs} - dropped
+    order = merge_order(base=base, ours=ours, theirs=theirs, kept=kept, ranks=(list, list))
+    columns = list(order.items)
+    if any(table.columns != columns and table.has_surplus_cells() for table in tables.heads):
+        raise InvalidDocument("the columns changed, and a row has more cells than the header")
+    return columns
+
+
+def _check_names(old: KeyedTable, new: KeyedTable) -> None:
+    """Raise InvalidDocument if a name that both versions have may mean another column in each."""
+    shared = set(old.columns) & set(new.columns)
+    if any((name, 0) in shared for name, _ in set(old.columns) ^ set(new.columns)):
+        raise InvalidDocument("a side added or removed one of several columns with the same name")
+    if all(before == after for before, after in zip(old.columns, new.columns, strict=False)):
+        return
+    is_moved = [c for c in old.columns if c in shared] != [c for c in new.columns if c in shared]
+    if is_moved and any(number for _, number in shared):
+        raise InvalidDocument("a side moved columns, and several have the same name")
+    owners = by_unique_values(values_by_column(old, old.columns, new))
+    for values, column in by_unique_values(values_by_column(new, new.columns, old)).items():
+        if owners.get(values, column) != column:
+            raise InvalidDocument("a side gave the name of one column to another")
+
+
+def _check_dropped_columns(
+    lost: set[Column], *, base: KeyedTable, side: KeyedTable, dropper: KeyedTable
+) -> None:
+    """Raise InvalidDocument if `side` wrote in columns that only the `dropper` has removed.
+
+    Its new rows don't count if those columns are simply no longer wanted.
+    """
+    new_rows_count = _may_live_on(base, dropper) or _is_no_longer_constant(lost, base, side)
+    names = side.rows if new_rows_count else side.rows.keys() & base.rows
+    rows = ((base.rows.get(name, b""), side.rows[name]) for name in names)
+    for old, new in ((base.header, side.header), *rows):
+        if not all(map(is_respelled, base.values(old, lost), side.values(new, lost))):
+            raise InvalidDocument("a side wrote in a column that the other removed")
+
+
+def _may_live_on(base: KeyedTable, dropper: KeyedTable) -> bool:
+    """Return whether dropped values may now be in another column, as a surname in `name`.
+
+    The signs are a new column, or other values in most rows.
+    """
+    if set(dropper.columns) - set(base.columns):
+        return True
+    old, new = (_distinct_values(table, dropper.columns) for table in (base, dropper))
+    return min(len(old - new), len(new - old)) > len(old & new)
+
+
+def _is_no_longer_constant(columns: set[Column], base: KeyedTable, side: KeyedTable) -> bool:
+    """Return whether a column always said `EUR`, which is why it went, and now also says `JPY`."""
+    return any(
+        len(_distinct_values(base, [column])) == 1 < len(_distinct_values(side, [column]))
+        for column in columns
+    )
+
+
+def _distinct_values(table: KeyedTable, columns: Iterable[Column]) -> set[Cells]:
+    return {tuple(map(plain, table.values(row, columns))) for row in table.body}
