@@ -125,8 +125,8 @@ def test_the_lines_of_a_text_are_ordered() -> None:
     [
         ("mxy myxp mxyq", "myxpq"),  # Another order of merges looks like a move.
         ("mxyz myzx myz", "myz"),
-        ("mxy mx mxyq", None),
-        ("mxy myx mxq", None),
+        ("mxy mx mxyq", "mxq"),
+        ("mxy myx mxq", "mqx"),
         ("mxyz xmyz myzx", None),
     ],
 )
