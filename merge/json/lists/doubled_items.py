@@ -66,7 +66,7 @@ def report_doubled(merge: ValueMerge, root: Path, *, base: Json, ours: Json, the
 
     in_both = by_ours.keys() & by_theirs.keys()
     arrived = {name: part for name, part in (by_ours | by_theirs).items() if name in removed}
-    arrived = _without_deleted_items(arrived, versions, merge.keys)
+    arrived = _without_deleted_items(merge, arrived, versions)
     # Rows share values by chance, so a cell only counts as moved if the result has it twice.
     cells = _cells(arrived, removed, versions)
     by_chance = cells - in_both
@@ -106,17 +106,26 @@ def report_doubled(merge: ValueMerge, root: Path, *, base: Json, ours: Json, the
     return any(name in by_ours or name in by_theirs for name in contested)
 
 
-def _without_deleted_items(arrived: _ByName, versions: Sequence[Json], keys: ValueKeys) -> _ByName:
+def _without_deleted_items(
+    merge: ValueMerge, arrived: _ByName, versions: Sequence[Json]
+) -> _ByName:
     """Leave out the values that only look like an item of a record that both sides deleted.
 
     Both sides delete a service, and one gives another service the option `--port`, which the old
     one had, too. If that counted as a move, taking the other side would cut it out of the command.
+    In a list with the rule `moves`, it is a move.
     """
     if not arrived:
         return arrived
     base, ours, theirs = versions
-    deleted = _items_of_deleted(base, ours, keys) & _items_of_deleted(base, theirs, keys)
-    return {name: part for name, part in arrived.items() if name not in deleted}
+    deleted = _items_of_deleted(base, ours, merge.keys) & _items_of_deleted(
+        base, theirs, merge.keys
+    )
+    return {
+        name: part
+        for name, part in arrived.items()
+        if name not in deleted or merge.rule_at(part.path[:-1]).moves
+    }
 
 
 def _items_of_deleted(base: Json, side: SideValue, keys: ValueKeys) -> set[Hashable]:

@@ -57,7 +57,7 @@ def have_ids(records: Sequence[Json], rule: ValueRule, keys: ValueKeys) -> bool:
     """Return whether each record has its own id: a rule's, a permanent or a Kubernetes one."""
     if callable(rule.identity):
         columns = rule.identity([records])
-    elif rule.identity:
+    elif rule.identity is not None:
         columns = [field_ids(records, rule.identity, keys)]
     else:
         columns = [field_ids(records, field, keys) for field in PERMANENT_IDS]
@@ -89,7 +89,7 @@ def settle_order(
     lookalikes: set[Hashable] = set()
     guessed = set()
     for run in order.conflicts:
-        if _needs_a_person(run, additions, kept=index_of, has_free_moves=has_free_moves):
+        if _needs_a_person(run, additions, rule, kept=index_of, has_free_moves=has_free_moves):
             conflicts.append(run)
             continue
         lookalikes |= additions.lookalikes(run)
@@ -148,18 +148,29 @@ class _Additions:
 
 
 def _needs_a_person(
-    run: _Run, additions: _Additions, *, kept: Collection[Hashable], has_free_moves: bool
+    run: _Run,
+    additions: _Additions,
+    rule: ValueRule,
+    *,
+    kept: Collection[Hashable],
+    has_free_moves: bool,
 ) -> bool:
     """Return whether a run stays a conflict of order. `kept` are the names of the merged items."""
     if not has_free_moves and has_three_orders((run.base, run.ours, run.theirs)):
         return True
-    if not {*run.ours, *run.theirs}.issuperset(run.base):
-        return True  # Both sides deleted a record, so both new ones may replace it.
-    if _adds_among_deleted(run.ours, kept) or _adds_among_deleted(run.theirs, kept):
+    # On a board, a card that arrives doesn't replace the card that has left.
+    if not rule.moves and _may_depend_on_a_replacement(run, kept):
         return True
     if additions.have_an_equal_item_that_may_be_two(run):
         return True
     return additions.lack_ids_of_their_format(run)
+
+
+def _may_depend_on_a_replacement(run: _Run, kept: Collection[Hashable]) -> bool:
+    """Return whether the place of a new item depends on whether it replaces a deleted one."""
+    if not {*run.ours, *run.theirs}.issuperset(run.base):
+        return True  # Both sides deleted a record, so both new ones may replace it.
+    return _adds_among_deleted(run.ours, kept) or _adds_among_deleted(run.theirs, kept)
 
 
 def has_three_orders(versions: Sequence[Sequence[Hashable]]) -> bool:
