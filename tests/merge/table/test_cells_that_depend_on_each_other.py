@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pyvcs.merge import merge_file
+from pyvcs.merge.assumptions import assumed_line
 from support.project_files import ROOT
 
 PAGE = (ROOT / "docs/reference/wrong-merges.md").read_text(encoding="utf-8")
@@ -45,6 +46,7 @@ def test_each_example_merges_unless_the_table_has_the_rule(row: str) -> None:
     base, ours, theirs = (f"{start}{end}|".replace("|", "\n").encode() for end in ends)
     merged = merge_file("invoices.csv", base=base, ours=ours, theirs=theirs)
     assert not merged.conflicts
+    assert assumed_line(merged.assumed)
     assert row.encode() in merged.shown.splitlines()
     assert f"| `{row}` |" in SECTION
     assert merge_file("invoices.csv", base=base, ours=ours, theirs=theirs, rules=RULES).conflicts
