@@ -12,9 +12,9 @@ Source.      Dolt, which merges tables with a key by cells, and counts the rows 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Hashable, Iterable, Iterator, Sequence
+from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
 from contextlib import suppress
-from dataclasses import replace
+from itertools import groupby
 from typing import TypeAlias
 
 from pyvcs.errors import InvalidDocument
@@ -26,6 +26,13 @@ from pyvcs.merge.table.balance import breaks_a_balance
 from pyvcs.merge.table.by_content import RowsByContent
 from pyvcs.merge.table.by_key import RowsByKey
 from pyvcs.merge.table.dialect import dialect_of, read_rows
+from pyvcs.merge.table.guesses import (
+    is_cautious,
+    may_merge_neighbours,
+    numbered_guesses,
+    rival_rows,
+    rows_with_guesses,
+)
 from pyvcs.merge.table.matched_rows import MatchedRows
 from pyvcs.merge.table.moved_rows import spread_conflicts
 from pyvcs.merge.table.row_checks import shifts_a_grid
@@ -47,20 +54,29 @@ def merge_table(
 ) -> _Chunks:
     """Merge matched rows, and add to `assumed`. Raises InvalidDocument if a check objects."""
     order = order_and_check(matching)
+    rivals = rival_rows(matching, rules)
     if assumed is not None:
-        assumed += dict.fromkeys(_numbered_guesses(matching, order, rules))
-    return _as_lines(_chunks(matching, order), texts)
+        assumed += dict.fromkeys(numbered_guesses(matching, order, rules))
+    return _as_lines(_chunks(matching, order, rivals), texts)
 
 
 def match_by_key(texts: Versions[bytes], key: Sequence[str], rules: FileRules) -> RowsByKey:
     """Match rows by a declared key. Under `strict`, each row that needs a guess is in conflict."""
     matching = RowsByKey(texts, key)
     if rules.has_strict_rule:
-        losing = {name for name in merge_row_order(matching) if any(matching.assumed_about(name))}
+        losing = rows_with_guesses(matching, merge_row_order(matching), rules)
         if not losing.issubset(matching.tables.base):  # A conflict of rows would lack that cell.
             raise InvalidDocument("a side wrote in a column that the other removed")
-        matching.doubt(losing | _in_guessed_order(matching, rules))
+        matching.doubt(losing)
     return matching
+
+
+def check_guesses(matching: MatchedRows, rules: FileRules) -> None:
+    """Raise InvalidDocument if merging each row by itself takes a guess that the rules forbid."""
+    if is_cautious(rules):
+        order = merge_row_order(matching)
+        if rival_rows(matching, rules) or rows_with_guesses(matching, order, rules):
+            raise InvalidDocument("the rules forbid a guess")
 
 
 def merge_without_key(
@@ -72,7 +88,7 @@ def merge_without_key(
     r"""Merge a table that has no declared key: by rows, or if that isn't safe, by lines.
 
     `style` is that of the markers, which decides how finely a conflict of lines can be split.
-    Guesses are added to `assumed`. Under `strict`, rows only check a clean merge by lines.
+    Guesses are added to `assumed`. If the rules forbid one, the lines stay in conflict.
 
     >>> old = b"id,name\n1,ash\n"
     >>> texts = Versions(base=old, ours=old + b"3,oak\n", theirs=old + b"2,elm\n")
@@ -84,9 +100,11 @@ def merge_without_key(
         return by_lines.chunks
     texts = _texts_of(by_lines.chunks)  # If a side converted the line endings, all have these now.
     dialect = dialect_of(texts)
-    if not by_lines.is_clean and not rules.has_strict_rule:
+    if not by_lines.is_clean and may_merge_neighbours(rules):
         with suppress(InvalidDocument):
-            return merge_table(match_without_key(texts, dialect, rules), texts, rules, assumed)
+            matching = match_without_key(texts, dialect, rules)
+            check_guesses(matching, rules)
+            return merge_table(matching, texts, rules, assumed)
     rows = read_rows(texts, dialect)
     if rows is None:
         return split_conflicts(spread_conflicts(by_lines.chunks, dialect), style)
@@ -98,28 +116,6 @@ def merge_without_key(
     if by_rows.is_clean:
         return split_conflicts(spread_conflicts(by_lines.chunks, dialect), style)
     return split_conflicts(_as_lines(spread_conflicts(by_rows.chunks, dialect), texts), style)
-
-
-def _numbered_guesses(
-    matching: MatchedRows, order: list[Hashable], rules: FileRules
-) -> Iterator[Assumption]:
-    """Yield the guesses with their rows in the result. A stretch in an open order counts once."""
-    unordered = _in_guessed_order(matching, rules)
-    row, above = 1, None
-    for name in order:
-        ours, theirs = matching.merged(name)
-        row += bool(ours or theirs)
-        for guess in matching.assumed_about(name):
-            yield replace(guess, row=row) if ours else guess
-        if ours == theirs and name not in matching.doubtful:
-            if name in unordered and above not in unordered:
-                yield Assumption("order-of-new-rows", row=row)
-            above = name
-
-
-def _in_guessed_order(matching: MatchedRows, rules: FileRules) -> set[Hashable]:
-    """A rule that names the driver `table` says that the order of new rows is free."""
-    return set() if rules.driver == "table" else matching.in_guessed_order
 
 
 def _recounted(by_lines: _Chunks, matching: MatchedRows, texts: Versions[bytes]) -> _Chunks:
@@ -143,19 +139,49 @@ def order_and_check(matching: MatchedRows) -> list[Hashable]:
     return order
 
 
-def _chunks(matching: MatchedRows, order: list[Hashable]) -> Iterator[Chunk[bytes]]:
-    """Yield a chunk for each row in conflict, and one for the merged rows between them."""
+def _chunks(
+    matching: MatchedRows, order: list[Hashable], rivals: Collection[Hashable] = ()
+) -> Iterator[Chunk[bytes]]:
+    """Yield a chunk for each conflict, and one for the merged rows between them."""
+    runs = _runs_of_rivals(matching, order, rivals) if rivals else {}
     settled = [matching.header]
     for name in order:
         ours, theirs = matching.merged(name)
-        if ours != theirs:
-            yield Chunk.unstable((), settled, settled)
-            rows = matching.row(name).base, ours, theirs
-            yield Chunk(ChunkKind.CONFLICT, *((row,) if row else () for row in rows))
-            settled = []
-        elif ours:
-            settled.append(ours)
+        if name in runs:
+            conflict = runs[name]
+        elif name in rivals:
+            continue  # The first row of its run has it.
+        elif ours != theirs:
+            rows = Versions(base=matching.row(name).base, ours=ours, theirs=theirs)
+            conflict = rows.map(lambda row: [row] if row else [])
+        else:
+            settled += [ours] if ours else []
+            continue
+        yield Chunk.unstable((), settled, settled)
+        kind = ChunkKind.BOTH if conflict.ours == conflict.theirs else ChunkKind.CONFLICT
+        yield Chunk(kind, *map(tuple, conflict))
+        settled = []
     yield Chunk.unstable((), settled, settled)
+
+
+def _runs_of_rivals(
+    matching: MatchedRows, order: list[Hashable], rivals: Collection[Hashable]
+) -> dict[Hashable, Versions[list[bytes]]]:
+    """Return each run of adjacent rivals as the versions have it, by its first name.
+
+    A run is one conflict, as in git: each side has its own rows, in its own order.
+    """
+    first_of: dict[Hashable, Hashable] = {}
+    for are_rivals, names in groupby(order, key=rivals.__contains__):
+        if are_rivals:
+            run = list(names)
+            first_of.update(dict.fromkeys(run, run[0]))
+    runs = {first: Versions[list[bytes]]([], [], []) for first in first_of.values()}
+    for version, table in enumerate(matching.tables):
+        for name, row in table.items():
+            if name in first_of:
+                runs[first_of[name]][version].append(row)
+    return runs
 
 
 def _texts_of(chunks: _Chunks) -> Versions[bytes]:

@@ -44,7 +44,7 @@ def match_without_key(
     Rows stay whole if the file's `rules` say how its values merge, which we must not overrule.
     """
     rows = read_rows(texts, dialect)
-    if all(texts) and not rules.has_declared_rules:
+    if all(texts) and not rules.restricts_cells:
         with suppress(InvalidDocument):
             return RowsByValues(read_tables(rows.map(b"".join) if rows else texts), known)
     if rows is None:

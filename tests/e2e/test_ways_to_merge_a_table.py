@@ -237,7 +237,7 @@ def test_open_conflicts_outlast_new_neighbours_and_a_sort(side: str, tmp_path: P
 @pytest.mark.parametrize(
     ("name", "rule"),
     [
-        (NAME, {"ordered": True, "identity": "id"}),
+        (NAME, {"order": "sorted", "identity": "id"}),
         (NAME, {"whole": True}),
         ("a.txt", {"strict": True}),
     ],

@@ -22,7 +22,7 @@ from pyvcs.merge.json.lists.match_items import PERMANENT_IDS, field_ids, qualifi
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.json.value_conflict import orders_differ
 from pyvcs.merge.json.value_rules import ValueRule
-from pyvcs.merge.sequence.merge_order import MergedOrder, OrderConflict
+from pyvcs.merge.sequence.merge_order import MergedOrder, OrderConflict, has_three_orders
 from pyvcs.merge.sequence.sort_order import CONTEXT, Row, find_order
 
 _Items: TypeAlias = Mapping[Hashable, Json]
@@ -171,18 +171,6 @@ def _may_depend_on_a_replacement(run: _Run, kept: Collection[Hashable]) -> bool:
     if not {*run.ours, *run.theirs}.issuperset(run.base):
         return True  # Both sides deleted a record, so both new ones may replace it.
     return _adds_among_deleted(run.ours, kept) or _adds_among_deleted(run.theirs, kept)
-
-
-def has_three_orders(versions: Sequence[Sequence[Hashable]]) -> bool:
-    """Return whether both sides changed the order of the old items, and each in its own way.
-
-    >>> has_three_orders(["abc", "bac", "bca"]), has_three_orders(["abc", "bac", "xabc"])
-    (True, False)
-    """
-    base, ours, theirs = versions
-    kept = set(base).intersection(ours, theirs)
-    orders = {tuple(name for name in names if name in kept) for names in versions}
-    return len(orders) == len(versions)
 
 
 def _adds_among_deleted(side: Sequence[Hashable], kept: Collection[Hashable]) -> bool:

@@ -17,7 +17,7 @@ from dataclasses import replace
 from typing import TypeAlias
 
 from pyvcs.merge.json.equality import ValueKeys, all_differ, equal_values
-from pyvcs.merge.json.lists.free_order import has_three_orders, is_option
+from pyvcs.merge.json.lists.free_order import is_option
 from pyvcs.merge.json.lists.matching import (
     Lists,
     Matching,
@@ -35,6 +35,7 @@ from pyvcs.merge.json.lists.string_lists import are_distinct_strings, name_strin
 from pyvcs.merge.json.value import ABSENT, Json
 from pyvcs.merge.json.value_merge import ValueMerge
 from pyvcs.merge.json.value_rules import NO_RULE, Path, ValueRule
+from pyvcs.merge.sequence.merge_order import has_three_orders
 
 _Chunk: TypeAlias = list[tuple[Hashable, Hashable]]
 """The names and comparable values that the three versions have between two unchanged items."""

@@ -19,7 +19,13 @@ from pyvcs.errors import InvalidDocument
 from pyvcs.merge.conflicts.conflict import ConflictHunk, ConflictSide, Origin
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.names import short_id
-from pyvcs.merge.conflicts.row_hunks import file_of_rows, find_rows, row_hunks
+from pyvcs.merge.conflicts.row_hunks import (
+    file_of_rows,
+    find_rows,
+    header_of,
+    is_about_one_row,
+    row_hunks,
+)
 from pyvcs.merge.conflicts.siblings import Content, Siblings, merge_siblings
 from pyvcs.merge.conflicts.split_by_key import split_by_key
 from pyvcs.merge.result import ConflictKind
@@ -35,9 +41,10 @@ from pyvcs.merge.table.dialect import (
     unquoted,
     without_ending,
 )
+from pyvcs.merge.table.guesses import is_cautious, may_merge_neighbours
 from pyvcs.merge.table.keyed_table import KeyedTable, RowName
 from pyvcs.merge.table.matched_rows import MatchedRows
-from pyvcs.merge.table.merge_table import match_by_key, order_and_check
+from pyvcs.merge.table.merge_table import check_guesses, match_by_key, order_and_check
 from pyvcs.merge.table.without_key import match_without_key
 from pyvcs.merge.text.lines import LF, merge_setting
 from pyvcs.merge.text.merge_text import diff3_of_lines
@@ -58,19 +65,37 @@ def merge_open_table(
     dialect = dialect_of(texts)
     with suppress(InvalidDocument):
         if key := declared_key(merge.path, merge.rules):
+            if is_cautious(merge.rules) and _has_rival_rows(files, key):
+                return None
             split = Versions(*map(partial(split_by_key, key=key), texts, files))
             by_key = match_by_key(split.map(lambda table: table.text), key, merge.rules)
+            check_guesses(by_key, merge.rules)
             files = split.map(lambda table: table.files)
             return _OpenCells(merge, by_key, files, contested).merge(is_ended=is_ended)
-        if merge.rules.has_strict_rule and not diff3_of_lines(texts, diff3_despite_moves).is_clean:
+        if not (may_merge_neighbours(merge.rules) or _lines_merge(texts)):
             return None
         if contested.lines and not read_rows(texts, dialect):
             return None  # Under other columns, we wouldn't recognize the rows that people chose.
         sides = {side for file in files.base for hunk in file.hunks for side in hunk.contents}
         known = {row for side in sides | contested.lines for row in dialect.rows(side)}
         matching = match_without_key(texts, dialect, merge.rules, known)
+        check_guesses(matching, merge.rules)
         return _OpenRows(merge, matching, files, contested).merge(is_ended=is_ended)
     return None
+
+
+def _lines_merge(texts: Versions[bytes]) -> bool:
+    return diff3_of_lines(texts, diff3_despite_moves).is_clean
+
+
+def _has_rival_rows(files: _Files, key: Sequence[str]) -> bool:
+    """Return whether a conflict is about several new rows. A split by key would make it several."""
+    return any(
+        not hunk.base and not is_about_one_row(hunk, KeyedTable(header_of(file), key))
+        for version in files
+        for file in version
+        for hunk in file.hunks
+    )
 
 
 class _OpenRows(Generic[_Matching]):

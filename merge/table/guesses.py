@@ -1,0 +1,74 @@
+"""Find where the merge of a table guesses, and where the rules `strict` and `ordered` ask instead.
+
+Idea.        These rules don't select another algorithm. The rows match and merge as always, and
+             what would have been a guess is then a conflict.
+Invariant.   A table with one of these rules has a conflict wherever it has one without the rule.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterator, Sequence
+from dataclasses import replace
+
+from pyvcs.errors import InvalidDocument
+from pyvcs.merge.assumptions import Assumption
+from pyvcs.merge.json.value_rules import FileRules
+from pyvcs.merge.sequence.merge_order import has_three_orders, rival_replacements
+from pyvcs.merge.table.matched_rows import MatchedRows
+
+
+def numbered_guesses(
+    matching: MatchedRows, order: Sequence[Hashable], rules: FileRules
+) -> Iterator[Assumption]:
+    """Yield the guesses with their rows in the result. A stretch in a guessed order counts once."""
+    is_guess = not _has_declared_order(rules) and not is_cautious(rules)
+    unordered = matching.in_guessed_order if is_guess else ()
+    row, above = 1, None
+    for name in order:
+        ours, theirs = matching.merged(name)
+        row += bool(ours or theirs)
+        for guess in matching.assumed_about(name):
+            yield replace(guess, row=row) if ours else guess
+        if ours == theirs and name not in matching.doubtful:
+            if name in unordered and above not in unordered:
+                yield Assumption("order-of-new-rows", row=row)
+            above = name
+
+
+def is_cautious(rules: FileRules) -> bool:
+    """Return whether a table is `strict` or `ordered`."""
+    return any(rule.strict or rule.ordered for _, rule in rules.value_rules)
+
+
+def may_merge_neighbours(rules: FileRules) -> bool:
+    """Return whether a table without a key may merge by rows where its lines conflict."""
+    return not is_cautious(rules) or _has_declared_order(rules)
+
+
+def rival_rows(matching: MatchedRows, rules: FileRules) -> set[Hashable]:
+    """Return the new rows that the rules don't let a merge simply keep. Merge their order first.
+
+    Raises InvalidDocument if the rules ask about the order of old rows, which only lines can show.
+    """
+    if not is_cautious(rules):
+        return set()
+    has_free_moves = rules.has_virtual_base or rules.rule_for(()).unordered
+    if not has_free_moves and has_three_orders(matching.tables):
+        raise InvalidDocument("both sides moved rows")
+    if not _has_declared_order(rules):
+        return matching.in_guessed_order
+    return rival_replacements(matching.tables) if rules.has_strict_rule else set()
+
+
+def rows_with_guesses(
+    matching: MatchedRows, order: Sequence[Hashable], rules: FileRules
+) -> set[Hashable]:
+    """Return the rows whose cells rely on a guess that the rules forbid."""
+    if not rules.has_strict_rule:
+        return set()
+    return {name for name in order if any(matching.assumed_about(name))}
+
+
+def _has_declared_order(rules: FileRules) -> bool:
+    rule = rules.rule_for(())
+    return rule.appended or rule.unordered
