@@ -1,14 +1,16 @@
 """Three-way merge of CSV and TSV files. Start with merge_table.py, which runs these steps.
 
     1. Read   dialect.py       finds rows and cells, and keyed_table.py their keys and columns
-    2. Match  by_key.py        gives a row one name in all versions, and by_content.py without a key
-    3. Merge  matched_rows.py  takes each row from the side that changed it, by_key.py each cell
+    2. Match  by_key.py        gives a row one name in all versions; without_key.py needs no key
+    3. Merge  matched_rows.py  takes each row from the side that changed it; so do columns.py with
+                               each column, and cells.py with each cell
     4. Order  row_order.py     orders the names, which never conflicts
     5. Check  balance.py       objects to a wrong running total; without a key, also row_checks.py
     6. Write  merge_table.py   returns chunks of lines, in which a conflict is one row
 
-Without a key, without_key.py matches and checks the rows by their values in the columns that all
-versions have. Columns and cells then merge as with a key.
+Without a key, rows match by their values in the columns that all versions have: by_content.py finds
+the equal ones, and edited_rows.py the edited ones. Before cells merge, same_row.py makes sure that
+no side has replaced the row.
 
 If step 1 or 5 objects, a table with a key merges without it, and needs a review. One without a key
 merges by lines, and moved_rows.py makes sure that choosing a side neither drops nor doubles a row.

@@ -1,7 +1,7 @@
 """Find out which rows of three versions of a table are the same one, without a declared key.
 
 Idea.        Equal rows match wherever they are. Of the rest, a side's row is an edit of a missing
-             one if they share a value that no other row had, or else if it took that row's place.
+             one if edited_rows.py recognizes it, or else if it took that row's place.
 Invariant.   Every row of a version has one name. So a wrong guess about an edit drops no row: it
              decides where a row goes, and whether a row that both sides lack is in conflict.
 Cost.        A diff for each side, and at most one pass over the base for each column.
@@ -13,12 +13,12 @@ from __future__ import annotations
 import re
 from collections import Counter, defaultdict
 from collections.abc import Container, Hashable, Iterable, Iterator, Mapping
-from functools import cache, cached_property
+from functools import cached_property
 from itertools import count
-from operator import eq, ne
 
 from pyvcs.merge.sequence.matching import matched_runs_despite_moves
-from pyvcs.merge.table.dialect import Cells, Dialect, Rows
+from pyvcs.merge.table.dialect import Dialect, Rows
+from pyvcs.merge.table.edited_rows import EditedRows, are_alike, without_one_cell
 from pyvcs.merge.table.matched_rows import MatchedRows, NamedRows
 from pyvcs.merge.versions import Versions
 
@@ -33,13 +33,6 @@ ENOUGH_ROWS = 20
 """In fewer rows, the values of a column often differ by chance."""
 
 DATE_OR_TIME = re.compile(rb"\d{4}-\d\d\b|\d\d?[-/:]\d\d?\b|\d{4}/\d|\d\d?\.\d\d?\.\d{4}")
-LETTER = re.compile(rb"[A-Za-z\x80-\xff]")
-
-_GROUPS_OF_CELLS = (slice(1), slice(2), slice(3), slice(-1), slice(1, None))
-"""What may identify an edited row: its first one to three cells, or all but its last or first."""
-
-_RowsByCell = dict[tuple[int, bytes], Cells]
-"""For each column and value, the last row that has it."""
 
 
 class RowsByContent(MatchedRows):
@@ -49,9 +42,11 @@ class RowsByContent(MatchedRows):
 
     Args:
         lines_conflict: Whether git would stop. If not, it keeps both copies of a twin that is in
-            two positions, so we never drop one without asking.
+            two positions, so we never drop one without asking. Nor do we then take a far row
+            for an edit just because it has the name of a deleted one.
         known: The sides of earlier conflicts. It is no accident if both heads have such a row.
-        has_new_columns: Whether the rows have new cells besides these, so that none is untouched.
+        has_new_columns: Whether a side gave the rows further cells, which aren't shown here. A row
+            that was rewritten beyond recognition must then not pass for a deleted one.
     """
 
     def __init__(
@@ -64,7 +59,7 @@ class RowsByContent(MatchedRows):
         has_new_columns: bool = False,
     ) -> None:
         super().__init__(dialect)
-        self._has_new_columns = has_new_columns
+        self._lines_conflict, self._has_new_columns = lines_conflict, has_new_columns
         self.header = rows.ours[0]
         rows = rows.map(lambda version: version[1:])
         self._base = rows.base
@@ -78,7 +73,7 @@ class RowsByContent(MatchedRows):
             ours=self._named(rows.ours, our_origins, kept_by_other={*their_origins.values()}),
             theirs=self._named(rows.theirs, their_origins, kept_by_other={*our_origins.values()}),
         )
-        self._match_twins(known, lines_conflict=lines_conflict)
+        self._match_twins(known)
         for names in self._replacements:  # It is a guess which of these rows became which.
             if any(row.base and row.base not in row.heads for row in map(self.row, names)):
                 self.doubtful.update(names)
@@ -103,7 +98,15 @@ class RowsByContent(MatchedRows):
         if side == self._base:
             return {index: index for index in range(len(side))}
         origins = self._equal_rows(side)
-        return origins | self._edited_rows(side, origins)
+        edited = EditedRows(
+            self.cells,
+            base=self._base,
+            side=side,
+            gone=sorted(set(range(len(self._base))).difference(origins.values())),
+            added=sorted(set(range(len(side))).difference(origins)),
+            trust_names=self._lines_conflict,
+        )
+        return origins | edited.origins()
 
     def _named(self, side: Rows, origins: dict[int, int], kept_by_other: set[int]) -> NamedRows:
         """Name a side's rows. Those in the place of missing ones count as edits of these.
@@ -136,53 +139,6 @@ class RowsByContent(MatchedRows):
         for old, row in reversed(_others(self._base, set(origins.values()))):
             left[row].append(old)
         return origins | {new: left[row].pop() for new, row in _others(side, origins) if left[row]}
-
-    def _edited_rows(self, side: Rows, origins: dict[int, int]) -> dict[int, int]:
-        """Pair the remaining rows that share some cells which no other old row has."""
-        gone = {old: self.cells(row) for old, row in _others(self._base, set(origins.values()))}
-        added = {new: self.cells(row) for new, row in _others(side, origins)}
-        width = min(max(map(len, rows.values()), default=0) for rows in (gone, added))
-        missing, written = list(gone.values()), list(added.values())
-
-        @cache
-        def patterns() -> set[tuple[int, bytes]]:
-            return {pattern for row in missing for pattern in _without_one_cell(row)}
-
-        @cache
-        def rivals() -> tuple[_RowsByCell, _RowsByCell]:
-            if self._starts_with_ids(self._base) and self._starts_with_ids(side):
-                return {}, {}
-            return _by_cell(written), _by_cell(missing)
-
-        @cache
-        def has_names(column: int) -> bool:
-            values = {b"".join(self.cells(row)[column : column + 1]) for row in self._base}
-            return len(values) == len(self._base) and all(map(LETTER.search, values))
-
-        def is_plausible(part: slice, old: Cells, new: Cells) -> bool:
-            if part.start and not _are_alike(old, new):  # Later cells are often equal by chance.
-                return has_names(part.start) and not has_names(0)
-            if sum(map(ne, old, new)) <= 1:
-                return True
-            if part.stop == 1:  # In `status,id,task`, a status may have passed to the next task.
-                return max(map(_most_shared, (old, new), rivals())) <= sum(map(eq, old, new))
-            return patterns().isdisjoint(_without_one_cell(new))  # or another row fits better
-
-        edited = {}
-        for part in (*_GROUPS_OF_CELLS, *(slice(n, n + 1) for n in range(1, width))):
-            olds, news = _by_unique_value(gone, part), _by_unique_value(added, part)
-            pairs = [(olds[value], new) for value, new in news.items() if value in olds]
-            pairs = [(old, new) for old, new in pairs if is_plausible(part, gone[old], added[new])]
-            counts = Counter(self.cells(row)[part] for row in (self._base if pairs else ()))
-            for old, new in pairs:
-                if counts[gone[old][part]] == 1:
-                    edited[new] = old
-                    del gone[old], added[new]
-        return edited
-
-    def _starts_with_ids(self, rows: Rows) -> bool:
-        cells = [cell for row in rows if (cell := self.cells(row)[0])]
-        return len(set(cells)) == len(cells) and not any(map(DATE_OR_TIME.match, cells))
 
     def _may_be_edits(self, side: Rows, old: list[int], new: list[int]) -> bool:
         before = {cell for index in old for cell in self.cells(self._base[index]) if cell}
@@ -225,7 +181,7 @@ class RowsByContent(MatchedRows):
             copies[row, place] += 1
             yield index, (row, place, copies[row, place])
 
-    def _match_twins(self, known: Container[bytes], *, lines_conflict: bool) -> None:
+    def _match_twins(self, known: Container[bytes]) -> None:
         """Decide about each row that both sides wrote. Two people may well buy the same thing.
 
         Edits of different rows stay two rows. Others are one if they have an id, or the same
@@ -243,7 +199,7 @@ class RowsByContent(MatchedRows):
                 if not all(self.is_edit(row.base, our_row.ours) for row in (our_row, their_row)):
                     self.doubtful.update((our_name, their_name))
             elif (
-                (lines_conflict and self._has_ids)
+                (self._lines_conflict and self._has_ids)
                 or our_row.ours in known
                 or self._have_one_position(our_name, their_name)
             ):
@@ -257,7 +213,7 @@ class RowsByContent(MatchedRows):
 
     def is_edit(self, old: bytes, new: bytes) -> bool:
         """Return whether a row kept half of its cells. With only one, its position must do."""
-        return len(self.cells(old)) == 1 or _are_alike(self.cells(old), self.cells(new))
+        return len(self.cells(old)) == 1 or are_alike(self.cells(old), self.cells(new))
 
     def _have_one_position(self, our_name: Hashable, their_name: Hashable) -> bool:
         """Return whether twins have the same neighbours, or one side just appended more.
@@ -288,14 +244,14 @@ class RowsByContent(MatchedRows):
         """
         base, ours, theirs = self.tables
         gone = (self.cells(base[name]) for name in base.keys() - ours.keys() - theirs.keys())
-        patterns = {pattern for row in gone for pattern in _without_one_cell(row)}
+        patterns = {pattern for row in gone for pattern in without_one_cell(row)}
         if not patterns:
             return
         for side in (ours, theirs):
             if [name for name in side if name in base] == [name for name in base if name in side]:
                 continue
             for name in side.keys() - base.keys():
-                if not patterns.isdisjoint(_without_one_cell(self.cells(side[name]))):
+                if not patterns.isdisjoint(without_one_cell(self.cells(side[name]))):
                     yield name
 
     @cached_property
@@ -313,12 +269,6 @@ class RowsByContent(MatchedRows):
         self.tables = Versions(self.tables.base, ours, theirs)
 
 
-def _without_one_cell(row: Cells) -> Iterator[tuple[int, bytes]]:
-    for index in range(len(row)):
-        if any(others := row[:index] + row[index + 1 :]):
-            yield index, b"\0".join(others)
-
-
 def _rows_around(table: NamedRows) -> dict[Hashable, tuple[bytes, bytes]]:
     rows = [b"", *table.values(), b""]
     return {name: (rows[index], rows[index + 2]) for index, name in enumerate(table)}
@@ -326,22 +276,3 @@ def _rows_around(table: NamedRows) -> dict[Hashable, tuple[bytes, bytes]]:
 
 def _others(rows: Rows, matched: Container[int]) -> list[tuple[int, bytes]]:
     return [(index, row) for index, row in enumerate(rows) if index not in matched]
-
-
-def _by_unique_value(rows: dict[int, Cells], part: slice) -> dict[Cells, int]:
-    counts = Counter(row[part] for row in rows.values())
-    return {row[part]: n for n, row in rows.items() if counts[row[part]] == 1 and any(row[part])}
-
-
-def _by_cell(rows: Iterable[Cells]) -> _RowsByCell:
-    return {cell: row for row in rows for cell in enumerate(row)}
-
-
-def _most_shared(row: Cells, others: _RowsByCell) -> int:
-    """Return how many cells a row has in common with the closest of some others."""
-    near = {others[cell] for cell in enumerate(row) if cell in others}
-    return max((sum(map(eq, row, other)) for other in near), default=0)
-
-
-def _are_alike(old: Cells, new: Cells) -> bool:
-    return 2 * sum(map(eq, old, new)) >= len(old)

@@ -9,8 +9,9 @@ Not handled. Cells that depend on each other, like a length and a unit.
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterator
-from itertools import compress, permutations
+from collections.abc import Hashable, Iterator, Mapping
+from itertools import permutations
+from typing import Any
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.assumptions import Assumption
@@ -22,6 +23,7 @@ from pyvcs.merge.table.dialect import (
     with_newest_spelling,
 )
 from pyvcs.merge.table.keyed_table import (
+    Column,
     KeyedTable,
 )
 from pyvcs.merge.table.matched_rows import MatchedRows, NamedRows
@@ -37,25 +39,24 @@ class RowsAndColumns(MatchedRows):
         super().__init__(tables.base.dialect)
         self.columns = merge_columns(tables)
         self.header = self._merge_header()
+        self._as_written: Versions[Mapping[Any, bytes]] = tables.map(lambda table: table.rows)
         self.tables = tables.map(self._with_merged_columns)
         base, ours, theirs = tables.map(lambda table: set(table.columns))
         self.new_columns = (ours ^ theirs) - base
         self._filled = {c for c in self.new_columns if any(t.fills(c) for t in tables.heads)}
-        self._adds_rows = tables.map(lambda t: bool(t.rows.keys() - tables.base.rows.keys()))
+        self._adds_rows = [not side.rows.keys() <= tables.base.rows.keys() for side in tables.heads]
 
     def as_written(self, name: Hashable) -> Versions[bytes]:
         """Return a row with the columns of each version, or b"" where it is missing."""
-        return self.sources.map(lambda table: table.rows.get(name, b""))
+        return self._as_written.map(lambda rows: rows.get(name, b""))
 
     def levelled(self, name: Hashable, *, is_sure: bool) -> Versions[bytes]:
         """Give all versions of an old row its new spellings and columns, which are no edits of it.
 
-        But if a side deleted the row, a remark in a mostly empty column does count as an edit.
-        So does any new cell if that side has new rows, because one may be this row, rewritten.
+        The row only gets new cells if the matching `is_sure` that all versions are this very row.
         """
         rows = self.row(name)
-        is_sure &= all(compress(rows, self._adds_rows))
-        given = (self.new_columns if all(rows) else self._filled) if is_sure else ()
+        given = self._columns_that_are_no_edit(rows) if is_sure else set()
         written = list(map(KeyedTable.cells, self.sources, self.as_written(name)))
         old = [Versions(*(cells.get(column, b"") for cells in written)) for column in self.columns]
         new = [
@@ -66,6 +67,19 @@ class RowsAndColumns(MatchedRows):
             return rows
         joined = map(self.dialect.delimiter.join, zip(*new, strict=True))
         return Versions(*(row and j + row_ending(row) for row, j in zip(rows, joined, strict=True)))
+
+    def _columns_that_are_no_edit(self, row: Versions[bytes]) -> set[Column]:
+        """Return the new columns whose cells don't count as an edit of an old row.
+
+        These are all, unless a side lacks the row, and a cell would vanish with it. If that side
+        has new rows, one may be this row, rewritten. If not, the row is deleted, and only a remark
+        in a mostly empty column is worth a conflict.
+        """
+        if all(row):
+            return self.new_columns
+        sides = zip(row.heads, self._adds_rows, strict=True)
+        may_be_rewritten = any(adds_rows and not own for own, adds_rows in sides)
+        return set() if may_be_rewritten else self._filled
 
     def assumed_about(self, name: Hashable, /) -> Iterator[Assumption]:
         """Yield a guess for each new value that the row loses, and one if it mixes both sides."""
@@ -95,6 +109,8 @@ class RowsAndColumns(MatchedRows):
         return merge_setting(*self.sources.map(lambda table: table.bom)) + max(ours, theirs)
 
     def _with_merged_columns(self, table: KeyedTable) -> NamedRows:
+        if table.columns == self.columns:
+            return dict(table.rows.items())
         return {name: self.rewritten(table, row) for name, row in table.rows.items()}
 
     def merge_cells(self, rows: Versions[bytes]) -> tuple[bytes, bytes]:

@@ -15,7 +15,13 @@ from itertools import permutations
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.sequence.merge_order import merge_order
 from pyvcs.merge.table.dialect import Cells, is_respelled, plain
-from pyvcs.merge.table.keyed_table import Column, KeyedTable, by_unique_values, values_by_column
+from pyvcs.merge.table.keyed_table import (
+    Column,
+    KeyedTable,
+    RowName,
+    by_unique_values,
+    values_by_column,
+)
 from pyvcs.merge.versions import Versions
 
 
@@ -40,6 +46,53 @@ def merge_columns(tables: Versions[KeyedTable]) -> list[Column]:
     return columns
 
 
+def check_guessed_header(tables: Versions[KeyedTable]) -> None:
+    """Raise InvalidDocument if the first rows differ, and may be a title or data instead of names.
+
+    Only a declared key proves that a table starts with a header.
+    """
+    base = tables.base
+    if len(base.columns) == 1:
+        raise InvalidDocument("there may be columns that the first line doesn't show")
+    sides = [side for side in tables.heads if side.names != base.names]
+    if sides and _has_a_name_as_a_value(tables):
+        raise InvalidDocument("the name of a column is also one of its values")
+    for side in sides:
+        if len(side.names) != len(base.names) and not (_names_all(base) and _names_all(side)):
+            raise InvalidDocument("the width changed, and some names are empty or repeated")
+        shared = set(base.columns).intersection(side.columns)
+        untouched = set(base.body).intersection(side.body)
+        if any(base.values(row, shared) != side.values(row, shared) for row in untouched):
+            raise InvalidDocument("a side moved names without their cells")
+
+
+def _has_a_name_as_a_value(tables: Versions[KeyedTable]) -> bool:
+    names = {(n, name) for table in tables for n, (name, _) in enumerate(table.columns) if name}
+    rows = {row for table in tables for row in table.body}
+    return any(not names.isdisjoint(enumerate(tables.base.dialect.cells(row))) for row in rows)
+
+
+def _names_all(table: KeyedTable) -> bool:
+    """Return whether each column has its own name, unlike in `League,,`. An index needs none."""
+    return len(set(table.names)) == len(table.names) and all(table.names[1:])
+
+
+def check_guessed_renames(tables: Versions[KeyedTable]) -> None:
+    """Raise InvalidDocument if a side wrote in a column that the other may have replaced.
+
+    Ann drops `newsletter` and adds `admin`, which are both 0 in most rows. If that passed for a
+    rename, Bob's subscription would make him an admin. So a column must keep all its values.
+    """
+    base = tables.base
+    for side, other in permutations(tables.heads):
+        if renamed := sorted(_renamed(side) - _renamed(other)):
+            old, new = values_by_column(base, renamed, side), values_by_column(side, renamed, base)
+            doubtful = {c for c in renamed if old[c] != new[c] or len(set(new[c])) == 1}
+            doubtful.intersection_update(other.columns)
+            if doubtful and _has_written(doubtful, base=base, side=other, names=other.rows):
+                raise InvalidDocument("a side wrote in a column that the other may have replaced")
+
+
 def _check_names(old: KeyedTable, new: KeyedTable) -> None:
     """Raise InvalidDocument if a name that both versions have may mean another column in each."""
     shared = set(old.columns) & set(new.columns)
@@ -61,14 +114,34 @@ def _check_dropped_columns(
 ) -> None:
     """Raise InvalidDocument if `side` wrote in columns that only the `dropper` has removed.
 
-    Its new rows don't count if those columns are simply no longer wanted.
+    Its new rows don't count if those columns are simply no longer wanted. But if the side also
+    lacks an old row, a new one may be that row, rewritten.
     """
-    new_rows_count = _may_live_on(base, dropper) or _is_no_longer_constant(lost, base, side)
+    new_rows_count = (
+        not base.rows.keys() <= side.rows.keys()
+        or _may_live_on(base, dropper)
+        or _is_no_longer_constant(lost, base, side)
+    )
     names = side.rows if new_rows_count else side.rows.keys() & base.rows
+    if _has_written(lost, base=base, side=side, names=names) or _renamed(side) & lost:
+        raise InvalidDocument("a side wrote in a column that the other removed")
+
+
+def _has_written(
+    columns: set[Column], *, base: KeyedTable, side: KeyedTable, names: Iterable[RowName]
+) -> bool:
+    """Return whether a side has a new value in some columns, in one of the rows with `names`."""
     rows = ((base.rows.get(name, b""), side.rows[name]) for name in names)
-    for old, new in ((base.header, side.header), *rows):
-        if not all(map(is_respelled, base.values(old, lost), side.values(new, lost))):
-            raise InvalidDocument("a side wrote in a column that the other removed")
+    return not all(
+        all(map(is_respelled, base.values(old, columns), side.values(new, columns)))
+        for old, new in rows
+    )
+
+
+def _renamed(side: KeyedTable) -> set[Column]:
+    """Return the columns that a side has renamed. They go by their old names."""
+    names = side.dialect.cells(side.header)
+    return {column for column, name in zip(side.columns, names, strict=True) if column[0] != name}
 
 
 def _may_live_on(base: KeyedTable, dropper: KeyedTable) -> bool:

@@ -2,6 +2,7 @@
 
 Idea.        Columns match by name. Rows match by content, but only by the values in the columns
              that all versions have, so neither a new column nor another program makes a row new.
+             Two edits of a row merge cell by cell if same_row.py finds no sign of a replacement.
 Invariant.   A conflict stays a whole row, which is found by its content.
 Cost.        That of by_content.py, and twice that if a column was replaced.
 Not handled. Cells that depend on each other, like a length and a unit.
@@ -12,28 +13,30 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Container, Hashable
 from contextlib import suppress
-from functools import cache
 from operator import eq
+from typing import TypeAlias, cast
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.json.value_rules import FileRules
-from pyvcs.merge.table.by_content import LETTER, MOST, RowsByContent
+from pyvcs.merge.table.by_content import RowsByContent
 from pyvcs.merge.table.cells import RowsAndColumns
-from pyvcs.merge.table.dialect import Dialect, bare, changed_columns, plain, read_rows
+from pyvcs.merge.table.columns import check_guessed_header, check_guessed_renames
+from pyvcs.merge.table.dialect import Dialect, Rows, bare, plain, read_rows, without_ending
 from pyvcs.merge.table.keyed_table import (
     Column,
     KeyedTable,
+    RowName,
     read_tables,
     rename_columns,
     replaced_columns,
 )
 from pyvcs.merge.table.matched_rows import MatchedRows
 from pyvcs.merge.table.row_checks import checked
+from pyvcs.merge.table.same_row import ColumnIndex, SideOfTable
 from pyvcs.merge.text.lines import LF
 from pyvcs.merge.versions import Versions
 
-_SHORT = 2
-"""A value of so few bytes, such as a count, often passes from row to row by chance."""
+_Columns: TypeAlias = Versions[list[Column]]
 
 
 def match_without_key(
@@ -42,6 +45,7 @@ def match_without_key(
     """Match the rows of three tables. Raises InvalidDocument if they have to merge by lines.
 
     Rows stay whole if the file's `rules` say how its values merge, which we must not overrule.
+    `known` has the sides of earlier conflicts, as in `RowsByContent`.
     """
     rows = read_rows(texts, dialect)
     if all(texts) and not rules.restricts_cells:
@@ -56,23 +60,23 @@ class RowsByValues(RowsAndColumns):
     """Merges the cells of each row that both sides have surely kept. Raises InvalidDocument."""
 
     def __init__(self, tables: Versions[KeyedTable], known: Container[bytes]) -> None:
-        _check_headers(tables)
-        guessed = tables.map(lambda table: _as_if_renamed(tables.base, table))
-        self._shared = _match_rows(tables, guessed, known)
-        rename_columns(*tables)
-        if (columns := tables.map(lambda table: table.columns)) != guessed:
-            self._shared = _match_rows(tables, columns, known)
+        check_guessed_header(tables)
+        self._shared = shared = _match_rows_and_columns(tables, known)
+        check_guessed_renames(tables)
         super().__init__(tables)
-        self.doubtful = self._shared.doubtful
-        self._owners = cache(self._rows_by_value)
-        self._has_ids = cache(self._keeps_distinct_values)
-        for name in self.tables.base.keys() - self.doubtful:
-            if not any(self.row(name).heads) and not self._is_sure(name):
-                raise InvalidDocument("a deleted row may live on as another one")
-            if len(set(self.row(name))) > 1:
-                rows = self.levelled(name, is_sure=bool(self.new_columns) and self._is_sure(name))
-                for table, row in zip(self.tables, rows, strict=True):
-                    table.update({name: row} if row else {})
+        self.doubtful = shared.doubtful
+        base, has_row_numbers = ColumnIndex(shared, shared.tables.base), not tables.base.names[0]
+        self._sides = [
+            SideOfTable(shared, base=base, side=side, has_row_numbers=has_row_numbers)
+            for side in shared.tables.heads
+        ]
+        self._check_copies()
+        old, ours, theirs = self.tables
+        changed = {
+            name for name, row in old.items() if not row == ours.get(name) == theirs.get(name)
+        }
+        for name in changed - self.doubtful:
+            self._level(name)
 
     def merged(self, name: Hashable) -> tuple[bytes, bytes]:
         """Return the row with our side, and with theirs. In a conflict, each is a whole row."""
@@ -82,51 +86,58 @@ class RowsByValues(RowsAndColumns):
         by_cells = self.merge_cells(self.as_written(name))
         return by_cells if eq(*by_cells) else whole
 
+    def _level(self, name: Hashable) -> None:
+        """Take the changes that are no edits out of an old row, so that they can't conflict."""
+        if not any(self.row(name).heads) and not self._is_sure(name):
+            raise InvalidDocument("a deleted row may live on as another one")
+        rows = self.levelled(name, is_sure=bool(self.new_columns) and self._is_sure(name))
+        for table, row in zip(self.tables, rows, strict=True):
+            if row:
+                table[name] = row
+
+    def _check_copies(self) -> None:
+        """Raise InvalidDocument if the columns differ, and both sides changed copies of one row.
+
+        Rows that are equal in the shared columns match by position alone. If one side deletes one
+        of them, and the other gives each a new cell, we can't tell which of these cells has to go.
+        """
+        if all(side.columns == self.sources.base.columns for side in self.sources.heads):
+            return
+        copies = defaultdict(list)
+        for name, values in self._shared.tables.base.items():
+            copies[values].append(name)
+        for names in copies.values():
+            if all(len({side.get(name) for name in names}) > 1 for side in self.tables.heads):
+                raise InvalidDocument("both sides changed rows that we can't tell apart")
+
     def _is_sure(self, name: Hashable) -> bool:
         """Return whether no side may have put another row in the place of this one."""
         row = self._shared.row(name)
         if not row.base:
             return eq(*row.heads)
-        return all(row[side] == row.base or self._is_recognized(name, side) for side in (1, 2))
+        return all(side.is_clear_about(name) for side in self._sides) and not self._slips(name)
 
-    def _is_recognized(self, name: Hashable, side: int) -> bool:
-        """Return whether the cells that a side has kept point to this row, and none to another."""
-        row = self._shared.row(name)
-        old, new = self._shared.cells(row.base), self._shared.cells(row[side])
-        changed = changed_columns(old, new)
-        for column, value in (*enumerate(old), *enumerate(new)):
-            if column in changed and len(value) > _SHORT:
-                before, after = (self._owners(version, column)[value] for version in (0, side))
-                if len(before) == len(after) == 1:
-                    return False  # It has passed from row to row, as in a new ranking.
-        if not row[side]:
-            return True
-        widths = self.as_written(name).map(lambda written: len(self.cells(written)))
-        if widths[side] not in (widths.base, len(self.sources[side].columns)):
-            return False  # Its cells may have slipped, as after a comma without quotes.
-        owners = {n: self._owners(0, n)[value] for n, value in enumerate(old)}
-        labels = {0, *(n for n in owners if len(owners[n]) == 1 and LETTER.search(old[n]))}
-        if 0 in changed and len(old) == 2:
-            return False  # One cell is too little to know a row by.
-        if len(changed) > 1 and len(labels & changed) > len(labels - changed):
-            return False  # A new user may have got the number of a deleted one.
-        # A first column without a name is the index of pandas, which says nothing about a row.
-        telling = range(0 if self.sources.base.names[0] else 1, len(old))
-        # The cells after a new name or id only describe it, and the next invoice has them, too.
-        ids = [n for n in telling if n in labels & changed and self._has_ids(n, side)]
-        kept = [owners[n] for n in telling if n not in changed and n < min(ids, default=len(old))]
-        return bool(kept) and len(set.intersection(*sorted(kept, key=len))) == 1
+    def _slips(self, name: Hashable) -> bool:
+        """Return whether an edit may have shifted cells, as a comma without quotes does."""
+        old, *edited = self._shared.row(name)
+        old_width, *widths = (len(self.cells(row)) for row in self.as_written(name))
+        return any(
+            row not in (old, b"") and width not in (old_width, len(table.columns))
+            for row, width, table in zip(edited, widths, self.sources.heads, strict=True)
+        )
 
-    def _keeps_distinct_values(self, column: int, side: int) -> bool:
-        """If a side has changed all ids, it has only given them another form."""
-        old, new = ({v for v, rows in self._owners(n, column).items() if rows} for n in (0, side))
-        return len(old) > MOST * len(self.tables.base) and not old.isdisjoint(new)
 
-    def _rows_by_value(self, version: int, column: int) -> defaultdict[bytes, set[bytes]]:
-        rows = defaultdict(set)
-        for row in self._shared.tables[version].values():
-            rows[b"".join(self._shared.cells(row)[column : column + 1])].add(row)
-        return rows
+def _match_rows_and_columns(tables: Versions[KeyedTable], known: Container[bytes]) -> RowsByContent:
+    """Name the rows of the `tables`, and give each renamed column its old name.
+
+    Each of the two needs the other. So we suppose that a column in the place of a missing one was
+    renamed, and match the rows again if their values show otherwise.
+    """
+    supposed = tables.map(lambda table: _as_if_renamed(tables.base, table))
+    matching = _match_rows(tables, supposed, known)
+    rename_columns(*tables)
+    columns = tables.map(lambda table: table.columns)
+    return matching if columns == supposed else _match_rows(tables, columns, known)
 
 
 def _as_if_renamed(old: KeyedTable, new: KeyedTable) -> list[Column]:
@@ -135,58 +146,68 @@ def _as_if_renamed(old: KeyedTable, new: KeyedTable) -> list[Column]:
 
 
 def _match_rows(
-    tables: Versions[KeyedTable], columns: Versions[list[Column]], known: Container[bytes]
+    tables: Versions[KeyedTable], columns: _Columns, known: Container[bytes]
 ) -> RowsByContent:
     """Name the rows of the `tables` by their values in the `columns` that all of them have."""
+    values = _without_respellings(_shared_values(tables, columns), tables.base.dialect)
+    known_values = {
+        value
+        for table, own in zip(tables, values, strict=True)
+        for row, value in zip(table.body, own, strict=True)
+        if row in known
+    }
+    matching = RowsByContent(
+        values.map(lambda rows: [LF, *rows]),  # The header plays no part.
+        tables.base.dialect,
+        known=known_values,
+        has_new_columns=not {*columns.ours, *columns.theirs}.issubset(columns.base),
+    )
+    for table, names in zip(tables, checked(matching).tables, strict=True):
+        # The code for columns and cells only compares names, so these needn't have a key.
+        table.rows = cast("dict[RowName, bytes]", dict(zip(names, table.body, strict=True)))
+    return matching
+
+
+def _shared_values(tables: Versions[KeyedTable], columns: _Columns) -> Versions[Rows]:
+    """Return the rows with only the columns that all versions have, and no needless quotes."""
     shared = [column for column in columns.base if all(column in own for own in columns.heads)]
     if not shared:
         raise InvalidDocument("the versions share no column")
     are_same = all(own == shared for own in columns)
-    dialect, join = tables.base.dialect, tables.base.dialect.delimiter.join
-    values: defaultdict[bytes, dict[bytes, bytes]] = defaultdict(dict)  # by header and row
-    for table, own in zip(tables, columns, strict=True):
+
+    def values_of(table: KeyedTable, own: list[Column]) -> Rows:
         wanted = [table.columns[own.index(column)] for column in shared]
-        for row in set(table.body).difference(values[table.header]):
-            cells = dialect.spelled_cells(row) if are_same else map(table.cells(row).get, wanted)
-            values[table.header][row] = join(map(bare, cells)) + LF
-    distinct = tables.map(lambda table: {values[table.header][row] for row in table.body})
-    saved = {n for side in distinct.heads for n in _saved_columns(distinct.base, side, dialect)}
-    for by_row in values.values() if saved else ():
-        for row, value in by_row.items():
-            pairs = enumerate(dialect.spelled_cells(value))
-            by_row[row] = join(plain(c) if n in saved else c for n, c in pairs) + LF
-    rows = tables.map(lambda table: [LF, *(values[table.header][row] for row in table.body)])
-    known = {value for own in values.values() for row, value in own.items() if row in known}
-    is_wider = not {*columns.ours, *columns.theirs}.issubset(columns.base)
-    matching = checked(RowsByContent(rows, dialect, known=known, has_new_columns=is_wider))
-    for table, names in zip(tables, matching.tables, strict=True):
-        table.rows = dict(zip(names, table.body, strict=True))
-    return matching
+        join = table.dialect.delimiter.join
+        if not are_same:
+            rows = map(table.cells, table.body)
+            return [join([bare(cells[column]) for column in wanted]) + LF for cells in rows]
+        split = table.dialect.spelled_cells
+        return [
+            (join(map(bare, split(row))) if b'"' in row else without_ending(row)) + LF
+            for row in table.body
+        ]
+
+    return Versions(*map(values_of, tables, columns))
 
 
-def _saved_columns(base: set[bytes], side: set[bytes], dialect: Dialect) -> set[int]:
-    """Return the columns in which a side has respelled a number. Elsewhere, 3.10 is not 3.1."""
+def _without_respellings(tables: Versions[Rows], dialect: Dialect) -> Versions[Rows]:
+    """Remove needless zeros where a side has respelled a number. Elsewhere, 3.10 is not 3.1."""
+    base, *sides = map(set, tables)
+    columns = {column for side in sides for column in _respelled_columns(base, side, dialect)}
+    if not columns:
+        return tables
+    plain_rows = {}
+    for row in base.union(*sides):
+        cells = (plain(c) if n in columns else c for n, c in enumerate(dialect.spelled_cells(row)))
+        plain_rows[row] = dialect.delimiter.join(cells) + LF
+    return tables.map(lambda rows: [plain_rows[row] for row in rows])
+
+
+def _respelled_columns(base: set[bytes], side: set[bytes], dialect: Dialect) -> set[int]:
+    """Return the columns in which a side has written a number as a program does when it saves."""
     old, new = (
         {cell for row in rows for cell in enumerate(dialect.spelled_cells(row))}
         for rows in (base - side, side - base)
     )
-    gone = {(n, plain(cell)) for n, cell in old - new}
-    return {n for n, cell in new - old if (n, cell.removesuffix(b".0")) in gone}
-
-
-def _check_headers(tables: Versions[KeyedTable]) -> None:
-    """Raise InvalidDocument if the first rows differ, and may be data or a title."""
-    base = tables.base
-    if len(base.columns) == 1:
-        raise InvalidDocument("there may be columns that the first line doesn't show")
-    if all(side.names == base.names for side in tables.heads):
-        return
-    names = {(n, name) for table in tables for n, (name, _) in enumerate(table.columns) if name}
-    rows = {row for table in tables for row in table.body}
-    if any(not names.isdisjoint(enumerate(base.dialect.cells(row))) for row in rows):
-        raise InvalidDocument("the name of a column is also one of its values")
-    for side in tables.heads:
-        shared = set(base.columns).intersection(side.columns)
-        untouched = set(base.body).intersection(side.body) if side.names != base.names else ()
-        if any(base.values(row, shared) != side.values(row, shared) for row in untouched):
-            raise InvalidDocument("a side moved names without their cells")
+    gone = {(column, plain(cell)) for column, cell in old - new}
+    return {column for column, cell in new - old if (column, cell.removesuffix(b".0")) in gone}

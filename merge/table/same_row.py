@@ -1,0 +1,99 @@
+"""Decide whether a row is surely still the same row, so that it can take the other side's cells.
+
+Matching by content is generous: a new row in the place of a deleted one passes for an edit of it.
+That does no harm while rows stay whole. But if cells merge, invoice 104 becomes paid because
+someone paid 101. So each method below looks for one sign that a row was replaced.
+
+Cost. One pass over a version for each column, and nothing unless both sides changed a row.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable
+from functools import cache
+
+from pyvcs.merge.table.by_content import MOST
+from pyvcs.merge.table.dialect import Cells, changed_columns
+from pyvcs.merge.table.edited_rows import LETTER
+from pyvcs.merge.table.matched_rows import MatchedRows, NamedRows
+
+_SHORT = 2
+"""A value of so few bytes, such as a count, often passes from row to row by chance."""
+
+
+class ColumnIndex:
+    """Finds the rows of one version of a table by a cell. Equal rows count as one."""
+
+    def __init__(self, matching: MatchedRows, rows: NamedRows) -> None:
+        self._cells = matching.cells
+        self.rows = rows
+        self.column = cache(self._rows_by_value)
+
+    def rows_with(self, column: int, value: bytes) -> set[bytes]:
+        """Return the rows that have a value in a column."""
+        return self.column(column).get(value, set())
+
+    def _rows_by_value(self, column: int) -> dict[bytes, set[bytes]]:
+        rows: dict[bytes, set[bytes]] = {}
+        for row in self.rows.values():
+            rows.setdefault(b"".join(self._cells(row)[column : column + 1]), set()).add(row)
+        return rows
+
+
+class SideOfTable:
+    """What one `side` did to the rows of the `base`, in the columns that all versions have.
+
+    If it `has_row_numbers`, the first column is the index of pandas, and says nothing about a row.
+    """
+
+    def __init__(
+        self, matching: MatchedRows, *, base: ColumnIndex, side: NamedRows, has_row_numbers: bool
+    ) -> None:
+        self._cells = matching.cells
+        self._base, self._side = base, ColumnIndex(matching, side)
+        self._first_column = int(has_row_numbers)
+        self._keeps_ids = cache(self._is_column_of_lasting_ids)
+
+    def is_clear_about(self, name: Hashable) -> bool:
+        """Return whether the side has kept, edited or deleted an old row, and not replaced it."""
+        before, after = self._base.rows[name], self._side.rows.get(name, b"")
+        if before == after:
+            return True
+        old, new = self._cells(before), self._cells(after)
+        changed = changed_columns(old, new)
+        if self._passes_a_value_on(old, changed) or self._passes_a_value_on(new, changed):
+            return False
+        return not after or self._is_identified(old, changed)
+
+    def _passes_a_value_on(self, row: Cells, changed: set[int]) -> bool:
+        """Return whether a unique value has gone from one row to another, as in a new ranking."""
+        return any(
+            len(self._base.rows_with(column, value))
+            == 1
+            == len(self._side.rows_with(column, value))
+            for column, value in enumerate(row)
+            if column in changed and len(value) > _SHORT
+        )
+
+    def _is_identified(self, old: Cells, changed: set[int]) -> bool:
+        """Return whether the cells that an edit has kept point to this row, and to no other."""
+        if 0 in changed and len(old) == 2:
+            return False  # One cell is too little to know a row by.
+        labels = self._labels(old)
+        if len(changed) > 1 and len(labels & changed) > len(labels - changed):
+            return False  # A new user may have got the number of a deleted one.
+        # The cells after a new name or id only describe it, and the next invoice has them, too.
+        new_ids = (n for n in labels & changed if n >= self._first_column and self._keeps_ids(n))
+        columns = range(self._first_column, min(new_ids, default=len(old)))
+        candidates = [self._base.rows_with(n, old[n]) for n in columns if n not in changed]
+        return bool(candidates) and len(set.intersection(*sorted(candidates, key=len))) == 1
+
+    def _labels(self, row: Cells) -> set[int]:
+        """Return the columns by which people know an old row: the first, and any unique text."""
+        texts = (n for n, value in enumerate(row) if LETTER.search(value))
+        return {0, *(n for n in texts if len(self._base.rows_with(n, row[n])) == 1)}
+
+    def _is_column_of_lasting_ids(self, column: int) -> bool:
+        """Return whether most values are distinct. If all are new, only their form has changed."""
+        old, new = self._base.column(column), self._side.column(column)
+        return len(old) > MOST * len(self._base.rows) and not old.keys().isdisjoint(new)
