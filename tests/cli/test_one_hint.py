@@ -76,7 +76,7 @@ DISPUTES = {
         "net.json", base=hosts(), ours=hosts(("heron", 1)), theirs=hosts(("heron", 2)), words=EDIT
     ),
     "a row": Dispute.at("t.csv", "id,n\na,%s\nb,0\n", "1|2|3", EDIT),
-    "a row without a key": Dispute.at("t.csv", "sku,a,b\n1.5,%s\n2.5,0,0\n", "0,0|1,0|0,1", EDIT),
+    "a row without a key": Dispute.at("t.csv", "a,sku,b\n%s\n5,y,0\n", "0,x,0|1,x,0|0,x,1", EDIT),
     "modify/delete": DELETED,
     "binary": BINARY,
     "a lock file": LOCK,

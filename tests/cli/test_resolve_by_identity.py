@@ -36,10 +36,14 @@ class Format:
     def text(self, **edits: int) -> str:
         """Return the file. `price0=5` sets the price of the first record."""
         records = (
-            self.record % (sku, edits.get(f"price{n}", 1), edits.get(f"shelf{n}", 7))
-            for n, sku in enumerate(self.skus)
+            self.one(n, price=edits.get(f"price{n}", 10 * n + 1), shelf=edits.get(f"shelf{n}", 7))
+            for n in range(len(self.skus))
         )
         return self.around % self.separator.join(records)
+
+    def one(self, index: int, *, price: int, shelf: int) -> str:
+        """Return the text of a record."""
+        return self.record % {"sku": self.skus[index], "price": price, "shelf": shelf}
 
     @property
     def command(self) -> list[str]:
@@ -49,24 +53,25 @@ class Format:
 with_numbers = partial(Format, skus=("311", "512", "713"))
 """A number doesn't identify a record of a document, as a unique string would."""
 
-with_decimals = partial(Format, skus=("3.1", "5.1", "7.1"))
-"""Decimals are no evident key of a table."""
+RECORD = '{"sku": %(sku)s, "price": %(price)d, "shelf": %(shelf)d}'
 
-RECORD = '{"sku": %s, "price": %d, "shelf": %d}'
+ROW = "%(price)d,%(sku)s,%(shelf)d\n"
+"""The first column looks like an id, so a row with a new price may be another row."""
+
 FORMATS = {
-    "csv": with_decimals("t.csv", "%s,%d,%d\n", "sku,price,shelf\n%s"),
+    "csv": Format("t.csv", ROW, "price,sku,shelf\n%s"),
     "json": with_numbers("t.json", RECORD, "[\n%s\n]\n", ",\n"),
     "yaml": with_numbers(
-        "t.yaml", "- sku: %s\n  price: %d  # net\n  shelf: %d\n", "# stock\nitems:\n%s"
+        "t.yaml", "- sku: %(sku)s\n  price: %(price)d  # net\n  shelf: %(shelf)d\n", "# stock\nitems:\n%s"
     ),
     "toml": with_numbers(
-        "t.toml", "[[shop.items]]\nsku = %s\nprice = %d\nshelf = %d\n", "%s", "\n"
+        "t.toml", "[[shop.items]]\nsku = %(sku)s\nprice = %(price)d\nshelf = %(shelf)d\n", "%s", "\n"
     ),
     "nested": with_numbers("t.json", RECORD, '{"2024": [{"id": "a", "items": [\n%s\n]}]}\n', ",\n"),
     "two columns": Format(
         "t.csv",
-        "%s,%d,%d\n",
-        "sku,size,price,shelf\n%s",
+        ROW,
+        "price,sku,size,shelf\n%s",
         "",
         ("sku", "size"),
         ("a,S", "a,M", "b,S"),
@@ -193,7 +198,7 @@ def test_you_are_asked_only_once(tmp_path: Path, file: Format, start: type[Merge
     way = start(tmp_path, file.name, file.text())
     printed = way.meet(ours=file.text(price0=2), theirs=file.text(shelf0=8))
     if start is not Git:  # `pyvcs conflicts` doesn't list the conflicts of git.
-        assert hinted(printed) == ([] if file is FORMATS["two fields"] else [file.command])
+        assert hinted(printed) == ([file.command] if len(file.key) == 1 else [])
     way.me.run(*file.command)
     assert way.me.read(file.name) == file.text(price0=2, shelf0=8)
     way.finish()
@@ -247,7 +252,7 @@ def test_a_new_column_shrinks_to_a_row_that_you_can_edit(tmp_path: Path) -> None
     assert "changed the same row" in way.me.run("conflicts", check=False).out
     assert "repeat a key" in way.me.run("resolve", "t.csv", "--both", check=False).err
     assert way.me.run("commit", "-m", "too early", check=False).code
-    way.me.write("t.csv", re.sub("(?s)<<<<<<<.*", "7.1,6,7,x\n", way.me.read("t.csv")))
+    way.me.write("t.csv", re.sub("(?s)<<<<<<<.*", "6,elm,7,x\n", way.me.read("t.csv")))
     way.finish()
     way.do("conflicts")
     assert way.me.run("cat", "HEAD:t.csv").out == wider(CSV.text(shelf0=8, price2=6))
@@ -300,7 +305,7 @@ def test_what_you_decided_by_hand_stays(tmp_path: Path, file: Format, side: str)
 
 @pytest.mark.parametrize("start", [Merge, pytest.param(Git, marks=pytest.mark.git)])
 @pytest.mark.parametrize(
-    ("old", "new", "merged"), [("3.1,2,7", "3.1,3,7", "3.1,3,8"), ("3.1,1,8", "3.1,1,9", "3.1,2,9")]
+    ("old", "new", "merged"), [("2,ash,7", "3,ash,7", "3,ash,8"), ("1,ash,8", "1,ash,9", "2,ash,9")]
 )
 def test_an_edit_between_markers_stays(
     tmp_path: Path, start: type[Merge], old: str, new: str, merged: str
@@ -312,7 +317,7 @@ def test_an_edit_between_markers_stays(
     if "you have edited" in way.me.run(*CSV.command, check=False).err:
         assert files_of(way.me) == before
     else:  # An edit of the side that the merge chose counts as an edit of the file.
-        assert way.me.read("t.csv") == CSV.text().replace("3.1,1,7", merged)
+        assert way.me.read("t.csv") == CSV.text().replace("1,ash,7", merged)
 
 
 @rows_and_records
@@ -346,7 +351,7 @@ def test_a_third_side_stays(tmp_path: Path, file: Format, arrives: str) -> None:
     watch_once(third)
     conflicts = json.loads(third.run("conflicts", "--json", check=False).out)
     text = third.read(file.name)
-    assert file.record % (file.skus[2], 4, 9) in text
+    assert file.one(2, price=4, shelf=9) in text
     text += "".join(side["text"] for conflict in conflicts for side in conflict["sides"])
     assert all(value in text for value in ("202", "303", "808"))
 

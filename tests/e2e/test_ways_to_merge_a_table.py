@@ -53,7 +53,7 @@ def with_column(table: str, name: str, cell: str) -> str:
 
 COUNTED = with_column(BASE, "n", "0")
 RENAMED = COUNTED.replace("elm", "Elm")
-BY_EVIDENT_KEY = {
+BY_CELLS = {
     "different cells": (COUNTED.replace("elm,0", "elm,7"), RENAMED.replace("Elm,0", "Elm,7")),
     "a new column": (with_column(COUNTED, "bin", "A"), with_column(RENAMED, "bin", "A")),
 }
@@ -69,7 +69,7 @@ CASES = {
         f"{name}, {rule or 'no rule'}": Case(
             theirs, None if rule in OPT_OUTS else merged, rule, base=COUNTED, ours=RENAMED
         )
-        for name, (theirs, merged) in BY_EVIDENT_KEY.items()
+        for name, (theirs, merged) in BY_CELLS.items()
         for rule in ("", "identity", *OPT_OUTS)
     },
 }

@@ -197,7 +197,7 @@ def rows_by_id(text: bytes) -> list[dict[str, str]]:
 
 
 @given(st.sets(CELLS), st.sets(CELLS), st.booleans(), st.data())
-def test_by_an_evident_key_only_two_edits_of_one_cell_conflict(
+def test_without_a_key_only_two_edits_of_one_cell_conflict(
     ours: set[tuple[str, str]], theirs: set[tuple[str, str]], is_widened: bool, data: st.DataObject
 ) -> None:
     """Both sides edit cells, and sort the rows. Ours may add a column."""
@@ -240,7 +240,7 @@ def test_no_edit_reaches_another_row_through_a_new_ranking(ranking: list[str], b
 
 
 @given(untidy_tables())
-def test_an_evident_key_changes_no_merge_that_is_clean_without_it(texts: Versions[bytes]) -> None:
+def test_merging_cells_changes_no_merge_that_is_clean_by_whole_rows(texts: Versions[bytes]) -> None:
     base, ours, theirs = texts
     no_guess = {"/*": {"whole": True}}
     without = merge_file("a.csv", base=base, ours=ours, theirs=theirs, rules=no_guess)

@@ -14,18 +14,13 @@ BOUGHT = "who,what|Ann,tea|Bob,jam|Ann,oil|"
 VISITS = "who,what,n|Ann,tea,1|Bob,tea,1|Ann,oil,1|"
 CAUSES = {
     "changed the same row in t.csv\n": (STOCK, STOCK.replace("1", "4"), STOCK.replace("1", "5")),
-    "no column identifies": (
-        VISITS,
-        VISITS.replace("oil,1", "oil,2"),
-        VISITS.replace("oil", "fig"),
-    ),
     "too many or too few cells": (STOCK, STOCK.replace("1", "4"), STOCK.replace("ash", "ash, old")),
     "may have replaced the row": (STOCK, STOCK.replace("1", "4"), STOCK.replace("|a,", "|d,")),
     "changed a row in t.csv, but": (STOCK, STOCK.replace("1", "4"), STOCK.replace("a,ash,1|", "")),
     "used the same id": (STOCK, STOCK + "d,oak,4|", STOCK + "d,fir,5|"),
     "added an equal row": (BOUGHT, BOUGHT + "Bob,egg|Cid,ham|", BOUGHT + "Ann,fig|Bob,egg|"),
     "would break a running balance": (LEDGER, LEDGER + "jam,-10,53|", LEDGER + "oil,-20,43|"),
-    "their columns differ": (VISITS, VISITS.replace("|", ",x|"), VISITS.replace("oil", "fig")),
+    "their columns differ": (VISITS, VISITS.replace(",n", "").replace(",1", ""), VISITS.replace("oil,1", "oil,2")),
 }
 
 
@@ -74,7 +69,7 @@ def test_a_rank_is_not_proposed_as_the_key(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("name", "text"),
     [
-        ("t.csv", "about,sku,a,b|1.5,1.7,%d,%d|2.5,1.8,0,0|"),
+        ("t.csv", "a,about,sku,b|%d,1.5,1.7,%d|5,2.5,1.8,0|"),
         ("t.json", '[{"about": "", "sku": 17, "a": %d, "b": %d}, {"about": "x", "sku": 18}]'),
     ],
 )

@@ -166,13 +166,13 @@ def yaml_stop(folder: Path, *, base: str, ours: str, theirs: str) -> Terminal:
 
 def test_an_item_that_moved_is_in_one_block(tmp_path: Path) -> None:
     base, ours, theirs = (
-        "".join(f"- {name}\n" for name in names) for names in ("deaghf", "deafhz", "dezaghf")
+        "".join(f"- {name}\n" for name in names) for names in ("451786", "451689", "4591786")
     )
     terminal = yaml_stop(tmp_path, base=base, ours=ours, theirs=theirs)
     pieces = parse_conflicts(terminal.read("a.yaml").encode())
     [block] = [piece for piece in pieces if isinstance(piece, ConflictText)]
-    assert b"- f" in block.ours
-    assert b"- f" in block.theirs
+    assert b"- 6" in block.ours
+    assert b"- 6" in block.theirs
 
 
 @pytest.mark.parametrize("marker", ["<<<<<<<", "======="])

@@ -189,14 +189,14 @@ def test_choosing_a_file_over_a_folder_finishes_the_merge_unless_you_have_edited
 def wide_table(fee: int, stock: int, *, has_shelf: bool = False) -> bytes:
     """Return 25 columns. The fee and the stock are those of the rows 1.2 and 1.7.
 
-    The names repeat, and the `sku` is a decimal, so there is no evident key.
+    The fees come first and look like ids, so only a declared key identifies a row with a new fee.
     """
     fillers = [f"property{n}" for n in range(21)]
-    rows = [["name", "sku", *fillers, "fee", "stock", "shelf"]]
+    rows = [["fee", "name", "sku", *fillers, "stock", "shelf"]]
     for n in range(10):
-        numbers = (fee, stock) if n in (2, 7) else (5, 70)
+        first, last = (fee, stock) if n in (2, 7) else (20 + n, 70)
         shelf = "top" if n < 5 else ""  # A column that is filled in most rows would be one note.
-        rows.append([f"Item {n % 9}", f"1.{n}", *fillers, *map(str, numbers), shelf])
+        rows.append([str(first), f"Item {n % 9}", f"1.{n}", *fillers, str(last), shelf])
     return "".join(",".join(row if has_shelf else row[:-1]) + "\n" for row in rows).encode()
 
 
@@ -271,7 +271,8 @@ def test_a_key_that_would_be_refused_is_not_offered(
     browser: Any, tmp_path: Path, command: str
 ) -> None:
     tables = wide_table(12, 40), wide_table(14, 40), wide_table(12, 35)
-    more = b"".join(b"Item,2.%d\n" % n for n in (*range(20), 0))  # The last key is repeated.
+    # The last key is repeated.
+    more = b"".join(b"%d,Item,2.%d\n" % (50 + row, n) for row, n in enumerate((*range(20), 0)))
     ada = diverged(tmp_path, [{"a.csv": table + more} for table in tables])
     ada.run(*command.split(), check=False)
     with owners_page(browser, ada) as page:
@@ -284,7 +285,7 @@ def test_a_key_that_would_be_refused_is_not_offered(
 def test_a_key_merges_the_rows_beside_a_true_conflict(
     browser: Any, tmp_path: Path, command: str
 ) -> None:
-    theirs = wide_table(12, 35).replace(b"12,35", b"13,35", 1)
+    theirs = wide_table(12, 35).replace(b"\n12,", b"\n13,", 1)
     versions = wide_table(12, 40), wide_table(14, 40), theirs
     ada = diverged(tmp_path, [{"a.csv": content} for content in versions])
     ada.run(*command.split(), check=False)
@@ -333,13 +334,13 @@ def test_the_key_and_the_changed_cells_of_a_wide_table_are_on_the_screen(
     with owners_page(browser, ada) as page:
         page.set_viewport_size({"width": width, "height": 800})
         page.locator("#waiting a").click()
-        shows(page.locator(".conflict").first.locator(".table"), "sku", "fee", "stock")
+        shows(page.locator(".conflict").first.locator(".table"), "fee", "sku", "stock")
         keep_both(page, "a.csv", key="sku")
         expect(page.locator(".said")).to_contain_text("committed")
 
         ada.commit("Add shelves", {"a.csv": wide_table(15, 35, has_shelf=True)})
         page.evaluate("location.hash = '#/commit/main'")
-        shows(page.locator(".table"), "sku", "fee", "+ shelf")
+        shows(page.locator(".table"), "fee", "sku", "+ shelf")
         expect(page.locator("td.added")).to_have_text(["top", ""] + ["top"] * 4)
         page.get_by_role("button", name="Show 23 more columns").click()
         expect(page.get_by_role("columnheader")).to_have_count(26)
@@ -356,7 +357,7 @@ def test_after_you_resolve_one_row_the_other_can_still_be_merged(
         expect(page.locator(".conflict")).to_have_count(1)
         page.get_by_role("button", name="Merge again").click()
         expect(page.locator(".conflict")).to_have_count(0)
-    assert files_in(ada.folder)["a.csv"] == wide_table(14, 35).replace(b"14,35", b"14,40", 1)
+    assert files_in(ada.folder)["a.csv"] == wide_table(14, 35).replace(b",35\n", b",40\n", 1)
 
 
 def test_a_running_watcher_shares_the_key_that_you_declare(browser: Any, tmp_path: Path) -> None:
