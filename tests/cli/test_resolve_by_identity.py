@@ -62,10 +62,15 @@ FORMATS = {
     "csv": Format("t.csv", ROW, "price,sku,shelf\n%s"),
     "json": with_numbers("t.json", RECORD, "[\n%s\n]\n", ",\n"),
     "yaml": with_numbers(
-        "t.yaml", "- sku: %(sku)s\n  price: %(price)d  # net\n  shelf: %(shelf)d\n", "# stock\nitems:\n%s"
+        "t.yaml",
+        "- sku: %(sku)s\n  price: %(price)d  # net\n  shelf: %(shelf)d\n",
+        "# stock\nitems:\n%s",
     ),
     "toml": with_numbers(
-        "t.toml", "[[shop.items]]\nsku = %(sku)s\nprice = %(price)d\nshelf = %(shelf)d\n", "%s", "\n"
+        "t.toml",
+        "[[shop.items]]\nsku = %(sku)s\nprice = %(price)d\nshelf = %(shelf)d\n",
+        "%s",
+        "\n",
     ),
     "nested": with_numbers("t.json", RECORD, '{"2024": [{"id": "a", "items": [\n%s\n]}]}\n', ",\n"),
     "two columns": Format(

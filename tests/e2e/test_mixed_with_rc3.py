@@ -93,7 +93,9 @@ def test_either_release_resolves_the_conflicts_that_the_old_one_has_stored(
     assert converged(old=bob, new=ada) == ADA | {"later.txt": "more\n"}
 
 
-def test_no_edit_is_lost_if_both_build_on_their_own_merge(people: tuple[Terminal, Terminal]) -> None:
+def test_no_edit_is_lost_if_both_build_on_their_own_merge(
+    people: tuple[Terminal, Terminal],
+) -> None:
     ada, bob = people
     commit_on_top(bob)
     ada.run("sync")

@@ -191,8 +191,7 @@ class Editor:
         random, how = self._random, self._random.random()
         key = random.choice([WORDS, STOCK])
         items = value[key]
-        appends = 0.7 if key == WORDS else 0.5  # Deleting a string conflicts with most changes.
-        if random.random() < appends or not items:
+        if random.random() < 0.5 or not items:
             items.append(self.new_item(key))
             return
         at = random.randrange(len(items))

@@ -6,10 +6,11 @@ from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property
+from itertools import combinations
 
 from pyvcs.objects.oid import Oid
 from simulation.conflict_files import Question
-from simulation.contents import Row, Tokens, header_in, tokens
+from simulation.contents import Row, Tokens, column_of, header_in, tokens
 from simulation.versions import Location, Version, Versions, merge_bases
 
 
@@ -39,6 +40,23 @@ class RowMerge:
         return [header_in(version.text(self.location.path)) for version in versions]
 
     @cached_property
+    def columns(self) -> list[list[str]]:
+        """The same headers, in which a renamed column still has its first name."""
+        return [list(map(column_of, header)) for header in self.headers]
+
+    @cached_property
+    def new_columns(self) -> set[str]:
+        """The columns that a side has added. A list has none."""
+        ours, theirs, *bases = self.columns
+        return {*ours, *theirs}.difference(*bases)
+
+    @cached_property
+    def dropped_columns(self) -> set[str]:
+        """The columns that a side has removed. A list has none."""
+        ours, theirs, *bases = self.columns
+        return set().union(*bases) - (set(ours) & set(theirs))
+
+    @cached_property
     def ids(self) -> set[str]:
         return ids_of(*self.inputs)
 
@@ -46,6 +64,18 @@ class RowMerge:
     def unique_ids(self) -> set[str]:
         """The ids that each input has exactly once."""
         return set.intersection(*map(unique_ids_of, self.inputs))
+
+    @cached_property
+    def new_ids(self) -> set[str]:
+        """The ids of the rows that a side has added."""
+        _, _, *bases = self.inputs
+        return self.ids - ids_of(*bases)
+
+    @cached_property
+    def deleted_ids(self) -> set[str]:
+        """The ids of the rows that a side has deleted."""
+        ours, theirs, *bases = self.inputs
+        return ids_of(*bases) - (ids_of(ours) & ids_of(theirs))
 
     def ids_in(self, wanted: Tokens) -> set[str]:
         """Return the ids of the rows that have one of these tokens in some input."""
@@ -80,15 +110,25 @@ class RowMerge:
 def row_merges(versions: Versions, merge: Oid) -> Iterator[RowMerge]:
     """Yield the tables and lists in a merge of two commits, unless files were added or renamed."""
     parents = versions.commits[merge].parents
-    merged = versions[merge]
-    if len(parents) != 2 or not merged.rows:
+    if len(parents) != 2:
         return
-    ours, theirs = (versions[parent] for parent in parents)
-    bases = merge_bases(versions, *parents)
-    # After a rename, the same path may be another table.
-    if bases and all(each.rows.keys() == merged.rows.keys() for each in (ours, theirs, *bases)):
+    for each in row_merges_of_pairs(versions, merge):
+        # After a rename, the same path may be another table.
+        if all(
+            x.rows.keys() == each.merged.rows.keys() for x in (each.ours, each.theirs, *each.bases)
+        ):
+            yield each
+
+
+def row_merges_of_pairs(versions: Versions, merge: Oid) -> Iterator[RowMerge]:
+    """Yield the tables and lists that any two parents of a merge share with their merge bases."""
+    merged = versions[merge]
+    for pair in combinations(versions.commits[merge].parents if merged.rows else (), 2):
+        ours, theirs = (versions[parent] for parent in pair)
+        bases = merge_bases(versions, *pair)
         for location in merged.rows:
-            yield RowMerge(location, ours=ours, theirs=theirs, bases=bases, merged=merged)
+            if bases and all(location in each.rows for each in (ours, theirs, *bases)):
+                yield RowMerge(location, ours=ours, theirs=theirs, bases=bases, merged=merged)
 
 
 def ids_of(*tables: list[Row]) -> set[str]:

@@ -20,7 +20,11 @@ CAUSES = {
     "used the same id": (STOCK, STOCK + "d,oak,4|", STOCK + "d,fir,5|"),
     "added an equal row": (BOUGHT, BOUGHT + "Bob,egg|Cid,ham|", BOUGHT + "Ann,fig|Bob,egg|"),
     "would break a running balance": (LEDGER, LEDGER + "jam,-10,53|", LEDGER + "oil,-20,43|"),
-    "their columns differ": (VISITS, VISITS.replace(",n", "").replace(",1", ""), VISITS.replace("oil,1", "oil,2")),
+    "their columns differ": (
+        VISITS,
+        VISITS.replace(",n", "").replace(",1", ""),
+        VISITS.replace("oil,1", "oil,2"),
+    ),
 }
 
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from simulation.contents import Row, Tokens, column_of, header_in
-from simulation.row_merges import RowMerge, unique_ids_of
+from simulation.contents import Row, Tokens, column_of, header_in, tokens
+from simulation.row_merges import RowMerge
 from simulation.world import World
 
 
@@ -22,15 +22,26 @@ def check_columns(world: World, where: str, merge: RowMerge, disputed: Tokens) -
         world.fault("wrong-column", f"{where} has {found} for {base}, {ours} and {theirs}")
 
 
-def has_id_as_key(merge: RowMerge) -> bool:
-    """Return whether the evident key is the `id`. People may edit any other column."""
-    is_first = all(header[:1] == ["id"] for header in merge.headers)
-    return is_first and all(len(unique_ids_of(rows)) == len(rows) for rows in merge.inputs)
+def cells_without_a_place(merge: RowMerge) -> Tokens:
+    """Return the only cells that a merge may drop, although nobody has removed them.
+
+    A deleted row takes along its cell of a new column, and a dropped column that of a new row.
+    """
+    ours, theirs, *_ = merge.inputs
+    return tokens(
+        *(
+            cell
+            for row in ours + theirs
+            for column, cell in row.items()
+            if (row["id"] in merge.deleted_ids and column in merge.new_columns)
+            or (row["id"] in merge.new_ids and column in merge.dropped_columns)
+        )
+    )
 
 
 def _has_order_of_sides(found: list[str], merge: RowMerge) -> bool:
     """Return whether the old columns are in the order of the only side that has moved some."""
-    headers = [list(map(column_of, header)) for header in (found, *merge.headers)]
+    headers = [list(map(column_of, found)), *merge.columns]
     kept = set.intersection(*map(set, headers))
     result, ours, theirs, base, *_ = ([x for x in header if x in kept] for header in headers)
     if base not in (ours, theirs):
@@ -41,7 +52,7 @@ def _has_order_of_sides(found: list[str], merge: RowMerge) -> bool:
 def _may_ask(merge: RowMerge, disputed: Tokens) -> bool:
     """Return whether the sides disagree about a column, or pyvcs can't know that they don't."""
     our_header, their_header, old_header, *_ = merge.headers
-    if not has_id_as_key(merge) or disputed:
+    if disputed:
         return True
     old = set(old_header)
     replaces_a_name = any(old - set(new) and set(new) - old for new in (our_header, their_header))
@@ -58,7 +69,11 @@ def writes_in_a_lost_column(merge: RowMerge) -> bool:
         for column in map(column_of, set(old_header) - set(header)):
             # A column with a new name and new values may be another one.
             seems_removed = column not in map(column_of, header) or _has_written(side, base, column)
-            if seems_removed and _has_written(other, base, column):
+            # A new row's cell only matters if the column may have been replaced by another one,
+            # or if it was dropped because all rows had the same value.
+            is_needed = set(header) - set(old_header) or len({row.get(column) for row in base}) < 2
+            rows = [row for row in other if is_needed or row["id"] not in merge.new_ids]
+            if seems_removed and _has_written(rows, base, column):
                 return True
     return False
 

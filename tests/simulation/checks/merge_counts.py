@@ -7,17 +7,24 @@ from pathlib import PurePath
 from typing import NamedTuple
 
 from pyvcs.objects.oid import Oid
-from simulation.contents import STOCK, WORDS, column_of, is_document, is_table, tokens
-from simulation.row_merges import RowMerge, row_merges
+from simulation.contents import STOCK, WORDS, is_document, is_table, tokens
+from simulation.row_merges import RowMerge, ids_of, row_merges
 from simulation.versions import Version, Versions, merge_bases
 
 FORMATS = ("text", "binary", "json", "yaml", "toml", "table without a key", "table with a key")
 
 _LISTS = {WORDS: "list of strings", STOCK: "list of records without ids"}
-_BY_EVIDENT_KEY = "table by an evident key"
-_WITH_OTHER_COLUMNS = "table by an evident key, with other columns"
+_WITH_A_DELETION = "list of strings, with a deletion"
+_BY_CELLS_OR_COLUMNS = "table by cells or columns"
+_BY_COLUMNS = "table by columns"
 
-COMBINED = (*_LISTS.values(), _BY_EVIDENT_KEY, _WITH_OTHER_COLUMNS)
+COMBINED = (
+    _LISTS[WORDS],
+    _WITH_A_DELETION,
+    _LISTS[STOCK],
+    _BY_CELLS_OR_COLUMNS,
+    _BY_COLUMNS,
+)
 """What only counts if the result shows changes of both sides that no conflict asks about."""
 
 
@@ -59,15 +66,17 @@ def _combined_in(versions: Versions, oid: Oid, path: str) -> list[FileMerge]:
 
 
 def _combined(merge: RowMerge) -> list[str]:
-    """Return those of COMBINED that apply. Without a key, whole rows would have conflicted."""
+    """Return those of COMBINED that apply. A table counts if whole rows would have conflicted."""
+    if merge.location.key == WORDS and _has_deleted_beside_a_change(merge):
+        return [_LISTS[WORDS], _WITH_A_DELETION]
     if key := merge.location.key:
         return [_LISTS[key]] if _shows_both_sides(merge, merge.ids) else []
     if merge.merged.declares_key or merge.asks_about_columns:
         return []
     if _has_rewritten_edited_rows(merge):
-        return [_BY_EVIDENT_KEY, _WITH_OTHER_COLUMNS]
+        return [_BY_CELLS_OR_COLUMNS, _BY_COLUMNS]
     has_merged_cells = any(_shows_both_sides(merge, {row_id}) for row_id in merge.unique_ids)
-    return [_BY_EVIDENT_KEY] if has_merged_cells else []
+    return [_BY_CELLS_OR_COLUMNS] if has_merged_cells else []
 
 
 def _shows_both_sides(merge: RowMerge, ids: set[str]) -> bool:
@@ -81,9 +90,23 @@ def _shows_both_sides(merge: RowMerge, ids: set[str]) -> bool:
     return bool(new - ours and new - theirs)
 
 
+def _has_deleted_beside_a_change(merge: RowMerge) -> bool:
+    """Return whether the result has a deletion of one side, and another change of the other.
+
+    A string that was replaced counts as deleted. Changes that are in a conflict don't count.
+    """
+    ours, theirs, *_ = map(ids_of, merge.inputs)
+    result = ids_of(merge.result)
+    our_changes, their_changes = (
+        ((side ^ other) & (result ^ other)) - merge.asked
+        for side, other in ((ours, theirs), (theirs, ours))
+    )
+    return bool(our_changes and their_changes and (our_changes | their_changes) & merge.deleted_ids)
+
+
 def _has_rewritten_edited_rows(merge: RowMerge) -> bool:
     """Return whether one side's columns change every line, while the other side wrote in a row."""
-    ours, theirs, *bases = (list(map(column_of, header)) for header in merge.headers)
+    ours, theirs, *bases = merge.columns
     if ours == theirs or any(base != bases[0] for base in bases):
         return False
     our_rows, their_rows, *old_rows = merge.inputs

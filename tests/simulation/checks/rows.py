@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections import Counter
 
 from pyvcs.objects.oid import Oid
-from simulation.checks.columns import check_columns, has_id_as_key, writes_in_a_lost_column
+from simulation.checks.columns import check_columns, writes_in_a_lost_column
 from simulation.contents import STOCK, WORDS, Row, Tokens, tokens
 from simulation.row_merges import RowMerge, ids_of, row_merges, unique_ids_of
 from simulation.versions import Version, Versions, ancestors, merge_bases
@@ -39,7 +39,7 @@ def _check_rows(world: World, where: str, merge: RowMerge, disputed: Tokens) -> 
     in_conflict = merge.ids_in(merge.asked)
     doubtful = _doubtful_ids(merge, disputed)
     for row_id in sorted(merge.ids - merge.ids_in(disputed) - (doubtful & in_conflict)):
-        ours, theirs, base, *other_bases = (_with_id(rows, row_id) for rows in merge.inputs)
+        ours, theirs, base, *other_bases = _compared_rows(merge, row_id)
         expected = _expected(base=base, ours=ours, theirs=theirs)
         if expected is None or any(other != base for other in other_bases):
             continue
@@ -47,6 +47,15 @@ def _check_rows(world: World, where: str, merge: RowMerge, disputed: Tokens) -> 
             world.fault("needless-conflict", f"{where} asks about {row_id}")
         elif (found := _with_id(merge.result, row_id)) != expected:
             world.fault("wrong-row", f"{where} has {found}, not {expected}")
+
+
+def _compared_rows(merge: RowMerge, row_id: str) -> list[list[Row]]:
+    """Return the rows with an id in each input. Columns that come or go are no edit of a row."""
+    ignored = merge.dropped_columns | (merge.new_columns if row_id in merge.deleted_ids else set())
+    return [
+        [{column: row[column] for column in row.keys() - ignored} for row in _with_id(rows, row_id)]
+        for rows in merge.inputs
+    ]
 
 
 def _expected(*, base: list[Row], ours: list[Row], theirs: list[Row]) -> list[Row] | None:
@@ -103,30 +112,43 @@ def _doubtful_ids(merge: RowMerge, disputed: Tokens) -> set[str]:
     if not merge.location.key and writes_in_a_lost_column(merge):
         return merge.ids  # The table merges by lines, where a new header may well be clean.
     if merge.location.key == WORDS:
-        # As in diff3, a deletion or an edit conflicts with any change next to it.
-        return merge.ids if _lookalikes(merge) or not _only_adds(merge) else set()
+        return _doubtful_strings(merge)
     doubtful = _possible_replacements(merge) | _replacements_of_kept_rows(merge, disputed)
     doubtful |= {row_id for row_id in merge.ids if _may_be_another_thing(merge, row_id)}
+    doubtful |= _possible_rewrites(merge)
     if merge.location.key == STOCK and (_lookalikes(merge) or not _only_adds(merge)):
         in_open_order = (each.about for each in merge.questions if each.kind == "order")
         doubtful |= merge.ids_in(Tokens().union(*in_open_order)) | _lookalikes(merge)
     return doubtful
 
 
+def _doubtful_strings(merge: RowMerge) -> set[str]:
+    """Return the strings that pyvcs may ask about. Changes of different ones must merge."""
+    ours, theirs, *bases = merge.inputs
+    if all(_has_moved(side, bases) for side in (ours, theirs)):
+        return merge.ids
+    doubtful = _lookalikes(merge)
+    if removed_by_both := ids_of(*bases) - ids_of(ours, theirs):
+        doubtful |= removed_by_both | merge.new_ids  # A new string may be a replacement.
+    if merge.new_ids & ids_of(ours) & ids_of(theirs):
+        doubtful |= merge.new_ids  # The additions are partly equal.
+    return doubtful
+
+
 def _only_adds(merge: RowMerge) -> bool:
     """Return whether both sides have all old items, in their old order."""
-    ours, theirs, *bases = merge.inputs
-    return ids_of(*bases) <= ids_of(ours) & ids_of(theirs) and not _has_moved_items(merge)
+    return not merge.deleted_ids and not _has_moved_items(merge)
 
 
 def _has_moved_items(merge: RowMerge) -> bool:
+    ours, theirs, *bases = merge.inputs
+    return _has_moved(ours, bases) or _has_moved(theirs, bases)
+
+
+def _has_moved(side: list[Row], bases: list[list[Row]]) -> bool:
     """Return whether a side has some old items in another order."""
-    ours, theirs, *bases = ([row["id"] for row in rows] for rows in merge.inputs)
-    return any(
-        [x for x in side if x in base] != [x for x in base if x in side]
-        for side in (ours, theirs)
-        for base in bases
-    )
+    new, *olds = ([row["id"] for row in rows] for rows in (side, *bases))
+    return any([x for x in new if x in old] != [x for x in old if x in new] for old in olds)
 
 
 def _may_be_another_thing(merge: RowMerge, row_id: str) -> bool:
@@ -134,11 +156,40 @@ def _may_be_another_thing(merge: RowMerge, row_id: str) -> bool:
     ours, theirs, base, *_ = (_with_id(rows, row_id) for rows in merge.inputs)
     if base in (ours, theirs) or not (ours and theirs):
         return False
+    if not merge.location.key:
+        return not all(_is_identified(merge, old=base, new=side) for side in (ours, theirs))
     kept = len(tokens(base) & tokens(ours) & tokens(theirs))
     changed = max(len(tokens(base) - tokens(side)) for side in (ours, theirs))
-    if merge.location.key:
-        return changed >= kept or _has_moved_items(merge)
-    return changed > kept or not has_id_as_key(merge)
+    return changed >= kept or _has_moved_items(merge)
+
+
+def _is_identified(merge: RowMerge, *, old: list[Row], new: list[Row]) -> bool:
+    """Return whether the cells that a side has kept still identify a row of a table.
+
+    pyvcs doesn't know which column has the id. So of the cells that tell rows apart, the side must
+    have kept the first one, and at least half.
+    """
+    if not len(old) == len(new) == 1:
+        return False
+    _, _, old_columns, *_ = merge.columns
+    shared = [column for column in old_columns if column not in merge.dropped_columns]
+    is_kept = [old[0].get(c) == new[0].get(c) for c in shared if tokens(old[0].get(c))]
+    return is_kept[0] and 2 * sum(is_kept) >= len(is_kept)
+
+
+def _possible_rewrites(merge: RowMerge) -> set[str]:
+    """Return the deleted and the new rows of a side that has both, if the other added a column.
+
+    A new row may be a deleted one, rewritten. Then it must not lose its cell of the new column.
+    """
+    ours, theirs, *bases = map(ids_of, merge.inputs)
+    our_columns, their_columns, *_ = merge.columns
+    found = set()
+    for side, other_columns in ((ours, their_columns), (theirs, our_columns)):
+        deleted, added = set().union(*bases) - side, side & merge.new_ids
+        if deleted and added and merge.new_columns.intersection(other_columns):
+            found |= deleted | added
+    return found
 
 
 def _possible_replacements(merge: RowMerge) -> set[str]:
