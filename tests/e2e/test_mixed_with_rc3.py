@@ -17,7 +17,7 @@ Files = dict[str, str]
 
 
 def files(*, rain: str = "0.5", wind: str = "3.5", has_sun: bool = False, tags: str) -> Files:
-    """Return a time series, which has no column of ids, and a list with a string for each letter."""
+    """Return a time series without a column of ids, and a list with a string for each letter."""
     rows = [
         ["day", "rain", "wind", "sun"],
         ["2024-05-01", "0.1", "2.5", "6.5"],
