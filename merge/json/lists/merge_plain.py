@@ -50,8 +50,8 @@ def merge_plain(merge: ValueMerge, path: Path, lists: Lists) -> list[Json] | Non
     in_conflict = matching.naming.ambiguous
     if naming and naming.has_free_order and not in_conflict:
         _record_guess(merge, path, matching)
-    if path and merge.rule_at(path[:-1]).source == path[-1] and (ends := _rival_ends(matching)):
-        return report_disputed(merge, path, matching, in_conflict | ends)
+    if _is_source_of_a_cell(merge, path) and (last_lines := _rival_last_lines(matching)):
+        return report_disputed(merge, path, matching, in_conflict | last_lines)
     if in_conflict and (added_twice := _added_at_two_positions(matching, merge.keys)):
         # A review would check only the shown side, so widen the conflict to both additions.
         names = _chunks_with_values(matching, added_twice, merge.keys)
@@ -91,9 +91,6 @@ def merge_item_by_item(lists: Lists) -> list[Json] | None:
         if value is ABSENT:
             return None
         merged.append(value)
-    is_ended = [str(item).endswith("\n") for item in merged]
-    if any(str(item).endswith("\n") for item in lists[0] + merged) and not all(is_ended[:-1]):
-        return None  # These are lines, and two would run together.
     return None if _has_first_repeat(merged, lists, keys) else merged
 
 
@@ -148,12 +145,20 @@ def _record_guess(merge: ValueMerge, path: Path, matching: Matching) -> None:
         merge.record_assumed("moved-items", path)
 
 
-def _rival_ends(matching: Matching) -> set[Hashable]:
-    """Return the lines that both sides added to a cell, if an order would run two together."""
+def _is_source_of_a_cell(merge: ValueMerge, path: Path) -> bool:
+    """Return whether a list has the lines of a notebook's cell."""
+    return bool(path) and merge.rule_at(path[:-1]).source == path[-1]
+
+
+def _rival_last_lines(matching: Matching) -> set[Hashable]:
+    """Return the names of the lines that both sides added at the end of a cell.
+
+    The last line of a cell has no line break. A conflict of order would keep the lines of both
+    sides, and so turn `rate = 7` and `rate = 5` into `rate = 7rate = 5`.
+    """
     _, ours, theirs = matching.versions
-    lines = ours | theirs
+    unended = {name for name, line in (ours | theirs).items() if not str(line).endswith("\n")}
     runs = ({*conflict.ours, *conflict.theirs} for conflict in matching.order.conflicts)
-    unended = {name for name, line in lines.items() if not str(line).endswith("\n")}
     return {name for run in runs if run & unended for name in run}
 
 
