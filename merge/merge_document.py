@@ -25,6 +25,7 @@ from pyvcs.merge.json.check_line_merge import has_both_edits
 from pyvcs.merge.json.equality import equal_values
 from pyvcs.merge.json.merge_json import MergedValue, merge_values
 from pyvcs.merge.json.pointer import join_pointer
+from pyvcs.merge.json.pointer_map import PointerMap
 from pyvcs.merge.json.toml_keys import TomlKeys
 from pyvcs.merge.json.value import ABSENT, Json
 from pyvcs.merge.json.value_conflict import ValueConflict
@@ -209,9 +210,21 @@ def _check_line_merge(
         return merged if equal_values(result, merged.value) else None
     if not has_both_edits(base=base.value, ours=ours.value, theirs=theirs.value, result=result):
         return None
-    pointers = dict.fromkeys(join_pointer(conflict.path) for conflict in merged.conflicts)
-    assumed = tuple(Assumption("merged-by-lines", pointer) for pointer in pointers)
-    return replace(merged, value=result, conflicts=(), assumed=merged.assumed + assumed)
+    return replace(merged, value=result, conflicts=(), assumed=_assumed_by_lines(merged, result))
+
+
+def _assumed_by_lines(merged: MergedValue, result: Json) -> tuple[Assumption, ...]:
+    """Return the assumptions of a merge by lines that settles the conflicts of a merge by value.
+
+    Their pointers lead into its `result`, in which the items of a list may have other indices.
+    """
+    settled = (Assumption("merged-by-lines", join_pointer(each.path)) for each in merged.conflicts)
+    pointers = PointerMap(before=merged.value, after=result)
+    assumed = (
+        replace(each, pointer=pointers.follow(each.pointer or ""))
+        for each in (*merged.assumed, *settled)
+    )
+    return tuple(dict.fromkeys(assumed))
 
 
 def _may_lines_settle(merged: MergedValue, rules: FileRules) -> bool:

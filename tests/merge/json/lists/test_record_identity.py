@@ -11,6 +11,7 @@ import yaml
 from pyvcs.merge import Merged, merge_file, merge_json, suggest
 from pyvcs.merge.json.check_line_merge import has_both_edits
 from support.file_merges import merge_and_suggest
+from support.mirrored import merge_texts
 
 DETAILS = {"team": 7, "room": 12, "floor": 3, "admin": False}
 """The other fields of a record. They have no string, so they don't identify it."""
@@ -260,3 +261,15 @@ def test_an_edit_follows_a_renamed_key_if_the_list_changes_its_length(others: st
     )
     assert merged.is_clean
     assert merged.shown == text("actions", 2, others)
+
+
+def test_a_role_that_lines_pass_on_is_reported_at_the_record_that_has_it() -> None:
+    """This wrong merge is a price that we accept, as git does: see wrong-merges.md."""
+
+    def users(name: str, key: str, role: str) -> str:
+        return f"- name: {name}\n  {key}:\n    level: 1\n    role: {role}\n- name: bob\n"
+
+    base, theirs = users("ann", "right", "guest"), users("ann", "right", "admin")
+    merged = merge_texts("a.yaml", base, users("eve", "rights", "guest"), theirs)
+    assert merged.content.decode() == users("eve", "rights", "admin")
+    assert [(each.kind, each.pointer) for each in merged.assumed] == [("merged-by-lines", "/0")]
