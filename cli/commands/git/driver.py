@@ -28,6 +28,7 @@ from pyvcs.ext.git.merge_driver import (
     new_hints,
 )
 from pyvcs.merge.assumptions import assumed_line
+from pyvcs.merge.display.times_of_saving import later_time_advice, patterns_of_times
 from pyvcs.merge.json.lists.lookalikes import lookalike_sentence
 from pyvcs.merge.json.lists.renumbered_records import renumbering_note
 from pyvcs.merge.text.conflict_markers import STYLES, Style
@@ -145,6 +146,8 @@ def _result_lines(path: str, result: MergedForGit) -> Iterator[str]:
             yield lookalike_sentence(who="both sides", location=location, shared=printable(shared))
         elif note := renumbering_note((conflict.base, conflict.ours, conflict.theirs)):
             yield f"both sides changed {location}{note}"
+    times = patterns_of_times((each.pointer, (each.ours, each.theirs)) for each in conflicts)
+    yield from map(later_time_advice, times)
     for line in check_lines(name, [*result.accepted, *conflicts]):
         yield f"failed check: {line}"
     for conflict in result.accepted:
