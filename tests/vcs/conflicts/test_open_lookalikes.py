@@ -211,4 +211,6 @@ def test_a_long_list_is_described_by_the_items_that_differ(people: People) -> No
     people.write(people.ann, [*OLD, "heron=0"])
     pull(people.bob, people.ann)
     listing = people.bob.run("conflicts", check=False).out.splitlines()
-    assert len([line for line in listing if " adds " in line]) == 2
+    sides = [line for line in listing if line.startswith(("  base:", "  ours:", "  theirs:"))]
+    assert [line.split()[1] for line in sides] == ["adds", "adds"]
+    assert all("heron" in line and OLD[0].partition("=")[0] not in line for line in sides)

@@ -382,3 +382,35 @@ def test_a_running_watcher_shares_the_key_that_you_declare(browser: Any, tmp_pat
         finally:
             ask_to_stop(watcher)
     assert ben.run("show", "main:a.csv").out == ada.read("a.csv") == wide_table(14, 35).decode()
+
+
+CLUBS = [{"name": f"Club {number}", "site": f"{number}.example"} for number in range(30)]
+IN_AYR, IN_HULL = (
+    {"name": town + " Rowers", "site": "rowers.example", "town": town} for town in ("Ayr", "Hull")
+)
+
+
+@pytest.mark.parametrize(
+    ("command", "choice", "kept"),
+    [
+        ("pull", "Both", [IN_AYR, IN_HULL]),
+        ("watch --once", "Both", [IN_AYR, IN_HULL]),
+        ("watch --once", "His change", [IN_HULL]),
+        ("pull", "Neither", []),
+    ],
+)
+def test_lookalikes_are_shown_without_their_list_and_a_choice_keeps_that_list(
+    browser: Any, tmp_path: Path, command: str, choice: str, kept: list[Any]
+) -> None:
+    lists = CLUBS, [*CLUBS, IN_AYR], [*CLUBS[1:], IN_HULL]
+    ada = diverged(tmp_path, [{"a.json": json.dumps(each, indent=2).encode()} for each in lists])
+    ada.run(*command.split(), check=False)
+    with owners_page(browser, ada) as page:
+        page.locator("#waiting a").click()
+        card = page.locator(".conflict")
+        expect(card.locator(".sides > div", has_text="Her change")).to_contain_text("Ayr Rowers")
+        expect(card.locator(".sides > div", has_text="Both")).to_contain_text("Hull Rowers")
+        expect(card).not_to_contain_text("Club")
+        card.locator(".sides > div", has_text=choice).get_by_role("button").click()
+        expect(card).to_have_count(0)
+    assert json.loads(ada.read("a.json")) == CLUBS[1:] + kept
