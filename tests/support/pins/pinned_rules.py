@@ -94,6 +94,28 @@ def _repeated_identities(dice: Dice) -> str:
     return _merged(versions, rule_for("/*", 'identity = "pool"\nmoves = true'))
 
 
+def _boards(dice: Dice) -> str:
+    """Merge drags on a board of ids or records. A side deletes the columns that it empties."""
+    forms: tuple[tuple[list[Any], str], ...] = (
+        ([f"card:{number}" for number in range(6)], ""),
+        (list(range(1, 7)), ""),
+        ([{"id": name} for name in "abcdef"], "id"),
+    )
+    cards, identity = dice.pick(forms)
+    base = {"todo": cards[:3], "doing": cards[3:5], "done": cards[5:]}
+
+    def dragged() -> dict[str, Any]:
+        board: dict[str, Any] = base
+        for card in dice.sample(cards, 2):
+            board = {name: [each for each in board[name] if each != card] for name in board}
+            column = board[dice.pick(list(board))]
+            column.insert(dice.below(len(column) + 1), card)
+        return {name: column for name, column in board.items() if column}
+
+    rule = rule_for("/*", f'identity = "{identity}"\nmoves = true')
+    return _merged([base, dragged(), dragged()], rule)
+
+
 def _rewritten_namesakes(dice: Dice) -> str:
     """Merge two rewrites of records that have the same identity, in each kind of list."""
     base = [{"pool": pool, "fee": fee, "size": fee} for fee, pool in enumerate("abb")]
@@ -153,5 +175,6 @@ FAMILIES: dict[str, tuple[Family, int]] = {
     "sorted numbers": (_sorted_numbers, 20),
     "rewritten records with one identity": (_rewritten_namesakes, 30),
     "invalid rules": (_invalid_rules, 10),
+    "boards": (_boards, 60),
 }
 """Each family, with its number of merges."""
