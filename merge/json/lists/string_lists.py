@@ -4,7 +4,7 @@ Idea.        Like a row of a table, a string is the same item wherever it stands
              and additions apply, unless the sides disagree about what replaces a string that both
              have removed. A new string may replace an old one if it has one of its neighbours, or
              its name, as `tea==2` has that of `tea==1`.
-Invariant.   Only what stands beside a string that both sides removed, or both added, is ambiguous.
+Invariant.   Only strings near one that both sides removed, or both added, are ambiguous.
 Cost.        Linear in the size of the lists.
 Not handled. Strings that belong to their neighbours, in a command that has no option.
 """
@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection, Hashable, Sequence
-from typing import TypeGuard
+from typing import Literal, NamedTuple, TypeGuard
 
 from pyvcs.merge.json.lists.lookalikes import name_in
 from pyvcs.merge.json.lists.name_items import ItemNames
@@ -38,61 +38,99 @@ def name_strings(versions: Sequence[Sequence[str]]) -> ItemNames:
     """
     base, our_strings, their_strings = versions
     ours, theirs = _Side(base, our_strings), _Side(base, their_strings)
-    both_removed = ours.removed & theirs.removed
-    unsettled = both_removed - {old for _, old in ours.edits.items() & theirs.edits.items()}
     names: list[Sequence[Hashable]] = [base]
     ambiguous: set[Hashable] = set()
     for side, opposite in ((ours, theirs), (theirs, ours)):
-        # If the other side adds the same string, or a look-alike, the two have to meet as new ones.
-        rivals = set(map(name_in, opposite.added))
-        edits = {
-            new: old
-            for new, old in side.edits.items()
-            if name_in(new) not in rivals or (old in both_removed and new not in opposite.added)
-        }
-        names.append([edits.get(string, string) for string in side.strings])
-        for old_run, new_run in side.replacements:
-            if not unsettled.isdisjoint(old_run) and not opposite.added.issuperset(new_run):
-                ambiguous.update(old_run, (edits.get(new, new) for new in new_run))
-        for trait, run in side.new_groups.items():
-            own, other = set(run), set(opposite.new_groups.get(trait, ()))
-            if own & other and own - opposite.added and other - side.added:
-                # Both have copied one change, and a side may then have replaced a part of it.
-                ambiguous.update(edits.get(new, new) for new in run)
+        name_of = _names(side, opposite)
+        names.append([name_of.get(string, string) for string in side.strings])
+        disputed = _rival_replacements(side, opposite) | _partly_equal_additions(side, opposite)
+        ambiguous.update(name_of.get(string, string) for string in disputed)
     return ItemNames(names, ambiguous=frozenset(ambiguous))
+
+
+class _Trait(NamedTuple):
+    """What changed strings can have in common: a name, or an unchanged neighbour.
+
+    The `string` is None for the start or the end of the list.
+    """
+
+    relation: Literal["named", "after", "before"]
+    string: str | None
 
 
 class _Side:
     """What a side did to the strings of base.
 
-    `replacements` has pairs of removed strings and the added ones that may stand for them. If these
-    are as many, and follow the same neighbour, `edits` maps each new string to its old one.
+    Added strings may replace the removed ones that have the same trait. If they follow the same
+    neighbour, and are equally many, `edits` maps each new string to its old one.
     """
 
     def __init__(self, base: Sequence[str], strings: Sequence[str]) -> None:
         self.strings = strings
-        self.removed, self.added = set(base).difference(strings), set(strings).difference(base)
-        old, new = _groups(base, self.removed), _groups(strings, self.added)
-        self.new_groups = new
-        self.replacements = [(old[trait], new[trait]) for trait in old if trait in new]
+        self.removed = set(base).difference(strings)
+        self.added = set(strings).difference(base)
+        self.removed_by_trait = _by_trait(base, self.removed)
+        self.added_by_trait = _by_trait(strings, self.added)
         self.edits: dict[str, str] = {}
-        for trait, run in old.items():
-            if trait[0] == "after" and len(new.get(trait, ())) == len(run):
-                self.edits.update(zip(new[trait], run, strict=True))
+        for trait, old in self.removed_by_trait.items():
+            new = self.added_by_trait.get(trait, [])
+            if trait.relation == "after" and len(new) == len(old):
+                self.edits.update(zip(new, old, strict=True))
 
 
-def _groups(
-    strings: Sequence[str], changed: Collection[str]
-) -> dict[tuple[str, str | None], list[str]]:
+def _by_trait(strings: Sequence[str], changed: Collection[str]) -> dict[_Trait, list[str]]:
     """Group the `changed` strings in three ways: by name, and by each unchanged neighbour."""
-    groups: dict[tuple[str, str | None], list[str]] = defaultdict(list)
+    groups: dict[_Trait, list[str]] = defaultdict(list)
     for string in changed:
-        groups["named", name_in(string)].append(string)
-    for relation, in_order in (("after", strings), ("before", strings[::-1])):
-        neighbour = None
+        groups[_Trait("named", name_in(string))].append(string)
+    for start, in_order in (
+        (_Trait("after", None), strings),
+        (_Trait("before", None), strings[::-1]),
+    ):
+        trait = start
         for string in in_order:
             if string in changed:
-                groups[relation, neighbour].append(string)
+                groups[trait].append(string)
             else:
-                neighbour = string
-    return groups
+                trait = _Trait(start.relation, string)
+    return dict(groups)
+
+
+def _names(side: _Side, opposite: _Side) -> dict[str, str]:
+    """Map those new strings of a side that count as edits to their strings of base.
+
+    If the opposite side adds the same string, or a look-alike, the two have to meet as new items.
+    The exception is `tea==2` against `tea==3`, if both sides removed `tea==1`: that is one item.
+    """
+    added_names = set(map(name_in, opposite.added))
+    return {
+        new: old
+        for new, old in side.edits.items()
+        if name_in(new) not in added_names
+        or (old in opposite.removed and new not in opposite.added)
+    }
+
+
+def _rival_replacements(side: _Side, opposite: _Side) -> set[str]:
+    """Return old strings that both sides removed, with what only this side may have put there."""
+    equal_edits = side.edits.items() & opposite.edits.items()
+    unsettled = (side.removed & opposite.removed) - {old for _, old in equal_edits}
+    disputed: set[str] = set()
+    for trait, new in side.added_by_trait.items():
+        old = side.removed_by_trait.get(trait, [])
+        if not unsettled.isdisjoint(old) and not opposite.added.issuperset(new):
+            disputed.update(old, new)
+    return disputed
+
+
+def _partly_equal_additions(side: _Side, opposite: _Side) -> set[str]:
+    """Return the additions at a place where the sides add a shared string, and each one its own.
+
+    Both may have copied one change, of which a side has then replaced a part.
+    """
+    disputed: set[str] = set()
+    for trait, new in side.added_by_trait.items():
+        own, other = set(new), set(opposite.added_by_trait.get(trait, []))
+        if own & other and own - opposite.added and other - side.added:
+            disputed |= own
+    return disputed
