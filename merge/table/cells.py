@@ -100,6 +100,16 @@ class RowsAndColumns(MatchedRows):
         if ours.keys() - theirs and theirs.keys() - ours and not self.sources.base.key:
             yield Assumption("independent-cells")
 
+    def assumed_about_header(self) -> Iterator[Assumption]:
+        """Yield a guess if each side changed a cell of the first row that the other kept."""
+        old, *heads = (table.cells(table.header) for table in self.sources)
+        ours, theirs = (
+            {c for c in old.keys() & new.keys() if not is_respelled(old[c], new[c])}
+            for new in heads
+        )
+        if ours - theirs and theirs - ours and not self.sources.base.key:
+            yield Assumption("independent-cells", row=1)
+
     def _merge_header(self) -> bytes:
         ours, theirs = self.merge_cells(self.sources.map(lambda table: table.header))
         names = self.dialect.cells(ours)

@@ -23,6 +23,7 @@ def numbered_guesses(
     """Yield the guesses with their rows in the result. A stretch in a guessed order counts once."""
     is_guess = not _has_declared_order(rules) and not is_cautious(rules)
     unordered = matching.in_guessed_order if is_guess else ()
+    yield from matching.assumed_about_header()
     row, above = 1, None
     for name in order:
         ours, theirs = matching.merged(name)
@@ -58,15 +59,6 @@ def rival_rows(matching: MatchedRows, rules: FileRules) -> set[Hashable]:
     if not _has_declared_order(rules):
         return matching.in_guessed_order
     return rival_replacements(matching.tables) if rules.has_strict_rule else set()
-
-
-def rows_with_guesses(
-    matching: MatchedRows, order: Sequence[Hashable], rules: FileRules
-) -> set[Hashable]:
-    """Return the rows whose cells rely on a guess that the rules forbid."""
-    if not rules.has_strict_rule:
-        return set()
-    return {name for name in order if any(matching.assumed_about(name))}
 
 
 def _has_declared_order(rules: FileRules) -> bool:

@@ -44,6 +44,10 @@ class MatchedRows:
         """Yield the guesses on which the merged cells of a row rely. Whole rows need none."""
         yield from ()
 
+    def assumed_about_header(self) -> Iterator[Assumption]:
+        """Yield a guess if the header mixes both sides. In some tables, it is a row of data."""
+        yield from ()
+
     def written(self, side: NamedRows) -> NamedRows:
         """Return the rows that a side has added or edited."""
         base = self.tables.base

@@ -31,7 +31,6 @@ from pyvcs.merge.table.guesses import (
     may_merge_neighbours,
     numbered_guesses,
     rival_rows,
-    rows_with_guesses,
 )
 from pyvcs.merge.table.matched_rows import MatchedRows
 from pyvcs.merge.table.moved_rows import spread_conflicts
@@ -64,7 +63,7 @@ def match_by_key(texts: Versions[bytes], key: Sequence[str], rules: FileRules) -
     """Match rows by a declared key. Under `strict`, each row that needs a guess is in conflict."""
     matching = RowsByKey(texts, key)
     if rules.has_strict_rule:
-        losing = rows_with_guesses(matching, merge_row_order(matching), rules)
+        losing = {name for name in merge_row_order(matching) if any(matching.assumed_about(name))}
         if not losing.issubset(matching.tables.base):  # A conflict of rows would lack that cell.
             raise InvalidDocument("a side wrote in a column that the other removed")
         matching.doubt(losing)
@@ -75,7 +74,8 @@ def check_guesses(matching: MatchedRows, rules: FileRules) -> None:
     """Raise InvalidDocument if merging each row by itself takes a guess that the rules forbid."""
     if is_cautious(rules):
         order = merge_row_order(matching)
-        if rival_rows(matching, rules) or rows_with_guesses(matching, order, rules):
+        has_guesses = rules.has_strict_rule and any(numbered_guesses(matching, order, rules))
+        if has_guesses or rival_rows(matching, rules):
             raise InvalidDocument("the rules forbid a guess")
 
 
