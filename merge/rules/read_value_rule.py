@@ -14,10 +14,12 @@ from pyvcs.merge.json.mergers import MERGERS, register_by
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.json.value_rules import FileRules, PointerPattern, ValueRule
 
-_RULE_KEYS = {
+RULE_KEYS = {
     *("pointer", "identity", "content", "order", "sort-by", "merge", "by", "whole", "together"),
     *("moves", "ordered", "strict"),
 }
+ORDERS = ("kept", "free", "sorted", "appended", "fixed")
+MERGES = (*MERGERS, "register")
 _SHORT_ORDERS = ("appended", "sorted", "fixed")
 """The orders that a program can give by name alone, like a merger."""
 
@@ -90,7 +92,7 @@ def read_value_rule(table: Mapping[str, Any], where: str) -> tuple[PointerPatter
 
     Errors begin with `where`.
     """
-    check_keys(table, _RULE_KEYS, where)
+    check_keys(table, RULE_KEYS, where)
     pointer = text_value(table, "pointer", where)
     if pointer is None:
         raise InvalidRules(f"{where} needs a pointer, such as pointer = '/items'")
@@ -99,15 +101,15 @@ def read_value_rule(table: Mapping[str, Any], where: str) -> tuple[PointerPatter
     except ValueError as error:
         raise InvalidRules(f"{where}: {error}") from None
     order = table.get("order", "kept")
-    if order not in ("kept", "free", "sorted", "appended", "fixed"):
+    if order not in ORDERS:
         known = "kept, free, sorted, appended or fixed"
         raise InvalidRules(f"{where}: unknown order {order!r}; use {known}")
     name = text_value(table, "merge", where) or ""
     by = text_value(table, "by", where)
     if name == "register" and by is None:
         raise InvalidRules(f"{where}: a register needs by = FIELD, the field with its time")
-    if name and name != "register" and name not in MERGERS:
-        known = ", ".join([*MERGERS, "register"])
+    if name and name not in MERGES:
+        known = ", ".join(MERGES)
         raise InvalidRules(f"{where}: unknown merge {name!r}; use one of {known}")
     identity, together = (text_values(table, key, where) for key in ("identity", "together"))
     moves = bool(_flag(table, "moves", where))
