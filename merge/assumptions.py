@@ -14,6 +14,7 @@ AssumptionKind: TypeAlias = Literal[
     "merged-by-lines",
     "moved-items",
     "independent-neighbours",
+    "independent-replacements",
     "order-of-new-items",
     "order-of-new-rows",
 ]
@@ -24,6 +25,7 @@ _PHRASES: dict[AssumptionKind, str] = {
     "same-record-by-values": "guessed that both sides edited the same record at {place}",
     "merged-by-lines": "merged by lines where the values conflict, at {place}",
     "independent-neighbours": "kept a change next to an item that the other side removed, at {place}",
+    "independent-replacements": "kept new items at {place} that may replace the same old one",
     "moved-items": "guessed which items have moved at {place}",
     "order-of-new-items": "kept both sides' items at {place}, and guessed their order",
 }
@@ -41,6 +43,8 @@ class Assumption:
     - "same-record-by-id": both sides edited a record, and its `id` or `name` identifies it.
     - "same-record-by-values": the same, but the record has no such field, and was recognized by its other values.
     - "independent-neighbours": a side removed or replaced a string, and the other's change beside it is meant.
+    - "independent-replacements": both sides removed an item of a list that keeps all additions.
+      The new items are not rivals for its place.
     - "moved-items": a side has moved items of a list, but its change could be read in another way.
     - "independent-cells": both sides wrote in a row without a declared key, and their cells fit together.
     - "dropped-value": a new value in a `column` may go, since the other side deleted its row or column.

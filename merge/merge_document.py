@@ -124,8 +124,7 @@ def _merge_values(
     """Merge only the values of documents. Raises DuplicateKey if that repeats a key."""
     base, ours, theirs = versions
     if ours.format.name == "jsonl" and not rules.is_join:
-        keep_all_records = PointerPattern.parse(""), ValueRule(appended=True)
-        rules = replace(rules, value_rules=(keep_all_records, *rules.value_rules))
+        rules = _like_a_log(rules)
     merged = merge_values(
         base=ABSENT if base is None else base.value,
         ours=ours.value,
@@ -136,6 +135,15 @@ def _merge_values(
     if not ours.format.is_strict:
         _check_keys(base, ours, theirs, merged.value)
     return merged
+
+
+def _like_a_log(rules: FileRules) -> FileRules:
+    """Return rules that keep all new records of JSON Lines, unless their order is declared."""
+    rule = rules.rule_for(())
+    if rule.appended or rule.ordered or not rule.has_positions:
+        return rules
+    keep_all_records = PointerPattern.parse(""), ValueRule(appended=True, is_order_assumed=True)
+    return replace(rules, value_rules=(keep_all_records, *rules.value_rules))
 
 
 def with_toml_keys(rules: FileRules, versions: Sequence[Document]) -> FileRules:

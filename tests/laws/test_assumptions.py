@@ -1,18 +1,79 @@
-"""A strict merge of a list is clean exactly if the default is clean and has assumed nothing."""
+"""A clean merge says what it assumed, and with `strict`, each such assumption is a conflict."""
 
 from __future__ import annotations
 
+from collections import Counter
 from itertools import combinations, permutations
-from typing import Any
+from random import Random
+from typing import Any, get_args
+from unittest.mock import patch
 
 import pytest
+from hypothesis import given
+from hypothesis import strategies as st
 
-from pyvcs.merge import Assumption, merge_file, merge_json
-from pyvcs.merge.assumptions import assumed_line
+from pyvcs.merge import merge_json
+from pyvcs.merge.assumptions import AssumptionKind
+from support.generators.small_edits import DOCUMENTS, FORMATS, TABLES, TEXTS
+
+RANDOMS = st.randoms(use_true_random=True)
+
+
+@pytest.mark.parametrize("name", FORMATS)
+@given(random=RANDOMS)
+def test_if_the_default_asks_or_assumes_something_strict_asks(name: str, random: Random) -> None:
+    case = FORMATS[name](random)
+    default, strict = case.merge(), case.merge(strict=True)
+    assert not strict.assumed, case
+    if strict.is_clean:
+        assert (default.conflicts, default.assumed, default.shown) == ((), (), strict.shown), case
+
+
+@pytest.mark.parametrize("name", DOCUMENTS | TEXTS)
+@given(random=RANDOMS)
+def test_if_strict_asks_the_default_asks_or_assumes_something(name: str, random: Random) -> None:
+    case = FORMATS[name](random)
+    default = case.merge()
+    assert default.conflicts or default.assumed or case.merge(strict=True).is_clean, case
+
+
+@pytest.mark.parametrize("name", TABLES)
+@given(random=RANDOMS)
+def test_an_ordered_table_asks_wherever_the_default_does(name: str, random: Random) -> None:
+    case = TABLES[name](random)
+    default, ordered = case.merge(), case.merge(ordered=True)
+    if ordered.is_clean:
+        assert (default.conflicts, default.shown) == ((), ordered.shown), case
+        assert all(each.kind != "order-of-new-rows" for each in default.assumed), case
+
+
+@pytest.mark.parametrize("name", DOCUMENTS | TABLES)
+@given(random=RANDOMS)
+def test_recording_an_assumption_changes_no_result(name: str, random: Random) -> None:
+    case = FORMATS[name](random)
+    recorded = case.merge()
+    with (
+        patch("pyvcs.merge.json.value_merge.ValueMerge.record_assumed"),
+        patch("pyvcs.merge.table.merge_table.numbered_guesses", return_value=()),
+    ):
+        silent = case.merge()
+    assert (silent.shown, silent.conflicts) == (recorded.shown, recorded.conflicts), case
+    assert {each.kind for each in silent.assumed} <= {"merged-by-lines"}, case
+
+
+@pytest.mark.slow
+def test_the_generated_merges_reach_each_kind_of_assumption() -> None:
+    merges = (
+        FORMATS[name](Random(seed)).merge()
+        for name in ("json", "notebook", "csv")
+        for seed in range(300)
+    )
+    counts = Counter(each.kind for merged in merges if merged.is_clean for each in merged.assumed)
+    assert not [kind for kind in get_args(AssumptionKind) if counts[kind] < 3], counts
 
 
 @pytest.mark.parametrize("field", ["id", "sku", None])
-def test_strict_asks_exactly_where_the_default_assumes(field: str | None) -> None:
+def test_strict_asks_exactly_where_the_default_assumes_in_small_lists(field: str | None) -> None:
     def items(names: Any) -> list[Any]:
         return [{field: name[0], name[1:]: True} if field else name for name in names]
 
@@ -23,59 +84,3 @@ def test_strict_asks_exactly_where_the_default_assumes(field: str | None) -> Non
         default, strict = merge_json(**versions), merge_json(**versions, strict=True)
         assert not strict.assumed
         assert strict.is_clean == (default.is_clean and not default.assumed), versions
-
-
-def test_a_change_next_to_a_deletion_is_a_guess() -> None:
-    merged = merge_json(base=["read", "write"], ours=["read"], theirs=["read", "write", "admin"])
-    assert (merged.value, merged.assumed) == (
-        ["read", "admin"],
-        (Assumption("independent-neighbours", ""),),
-    )
-
-
-@pytest.mark.parametrize("strict", [False, True])
-def test_a_deleted_string_does_not_return_elsewhere_in_a_new_version(strict: bool) -> None:
-    base, theirs = ["tea==1", "pie==1"], ["pie==2", "tea==1"]
-    assert not merge_json(base=base, ours=["tea==1"], theirs=theirs, strict=strict).is_clean
-
-
-def test_a_declared_key_is_no_guess() -> None:
-    rows = {"base": b"r2,120,no\n", "ours": b"r2,120,yes\n", "theirs": b"r2,1200,no\n"}
-    versions: Any = {side: b"bill,sum,paid\n" + row for side, row in rows.items()}
-    assert merge_file("a.csv", **versions).assumed == (Assumption("independent-cells", row=2),)
-    assert not merge_file("a.csv", **versions, rules={"": {"identity": "bill"}}).assumed
-
-
-KEYS = [None, {"": {"identity": "id"}}]
-BILLS = "id,sum,by p1,10,ann p2,25,bob"
-GUESSES = [
-    (BILLS + " p3,40,cy", BILLS + " p4,7,di", Assumption("order-of-new-rows", row=4)),
-    (BILLS + " p3,40,cy", "id,sum p1,10 p2,25", Assumption("dropped-value", row=4, column="by")),
-    (
-        "id,sum,by p1,10,ann",
-        "id,sum,by,tax p1,10,ann,1 p2,25,bob,3",
-        Assumption("dropped-value", column="tax"),
-    ),
-]
-
-
-def bills(ours: str, theirs: str) -> Any:
-    texts = {"base": BILLS, "ours": ours, "theirs": theirs}
-    return {side: f"{text} ".replace(" ", "\n").encode() for side, text in texts.items()}
-
-
-@pytest.mark.parametrize("rules", KEYS)
-@pytest.mark.parametrize(("ours", "theirs", "guess"), GUESSES)
-def test_the_guesses_of_a_table(rules: Any, ours: str, theirs: str, guess: Assumption) -> None:
-    merged = merge_file("a.csv", **bills(ours, theirs), rules=rules)
-    assert (merged.is_clean, merged.assumed) == (True, (guess,))
-    assert bool(assumed_line(merged.assumed)) == (guess.kind != "order-of-new-rows")
-    strict = merge_file("a.csv", **bills(ours, theirs), rules=rules, strict=True)
-    assert (strict.is_clean, strict.assumed) == (False, ())
-
-
-@pytest.mark.parametrize(("rules", "row"), [(None, " p9,900,cy"), (KEYS[1], " p9,5,di")])
-def test_a_strict_table_asks_where_the_default_does(rules: Any, row: str) -> None:
-    versions = bills(BILLS.replace(" p1", " p9,900,cy p1"), BILLS + row)
-    for strict in (False, True):
-        assert not merge_file("a.csv", **versions, rules=rules, strict=strict).is_clean

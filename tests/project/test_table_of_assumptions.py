@@ -51,6 +51,9 @@ class Example(NamedTuple):
 EXAMPLES = {
     "order-of-new-items": Example("a.yml", "[a]", "[a, b]", "[a, c]"),
     "independent-neighbours": Example("a.yml", "[a, b]", "[a]", "[a, b, c]"),
+    "independent-replacements": Example(
+        "a.jsonl", '{"id": 1}|{"id": 2}', '{"id": 3}|{"id": 1}', '{"id": 1}|{"id": 4}'
+    ),
     "moved-items": Example("a.yml", "[a, b, c]", "[b, c, a]", "[b, c]"),
     "same-record-by-values": Example(
         "a.yml", "- {sku: t, a: 1, b: 1}", "- {sku: t, a: 2, b: 1}", "- {sku: t, a: 1, b: 2}", "sku"

@@ -36,11 +36,13 @@ class SettledOrder(NamedTuple):
     """An order with the conflicts that remain, and the names of the new items that look alike.
 
     `guessed` has the first item of each stretch whose order was open, and is now settled.
+    `moved` has it instead if the sides moved the items of that stretch in different ways.
     """
 
     order: MergedOrder[Hashable]
     lookalikes: frozenset[Hashable] = frozenset()
     guessed: Collection[Hashable] = ()
+    moved: Collection[Hashable] = ()
 
 
 def has_free_order(versions: Sequence[list[Json]], rule: ValueRule, keys: ValueKeys) -> bool:

@@ -19,6 +19,7 @@ from typing import TypeAlias
 
 from pyvcs.merge.assumptions import AssumptionKind
 from pyvcs.merge.json.equality import ValueKeys, all_differ, canonical_text, equal_values
+from pyvcs.merge.json.lists.declared_order import settle_appended, with_replacements_checked
 from pyvcs.merge.json.lists.free_order import SettledOrder, settle_order
 from pyvcs.merge.json.lists.match_items import identity_of
 from pyvcs.merge.json.lists.name_items import ItemNames, name_items
@@ -50,7 +51,8 @@ class Matching:
             dict(zip(names, items, strict=True))
             for names, items in zip(naming.names, lists, strict=True)
         ]
-        self.order, self.lookalikes, self.guessed_orders = _order(self.versions, rule, naming)
+        settled = _order(self.versions, rule, naming)
+        self.order, self.lookalikes, self.guessed_orders, self._guessed_moves = settled
 
     def item(self, name: Hashable) -> Triple:
         """Return the versions of an item."""
@@ -65,6 +67,8 @@ class Matching:
         """Yield the guesses on which the position and the merged value of an item rely."""
         if name in self.guessed_orders:
             yield "order-of-new-items"
+        if name in self._guessed_moves:
+            yield "moved-items"
         if name in self.naming.guessed and all_differ(*self.item(name)):
             keys, holders = self._identities
             old, *new = (identity_of(version, keys) for version in self.item(name))
@@ -112,6 +116,7 @@ def match_records(
     naming = name_items(lists, rule, merge.keys, doubts=doubts)
     if not merge.may_assume(path, lists):
         naming = naming.without_guesses()
+    naming = with_replacements_checked(merge, path, naming)
     return Matching(lists, replace(naming, has_free_moves=merge.rules.has_virtual_base), rule)
 
 
@@ -137,8 +142,10 @@ def _order(versions: Sequence[Items], rule: ValueRule, naming: ItemNames) -> Set
         kept=kept,
         ranks=(_RunRank(base, ours, rule), _RunRank(base, theirs, rule)),
     )
-    if rule.appended or not rule.has_positions:
+    if not rule.has_positions:
         return SettledOrder(MergedOrder(order.items))
+    if rule.appended:
+        return settle_appended(order, rule, naming)
     if naming.has_free_order and order.conflicts:
         return settle_order(order, versions, rule, has_free_moves=naming.has_free_moves)
     return SettledOrder(order)

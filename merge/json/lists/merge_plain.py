@@ -17,6 +17,7 @@ from dataclasses import replace
 from typing import TypeAlias
 
 from pyvcs.merge.json.equality import ValueKeys, all_differ, equal_values
+from pyvcs.merge.json.lists.declared_order import with_replacements_checked
 from pyvcs.merge.json.lists.free_order import is_option
 from pyvcs.merge.json.lists.matching import (
     Lists,
@@ -116,8 +117,13 @@ def _name_plain(merge: ValueMerge, path: Path, lists: Lists) -> ItemNames | None
     rule = merge.rule_at(path)
     is_strict = not merge.may_assume(path, lists)
     versions = comparable(lists, merge.keys)
-    if rule.ordered or rule.appended or not are_distinct_strings(lists):
-        return name_values(versions, item_by_item=rule.appended)
+    if rule.appended:
+        naming = name_values(versions, item_by_item=True)
+        if naming and is_strict:
+            naming = naming.without_guesses()
+        return naming and with_replacements_checked(merge, path, naming)
+    if rule.ordered or not are_distinct_strings(lists):
+        return name_values(versions, item_by_item=False)
     is_command = any(is_option(item) for items in lists for item in items)
     has_free_moves = merge.rules.has_virtual_base
     if is_command or (has_three_orders(versions) and not has_free_moves):

@@ -10,7 +10,7 @@ from support.generators.pasts import Past
 from support.pins.dice import Dice
 from support.pins.pinned_files import Family, merged_as_written, rule_for
 from support.pins.pinned_histories import described
-from support.pins.pinned_writers import write_json
+from support.pins.pinned_writers import write_json, write_jsonl
 
 _STRINGS = (
     ("9.50", "95.00", "120.00", "-3", "1E+2"),
@@ -139,6 +139,26 @@ def _invalid_rules(dice: Dice) -> str:
     return described(past, past.merge(*heads))
 
 
+def _strict_orders(dice: Dice) -> str:
+    """Merge additions, replacements and moves in a list or table that is strict or ordered."""
+    name = dice.pick(("a.json", "a.jsonl", "a.csv"))
+
+    def text(ids: Sequence[str]) -> str:
+        records = [{"id": each, "payee": each * 3} for each in ids]
+        if name == "a.csv":
+            return "id,payee\n" + "".join(f"{each},{each * 3}\n" for each in ids)
+        return write_json(records, 0) if name == "a.json" else write_jsonl(records, 0)
+
+    ours, theirs = (dice.pick(("abcd", "abc", "bcad", "bcda")) + new for new in "xy")
+    settings = (
+        dice.pick(("strict = true", "strict = true", "ordered = true")),
+        dice.pick(("", 'identity = "id"')),
+        dice.pick(("", 'order = "appended"', 'order = "free"')),
+    )
+    texts = [text(ids) for ids in ("abcd", ours, theirs)]
+    return merged_as_written(name, texts, rule_for("", "\n".join(settings)))
+
+
 def _null_maps(dice: Dice) -> str:
     sides = [{"v": {dice.pick("abc"): dice.below(2)}} for _ in range(2)]
     return _merged([{"v": None}, *sides], dice.pick(("", rule_for("/v", "whole = false"))))
@@ -174,6 +194,7 @@ FAMILIES: dict[str, tuple[Family, int]] = {
     "built-in orders": (_built_in_orders, 2),
     "sorted numbers": (_sorted_numbers, 20),
     "rewritten records with one identity": (_rewritten_namesakes, 30),
+    "strict orders": (_strict_orders, 120),
     "invalid rules": (_invalid_rules, 10),
     "boards": (_boards, 60),
 }

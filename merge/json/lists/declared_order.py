@@ -1,0 +1,60 @@
+"""Find the guesses that remain in a list whose order is `appended`, `free` or `sorted`.
+
+Idea.        Such a rule says that the additions of both sides may all stay. It doesn't say that two
+             replacements of one item may, nor which of two moves of an item wins. The merge records
+             these as assumptions, and under `strict`, it asks.
+Cost.        Linear in the size of the list.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable
+
+from pyvcs.merge.json.lists.free_order import SettledOrder
+from pyvcs.merge.json.lists.name_items import ItemNames
+from pyvcs.merge.json.value_conflict import orders_differ
+from pyvcs.merge.json.value_merge import ValueMerge
+from pyvcs.merge.json.value_rules import Path, ValueRule
+from pyvcs.merge.sequence.merge_order import MergedOrder, has_three_orders, rival_replacements
+
+
+def settle_appended(
+    order: MergedOrder[Hashable], rule: ValueRule, naming: ItemNames
+) -> SettledOrder:
+    """Settle the order of an `appended` list, and note the stretches that the rule doesn't cover."""
+    index_of = {name: index for index, name in enumerate(order.items)} if order.conflicts else {}
+    conflicts = []
+    added: set[Hashable] = set()
+    moved: set[Hashable] = set()
+    for run in order.conflicts:
+        is_moved = not naming.has_free_moves and has_three_orders((run.base, run.ours, run.theirs))
+        if not (is_moved or rule.is_order_assumed):
+            continue
+        ours = [index_of[name] for name in run.ours if name in index_of]
+        theirs = [index_of[name] for name in run.theirs if name in index_of]
+        if not naming.may_guess:
+            conflicts.append(run)
+        elif orders_differ(ours, theirs):
+            (moved if is_moved else added).add(order.items[min(*ours, *theirs)])
+    return SettledOrder(MergedOrder(order.items, tuple(conflicts)), guessed=added, moved=moved)
+
+
+def with_replacements_checked(merge: ValueMerge, path: Path, naming: ItemNames) -> ItemNames:
+    """Record it if new items may replace one that both sides removed. Under `strict`, ask."""
+    rule = merge.rule_at(path)
+    if rule.has_positions and not rule.appended:
+        return naming
+    base, ours, theirs = naming.names
+    removed = set(base).difference(ours, theirs)
+    if not removed:
+        return naming
+    doubts = rival_replacements(naming.names)
+    if not removed.isdisjoint(naming.ambiguous):  # A side may have edited what the other deleted.
+        doubts |= naming.ambiguous
+    if doubts and not naming.may_guess:
+        return naming.with_untraced(doubts | removed)
+    # A list without positions gets no review of its ambiguous items.
+    in_conflict = naming.ambiguous if rule.has_positions else naming.untraced
+    if not doubts.issubset(in_conflict):
+        merge.record_assumed("independent-replacements", path)
+    return naming

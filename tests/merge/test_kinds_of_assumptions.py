@@ -1,0 +1,215 @@
+"""Each kind of assumption has its place, rules that confirm it, and rules that ask instead."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import dataclass
+from typing import Any, TypeAlias, get_args
+
+import pytest
+
+from pyvcs.merge import Assumption, Merged, merge_file, merge_json
+from pyvcs.merge.assumptions import AssumptionKind
+
+Rules: TypeAlias = dict[str, dict[str, Any]]
+
+APPENDED: Rules = {"": {"order": "appended"}}
+FREE: Rules = {"": {"order": "free"}}
+SORTED: Rules = {"": {"order": "sorted"}}
+BY_ID: Rules = {"": {"identity": "id"}}
+ORDERED: Rules = {"": {"ordered": True}}
+WHOLE_ITEMS: Rules = {"/*": {"whole": True}}
+
+
+@dataclass(frozen=True)
+class Example:
+    """Base, ours and theirs, what their merge assumes, and the rules besides `strict` about it."""
+
+    name: str
+    texts: tuple[str, str, str]
+    assumed: Assumption
+    confirmed_by: tuple[Rules, ...] = ()
+    asked_by: tuple[Rules, ...] = ()
+    rules: Rules | None = None
+
+    def merge(self, rules: Rules | None = None, *, strict: bool = False) -> Merged[bytes]:
+        base, ours, theirs = (f"{text}\n".replace("|", "\n").encode() for text in self.texts)
+        return merge_file(
+            self.name, base=base, ours=ours, theirs=theirs, rules=rules or self.rules, strict=strict
+        )
+
+
+def values(*versions: Any) -> tuple[str, str, str]:
+    base, ours, theirs = map(json.dumps, versions)
+    return base, ours, theirs
+
+
+TEA = {"sku": "tea", "title": "Green tea", "price": 3, "stock": 5}
+LOG, DENY, ALLOW = ({"id": word} for word in ("log", "deny", "allow"))
+BILLS = "id,sum,by|p1,10,ann|p2,25,bob"
+NEW_ROWS = BILLS, BILLS + "|p3,40,cy", BILLS + "|p4,7,di"
+
+EXAMPLES = {
+    "two new strings": Example(
+        "a.json",
+        values(["log"], ["log", "deny"], ["log", "allow"]),
+        Assumption("order-of-new-items", "/1"),
+        (APPENDED, FREE, SORTED),
+        (ORDERED,),
+    ),
+    "two new records with ids": Example(
+        "a.json",
+        values([LOG], [LOG, DENY], [LOG, ALLOW]),
+        Assumption("order-of-new-items", "/1"),
+        (APPENDED, FREE),
+        (ORDERED,),
+        rules=BY_ID,
+    ),
+    "two new JSON lines": Example(
+        "a.jsonl",
+        ('{"id": "log"}', '{"id": "log"}|{"id": "deny"}', '{"id": "log"}|{"id": "allow"}'),
+        Assumption("order-of-new-items", "/1"),
+        (APPENDED, FREE),
+        (ORDERED,),
+    ),
+    "a string beside a removed one": Example(
+        "a.json",
+        values(["read", "write"], ["read"], ["read", "write", "admin"]),
+        Assumption("independent-neighbours", ""),
+        (APPENDED, FREE, SORTED),
+        (ORDERED,),
+    ),
+    "a moved string": Example(
+        "a.json",
+        values(["a", "b", "c"], ["b", "c", "a"], ["b", "c"]),
+        Assumption("moved-items", ""),
+        (FREE, SORTED),
+        (ORDERED,),
+    ),
+    "two moves in an appended list": Example(
+        "a.json",
+        values(*([{"id": name} for name in names] for names in ("abcd", "bcad", "bcda"))),
+        Assumption("moved-items", "/0"),
+        (FREE,),
+        rules=APPENDED,
+    ),
+    **{
+        f"two replacements, {rules['']['order']}": Example(
+            "a.json",
+            values([LOG], [DENY], [ALLOW]),
+            Assumption("independent-replacements", ""),
+            rules={"": rules[""] | BY_ID[""]},
+        )
+        for rules in (APPENDED, FREE, SORTED)
+    },
+    "a record without an id": Example(
+        "a.json",
+        values([TEA], [TEA | {"price": 4}], [TEA | {"stock": 9}]),
+        Assumption("same-record-by-values", "/0"),
+        ({"": {"identity": "sku"}},),
+        (WHOLE_ITEMS,),
+    ),
+    "a record with an id": Example(
+        "a.json",
+        values([LOG], [LOG | {"port": 80}], [LOG | {"level": 2}]),
+        Assumption("same-record-by-id", "/0"),
+        (BY_ID,),
+        (WHOLE_ITEMS,),
+    ),
+    "a renamed key": Example(
+        "a.yaml",
+        ("x:|  a: 1|  b: 2|  c: 3", "y:|  a: 1|  b: 2|  c: 3", "x:|  a: 1|  b: 2|  c: 4"),
+        Assumption("merged-by-lines", "/x"),
+    ),
+    "two new rows": Example(
+        "a.csv", NEW_ROWS, Assumption("order-of-new-rows", row=4), (APPENDED, FREE), (ORDERED,)
+    ),
+    "two new rows with a key": Example(
+        "a.csv",
+        NEW_ROWS,
+        Assumption("order-of-new-rows", row=4),
+        ({"": APPENDED[""] | BY_ID[""]},),
+        ({"": ORDERED[""] | BY_ID[""]},),
+        rules=BY_ID,
+    ),
+    "two cells": Example(
+        "a.csv",
+        (BILLS, BILLS.replace("25", "26"), BILLS.replace("bob", "eve")),
+        Assumption("independent-cells", row=3),
+        (BY_ID,),
+        (WHOLE_ITEMS,),
+    ),
+    "two cells of a first row that is no header": Example(
+        "a.csv",
+        (
+            "p1,10,ann|p2,25,bob|p3,7,cy",
+            "p1,11,ann|p2,25,bob|p3,7,cy",
+            "p1,10,eve|p2,25,bob|p3,7,cy",
+        ),
+        Assumption("independent-cells", row=1),
+        asked_by=(WHOLE_ITEMS,),
+    ),
+    **{
+        f"a cell of a removed column, {name}": Example(
+            "a.csv",
+            (BILLS, BILLS + "|p3,40,cy", "id,sum|p1,10|p2,25"),
+            Assumption("dropped-value", row=4, column="by"),
+            rules=rules,
+        )
+        for name, rules in {"no key": None, "key": BY_ID}.items()
+    },
+    **{
+        f"a cell of a removed row, {name}": Example(
+            "a.csv",
+            (BILLS, "id,sum,by|p1,10,ann", "id,sum,by,tax|p1,10,ann,1|p2,25,bob,3"),
+            Assumption("dropped-value", column="tax"),
+            rules=rules,
+        )
+        for name, rules in {"no key": None, "key": BY_ID}.items()
+    },
+}
+each_example = pytest.mark.parametrize("example", EXAMPLES.values(), ids=EXAMPLES)
+
+
+def test_each_kind_has_an_example() -> None:
+    assert {each.assumed.kind for each in EXAMPLES.values()} == set(get_args(AssumptionKind))
+
+
+@each_example
+def test_a_clean_merge_names_the_kind_and_the_place(example: Example) -> None:
+    merged = example.merge()
+    assert (merged.conflicts, merged.assumed) == ((), (example.assumed,))
+
+
+@each_example
+def test_a_rule_that_declares_the_fact_ends_the_assumption(example: Example) -> None:
+    for rules in example.confirmed_by:
+        for strict in (False, True):
+            merged = example.merge(rules, strict=strict)
+            assert (merged.conflicts, merged.assumed, merged.warnings) == ((), (), ()), rules
+
+
+@each_example
+def test_a_rule_asks_instead(example: Example) -> None:
+    for merged in (example.merge(strict=True), *map(example.merge, example.asked_by)):
+        assert merged.conflicts
+        assert not merged.assumed
+
+
+@pytest.mark.parametrize("order", ["appended", "free", "sorted"])
+@pytest.mark.parametrize("is_record", [False, True])
+def test_each_side_of_two_replacements_has_its_own(order: str, is_record: bool) -> None:
+    def items(*names: str) -> list[Any]:
+        return [{"id": name} if is_record else name for name in names]
+
+    ours, theirs = items("a", "x", "y"), items("a", "z")
+    rules = {"": {"order": order}}
+    merged = merge_json(base=items("a", "b"), ours=ours, theirs=theirs, rules=rules, strict=True)
+    assert len(merged.conflicts) == 1
+    assert (merged.take("ours"), merged.take("theirs")) == (ours, theirs)
+
+
+@pytest.mark.parametrize("strict", [False, True])
+def test_a_deleted_string_does_not_return_elsewhere_in_a_new_version(strict: bool) -> None:
+    base, theirs = ["tea==1", "pie==1"], ["pie==2", "tea==1"]
+    assert not merge_json(base=base, ours=["tea==1"], theirs=theirs, strict=strict).is_clean
