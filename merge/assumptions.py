@@ -1,8 +1,11 @@
-"""What a merge has assumed where it might have asked. Nothing here is stored or changes a merge."""
+"""What a merge has assumed where it might have asked.
+
+Assumptions are never stored, and recording one changes no result. display/assumption_text.py puts
+them into words.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Literal, TypeAlias
 
@@ -19,39 +22,45 @@ AssumptionKind: TypeAlias = Literal[
     "order-of-new-rows",
 ]
 
-_PHRASES: dict[AssumptionKind, str] = {
-    "dropped-value": "dropped a new value in {place}, as the other side deleted its row or column",
-    "independent-cells": "combined both sides' cells in {place}, without a declared key",
-    "same-record-by-values": "guessed that both sides edited the same record at {place}",
-    "merged-by-lines": "merged by lines where the values conflict, at {place}",
-    "independent-neighbours": "kept a change next to an item that the other side removed, at {place}",
-    "independent-replacements": "kept new items at {place} that may replace the same old one",
-    "moved-items": "guessed which items have moved at {place}",
-    "order-of-new-items": "kept both sides' items at {place}, and guessed their order",
-}
-"""The riskiest comes first."""
-
 
 @dataclass(frozen=True, slots=True)
 class Assumption:
-    """A guess that a merge has relied on. Under the rule `strict`, it asks instead.
+    """Something that a merge took to be true, although the three versions don't prove it.
 
-    The `kind` is one of these:
+    Most assumptions are right. If one is wrong, so is the result. With the rule `strict`, you get
+    a conflict instead. `kind` says what happened, and what the merge assumed:
 
-    - "order-of-new-items": both sides put items at one position. All are meant, and their order is free.
-    - "order-of-new-rows": the same for the rows of a table.
-    - "same-record-by-id": both sides edited a record, and its `id` or `name` identifies it.
-    - "same-record-by-values": the same, but the record has no such field, and was recognized by its other values.
-    - "independent-neighbours": a side removed or replaced a string, and the other's change beside it is meant.
-    - "independent-replacements": both sides removed an item of a list that keeps all additions.
-      The new items are not rivals for its place.
-    - "moved-items": a side has moved items of a list, but its change could be read in another way.
-    - "independent-cells": both sides wrote in a row without a declared key, and their cells fit together.
-    - "dropped-value": a new value in a `column` may go, since the other side deleted its row or column.
-    - "merged-by-lines": the values conflict, but the merge by lines is right.
+    - "order-of-new-items": both sides added items at one position of a list. All of them are
+      wanted, and their order doesn't matter.
+    - "order-of-new-rows": the same, for the rows of a table.
+    - "same-record-by-id": both sides changed a record, and a field such as `id` or `name`
+      identifies it, although no rule says so.
+    - "same-record-by-values": both sides changed a record that has no such field. Its other values
+      show that it is still the same record.
+    - "independent-neighbours": one side removed or replaced a string in a list, and the other made
+      a change next to it. Both changes are wanted.
+    - "independent-replacements": both sides removed the same item from a list that keeps all
+      additions, and each added a new one. Both new items are wanted.
+    - "moved-items": one side moved items of a list, although its change can be read in another way.
+    - "independent-cells": the sides changed different cells of a row, in a table without a declared
+      key. The changes fit together.
+    - "dropped-value": one side wrote a value, and the other deleted its row or column. The value is
+      not needed.
+    - "merged-by-lines": the changes conflict as values, but are in different lines, and fit
+      together.
 
-    A document has a `pointer` into the result, and a table a `row`, of which the header is the
-    first. A deleted row has none. `path` names the file in a repository.
+    Commands don't print "order-of-new-rows" and "same-record-by-id", which are very common. Later
+    releases may add kinds.
+
+    The other fields give the place in the result, and are None where they don't apply. `pointer` is
+    a JSON pointer into a document. `row` counts the rows of a table from 1, including its header;
+    a deleted row has no number. `column` is the name of a column. `path` is the file, in a merge of
+    commits. If more than two commits are merged, the third can shift a row or an index.
+
+    >>> from pyvcs.merge import merge_json
+    >>> merged = merge_json(base=["log"], ours=["log", "deny"], theirs=["log", "allow"])
+    >>> merged.value, [(each.kind, each.pointer) for each in merged.assumed]
+    (['log', 'allow', 'deny'], [('order-of-new-items', '/1')])
     """
 
     kind: AssumptionKind
@@ -59,31 +68,3 @@ class Assumption:
     row: int | None = None
     column: str | None = None
     path: str | None = None
-
-
-def assumed_line(assumed: Iterable[Assumption]) -> str:
-    """Return the one line that a person should read about a file, or else an empty string.
-
-    >>> assumed_line([Assumption("order-of-new-items", "/a/1"), Assumption("order-of-new-items", "/b/4")])
-    "kept both sides' items at /a/1 and /b/4, and guessed their order"
-    """
-    told = list(dict.fromkeys(filter(_is_worth_a_line, assumed)))
-    if not told:
-        return ""
-    first = min(told, key=lambda each: list(_PHRASES).index(each.kind))
-    named = [each for each in told if each.kind == first.kind][:2]
-    place = " and ".join(map(_place, named))
-    line = _PHRASES[first.kind].format(place=place)
-    return line if named == told else f"{line} ({len(named)} of {len(told)} guesses)"
-
-
-def _is_worth_a_line(guess: Assumption) -> bool:
-    """It is too common that an id identifies a record, or that both sides' new rows are meant."""
-    return guess.kind not in ("same-record-by-id", "order-of-new-rows")
-
-
-def _place(guess: Assumption) -> str:
-    place = f"row {guess.row}" if guess.row else guess.pointer or "the top level"
-    if guess.column is not None:
-        place = f"column {guess.column!r}" + (f" of {place}" if guess.row else "")
-    return place if place.isprintable() else ascii(place)

@@ -7,9 +7,9 @@ from collections.abc import Sequence
 import click
 
 from pyvcs.cli.commands.fetch import fetch_and_report, remote_to_fetch
-from pyvcs.cli.commands.merge import report_merge
+from pyvcs.cli.commands.merge import print_merge
 from pyvcs.cli.exit_codes import CONFLICTS, DONE, NEEDS_ATTENTION
-from pyvcs.cli.format.json import conflict_shape, oid_shape
+from pyvcs.cli.format.json import assumed_shape, conflict_shape, oid_shape
 from pyvcs.cli.output import info, write, write_json
 from pyvcs.cli.parser.parameters import (
     git_defaults,
@@ -86,6 +86,7 @@ def pull_command(
             "before": oid_shape(before.position.commit),
             "after": oid_shape(replica.refs.position.commit),
             "conflicts": [conflict_shape(conflict) for conflict in conflicts],
+            "assumed": assumed_shape(session.assumed()),
         }
         write_json({**step_shape(remote, "fetched", fetched, notes), **merged})
     if problem := deploy(replica):
@@ -97,7 +98,7 @@ def pull_command(
 def _merge(replica: Replica, plan: PullPlan, *, as_json: bool) -> Sequence[OpenConflict]:
     outcome = pull_by_merge(replica, plan)
     if not as_json:
-        report_merge(replica, outcome, [plan.name])
+        print_merge(replica, outcome, [plan.name])
     return outcome.conflicts
 
 

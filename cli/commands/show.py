@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from contextlib import suppress
 from typing import Any
 
 import click
@@ -11,7 +10,7 @@ import click
 from pyvcs.cli.commands.cat import names_a_file, print_stored
 from pyvcs.cli.format.colour import paint_for
 from pyvcs.cli.format.diff import OutputFormat, diff_options, file_diff_shape, print_files
-from pyvcs.cli.format.json import JsonObject, commit_shape, conflict_shape
+from pyvcs.cli.format.json import JsonObject, assumed_shape, commit_shape, conflict_shape
 from pyvcs.cli.format.log import LogPrinter, commit_options
 from pyvcs.cli.format.text import conflict_lines, time_text
 from pyvcs.cli.output import write, write_data, write_exact_json
@@ -20,9 +19,10 @@ from pyvcs.cli.parser.parameters import CommandWithPaths, git_defaults
 from pyvcs.cli.parser.revisions_and_paths import commit_and_paths
 from pyvcs.cli.session import Session
 from pyvcs.conflicts.open_conflicts import conflicts_in_commit
-from pyvcs.errors import PyvcsError
+from pyvcs.history.assumption_lines import all_assumption_lines
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.tag import read_tag, tags_at
+from pyvcs.queries.assumed import assumed_by
 from pyvcs.queries.branches import branches_at
 from pyvcs.queries.commit_files import read_commit
 from pyvcs.queries.diff import show
@@ -51,7 +51,8 @@ def show_command(
 
     REVISION:PATH prints the file as it was in that commit. Changes are shown against the first
     parent; those of an automatic merge against the merge of its parents, so it usually has none.
-    For an annotated tag, its message comes first. :PATH prints the staged file.
+    For a merge, it lists what that has assumed. For an annotated tag, its message comes first.
+    :PATH prints the staged file.
 
     \b
     Example:
@@ -78,7 +79,7 @@ def show_command(
             write_data(line)
         if not printer.is_short:
             _print_conflicts(replica, oid)
-            _print_guesses(replica, oid)
+            _print_assumptions(replica, oid)
         if no_patch:
             return
         if files := show(replica, oid, paths=paths):
@@ -105,18 +106,12 @@ def _print_conflicts(replica: Replica, oid: Oid) -> None:
         write(f"Conflict: {line}")
 
 
-def _print_guesses(replica: Replica, oid: Oid) -> None:
-    if len(read_commit(replica, oid).parents) < 2:
-        return
-    # Only a merge needs the merge engine.
-    from pyvcs.history.recent_assumptions import lines_by_file
-    from pyvcs.operations.common.trial_merge import assumed_by
-
-    with suppress(PyvcsError):  # A merge that can't be repeated here can still be shown.
-        for index, (path, line) in enumerate(lines_by_file(assumed_by(replica, oid))):
-            if index == 0:
-                write()
-            write_data(f"Assumed: {path}: {line}")
+def _print_assumptions(replica: Replica, oid: Oid) -> None:
+    lines = all_assumption_lines(assumed_by(replica, oid))
+    if lines:
+        write()
+    for line in lines:
+        write_data(f"Note: {line}")
 
 
 def _shape(replica: Replica, oid: Oid, paths: Sequence[bytes]) -> JsonObject:
@@ -124,5 +119,6 @@ def _shape(replica: Replica, oid: Oid, paths: Sequence[bytes]) -> JsonObject:
     shape = commit_shape(oid, commit, branches_at(replica, oid), tags_at(replica, oid))
     unresolved = conflicts_in_commit(replica, oid)
     shape["conflicts"] = [conflict_shape(conflict) for conflict in unresolved]
+    shape["assumed"] = assumed_shape(assumed_by(replica, oid))
     shape["files"] = [file_diff_shape(file) for file in show(replica, oid, paths=paths)]
     return shape

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from pyvcs.merge import merge_file, merge_json
-from pyvcs.merge.assumptions import assumed_line
+from pyvcs.merge.display.assumption_text import assumed_line
 from support.project_files import ROOT
 from support.terminals.terminal import Terminal
 from support.terminals.transcripts import check

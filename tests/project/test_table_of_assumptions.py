@@ -10,7 +10,8 @@ import pytest
 
 from pyvcs.cli.commands.help import topic_text
 from pyvcs.merge import Merged, merge_file
-from pyvcs.merge.assumptions import AssumptionKind, assumed_line
+from pyvcs.merge.assumptions import AssumptionKind
+from pyvcs.merge.display.assumption_text import assumed_line
 from support.project_files import ROOT
 
 PAGE = (ROOT / "docs/reference/merging.md").read_text(encoding="utf-8")

@@ -5,7 +5,7 @@ oids. Inside, it walks the `CommitGraph` by position, where parents come before 
 
     path_history.py         `PathHistory` finds the commits that changed a file, across renames
     query_cache.py          `QueryCache` keeps recent logs and blames of files in memory
-    recent_assumptions.py   keeps what the latest merges have assumed, in memory
+    assumption_lines.py     tells a person what the merges of a command have assumed
     remerge.py              `Remerger` compares an automatic merge with the merge of its parents
     virtual_base_cache.py   `VirtualBaseCache` keeps the merges of several merge bases
     closures.py             finds the stored blocks that a clone can get without a walk

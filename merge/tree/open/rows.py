@@ -16,6 +16,7 @@ from operator import eq, itemgetter
 from typing import Any, Generic, TypeAlias, TypeVar
 
 from pyvcs.errors import InvalidDocument
+from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.conflicts.conflict import ConflictHunk, ConflictSide, Origin
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.names import short_id
@@ -41,7 +42,7 @@ from pyvcs.merge.table.dialect import (
     unquoted,
     without_ending,
 )
-from pyvcs.merge.table.guesses import is_cautious, may_merge_neighbours
+from pyvcs.merge.table.guesses import is_cautious, may_merge_neighbours, numbered_guesses
 from pyvcs.merge.table.keyed_table import KeyedTable, RowName
 from pyvcs.merge.table.matched_rows import MatchedRows
 from pyvcs.merge.table.merge_table import check_guesses, match_by_key, order_and_check
@@ -122,7 +123,15 @@ class _OpenRows(Generic[_Matching]):
         text = header + b"".join(row.now for row in merged.values())
         parts = filter(None, map(self._part, merged, merged.values()))
         file = file_of_rows([header, *parts], is_ended=is_ended)
+        self._merge.record_assumed(self._assumed())
         return text if is_ended else without_ending(text), file
+
+    def _assumed(self) -> Iterator[Assumption]:
+        """Yield what the merge has assumed, except about rows that merge as sides of a conflict."""
+        in_result = (name for name, row in self._rows.items() if any(row))
+        open_rows = {row for row, name in enumerate(in_result, start=2) if name in self._hunks}
+        assumed = numbered_guesses(self._matching, list(self._rows), self._merge.rules)
+        return (each for each in assumed if each.row not in open_rows)
 
     def _named_hunks(
         self, file: ConflictFile, version: int

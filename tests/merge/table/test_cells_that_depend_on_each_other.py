@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pyvcs.merge import merge_file
-from pyvcs.merge.assumptions import assumed_line
+from pyvcs.merge.display.assumption_text import assumed_line
 from support.project_files import ROOT
 
 PAGE = (ROOT / "docs/reference/wrong-merges.md").read_text(encoding="utf-8")

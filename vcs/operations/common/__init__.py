@@ -8,6 +8,7 @@
     git_attributes.py      warns when a commit adds `.gitattributes` rules that pyvcs ignores
     unfit_rules.py         finds merge rules that don't match the committed documents
     trial_merge.py         merges commits in memory, before anything is stored
+    note_assumed.py        decides whether a move to an automatic merge says what that has assumed
     merge_in_progress.py   records a merge or rebase that is waiting for you to resolve a conflict
     retry.py               repeats an operation if a file changed while it was being read
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable
 from dataclasses import replace
+from functools import partial
 from shlex import quote
 
 from pyvcs.errors import Refused
@@ -283,10 +284,11 @@ def publish_merge(replica: Replica, heads: tuple[Oid, ...]) -> Oid:
         return heads[0]
     # Most commands have one head, and needn't load the engine.
     from pyvcs.history.virtual_base_cache import VirtualBaseCache
+    from pyvcs.queries.assumed import cache_assumed
 
     overlay = OverlayStore(replica.store)
     virtual_bases = VirtualBaseCache(replica.backend, overlay)
-    remember = replica.assumptions.remember
+    remember = partial(cache_assumed, replica)
     merge = canonical_merge(
         overlay, replica.history, heads, virtual_bases=virtual_bases, on_assumed=remember
     )

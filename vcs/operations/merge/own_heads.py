@@ -11,6 +11,7 @@ from pyvcs.identity import Identity
 from pyvcs.merge.canonical import MAX_HEADS
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.common.heads import with_ref
+from pyvcs.operations.common.note_assumed import note_move_to_tip
 from pyvcs.operations.common.trial_merge import commit_merge, trial_merge
 from pyvcs.operations.merge.outcome import (
     MergeKind,
@@ -86,6 +87,7 @@ def update_to_tip(
     if moved == refs and not files_are_behind:
         return MergeOutcome.at(replica, MergeKind.UP_TO_DATE, before=tip, tip=tip)
     kind = MergeKind.FAST_FORWARD if message is None else MergeKind.AUTHORED
+    note_move_to_tip(replica, before=checked_out, after=tip)
     if not replica.has_worktree:
         tx.move_head(moved, Position(branch, tip), command)
         return MergeOutcome.at(replica, kind, before=checked_out, tip=tip)

@@ -24,6 +24,7 @@ from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import apply_changes
+from pyvcs.operations.common.note_assumed import note_move_to_tip
 from pyvcs.operations.common.retry import retry_if_file_changes
 from pyvcs.operations.update_files.behind import Behind, BehindReason
 from pyvcs.paths import is_selected
@@ -241,6 +242,7 @@ def _check_out(
     if behind := _reason_to_stay(replica, update, conflicts):
         return UpdateResult(behind=behind)
     refs = replace(tx.refs, position=Position(old.branch, tip))
+    note_move_to_tip(replica, before=old.commit, after=tip)
     tx.commit(refs, _follow_command(old.branch), update)
     if any(parse_conflict_name(file.path) for file in update.replacements):
         from pyvcs.conflicts.ours.note_sides import note_update  # It loads the engine.

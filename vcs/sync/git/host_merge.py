@@ -32,7 +32,9 @@ def next_tip(replica: Replica, *, ours: Collection[Oid], theirs: tuple[Oid, ...]
         return heads[0]
     if not replica.shared.compare.only_in(ours, theirs):
         return theirs[0]
-    from pyvcs.merge.virtual_bases import merge_commits  # Most pushes needn't load the engine.
+    # Most pushes needn't load the engine.
+    from pyvcs.merge.virtual_bases import merge_commits
+    from pyvcs.queries.assumed import cache_assumed
 
     overlay = OverlayStore(replica.store)
     as_on_server = sorted(heads, key=lambda oid: (not history.graph.is_automatic(oid), oid))
@@ -43,8 +45,9 @@ def next_tip(replica: Replica, *, ours: Collection[Oid], theirs: tuple[Oid, ...]
     with suppress(IdentityUnknown):
         author = replica.identity()
     latest = max(commit.committed for commit in commits)
+    merged = merge_commits(overlay, history, as_on_server)
     merge = Commit(
-        tree=merge_commits(overlay, history, as_on_server).tree,
+        tree=merged.tree,
         parents=tuple(parents),
         message=message_of_merge(changes),
         authored=latest,
@@ -55,6 +58,7 @@ def next_tip(replica: Replica, *, ours: Collection[Oid], theirs: tuple[Oid, ...]
         extra=((SERVER_MERGE, b"%d" % ENGINE),),
     )
     oid = overlay.put(merge)
+    cache_assumed(replica, oid, merged.assumed)
     if not replica.store.has(oid):
         with transaction(replica, "sync"):
             publish(replica, overlay, oid)

@@ -75,6 +75,7 @@ def _commit_merge(replica: Replica, move: BranchUpdate, theirs: Ref) -> Oid:
     # Most syncs merge nothing, and needn't load these.
     from pyvcs.operations.common.new_commit import CommitInfo, new_commit
     from pyvcs.operations.merge.branches import concurrent_merge_message
+    from pyvcs.queries.assumed import assumed_by
 
     assert move.before is not None
     assert move.after is not None
@@ -86,4 +87,5 @@ def _commit_merge(replica: Replica, move: BranchUpdate, theirs: Ref) -> Oid:
     tree = replica.store.commit(move.after).tree
     commit = publish_object(replica, new_commit(replica, info, tree))
     replica.history.graph.extend([commit])
+    replica.note_assumed(assumed_by(replica, move.after), merge=commit, branch=move.branch)
     return commit

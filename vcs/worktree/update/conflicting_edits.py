@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from dataclasses import replace
+from typing import NamedTuple
 
 from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.conflicts.conflict import Origin
@@ -29,15 +30,20 @@ from pyvcs.worktree.obstacles import local_only_test
 from pyvcs.worktree.update.plan_checkout import CheckoutPlan, OnEdit, plan_checkout
 
 
+class _MergedEdits(NamedTuple):
+    files: FileChanges
+    assumed: tuple[Assumption, ...]
+
+
 def with_conflicting_edits(worktree: Worktree, plan: CheckoutPlan, origin: Origin) -> CheckoutPlan:
     """Return a plan that also merges the edits which conflict with the commit of `plan`.
 
     `origin` says who made the edits. If they can't be merged, this returns `plan` itself.
     """
-    assumed: list[Assumption] = []
-    merged = _merge_edits(worktree, plan, origin, assumed)
-    if merged is None:
+    result = _merge_edits(worktree, plan, origin)
+    if result is None:
         return plan
+    merged, assumed = result
     # The merge may move files and add conflict files, so all paths are planned again.
     target = WorktreeBase(plan.commit, plan.held)
     new = plan_checkout(plan.overlay, worktree, plan.cache, target, OnEdit.MERGE_INCOMING, merged)
@@ -47,9 +53,7 @@ def with_conflicting_edits(worktree: Worktree, plan: CheckoutPlan, origin: Origi
     return replace(new, assumed=(*new.assumed, *assumed)) if writes_all_results else plan
 
 
-def _merge_edits(
-    worktree: Worktree, plan: CheckoutPlan, origin: Origin, assumed: list[Assumption]
-) -> FileChanges | None:
+def _merge_edits(worktree: Worktree, plan: CheckoutPlan, origin: Origin) -> _MergedEdits | None:
     """Merge the edits that `plan` could not merge one by one with its commit, as whole trees.
 
     Returns each file that is edited before or afterwards, with both versions. A file that is too
@@ -86,14 +90,14 @@ def _merge_edits(
     our_tree = apply_changes(overlay, overlay, base_tree, without_markers)
     ours = TreeSide(overlay.tree(our_tree), Source(uncommitted=(origin,)))
     merged = merge_trees(overlay, base=base, ours=ours, theirs=side_of(overlay, to))
-    assumed += merged.assumed
 
     # The merge may also write to paths that had no edit, such as new conflict files.
     for difference in differences(overlay, overlay.commit(to).tree, merged.tree):
         if difference.path in held_paths:
             return None
         on_disk.setdefault(difference.path, file_at(overlay, our_tree, difference.path))
-    return {path: (file, file_at(overlay, merged.tree, path)) for path, file in on_disk.items()}
+    files = {path: (file, file_at(overlay, merged.tree, path)) for path, file in on_disk.items()}
+    return _MergedEdits(files, merged.assumed)
 
 
 def _related(edits: list[ChangedFile], paths: Collection[bytes]) -> list[ChangedFile]:

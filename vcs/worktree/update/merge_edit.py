@@ -5,6 +5,8 @@ This loads the merge engine. Most checkouts meet no edit, so they import it only
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.conflicts.origins import Source
 from pyvcs.merge.file_format import MAX_MERGE_BYTES
@@ -23,6 +25,13 @@ from pyvcs.worktree.marked_files import unmarked_content
 from pyvcs.worktree.update.replace_files import Replacement
 
 
+class MergedEdit(NamedTuple):
+    """How to replace an edited file by its merge, and what that merge has assumed."""
+
+    replacement: Replacement
+    assumed: tuple[Assumption, ...]
+
+
 def merge_edit(
     overlay: OverlayStore,
     worktree: Worktree,
@@ -31,12 +40,11 @@ def merge_edit(
     base: File | None,
     theirs: File,
     rules: Rules = BUILTIN,
-    assumed: list[Assumption] | None = None,
-) -> Replacement | None:
+) -> MergedEdit | None:
     """Merge an edited file with `theirs`, and put both that file and the result into `overlay`.
 
     Returns None if there is a conflict, if the file is too large, or if it has edits between
-    conflict markers. Without `rules`, the built-in ones apply. Guesses are added to `assumed`.
+    conflict markers. Without `rules`, the built-in ones apply.
     """
 
     if edited.stat.size > MAX_MERGE_BYTES:
@@ -58,9 +66,8 @@ def merge_edit(
     )
     if conflicts.paths or merged is None:
         return None
-    if assumed is not None:
-        assumed += conflicts.assumed
-    return Replacement(edited.path, edited, on_disk, File(merged.mode, merged.oid))
+    replacement = Replacement(edited.path, edited, on_disk, File(merged.mode, merged.oid))
+    return MergedEdit(replacement, tuple(conflicts.assumed))
 
 
 def rules_for_edits(overlay: OverlayStore, *, before: Oid | None, after: Oid) -> Rules:

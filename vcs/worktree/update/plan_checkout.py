@@ -87,7 +87,7 @@ class CheckoutPlan:
     merged_edits: FileChanges
     """Edited files before and after they are merged with the new commit. They stay uncommitted."""
     assumed: tuple[Assumption, ...]
-    """The guesses that the `merged_edits` rely on."""
+    """What the merges of the `merged_edits` have assumed."""
     redundant_edits: FileChanges
     """Edited files that already are as they should be. They are logged, so `undo` leaves them."""
     unmarked_paths: tuple[bytes, ...]
@@ -310,11 +310,13 @@ class _CheckoutPlanner:
             return None  # after a merge, the next commit would publish it
         from pyvcs.worktree.update.merge_edit import merge_edit  # It loads the merge engine.
 
-        rules, guesses = self._rules, self._assumed
-        overlay, worktree = self._overlay, self._worktree
-        return merge_edit(
-            overlay, worktree, ours, base=base, theirs=theirs, rules=rules, assumed=guesses
+        merged = merge_edit(
+            self._overlay, self._worktree, ours, base=base, theirs=theirs, rules=self._rules
         )
+        if merged is None:
+            return None
+        self._assumed += merged.assumed
+        return merged.replacement
 
     # -- details ---------------------------------------------------------------------------------
 

@@ -27,6 +27,7 @@ from pyvcs.worktree.update.plan_checkout import CheckoutPlan, OnEdit, plan_check
 from pyvcs.worktree.update.replace_files import Replacement, same_name
 
 if TYPE_CHECKING:
+    from pyvcs.merge.assumptions import Assumption
     from pyvcs.merge.conflicts.conflict import Origin
 
 
@@ -57,6 +58,8 @@ class UpdatePlan:
     """The edits that were in the way. They are in the store, and the update says where."""
     merges: Sequence[EditMerge] = ()
     """The edits that were merged without a conflict. The update warns if one fails a check."""
+    assumed: Sequence[Assumption] = ()
+    """What the merges of edits have assumed."""
 
     @classmethod
     def of_edits(
@@ -74,6 +77,7 @@ class UpdatePlan:
             logged={**checkout.redundant_edits, **checkout.merged_edits},
             checkout=checkout,
             merges=list(_clean_merges(checkout, known)),
+            assumed=checkout.assumed,
         )
 
     @property

@@ -130,9 +130,11 @@ def _merge_later_edit(
 
     overlay = OverlayStore(store)
     merged = merge_edit(overlay, worktree, edited, base=new, theirs=old)
-    if merged is not None:
-        save_files(store, overlay, [merged.before, merged.after])
-    return merged
+    if merged is None:
+        return None
+    replacement = merged.replacement
+    save_files(store, overlay, [replacement.before, replacement.after])
+    return replacement
 
 
 def _is_possible(

@@ -1,0 +1,64 @@
+"""Tell a person what the merges of a command have assumed, in a few lines.
+
+An assumption reaches the user in three steps:
+
+    1. The code that makes a merge calls `Replica.note_assumed`.
+    2. The `Transaction` passes the notes to `Replica.on_assumed`, once the merge has taken
+       effect. So a merge that is only tried, or whose command fails, says nothing.
+    3. By default, that logs the `assumption_lines`. The command line collects the notes instead,
+       because a command can have several transactions, and prints the lines at its end.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+
+from pyvcs.merge.assumptions import Assumption
+from pyvcs.merge.display.assumption_text import assumed_line, assumption_sentence, worth_saying
+from pyvcs.objects.oid import Oid
+from pyvcs.path_text import path_text, some_of
+
+MAX_LINES = 3
+
+
+@dataclass(frozen=True, slots=True)
+class MergeNote:
+    """What one merge has assumed.
+
+    `merge` is its commit, if it has one with several parents. `other_branch` is None unless the
+    merge is on a branch other than the current one.
+    """
+
+    assumed: Sequence[Assumption]
+    merge: Oid | None = None
+    other_branch: str | None = None
+
+
+def assumption_lines(notes: Iterable[MergeNote]) -> list[str]:
+    """Return a line for each file. If these are too many, the last line names the other files."""
+    by_file: dict[str, list[Assumption]] = {}
+    merges = set()
+    for note in notes:
+        where = "" if note.other_branch is None else f" (on {note.other_branch})"
+        for each in worth_saying(note.assumed):
+            by_file.setdefault(_file_name(each) + where, []).append(each)
+            merges.add(note.merge)
+    files = sorted(by_file)
+    if len(files) <= MAX_LINES:
+        return [f"{file}: {assumed_line(by_file[file])}" for file in files]
+    named, others = files[: MAX_LINES - 1], files[MAX_LINES - 1 :]
+    last_line = f"the merge also made assumptions in {some_of(others)}"
+    if commits := sorted(merge.short() for merge in merges if merge):
+        last_line += "; see " + some_of([f"`pyvcs show -s {commit}`" for commit in commits])
+    return [*(f"{file}: {assumed_line(by_file[file])}" for file in named), last_line]
+
+
+def all_assumption_lines(assumed: Iterable[Assumption]) -> list[str]:
+    """Return a line for each assumption that a person should check, sorted by file."""
+    said = sorted(worth_saying(assumed), key=_file_name)
+    return [f"{_file_name(each)}: {assumption_sentence(each)}" for each in said]
+
+
+def _file_name(assumption: Assumption) -> str:
+    return path_text((assumption.path or "").encode(errors="surrogateescape"))
