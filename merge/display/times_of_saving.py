@@ -24,7 +24,7 @@ _TIME = re.compile(r"[0-9]{4}-[0-9]{2}-[0-9]{2}|[0-9]{10}")
 
 
 def patterns_of_times(conflicts: Iterable[tuple[str | None, Sequence[SideValue]]]) -> list[str]:
-    """Return the pointer patterns that need the rule `max`, given each conflict's pointer and sides.
+    """Return the patterns that need the rule `max`, given the pointer and sides of each conflict.
 
     >>> patterns_of_times([("/3/updatedAt", ["2027-01-02", "2027-01-03"]), ("/saved", [2, 3])])
     ['/**/updatedAt']

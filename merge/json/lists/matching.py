@@ -70,13 +70,14 @@ class Matching:
         if name in self._guessed_moves:
             yield "moved-items"
         if name in self.naming.guessed and all_differ(*self.item(name)):
-            keys, holders = self._identities
-            old, *new = (identity_of(version, keys) for version in self.item(name))
-            yield (
-                "same-record-by-id"
-                if old and new == [old, old] and holders[old] == 1
-                else "same-record-by-values"
-            )
+            yield "same-record-by-id" if self._has_own_id(name) else "same-record-by-values"
+
+    def _has_own_id(self, name: Hashable) -> bool:
+        """Return whether all versions of a record have one id or name, which is unique in base."""
+        keys, holders = self._identities
+        versions = self.item(name)
+        old, *new = (None if each is ABSENT else identity_of(each, keys) for each in versions)
+        return old is not None and new == [old, old] and holders[old] == 1
 
     @cached_property
     def _identities(self) -> tuple[ValueKeys, Counter[Hashable]]:
