@@ -21,6 +21,7 @@ from pyvcs.merge.conflicts.column_change import column_change, follow_renamed_co
 from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.file_format import format_of
+from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.table.by_content import RowsByContent
 from pyvcs.merge.table.dialect import (
     Cells,
@@ -252,6 +253,15 @@ def sides_share_a_key(file: ConflictFile, hunk: ConflictHunk, key: Sequence[str]
 
     counts = Counter(each for conflict in file.hunks for each in keys(conflict))
     return any(counts[each] > 1 for each in keys(hunk))
+
+
+def sides_may_share_rows(file: ConflictFile, hunk: ConflictHunk) -> bool:
+    """Return whether the sides of a conflict may be versions of the same rows, or of the header.
+
+    Only sides that have nothing but new rows of an old table can stand one below the other.
+    """
+    has_header = hunk in file.parts[:1]
+    return bool(hunk.base) or hunk.kind is ConflictKind.ADD_ADD or has_header
 
 
 def header_of(file: ConflictFile) -> bytes:

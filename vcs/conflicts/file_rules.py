@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from pyvcs.merge.documents.document import Document
+from pyvcs.merge.file_format import format_of
 from pyvcs.merge.json.value_rules import NO_RULES, FileRules
 from pyvcs.merge.merge_document import with_toml_keys
 from pyvcs.merge.rules.rules import declared_key, rules_for_path
@@ -22,6 +23,11 @@ def rules_of_file(
         return NO_RULES
     rules = rules_for_path(rules_in(replica.store, replica.store.commit(commit).tree), path)
     return rules if document is None else with_toml_keys(rules, [document])
+
+
+def is_table(path: bytes, rules: FileRules) -> bool:
+    """Return whether a file has rows, by its name or by its rules, however these merge it."""
+    return "table" in (format_of(path), rules.driver)
 
 
 def key_of_table(replica: Replica, commit: Oid | None, path: bytes) -> tuple[str, ...]:

@@ -11,8 +11,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple, TypeAlias
 
-from pyvcs.conflicts.file_rules import key_of_table, rules_of_file
-from pyvcs.conflicts.open_conflicts import both_doubles_a_row
+from pyvcs.conflicts.file_rules import is_table, key_of_table, rules_of_file
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.conflicts.side_commits import SideCommits
 from pyvcs.errors import Refused
@@ -21,7 +20,7 @@ from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
 from pyvcs.merge.conflicts.conflict_file import ConflictFile, parse_conflict_file
 from pyvcs.merge.conflicts.names import ConflictName, aside_path, parse_conflict_name
 from pyvcs.merge.conflicts.origins import last_change
-from pyvcs.merge.conflicts.row_hunks import sides_share_a_key
+from pyvcs.merge.conflicts.row_hunks import sides_may_share_rows, sides_share_a_key
 from pyvcs.merge.conflicts.take_sides import take_sides
 from pyvcs.merge.conflicts.value_hunks import (
     are_namesakes,
@@ -74,16 +73,7 @@ def chosen_content(
         case "base", _:
             return conflict.hunk.base
         case "both", ConflictForm.LINES:
-            if _doubles_a_key(files, conflict):
-                raise Refused(
-                    f"keeping both would repeat a key in {in_quotes(conflict.path)}",
-                    hint="take one side, or edit the file and give one of the rows another key",
-                )
-            if both_doubles_a_row(conflict):
-                raise Refused(
-                    f"keeping both could repeat rows in {in_quotes(conflict.path)}",
-                    hint="take one side, or edit the file",
-                )
+            _check_that_both_repeats_no_row(files, conflict)
             *above, last = own, *contents
             ending = line_ending(b"".join((conflict.hunk.base, *conflict.hunk.contents)))
             if ending is None:  # The conflict is in a last line that has no newline.
@@ -108,9 +98,24 @@ def chosen_content(
     )
 
 
-def _doubles_a_key(files: PlannedFiles, conflict: OpenConflict) -> bool:
-    key = key_of_table(files.replica, files.commit, conflict.path)
-    return bool(key) and sides_share_a_key(conflict_file_of(files, conflict), conflict.hunk, key)
+def _check_that_both_repeats_no_row(files: PlannedFiles, conflict: OpenConflict) -> None:
+    """Raise Refused if a table could have a key or a row twice with the lines of all sides."""
+    path, hunk = conflict.path, conflict.hunk
+    if not is_table(path, rules_of_file(files.replica, files.commit, path)):
+        return
+    file = conflict_file_of(files, conflict)
+    key = key_of_table(files.replica, files.commit, path)
+    if key and sides_share_a_key(file, hunk, key):
+        raise Refused(
+            f"keeping both would repeat a key in {in_quotes(path)}",
+            hint="take one side, or edit the file and give one of the rows another key",
+        )
+    if sides_may_share_rows(file, hunk):
+        raise Refused(
+            f"keeping both could repeat rows in {in_quotes(path)}, since each side has its own "
+            "version of them",
+            hint="take one side, or edit the file so that it has each row once",
+        )
 
 
 def _is_between_new_lists(conflict: OpenConflict) -> bool:
