@@ -10,6 +10,7 @@ Not handled. Cells that depend on each other, like a length and a unit.
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterator, Mapping
+from functools import cached_property
 from itertools import permutations
 from typing import Any
 
@@ -48,7 +49,8 @@ class RowsAndColumns(MatchedRows):
 
     def as_written(self, name: Hashable) -> Versions[bytes]:
         """Return a row with the columns of each version, or b"" where it is missing."""
-        return self._as_written.map(lambda rows: rows.get(name, b""))
+        base, ours, theirs = self._as_written
+        return Versions(base.get(name, b""), ours.get(name, b""), theirs.get(name, b""))
 
     def levelled(self, name: Hashable, *, is_sure: bool) -> Versions[bytes]:
         """Give all versions of an old row its new spellings and columns, which are no edits of it.
@@ -81,11 +83,22 @@ class RowsAndColumns(MatchedRows):
         may_be_rewritten = any(adds_rows and not own for own, adds_rows in sides)
         return set() if may_be_rewritten else self._filled
 
+    @cached_property
+    def _may_need_a_guess(self) -> set[Hashable]:
+        """The rows that the sides changed in different ways, and new ones that lose a column."""
+        base, ours, theirs = self._as_written
+        names = {n for n, row in base.items() if row != ours.get(n) != theirs.get(n) != row}
+        names |= (ours.keys() & theirs.keys()) - base.keys()
+        for side in self.sources.heads:
+            if not set(side.columns).issubset(self.columns):
+                names |= side.rows.keys() - base.keys()
+        return names
+
     def assumed_about(self, name: Hashable, /) -> Iterator[Assumption]:
         """Yield a guess for each new value that the row loses, and one if it mixes both sides."""
-        rows = self.as_written(name)
-        if rows.base and len(set(rows)) < 3:
+        if name not in self._may_need_a_guess:
             return
+        rows = self.as_written(name)
         merged, disputed = self.merged(name)
         if merged != disputed:
             return

@@ -114,15 +114,16 @@ def _check_dropped_columns(
 ) -> None:
     """Raise InvalidDocument if `side` wrote in columns that only the `dropper` has removed.
 
-    Its new rows don't count if those columns are simply no longer wanted. But if the side also
-    lacks an old row, a new one may be that row, rewritten.
+    Its new rows don't count if those columns are simply no longer wanted. But if it seems to have
+    deleted most old rows, it has probably rewritten them, and the new ones are edits.
     """
+    kept = side.rows.keys() & base.rows
     new_rows_count = (
-        not base.rows.keys() <= side.rows.keys()
+        2 * len(kept) < len(base.rows)
         or _may_live_on(base, dropper)
         or _is_no_longer_constant(lost, base, side)
     )
-    names = side.rows if new_rows_count else side.rows.keys() & base.rows
+    names = side.rows if new_rows_count else kept
     if _has_written(lost, base=base, side=side, names=names) or _renamed(side) & lost:
         raise InvalidDocument("a side wrote in a column that the other removed")
 

@@ -21,7 +21,7 @@ from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.table.by_content import RowsByContent
 from pyvcs.merge.table.cells import RowsAndColumns
 from pyvcs.merge.table.columns import check_guessed_header, check_guessed_renames
-from pyvcs.merge.table.dialect import Dialect, Rows, bare, plain, read_rows, without_ending
+from pyvcs.merge.table.dialect import Dialect, Rows, bare, plain, read_rows
 from pyvcs.merge.table.keyed_table import (
     Column,
     KeyedTable,
@@ -183,7 +183,7 @@ def _shared_values(tables: Versions[KeyedTable], columns: _Columns) -> Versions[
             return [join([bare(cells[column]) for column in wanted]) + LF for cells in rows]
         split = table.dialect.spelled_cells
         return [
-            (join(map(bare, split(row))) if b'"' in row else without_ending(row)) + LF
+            join(map(bare, split(row))) + LF if b'"' in row or b"\r" in row else row
             for row in table.body
         ]
 
