@@ -189,7 +189,7 @@ DOUBTFUL = {
     "one event with two ids": appended(EVENTS, "c3d,wed,Cy,5|", "e81,wed,Cy,5|"),
     "one row": (TREES, TREES.replace("ash", "oak"), TREES.replace("1,", "2,")),
     "deleted": (TREES, TREES.replace("1,ash|", ""), TREES.replace("1,", "2,")),
-    "other columns": ("a,b|1,x|1,x|", "b,a|x,1|x,1|", "a,b|1,x|1,x|2,y|"),
+    "other columns": ("a,b|1,x|1,x|", "b,c|x,1|x,1|", "a,b|1,x|1,x|2,y|"),
     "one id below a title": appended("trees|1,ash|", "2,elm|", "2,oak|"),
     "other group": (TEAMS, TEAMS.replace("blue,Cy|", ""), TEAMS + ",Ed|"),
     "other heading": (HOSTS, HOSTS.replace("# test|try,81|", ""), HOSTS + "new,82|"),
@@ -392,11 +392,3 @@ def test_a_rewritten_row_is_known_by_its_date_after_a_sort() -> None:
     versions = base, "day,sky,degrees|03-02,fog,11|03-01,rain,15|", base.replace("10", "19")
     result = merge_texts("a.csv", *(text.replace("|", "\n") for text in versions))
     assert with_side(result.content, b"theirs", (b"ours", b"theirs")).count(b"03-01") == 1
-
-
-def test_a_first_cell_that_passes_to_another_row_does_not_pair_the_two() -> None:
-    tasks = b"status,id,task,hours\n%s,T1,dig,%d\ntodo,T2,pour,2\ntodo,T3,dry,3\n%s,T4,paint,4\n"
-    base, ours = tasks % (b"doing", 1, b"todo"), tasks % (b"doing", 6, b"todo")
-    result = merge_versions(b"a.csv", base=base, ours=ours, theirs=tasks % (b"done", 1, b"doing"))
-    taken = with_side(result.content, b"ours", (b"ours", b"theirs"))
-    assert taken == tasks % (b"doing", 6, b"doing")

@@ -1,4 +1,4 @@
-"""Families of pinned merges of tables by an evident key, and of the signs that contradict it."""
+"""Families of pinned merges of tables without a key, and of the signs that make them ask."""
 
 from __future__ import annotations
 
@@ -271,21 +271,41 @@ def _doubtful_columns(dice: Dice) -> str:
     return merged_as_written("t.csv", [table.replace("|", "\n") for table in tables])
 
 
+def _cells_at_risk(dice: Dice) -> str:
+    """Merge tables in which a cell could get lost, or land in another row or column."""
+    tables = dice.pick(
+        (
+            ("T,,|a,b,c|x,4,4|", "T,,,|a,n,b,c|x,4,4,4|", "T,,|a,b,c|x,9,4|"),
+            ("T,U,V|a,b,c|x,4,4|", "T,U,V,|a,n,b,c|x,4,4,4|", "T,U,V|a,b,c|x,9,4|"),
+            ("a,b,c|x,p,r|y,q,s|", "a,b|x,p|y,q|", "a,b,c|X,P,R|Y,Q,S|"),
+            ("a,b|x,p|y,q|", "a,b,c|x,p,1|y,q,2|", "a,b|y,q|X,P|"),
+            ("a,b,c|x,1,m|y,2,m|", "a,b|x,1|y,2|", "a,b,c|x,1,m|y,2,m|z,3,t|"),
+            ("a,b|1,p|2,p|3,q|", "b,c|p,x|p,y|q,z|", "a,b|2,p|3,q|"),
+            ("a,b|x,0|y,0|", "a,c|x,0|y,0|", "a,b|x,0|y,1|"),
+            ("a,b,c|x,T1,p|y,T2,q|", "a,b,c|y,T1,p|x,T2,q|", "a,b,c|z,T1,p|y,T2,q|"),
+            ("a,b,c|2,x,8|2,y,7|3,z,7|", "a,b,c|2,y,7|3,z,7|", "a,b,c|2,y,7|3,z,7|9,x,4|"),
+            ("a,b|1.1,p|1.10,p|", "a,b|1.10,p|1.1,p|", "a,b|1.1,p|1.10,q|"),
+        )
+    )
+    return merged_as_written("t.csv", [table.replace("|", "\n") for table in tables])
+
+
 FAMILIES: dict[str, tuple[Family, int]] = {
-    "cells by an evident key": (_cells, 15),
-    "columns by an evident key": (_columns, 80),
+    "cells without a key": (_cells, 15),
+    "columns without a key": (_columns, 80),
     "columns beside an open conflict": (_columns_beside_a_conflict, 15),
-    "candidates for an evident key": (_candidates, 1),
+    "columns that may identify a row": (_candidates, 1),
     "keys that are used again": (partial(_beside_an_edit, _replace_strings), 15),
     "strings that pass to another row": (partial(_beside_an_edit, _pass_a_string), 15),
     "ragged rows": (partial(_beside_an_edit, _slip), 15),
     "tables without a header": (_without_header, 50),
-    "rules against an evident key": (_with_rules, 15),
+    "rules that keep rows whole": (_with_rules, 15),
     "moved and rewritten rows": (_moved_and_rewritten_row, 15),
     "other quotes beside other columns": (_other_quotes, 15),
     "tables that a program has rewritten": (_rewritten_by_a_program, 30),
     "renumbered rows": (_renumbered_rows, 30),
     "replaced columns": (_replaced_column, 40),
     "doubtful columns": (_doubtful_columns, 30),
+    "cells at risk": (_cells_at_risk, 60),
 }
 """Each family, with its number of merges."""

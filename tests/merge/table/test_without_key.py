@@ -1,4 +1,4 @@
-"""An evident key settles conflicts of cells and columns, if no check objects. `|` ends a line."""
+"""Cells and columns merge without a declared key, if no check objects. `|` ends a line."""
 
 from __future__ import annotations
 
@@ -23,6 +23,10 @@ def text_of(content: bytes) -> str:
     return content.decode().replace("\n", "|")
 
 
+def one_row(start: str, *last_rows: str) -> tuple[str, ...]:
+    return tuple(f"{start}{row}|" for row in last_rows)
+
+
 CLEAN = {
     "cells": (BASE, BASE.replace("elm", "Elm"), EDITED, EDITED.replace("elm", "Elm")),
     "new column": (BASE, WIDE, EDITED + "3,oak,1|", WIDE.replace("5", "7") + "3,oak,1,|"),
@@ -30,6 +34,30 @@ CLEAN = {
     "renamed column": (BASE, BASE.replace(",n|", ",qty|"), EDITED, EDITED.replace(",n|", ",qty|")),
     "second column": tuple(
         f"kind,id,n|x,a,1|{row}|" for row in ("x,b,2", "x,b,3", "y,b,2", "y,b,3")
+    ),
+    "repeated rows": one_row("id,m,n|a,1,1|a,1,1|", "b,2,2", "b,3,2", "b,2,3", "b,3,3"),
+    "dates": one_row("day,m,n|1/5,1,1|", "1/6,1,1", "1/6,2,1", "1/6,1,2", "1/6,2,2"),
+    "measurements": one_row("kg,m,n|1.5,1,1|", "2.5,1,1", "2.5,2,1", "2.5,1,2", "2.5,2,2"),
+    "no header, and two edits of the first row": tuple(
+        f"wren,{cells},7|rook,1,2,9|kite,2,6,1|" for cells in ("6,3", "6,1", "9,3", "9,1")
+    ),
+    "no header, and a column that seems replaced": (
+        "wren,6,5,8|rook,8,9,9|kite,5,9,2|",
+        "wren,6,5,4|rook,8,9,1|kite,5,9,2|",
+        "wren,6,5,8|rook,4,9,9|kite,5,9,2|",
+        "wren,6,5,4|rook,4,9,1|kite,5,9,2|",
+    ),
+    "a deleted row that pandas has sorted and respelled": (
+        "sku,price,stock|K1,2.50,40|K2,9.00,|K3,1.20,7|",
+        ",sku,price,stock|2,K3,1.2,7.0|0,K1,2.5,40.0|1,K2,9.0,|",
+        "sku,price,stock|K1,2.50,40|K2,9.00,|",
+        ",sku,price,stock|0,K1,2.5,40.0|1,K2,9.0,|",
+    ),
+    "a deleted row whose id has lost its zeros": (
+        "sku,price|11,2.5|22,9.5|03,1.20|",
+        ",sku,price|2,3,1.2|0,11,2.5|1,22,9.5|",
+        "sku,price|11,2.5|22,9.5|",
+        ",sku,price|0,11,2.5|1,22,9.5|",
     ),
 }
 
@@ -44,9 +72,6 @@ def test_changes_of_different_cells_merge(name: str) -> None:
 DOUBTFUL = {
     "one cell": ("id,n|a,1|", "b,2|", "b,3|", "b,4|"),
     "a new key": ("id,m,n|a,1,1|", "b,1,1|", "c,1,1|", "b,1,2|"),
-    "no key": ("id,m,n|a,1,1|a,1,1|", "b,2,2|", "b,3,2|", "b,2,3|"),
-    "dates": ("day,m,n|1/5,1,1|", "1/6,1,1|", "1/6,2,1|", "1/6,1,2|"),
-    "measurements": ("kg,m,n|1.5,1,1|", "2.5,1,1|", "2.5,2,1|", "2.5,1,2|"),
     "blank row": ("id,m,n|a,1,1|", ",,|b,2,2|", ",|b,3,2|", ",,,|b,2,3|b,2,3|"),
     "one id twice": ("", BASE, WIDE + "3,oak,1,A|", BASE + "3,fir,2|"),
     "renumbered": ("n,is,to|", "1,new,dig|2,new,pour|", "1,new,pour|", "1,done,dig|2,new,pour|"),
@@ -69,7 +94,7 @@ def test_a_doubtful_merge_stays_a_conflict(name: str) -> None:
 LEAGUE = "rank,points,team,note|1,9,red,|2,8,blue,|"
 USERS = "id,name,mail,role|1,ann,a@x,user|2,bob,b@x,user|"
 COUNTS = "wren,1,yes,3|rook,7,yes,3|"
-CONTRADICTED = {
+MISLEADING = {
     "a new ranking": (
         LEAGUE,
         "rank,points,team,note|1,11,blue,|2,10,red,|",
@@ -105,16 +130,6 @@ CONTRADICTED = {
         "wren,1,4,2|rook,1,1,1|kite,1,1,1|",
         "wren,3,1,2|rook,1,9,1|kite,1,1,1|",
     ),
-    "no header, no repeated value, and two edits of the first row": (
-        "wren,6,3,7|rook,1,2,9|kite,2,6,1|",
-        "wren,6,1,7|rook,1,2,9|kite,2,6,1|",
-        "wren,9,3,7|rook,1,2,9|kite,2,6,1|",
-    ),
-    "no header, no repeated value, and a column that seems replaced": (
-        "wren,6,5,8|rook,8,9,9|kite,5,9,2|",
-        "wren,6,5,4|rook,8,9,1|kite,5,9,2|",
-        "wren,6,5,8|rook,4,9,9|kite,5,9,2|",
-    ),
     "no header, and a repeated cell": (
         "wren,0,0|rook,0,0|",
         "wren,1,0|rook,0,0|",
@@ -139,9 +154,9 @@ CONTRADICTED = {
 }
 
 
-@pytest.mark.parametrize("name", CONTRADICTED)
-def test_you_are_asked_if_a_row_or_the_header_contradicts_the_key(name: str) -> None:
-    assert merge(*CONTRADICTED[name]).conflicts
+@pytest.mark.parametrize("name", MISLEADING)
+def test_you_are_asked_if_a_row_or_the_header_may_not_be_what_it_seems(name: str) -> None:
+    assert merge(*MISLEADING[name]).conflicts
 
 
 @pytest.mark.parametrize("new", ["Bob,b@x", "bob,bob@x"])
@@ -173,7 +188,7 @@ def test_a_disputed_cell_leaves_the_other_rows_and_the_new_column_merged() -> No
 
 
 @pytest.mark.parametrize("new_column", ["", ",bin"])
-def test_a_row_that_was_moved_and_mostly_edited_is_known_by_its_key(new_column: str) -> None:
+def test_a_row_that_was_moved_and_mostly_edited_is_known_by_its_name(new_column: str) -> None:
     elm, oak = "red,low,dry,10,elm|", "red,low,wet,20,oak|"
     base = f"a,b,c,n,tree|red,low,dry,20,ash|{elm}{oak}"
     ours = f"a,b,c,n,tree|{elm}{oak}blue,high,wet,20,ash|"
@@ -194,16 +209,6 @@ def test_other_quotes_beside_other_columns_are_no_edit_of_a_deleted_row() -> Non
 ORDERS = "no,day,order,paid|1,1/10,00507,no|2,1/10,00311,no|3,1/10,00942,no|"
 FLAGS = "id,name,newsletter|1,Ann,0|2,Bob,0|3,Cy,1|4,Dee,0|5,Eve,0|"
 SAVED_BY_PANDAS = {
-    "a deleted row is sorted and rewritten": (
-        "sku,price,stock|K1,2.50,40|K2,9.00,|K3,1.20,7|",
-        ",sku,price,stock|2,K3,1.2,7.0|0,K1,2.5,40.0|1,K2,9.0,|",
-        "sku,price,stock|K1,2.50,40|K2,9.00,|",
-    ),
-    "a deleted row loses the zeros of its key": (
-        "sku,price|11,2.5|22,9.5|03,1.20|",
-        ",sku,price|2,3,1.2|0,11,2.5|1,22,9.5|",
-        "sku,price|11,2.5|22,9.5|",
-    ),
     "sorted rows are numbered anew": (
         ORDERS,
         "no,day,order,paid|1,1/10,311,no|2,1/10,507,no|3,1/10,942,no|",
@@ -223,7 +228,7 @@ SAVED_BY_PANDAS = {
 
 
 @pytest.mark.parametrize("name", SAVED_BY_PANDAS)
-def test_a_table_that_a_program_has_rewritten_does_not_mislead_the_key(name: str) -> None:
+def test_a_table_that_a_program_has_rewritten_does_not_mislead_the_merge(name: str) -> None:
     assert not merge(*SAVED_BY_PANDAS[name]).is_clean
 
 

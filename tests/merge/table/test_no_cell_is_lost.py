@@ -1,0 +1,206 @@
+"""A clean merge of a table loses no cell, and puts none into another row or column.
+
+Each example shows a sign that makes us ask, beside a change without that sign, which merges.
+In these tables, `|` ends a line.
+"""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+import pytest
+
+from pyvcs.merge import Merged, merge_file
+
+
+def merge(*versions: str, key: str | None = None) -> Merged[bytes]:
+    base, ours, theirs = (text.replace("|", "\n").encode() for text in versions)
+    rules = {"": {"identity": key}} if key else None
+    merged = merge_file("a.csv", base=base, ours=ours, theirs=theirs, rules=rules)
+    mirrored = merge_file("a.csv", base=base, ours=theirs, theirs=ours, rules=rules)
+    assert merged.take("ours") == mirrored.take("theirs")
+    return merged
+
+
+def text_of(content: bytes) -> str:
+    return content.decode().replace("\n", "|")
+
+
+class Example(NamedTuple):
+    """`ours` conflicts with the `risky` change, and merges with the `harmless` one."""
+
+    base: str
+    ours: str
+    risky: str
+    harmless: str
+    merged: str
+
+
+BIRDS = "bird,wood|wren,oak|rook,elm|kite,ash|"
+RINGED = "bird,wood,ring|wren,oak,R1|rook,elm,R2|kite,ash,R3|"
+LOANS = "no,reader,days,back|41,Ida,14,no|42,Max,7,no|43,Zoe,21,no|"
+SEEDS = "genus,species,bed|Vicia,faba,A|Beta,alba,B|"
+FEES = "club,fee,unit|chess,5,CHF|choir,8,CHF|"
+FLAGS = "who,mail|" + "".join(f"user{n},{int(n == 3)}|" for n in range(10))
+TALLY = "id,vote|1,yes|2,yes|3,no|"
+
+EXAMPLES = {
+    "rewritten rows against a new column": Example(
+        BIRDS,
+        ours=RINGED,
+        risky="bird,wood|wren,oak|ROOK,ELM|kite,ash|",
+        harmless="bird,wood|wren,oak|kite,ash|",
+        merged="bird,wood,ring|wren,oak,R1|kite,ash,R3|",
+    ),
+    "a rewritten and moved row against a new column": Example(
+        BIRDS,
+        ours=RINGED,
+        risky="bird,wood|rook,elm|kite,ash|WREN,OAK|",
+        harmless="bird,wood|rook,elm|kite,ash|wren,oak|",
+        merged="bird,wood,ring|rook,elm,R2|kite,ash,R3|wren,oak,R1|",
+    ),
+    "rewritten rows against a dropped column": Example(
+        RINGED,
+        ours=BIRDS,
+        risky="bird,wood,ring|WREN,OAK,r1|ROOK,ELM,r2|KITE,ASH,r3|",
+        harmless="bird,wood,ring|rook,elm,R2|kite,ash,R3|swift,yew,R4|",
+        merged="bird,wood|rook,elm|kite,ash|swift,yew|",
+    ),
+    "the next loan looks like a closed one": Example(
+        LOANS,
+        ours=LOANS.replace("14,no", "14,yes"),
+        risky=LOANS.replace("41,Ida,14,no|", "") + "44,Ida,14,no|",
+        harmless=LOANS.replace("Ida,14", "Ida,28"),
+        merged=LOANS.replace("14,no", "28,yes"),
+    ),
+    "a dropped column was joined with another": Example(
+        SEEDS,
+        ours=SEEDS + "Zea,mays,C|",
+        risky="genus,bed|Vicia faba,A|Beta alba,B|",
+        harmless="genus,bed|Vicia,A|Beta,B|",
+        merged="genus,bed|Vicia,A|Beta,B|Zea,C|",
+    ),
+    "a dropped column had only one value": Example(
+        FEES,
+        ours="club,fee|chess,5|choir,8|",
+        risky=FEES + "judo,9,EUR|",
+        harmless=FEES + "judo,9,CHF|",
+        merged="club,fee|chess,5|choir,8|judo,9|",
+    ),
+    "a renamed column has other values": Example(
+        FLAGS,
+        ours=FLAGS.replace("user0,0", "user0,1"),
+        risky=FLAGS.replace("mail", "admin").replace("user3,1", "user3,0").replace("8,0", "8,1"),
+        harmless=FLAGS.replace("mail", "news"),
+        merged=FLAGS.replace("mail", "news").replace("user0,0", "user0,1"),
+    ),
+    "only a dropped column told two rows apart": Example(
+        TALLY,
+        ours="vote,by|yes,x|yes,y|no,z|",
+        risky="id,vote|2,yes|3,no|",
+        harmless="id,vote|1,yes|2,yes|",
+        merged="vote,by|yes,x|yes,y|",
+    ),
+    "columns with one name have moved": Example(
+        "box,len,unit,load,unit|a,3,m,4,t|b,5,m,6,t|",
+        ours="box,len,unit,load,unit|a,3,m,4,t|b,5,m,6,t|c,7,ft,8,kg|",
+        risky="box,load,unit,len,unit|a,4,t,3,m|b,6,t,5,m|",
+        harmless="box,size,unit,load,unit|a,3,m,4,t|b,5,m,6,t|",
+        merged="box,size,unit,load,unit|a,3,m,4,t|b,5,m,6,t|c,7,ft,8,kg|",
+    ),
+    "lines end with a carriage return": Example(
+        BIRDS,
+        ours=RINGED,
+        risky="bird,wood,age\rwren,oak,1\rrook,elm,2\rkite,ash,3",
+        harmless="bird,wood,age|wren,oak,1|rook,elm,2|kite,ash,3|",
+        merged="bird,wood,age,ring|wren,oak,1,R1|rook,elm,2,R2|kite,ash,3,R3|",
+    ),
+}
+
+
+@pytest.mark.parametrize("name", EXAMPLES)
+def test_you_are_asked_if_a_cell_is_at_risk_and_only_then(name: str) -> None:
+    base, ours, risky, harmless, merged = EXAMPLES[name]
+    assert not merge(base, ours, risky).is_clean
+    assert text_of(merge(base, ours, harmless).value) == merged
+
+
+def test_a_line_feed_in_a_cell_does_not_hide_that_lines_end_with_a_carriage_return() -> None:
+    assert not merge(BIRDS, RINGED, 'bird,wood,age\rwren,oak,1\rrook,elm,"2|or 3"\r').is_clean
+
+
+def test_new_keys_for_all_rows_do_not_empty_a_new_column() -> None:
+    assert not merge(
+        BIRDS, RINGED, "bird,wood|b-wren,oak|b-rook,elm|b-kite,ash|", key="bird"
+    ).is_clean
+
+
+@pytest.mark.parametrize(
+    ("narrow", "wide"),
+    [
+        ("Cup,,", "Cup,,,"),
+        (",Cup,", ",Cup,,"),
+        ("Cup,May,June", "Cup,May,June,"),
+        ("Cup,May,May", "Cup,May,May,May"),
+        ("Cup,,", "Cup,,,draft"),
+    ],
+)
+@pytest.mark.parametrize("grows", [True, False])
+def test_columns_below_a_title_do_not_match_by_position(
+    narrow: str, wide: str, grows: bool
+) -> None:
+    narrow += "|team,won,lost|owls,3,3|bees,4,4|"
+    wide += "|team,tied,won,lost|owls,3,3,3|bees,4,4,4|"
+    base, ours = (narrow, wide) if grows else (wide, narrow)
+    assert not merge(base, ours, base.replace("bees,4", "bees,9")).is_clean
+
+
+def test_the_index_of_pandas_needs_no_name() -> None:
+    base, ours = ",bird,n|0,wren,4|1,rook,5|", ",bird,n,ring|0,wren,4,A|1,rook,5,B|"
+    assert text_of(merge(base, ours, base.replace("5", "7")).value) == ours.replace("5", "7")
+
+
+def test_zeros_tell_rows_apart_unless_a_side_has_respelled_their_column() -> None:
+    base = "step,done|2.1,no|2.5,no|2.10,no|"
+    backwards = "step,done|2.10,no|2.5,no|2.1,no|"
+    ticked = merge(base, backwards, base.replace("2.10,no", "2.10,yes"))
+    assert text_of(ticked.value) == backwards.replace("2.10,no", "2.10,yes")
+    appended = merge(base, base + "3.1,no|", base + "3.10,no|")
+    assert sorted(text_of(appended.value).split("|")[4:-1]) == ["3.1,no", "3.10,no"]
+
+
+def test_a_far_row_with_the_name_of_one_that_both_deleted_merges_as_in_git() -> None:
+    top, rest = "day,guest,room|", "2,Max,7|3,Zoe,7|3,Lea,8|"
+    theirs = top + rest + "9,Ida,4|"
+    assert text_of(merge(top + "2,Ida,8|" + rest, top + rest, theirs).value) == theirs
+
+
+@pytest.mark.parametrize(
+    ("before", "after"),
+    [
+        ("doing todo todo", "done todo doing"),
+        ("Ida Max Zoe", "Zoe Max Ida"),
+        ("Ida Max Zoe", "Zoe Ida Max"),
+        ("1/5 1/6 1/7", "1/7 1/6 1/5"),
+    ],
+    ids=["a status passes on", "two owners swap", "all owners change", "two dates swap"],
+)
+def test_a_first_cell_that_passes_to_another_row_does_not_pair_the_two(
+    before: str, after: str
+) -> None:
+    def tasks(firsts: str, hours: int = 1) -> str:
+        return "first,id,task,hours|{},T1,dig,{hours}|{},T2,pour,2|{},T3,dry,3|".format(
+            *firsts.split(), hours=hours
+        )
+
+    merged = merge(tasks(before), tasks(before, hours=6), tasks(after))
+    for side in ("ours", "theirs"):
+        rows = text_of(merged.take(side)).split("|")[1:-1]
+        assert [row.split(",")[1] for row in rows] == ["T1", "T2", "T3"]
+    assert "T1,dig,6" in text_of(merged.take("ours"))
+
+
+def test_a_status_does_not_outweigh_an_id_in_a_table_of_two_columns() -> None:
+    tasks = "status,id|{},T1|todo,T2|{},T3|".format
+    merged = merge(tasks("doing", "todo"), tasks("stuck", "todo"), tasks("done", "doing"))
+    assert text_of(merged.take("ours")) == tasks("stuck", "doing")
