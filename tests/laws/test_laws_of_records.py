@@ -320,6 +320,16 @@ def test_each_format_keeps_each_law(name: str, law: Law) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("name", ["JSON list", "JSON Lines", "CSV", "CSV with a key"])
+@pytest.mark.parametrize(
+    "law", [additions_arrive_without_a_conflict, additions_arrive_around_an_open_conflict]
+)
+def test_additions_to_a_strict_ledger_arrive_if_it_is_appended(name: str, law: Law) -> None:
+    form = FORMATS[name]
+    check(law, replace(form, rule=f'{form.rule}\nstrict = true\norder = "appended"'))
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "law"), EXCEPTIONS)
 def test_each_exception_occurs_and_its_rule_prevents_it(name: str, law: Law) -> None:
     with pytest.raises(AssertionError):
