@@ -47,7 +47,7 @@ def may_merge_neighbours(rules: FileRules) -> bool:
 
 
 def rival_rows(matching: MatchedRows, rules: FileRules) -> set[Hashable]:
-    """Return the new rows that the rules don't let a merge simply keep. Merge their order first.
+    """Return the rows that the rules don't let a merge simply keep. Merge their order first.
 
     Raises InvalidDocument if the rules ask about the order of old rows, which only lines can show.
     """
@@ -58,7 +58,10 @@ def rival_rows(matching: MatchedRows, rules: FileRules) -> set[Hashable]:
         raise InvalidDocument("both sides moved rows")
     if not _has_declared_order(rules):
         return matching.in_guessed_order
-    return rival_replacements(matching.tables) if rules.has_strict_rule else set()
+    rivals = rival_replacements(matching.tables) if rules.has_strict_rule else set()
+    # The conflict also shows the row that they may both replace.
+    base, ours, theirs = matching.tables
+    return rivals and rivals | set(base).difference(ours, theirs)
 
 
 def _has_declared_order(rules: FileRules) -> bool:

@@ -90,9 +90,9 @@ def _lines_merge(texts: Versions[bytes]) -> bool:
 
 
 def _has_rival_rows(files: _Files, key: Sequence[str]) -> bool:
-    """Return whether a conflict is about several new rows. A split by key would make it several."""
+    """Return whether a conflict is about several rows. A split by key would make it several."""
     return any(
-        not hunk.base and not is_about_one_row(hunk, KeyedTable(header_of(file), key))
+        not is_about_one_row(hunk, KeyedTable(header_of(file), key))
         for version in files
         for file in version
         for hunk in file.hunks

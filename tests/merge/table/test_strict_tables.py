@@ -71,7 +71,9 @@ def test_a_declared_order_accepts_additions_but_no_two_replacements(
     result = merged(BILLS + ANNS, BILLS + BOBS, rules)
     assert (result.value, result.assumed, result.warnings) == (table(BILLS + ANNS + BOBS), (), ())
     rest = BILLS.removesuffix(" p3,90,cy")
-    assert len(merged(rest + ANNS, rest + BOBS, rules).conflicts) == 1
+    replaced = merged(rest + ANNS, rest + BOBS, rules)
+    assert [conflict.base for conflict in replaced.conflicts] == [b"p3,90,cy\n"]
+    assert replaced.take("ours") == table(rest + ANNS)
 
 
 def test_a_declared_order_does_not_stop_cells_from_merging() -> None:

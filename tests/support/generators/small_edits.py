@@ -59,8 +59,8 @@ def _edited(
         new = _record(random, random.choice(unused))
         match random.choice(changes):
             case "edit":
-                change = random.choice([{"size": random.randint(4, 9)}, {"owner": writer}])
-                records[index] = records[index] | change
+                edits: list[Record] = [{"size": random.randint(4, 9)}, {"owner": writer}]
+                records[index] = records[index] | random.choice(edits)
             case "add":
                 records.insert(index + 1, new)
             case "replace":
