@@ -119,7 +119,7 @@ EXAMPLES = {
     "a renamed key": Example(
         "a.yaml",
         ("x:|  a: 1|  b: 2|  c: 3", "y:|  a: 1|  b: 2|  c: 3", "x:|  a: 1|  b: 2|  c: 4"),
-        Assumption("merged-by-lines", "/x"),
+        Assumption("merged-by-lines", ""),
     ),
     "two new rows": Example(
         "a.csv", NEW_ROWS, Assumption("order-of-new-rows", row=4), (APPENDED, FREE), (ORDERED,)

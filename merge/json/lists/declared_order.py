@@ -21,7 +21,7 @@ from pyvcs.merge.sequence.merge_order import MergedOrder, has_three_orders, riva
 def settle_appended(
     order: MergedOrder[Hashable], rule: ValueRule, naming: ItemNames
 ) -> SettledOrder:
-    """Settle the order of an `appended` list, and note the stretches that the rule doesn't cover."""
+    """Settle the order of an `appended` list, and note what the rule doesn't cover."""
     index_of = {name: index for index, name in enumerate(order.items)} if order.conflicts else {}
     conflicts = []
     added: set[Hashable] = set()
