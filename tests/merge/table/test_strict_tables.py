@@ -105,6 +105,7 @@ def test_the_one_conflict_outlasts_a_further_pull(
         ann.commit("go on", {"bills.csv": table(old + ANNS + more)})
         bob.run("sync", "--pull", check=False)
     assert len(json.loads(bob.run("conflicts", "--json", check=False).out)) == 1
+    assert "--both" in bob.run("conflicts", check=False).out
     bob.run("resolve", option, "bills.csv")
     expected = old + "".join(rows) + (more if ANNS in rows else "")
     assert sorted(bob.read("bills.csv").split()) == sorted(expected.split())
