@@ -60,7 +60,7 @@ class Assumption:
     >>> from pyvcs.merge import merge_json
     >>> merged = merge_json(base=["log"], ours=["log", "deny"], theirs=["log", "allow"])
     >>> merged.value, [(each.kind, each.pointer) for each in merged.assumed]
-    (['log', 'allow', 'deny'], [('order-of-new-items', '/1')])
+    (['log', 'deny', 'allow'], [('order-of-new-items', '/1')])
     """
 
     kind: AssumptionKind

@@ -6,6 +6,7 @@ read the documentation should be able to open the file there, and see whether th
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Sequence
 
 from pyvcs.merge.assumptions import Assumption, AssumptionKind
@@ -45,6 +46,8 @@ _SENTENCES: dict[AssumptionKind, str] = {
 """The kinds that people are told, the riskiest first. The others are too common to print."""
 
 _MAX_PLACES = 2
+_CONTROL = re.compile(r"[\x00-\x1f\x7f-\x9f\ud800-\udfff]")
+"""A key with one of these could forge a line of a log, or be impossible to encode."""
 
 
 def worth_saying(assumed: Iterable[Assumption]) -> list[Assumption]:
@@ -60,9 +63,10 @@ def assumption_sentence(assumption: Assumption) -> str:
 def assumed_line(assumed: Iterable[Assumption]) -> str:
     """Summarize the assumptions in one file by the riskiest. Return "" if none is worth saying.
 
-    >>> assumed_line(Assumption("independent-cells", row=row) for row in (2, 5, 9)).split("; ")
-    ['the two sides changed different cells of row 2 and row 5',
-     'assumed that the changes fit together (and 1 more assumption in this file)']
+    >>> line = assumed_line(Assumption("independent-cells", row=row) for row in (2, 5, 9))
+    >>> print(line.replace("; ", ";\\n"))
+    the two sides changed different cells of row 2 and row 5;
+    assumed that the changes fit together (and 1 more assumption in this file)
     """
     said = worth_saying(assumed)
     if not said:
@@ -81,11 +85,11 @@ def _sentence(of_one_kind: Sequence[Assumption]) -> str:
 
 
 def _place(assumption: Assumption) -> str:
-    """Return a place such as `/rules/1` or `column 'price' of row 3`, safe for a terminal."""
+    """Return a place such as `/rules/1` or `column 'price' of row 3`, on one line."""
     parts = []
     if assumption.column is not None:
         parts.append(f"column {assumption.column!r}")
     if assumption.row is not None:
         parts.append(f"row {assumption.row}")
     place = " of ".join(parts) or assumption.pointer or "the top level"
-    return place if place.isprintable() else ascii(place)
+    return ascii(place) if _CONTROL.search(place) else place

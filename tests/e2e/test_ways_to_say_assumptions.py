@@ -10,6 +10,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, get_args
+from unittest.mock import patch
 
 import pytest
 
@@ -370,6 +371,20 @@ def test_a_running_watcher_logs_each_merge_and_notifies_of_none(tmp_path: Path) 
         watcher.wait()
     assert log.read_text().count(line) == 2
     assert not (tmp_path / "notified").exists()
+
+
+def test_a_key_cannot_forge_a_line(tmp_path: Path) -> None:
+    texts = (text.replace("rules", "a\\nb") for text in (WALL.base, WALL.ours, WALL.theirs))
+    case = Case(WALL.name, next(texts), next(texts), next(texts), r"'/a\nb/1'")
+    check_says_once(WAYS["merge"](Team.at_work(tmp_path, case)), case)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("way", ["merge", "pull", "sync", "sync without stops", "watch"])
+def test_saying_it_takes_no_second_merge(tmp_path: Path, way: str) -> None:
+    team = Team.at_work(tmp_path, WALL)
+    with patch("pyvcs.queries.assumed._merge_again", side_effect=AssertionError):
+        check_says_once(WAYS[way](team), WALL)
 
 
 JSON_COMMANDS = {
