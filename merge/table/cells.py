@@ -84,7 +84,7 @@ class RowsAndColumns(MatchedRows):
         return set() if may_be_rewritten else self._filled
 
     @cached_property
-    def _may_need_a_guess(self) -> set[Hashable]:
+    def _may_need_an_assumption(self) -> set[Hashable]:
         """The rows that the sides changed in different ways, and new ones that lose a column."""
         base, ours, theirs = self._as_written
         names = {n for n, row in base.items() if row != ours.get(n) != theirs.get(n) != row}
@@ -95,8 +95,8 @@ class RowsAndColumns(MatchedRows):
         return names
 
     def assumed_about(self, name: Hashable, /) -> Iterator[Assumption]:
-        """Yield a guess for each new value that the row loses, and one if it mixes both sides."""
-        if name not in self._may_need_a_guess:
+        """Yield an assumption for each new value that the row loses, and one if it mixes sides."""
+        if name not in self._may_need_an_assumption:
             return
         rows = self.as_written(name)
         merged, disputed = self.merged(name)
@@ -114,7 +114,7 @@ class RowsAndColumns(MatchedRows):
             yield Assumption("independent-cells")
 
     def assumed_about_header(self) -> Iterator[Assumption]:
-        """Yield a guess if each side changed a cell of the first row that the other kept."""
+        """Yield an assumption if each side changed a cell of the first row that the other kept."""
         old, *heads = (table.cells(table.header) for table in self.sources)
         ours, theirs = (
             {c for c in old.keys() & new.keys() if not is_respelled(old[c], new[c])}

@@ -25,7 +25,7 @@ class MatchedRows:
         self.cells = cache(dialect.cells)
         self.doubtful: set[Hashable] = set()
         """The rows that are in conflict even if only one side has changed them."""
-        self.in_guessed_order: set[Hashable] = set()
+        self.in_assumed_order: set[Hashable] = set()
         """The rows that both sides added at one position, once their order has been merged."""
 
     def row(self, name: Hashable) -> Versions[bytes]:
@@ -41,11 +41,11 @@ class MatchedRows:
         return theirs if ours == base else ours, ours if theirs == base else theirs
 
     def assumed_about(self, _name: Hashable, /) -> Iterator[Assumption]:
-        """Yield the guesses on which the merged cells of a row rely. Whole rows need none."""
+        """Yield the assumptions on which the merged cells of a row rely. Whole rows need none."""
         yield from ()
 
     def assumed_about_header(self) -> Iterator[Assumption]:
-        """Yield a guess if the header mixes both sides. In some tables, it is a row of data."""
+        """Yield an assumption if the header mixes both sides. It may be a row of data."""
         yield from ()
 
     def written(self, side: NamedRows) -> NamedRows:

@@ -22,16 +22,16 @@ from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.result import Chunk, ChunkKind
 from pyvcs.merge.sequence.diff3 import diff3_despite_moves
+from pyvcs.merge.table.assumed import (
+    is_cautious,
+    may_merge_neighbours,
+    numbered_assumptions,
+    rival_rows,
+)
 from pyvcs.merge.table.balance import breaks_a_balance
 from pyvcs.merge.table.by_content import RowsByContent
 from pyvcs.merge.table.by_key import RowsByKey
 from pyvcs.merge.table.dialect import dialect_of, read_rows
-from pyvcs.merge.table.guesses import (
-    is_cautious,
-    may_merge_neighbours,
-    numbered_guesses,
-    rival_rows,
-)
 from pyvcs.merge.table.matched_rows import MatchedRows
 from pyvcs.merge.table.moved_rows import spread_conflicts
 from pyvcs.merge.table.row_checks import shifts_a_grid
@@ -55,12 +55,12 @@ def merge_table(
     order = order_and_check(matching)
     rivals = rival_rows(matching, rules)
     if assumed is not None:
-        assumed += dict.fromkeys(numbered_guesses(matching, order, rules))
+        assumed += dict.fromkeys(numbered_assumptions(matching, order, rules))
     return _as_lines(_chunks(matching, order, rivals), texts)
 
 
 def match_by_key(texts: Versions[bytes], key: Sequence[str], rules: FileRules) -> RowsByKey:
-    """Match rows by a declared key. Under `strict`, each row that needs a guess is in conflict."""
+    """Match rows by a declared key. Under `strict`, a row conflicts if it needs an assumption."""
     matching = RowsByKey(texts, key)
     if rules.has_strict_rule:
         losing = {name for name in merge_row_order(matching) if any(matching.assumed_about(name))}
@@ -70,13 +70,13 @@ def match_by_key(texts: Versions[bytes], key: Sequence[str], rules: FileRules) -
     return matching
 
 
-def check_guesses(matching: MatchedRows, rules: FileRules) -> None:
-    """Raise InvalidDocument if merging each row by itself takes a guess that the rules forbid."""
+def check_assumptions(matching: MatchedRows, rules: FileRules) -> None:
+    """Raise InvalidDocument if the rules forbid what a merge of single rows would assume."""
     if is_cautious(rules):
         order = merge_row_order(matching)
-        has_guesses = rules.has_strict_rule and any(numbered_guesses(matching, order, rules))
-        if has_guesses or rival_rows(matching, rules):
-            raise InvalidDocument("the rules forbid a guess")
+        assumed = numbered_assumptions(matching, order, rules)
+        if (rules.has_strict_rule and any(assumed)) or rival_rows(matching, rules):
+            raise InvalidDocument("the rules forbid an assumption")
 
 
 def merge_without_key(
@@ -88,7 +88,7 @@ def merge_without_key(
     r"""Merge a table that has no declared key: by rows, or if that isn't safe, by lines.
 
     `style` is that of the markers, which decides how finely a conflict of lines can be split.
-    Guesses are added to `assumed`. If the rules forbid one, the lines stay in conflict.
+    Assumptions are added to `assumed`. If the rules forbid one, the lines stay in conflict.
 
     >>> old = b"id,name\n1,ash\n"
     >>> texts = Versions(base=old, ours=old + b"3,oak\n", theirs=old + b"2,elm\n")
@@ -103,7 +103,7 @@ def merge_without_key(
     if not by_lines.is_clean and may_merge_neighbours(rules):
         with suppress(InvalidDocument):
             matching = match_without_key(texts, dialect, rules)
-            check_guesses(matching, rules)
+            check_assumptions(matching, rules)
             return merge_table(matching, texts, rules, assumed)
     rows = read_rows(texts, dialect)
     if rows is None:

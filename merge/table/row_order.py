@@ -86,7 +86,7 @@ def _joined(matching: MatchedRows, above: Hashable, ours: _Names, theirs: _Names
 
     united = merge_order(base=[], ours=ours, theirs=theirs, kept=depths, ranks=(rank, rank))
     for conflict in united.conflicts:
-        matching.in_guessed_order.update(conflict.ours, conflict.theirs)
+        matching.in_assumed_order.update(conflict.ours, conflict.theirs)
     return sorted(united.items, key=depths.__getitem__, reverse=True)
 
 

@@ -54,7 +54,7 @@ def test_recording_an_assumption_changes_no_result(name: str, random: Random) ->
     recorded = case.merge()
     with (
         patch("pyvcs.merge.json.value_merge.ValueMerge.record_assumed"),
-        patch("pyvcs.merge.table.merge_table.numbered_guesses", return_value=()),
+        patch("pyvcs.merge.table.merge_table.numbered_assumptions", return_value=()),
     ):
         silent = case.merge()
     assert (silent.shown, silent.conflicts) == (recorded.shown, recorded.conflicts), case

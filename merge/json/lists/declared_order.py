@@ -1,4 +1,4 @@
-"""Find the guesses that remain in a list whose order is `appended`, `free` or `sorted`.
+"""Find the assumptions that remain in a list whose order is `appended`, `free` or `sorted`.
 
 Idea.        Such a rule says that the additions of both sides may all stay. It doesn't say that two
              replacements of one item may, nor which of two moves of an item wins. The merge records
@@ -36,7 +36,7 @@ def settle_appended(
             conflicts.append(run)
         elif orders_differ(ours, theirs):
             (moved if is_moved else added).add(order.items[min(*ours, *theirs)])
-    return SettledOrder(MergedOrder(order.items, tuple(conflicts)), guessed=added, moved=moved)
+    return SettledOrder(MergedOrder(order.items, tuple(conflicts)), assumed=added, moved=moved)
 
 
 def with_replacements_checked(merge: ValueMerge, path: Path, naming: ItemNames) -> ItemNames:

@@ -35,13 +35,13 @@ _Run: TypeAlias = OrderConflict[Hashable]
 class SettledOrder(NamedTuple):
     """An order with the conflicts that remain, and the names of the new items that look alike.
 
-    `guessed` has the first item of each stretch whose order was open, and is now settled.
+    `assumed` has the first item of each stretch whose order was open, and is now settled.
     `moved` has it instead if the sides moved the items of that stretch in different ways.
     """
 
     order: MergedOrder[Hashable]
     lookalikes: frozenset[Hashable] = frozenset()
-    guessed: Collection[Hashable] = ()
+    assumed: Collection[Hashable] = ()
     moved: Collection[Hashable] = ()
 
 
@@ -89,7 +89,7 @@ def settle_order(
     names = list(order.items)
     conflicts = []
     lookalikes: set[Hashable] = set()
-    guessed = set()
+    assumed = set()
     for run in order.conflicts:
         if _needs_a_person(run, additions, rule, kept=index_of, has_free_moves=has_free_moves):
             conflicts.append(run)
@@ -101,8 +101,8 @@ def settle_order(
         if not run.base:  # A record that moved, or replaced another one, keeps its place.
             _sort_like_neighbours(names, indices, versions)
         if orders_differ(ours, theirs):
-            guessed.add(names[indices[0]])
-    return SettledOrder(MergedOrder(tuple(names), tuple(conflicts)), frozenset(lookalikes), guessed)
+            assumed.add(names[indices[0]])
+    return SettledOrder(MergedOrder(tuple(names), tuple(conflicts)), frozenset(lookalikes), assumed)
 
 
 class _Additions:

@@ -52,7 +52,7 @@ class Matching:
             for names, items in zip(naming.names, lists, strict=True)
         ]
         settled = _order(self.versions, rule, naming)
-        self.order, self.lookalikes, self.guessed_orders, self._guessed_moves = settled
+        self.order, self.lookalikes, self.assumed_orders, self._assumed_moves = settled
 
     def item(self, name: Hashable) -> Triple:
         """Return the versions of an item."""
@@ -64,10 +64,10 @@ class Matching:
         return [self.item(name) for name in self.order.items]
 
     def assumed_about(self, name: Hashable) -> Iterator[AssumptionKind]:
-        """Yield the guesses on which the position and the merged value of an item rely."""
-        if name in self.guessed_orders:
+        """Yield the assumptions on which the position and the merged value of an item rely."""
+        if name in self.assumed_orders:
             yield "order-of-new-items"
-        if name in self._guessed_moves:
+        if name in self._assumed_moves:
             yield "moved-items"
         if name in self.naming.guessed and all_differ(*self.item(name)):
             yield "same-record-by-id" if self._has_own_id(name) else "same-record-by-values"

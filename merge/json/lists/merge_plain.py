@@ -50,7 +50,7 @@ def merge_plain(merge: ValueMerge, path: Path, lists: Lists) -> list[Json] | Non
         return None
     in_conflict = matching.naming.ambiguous
     if naming and naming.has_free_order and not in_conflict:
-        _record_guess(merge, path, matching)
+        _record_assumption(merge, path, matching)
     if _is_source_of_a_cell(merge, path) and (last_lines := _rival_last_lines(matching)):
         return report_disputed(merge, path, matching, in_conflict | last_lines)
     if in_conflict and (added_twice := _added_at_two_positions(matching, merge.keys)):
@@ -137,8 +137,8 @@ def _name_plain(merge: ValueMerge, path: Path, lists: Lists) -> ItemNames | None
     return naming and replace(naming, has_free_order=True, has_free_moves=has_free_moves)
 
 
-def _record_guess(merge: ValueMerge, path: Path, matching: Matching) -> None:
-    """Record a guess if strings merge only by their values, and diff3 would have asked."""
+def _record_assumption(merge: ValueMerge, path: Path, matching: Matching) -> None:
+    """Record an assumption if strings merge only by their values, and diff3 would have asked."""
     base, *sides = versions = comparable(matching.lists, merge.keys)
     naming = name_values(versions, item_by_item=False)
     by_diff3 = _match_plain(matching.lists, naming, merge.rule_at(path), merge.keys)
@@ -147,7 +147,7 @@ def _record_guess(merge: ValueMerge, path: Path, matching: Matching) -> None:
         kept = ([index_of[value] for value in side if value in index_of] for side in sides)
         has_moves = any(indices != sorted(indices) for indices in kept)
         merge.record_assumed("moved-items" if has_moves else "independent-neighbours", path)
-    elif not matching.guessed_orders and not by_diff3.agrees(matching.items()):
+    elif not matching.assumed_orders and not by_diff3.agrees(matching.items()):
         merge.record_assumed("moved-items", path)
 
 

@@ -75,7 +75,7 @@ def report_uncertainty(
 def _relies_on_free_order(matching: Matching, rule: ValueRule, keys: ValueKeys) -> bool:
     """Return whether a strict merge would find another matching, and nothing tells you yet."""
     naming = matching.naming
-    if not naming.has_free_order or matching.guessed_orders:
+    if not naming.has_free_order or matching.assumed_orders:
         return False
     if not naming.may_have_ties and (naming.has_ids or not have_one_length(matching.lists)):
         return False

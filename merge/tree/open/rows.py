@@ -33,6 +33,7 @@ from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.rules.rules import declared_key
 from pyvcs.merge.sequence.diff3 import diff3_despite_moves
 from pyvcs.merge.shown_head import HeadContents, choose_head
+from pyvcs.merge.table.assumed import is_cautious, may_merge_neighbours, numbered_assumptions
 from pyvcs.merge.table.by_key import RowsByKey
 from pyvcs.merge.table.dialect import (
     Cells,
@@ -42,10 +43,9 @@ from pyvcs.merge.table.dialect import (
     unquoted,
     without_ending,
 )
-from pyvcs.merge.table.guesses import is_cautious, may_merge_neighbours, numbered_guesses
 from pyvcs.merge.table.keyed_table import KeyedTable, RowName
 from pyvcs.merge.table.matched_rows import MatchedRows
-from pyvcs.merge.table.merge_table import check_guesses, match_by_key, order_and_check
+from pyvcs.merge.table.merge_table import check_assumptions, match_by_key, order_and_check
 from pyvcs.merge.table.without_key import match_without_key
 from pyvcs.merge.text.lines import LF, merge_setting
 from pyvcs.merge.text.merge_text import diff3_of_lines
@@ -70,7 +70,7 @@ def merge_open_table(
                 return None
             split = Versions(*map(partial(split_by_key, key=key), texts, files))
             by_key = match_by_key(split.map(lambda table: table.text), key, merge.rules)
-            check_guesses(by_key, merge.rules)
+            check_assumptions(by_key, merge.rules)
             files = split.map(lambda table: table.files)
             return _OpenCells(merge, by_key, files, contested).merge(is_ended=is_ended)
         if not (may_merge_neighbours(merge.rules) or _lines_merge(texts)):
@@ -80,7 +80,7 @@ def merge_open_table(
         sides = {side for file in files.base for hunk in file.hunks for side in hunk.contents}
         known = {row for side in sides | contested.lines for row in dialect.rows(side)}
         matching = match_without_key(texts, dialect, merge.rules, known)
-        check_guesses(matching, merge.rules)
+        check_assumptions(matching, merge.rules)
         return _OpenRows(merge, matching, files, contested).merge(is_ended=is_ended)
     return None
 
@@ -130,7 +130,7 @@ class _OpenRows(Generic[_Matching]):
         """Yield what the merge has assumed, except about rows that merge as sides of a conflict."""
         in_result = (name for name, row in self._rows.items() if any(row))
         open_rows = {row for row, name in enumerate(in_result, start=2) if name in self._hunks}
-        assumed = numbered_guesses(self._matching, list(self._rows), self._merge.rules)
+        assumed = numbered_assumptions(self._matching, list(self._rows), self._merge.rules)
         return (each for each in assumed if each.row not in open_rows)
 
     def _named_hunks(

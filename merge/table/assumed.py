@@ -1,7 +1,7 @@
-"""Find where the merge of a table guesses, and where the rules `strict` and `ordered` ask instead.
+"""Find what the merge of a table assumes, and where `strict` and `ordered` ask instead.
 
 Idea.        These rules don't select another algorithm. The rows match and merge as always, and
-             what would have been a guess is then a conflict.
+             what would have been an assumption is then a conflict.
 Invariant.   A table with one of these rules has a conflict wherever it has one without the rule.
 """
 
@@ -17,19 +17,19 @@ from pyvcs.merge.sequence.merge_order import has_three_orders, rival_replacement
 from pyvcs.merge.table.matched_rows import MatchedRows
 
 
-def numbered_guesses(
+def numbered_assumptions(
     matching: MatchedRows, order: Sequence[Hashable], rules: FileRules
 ) -> Iterator[Assumption]:
-    """Yield the guesses with their rows in the result. A stretch in a guessed order counts once."""
-    is_guess = not _has_declared_order(rules) and not is_cautious(rules)
-    unordered = matching.in_guessed_order if is_guess else ()
+    """Yield the assumptions with their rows in the result. A stretch of new rows counts once."""
+    assumes_order = not _has_declared_order(rules) and not is_cautious(rules)
+    unordered = matching.in_assumed_order if assumes_order else ()
     yield from matching.assumed_about_header()
     row, above = 1, None
     for name in order:
         ours, theirs = matching.merged(name)
         row += bool(ours or theirs)
-        for guess in matching.assumed_about(name):
-            yield replace(guess, row=row) if ours else guess
+        for assumption in matching.assumed_about(name):
+            yield replace(assumption, row=row) if ours else assumption
         if ours == theirs and name not in matching.doubtful:
             if name in unordered and above not in unordered:
                 yield Assumption("order-of-new-rows", row=row)
@@ -57,7 +57,7 @@ def rival_rows(matching: MatchedRows, rules: FileRules) -> set[Hashable]:
     if not has_free_moves and has_three_orders(matching.tables):
         raise InvalidDocument("both sides moved rows")
     if not _has_declared_order(rules):
-        return matching.in_guessed_order
+        return matching.in_assumed_order
     rivals = rival_replacements(matching.tables) if rules.has_strict_rule else set()
     # The conflict also shows the row that they may both replace.
     base, ours, theirs = matching.tables
