@@ -35,9 +35,10 @@ class MatchedRows:
 
     def merged(self, name: Hashable) -> tuple[bytes, bytes]:
         """Return the row that you get with our side, and with theirs. They differ in a conflict."""
-        base, ours, theirs = self.row(name)
-        if name in self.doubtful:
+        ours, theirs = self.tables.ours.get(name, b""), self.tables.theirs.get(name, b"")
+        if ours == theirs or name in self.doubtful:
             return ours, theirs
+        base = self.tables.base.get(name, b"")
         return theirs if ours == base else ours, ours if theirs == base else theirs
 
     def assumed_about(self, _name: Hashable, /) -> Iterator[Assumption]:

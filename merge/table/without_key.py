@@ -10,6 +10,7 @@ Not handled. Cells that depend on each other, like a length and a unit.
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Container, Hashable
 from contextlib import suppress
@@ -37,6 +38,8 @@ from pyvcs.merge.text.lines import LF
 from pyvcs.merge.versions import Versions
 
 _Columns: TypeAlias = Versions[list[Column]]
+
+_QUOTE_OR_CR = re.compile(rb'["\r]')
 
 
 def match_without_key(
@@ -114,7 +117,7 @@ class RowsByValues(RowsAndColumns):
         """Return whether no side may have put another row in the place of this one."""
         row = self._shared.row(name)
         if not row.base:
-            return eq(*row.heads)
+            return row.ours == row.theirs
         return all(side.is_clear_about(name) for side in self._sides) and not self._slips(name)
 
     def _slips(self, name: Hashable) -> bool:
@@ -183,7 +186,7 @@ def _shared_values(tables: Versions[KeyedTable], columns: _Columns) -> Versions[
             return [join([bare(cells[column]) for column in wanted]) + LF for cells in rows]
         split = table.dialect.spelled_cells
         return [
-            join(map(bare, split(row))) + LF if b'"' in row or b"\r" in row else row
+            join(map(bare, split(row))) + LF if _QUOTE_OR_CR.search(row) else row
             for row in table.body
         ]
 
