@@ -59,7 +59,7 @@ class KeyedTable:
 
     def check_line_endings(self) -> None:
         """Raise InvalidDocument for the old Macintosh format, which reads as one long header."""
-        cells = self.dialect.spelled_cells(self.header.rstrip())
+        cells = self.dialect.spelled_cells(bytes.rstrip(self.header))
         if any(b"\r" in cell and unquoted(cell) == cell for cell in cells):
             raise InvalidDocument("its lines end with a carriage return alone")
 
