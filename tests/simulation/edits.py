@@ -91,7 +91,7 @@ class Editor:
         if "tags" in value:
             self._edit_records(value)
         elif STOCK in value:
-            self._edit_lists(value)
+            self.edit_list(value, self._random.choice([WORDS, STOCK]))
         else:
             self._edit_tree(value)
 
@@ -186,10 +186,9 @@ class Editor:
         names = {"sku": self.token(), "label": label or self.label()}
         return names | {field: self.token() for field in FIELDS}
 
-    def _edit_lists(self, value: Any) -> None:
-        """Append, insert, edit, delete or move a string or a record."""
+    def edit_list(self, value: Any, key: str) -> None:
+        """Append, insert, edit, delete or move an item in WORDS or STOCK of a document."""
         random, how = self._random, self._random.random()
-        key = random.choice([WORDS, STOCK])
         items = value[key]
         if random.random() < 0.5 or not items:
             items.append(self.new_item(key))

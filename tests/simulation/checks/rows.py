@@ -128,8 +128,9 @@ def _doubtful_strings(merge: RowMerge) -> set[str]:
     if all(_has_moved(side, bases) for side in (ours, theirs)):
         return merge.ids
     doubtful = _lookalikes(merge)
-    if removed_by_both := ids_of(*bases) - ids_of(ours, theirs):
-        doubtful |= removed_by_both | merge.new_ids  # A new string may be a replacement.
+    if merge.deleted_ids - ids_of(ours, theirs):
+        # Both lack a string. A side may have replaced it, perhaps together with its neighbours.
+        doubtful |= merge.deleted_ids | merge.new_ids
     if merge.new_ids & ids_of(ours) & ids_of(theirs):
         doubtful |= merge.new_ids  # The additions are partly equal.
     return doubtful

@@ -97,6 +97,35 @@ def add_lookalikes(world: World, name: str) -> None:
         _commit_and_sync(world, name, colleague)
 
 
+def delete_strings(world: World, name: str) -> None:
+    """Delete a string, while a colleague edits that list, and sync.
+
+    Sometimes both have first replaced one string, so that the list has an open conflict.
+    """
+    colleague = world.other(name)
+    if not (path := _common_file(world, name, colleague)):
+        return
+    ours, theirs = (world.state(person).document(path)[WORDS] for person in (name, colleague))
+    if (common := sorted(tokens(ours) & tokens(theirs))) and world.chance(0.3):
+        string = world.random.choice(common)
+        for person in (colleague, name):
+            replace_token(world, person, string)
+        _commit_and_sync(world, name, colleague)
+    _edit_strings(world, colleague, path, deletes=False)
+    _edit_strings(world, name, path, deletes=True)
+    _commit_and_sync(world, name, colleague)
+
+
+def _edit_strings(world: World, name: str, path: str, *, deletes: bool) -> None:
+    state = world.state(name)
+    if not (document := deepcopy(state.document(path))):  # A file with markers is no document.
+        return
+    if deletes and (strings := document[WORDS]):
+        strings.remove(world.random.choice(strings))
+    world.editor.edit_list(document, WORDS)
+    world.write(name, path, File(dump(path, document)), state.text(path))
+
+
 def _common_file(world: World, name: str, colleague: str) -> str | None:
     """Choose a file with rows that both people have, without markers."""
     ours, theirs = world.state(name), world.state(colleague)
