@@ -7,6 +7,7 @@ The items of a list without ids count as its rows.
 from __future__ import annotations
 
 from collections import Counter
+from itertools import pairwise
 
 from pyvcs.objects.oid import Oid
 from simulation.checks.columns import check_columns, writes_in_a_lost_column
@@ -117,8 +118,7 @@ def _doubtful_ids(merge: RowMerge, disputed: Tokens) -> set[str]:
     doubtful |= {row_id for row_id in merge.ids if _may_be_another_thing(merge, row_id)}
     doubtful |= _possible_rewrites(merge)
     if merge.location.key == STOCK and (_lookalikes(merge) or not _only_adds(merge)):
-        in_open_order = (each.about for each in merge.questions if each.kind == "order")
-        doubtful |= merge.ids_in(Tokens().union(*in_open_order)) | _lookalikes(merge)
+        doubtful |= _in_open_order(merge) | _lookalikes(merge)
     return doubtful
 
 
@@ -133,7 +133,24 @@ def _doubtful_strings(merge: RowMerge) -> set[str]:
         doubtful |= merge.deleted_ids | merge.new_ids
     if merge.new_ids & ids_of(ours) & ids_of(theirs):
         doubtful |= merge.new_ids  # The additions are partly equal.
+    if any(_adds_between_deleted_items(merge, side) for side in (ours, theirs)):
+        doubtful |= merge.new_ids & _in_open_order(merge)
     return doubtful
+
+
+def _adds_between_deleted_items(merge: RowMerge, side: list[Row]) -> bool:
+    """Return whether a side has a new item whose old neighbours the other side has both deleted."""
+    old = [index for index, row in enumerate(side) if row["id"] not in merge.new_ids]
+    return any(
+        after - before > 1 and {side[before]["id"], side[after]["id"]} <= merge.deleted_ids
+        for before, after in pairwise(old)
+    )
+
+
+def _in_open_order(merge: RowMerge) -> set[str]:
+    """Return the ids of the items whose order the result asks about."""
+    about = (question.about for question in merge.questions if question.kind == "order")
+    return merge.ids_in(Tokens().union(*about))
 
 
 def _only_adds(merge: RowMerge) -> bool:
