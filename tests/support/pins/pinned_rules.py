@@ -130,7 +130,8 @@ def _rewritten_namesakes(dice: Dice) -> str:
 
 def _invalid_rules(dice: Dice) -> str:
     """Merge a counter in a history whose rules may have a setting that only old versions knew."""
-    setting = dice.pick(("", 'schema = "a.schema"', 'driver = "typing"'))
+    incomplete = '[[file.place]]\npointer = ""\nmoves = true\nmerge-key = "id"'
+    setting = dice.pick(("", 'schema = "a.schema"', 'driver = "typing"', incomplete))
     counter = rule_for("/n", 'merge = "counter"')
     rules = f'version = 1\n[[file]]\npath = "*.md"\n{setting}\n{counter}'
     past = Past()

@@ -39,6 +39,8 @@ def rules(*, top: str = "", file: str = "", place: str = "") -> bytes:
         (rules(place="order = 'shuffled'"), "order 'shuffled'"),
         (rules(place="merge = 'mean'"), "merge 'mean'"),
         (rules(place="[[file.place]]\npointers = ['/a']\nwhole = true"), "key 'pointers'"),
+        (rules(place="moves = true\nidentities = ['id']"), "key 'identities'"),
+        (rules(place="merge = 'register'\nby-clock = 'at'"), "key 'by-clock'"),
         (rules(place="[[file]]\npaths = ['*']\ndriver = 'text'"), "key 'paths'"),
     ],
 )
