@@ -8,10 +8,13 @@ from __future__ import annotations
 from collections.abc import Collection
 from itertools import islice
 
+import click
+
 from pyvcs.cli.format.conflict_hints import conflict_hint
 from pyvcs.cli.format.suggestion import MAX_SUGGESTIONS, location_text, suggested_line
 from pyvcs.cli.format.text import conflict_lines, refresh_hints
 from pyvcs.cli.output import info, write, write_warning
+from pyvcs.cli.session import Session
 from pyvcs.conflicts.ours.our_side import whose_versions
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.conflicts.names import subject_of
@@ -59,6 +62,8 @@ def print_next_step(
 
     `lock_files` were merged, so they need their package manager even without a conflict.
     """
+    session: Session = click.get_current_context().obj
+    session.warn_of_assumptions()  # At the end of the command, they would follow the hint.
     merged_cleanly = sorted(set(lock_files) - {conflict.path for conflict in conflicts})
     for line in refresh_hints(merged_cleanly, label="note" if conflicts else "hint"):
         info(line)

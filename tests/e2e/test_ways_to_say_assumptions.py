@@ -210,6 +210,7 @@ def test_it_is_said_beside_a_new_conflict(tmp_path: Path, way: str, case: Case) 
     done = WAYS[way](Team.at_work(tmp_path, with_conflict(case)))
     assert done.code != 0
     check_says_once(done, case)
+    assert "assum" not in done.err.partition("hint: ")[2], "the hint comes last"
 
 
 @pytest.mark.parametrize("case", [WALL, BILLS], ids=["document", "table"])

@@ -6,7 +6,8 @@ An assumption reaches the user in three steps:
     2. The `Transaction` passes the notes to `Replica.on_assumed`, once the merge has taken
        effect. So a merge that is only tried, or whose command fails, says nothing.
     3. By default, that logs the `assumption_lines`. The command line collects the notes instead,
-       because a command can have several transactions, and prints the lines at its end.
+       because a command can have several transactions, and prints the lines at its end,
+       before the hint.
 """
 
 from __future__ import annotations
