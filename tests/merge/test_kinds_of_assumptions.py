@@ -213,3 +213,18 @@ def test_each_side_of_two_replacements_has_its_own(order: str, is_record: bool) 
 def test_a_deleted_string_does_not_return_elsewhere_in_a_new_version(strict: bool) -> None:
     base, theirs = ["tea==1", "pie==1"], ["pie==2", "tea==1"]
     assert not merge_json(base=base, ours=["tea==1"], theirs=theirs, strict=strict).is_clean
+
+
+def test_nothing_is_assumed_about_lookalikes_because_you_are_asked() -> None:
+    clubs = [{"name": f"Club {number}", "site": f"{number}.example"} for number in range(6)]
+    ayr, hull, chess = (
+        {"name": "Ayr Rowers", "site": "rowers.example"},
+        {"name": "Hull Rowers", "site": "rowers.example"},
+        {"name": "Chess", "site": "chess.example"},
+    )
+    alone = merge_json(base=clubs, ours=[*clubs, ayr], theirs=[*clubs, hull])
+    assert (len(alone.conflicts), alone.assumed) == (1, ())
+    strings = merge_json(base=["a==1"], ours=["a==1", "tea==2"], theirs=["a==1", "tea==3"])
+    assert (len(strings.conflicts), strings.assumed) == (1, ())
+    with_another = merge_json(base=clubs, ours=[*clubs, ayr, chess], theirs=[*clubs, hull])
+    assert [each.kind for each in with_another.assumed] == ["order-of-new-items"]

@@ -100,7 +100,8 @@ def settle_order(
         indices = sorted({*ours, *theirs})
         if not run.base:  # A record that moved, or replaced another one, keeps its place.
             _sort_like_neighbours(names, indices, versions)
-        if orders_differ(ours, theirs):
+        is_asked_about = lookalikes.issuperset(names[index] for index in indices)
+        if orders_differ(ours, theirs) and not is_asked_about:
             assumed.add(names[indices[0]])
     return SettledOrder(MergedOrder(tuple(names), tuple(conflicts)), frozenset(lookalikes), assumed)
 

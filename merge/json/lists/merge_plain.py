@@ -142,12 +142,13 @@ def _record_assumption(merge: ValueMerge, path: Path, matching: Matching) -> Non
     base, *sides = versions = comparable(matching.lists, merge.keys)
     naming = name_values(versions, item_by_item=False)
     by_diff3 = _match_plain(matching.lists, naming, merge.rule_at(path), merge.keys)
+    has_rival_additions = matching.assumed_orders or matching.lookalikes
     if by_diff3 is None or by_diff3.naming.ambiguous:
         index_of = {value: index for index, value in enumerate(base)}
         kept = ([index_of[value] for value in side if value in index_of] for side in sides)
         has_moves = any(indices != sorted(indices) for indices in kept)
         merge.record_assumed("moved-items" if has_moves else "independent-neighbours", path)
-    elif not matching.assumed_orders and not by_diff3.agrees(matching.items()):
+    elif not has_rival_additions and not by_diff3.agrees(matching.items()):
         merge.record_assumed("moved-items", path)
 
 
