@@ -58,7 +58,8 @@ def check_guessed_header(tables: Versions[KeyedTable]) -> None:
     if sides and _has_a_name_as_a_value(tables):
         raise InvalidDocument("the name of a column is also one of its values")
     for side in sides:
-        if len(side.names) != len(base.names) and not (_names_all(base) and _names_all(side)):
+        have_names = names_all_columns(base) and names_all_columns(side)
+        if len(side.names) != len(base.names) and not have_names:
             raise InvalidDocument("the width changed, and some names are empty or repeated")
         shared = set(base.columns).intersection(side.columns)
         untouched = set(base.body).intersection(side.body)
@@ -72,7 +73,7 @@ def _has_a_name_as_a_value(tables: Versions[KeyedTable]) -> bool:
     return any(not names.isdisjoint(enumerate(tables.base.dialect.cells(row))) for row in rows)
 
 
-def _names_all(table: KeyedTable) -> bool:
+def names_all_columns(table: KeyedTable) -> bool:
     """Return whether each column has its own name, unlike in `League,,`. An index needs none."""
     return len(set(table.names)) == len(table.names) and all(table.names[1:])
 

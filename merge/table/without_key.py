@@ -21,7 +21,7 @@ from pyvcs.errors import InvalidDocument
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.table.by_content import RowsByContent
 from pyvcs.merge.table.cells import RowsAndColumns
-from pyvcs.merge.table.columns import check_guessed_header, check_guessed_renames
+from pyvcs.merge.table.columns import check_guessed_header, check_guessed_renames, names_all_columns
 from pyvcs.merge.table.dialect import Dialect, Rows, bare, plain, read_rows
 from pyvcs.merge.table.keyed_table import (
     Column,
@@ -73,6 +73,7 @@ class RowsByValues(RowsAndColumns):
             SideOfTable(shared, base=base, side=side, has_row_numbers=has_row_numbers)
             for side in shared.tables.heads
         ]
+        self._has_names = all(map(names_all_columns, tables))
         self._check_copies()
         old, ours, theirs = self.tables
         changed = {
@@ -85,6 +86,8 @@ class RowsByValues(RowsAndColumns):
         """Return the row with our side, and with theirs. In a conflict, each is a whole row."""
         whole = super().merged(name)
         if eq(*whole) or not all(whole) or name in self.doubtful or not self._is_sure(name):
+            return whole
+        if not self._has_names:  # Below a title, a column can take the place of another unseen.
             return whole
         by_cells = self.merge_cells(self.as_written(name))
         return by_cells if eq(*by_cells) else whole

@@ -204,3 +204,9 @@ def test_a_status_does_not_outweigh_an_id_in_a_table_of_two_columns() -> None:
     tasks = "status,id|{},T1|todo,T2|{},T3|".format
     merged = merge(tasks("doing", "todo"), tasks("stuck", "todo"), tasks("done", "doing"))
     assert text_of(merged.take("ours")) == tasks("stuck", "doing")
+
+
+def test_a_column_below_a_title_takes_no_edit_of_the_one_that_was_in_its_place() -> None:
+    base = "Cup,,,|team,won,lost,|owls,3,0,|bees,4,4,|"
+    ours = "Cup,,,|team,won,tied,lost|owls,3,0,0|bees,4,1,4|"
+    assert not merge(base, ours, base.replace("owls,3,0", "owls,3,1")).is_clean
