@@ -131,7 +131,7 @@ def _is_another_number(old: bytes, new: bytes) -> bool:
 
 
 def _renumbers_rows(matching: MatchedRows, side: NamedRows, other: NamedRows) -> bool:
-    """The other side's rows may refer to the old numbers."""
+    """The other side's rows may refer to the old numbers, and its edits would stay with these."""
     base = matching.tables.base
     gone, added = (
         [row for row in map(matching.cells, rows) if bytes.isdigit(row[0])]
@@ -140,10 +140,23 @@ def _renumbers_rows(matching: MatchedRows, side: NamedRows, other: NamedRows) ->
             {*side.values()} - {*base.values(), *other.values()},
         )
     )
+    if gone and _moves_to_another_number(gone, added, base=map(matching.cells, base.values())):
+        return True
     if not is_renumbered(gone, added):
         return False
     names = {matching.cells(row)[1:2] for row in base.values()}
     return len(names) >= NEARLY_ALL * len(base)  # Otherwise, they may be states that rows pass on.
+
+
+def _moves_to_another_number(gone: Table, added: Table, *, base: Iterable[Cells]) -> bool:
+    """Return whether a row, known by all its other cells, took the number of another old row.
+
+    A single cell, or cells that several rows had, can pass from row to row by chance.
+    """
+    counts = Counter(row[1:] for row in base)
+    old_numbers = {row[0] for row in gone}
+    old_rows = {row[1:] for row in gone if len(row) > 2 and counts[row[1:]] == 1}
+    return any(row[0] in old_numbers and row[1:] in old_rows for row in added)
 
 
 def is_renumbered(base: Table, side: Table) -> bool:

@@ -210,3 +210,18 @@ def test_a_column_below_a_title_takes_no_edit_of_the_one_that_was_in_its_place()
     base = "Cup,,,|team,won,lost,|owls,3,0,|bees,4,4,|"
     ours = "Cup,,,|team,won,tied,lost|owls,3,0,0|bees,4,1,4|"
     assert not merge(base, ours, base.replace("owls,3,0", "owls,3,1")).is_clean
+
+
+@pytest.mark.parametrize(
+    "theirs",
+    [
+        "nr,who,sum,paid|1,Ida,5,no|2,Ida,8,yes|3,Ida,6,no|4,Ida,7,no|",
+        "nr,who,sum,paid,for|1,Ida,5,no,ink|2,Ida,8,no,tea|3,Ida,6,no,gum|4,Ida,7,no,oil|",
+        "nr,who,sum,paid|1,Ida,5,no|2,Ida,8,no|3,Ida,6,no|",
+    ],
+    ids=["an edit", "a new column", "a deletion"],
+)
+def test_a_change_does_not_stay_with_a_number_that_has_passed_to_another_row(theirs: str) -> None:
+    base = "nr,who,sum,paid|1,Ida,5,no|2,Ida,8,no|3,Ida,6,no|4,Ida,7,no|"
+    renumbered = "nr,who,sum,paid|1,Ida,8,no|2,Ida,6,no|3,Ida,7,no|"
+    assert not merge(base, renumbered, theirs).is_clean
