@@ -64,7 +64,8 @@ class RowsByKey(RowsAndColumns):
         assert isinstance(name, RowName)
         rows = self.as_written(name)
         is_guessed = name.values and any(name.key)  # among the rows of a repeated key
-        if all(map(bytes.strip, rows.heads)) and not (self.is_renumbered or is_guessed):
+        stays_whole = self.is_renumbered or is_guessed or name in self.doubtful
+        if all(map(bytes.strip, rows.heads)) and not stays_whole:
             mine, yours = self.merge_cells(rows)
             if rows.base or mine == yours:
                 return mine, yours

@@ -94,19 +94,31 @@ class RowsAndColumns(MatchedRows):
                 names |= side.rows.keys() - base.keys()
         return names
 
-    def assumed_about(self, name: Hashable, /) -> Iterator[Assumption]:
-        """Yield an assumption for each new value that the row loses, and one if it mixes sides."""
-        if name not in self._may_need_an_assumption:
-            return
+    def _edits(self, name: Hashable) -> tuple[dict[Column, bytes], dict[Column, bytes]]:
+        """Return the values that ours has written in a row, and those that theirs has."""
         rows = self.as_written(name)
-        merged, disputed = self.merged(name)
-        if merged != disputed:
-            return
         old, *heads = map(KeyedTable.cells, self.sources, rows)
         ours, theirs = (
             {c: unquoted(new[c]) for c in new if row and not is_respelled(old.get(c, b""), new[c])}
             for row, new in zip(rows.heads, heads, strict=True)
         )
+        return ours, theirs
+
+    def edited_differently(self) -> Iterator[Hashable]:
+        """Yield the old rows in which both sides wrote values, but not the same ones."""
+        for name in self._may_need_an_assumption.intersection(self.tables.base):
+            ours, theirs = self._edits(name)
+            if ours and theirs and ours != theirs:
+                yield name
+
+    def assumed_about(self, name: Hashable, /) -> Iterator[Assumption]:
+        """Yield an assumption for each new value that the row loses, and one if it mixes sides."""
+        if name not in self._may_need_an_assumption:
+            return
+        merged, disputed = self.merged(name)
+        if merged != disputed:
+            return
+        ours, theirs = self._edits(name)
         for column in sorted(ours.keys() | theirs.keys()):
             if not (merged and column in self.columns) and (ours.get(column) or theirs.get(column)):
                 yield Assumption("dropped-value", column=column[0].decode(errors="replace"))

@@ -60,8 +60,14 @@ def merge_table(
 
 
 def match_by_key(texts: Versions[bytes], key: Sequence[str], rules: FileRules) -> RowsByKey:
-    """Match rows by a declared key. Under `strict`, a row conflicts if it needs an assumption."""
+    """Match rows by a declared key. The rules can put more rows in conflict.
+
+    With `whole` or `together`, these are the rows that both sides edited. Under `strict`, they are
+    those that need an assumption.
+    """
     matching = RowsByKey(texts, key)
+    if rules.has_whole_rows:
+        matching.doubt(matching.edited_differently())
     if rules.has_strict_rule:
         losing = {name for name in merge_row_order(matching) if any(matching.assumed_about(name))}
         if not losing.issubset(matching.tables.base):  # A conflict of rows would lack that cell.

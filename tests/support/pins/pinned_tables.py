@@ -219,7 +219,12 @@ def _csv(table: Rows) -> str:
     return text_of([",".join(row) for row in table])
 
 
-def _keyed(dice: Dice) -> str:
+def _whole_rows_rule(dice: Dice) -> str:
+    rule = dice.pick(("whole = true", 'together = ["second", "third"]'))
+    return f'{_key_rule(dice)}[[file.place]]\npointer = "/*"\n{rule}\n'
+
+
+def _keyed(dice: Dice, rule: Callable[[Dice], str] = _key_rule) -> str:
     """Merge cells by a key, which is sometimes empty, repeated or missing."""
 
     def new() -> Row:
@@ -228,7 +233,7 @@ def _keyed(dice: Dice) -> str:
     base, *sides = _versions(dice, new)
     at = dice.below(3)
     sides = [_with_new_cell(dice, rows, at) for rows in sides]
-    return _merged(dice, [base, *sides], _key_rule(dice))
+    return _merged(dice, [base, *sides], rule(dice))
 
 
 def _keyed_columns(dice: Dice) -> str:
@@ -306,6 +311,7 @@ FAMILIES: dict[str, tuple[Family, int]] = {
     "grouped rows": (_grouped, 200),
     "open conflicts in tables": (_open_conflicts, 60),
     "tables with keys": (_keyed, 400),
+    "whole rows with keys": (partial(_keyed, rule=_whole_rows_rule), 100),
     "columns with keys": (_keyed_columns, 200),
     "running totals with keys": (partial(_ledgers, has_key=True), 60),
     "tables saved again": (_saved_again, 100),
