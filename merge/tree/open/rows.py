@@ -72,7 +72,8 @@ def merge_open_table(
             by_key = match_by_key(split.map(lambda table: table.text), key, merge.rules)
             check_assumptions(by_key, merge.rules)
             files = split.map(lambda table: table.files)
-            return _OpenCells(merge, by_key, files, contested).merge(is_ended=is_ended)
+            open_rows = _OpenRows if merge.rules.has_whole_rows else _OpenCells
+            return open_rows(merge, by_key, files, contested).merge(is_ended=is_ended)
         if not (may_merge_neighbours(merge.rules) or _lines_merge(texts)):
             return None
         if contested.lines and not read_rows(texts, dialect):

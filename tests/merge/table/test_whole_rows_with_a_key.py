@@ -9,6 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+import pyvcs
 from pyvcs.merge import Merged, merge_file
 
 KEY: dict[str, Any] = {"": {"identity": "id"}}
@@ -35,6 +36,22 @@ def test_no_side_of_the_conflict_approves_the_changed_amount(
     assert len(merged.conflicts) == 1
     assert f"r2,{approved}".encode() in merged.take("ours")
     assert b"r2,1200,no" in merged.take("theirs")
+
+
+@each_rule
+def test_a_third_edit_does_not_mix_with_an_open_conflict(rules: dict[str, Any]) -> None:
+    bank, ada = pyvcs.Repository.in_memory(), pyvcs.Identity("Ada", "ada@example.org")
+    bank.set_rules("payments.csv", rules, author=ada)
+
+    def files(row: bytes) -> dict[str, bytes]:
+        return {"payments.csv": BASE.replace("|", "\n").encode().replace(b"r2,120,no\n", row)}
+
+    start = bank.save(files(b"r2,120,no\n"), "request", author=ada).merged
+    edits = {b"r2,130,no\n", b"r2,1200,no\n", b"r2,120,yes\n"}
+    for row in sorted(edits, reverse=True):
+        bank.save(files(row), "edit", onto=start, author=ada)
+    [conflict] = bank.conflicts()
+    assert {side.value for side in conflict.sides} == edits
 
 
 @each_rule

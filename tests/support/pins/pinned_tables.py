@@ -264,13 +264,15 @@ def _equal_new_rows(dice: Dice) -> str:
     return _merged(dice, [base, side(), side()], dice.pick(("", "", _key_rule(dice))))
 
 
-def _long_conflicts(dice: Dice, *, has_key: bool, is_late: bool = False) -> str:
+def _long_conflicts(
+    dice: Dice, *, has_key: bool, is_late: bool = False, rule: Callable[[Dice], str] = _key_rule
+) -> str:
     """Let three replicas merge in rounds. They edit, delete, move and resolve disputed rows.
 
     A key that `is_late` is declared after a first round that merges by lines.
     """
     past = Past()
-    rules = {".pyvcs.toml": f"version = 1\n{_key_rule(dice)}"} if has_key else {}
+    rules = {".pyvcs.toml": f"version = 1\n{rule(dice)}"} if has_key else {}
 
     def child(parent: Oid) -> Oid:
         text = past.files(parent)["a.csv"]
@@ -318,6 +320,10 @@ FAMILIES: dict[str, tuple[Family, int]] = {
     "equal new rows": (_equal_new_rows, 100),
     "long conflicts in tables": (partial(_long_conflicts, has_key=False), 60),
     "long conflicts with keys": (partial(_long_conflicts, has_key=True), 100),
+    "long conflicts of whole rows": (
+        partial(_long_conflicts, has_key=True, rule=_whole_rows_rule),
+        40,
+    ),
     "conflicts older than the key": (partial(_long_conflicts, has_key=True, is_late=True), 60),
 }
 """Each family, with its number of merges."""
