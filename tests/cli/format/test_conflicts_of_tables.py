@@ -15,7 +15,7 @@ VISITS = "who,what,n|Ann,tea,1|Bob,tea,1|Ann,oil,1|"
 CAUSES = {
     "changed the same row in t.csv\n": (STOCK, STOCK.replace("1", "4"), STOCK.replace("1", "5")),
     "too many or too few cells": (STOCK, STOCK.replace("1", "4"), STOCK.replace("ash", "ash, old")),
-    "may have replaced the row": (STOCK, STOCK.replace("1", "4"), STOCK.replace("|a,", "|d,")),
+    "may not fit together": (STOCK, STOCK.replace("1", "4"), STOCK.replace("|a,", "|d,")),
     "changed a row in t.csv, but": (STOCK, STOCK.replace("1", "4"), STOCK.replace("a,ash,1|", "")),
     "used the same id": (STOCK, STOCK + "d,oak,4|", STOCK + "d,fir,5|"),
     "added an equal row": (BOUGHT, BOUGHT + "Bob,egg|Cid,ham|", BOUGHT + "Ann,fig|Bob,egg|"),
