@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ast
 import runpy
 
 import pyvcs
@@ -47,6 +48,20 @@ def test_strict_and_whole_protect_a_payment_and_an_owner() -> None:
     for edited in (account("B2", "Eve", approved=False), account("A7", "Ann", approved=True)):
         bank.save({"account.json": edited}, "edit", onto=opened, author=ADA)
     assert [conflict.pointer for conflict in bank.conflicts()] == ["/owner", "/payments/0"]
+
+
+def test_the_rules_for_money_keep_an_approval_from_another_payee() -> None:
+    guide = (ROOT / "docs/guides/library.md").read_text(encoding="utf-8")
+    recipe = guide.partition("### Protect money and permissions")[2]
+    source = recipe.partition(">>> rules = ")[2].partition(">>>")[0]
+    rules = ast.literal_eval(source.replace("\n...", "\n"))
+    old = {"id": "p9", "payee": "Ann", "amount": 100, "approved": False}
+    base, ours, theirs = (
+        {"payments": [old | edit]} for edit in ({}, {"approved": True}, {"payee": "Eve"})
+    )
+    merged = merge_json(base=base, ours=ours, theirs=theirs, rules=rules)
+    assert [conflict.pointer for conflict in merged.conflicts] == ["/payments/0"]
+    assert merged.shown in (ours, theirs)
 
 
 def test_a_client_can_tell_a_removed_value_from_null() -> None:

@@ -76,6 +76,10 @@ def test_the_hook_holds_back_a_wrong_merge_that_strict_accepts(tmp_path: Path) -
 
     plans = json.loads(terminal.read("plans.json"))
     plans["team"]["tax"] = 2
+    terminal.write("plans.json", json.dumps(plans))
+    assert terminal.type_line("pyvcs sync").code == 5  # The fix isn't committed.
+    assert "tax" not in bob.run("show", "main:plans.json").out
+
     terminal.commit("tax for teams", {"plans.json": json.dumps(plans)})
     terminal.run("sync")
     assert json.loads(bob.run("show", "main:plans.json").out) == plans
