@@ -12,7 +12,9 @@ from typing import Literal, TypeAlias
 AssumptionKind: TypeAlias = Literal[
     "independent-cells",
     "same-record-by-values",
-    "dropped-value",
+    "independent-column",
+    "value-in-deleted-column",
+    "value-in-deleted-row",
     "same-record-by-id",
     "merged-by-lines",
     "moved-items",
@@ -44,8 +46,10 @@ class Assumption:
     - "moved-items": one side moved items of a list, although its change can be read in another way.
     - "independent-cells": the sides changed different cells of a row, in a table without a declared
       key. The changes fit together.
-    - "dropped-value": one side wrote a value, and the other deleted its row or column. The value is
-      not needed.
+    - "independent-column": one side added a column to such a table, and the other changed rows. The
+      values in the new column still fit. This is one assumption, however many rows changed.
+    - "value-in-deleted-row", "value-in-deleted-column": one side wrote a value, and the other
+      deleted its row, or its column. The value is not needed.
     - "merged-by-lines": the changes conflict as values, but are in different lines, and fit
       together.
 
@@ -53,9 +57,10 @@ class Assumption:
     releases may add kinds.
 
     The other fields give the place in the result, and are None where they don't apply. `pointer` is
-    a JSON pointer into a document. `row` counts the rows of a table from 1, including its header;
-    a deleted row has no number. `column` is the name of a column. `path` is the file, in a merge of
-    commits. If more than two commits are merged, the third can shift a row or an index.
+    a JSON pointer to an item or key of a document, or to its list if the item is gone. `row` counts
+    the rows of a table from 1, including its header; a deleted row has no number. `column` is the
+    name of a column. `path` is the file, in a merge of commits. If more than two commits are
+    merged, the third can shift a row or an index.
 
     >>> from pyvcs.merge import merge_json
     >>> merged = merge_json(base=["log"], ours=["log", "deny"], theirs=["log", "allow"])

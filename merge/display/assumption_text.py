@@ -12,35 +12,42 @@ from collections.abc import Iterable, Sequence
 from pyvcs.merge.assumptions import Assumption, AssumptionKind
 
 _SENTENCES: dict[AssumptionKind, str] = {
-    "dropped-value": (
-        "one side wrote a value in {place}, and the other deleted its row or column;"
+    "value-in-deleted-column": (
+        "one side wrote a value in {place}, and the other deleted that column;"
+        " assumed that the value is not needed"
+    ),
+    "value-in-deleted-row": (
+        "one side deleted a row to which the other gave a value in {place};"
         " assumed that the value is not needed"
     ),
     "independent-cells": (
         "the two sides changed different cells of {place}; assumed that the changes fit together"
+    ),
+    "independent-column": (
+        "one side added {place}, and the other changed rows;"
+        " assumed that the new values still fit those rows"
     ),
     "same-record-by-values": (
         "both sides changed a record without an id at {place};"
         " assumed that it is still the same record, and combined the changes"
     ),
     "merged-by-lines": (
-        "the two sides changed {place} in different lines; assumed that the changes fit together"
+        "both sides changed {place}, and one may have renamed or moved it;"
+        " assumed that the other's edit still belongs there"
     ),
     "independent-neighbours": (
-        "one side removed or replaced an item of the list at {place}, and the other made a change"
-        " next to it; assumed that you want both changes"
+        "one side removed or replaced a list item, and the other changed the list next to it,"
+        " at {place}; assumed that you want both changes"
     ),
     "independent-replacements": (
-        "both sides replaced the same item in the list at {place};"
-        " assumed that you want both new items"
+        "both sides replaced the same list item, at {place}; assumed that you want both new items"
     ),
     "moved-items": (
-        "one side seems to have moved items in the list at {place};"
+        "one side moved a list item, at {place};"
         " assumed that the other side's changes fit the new order"
     ),
     "order-of-new-items": (
-        "both sides added items at {place};"
-        " assumed that you want them all, and that their order doesn't matter"
+        "both sides added items to {place}; assumed that you want each of them once, in any order"
     ),
 }
 """The kinds that people are told, the riskiest first. The others are too common to print."""
@@ -92,4 +99,7 @@ def _place(assumption: Assumption) -> str:
     if assumption.row is not None:
         parts.append(f"row {assumption.row}")
     place = " of ".join(parts) or assumption.pointer or "the top level"
+    if assumption.kind == "order-of-new-items":  # The rule that ends this line is for the list.
+        items, _, index = place.rpartition("/")
+        place = f"{items or 'the top-level list'} (at index {index})"
     return ascii(place) if _CONTROL.search(place) else place

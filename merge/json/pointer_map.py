@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from itertools import count
 
-from pyvcs.merge.json.equality import ValueKeys
+from pyvcs.merge.json.equality import ValueKeys, equal_values
 from pyvcs.merge.json.pointer import join_pointer, split_pointer
-from pyvcs.merge.json.value import Json
+from pyvcs.merge.json.value import ABSENT, Json
 from pyvcs.merge.json.value_rules import Path
 from pyvcs.merge.sequence.diff import diff
 
@@ -14,8 +14,9 @@ from pyvcs.merge.sequence.diff import diff
 class PointerMap:
     """Translates pointers into the document `before` to pointers that exist in `after`.
 
-    An item leads to itself, or else to what stands in its place. If nothing does, or if a key is
-    gone, the result names the list or object around it. Each list is compared only once.
+    An item leads to itself, or else to what stands in its place. A key that is gone leads to the
+    only member that has changed, as after a rename. Failing that, the result names the list or
+    object around it. Each list is compared only once.
 
     >>> pointers = PointerMap(before=["a", {"n": 1}, "z"], after=["a", "b", {"n": 1}])
     >>> pointers.follow("/1/n"), pointers.follow("/2")
@@ -34,6 +35,7 @@ class PointerMap:
         for depth, step in enumerate(steps):
             if isinstance(before, dict) and isinstance(after, dict):
                 if step not in before or step not in after:
+                    path = (*path, *_heir(before, after))
                     break
                 before, after, path = before[step], after[step], (*path, step)
             elif isinstance(before, list) and isinstance(after, list):
@@ -46,6 +48,12 @@ class PointerMap:
             else:
                 break
         return join_pointer(path)
+
+
+def _heir(before: dict[str, Json], after: dict[str, Json]) -> Path:
+    """Return the step to the only member that is new or changed, or no step."""
+    changed = [key for key in after if not equal_values(before.get(key, ABSENT), after[key])]
+    return tuple(changed) if len(changed) == 1 else ()
 
 
 def _new_indices(before: list[Json], after: list[Json]) -> dict[str, int]:

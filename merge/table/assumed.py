@@ -29,7 +29,8 @@ def numbered_assumptions(
         ours, theirs = matching.merged(name)
         row += bool(ours or theirs)
         for assumption in matching.assumed_about(name):
-            yield replace(assumption, row=row) if ours else assumption
+            has_row = ours and assumption.kind != "independent-column"
+            yield replace(assumption, row=row) if has_row else assumption
         if ours == theirs and name not in matching.doubtful:
             if name in unordered and above not in unordered:
                 yield Assumption("order-of-new-rows", row=row)

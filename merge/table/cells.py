@@ -112,18 +112,25 @@ class RowsAndColumns(MatchedRows):
                 yield name
 
     def assumed_about(self, name: Hashable, /) -> Iterator[Assumption]:
-        """Yield an assumption for each new value that the row loses, and one if it mixes sides."""
+        """Yield an assumption for each new value that the row loses, and if it mixes sides."""
         if name not in self._may_need_an_assumption:
             return
         merged, disputed = self.merged(name)
         if merged != disputed:
             return
         ours, theirs = self._edits(name)
-        for column in sorted(ours.keys() | theirs.keys()):
-            if not (merged and column in self.columns) and (ours.get(column) or theirs.get(column)):
-                yield Assumption("dropped-value", column=column[0].decode(errors="replace"))
-        if ours.keys() - theirs and theirs.keys() - ours and not self.sources.base.key:
-            yield Assumption("independent-cells")
+        written = (c for c in sorted(ours.keys() | theirs.keys()) if ours.get(c) or theirs.get(c))
+        for column in written:
+            if not merged:
+                yield Assumption("value-in-deleted-row", column=_name_of(column))
+            elif column not in self.columns:
+                yield Assumption("value-in-deleted-column", column=_name_of(column))
+        only_ours, only_theirs = ours.keys() - theirs, theirs.keys() - ours
+        if only_ours and only_theirs and not self.sources.base.key:
+            for column in sorted((only_ours | only_theirs) & self.new_columns):
+                yield Assumption("independent-column", column=_name_of(column))
+            if only_ours - self.new_columns and only_theirs - self.new_columns:
+                yield Assumption("independent-cells")
 
     def assumed_about_header(self) -> Iterator[Assumption]:
         """Yield an assumption if each side changed a cell of the first row that the other kept."""
@@ -175,6 +182,10 @@ class RowsAndColumns(MatchedRows):
         cells = table.cells(row)
         in_order = (cells.get(column, b"") for column in self.columns)
         return self.dialect.delimiter.join(in_order) + row_ending(row)
+
+
+def _name_of(column: Column) -> str:
+    return column[0].decode(errors="replace")
 
 
 def merge_by_value(texts: Versions[bytes], values: Versions[object]) -> tuple[bytes, bytes]:

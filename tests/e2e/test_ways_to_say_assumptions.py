@@ -47,16 +47,16 @@ def record(**changes: object) -> list[object]:
 
 
 KINDS: dict[AssumptionKind, Case] = {
-    "order-of-new-items": listed(["log"], ["log", "deny"], ["log", "allow"], "/rules/1"),
-    "independent-neighbours": listed(["r", "w"], ["r"], ["r", "w", "admin"], "/rules"),
+    "order-of-new-items": listed(["log"], ["log", "deny"], ["log", "allow"], "/rules (at index 1)"),
+    "independent-neighbours": listed(["r", "w"], ["r"], ["r", "w", "admin"], "/rules/1"),
     "independent-replacements": Case(
         "log.jsonl",
         '{"id": 1}\n{"id": 2}\n',
         '{"id": 3}\n{"id": 1}\n',
         '{"id": 1}\n{"id": 4}\n',
-        "the top level",
+        "/0 and /2",
     ),
-    "moved-items": listed(list("abcd"), list("acdb"), list("abcde"), "/rules"),
+    "moved-items": listed(list("abcd"), list("acdb"), list("abcde"), "/rules/3"),
     "same-record-by-values": listed(record(), record(port=81), record(tls=True), "/rules/0"),
     "same-record-by-id": listed(record(id=1), record(id=1, port=81), record(id=1, tls=True), None),
     "merged-by-lines": Case(
@@ -64,11 +64,25 @@ KINDS: dict[AssumptionKind, Case] = {
         "old:\n  a: 1\n  b: 2\n  c: 3\n",
         "new:\n  a: 1\n  b: 2\n  c: 3\n",
         "old:\n  a: 1\n  b: 2\n  c: 4\n",
-        "/old",
+        "/new",
     ),
     "independent-cells": bills("r2,120,yes\n", "r2,1200,no\n", "row 4"),
     "order-of-new-rows": bills("r2,120,no\nr3,1,no\n", "r2,120,no\nr4,9,no\n", None),
-    "dropped-value": Case(
+    "independent-column": Case(
+        "bills.csv",
+        "id,sum\np1,10\np2,25\n",
+        "id,sum\np1,10\np2,26\n",
+        "id,sum,tax\np1,10,1\np2,25,3\n",
+        "column 'tax'",
+    ),
+    "value-in-deleted-row": Case(
+        "bills.csv",
+        "id,sum\np1,10\np2,25\n",
+        "id,sum\np1,10\n",
+        "id,sum,tax\np1,10,1\np2,25,3\n",
+        "column 'tax'",
+    ),
+    "value-in-deleted-column": Case(
         "bills.csv",
         "id,sum,by\np1,10,ann\np2,25,bob\n",
         "id,sum,by\np1,10,ann\np2,25,bob\np3,40,cy\n",
@@ -177,8 +191,8 @@ def test_the_table_has_every_kind() -> None:
 
 def test_a_merge_names_the_file_and_the_place(tmp_path: Path) -> None:
     assert WAYS["merge"](Team.at_work(tmp_path, WALL)).err == (
-        "warning: wall.json: both sides added items at /rules/1;"
-        " assumed that you want them all, and that their order doesn't matter\n"
+        "warning: wall.json: both sides added items to /rules (at index 1);"
+        " assumed that you want each of them once, in any order\n"
     )
 
 
@@ -292,7 +306,9 @@ def test_a_command_prints_three_lines_at_most(tmp_path: Path, way: str) -> None:
 def test_the_last_line_names_a_command_that_lists_all(tmp_path: Path) -> None:
     team = Team.at_work(tmp_path, WALL, FIVE_FILES)
     *_, command, _ = lines_of(WAYS["sync"](team))[-1].split("`")
-    assert team.bob.type_line(command).out.count("both sides added items at /rules/1") == 5
+    assert (
+        team.bob.type_line(command).out.count("both sides added items to /rules (at index 1)") == 5
+    )
 
 
 def test_a_file_gets_one_line_for_all_commits_of_a_rebase(tmp_path: Path) -> None:
@@ -300,7 +316,7 @@ def test_a_file_gets_one_line_for_all_commits_of_a_rebase(tmp_path: Path) -> Non
     team.type(COMMIT)
     team.bob.commit("more", {"wall.json": '{"port": 1, "rules": ["b", "log", "deny"]}\n'})
     [line] = lines_of(team.type("pull --rebase"))
-    assert line.count("/rules/") == 2
+    assert line.count("/rules (at index") == 2
 
 
 @pytest.mark.parametrize("way", ["pull", "sync", "fetch; merge origin/main", "watch --once origin"])
@@ -350,7 +366,7 @@ def test_a_running_watcher_logs_each_merge_and_notifies_of_none(tmp_path: Path) 
     (team.bob.folder / ".pyvcs/hooks/notify").chmod(0o755)
     command = [sys.executable, "-m", "pyvcs", "watch", "--no-commit", "--every", "0.1", "origin"]
     log = tmp_path / "log"
-    line = "WARNING wall.json: both sides added items at /rules/0;"
+    line = "WARNING wall.json: both sides added items to /rules (at index 0);"
     with log.open("w") as stderr:
         watcher = subprocess.Popen(
             command, cwd=team.bob.folder, env=team.bob.environ, stderr=stderr
@@ -376,7 +392,7 @@ def test_a_running_watcher_logs_each_merge_and_notifies_of_none(tmp_path: Path) 
 
 def test_a_key_cannot_forge_a_line(tmp_path: Path) -> None:
     texts = (text.replace("rules", "a\\nb") for text in (WALL.base, WALL.ours, WALL.theirs))
-    case = Case(WALL.name, next(texts), next(texts), next(texts), r"'/a\nb/1'")
+    case = Case(WALL.name, next(texts), next(texts), next(texts), r"'/a\nb (at index 1)'")
     check_says_once(WAYS["merge"](Team.at_work(tmp_path, case)), case)
 
 

@@ -31,6 +31,7 @@ class Example:
     confirmed_by: tuple[Rules, ...] = ()
     asked_by: tuple[Rules, ...] = ()
     rules: Rules | None = None
+    also: tuple[Assumption, ...] = ()
 
     def merge(self, rules: Rules | None = None, *, strict: bool = False) -> Merged[bytes]:
         base, ours, theirs = (f"{text}\n".replace("|", "\n").encode() for text in self.texts)
@@ -75,16 +76,21 @@ EXAMPLES = {
     "a string beside a removed one": Example(
         "a.json",
         values(["read", "write"], ["read"], ["read", "write", "admin"]),
-        Assumption("independent-neighbours", ""),
+        Assumption("independent-neighbours", "/1"),
         (APPENDED, FREE, SORTED),
         (ORDERED,),
     ),
     "a moved string": Example(
         "a.json",
         values(["a", "b", "c"], ["b", "c", "a"], ["b", "c"]),
-        Assumption("moved-items", ""),
+        Assumption("moved-items", ""),  # The item is gone.
         (FREE, SORTED),
         (ORDERED,),
+    ),
+    "a moved string that stays": Example(
+        "a.json",
+        values(list("abcd"), list("acdb"), list("abcde")),
+        Assumption("moved-items", "/3"),
     ),
     "two moves in an appended list": Example(
         "a.json",
@@ -97,7 +103,8 @@ EXAMPLES = {
         f"two replacements, {rules['']['order']}": Example(
             "a.json",
             values([LOG], [DENY], [ALLOW]),
-            Assumption("independent-replacements", ""),
+            Assumption("independent-replacements", "/0"),
+            also=(Assumption("independent-replacements", "/1"),),
             rules={"": rules[""] | BY_ID[""]},
         )
         for rules in (APPENDED, FREE, SORTED)
@@ -119,7 +126,7 @@ EXAMPLES = {
     "a renamed key": Example(
         "a.yaml",
         ("x:|  a: 1|  b: 2|  c: 3", "y:|  a: 1|  b: 2|  c: 3", "x:|  a: 1|  b: 2|  c: 4"),
-        Assumption("merged-by-lines", ""),
+        Assumption("merged-by-lines", "/y"),
     ),
     "two new rows": Example(
         "a.csv", NEW_ROWS, Assumption("order-of-new-rows", row=4), (APPENDED, FREE), (ORDERED,)
@@ -139,6 +146,20 @@ EXAMPLES = {
         (BY_ID,),
         (WHOLE_ITEMS,),
     ),
+    "a new column, and two edited rows": Example(
+        "a.csv",
+        (BILLS, "id,sum,by|p1,11,ann|p2,26,bob", "id,sum,by,tax|p1,10,ann,1|p2,25,bob,3"),
+        Assumption("independent-column", column="tax"),
+        (BY_ID,),
+        (WHOLE_ITEMS, BY_ID | WHOLE_ITEMS),
+    ),
+    "two new columns": Example(
+        "a.csv",
+        (BILLS, "id,sum,by,due|p1,10,ann,x|p2,25,bob,y", "id,sum,by,tax|p1,10,ann,1|p2,25,bob,3"),
+        Assumption("independent-column", column="due"),
+        (BY_ID,),
+        also=(Assumption("independent-column", column="tax"),),
+    ),
     "two cells of a first row that is no header": Example(
         "a.csv",
         (
@@ -153,7 +174,7 @@ EXAMPLES = {
         f"a cell of a removed column, {name}": Example(
             "a.csv",
             (BILLS, BILLS + "|p3,40,cy", "id,sum|p1,10|p2,25"),
-            Assumption("dropped-value", row=4, column="by"),
+            Assumption("value-in-deleted-column", row=4, column="by"),
             rules=rules,
         )
         for name, rules in {"no key": None, "key": BY_ID}.items()
@@ -162,7 +183,7 @@ EXAMPLES = {
         f"a cell of a removed row, {name}": Example(
             "a.csv",
             (BILLS, "id,sum,by|p1,10,ann", "id,sum,by,tax|p1,10,ann,1|p2,25,bob,3"),
-            Assumption("dropped-value", column="tax"),
+            Assumption("value-in-deleted-row", column="tax"),
             rules=rules,
         )
         for name, rules in {"no key": None, "key": BY_ID}.items()
@@ -178,7 +199,7 @@ def test_each_kind_has_an_example() -> None:
 @each_example
 def test_a_clean_merge_names_the_kind_and_the_place(example: Example) -> None:
     merged = example.merge()
-    assert (merged.conflicts, merged.assumed) == ((), (example.assumed,))
+    assert (merged.conflicts, merged.assumed) == ((), (example.assumed, *example.also))
 
 
 @each_example
@@ -194,6 +215,17 @@ def test_a_rule_asks_instead(example: Example) -> None:
     for merged in (example.merge(strict=True), *map(example.merge, example.asked_by)):
         assert merged.conflicts
         assert not merged.assumed
+
+
+@pytest.mark.parametrize("has_others", [False, True])
+def test_beside_a_conflict_of_one_new_record_only_others_are_assumed(has_others: bool) -> None:
+    mine, yours = {"id": "x", "port": 1}, {"id": "x", "port": 2}
+    ours, theirs = (
+        ([LOG, mine, DENY], [LOG, yours, ALLOW]) if has_others else ([mine, LOG], [LOG, yours])
+    )
+    merged = merge_json(base=[LOG], ours=ours, theirs=theirs)
+    assert merged.conflicts
+    assert bool(merged.assumed) == has_others
 
 
 @pytest.mark.parametrize("order", ["appended", "free", "sorted"])

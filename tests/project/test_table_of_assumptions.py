@@ -67,7 +67,11 @@ EXAMPLES = {
     ),
     "order-of-new-rows": Example("a.csv", "id,n|a,1", "id,n|a,1|b,2", "id,n|a,1|c,3"),
     "independent-cells": Example("a.csv", "id,m,n|a,1,1", "id,m,n|a,2,1", "id,m,n|a,1,2"),
-    "dropped-value": Example("a.csv", "id,n|a,1|b,2", "id,n|a,1", "id,n,bin|a,1,x|b,2,y"),
+    "independent-column": Example("a.csv", "id,n|a,1|b,2", "id,n|a,1|b,3", "id,n,m|a,1,x|b,2,y"),
+    "value-in-deleted-row": Example("a.csv", "id,n|a,1|b,2", "id,n|a,1", "id,n,bin|a,1,x|b,2,y"),
+    "value-in-deleted-column": Example(
+        "a.csv", "id,n,m|a,1,x|b,2,y", "id,n|a,1|b,2", "id,n,m|a,1,x|b,2,y|c,3,z"
+    ),
 }
 
 
@@ -89,7 +93,7 @@ def test_the_rules_of_a_row_confirm_its_assumption_and_ask_about_it(kind: str) -
 
     by_default = example.merged()
     assert by_default.is_clean
-    assert [each.kind for each in by_default.assumed] == [kind]
+    assert {each.kind for each in by_default.assumed} == {kind}
     assert bool(assumed_line(by_default.assumed)) != assumption.endswith("*")
 
     assert example.merged(asking).conflicts

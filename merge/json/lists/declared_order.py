@@ -9,8 +9,9 @@ Cost.        Linear in the size of the list.
 from __future__ import annotations
 
 from collections.abc import Hashable
+from dataclasses import replace
 
-from pyvcs.merge.json.lists.free_order import SettledOrder
+from pyvcs.merge.json.lists.free_order import SettledOrder, first_of_one_side
 from pyvcs.merge.json.lists.name_items import ItemNames
 from pyvcs.merge.json.value_conflict import orders_differ
 from pyvcs.merge.json.value_merge import ValueMerge
@@ -35,7 +36,11 @@ def settle_appended(
         if not naming.may_guess:
             conflicts.append(run)
         elif orders_differ(ours, theirs):
-            (moved if is_moved else added).add(order.items[min(*ours, *theirs)])
+            names = [order.items[index] for index in sorted({*ours, *theirs})]
+            if is_moved:
+                moved.add(names[0])
+            else:
+                added.add(first_of_one_side(names, run))
     return SettledOrder(MergedOrder(order.items, tuple(conflicts)), assumed=added, moved=moved)
 
 
@@ -48,13 +53,17 @@ def with_replacements_checked(merge: ValueMerge, path: Path, naming: ItemNames) 
     removed = set(base).difference(ours, theirs)
     if not removed:
         return naming
-    doubts = rival_replacements(naming.names)
+    doubts = rivals = rival_replacements(naming.names)
     if not removed.isdisjoint(naming.ambiguous):  # A side may have edited what the other deleted.
-        doubts |= naming.ambiguous
+        doubts = rivals | naming.ambiguous
     if doubts and not naming.may_guess:
         return naming.with_untraced(doubts | removed)
     # A list without positions gets no review of its ambiguous items.
     in_conflict = naming.ambiguous if rule.has_positions else naming.untraced
-    if not doubts.issubset(in_conflict):
-        merge.record_assumed("independent-replacements", path)
+    if doubts.issubset(in_conflict):
+        return naming
+    if rivals:
+        first = (next(name for name in side if name in rivals) for side in (ours, theirs))
+        return replace(naming, replacements=frozenset(first))
+    merge.record_assumed("independent-replacements", path)
     return naming

@@ -35,8 +35,8 @@ _Run: TypeAlias = OrderConflict[Hashable]
 class SettledOrder(NamedTuple):
     """An order with the conflicts that remain, and the names of the new items that look alike.
 
-    `assumed` has the first item of each stretch whose order was open, and is now settled.
-    `moved` has it instead if the sides moved the items of that stretch in different ways.
+    `assumed` has one item of each stretch whose order was open, and is now settled.
+    `moved` has one instead if the sides moved the items of that stretch in different ways.
     """
 
     order: MergedOrder[Hashable]
@@ -102,8 +102,14 @@ def settle_order(
             _sort_like_neighbours(names, indices, versions)
         is_asked_about = lookalikes.issuperset(names[index] for index in indices)
         if orders_differ(ours, theirs) and not is_asked_about:
-            assumed.add(names[indices[0]])
+            assumed.add(first_of_one_side([names[index] for index in indices], run))
     return SettledOrder(MergedOrder(tuple(names), tuple(conflicts)), frozenset(lookalikes), assumed)
+
+
+def first_of_one_side(names: Sequence[Hashable], run: _Run) -> Hashable:
+    """Return the first of a run's merged `names` that only one side has, or else the first."""
+    own = set(run.ours).symmetric_difference(run.theirs)
+    return next((name for name in names if name in own), names[0])
 
 
 class _Additions:

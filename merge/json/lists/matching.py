@@ -11,7 +11,7 @@ the order in question, so taking a side keeps all other changes.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Container, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property
 from types import MappingProxyType
@@ -69,6 +69,8 @@ class Matching:
             yield "order-of-new-items"
         if name in self._assumed_moves:
             yield "moved-items"
+        if name in self.naming.replacements:
+            yield "independent-replacements"
         if name in self.naming.guessed and all_differ(*self.item(name)):
             yield "same-record-by-id" if self._has_own_id(name) else "same-record-by-values"
 
@@ -264,9 +266,16 @@ def merge_items(
         if len(merge.conflicts) > conflicts_before:
             in_conflict.add(name)
         for kind in matching.assumed_about(name):
-            if kind == "order-of-new-items" or name not in in_conflict:
+            # A conflict asks about its item, but not about the other new items next to it.
+            is_about_others = kind == "order-of-new-items" and not (name in ours and name in theirs)
+            if is_about_others or name not in in_conflict:
                 merge.record_assumed(kind, item_path)
     return merged, in_conflict
+
+
+def path_of_first(path: Path, names: Iterable[Hashable], wanted: Container[Hashable]) -> Path:
+    """Return the path of the first wanted item of a list, or that of the list if it has none."""
+    return next(((*path, index) for index, name in enumerate(names) if name in wanted), path)
 
 
 def sorted_names(

@@ -25,6 +25,7 @@ from pyvcs.merge.json.lists.matching import (
     as_list,
     match_by_position,
     merge_items,
+    path_of_first,
     report_disputed,
     report_orders,
     report_review,
@@ -36,7 +37,7 @@ from pyvcs.merge.json.lists.string_lists import are_distinct_strings, name_strin
 from pyvcs.merge.json.value import ABSENT, Json
 from pyvcs.merge.json.value_merge import ValueMerge
 from pyvcs.merge.json.value_rules import NO_RULE, Path, ValueRule
-from pyvcs.merge.sequence.merge_order import has_three_orders
+from pyvcs.merge.sequence.merge_order import has_three_orders, moved_items
 
 _Chunk: TypeAlias = list[tuple[Hashable, Hashable]]
 """The names and comparable values that the three versions have between two unchanged items."""
@@ -139,17 +140,28 @@ def _name_plain(merge: ValueMerge, path: Path, lists: Lists) -> ItemNames | None
 
 def _record_assumption(merge: ValueMerge, path: Path, matching: Matching) -> None:
     """Record an assumption if strings merge only by their values, and diff3 would have asked."""
-    base, *sides = versions = comparable(matching.lists, merge.keys)
+    versions = comparable(matching.lists, merge.keys)
     naming = name_values(versions, item_by_item=False)
     by_diff3 = _match_plain(matching.lists, naming, merge.rule_at(path), merge.keys)
     has_rival_additions = matching.assumed_orders or matching.lookalikes
-    if by_diff3 is None or by_diff3.naming.ambiguous:
-        index_of = {value: index for index, value in enumerate(base)}
-        kept = ([index_of[value] for value in side if value in index_of] for side in sides)
-        has_moves = any(indices != sorted(indices) for indices in kept)
-        merge.record_assumed("moved-items" if has_moves else "independent-neighbours", path)
-    elif not has_rival_additions and not by_diff3.agrees(matching.items()):
-        merge.record_assumed("moved-items", path)
+    is_disputed = by_diff3 is None or by_diff3.naming.ambiguous
+    agrees = by_diff3 is not None and by_diff3.agrees(matching.items())
+    if not is_disputed and (agrees or has_rival_additions):
+        return
+    merged = (trivial_merge(*item) for item in matching.items())
+    result = [merge.keys.of(item) for item in merged if item is not ABSENT]
+    moved = moved_items(versions)
+    if moved or not is_disputed:
+        merge.record_assumed("moved-items", path_of_first(path, result, moved))
+    else:
+        disputed = _disputed_values(by_diff3, merge.keys) if by_diff3 else set()
+        merge.record_assumed("independent-neighbours", path_of_first(path, result, disputed))
+
+
+def _disputed_values(matching: Matching, keys: ValueKeys) -> set[Hashable]:
+    """Return the comparable values of the ambiguous items, in all versions."""
+    items = (each for version in matching.versions for each in version.items())
+    return {keys.of(item) for name, item in items if name in matching.naming.ambiguous}
 
 
 def _is_source_of_a_cell(merge: ValueMerge, path: Path) -> bool:

@@ -25,6 +25,7 @@ from pyvcs.merge.json.lists.matching import (
     Matching,
     as_list,
     match_by_position,
+    path_of_first,
     report_orders,
     report_review,
     trivial_merge,
@@ -37,7 +38,7 @@ from pyvcs.merge.json.value import ABSENT, Json, members_of
 from pyvcs.merge.json.value_merge import Triple, ValueMerge
 from pyvcs.merge.json.value_rules import Path, ValueRule
 from pyvcs.merge.result import ConflictKind
-from pyvcs.merge.sequence.merge_order import order_conflict, ordered_like
+from pyvcs.merge.sequence.merge_order import moved_items, order_conflict, ordered_like
 
 
 def report_uncertainty(
@@ -61,7 +62,8 @@ def report_uncertainty(
     if alternative is None:
         disputed = ambiguous
         if _relies_on_free_order(rest, rule, merge.keys):
-            merge.record_assumed("moved-items", path)
+            moved = moved_items(matching.naming.names)
+            merge.record_assumed("moved-items", path_of_first(path, merged, moved))
     elif _differ_only_in_order(rest, alternative, merge.keys):
         disputed = ambiguous
         _report_uncertain_order(merge, path, matching, merged, rest, has_disputes=bool(disputed))
