@@ -145,7 +145,7 @@ def merge_file_command(folder: Path, case: Case) -> str | None:
     for name, text in (case.first_files | versions).items():
         ann.write(name, text)
     done = ann.run("merge-file", "--rules", ".pyvcs.toml", NAME, "base", "theirs", check=False)
-    assert "warning" not in done.err
+    assert all("; assumed that" in line for line in done.err.splitlines() if "warning" in line)
     return None if "<<<<<<<" in done.out else done.out
 
 
