@@ -59,7 +59,7 @@ class RowsByContent(MatchedRows):
         has_new_columns: bool = False,
     ) -> None:
         super().__init__(dialect)
-        self._lines_conflict, self._has_new_columns = lines_conflict, has_new_columns
+        self._lines_conflict, self.has_new_columns = lines_conflict, has_new_columns
         self.header = rows.ours[0]
         rows = rows.map(lambda version: version[1:])
         self._base = rows.base
@@ -117,7 +117,7 @@ class RowsByContent(MatchedRows):
         replaced = []
         for above, new in self._gaps(side, origins).items():
             old = gone.get(origins.get(above, -1))
-            is_contested = self._has_new_columns or not kept_by_other.issuperset(old or ())
+            is_contested = self.has_new_columns or not kept_by_other.issuperset(old or ())
             if old and (is_contested or self._may_be_edits(side, old, new)):
                 replaced.append((old, new))
         origins = origins | {n: o for old, new in replaced for n, o in zip(new, old, strict=False)}

@@ -61,10 +61,25 @@ def check_guessed_header(tables: Versions[KeyedTable]) -> None:
         have_names = names_all_columns(base) and names_all_columns(side)
         if len(side.names) != len(base.names) and not have_names:
             raise InvalidDocument("the width changed, and some names are empty or repeated")
-        shared = set(base.columns).intersection(side.columns)
-        untouched = set(base.body).intersection(side.body)
-        if any(base.values(row, shared) != side.values(row, shared) for row in untouched):
+        if _moves_only_names(base, side):
             raise InvalidDocument("a side moved names without their cells")
+
+
+def _moves_only_names(base: KeyedTable, side: KeyedTable) -> bool:
+    """Return whether a row has kept its cells in their order, but they now have other names."""
+    old_order = [column for column in base.columns if column in side.columns]
+    new_order = [column for column in side.columns if column in base.columns]
+    untouched = set(base.body).intersection(side.body)
+    if any(base.values(row, old_order) != side.values(row, old_order) for row in untouched):
+        return True
+    if old_order == new_order:
+        return False
+    # A column that comes or goes leaves no row untouched, so we also compare without it.
+    old_rows = {base.values(row, old_order) for row in base.body}
+    return any(
+        side.values(row, new_order) in old_rows and side.values(row, old_order) not in old_rows
+        for row in side.body
+    )
 
 
 def _has_a_name_as_a_value(tables: Versions[KeyedTable]) -> bool:

@@ -101,7 +101,7 @@ def _without_numbers(row: Cells) -> bytes:
     return _value(row).translate(None, b"0123456789.,-")
 
 
-def rows_depend_on_each_other(matching: MatchedRows) -> bool:
+def rows_depend_on_each_other(matching: RowsByContent) -> bool:
     """Return whether one side's changes seem to make rows of the other side wrong."""
     for side, other in permutations(matching.tables.heads):
         for check in (_converts_a_column, _renumbers_rows, _removes_a_heading):
@@ -130,7 +130,7 @@ def _is_another_number(old: bytes, new: bytes) -> bool:
     return old != new and bool(_NUMBER.match(old))
 
 
-def _renumbers_rows(matching: MatchedRows, side: NamedRows, other: NamedRows) -> bool:
+def _renumbers_rows(matching: RowsByContent, side: NamedRows, other: NamedRows) -> bool:
     """The other side's rows may refer to the old numbers, and its edits would stay with these."""
     base = matching.tables.base
     gone, added = (
@@ -140,7 +140,7 @@ def _renumbers_rows(matching: MatchedRows, side: NamedRows, other: NamedRows) ->
             {*side.values()} - {*base.values(), *other.values()},
         )
     )
-    if gone and _moves_to_another_number(gone, added, base=map(matching.cells, base.values())):
+    if gone and _moves_to_another_number(matching, gone, added):
         return True
     if not is_renumbered(gone, added):
         return False
@@ -148,14 +148,17 @@ def _renumbers_rows(matching: MatchedRows, side: NamedRows, other: NamedRows) ->
     return len(names) >= NEARLY_ALL * len(base)  # Otherwise, they may be states that rows pass on.
 
 
-def _moves_to_another_number(gone: Table, added: Table, *, base: Iterable[Cells]) -> bool:
+def _moves_to_another_number(matching: RowsByContent, gone: Table, added: Table) -> bool:
     """Return whether a row, known by all its other cells, took the number of another old row.
 
-    A single cell, or cells that several rows had, can pass from row to row by chance.
+    A single cell, or cells that several rows had, can pass from row to row by chance. They count
+    only beside a new column, whose cells would stay with the numbers without any conflict.
     """
-    counts = Counter(row[1:] for row in base)
+    counts = Counter(matching.cells(row)[1:] for row in matching.tables.base.values())
     old_numbers = {row[0] for row in gone}
-    old_rows = {row[1:] for row in gone if len(row) > 2 and counts[row[1:]] == 1}
+    old_rows = {row[1:] for row in gone if len(row) > 1}
+    if not matching.has_new_columns:
+        old_rows = {cells for cells in old_rows if len(cells) > 1 and counts[cells] == 1}
     return any(row[0] in old_numbers and row[1:] in old_rows for row in added)
 
 

@@ -9,7 +9,7 @@ Cost. One pass over a version for each column, and nothing unless both sides cha
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Hashable, Mapping
 from functools import cache
 
 from pyvcs.merge.table.by_content import MOST
@@ -32,6 +32,11 @@ class ColumnIndex:
     def rows_with(self, column: int, value: bytes) -> set[bytes]:
         """Return the rows that have a value in a column."""
         return self.column(column).get(value, set())
+
+    def count(self, cells: Mapping[int, bytes]) -> int:
+        """Return how many rows have all of one or more values, which are given by column."""
+        candidates = (self.rows_with(column, value) for column, value in cells.items())
+        return len(set.intersection(*sorted(candidates, key=len)))
 
     def _rows_by_value(self, column: int) -> dict[bytes, set[bytes]]:
         rows: dict[bytes, set[bytes]] = {}
@@ -85,8 +90,9 @@ class SideOfTable:
         # The cells after a new name or id only describe it, and the next invoice has them, too.
         new_ids = (n for n in labels & changed if n >= self._first_column and self._keeps_ids(n))
         columns = range(self._first_column, min(new_ids, default=len(old)))
-        candidates = [self._base.rows_with(n, old[n]) for n in columns if n not in changed]
-        return bool(candidates) and len(set.intersection(*sorted(candidates, key=len))) == 1
+        kept = {n: old[n] for n in columns if n not in changed}
+        # If the side has several rows with these cells, we may have taken a copy for the edit.
+        return bool(kept) and self._base.count(kept) == 1 == self._side.count(kept)
 
     def _labels(self, row: Cells) -> set[int]:
         """Return the columns by which people know an old row: the first, and any unique text."""

@@ -14,6 +14,7 @@ import re
 from collections import defaultdict
 from collections.abc import Container, Hashable
 from contextlib import suppress
+from itertools import permutations
 from operator import eq
 from typing import TypeAlias, cast
 
@@ -106,6 +107,7 @@ class RowsByValues(RowsAndColumns):
 
         Rows that are equal in the shared columns match by position alone. If one side deletes one
         of them, and the other gives each a new cell, we can't tell which of these cells has to go.
+        The same holds if that other side has only just made the copy.
         """
         if all(side.columns == self.sources.base.columns for side in self.sources.heads):
             return
@@ -115,6 +117,11 @@ class RowsByValues(RowsAndColumns):
         for names in copies.values():
             if all(len({side.get(name) for name in names}) > 1 for side in self.tables.heads):
                 raise InvalidDocument("both sides changed rows that we can't tell apart")
+        base = self._shared.tables.base
+        for side, other in permutations(self._shared.tables.heads):
+            for values in {side[name] for name in side.keys() - base.keys()}:
+                if any(side.get(name) == values != other.get(name) for name in copies[values]):
+                    raise InvalidDocument("a side copied a row that the other changed")
 
     def _is_sure(self, name: Hashable) -> bool:
         """Return whether no side may have put another row in the place of this one."""

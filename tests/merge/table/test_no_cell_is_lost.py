@@ -115,6 +115,34 @@ EXAMPLES = {
         harmless="bird,wood,age|wren,oak,1|rook,elm,2|kite,ash,3|",
         merged="bird,wood,age,ring|wren,oak,1,R1|rook,elm,2,R2|kite,ash,3,R3|",
     ),
+    "renumbered rows have only one other cell": Example(
+        "no,who|1,Ida|2,Max|3,Ida|4,Max|",
+        ours="no,who,for|1,Ida,ink|2,Max,tea|3,Ida,gum|4,Max,oil|",
+        risky="no,who|1,Max|2,Ida|3,Max|",
+        harmless="no,who|2,Max|3,Ida|4,Max|",
+        merged="no,who,for|2,Max,tea|3,Ida,gum|4,Max,oil|",
+    ),
+    "two names were swapped beside a new column": Example(
+        "bus,from,to|a,Ayr,Rye|b,Ayr,Rye|",
+        ours="bus,from,to|a,Ayr,Rye|b,Ayr,Rye|c,Ayr,Ely|",
+        risky="bus,to,seats,from|a,Ayr,9,Rye|b,Ayr,8,Rye|",
+        harmless="bus,to,seats,from|a,Rye,9,Ayr|b,Rye,8,Ayr|",
+        merged="bus,to,seats,from|a,Rye,9,Ayr|b,Rye,8,Ayr|c,Ely,,Ayr|",
+    ),
+    "only a new column tells a row from its copy": Example(
+        "who,item,n|Ida,tea,5|Max,jam,1|",
+        ours="who,item,n,day|Ida,tea,5,Mon|Ida,tea,5,Tue|Max,jam,1,Wed|",
+        risky="who,item,n|Ida,tea,6|Max,jam,1|",
+        harmless="who,item,n|Ida,tea,5|Max,jam,2|",
+        merged="who,item,n,day|Ida,tea,5,Mon|Ida,tea,5,Tue|Max,jam,2,Wed|",
+    ),
+    "an edited row and its copy have kept the same cells": Example(
+        "who,item,n|Ida,tea,5|Ida,jam,1|",
+        ours="who,item,n,day|Ida,tea,5,Mon|Ida,jam,1,Wed|",
+        risky="who,item,n|Ida,tea,7|Ida,tea,6|Ida,jam,1|",
+        harmless="who,item,n|Ida,tea,7|Ida,gum,6|Ida,jam,1|",
+        merged="who,item,n,day|Ida,tea,7,Mon|Ida,gum,6,|Ida,jam,1,Wed|",
+    ),
 }
 
 

@@ -285,6 +285,12 @@ def _cells_at_risk(dice: Dice) -> str:
             ("a,b,c|x,T1,p|y,T2,q|", "a,b,c|y,T1,p|x,T2,q|", "a,b,c|z,T1,p|y,T2,q|"),
             ("a,b,c|2,x,8|2,y,7|3,z,7|", "a,b,c|2,y,7|3,z,7|", "a,b,c|2,y,7|3,z,7|9,x,4|"),
             ("a,b|1.1,p|1.10,p|", "a,b|1.10,p|1.1,p|", "a,b|1.1,p|1.10,q|"),
+            ("T,,,|a,b,c,|x,3,0,|", "T,,,|a,b,n,c|x,3,0,0|", "T,,,|a,b,c,|x,3,1,|"),
+            ("a,b,c|1,x,5|2,x,8|3,x,6|", "a,b,c|1,x,8|2,x,6|", "a,b,c|1,x,5|2,x,8|"),
+            ("a,b|1,x|2,y|3,x|", "a,b|1,y|2,x|", "a,b,c|1,x,p|2,y,q|3,x,r|"),
+            ("a,b,c|x,p,q|y,p,q|", "a,c,n,b|x,p,1,q|y,p,2,q|", "a,b,c|x,p,q|y,p,q|z,p,r|"),
+            ("a,b|x,p|y,q|", "a,b,c|x,p,1|x,p,2|y,q,3|", "a,b|y,q|"),
+            ("a,b,c|x,p,5|x,q,1|", "a,b,c|x,p,7|x,p,6|x,q,1|", "a,b,c,d|x,p,5,m|x,q,1,n|"),
         )
     )
     return merged_as_written("t.csv", [table.replace("|", "\n") for table in tables])
@@ -306,6 +312,6 @@ FAMILIES: dict[str, tuple[Family, int]] = {
     "renumbered rows": (_renumbered_rows, 30),
     "replaced columns": (_replaced_column, 40),
     "doubtful columns": (_doubtful_columns, 30),
-    "cells at risk": (_cells_at_risk, 60),
+    "cells at risk": (_cells_at_risk, 100),
 }
 """Each family, with its number of merges."""
