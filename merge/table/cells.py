@@ -26,6 +26,7 @@ from pyvcs.merge.table.dialect import (
 from pyvcs.merge.table.keyed_table import (
     Column,
     KeyedTable,
+    replaced_columns,
 )
 from pyvcs.merge.table.matched_rows import MatchedRows, NamedRows
 from pyvcs.merge.text.lines import merge_setting
@@ -45,6 +46,8 @@ class RowsAndColumns(MatchedRows):
         base, ours, theirs = tables.map(lambda table: set(table.columns))
         self.new_columns = (ours ^ theirs) - base
         self._filled = {c for c in self.new_columns if any(t.fills(c) for t in tables.heads)}
+        for side in tables.heads:  # In the place of an old column, it may be that one, with edits.
+            self._filled -= {side.columns[n] for n, _ in replaced_columns(tables.base, side)}
         self._adds_rows = [not side.rows.keys() <= tables.base.rows.keys() for side in tables.heads]
 
     def as_written(self, name: Hashable) -> Versions[bytes]:
@@ -75,7 +78,7 @@ class RowsAndColumns(MatchedRows):
 
         These are all, unless a side lacks the row, and a cell would vanish with it. If that side
         has new rows, one may be this row, rewritten. If not, the row is deleted, and only a remark
-        in a mostly empty column is worth a conflict.
+        in a mostly empty column is worth a conflict, or a cell of a column that replaced another.
         """
         if all(row):
             return self.new_columns

@@ -253,3 +253,11 @@ def test_a_change_does_not_stay_with_a_number_that_has_passed_to_another_row(the
     base = "nr,who,sum,paid|1,Ida,5,no|2,Ida,8,no|3,Ida,6,no|4,Ida,7,no|"
     renumbered = "nr,who,sum,paid|1,Ida,8,no|2,Ida,6,no|3,Ida,7,no|"
     assert not merge(base, renumbered, theirs).is_clean
+
+
+@pytest.mark.parametrize("key", [None, "bird"])
+def test_a_deletion_takes_no_edit_along_in_a_column_that_was_also_renamed(key: str | None) -> None:
+    base, deleted = "bird,n|wren,1|rook,2|kite,3|", "bird,n|wren,1|kite,3|"
+    renamed = base.replace("bird,n", "bird,seen")
+    assert not merge(base, renamed.replace("2", "7"), deleted, key=key).is_clean
+    assert text_of(merge(base, renamed, deleted, key=key).value) == "bird,seen|wren,1|kite,3|"

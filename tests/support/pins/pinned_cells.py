@@ -291,6 +291,7 @@ def _cells_at_risk(dice: Dice) -> str:
             ("a,b,c|x,p,q|y,p,q|", "a,c,n,b|x,p,1,q|y,p,2,q|", "a,b,c|x,p,q|y,p,q|z,p,r|"),
             ("a,b|x,p|y,q|", "a,b,c|x,p,1|x,p,2|y,q,3|", "a,b|y,q|"),
             ("a,b,c|x,p,5|x,q,1|", "a,b,c|x,p,7|x,p,6|x,q,1|", "a,b,c,d|x,p,5,m|x,q,1,n|"),
+            ("a,b|x,1|y,2|z,3|", "a,c|x,1|y,7|z,3|", "a,b|x,1|z,3|"),
         )
     )
     return merged_as_written("t.csv", [table.replace("|", "\n") for table in tables])
