@@ -89,6 +89,9 @@ def listen(address: str, limits: Limits) -> socket.socket:
         listening = socket.create_server((bare_host, int(port)), family=family, backlog=128)
     except OSError as error:
         raise OSError(error.errno, error.strerror, address) from None
+    # Connections inherit this. Without it, each body waits 40 ms until the client has acknowledged
+    # the headers. asyncio only sets it for sockets that name their protocol, and ours doesn't.
+    listening.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     if hasattr(socket, "TCP_USER_TIMEOUT"):  # Linux then drops connections that no longer read
         seconds = 2 * limits.idle_seconds
         milliseconds = min(round(1000 * seconds), _MAX_C_INT)
