@@ -95,6 +95,11 @@ class BucketReplica(Replica):
         if isinstance(self.ref_store, _BucketRefs):
             self.ref_store.mark_stale()
 
+    def pull_only_once(self) -> None:
+        """Keep the first pull for all reads and changes, instead of checking the bucket again."""
+        if isinstance(self.ref_store, _BucketRefs):
+            self.ref_store.pulls_once = True
+
     def fetch(self, rev: Rev) -> None:
         """Try to load the commit `rev` into the local cache, unless it is already there.
 
@@ -135,6 +140,7 @@ class _BucketRefs(RefStore):
         self._remote = remote
         self._remote_lock = RLock()
         self._may_pull = True
+        self.pulls_once = False
         self._pulled_at = -inf
 
     def read(self) -> Refs:
@@ -156,7 +162,8 @@ class _BucketRefs(RefStore):
         with self._remote_lock:
             # A change must see all that was confirmed before it began. With cached refs, Bob's
             # `check` would let him book a seat that Ann has just booked on another machine.
-            self.mark_stale()
+            if not self.pulls_once:
+                self.mark_stale()
             self._refresh()
             before = self._may_pull
             self._may_pull = False
@@ -169,7 +176,7 @@ class _BucketRefs(RefStore):
         with self._remote_lock:
             if self._may_pull and time.monotonic() >= self._pulled_at + FRESH_SECONDS:
                 self._pull()
-                self._pulled_at = time.monotonic()
+                self._pulled_at = inf if self.pulls_once else time.monotonic()
 
     def _pull(self) -> None:
         try:
