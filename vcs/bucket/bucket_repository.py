@@ -19,13 +19,13 @@ from dataclasses import replace
 from functools import lru_cache
 from math import inf
 from pathlib import Path
-from threading import RLock
+from threading import Lock, RLock, Thread
 from typing import Any
 
 from blake3 import blake3
 
 from pyvcs.bucket.recompute_merge import recompute_merge
-from pyvcs.errors import FilterMismatch, Refused
+from pyvcs.errors import FilterMismatch, PyvcsError, Refused
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.remotes.pushed_branches import copy_pushed_branches
@@ -44,6 +44,7 @@ from pyvcs.sync.storage.connection import remarks_on
 from pyvcs.sync.storage.files import StorageFiles, nothing_there
 from pyvcs.sync.storage.open_storage import open_files
 from pyvcs.sync.storage.remote import StorageRemote
+from pyvcs.sync.storage.segment import MAX_INLINE_BYTES
 from pyvcs.sync.transfer.merge_refs import with_tips
 from pyvcs.sync.wording import remark_notes
 from pyvcs.transaction import transaction
@@ -53,6 +54,8 @@ FRESH_SECONDS = 0.5
 
 _CACHED = ("objects", "partial", "shared", "storages", "virtual-bases", "conflict-listing")
 """The files and folders to delete from the cache after `pyvcs filter` has rewritten the history."""
+
+_compacting = Lock()
 
 
 class BucketReplica(Replica):
@@ -237,8 +240,23 @@ class _BucketRefs(RefStore):
             for move in pushed_updates(old, new):
                 stored = self._remote.stored_refs().pushed_branch(move.branch)
                 pushed[move.branch] = stored.replaced_by(move.heads)
+            if self.pulls_once:  # A server lives long enough to do the rest in a thread.
+                self._remote.max_rewrite_bytes = MAX_INLINE_BYTES
             self._remote.push(replace(with_tips(new), pushed=pushed))
+            if self._remote.owes_compaction and _compacting.acquire(blocking=False):
+                Thread(target=self._compact, daemon=True).start()
         return super().swap(old, new, **details)
+
+    def _compact(self) -> None:
+        try:
+            cache = Replica(self._cache.backend, self._cache.location)
+            refs = _BucketRefs(cache, StorageRemote(cache, self._remote.files))
+            refs.read()  # Only one pull notices a rollback, so each must act on it.
+            refs._remote.compact()
+        except (PyvcsError, OSError) as error:
+            _warn_once(f"a compaction failed, and a later save tries again: {error}")
+        finally:
+            _compacting.release()
 
     def state_after(self, number: int) -> Refs:  # noqa: ARG002
         """Always raise Refused, because `pyvcs undo` can't work on a repository in a bucket.

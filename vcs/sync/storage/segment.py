@@ -149,12 +149,12 @@ def _checked_name(pattern: re.Pattern[str], name: Any) -> str:
     return str(name)
 
 
-def compaction_start(sizes: Sequence[int]) -> int:
+def compaction_start(sizes: Sequence[int], max_bytes: int = MAX_REWRITE_BYTES) -> int:
     """Choose which segment files to compact into one, and return the index of the first.
 
     `sizes` lists the size of every segment, lowest level (oldest data) first. The choice is the
     longest suffix whose first segment is at most twice as large as the rest together, up to a total
-    of MAX_REWRITE_BYTES. This avoids rewriting a large segment just to add a little data to it.
+    of `max_bytes`. This avoids rewriting a large segment just to add a little data to it.
     Returns `len(sizes)` if there is nothing to compact.
 
     >>> compaction_start([900, 40, 10, 10, 10]), compaction_start([900, 10])
@@ -164,7 +164,7 @@ def compaction_start(sizes: Sequence[int]) -> int:
     later_bytes = 0
     for index in reversed(range(len(sizes))):
         size = sizes[index]
-        if size <= 2 * later_bytes and size + later_bytes <= MAX_REWRITE_BYTES:
+        if size <= 2 * later_bytes and size + later_bytes <= max_bytes:
             start = index
         later_bytes += size
     return start
