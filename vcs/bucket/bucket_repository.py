@@ -14,7 +14,7 @@ import logging
 import os
 import time
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 from functools import lru_cache
 from math import inf
@@ -25,7 +25,7 @@ from typing import Any
 from blake3 import blake3
 
 from pyvcs.bucket.recompute_merge import recompute_merge
-from pyvcs.errors import FilterMismatch, PyvcsError, Refused
+from pyvcs.errors import Corrupt, FilterMismatch, PyvcsError, Refused
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.remotes.pushed_branches import copy_pushed_branches
@@ -75,9 +75,7 @@ class BucketReplica(Replica):
         location = RepositoryLocation.bare(folder)
         if not is_repository(location.folder):
             self.check_exists()
-            os.makedirs(folder, mode=0o700, exist_ok=True)  # the cache is never encrypted
-            # Unlike `init`, this also works if a disk cleaner has deleted part of the cache.
-            Replica(DirectoryBackend(folder), location).create_if_missing()
+            _create_cache(location)
         super().__init__(DirectoryBackend(folder), location)
         self.cache = Replica(self.backend, location)
         """The local cache as an ordinary repository, which never contacts the bucket."""
@@ -124,6 +122,12 @@ class BucketReplica(Replica):
             yield
 
 
+def _create_cache(location: RepositoryLocation) -> None:
+    os.makedirs(location.folder, mode=0o700, exist_ok=True)  # the cache is never encrypted
+    # Unlike `init`, this also works if a disk cleaner has deleted part of the cache.
+    Replica(DirectoryBackend(os.fsdecode(location.folder)), location).create_if_missing()
+
+
 def _cache_folder(address: str, files: StorageFiles) -> str:
     """Return the path of a bucket's local cache, which depends on its URL and encryption key."""
     home = os.environ.get("XDG_CACHE_HOME") or Path("~/.cache").expanduser()
@@ -148,6 +152,10 @@ class _BucketRefs(RefStore):
 
     def read(self) -> Refs:
         """Return the refs, after pulling from the bucket if the cached ones are too old."""
+        self._refresh()
+        with suppress(Corrupt):
+            return super().read()
+        self.mark_stale()  # The cache may have been deleted since the last pull.
         self._refresh()
         return super().read()
 
@@ -182,6 +190,10 @@ class _BucketRefs(RefStore):
                 self._pulled_at = inf if self.pulls_once else time.monotonic()
 
     def _pull(self) -> None:
+        location = self._cache.location
+        if location is not None and not is_repository(location.folder):
+            _create_cache(location)
+            self._remote = StorageRemote(self._cache, self._remote.files)
         try:
             self._pull_into_cache()
         except FilterMismatch:
