@@ -17,7 +17,7 @@ from configparser import Error as InvalidFile
 from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import timedelta
-from functools import cache
+from functools import cache, lru_cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from urllib.parse import parse_qs
@@ -73,6 +73,7 @@ MAX_SMALL_UPLOAD = 64 * 1024
 
 _ADDRESS_HINT = "use s3://BUCKET/PREFIX; set credentials in the environment, not in the address"
 _ADDRESS = re.compile(r"(s3|gs|az)://[^/@:#\s]+(/[^/#]+)*/?")
+_PLAIN_LAST_FOLDER = re.compile(r"(\w+://.+)/([\w-]+)", re.ASCII)
 _ENDPOINT = re.compile(r"(https?://[^/?#@\s]+(/[^?#@\s]*)?)?")
 
 _FROM_PROFILE = {
@@ -111,6 +112,8 @@ class Connection:
     upload_store: ObjectStore
     """A client with a long read timeout, since obstore counts upload time against that timeout."""
     breaker: CircuitBreaker
+    folder: str
+    """The end of the prefix, which the clients don't add by themselves."""
 
 
 class BucketStorage:
@@ -130,7 +133,7 @@ class BucketStorage:
         """Download a file, or return None if it is missing. Raises Corrupt above `limit` bytes."""
         with self._request():
             try:
-                response = obstore.get(self._connection.store, check_key(name))
+                response = obstore.get(self._connection.store, self._key(name))
             except FileNotFoundError as error:
                 if _is_missing_key(error):
                     return None
@@ -143,7 +146,7 @@ class BucketStorage:
         is_large = len(content) > MAX_SMALL_UPLOAD
         store = self._connection.upload_store if is_large else self._connection.store
         with self._request():
-            obstore.put(store, check_key(name), content, use_multipart=False)
+            obstore.put(store, self._key(name), content, use_multipart=False)
 
     def overwrite(self, name: str, content: bytes) -> None:
         """Upload a file, replacing any existing one. In a bucket, this is the same as `put`."""
@@ -151,10 +154,11 @@ class BucketStorage:
 
     def list(self, folder: str) -> dict[str, FileInfo]:
         """Return the files in a folder."""
+        prefix, start = self._connection.folder + folder, len(self._connection.folder)
         with self._request():
-            files = obstore.list_with_delimiter(self._connection.store, folder or None)["objects"]
+            files = obstore.list_with_delimiter(self._connection.store, prefix or None)["objects"]
         return {
-            file["path"]: FileInfo(file["size"], file["last_modified"].timestamp())
+            file["path"][start:]: FileInfo(file["size"], file["last_modified"].timestamp())
             for file in files
         }
 
@@ -165,13 +169,16 @@ class BucketStorage:
         """Delete the named files, ignoring those that don't exist."""
         with self._request():
             try:
-                obstore.delete(self._connection.store, [check_key(name) for name in names])
+                obstore.delete(self._connection.store, [self._key(name) for name in names])
             except FileNotFoundError as error:  # Azure and Google stop at a missing file
                 if not _is_missing_key(error):
                     raise
                 if len(names) > 1:
                     for name in names:
                         self.delete([name])
+
+    def _key(self, name: str) -> str:
+        return self._connection.folder + check_key(name)
 
     @contextmanager
     def _request(self) -> Iterator[None]:
@@ -183,7 +190,7 @@ class BucketStorage:
                 raise _explained(self.name, error) from None
 
 
-@cache  # a server opens its repository for each request
+@lru_cache(maxsize=1_000)  # a server opens its repository for each request
 def connect(url: str, policy: RetryPolicy = PATIENT) -> tuple[Connection, ...]:
     """Return the connections for a bucket URL, one for each endpoint of the service.
 
@@ -196,11 +203,16 @@ def connect(url: str, policy: RetryPolicy = PATIENT) -> tuple[Connection, ...]:
     if not _ADDRESS.fullmatch(address) or options:
         shown = address.rpartition("@")[2]  # without a password
         raise Usage(f"{shown} is not an address of object storage", hint=_ADDRESS_HINT)
+    folder = ""
+    if match := _PLAIN_LAST_FOLDER.fullmatch(address):
+        # Neighbours share their clients, which are costly and never freed.
+        address, folder = match[1], f"{match[2]}/"
     return tuple(
         Connection(
             store=_connect_through(address, endpoint, policy, policy.idle_seconds),
             upload_store=_connect_through(address, endpoint, policy, PATIENT.idle_seconds),
             breaker=CircuitBreaker(policy.pause_seconds),
+            folder=folder,
         )
         for endpoint in endpoints or [""]
     )

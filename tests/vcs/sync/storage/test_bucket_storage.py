@@ -179,12 +179,12 @@ def test_a_listing_leaves_out_the_storages_inside(bucket: MotoBucket) -> None:
 def test_refuses_endpoints_that_are_no_service(
     endpoint: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    with pytest.raises(Usage, match="the endpoint of s3://b/a is not the address") as error:
+    with pytest.raises(Usage, match="the endpoint of s3://b is not the address") as error:
         BucketStorage(f"s3://b/a?endpoint={endpoint}")
     assert "secret" not in error.value.message
     monkeypatch.setenv("AWS_ENDPOINT_URL", endpoint)
-    with pytest.raises(Usage, match="the endpoint of s3://b/c is not the address"):
-        BucketStorage("s3://b/c")
+    with pytest.raises(Usage, match="the endpoint of s3://other is not the address"):
+        BucketStorage("s3://other/c")
 
 
 def test_credentials_and_endpoint_come_from_the_files_of_the_aws_tools(
