@@ -20,7 +20,8 @@ import {blameView, isText, treeView} from './files.js';
 import {element} from './form.js';
 import {branchesView, historyView} from './history.js';
 
-const KEY = 'pyvcs:token',
+// One origin may have many repositories, each below its own path and with its own tokens.
+const KEY = `pyvcs:token${new URL('.', location).pathname.slice(0, -1)}`,
   MAX_LISTED = 500;
 
 // A view takes the path and the query of `#/NAME/PATH?QUERY`, and returns its elements. `section`
