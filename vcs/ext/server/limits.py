@@ -29,6 +29,8 @@ class Limits:
     """The lowest speed of a request, after the first `idle_seconds`."""
     connections: int = 256
     """The most open connections."""
+    repositories: int = 64
+    """The most repositories that `serve --all` keeps open, unless more have running requests."""
 
 
 class RateLimit:
