@@ -278,7 +278,8 @@ def test_a_server_keeps_running_while_a_listener_waits_for_the_bucket(bucket: Bu
             loop.call_soon_threadsafe(has_run.set)
             has_run.wait()
 
-        listeners = Listeners(BucketReplica(remote.Bucket(bucket.address)), look_seconds=3600)
+        replica = BucketReplica(remote.Bucket(bucket.address))
+        listeners = Listeners(lambda: replica, look_seconds=3600)
         moto_bucket().fault = wait_for_the_loop
         listeners.join("key", Listener(b"d.json", "ada"))
         await listeners.check_refs()
