@@ -11,7 +11,9 @@ from __future__ import annotations
 import asyncio
 import os
 import re
+import time
 from collections.abc import Collection
+from dataclasses import replace
 from functools import partial
 
 from starlette.concurrency import run_in_threadpool
@@ -36,6 +38,7 @@ from pyvcs.sync.storage.open_storage import open_files
 # A name has only one spelling, for the proxy and for every file system. `%61` is not `a`.
 _PATH = re.compile(rb"/([a-z0-9][a-z0-9_-]{0,63})(/.*)?")
 _QUERY_CACHE_BYTES = 4 * 1024 * 1024
+_REPLACE_SECONDS = 0.05  # A bucket can't rename, so replacing a repository takes many requests.
 
 
 class _NamedAccess(Access):
@@ -48,9 +51,17 @@ class _NamedAccess(Access):
     async def admit(self, request: Request) -> AdmittedClient:
         """Admit a request only once, although its route asks again."""
         if "pyvcs.client" not in request.scope:
-            request.scope["pyvcs.client"] = await super().admit(request)
+            admitted = await super().admit(request)
+            confirm = partial(self._confirm, request, time.monotonic())
+            request.scope["pyvcs.client"] = replace(admitted, confirm=confirm)
         client: AdmittedClient = request.scope["pyvcs.client"]
         return client
+
+    def _confirm(self, request: Request, admitted_at: float) -> None:
+        """While a request waits, another repository may get this name."""
+        is_bucket = isinstance(parse_remote(self._folder), Bucket)
+        if not is_bucket or time.monotonic() > admitted_at + _REPLACE_SECONDS:
+            self.authenticate(request.headers, "")
 
     def _find_token(self, secret: str) -> Token | None:
         try:
