@@ -221,7 +221,7 @@ class _BucketRefs(RefStore):
     def _pull_into_cache(self) -> None:
         cache, remote = self._cache, self._remote
         theirs = remote.pull()
-        if remote.is_rolled_back:
+        if remote.is_rolled_back or remote.may_be_replaced:
             # The bucket may hold another repository now, which must get nothing of ours.
             with transaction(cache, "sync") as tx:
                 tx.record(Refs(tx.refs.position), LoggedCommand("follow the bucket back"))
