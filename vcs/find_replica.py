@@ -30,22 +30,31 @@ def find_replica(path: FilePath, *, search: bool = True, repair_format: bool = F
     return Replica.open(path, search=search, repair_format=repair_format)
 
 
+def create_replica(path: FilePath, *, branch: str, bare: bool) -> Replica:
+    """Create a repository in a folder, or at an address in object storage, where it is always bare.
+
+    Raises LocationTaken if there already is one.
+    """
+    remote = parse_remote(path) if isinstance(path, str) else None
+    if not isinstance(remote, Bucket):
+        return Replica.init(path, branch=branch, bare=bare)
+    from pyvcs.bucket.bucket_repository import create_in_bucket  # A folder needn't load it.
+
+    return create_in_bucket(remote, branch=branch)
+
+
 def open_or_create(path: FilePath, *, branch: str, bare: bool) -> Replica:
     """Open the repository that is exactly at `path`, or create it with `branch` and `bare`.
 
-    Several processes may do this at once. Raises LocationTaken if something else is in the way,
-    and NotARepository for a bucket without a repository.
+    Several processes may do this at once. Raises LocationTaken if something else is in the way.
     """
-    try:
+    with suppress(NotARepository):
         return find_replica(path, search=False)
-    except NotARepository:
-        if isinstance(path, str) and isinstance(parse_remote(path), Bucket):
-            raise
     try:
-        return Replica.init(path, branch=branch, bare=bare)
+        return create_replica(path, branch=branch, bare=bare)
     except LocationTaken:
         with suppress(NotARepository):
-            return Replica.open(path, search=False)  # Another process was faster.
+            return find_replica(path, search=False)  # Another process was faster.
         raise
 
 

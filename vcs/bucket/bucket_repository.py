@@ -25,12 +25,12 @@ from typing import Any
 from blake3 import blake3
 
 from pyvcs.bucket.recompute_merge import recompute_merge
-from pyvcs.errors import Corrupt, FilterMismatch, PyvcsError, Refused
+from pyvcs.errors import Corrupt, FilterMismatch, LocationTaken, PyvcsError, Refused
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.remotes.pushed_branches import copy_pushed_branches
 from pyvcs.refs.operation_log import LoggedCommand
-from pyvcs.refs.ref import Refs, pushed_updates
+from pyvcs.refs.ref import Refs, check_ref_name, pushed_updates
 from pyvcs.refs.ref_store import RefStore
 from pyvcs.refs.rev import Rev
 from pyvcs.replica import Replica
@@ -42,7 +42,7 @@ from pyvcs.sync.integrate import integrate
 from pyvcs.sync.keys import key_for
 from pyvcs.sync.storage.connection import remarks_on
 from pyvcs.sync.storage.files import StorageFiles, nothing_there
-from pyvcs.sync.storage.open_storage import open_files
+from pyvcs.sync.storage.open_storage import init_folder, open_files
 from pyvcs.sync.storage.remote import StorageRemote
 from pyvcs.sync.storage.segment import MAX_INLINE_BYTES
 from pyvcs.sync.transfer.merge_refs import with_tips
@@ -120,6 +120,26 @@ class BucketReplica(Replica):
             raise Refused("the repository is closed", hint="open it again with `Repository.open`")
         with self.ref_store.without_pulls(), super()._lock(command):
             yield
+
+
+def create_in_bucket(bucket: Bucket, *, branch: str) -> BucketReplica:
+    """Create an empty repository in a bucket, encrypted if PYVCS_KEY is set, and open it.
+
+    A bucket doesn't record a current branch, so other machines learn of `branch` from its first
+    commit. Raises LocationTaken if the address is in use.
+    """
+    check_ref_name(branch)
+    try:
+        init_folder(bucket, key=key_for(None, bucket))
+    except LocationTaken:
+        raise LocationTaken(
+            f"{bucket} already has a repository, or other files",
+            hint="use another address; `Repository.open` opens a repository that exists",
+        ) from None
+    replica = BucketReplica(bucket)
+    replica.ref_store.read()  # This drops the cached refs of an earlier repository at the address.
+    choose_branch(replica.cache, branch)
+    return replica
 
 
 def _create_cache(location: RepositoryLocation) -> None:

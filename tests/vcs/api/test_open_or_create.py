@@ -100,7 +100,7 @@ def test_a_slow_worker_keeps_what_a_faster_one_has_saved(tmp_path: Path) -> None
         assert slow.communicate()[0].endswith("['a']\n")
 
 
-@pytest.mark.parametrize("address", ["s3://bucket/a", Path("gs://bucket/a"), "https://host/a"])
+@pytest.mark.parametrize("address", [Path("gs://bucket/a"), "https://host/a"])
 def test_an_address_does_not_become_a_folder(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, address: str | Path
 ) -> None:
@@ -110,4 +110,6 @@ def test_an_address_does_not_become_a_folder(
         Repository.init(address, bare=True)
     with pytest.raises(Usage, match="is an address"):
         Repository.clone("source", address)
+    with pytest.raises(Usage, match="is an address"):
+        Repository.clone("source", "s3://bucket/a")
     assert [path.name for path in tmp_path.iterdir()] == ["source"]

@@ -90,6 +90,7 @@ _BUCKET_MISSING = re.compile(r"NoSuchBucket|ContainerNotFound|bucket does not ex
 _NO_CREDENTIALS = re.compile(r"//169\.254\.169\.254/|//metadata\.google")
 _BUSY = re.compile(r"status code: (429|503)|SlowDown")
 _CLOCK = re.compile(r"RequestTimeTooSkewed")
+_NOT_IMPLEMENTED = re.compile(r"status code: 501|NotImplemented")
 _SLOW = re.compile(r"TimedOut")
 _FULL = re.compile(r"QuotaExceeded|status code: 507|InsufficientStorage|TooManyRecords")
 _DENIED = (exceptions.PermissionDeniedError, exceptions.UnauthenticatedError)
@@ -147,6 +148,23 @@ class BucketStorage:
         store = self._connection.upload_store if is_large else self._connection.store
         with self._request():
             obstore.put(store, self._key(name), content, use_multipart=False)
+
+    def put_if_absent(self, name: str, content: bytes) -> bool:
+        """Upload a small file unless it exists, and return whether this call created it.
+
+        Of several simultaneous calls, only one returns True. That needs a service with conditional
+        writes; on any other, this is the same as `put`.
+        """
+        with self._request():
+            try:
+                obstore.put(self._connection.store, self._key(name), content, mode="create")
+            except exceptions.AlreadyExistsError:
+                return False
+            except exceptions.BaseError as error:
+                if not _NOT_IMPLEMENTED.search(str(error)):
+                    raise
+                self.put(name, content)
+        return True
 
     def overwrite(self, name: str, content: bytes) -> None:
         """Upload a file, replacing any existing one. In a bucket, this is the same as `put`."""

@@ -1,0 +1,92 @@
+"""`Repository.init` creates a repository in a bucket, and never hands out one that exists."""
+
+from __future__ import annotations
+
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from threading import Barrier
+
+import pytest
+
+from pyvcs import Repository
+from pyvcs.errors import LocationTaken, NotARepository, PyvcsError, Refused
+from pyvcs.ext.server import add_token
+from pyvcs.sync.storage.bucket import BucketStorage
+from pyvcs.sync.storage.files import new_key
+from support.people import ADA
+from support.replication.moto_service import MotoBucket, moto_bucket
+
+
+@pytest.fixture
+def bucket(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> MotoBucket:
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
+    return moto_bucket()
+
+
+def test_another_machine_opens_it_on_its_branch(
+    bucket: MotoBucket, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    address = bucket.address()
+    Repository.init(address, branch="trunk").save({"a": b"1"}, "first", author=ADA)
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "other"))
+    other = Repository.init(address, exist_ok=True)
+    assert (other.branch, other.root, other.files()) == ("trunk", None, ["a"])
+
+
+@pytest.mark.parametrize("deleted", [[], [""], ["", "segments"], ["", "tokens"]])
+def test_an_address_is_taken_while_a_commit_or_token_is_left(
+    bucket: MotoBucket, deleted: list[str]
+) -> None:
+    address = bucket.address()
+    store, storage = Repository.init(address), BucketStorage(address)
+    store.save({"a": b"1"}, "first", author=ADA)
+    add_token(store, "ada")
+    for folder in deleted:
+        storage.delete(storage.list(folder))
+    with pytest.raises(LocationTaken, match="already has a repository"):
+        Repository.init(address)
+
+
+@pytest.mark.parametrize(("exist_ok", "winners"), [(False, 1), (True, 2)])
+def test_of_two_programs_that_both_found_it_free_only_one_creates_it(
+    bucket: MotoBucket, exist_ok: bool, winners: int
+) -> None:
+    address, both = bucket.address(), Barrier(2, timeout=60)
+
+    def meet_before_writing(method: str) -> None:
+        if method == "PUT":
+            both.wait()
+
+    bucket.fault = meet_before_writing
+    with ThreadPoolExecutor() as pool:
+        calls = [pool.submit(Repository.init, address, exist_ok=exist_ok) for _ in range(2)]
+    errors = [type(call.exception()) for call in calls if call.exception()]
+    assert errors == [LocationTaken] * (2 - winners)
+
+
+@pytest.mark.slow
+def test_a_service_without_conditional_writes_works_too(bucket: MotoBucket) -> None:
+    address = bucket.address()
+    bucket.has_conditional_writes = False
+    assert Repository.init(address).files() == []
+    with pytest.raises(LocationTaken):
+        Repository.init(address)
+
+
+def test_it_is_encrypted_if_a_key_is_set(
+    bucket: MotoBucket, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    address = bucket.address()
+    monkeypatch.setenv("PYVCS_KEY", new_key())
+    Repository.init(address).save({"a": b"1"}, "first", author=ADA)
+    monkeypatch.delenv("PYVCS_KEY")
+    with pytest.raises(Refused, match="is encrypted"):
+        Repository.open(address)
+
+
+def test_an_invalid_branch_leaves_the_address_free(bucket: MotoBucket) -> None:
+    address = bucket.address()
+    with pytest.raises(PyvcsError, match=r"a\.\.b"):
+        Repository.init(address, branch="a..b")
+    with pytest.raises(NotARepository):
+        Repository.open(address)
