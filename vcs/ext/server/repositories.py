@@ -1,155 +1,196 @@
 """Serve all repositories directly below a folder or bucket prefix, each as /NAME/.
 
 Idea.        Repositories share nothing, so a proxy can spread them over servers by their names.
-Invariant.   The token is checked before a repository is opened or a route is chosen. So strangers
-             get the same responses for all names, and can't make us download or close one.
+Invariant.   A client is admitted before a repository is opened or a route is chosen. So strangers
+             get the same responses for all names, and can't make us download or close one. No
+             response starts until its token is confirmed; named_access.py says why.
 Not handled. The caches of buckets stay on the disk. A refusal's timing may show that a name exists.
 """
 
 from __future__ import annotations
 
 import asyncio
-import os
-import re
-import time
-from collections.abc import Collection
-from dataclasses import replace
+from collections.abc import Collection, Iterator
+from contextlib import contextmanager
 from functools import partial
 
 from starlette.concurrency import run_in_threadpool
 from starlette.exceptions import HTTPException
+from starlette.middleware.exceptions import ExceptionMiddleware
 from starlette.requests import Request
 from starlette.responses import RedirectResponse
 from starlette.routing import Match, Route, Router
-from starlette.types import Receive, Scope, Send
+from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
-from pyvcs.errors import NotARepository
-from pyvcs.ext.server.access import Access, AdmittedClient
-from pyvcs.ext.server.api import Api
+from pyvcs.ext.server.access import RETRY_LATER, AdmittedClient
+from pyvcs.ext.server.api import ERROR_HANDLERS, Api
 from pyvcs.ext.server.app import app_with, health
 from pyvcs.ext.server.limits import Limits, RateLimit
+from pyvcs.ext.server.named_access import NamedAccess
 from pyvcs.ext.server.page_files import page_routes
+from pyvcs.ext.server.repository_root import NAME_RULE, RepositoryRoot, is_valid_name
+from pyvcs.ext.server.request import route_path
 from pyvcs.ext.server.sync_endpoint import SyncEndpoint
-from pyvcs.ext.server.tokens import Token
-from pyvcs.state.location import FORMAT_KEY
-from pyvcs.state.remote import Bucket, parse_remote
-from pyvcs.sync.storage.open_storage import open_files
 
-# A name has only one spelling, for the proxy and for every file system. `%61` is not `a`.
-_PATH = re.compile(rb"/([a-z0-9][a-z0-9_-]{0,63})(/.*)?")
 _QUERY_CACHE_BYTES = 4 * 1024 * 1024
-_REPLACE_SECONDS = 0.05  # A bucket can't rename, so replacing a repository takes many requests.
-
-
-class _NamedAccess(Access):
-    """Admits clients to a repository that may not exist. All names count against one `rate`."""
-
-    def __init__(self, address: str, limits: Limits, rate: RateLimit) -> None:
-        super().__init__(address, limits=limits)
-        self._rate = rate
-
-    async def admit(self, request: Request) -> AdmittedClient:
-        """Admit a request only once, although its route asks again."""
-        if "pyvcs.client" not in request.scope:
-            admitted = await super().admit(request)
-            confirm = partial(self._confirm, request, time.monotonic())
-            request.scope["pyvcs.client"] = replace(admitted, confirm=confirm)
-        client: AdmittedClient = request.scope["pyvcs.client"]
-        return client
-
-    def _confirm(self, request: Request, admitted_at: float) -> None:
-        """While a request waits, another repository may get this name."""
-        is_bucket = isinstance(parse_remote(self._folder), Bucket)
-        if not is_bucket or time.monotonic() > admitted_at + _REPLACE_SECONDS:
-            self.authenticate(request.headers, "")
-
-    def _find_token(self, secret: str) -> Token | None:
-        try:
-            return super()._find_token(secret)
-        except NotARepository:
-            return None
-
-
-class _Served:
-    """What the server keeps for one repository. `api` is None until it has been opened."""
-
-    def __init__(self) -> None:
-        self.api: Api | None = None
-        self.router = Router(redirect_slashes=False)
-        self.opening = asyncio.Lock()
-        self.requests = 0
 
 
 class Repositories:
-    """The `app` for the repositories below `root`. Raises an error if that can't be read."""
+    """The `app` for the repositories below `root`."""
 
-    def __init__(self, root: str, *, limits: Limits, origins: Collection[str]) -> None:
-        self._root, self._limits = parse_remote(root), limits
-        self._read_root()
+    def __init__(self, root: RepositoryRoot, *, limits: Limits, origins: Collection[str]) -> None:
+        self._root = root
+        self._limits = limits
         self._rate = RateLimit(limits.per_minute)
         self._sync_slots = asyncio.Semaphore(limits.at_once)
         self._pages = page_routes()
-        self._served: dict[str, _Served] = {}
+        self._open: dict[str, _OpenRepository] = {}
         """By name; the least recently used comes first."""
-        probe = Route("/healthz", partial(health, self._read_root))
+        # The probe reads no repository, because one damaged one must not stop all servers.
+        probe = Route("/healthz", partial(health, root.check_readable))
         self.app = app_with([probe], limits=limits, origins=origins)
         self.app.router.default = self._respond
 
     def end_streams(self) -> None:
         """End the event streams of all repositories."""
-        for served in self._served.values():
-            if served.api is not None:
-                served.api.events.stop()
-
-    def _read_root(self) -> None:
-        """Check the storage, but no repository: one damaged one must not stop all servers."""
-        if isinstance(self._root, Bucket):
-            open_files(self._root, None, fail_fast=True).storage.get(FORMAT_KEY, limit=1024)
-        else:
-            os.scandir(self._root.address).close()
-
-    def _address_of(self, name: str) -> str:
-        if not isinstance(self._root, Bucket):
-            return os.path.join(self._root.address, name)
-        prefix, mark, options = self._root.address.partition("?")
-        return f"{prefix.rstrip('/')}/{name}{mark}{options}"
+        for repository in self._open.values():
+            repository.end_streams()
 
     async def _respond(self, scope: Scope, receive: Receive, send: Send) -> None:
-        path = _PATH.fullmatch(scope["raw_path"])
-        if path is None:
-            raise HTTPException(404, "a repository is at /NAME/; a name has only a-z, 0-9, - and _")
-        name = path[1].decode()
-        if not path[2]:
-            return await RedirectResponse(f"{name}/")(scope, receive, send)
+        # The raw path is what a proxy hashes, so `%61` is not `a`.
+        name, slash, _ = scope["raw_path"].decode("latin-1").removeprefix("/").partition("/")
+        if not is_valid_name(name):
+            raise HTTPException(404, f"a repository is at /NAME/; {NAME_RULE}")
         scope["root_path"] = f"/{name}"
-        for page in self._pages:
-            if page.matches(scope)[0] == Match.FULL:
-                return await page(scope, receive, send)
+        if not slash:
+            await RedirectResponse(f"{name}/")(scope, receive, send)
+        elif page := self._public_page(scope):
+            await page(scope, receive, send)
+        else:
+            await self._respond_with_token(name, scope, receive, send)
 
-        access = _NamedAccess(self._address_of(name), self._limits, self._rate)
-        await access.admit(Request(scope))
-        served = self._served[name] = self._served.pop(name, _Served())
-        served.requests += 1
+    def _public_page(self, scope: Scope) -> Route | None:
+        return next((page for page in self._pages if page.matches(scope)[0] == Match.FULL), None)
+
+    async def _respond_with_token(
+        self, name: str, scope: Scope, receive: Receive, send: Send
+    ) -> None:
+        request = Request(scope)
+        access = self._access_to(name)
+        client = await access.admit(request)
+        repository = self._open.pop(name, None)
+        if repository is None:
+            repository = _OpenRepository(access, self._limits, self._sync_slots)
+        self._open[name] = repository
         try:
-            async with served.opening:  # Otherwise, each request would download the history.
-                if served.api is None:
-                    await run_in_threadpool(self._open, served, access)
-            return await served.router(scope, receive, send)
+            with repository.counting(request):
+                await _respond_if_confirmed(client, repository.app, scope, receive, send)
         finally:
-            served.requests -= 1
             self._close_unused()
 
-    def _open(self, served: _Served, access: Access) -> None:
-        access.open_replica().ref_store.read()
-        api = Api(access, _QUERY_CACHE_BYTES)
-        sync = SyncEndpoint(access, self._limits, self._sync_slots)
-        served.router.routes = [*sync.routes, *api.routes]
-        served.api = api
+    def _access_to(self, name: str) -> NamedAccess:
+        if name in self._open:
+            return self._open[name].access
+        return NamedAccess(self._root, name, limits=self._limits, rate=self._rate)
 
     def _close_unused(self) -> None:
         """Close what is over the limit. An event stream is a request, so none is cut off."""
-        excess = max(0, len(self._served) - self._limits.repositories)
-        unused = [name for name, served in self._served.items() if not served.requests]
+        excess = max(0, len(self._open) - self._limits.repositories)
+        unused = [name for name, repository in self._open.items() if not repository.requests]
         for name in unused[:excess]:
-            if api := self._served.pop(name).api:
-                api.close()
+            self._open.pop(name).close()
+
+
+class _OpenRepository:
+    """The routes, threads and caches for one name. The first request to `app` creates them."""
+
+    def __init__(self, access: NamedAccess, limits: Limits, sync_slots: asyncio.Semaphore) -> None:
+        self.access = access
+        self.requests = 0
+        self._streams = 0
+        self._limits = limits
+        self._sync_slots = sync_slots
+        self._api: Api | None = None
+        self._router = Router(redirect_slashes=False)
+        self._opening = asyncio.Lock()
+
+    @property
+    def app(self) -> ASGIApp:
+        """The application. It turns errors into responses itself, as they may quote data."""
+        return ExceptionMiddleware(self._route, ERROR_HANDLERS)
+
+    @contextmanager
+    def counting(self, request: Request) -> Iterator[None]:
+        """Count a running request. Raises HTTPException if the repository has used up its share.
+
+        It gets half of the server's connections. Event streams get only half of those, so that its
+        pages can still save.
+        """
+        is_stream = route_path(request).startswith(b"/api/events/")
+        if self.requests >= max(1, self._limits.connections // 2):
+            raise _too_many("requests at the same time")
+        if is_stream and self._streams >= max(1, self._limits.connections // 4):
+            raise _too_many("open live documents")
+        self.requests += 1
+        if is_stream:
+            self._streams += 1
+        try:
+            yield
+        finally:
+            self.requests -= 1
+            if is_stream:
+                self._streams -= 1
+
+    def end_streams(self) -> None:
+        """End the event streams."""
+        if self._api is not None:
+            self._api.events.stop()
+
+    def close(self) -> None:
+        """Let the threads end. No request may follow."""
+        if self._api is not None:
+            self._api.close()
+
+    async def _route(self, scope: Scope, receive: Receive, send: Send) -> None:
+        async with self._opening:  # Otherwise, each request would download the history.
+            if self._api is None:
+                await run_in_threadpool(self._load)
+        await self._router(scope, receive, send)
+
+    def _load(self) -> None:
+        self.access.open_replica().ref_store.read()  # This fills the cache of a bucket.
+        api = Api(self.access, _QUERY_CACHE_BYTES)
+        sync = SyncEndpoint(self.access, self._limits, self._sync_slots)
+        self._router.routes = [*sync.routes, *api.routes]
+        self._api = api
+
+
+def _too_many(what: str) -> HTTPException:
+    headers = {**RETRY_LATER, "connection": "close"}  # An idle connection would count, too.
+    return HTTPException(429, f"this repository has too many {what}; try later", headers)
+
+
+class _UnconfirmedError(Exception):
+    """Carries a `refusal` past Starlette's handlers, for which the response has already begun."""
+
+    def __init__(self, refusal: HTTPException) -> None:
+        self.refusal = refusal
+
+
+async def _respond_if_confirmed(
+    client: AdmittedClient, app: ASGIApp, scope: Scope, receive: Receive, send: Send
+) -> None:
+    """Run `app`, but raise HTTPException in place of its response if the token is invalid now."""
+
+    async def confirm_and_send(message: Message) -> None:
+        if message["type"] == "http.response.start":
+            try:
+                await client.confirm_in_thread()
+            except HTTPException as refusal:
+                raise _UnconfirmedError(refusal) from None
+        await send(message)
+
+    try:
+        await app(scope, receive, confirm_and_send)
+    except _UnconfirmedError as error:
+        raise error.refusal from None

@@ -11,7 +11,7 @@ import os
 import random
 import re
 import time
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from configparser import ConfigParser
 from configparser import Error as InvalidFile
 from contextlib import contextmanager
@@ -179,6 +179,14 @@ class BucketStorage:
             file["path"][start:]: FileInfo(file["size"], file["last_modified"].timestamp())
             for file in files
         }
+
+    def folders(self) -> Sequence[str]:
+        """Return the names of the folders directly below the prefix."""
+        with self._request():
+            listing = obstore.list_with_delimiter(
+                self._connection.store, self._connection.folder or None
+            )
+        return [path.rpartition("/")[2] for path in listing["common_prefixes"]]
 
     def sweep(self, folder: str) -> None:
         """Do nothing: failed uploads leave no temporary files to clean up in a bucket."""
