@@ -5,14 +5,12 @@ Which requests cross is up to chance, but the assertions hold for every order.
 
 from __future__ import annotations
 
-import logging
 import random
-from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
 from pathlib import Path
 from tempfile import mkdtemp
-from typing import Any, TypeVar
+from typing import Any
 from uuid import uuid4
 
 import httpx
@@ -20,11 +18,10 @@ import pytest
 
 from pyvcs import Repository
 from pyvcs.api.repository import replica_of
-from pyvcs.errors import ConnectionLost
 from pyvcs.ext.server.tokens import add_token
 from support.people import ADA
 from support.replication.servers import Server
-from support.replication.storage_services import PATIENCE_SECONDS, new_prefix
+from support.replication.storage_services import PATIENCE_SECONDS, new_prefix, retry
 from support.waiting import wait_until
 
 pytestmark = pytest.mark.storage
@@ -35,23 +32,6 @@ ROUNDS = 4
 """One server is killed in each round."""
 EDITS = 4
 """The edits of each writer in a round."""
-
-T = TypeVar("T")
-
-
-def retry(start: Callable[[], T]) -> T:
-    """Repeat a step that opens the bucket. It gives up within seconds if the service is busy."""
-    results: list[T] = []
-
-    def has_succeeded() -> bool:
-        try:
-            results.append(start())
-        except (ConnectionLost, AssertionError) as error:  # `Server` asserts that it has started.
-            logging.getLogger(__name__).warning("%s", error)
-        return bool(results)
-
-    wait_until(has_succeeded, "the bucket opens", patience=PATIENCE_SECONDS)
-    return results[0]
 
 
 class LoadBalancer:

@@ -1,14 +1,20 @@
-"""What the scripts that start real object storage services have in common."""
+"""Help to start real object storage services, and to test beside them."""
 
 from __future__ import annotations
 
+import logging
 import os
 import signal
 import subprocess
 import sys
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager
-from typing import IO
+from typing import IO, TypeVar
+
+from pyvcs.errors import ConnectionLost
+from support.waiting import wait_until
+
+T = TypeVar("T")
 
 KEYS = {"AWS_ACCESS_KEY_ID": "pyvcs-test", "AWS_SECRET_ACCESS_KEY": "not-a-secret"}
 
@@ -23,6 +29,21 @@ def new_prefix() -> str:
     """Return the address of a new prefix in the service that PYVCS_TEST_STORAGE names."""
     location, _, query = os.environ["PYVCS_TEST_STORAGE"].partition("?")
     return f"{location}/{os.urandom(8).hex()}?{query}"
+
+
+def retry(start: Callable[[], T]) -> T:
+    """Repeat a step that opens the bucket. It gives up within seconds if the service is busy."""
+    results: list[T] = []
+
+    def has_succeeded() -> bool:
+        try:
+            results.append(start())
+        except (ConnectionLost, AssertionError) as error:  # `Server` asserts that it has started.
+            logging.getLogger(__name__).warning("%s", error)
+        return bool(results)
+
+    wait_until(has_succeeded, "the bucket opens", patience=PATIENCE_SECONDS)
+    return results[0]
 
 
 def start_daemon(command: Sequence[str], out: IO[bytes]) -> subprocess.Popen[bytes]:
