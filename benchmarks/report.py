@@ -14,7 +14,7 @@ from statistics import mean, median
 
 from measure import FLOORS, Row, run
 
-PROGRAMS = ("git", "rclone", "syncthing")
+PROGRAMS = ("git", "rclone", "syncthing", "minio")
 LIBRARIES = ("mercurial", "dulwich", "merge3", "dictdiffer", "nbdime", "loro", "pygit2", "daff")
 
 PAGE = """\

@@ -95,13 +95,12 @@ def _require_optimised_python() -> None:
 
 
 def _require_programs() -> None:
-    needed = (*report.PROGRAMS, "time", "git-json-merge")
+    needed = (*report.PROGRAMS, "time", "git-json-merge", "haproxy")
     missing = [program for program in needed if not shutil.which(program)]
     if missing:
         sys.exit(
             f"error: the benchmarks need these programs: {', '.join(missing)}\n"
-            "hint: on Debian, run `sudo apt install git rclone syncthing time npm`,"
-            " and `sudo npm install --global git-json-merge@1.0.0`"
+            "hint: benchmarks/README.md says how to install them"
         )
 
 
