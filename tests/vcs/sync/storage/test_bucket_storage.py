@@ -236,3 +236,15 @@ def test_requests_that_fail_at_once_do_not_extend_the_pause() -> None:
     now = 2
     with breaker.attempt():
         pass
+
+
+def test_neighbours_share_a_client_but_no_files(bucket: MotoBucket) -> None:
+    prefix = os.urandom(8).hex()
+    ada, adam = (BucketStorage(bucket.address(f"{prefix}/{name}")) for name in ("ada", "adam"))
+    assert ada._connection.store is adam._connection.store
+    for name in ("format", "segments/1"):
+        adam.put(name, b"1")
+        ada.delete([name])
+        assert (ada.get(name, limit=1), adam.get(name, limit=1)) == (None, b"1")
+    assert (ada.list(""), ada.list("segments")) == ({}, {})
+    assert [*adam.list(""), *adam.list("segments")] == ["format", "segments/1"]
