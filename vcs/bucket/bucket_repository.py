@@ -3,7 +3,8 @@
 Idea.        An ordinary repository in a local cache folder mirrors the bucket. It pulls before its
              refs are read, and writes each ref update to the bucket before applying it locally.
 Invariant.   When a command ends, the bucket has its changes. So any machine can die, and the cache
-             can be deleted at any time.
+             can be deleted at any time. If the cached refs have a commit that the bucket lacks,
+             they are dropped, because they may belong to a deleted repository.
 Cost.        One listing to read. A commit takes a listing and a write. The first time, the whole
              history is downloaded.
 """
@@ -25,6 +26,7 @@ from typing import Any
 from blake3 import blake3
 
 from pyvcs.bucket.recompute_merge import recompute_merge
+from pyvcs.bucket.shared_pulls import PullUnlessShared
 from pyvcs.errors import Corrupt, FilterMismatch, LocationTaken, PyvcsError, Refused
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.oid import Oid
@@ -44,8 +46,7 @@ from pyvcs.sync.storage.connection import remarks_on
 from pyvcs.sync.storage.files import StorageFiles, nothing_there
 from pyvcs.sync.storage.open_storage import init_folder, open_files
 from pyvcs.sync.storage.remote import StorageRemote
-from pyvcs.sync.storage.segment import MAX_INLINE_BYTES
-from pyvcs.sync.transfer.merge_refs import with_tips
+from pyvcs.sync.transfer.merge_refs import heads_of, with_tips
 from pyvcs.sync.wording import remark_notes
 from pyvcs.transaction import transaction
 
@@ -55,7 +56,8 @@ FRESH_SECONDS = 0.5
 _CACHED = ("objects", "partial", "shared", "storages", "virtual-bases", "conflict-listing")
 """The files and folders to delete from the cache after `pyvcs filter` has rewritten the history."""
 
-_compacting = Lock()
+_compaction_lock = Lock()
+"""A process compacts one repository at a time, to leave memory and CPU for its requests."""
 
 
 class BucketReplica(Replica):
@@ -96,10 +98,18 @@ class BucketReplica(Replica):
         if isinstance(self.ref_store, _BucketRefs):
             self.ref_store.mark_stale()
 
-    def pull_only_once(self) -> None:
-        """Keep the first pull for all reads and changes, instead of checking the bucket again."""
+    def pull_only_once(self, shared: PullUnlessShared | None = None) -> None:
+        """Keep the first pull for all reads and changes. Use this for one short request.
+
+        With `shared`, from `SharedPulls.join`, reads may rely on the pull of another request.
+        """
         if isinstance(self.ref_store, _BucketRefs):
-            self.ref_store.pulls_once = True
+            self.ref_store.pull_only_once(shared)
+
+    def compact_in_background(self) -> None:
+        """Leave large compactions to a thread. Use this in a process that keeps running."""
+        if isinstance(self.ref_store, _BucketRefs):
+            self.ref_store.compacts_in_background = True
 
     def fetch(self, rev: Rev) -> None:
         """Try to load the commit `rev` into the local cache, unless it is already there.
@@ -167,22 +177,34 @@ class _BucketRefs(RefStore):
         self._remote = remote
         self._remote_lock = RLock()
         self._may_pull = True
-        self.pulls_once = False
+        self._pulls_once = False
+        self._shared_pull: PullUnlessShared | None = None
         self._pulled_at = -inf
+        self._is_bucket_empty = False
+        self.compacts_in_background = False
+
+    def pull_only_once(self, shared: PullUnlessShared | None) -> None:
+        """Keep the first pull until `mark_stale` is called. See `BucketReplica.pull_only_once`."""
+        self._pulls_once = True
+        self._shared_pull = shared
 
     def read(self) -> Refs:
         """Return the refs, after pulling from the bucket if the cached ones are too old."""
         self._refresh()
         with suppress(Corrupt):
-            return super().read()
-        self.mark_stale()  # The cache may have been deleted since the last pull.
+            refs = super().read()
+            if refs.branches or self._is_bucket_empty:
+                return refs
+        # The cache was deleted since the last pull. Someone else may have created an empty one.
+        self.mark_stale()
         self._refresh()
         return super().read()
 
     def mark_stale(self) -> None:
-        """Make the next `read` pull from the bucket, even if it has just done so."""
+        """Make the next `read` pull from the bucket itself, even if it has just done so."""
         with self._remote_lock:
             self._pulled_at = -inf
+            self._shared_pull = None
 
     @contextmanager
     def without_pulls(self) -> Iterator[None]:
@@ -193,7 +215,8 @@ class _BucketRefs(RefStore):
         with self._remote_lock:
             # A change must see all that was confirmed before it began. With cached refs, Bob's
             # `check` would let him book a seat that Ann has just booked on another machine.
-            if not self.pulls_once:
+            # A push also needs the list of segments, which only a pull of our own gives it.
+            if not self._pulls_once or self._shared_pull is not None:
                 self.mark_stale()
             self._refresh()
             before = self._may_pull
@@ -206,8 +229,11 @@ class _BucketRefs(RefStore):
     def _refresh(self) -> None:
         with self._remote_lock:
             if self._may_pull and time.monotonic() >= self._pulled_at + FRESH_SECONDS:
-                self._pull()
-                self._pulled_at = inf if self.pulls_once else time.monotonic()
+                if self._shared_pull is None:
+                    self._pull()
+                else:
+                    self._shared_pull(self._pull)
+                self._pulled_at = inf if self._pulls_once else time.monotonic()
 
     def _pull(self) -> None:
         location = self._cache.location
@@ -240,8 +266,10 @@ class _BucketRefs(RefStore):
 
     def _pull_into_cache(self) -> None:
         cache, remote = self._cache, self._remote
-        theirs = remote.pull()
-        if remote.is_rolled_back or remote.may_be_replaced:
+        # Refs reach the cache after the bucket, so a listing that begins now must have all these.
+        theirs = remote.pull(expected=heads_of(cache.refs))
+        self._is_bucket_empty = not theirs.branches
+        if remote.is_rolled_back:
             # The bucket may hold another repository now, which must get nothing of ours.
             with transaction(cache, "sync") as tx:
                 tx.record(Refs(tx.refs.position), LoggedCommand("follow the bucket back"))
@@ -267,28 +295,33 @@ class _BucketRefs(RefStore):
 
     def swap(self, old: Refs, new: Refs, **details: Any) -> Refs:
         """Replace the refs `old` with `new`, first in the bucket and then in the local cache."""
+        remote = self._remote
         if super().read() == old:  # otherwise, the change fails
             pushed = {}
             for move in pushed_updates(old, new):
-                stored = self._remote.stored_refs().pushed_branch(move.branch)
+                stored = remote.stored_refs().pushed_branch(move.branch)
                 pushed[move.branch] = stored.replaced_by(move.heads)
-            if self.pulls_once:  # A server lives long enough to do the rest in a thread.
-                self._remote.max_rewrite_bytes = MAX_INLINE_BYTES
-            self._remote.push(replace(with_tips(new), pushed=pushed))
-            if self._remote.owes_compaction and _compacting.acquire(blocking=False):
-                Thread(target=self._compact, daemon=True).start()
-        return super().swap(old, new, **details)
+            remote.defers_large_compactions = self.compacts_in_background
+            remote.push(replace(with_tips(new), pushed=pushed))
+        swapped = super().swap(old, new, **details)
+        if remote.is_compaction_due:
+            Thread(target=self._compact, name="compaction", daemon=False).start()
+        return swapped
 
     def _compact(self) -> None:
+        """Compact the bucket in this thread. If that is skipped or fails, a later save retries."""
+        if not _compaction_lock.acquire(blocking=False):
+            return
         try:
+            # The request that started us is still running, so we need a replica of our own.
             cache = Replica(self._cache.backend, self._cache.location)
-            refs = _BucketRefs(cache, StorageRemote(cache, self._remote.files))
-            refs.read()  # Only one pull notices a rollback, so each must act on it.
-            refs._remote.compact()
-        except (PyvcsError, OSError) as error:
+            remote = StorageRemote(cache, self._remote.files)
+            _BucketRefs(cache, remote).read()  # This pulls.
+            remote.compact()
+        except (PyvcsError, OSError, RuntimeError) as error:  # The last if the process is ending.
             _warn_once(f"a compaction failed, and a later save tries again: {error}")
         finally:
-            _compacting.release()
+            _compaction_lock.release()
 
     def state_after(self, number: int) -> Refs:  # noqa: ARG002
         """Always raise Refused, because `pyvcs undo` can't work on a repository in a bucket.

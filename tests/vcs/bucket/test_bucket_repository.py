@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import shutil
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
@@ -21,63 +20,24 @@ from pyvcs.errors import (
     Refused,
     WouldConflict,
 )
-from pyvcs.ext.server.tokens import add_token, find_client, hash_of, list_tokens, revoke_token
+from pyvcs.ext.server.tokens import add_token, hash_of, list_tokens, revoke_token
 from pyvcs.find_replica import find_replica, open_replica
 from pyvcs.operations.undo import undo
 from pyvcs.queries.branches import tip
 from pyvcs.queries.commit_files import list_files
 from pyvcs.replica import Replica
 from pyvcs.state.lock import lock
-from pyvcs.sync.storage.bucket import BucketStorage
 from pyvcs.sync.storage.files import new_key
 from pyvcs.sync.storage.open_storage import init_folder
 from pyvcs.sync.sync import SyncPolicy, sync
 from pyvcs.transaction import transaction
 from support.heads import commit_changes
 from support.people import ADA
+from support.replication.machines import Machines
 from support.replication.moto_service import MotoBucket, moto_bucket
 from support.replication.replicas import Team, assert_whole
 from support.replication.servers import Server
 from support.waiting import wait_until
-
-
-class Machines:
-    """Machines with a cache each, for programs that run in this process, and their bucket."""
-
-    def __init__(self, folder: Path, monkeypatch: pytest.MonkeyPatch, address: str) -> None:
-        self._folder = folder
-        self._monkeypatch = monkeypatch
-        self.address = address
-        self.storage = BucketStorage(address)
-
-    def use(self, name: str) -> None:
-        """From now on, run on this machine."""
-        self._monkeypatch.setenv("XDG_CACHE_HOME", os.fspath(self._folder / name))
-
-    def open(self, name: str) -> Replica:
-        self.use(name)
-        return find_replica(self.address)
-
-    def wipe(self, name: str) -> None:
-        shutil.rmtree(self._folder / name)
-
-    def push_history(self, path: str) -> None:
-        """Push a new history with one file."""
-        team = Team(1)
-        team.commit(0, {path: b"1"})
-        sync(team.replicas[0], self.address)
-
-    def stored(self) -> dict[str, bytes]:
-        """Return all files in the bucket."""
-        folders = ("", "segments", "packs", "tokens")
-        names = [name for folder in folders for name in self.storage.list(folder)]
-        return {name: self.storage.get(name, limit=10**6) or b"" for name in names}
-
-    def client(self, name: str, secret: str) -> str | None:
-        """Return who has a secret, as a server on this machine finds out."""
-        self.use(name)
-        token = find_client(open_replica(self.address), secret)
-        return None if token is None else token.name
 
 
 @pytest.fixture

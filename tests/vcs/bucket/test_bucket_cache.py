@@ -1,0 +1,130 @@
+"""A bucket's cache can be deleted at any time, and never brings a deleted repository back."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+
+from pyvcs import Repository
+from pyvcs.api.repository import replica_of
+from pyvcs.errors import ConnectionLost
+from pyvcs.find_replica import open_replica
+from pyvcs.sync.storage import remote
+from pyvcs.sync.storage.bucket import BucketStorage
+from pyvcs.sync.storage.segment import MAX_INLINE_BYTES
+from pyvcs.sync.sync import SyncPolicy, sync
+from support.heads import commit_changes
+from support.people import ADA
+from support.replication.machines import Machines
+from support.replication.moto_service import moto_bucket
+
+
+@pytest.fixture
+def machines(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Machines:
+    machines = Machines(tmp_path, monkeypatch, moto_bucket().address())
+    machines.push_history("diary")
+    return machines
+
+
+@pytest.mark.parametrize("first_use", ["read", "read a version", "log", "save"])
+@pytest.mark.parametrize("meanwhile", ["nothing", "an empty cache", "a new cache"])
+def test_an_open_repository_survives_the_deletion_of_its_cache(
+    machines: Machines, monkeypatch: pytest.MonkeyPatch, first_use: str, meanwhile: str
+) -> None:
+    monkeypatch.setattr("pyvcs.bucket.bucket_repository.FRESH_SECONDS", 3600)
+    store = Repository(machines.open("one"))
+    seen = store.save({"b": b"1"}, "edit", author=ADA).merged
+    machines.wipe("one")
+    if meanwhile == "an empty cache":
+        open_replica(machines.address)  # as a server does to check a token
+    elif meanwhile == "a new cache":
+        machines.open("one")
+    uses: dict[str, Callable[[], bool]] = {
+        "read": lambda: store.read_bytes("b") == b"1",
+        "read a version": lambda: store.read_bytes("b", at=seen) == b"1",
+        "log": lambda: len(list(store.log())) == 2,
+        "save": lambda: store.save({"b": b"2"}, "edit", author=ADA).merged.parents == (seen.id,),
+    }
+    assert uses[first_use]()
+    store.save({"c": b"1"}, "edit", author=ADA)
+    for name in ("one", "two"):
+        other = Repository(machines.open(name))
+        assert (other.files(), other.fsck()) == (["b", "c", "diary"], [])
+
+
+def files_of_another_repository() -> dict[str, bytes]:
+    """Return the files of a repository with two segments, of which the first has a pack."""
+    address = moto_bucket().address()
+    store, storage = Repository.in_memory(), BucketStorage(address)
+    for path, size in (("photo", 2 * MAX_INLINE_BYTES), ("note", 1)):
+        store.save({path: os.urandom(size)}, "add", author=ADA)
+        store.sync(address)
+    names = [name for folder in ("", "packs", "segments") for name in sorted(storage.list(folder))]
+    return {name: storage.get(name, limit=10**6) or b"" for name in names}
+
+
+def assert_a_save_adds_no_diary(machines: Machines) -> None:
+    commit_changes(machines.open("server"), "edit", {"new": b"1"}, author=ADA)
+    assert Repository(machines.open("fresh")).files() == ["new", "note", "photo"]
+
+
+@pytest.mark.parametrize("late", ["format", "packs/", "segments/000000000001"])
+def test_a_copy_to_the_address_gets_nothing_old_whichever_file_arrives_last(
+    machines: Machines, late: str
+) -> None:
+    machines.open("server")
+    machines.storage.delete(machines.stored())
+    files = files_of_another_repository()
+    for name, content in files.items():
+        if not name.startswith(late):
+            machines.storage.put(name, content)
+    assert "diary" not in Repository(machines.open("server")).files()
+    for name, content in files.items():
+        machines.storage.put(name, content)
+    assert_a_save_adds_no_diary(machines)
+
+
+def test_a_copy_gets_nothing_old_if_the_cache_has_forgotten_the_old_segments(
+    machines: Machines,
+) -> None:
+    """A pull that notices the new repository may be killed before it has dropped the old refs."""
+    backend = machines.open("server").backend
+    for key in [key for key in backend.keys() if key.startswith("storages/")]:  # noqa: SIM118
+        backend.delete(key)
+    machines.storage.delete(machines.stored())
+    for name, content in files_of_another_repository().items():
+        machines.storage.put(name, content)
+    assert_a_save_adds_no_diary(machines)
+
+
+def test_a_copy_gets_nothing_old_if_it_changes_between_all_listings(
+    machines: Machines, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    machines.open("server")
+    machines.storage.delete(machines.stored())
+    files = files_of_another_repository()
+    for name in files:
+        if not name.startswith("packs/"):
+            machines.storage.put(name, files[name])
+    with monkeypatch.context() as patch:
+        patch.setattr(remote, "MAX_LISTINGS", 1)
+        with pytest.raises(ConnectionLost, match="keep changing"):
+            machines.open("server")
+    for name, content in files.items():
+        machines.storage.put(name, content)
+    assert_a_save_adds_no_diary(machines)
+
+
+def test_a_cache_keeps_and_restores_what_a_damaged_compaction_has_lost(machines: Machines) -> None:
+    machines.open("server")
+    writer = Repository.in_memory()
+    writer.sync(machines.address)
+    writer.save({"photo": os.urandom(2 * MAX_INLINE_BYTES)}, "add", author=ADA)
+    sync(replica_of(writer), machines.address, SyncPolicy(repack=True))
+    ((pack, info),) = machines.storage.list("packs").items()
+    machines.storage.overwrite(pack, bytes(info.size))
+    commit_changes(machines.open("server"), "edit", {"new": b"1"}, author=ADA)
+    assert Repository(machines.open("fresh")).files() == ["diary", "new"]
