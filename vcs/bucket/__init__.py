@@ -1,5 +1,6 @@
 """A repository that lives in object storage, with a local cache. Start with bucket_repository.py.
 
-recompute_merge.py rebuilds an automatic merge that a client names, but the cache lacks. For a
-bucket that is only a remote, see sync/storage/.
+recompute_merge.py rebuilds an automatic merge that a client names, but the cache lacks.
+shared_pulls.py lets the reads at a server share a pull. For a bucket that is only a remote, see
+sync/storage/.
 """
