@@ -73,6 +73,12 @@ def test_a_service_without_conditional_writes_works_too(bucket: MotoBucket) -> N
         Repository.init(address)
 
 
+def test_a_broken_connection_is_retried(bucket: MotoBucket) -> None:
+    bucket.drops_next_put = True
+    assert Repository.init(bucket.address()).files() == []
+    assert not bucket.drops_next_put
+
+
 def test_it_is_encrypted_if_a_key_is_set(
     bucket: MotoBucket, monkeypatch: pytest.MonkeyPatch
 ) -> None:

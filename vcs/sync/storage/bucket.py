@@ -71,6 +71,9 @@ FAIL_FAST = RetryPolicy(retry_seconds=2, backoff_seconds=0.5, idle_seconds=4, pa
 MAX_SMALL_UPLOAD = 64 * 1024
 """The largest upload that even a slow connection finishes well within `idle_seconds`."""
 
+MAX_CREATE_ATTEMPTS = 5
+"""How often a conditional write is sent if its connection keeps breaking."""
+
 _ADDRESS_HINT = "use s3://BUCKET/PREFIX; set credentials in the environment, not in the address"
 _ADDRESS = re.compile(r"(s3|gs|az)://[^/@:#\s]+(/[^/#]+)*/?")
 _PLAIN_LAST_FOLDER = re.compile(r"(\w+://.+)/([\w-]+)", re.ASCII)
@@ -153,11 +156,11 @@ class BucketStorage:
         """Upload a small file unless it exists, and return whether this call created it.
 
         Of several simultaneous calls, only one returns True. That needs a service with conditional
-        writes; on any other, this is the same as `put`.
+        writes; on any other, this is the same as `put`. If a response is lost, none may get True.
         """
         with self._request():
             try:
-                obstore.put(self._connection.store, self._key(name), content, mode="create")
+                self._create(name, content)
             except exceptions.AlreadyExistsError:
                 return False
             except exceptions.BaseError as error:
@@ -165,6 +168,20 @@ class BucketStorage:
                     raise
                 self.put(name, content)
         return True
+
+    def _create(self, name: str, content: bytes) -> None:
+        """Make a conditional write, and repeat it if it gets no response. obstore doesn't do that.
+
+        MinIO closes a connection after it has refused such a write, so the next one may fail.
+        """
+        for attempt in range(1, MAX_CREATE_ATTEMPTS + 1):
+            try:
+                obstore.put(self._connection.store, self._key(name), content, mode="create")
+            except exceptions.GenericError as error:
+                if attempt == MAX_CREATE_ATTEMPTS or _STATUS.search(str(error)):
+                    raise
+            else:
+                return
 
     def overwrite(self, name: str, content: bytes) -> None:
         """Upload a file, replacing any existing one. In a bucket, this is the same as `put`."""
