@@ -149,8 +149,19 @@ class _FolderRules:
 
 
 def worktree_ignore(worktree: Worktree) -> Ignore:
-    """Return the ignore rules of the files on disk, together with those of this machine."""
-    return Ignore(worktree.read, partial(local_excludes, worktree))
+    """Return the ignore rules of the files on disk, together with those of this machine.
+
+    As in git, a symlink or an unreadable file has no rules; see unusable_ignore_files.py.
+    """
+    return Ignore(partial(read_rules, worktree), partial(local_excludes, worktree))
+
+
+def read_rules(worktree: Worktree, path: bytes) -> bytes | None:
+    """Return the content of an ignore file, or None if there is no readable file at `path`."""
+    try:
+        return worktree.read(path)
+    except PermissionError:
+        return None
 
 
 def local_excludes(worktree: Worktree) -> dict[bytes, bytes]:

@@ -1,0 +1,131 @@
+"""While an ignore file is not in force, a watcher commits no new file below it, and says why."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+
+from pyvcs.ext.watch.auto_commit import AutoCommitter
+from pyvcs.replica import Replica
+from support.terminals.terminal import Terminal
+
+RULES = "diary*\n"
+AS_USER = "setpriv --bounding-set=-dac_override,-dac_read_search"
+
+
+@pytest.fixture
+def ann(tmp_path: Path) -> Terminal:
+    ann = Terminal.init(tmp_path / "ann")
+    ann.run("config", "user.name", "Ann")
+    ann.run("config", "user.email", "ann@example.org")
+    ann.commit("first", {"notes/list": "milk\n", "notes/menu": "soup\n"})
+    ann.run("init", "--bare", "../hub")
+    ann.run("remote", "add", "origin", "../hub")
+    return ann
+
+
+def as_user(ann: Terminal, line: str) -> str:
+    """Run a command to which permissions apply, even if the tests run as root."""
+    done = ann.type_line(line if os.geteuid() else f"{AS_USER} {line}")
+    return done.out + done.err
+
+
+def link_it(ann: Terminal, path: str) -> None:
+    (ann.folder / path).rename(ann.folder.parent / "rules")
+    (ann.folder / path).symlink_to(ann.folder.parent / "rules")
+
+
+def save_it_as_utf16(ann: Terminal, path: str) -> None:
+    ann.write(path, RULES.encode("utf-16"))
+
+
+def append_utf16(ann: Terminal, path: str) -> None:
+    ann.write(path, b"*.log\n" + RULES.encode("utf-16-le"))
+
+
+def forbid_reading(ann: Terminal, path: str) -> None:
+    (ann.folder / path).chmod(0)
+
+
+def get_a_conflict(ann: Terminal, path: str) -> None:
+    ann.run("config", "sync.conflicts", "continue")
+    ann.run("clone", ".", "../ben")
+    ann.commit("ours", {path: "diary/*\n!diary/template\n"})
+    ann.at(ann.folder.parent / "ben").commit("theirs", {path: "*.pdf\n"})
+    ann.run("sync", "../ben", check=False)
+
+
+def move_it_out_of_home(ann: Terminal, path: str) -> None:
+    ann.environ["HOME"] = os.fspath(ann.folder)
+    ann.run("watch", "--once", "--every", "0.01")
+    (ann.folder / path).rename(ann.folder.parent / "rules")
+
+
+PROBLEMS = [
+    (link_it, "is a symlink"),
+    (save_it_as_utf16, "is not in UTF-8"),
+    (append_utf16, "is not in UTF-8"),
+    (forbid_reading, "can't be read"),
+    (get_a_conflict, "has a conflict"),
+]
+
+
+@pytest.mark.posix
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("path", "cause", "why"),
+    [
+        *((path, *row) for path in (".pyvcsignore", "notes/.gitignore") for row in PROBLEMS),
+        (".pyvcsignore", move_it_out_of_home, "is missing"),
+    ],
+)
+def test_new_files_wait_edits_sync_and_status_says_why(
+    ann: Terminal, path: str, cause: Callable[[Terminal, str], None], why: str
+) -> None:
+    ann.commit("rules", {path: RULES})
+    cause(ann, path)
+    for name in ("notes/diary/monday", "notes/tax.pdf", "notes/list", "plan"):
+        ann.write(name, "new\n")
+
+    assert f"{path} {why}" in as_user(ann, "pyvcs watch --once --every 0.01")
+    assert f"{path} {why}" in as_user(ann, "pyvcs status")
+    hub = ann.at(ann.folder.parent / "hub")
+    assert hub.run("cat", "main:notes/list").out == "new\n"
+    assert hub.run("cat", "main:notes/diary/monday", check=False).code
+    assert hub.run("cat", "main:notes/tax.pdf", check=False).code
+    has_plan = hub.run("cat", "main:plan", check=False).code == 0
+    assert has_plan == path.startswith("notes/")
+
+
+def test_a_running_watcher_waits_until_the_file_is_repaired(ann: Terminal) -> None:
+    committer = AutoCommitter()
+
+    def committed() -> list[str]:
+        for _ in range(2):
+            with Replica.open(ann.folder) as replica:
+                committer.poll(replica)
+        return ann.run("ls-files", "diary", "plan", check=False).out.split()
+
+    ann.write(".pyvcsignore", RULES)
+    ann.write("diary", "rain\n")
+    assert committed() == []
+    save_it_as_utf16(ann, ".pyvcsignore")
+    ann.write("plan", "swim\n")
+    assert committed() == []
+    assert committer.warnings == [
+        "not committed: diary, plan: .pyvcsignore is not in UTF-8; save it in that encoding"
+    ]
+    ann.write(".pyvcsignore", RULES)
+    assert committed() == ["plan"]
+    assert not committer.warnings
+
+
+@pytest.mark.posix
+def test_a_commit_by_hand_warns_of_a_link(ann: Terminal) -> None:
+    ann.write("notes/.gitignore", RULES)
+    link_it(ann, "notes/.gitignore")
+    assert "notes/.gitignore is a symlink" in ann.commit("all", {"notes/diary": "rain\n"}).err
+    assert "symlink" not in ann.commit("elsewhere", {"plan": "swim\n"}).err

@@ -1,0 +1,51 @@
+"""Find the ignore files whose rules are not in force, so that private files may look new."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from enum import Enum
+
+from pyvcs.objects.kind import Mode
+from pyvcs.path_text import path_text
+from pyvcs.paths import folders_above, join
+from pyvcs.worktree.files import Worktree
+from pyvcs.worktree.ignore_rules import IGNORE_FILES
+
+
+class IgnoreProblem(Enum):
+    """Why an ignore file is not in force. The value says that, and what to do."""
+
+    SYMLINK = "is a symlink, which pyvcs doesn't follow; replace it with a copy of its target"
+    UNREADABLE = "can't be read; check its owner and permissions"
+    ENCODING = "is not in UTF-8; save it in that encoding"
+    CONFLICT = "has a conflict, so some of its rules may be missing; resolve it"
+    MISSING = "is missing; create it, to choose what should sync from your home folder"
+
+    def sentence(self, path: bytes) -> str:
+        """Describe this problem of the ignore file at `path`.
+
+        >>> IgnoreProblem.ENCODING.sentence(b".gitignore")
+        '.gitignore is not in UTF-8; save it in that encoding'
+        """
+        return f"{path_text(path)} {self.value}"
+
+
+def ignore_files_above(files: Iterable[bytes]) -> list[bytes]:
+    """Return the paths of all ignore files that would apply to `files`. They need not exist."""
+    folders = {folder for file in files for folder in folders_above(file)}
+    return [join(folder, name) for folder in sorted(folders) for name in IGNORE_FILES]
+
+
+def problem_of(worktree: Worktree, path: bytes) -> IgnoreProblem | None:
+    """Return why the ignore file at `path` can't be used, or None if it can, or doesn't exist."""
+    entry = worktree.look(path)
+    if entry is None:
+        return None
+    if entry.mode is Mode.SYMLINK:
+        return IgnoreProblem.SYMLINK
+    try:
+        content = worktree.content(entry)
+    except PermissionError:
+        return IgnoreProblem.UNREADABLE
+    # A byte order mark wouldn't tell: Windows PowerShell's `>>` appends UTF-16 to a file in UTF-8.
+    return IgnoreProblem.ENCODING if b"\0" in content else None
