@@ -3,26 +3,34 @@
 from __future__ import annotations
 
 import errno
+import math
 import os
 import re
 import threading
 from collections.abc import Iterable, Mapping
-from tempfile import TemporaryFile
 from typing import NamedTuple
 from urllib.parse import unquote
 
 from pyvcs.errors import ConnectionLost, NotARepository, Refused
 from pyvcs.git.git_objects import Sha
-from pyvcs.git.run_git import GitRepository, GitResult, git_environment, try_git
-from pyvcs.objects.progress import Progress
+from pyvcs.git.run_git import GitRepository, GitResult, git_environment
+from pyvcs.objects.progress import Progress, quiet
 from pyvcs.refs.names import HEADS, TAGS
 from pyvcs.state.location import is_git_folder
 from pyvcs.sync.git.export_target import open_target
+from pyvcs.sync.git.silent_hosts import http_timeouts, run_until_silent, ssh_timeouts
+from pyvcs.sync.timeout import TIMEOUT_HINT
 
-_SETTINGS = ("protocol.ext.allow=never", "http.lowSpeedLimit=1", "http.lowSpeedTime=120")
 _FETCH = (
     *("fetch", "--progress", "--stdin", "--no-tags", "--no-write-fetch-head", "--no-auto-gc"),
     "--no-recurse-submodules",
+)
+_PUSH_TIMEOUTS = 3
+"""A push may be silent for so many timeouts: git can't see its last megabytes leave the buffers."""
+
+_NOISE = (
+    *("hint:", "To ", "error: failed to push", "remote: Enumerating", "remote: Total"),
+    *("Enumerating objects", "Delta compression", "Total "),
 )
 _TOKEN_HELPER = """!f() { printf 'password=%s\\n' "$PYVCS_TOKEN"; }; f"""
 
@@ -49,9 +57,12 @@ def url_for_git(address: str, *, start: str) -> str:
 
 
 class Host:
-    """The three requests to a host. Objects come from the repository `git`, and arrive there."""
+    """The three requests to a host. Objects come from the repository `git`, and arrive there.
 
-    def __init__(self, git: GitRepository, url: str, token: str | None) -> None:
+    Each raises ConnectionLost if the host is silent for `seconds`; a push waits longer.
+    """
+
+    def __init__(self, git: GitRepository, url: str, token: str | None, seconds: float) -> None:
         self._git = git
         self._url = url
         self._token = token = (token or "").strip()  # A file or a variable may add a newline.
@@ -59,7 +70,12 @@ class Host:
         self._environment = git_environment(may_ask=may_ask)
         for secret in ("PYVCS_TOKEN", "PYVCS_KEY"):  # The hooks of a `file://` would see them.
             self._environment.pop(secret, None)
-        settings = list(_SETTINGS)
+        # A repository on this machine has no connection to lose, and its hooks may take long.
+        self._seconds = math.inf if os.path.isabs(url) else seconds
+        self._is_http = url.startswith(("http://", "https://"))
+        if not (self._is_http or os.path.isabs(url)):
+            self._environment |= ssh_timeouts(git, self._environment, seconds)
+        settings = ["protocol.ext.allow=never", *http_timeouts(seconds)]
         if token and (server := re.match(r"(https?://)(?:[^/@]*@)?([^/=]+)", url)):
             # Only this server gets it, even after a redirect, and no other helper stores it.
             scope = f"credential.{server[1]}{server[2]}"
@@ -84,13 +100,8 @@ class Host:
 
     def fetch(self, shas: Iterable[Sha], progress: Progress) -> None:
         """Get these commits or tags. Raises ConnectionLost."""
-        with TemporaryFile(dir=self._git.folder) as wanted:
-            wanted.write("\n".join(set(shas)).encode())
-            wanted.seek(0)
-            words = (*self._options, *_FETCH, "--", self._url)
-            self._output(
-                self._git.attempt_with_progress(words, wanted, self._environment, progress)
-            )
+        wanted = "\n".join(set(shas)).encode()
+        self._output(self._run(*_FETCH, "--", self._url, stdin=wanted, progress=progress))
 
     def push(self, moves: Mapping[str, tuple[Sha, Sha]]) -> tuple[bool, list[str]]:
         """Move each ref from one hash to another, where "" means none.
@@ -100,13 +111,28 @@ class Host:
         """
         leases = [f"--force-with-lease={name}:{old}" for name, (old, _) in moves.items()]
         refspecs = [f"{new}:{name}" for name, (_, new) in moves.items()]
-        options = ("--quiet", "--no-recurse-submodules", *leases)
-        result = self._run("push", *options, "--", self._url, *refspecs)
+        options = ("--quiet", "--progress", "--no-recurse-submodules", *leases)
+        result = self._run("push", *options, "--", self._url, *refspecs, timeouts=_PUSH_TIMEOUTS)
         return result.code == 0, self._said(result)
 
-    def _run(self, *arguments: str) -> GitResult:
-        words = (*self._git.options, *self._options, *arguments)
-        return try_git(self._git.folder, *words, environment=self._environment)
+    def _run(
+        self, *arguments: str, stdin: bytes = b"", progress: Progress = quiet, timeouts: int = 1
+    ) -> GitResult:
+        seconds = timeouts * self._seconds
+        try:
+            return run_until_silent(
+                self._git,
+                (*self._options, *arguments),
+                stdin=stdin,
+                environment=self._environment,
+                progress=progress,
+                seconds=seconds,
+                # Git may buffer a whole HTTP upload, so only its own timeout sees that progress.
+                seconds_after_response=math.inf if self._is_http else seconds,
+            )
+        except TimeoutError:
+            message = f"{self._url} said nothing for {seconds:g} s"
+            raise ConnectionLost(message, hint=TIMEOUT_HINT) from None
 
     def _output(self, result: GitResult) -> bytes:
         if result.code:
@@ -124,7 +150,6 @@ class Host:
         text = result.errors.decode("utf-8", "replace")
         lines = (text.replace(self._token, "***") if self._token else text).splitlines()
         clean = (" ".join("".join(filter(str.isprintable, line)).split()) for line in lines)
-        noise = ("hint:", "To ", "error: failed to push", "remote: Enumerating", "remote: Total")
         return [
-            line for line in clean if line not in ("", "remote:") and not line.startswith(noise)
+            line for line in clean if line not in ("", "remote:") and not line.startswith(_NOISE)
         ]

@@ -27,6 +27,7 @@ from pyvcs.state.lock import lock
 from pyvcs.sync.git.export_git import exporting
 from pyvcs.sync.git.host import Host, url_for_git
 from pyvcs.sync.git.import_git import importing
+from pyvcs.sync.timeout import timeout_seconds
 from pyvcs.transaction import transaction
 
 _TIPS = "refs/tips/"
@@ -68,7 +69,7 @@ class Mirror:
     def __init__(self, replica: Replica, git: GitRepository, url: str, token: str | None) -> None:
         self.replica = replica
         self.git = git
-        self.host = Host(git, url, token)
+        self.host = Host(git, url, token, timeout_seconds(replica.config))
         self.tips: dict[str, Oid] = {}
         self._kept = git.refs(_TIPS)
         self.shas = {Oid.from_hex(ref.removeprefix(_TIPS)): sha for ref, sha in self._kept.items()}

@@ -15,7 +15,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from configparser import ConfigParser
 from configparser import Error as InvalidFile
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import timedelta
 from functools import cache, lru_cache
 from pathlib import Path
@@ -60,6 +60,19 @@ class RetryPolicy:
     """The timeout for one attempt. The default is enough for 16 MiB over a slow connection."""
     pause_seconds: float = 0
     """After a request has used up its retries, further requests fail immediately for this long."""
+
+    def within(self, seconds: float) -> RetryPolicy:
+        """Return this policy with no wait above `seconds`.
+
+        A silent service then takes at most three times as long: the retries, a pause, and the last
+        attempt. The exception is a large upload, whose progress obstore doesn't show.
+        """
+        return replace(
+            self,
+            retry_seconds=min(self.retry_seconds, seconds),
+            backoff_seconds=min(self.backoff_seconds, seconds),
+            idle_seconds=min(self.idle_seconds, seconds),
+        )
 
 
 PATIENT = RetryPolicy()

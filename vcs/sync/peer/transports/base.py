@@ -13,9 +13,6 @@ from typing import Protocol
 MEDIA_TYPE = "application/x-pyvcs-sync"
 """The content type of requests and responses over HTTP."""
 
-SILENT_SECONDS = 300.0
-"""The default for `sync.timeout`. It is long because a peer may have to write many files."""
-
 
 def peer_is_full(address: str) -> OSError:
     """Return the ENOSPC error to raise when the remote has no disk space left for our push."""
