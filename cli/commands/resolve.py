@@ -6,7 +6,7 @@ import os
 import subprocess
 import tempfile
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
@@ -29,7 +29,7 @@ from pyvcs.conflicts.open_conflicts import expand_conflicted, open_conflicts
 from pyvcs.conflicts.plan_resolutions import SideChoice
 from pyvcs.errors import Refused, Usage
 from pyvcs.merge.conflicts.conflict import OpenConflict
-from pyvcs.merge.result import SideName
+from pyvcs.merge.result import ConflictKind, SideName
 from pyvcs.operations.resolve.by_identity import resolve_by_identity
 from pyvcs.operations.resolve.by_suggestion import Acceptance, accept_suggestions
 from pyvcs.operations.resolve.in_worktree import Resolved, edit_conflicts, resolve
@@ -96,6 +96,11 @@ class _ResolveOptions:
             return "both"
         return self.side
 
+    @property
+    def takes_one_side(self) -> bool:
+        """Whether a single side was chosen, or the base."""
+        return self.side_to_take not in (None, "both")
+
 
 def _number_or_name(word: str) -> int | Writer:
     return number(1)(word) if word.isdecimal() else Writer(word)
@@ -135,9 +140,9 @@ def resolve_command(session: Session, /, paths: tuple[str, ...], **typed: Any) -
     """Mark conflicts as resolved, or take one side.
 
     `pyvcs conflicts` shows all sides. Taking a side changes only the part in conflict, not the
-    rest of the file. In a conflict of order, it only reorders the items. Your next commit records
-    the resolution. The exit code is 1 if a conflict stays open: if the file has changed there,
-    or if there is no single such side, as for --theirs among three.
+    rest of the file. In a conflict of order, it keeps the items of both sides. Your next commit
+    records the resolution. The exit code is 1 if a conflict stays open: if the file has changed
+    there, or if there is no single such side, as for --theirs among three.
 
     --side takes the same writer's side in the whole file, and leaves conflicts between others
     open. A number stands for the writer of that side in the file's first conflict that has it.
@@ -169,6 +174,9 @@ def resolve_command(session: Session, /, paths: tuple[str, ...], **typed: Any) -
         options = _in_rebase(options)
     resolved = _resolve(session.replica, _selected(session, paths), options)
     print_resolved(session.replica, resolved.done, as_json=options.as_json)
+    if options.takes_one_side:
+        orders = [each for each in resolved.done if each.kind is ConflictKind.ORDER]
+        _mention_kept_items(map(conflict_location, orders))
     _print_still_open(session.replica, resolved.left, resolved.missing_sides)
     return CONFLICTS if resolved.left else DONE
 
@@ -223,6 +231,15 @@ def _resolved_lines(resolved: Sequence[OpenConflict], still_open: Counter[bytes]
         else:
             total = done[path] + still_open[path]
             yield f"Resolved {done[path]} of {total} conflicts in {path_text(path)}"
+
+
+def _mention_kept_items(orders: Iterable[str]) -> None:
+    """Say for the location of each order that a side drops no item, as its markers suggest."""
+    for location in dict.fromkeys(orders):
+        info(
+            f"note: in {location}, taking a side only chooses the order, and keeps the items of"
+            " both sides; edit the file to remove one"
+        )
 
 
 def _in_rebase(options: _ResolveOptions) -> _ResolveOptions:
@@ -303,6 +320,9 @@ def _accept_suggested(
         reported.append(outcome)
         if not as_json:
             write_data(_acceptance_line(outcome))
+    if options.takes_one_side:
+        orders = [each for each in reported if each.is_order]
+        _mention_kept_items(location_text(each.path, each.pointer) for each in orders)
     still_open = {outcome.path for outcome in reported if outcome.why_open}
     if as_json:
         write_json([_acceptance_shape(outcome) for outcome in reported])

@@ -153,13 +153,15 @@ def test_a_side_of_an_order_has_the_items_that_both_added(tmp_path: Path, side: 
     assert committed(terminal) == text(side_of("order", side))
 
 
-def yaml_stop(folder: Path, *, base: str, ours: str, theirs: str) -> Terminal:
+def stopped_at(
+    folder: Path, *, base: str, ours: str, theirs: str, path: str = "a.yaml"
+) -> Terminal:
     terminal = Terminal.init(folder)
-    terminal.commit("base", {"a.yaml": base})
+    terminal.commit("base", {path: base})
     terminal.run("switch", "-c", "topic")
-    terminal.commit("theirs", {"a.yaml": theirs})
+    terminal.commit("theirs", {path: theirs})
     terminal.run("switch", "main")
-    terminal.commit("ours", {"a.yaml": ours})
+    terminal.commit("ours", {path: ours})
     assert terminal.run("merge", "topic", check=False).code == CONFLICTS
     return terminal
 
@@ -168,7 +170,7 @@ def test_an_item_that_moved_is_in_one_block(tmp_path: Path) -> None:
     base, ours, theirs = (
         "".join(f"- {name}\n" for name in names) for names in ("451786", "451689", "4591786")
     )
-    terminal = yaml_stop(tmp_path, base=base, ours=ours, theirs=theirs)
+    terminal = stopped_at(tmp_path, base=base, ours=ours, theirs=theirs)
     pieces = parse_conflicts(terminal.read("a.yaml").encode())
     [block] = [piece for piece in pieces if isinstance(piece, ConflictText)]
     assert b"- 6" in block.ours
@@ -188,16 +190,63 @@ def test_a_comment_that_you_type_into_a_side_is_not_dropped(
         )
         for names in versions
     )
-    terminal = yaml_stop(tmp_path, base=base, ours=ours, theirs=theirs)
+    terminal = stopped_at(tmp_path, base=base, ours=ours, theirs=theirs)
     terminal.write("a.yaml", re.sub(f"({marker}.*\n)", r"\1# typed\n", terminal.read("a.yaml")))
     terminal.run("resolve", "a.yaml", "--theirs", check=False)
     assert "# typed" in terminal.read("a.yaml")
 
 
+@pytest.mark.parametrize("option", ["--base", "--ours", "--theirs"])
+@pytest.mark.parametrize(
+    ("path", "template", "typed"),
+    [
+        ("a.json", '{"a": %s,\n"x": 0,\n"y": 0,\n"b": %s}\n', "55"),
+        ("a.yaml", "a: %s\nx: 0\ny: 0\nb: %s\n", "20"),
+        ("a.yaml", "a: %s\nx: 0\ny: 0\nb: %s\n", "10 # typed"),
+        ("a.txt", "a %s\nx\ny\nb %s\n", "55"),
+        ("a.csv", "id,n\na,%s\nx,0\ny,0\nb,%s\n", "55"),
+    ],
+    ids=["value", "value of another base", "comment", "text", "table"],
+)
+def test_what_you_type_into_the_base_is_not_dropped(
+    tmp_path: Path, path: str, template: str, typed: str, option: str
+) -> None:
+    base, ours, theirs = (template % pair for pair in [(10, 20), (11, 21), (12, 22)])
+    terminal = stopped_at(tmp_path, base=base, ours=ours, theirs=theirs, path=path)
+    edited, count = re.subn(r"(\|{7}.*\n.*)10", rf"\g<1>{typed}", terminal.read(path))
+    assert count == 1
+    terminal.write(path, edited)
+    refusal = terminal.run("resolve", path, option, check=False)
+    assert "you have edited a conflict" in refusal.err
+    assert terminal.read(path) == edited
+
+
+def test_a_base_that_undo_has_restored_is_no_edit_of_yours(tmp_path: Path) -> None:
+    terminal = stopped(tmp_path, hosts(crow=8) | steps("lint"), hosts(crow=9) | steps("test"))
+    terminal.run("resolve", "net.json", "--pointer", "/hosts/0/port", "--ours")
+    terminal.run("undo")
+    edit(terminal, '"old"', '"new"')
+    terminal.run("resolve", "net.json", "--theirs")
+    assert '"new"' in committed(terminal)
+
+
+@pytest.mark.parametrize("option", ["--ours", "--theirs", "--base", "--side=2"])
+def test_a_side_of_an_order_says_that_the_items_of_both_stay(tmp_path: Path, option: str) -> None:
+    terminal = stopped(tmp_path, *WRITTEN["order"])
+    assert "keeps the items of both" in terminal.run("resolve", "net.json", option).err
+    assert set(json.loads(committed(terminal))["steps"]) == {"fetch", "lint", "test", "ship"}
+
+
+def test_an_order_that_you_resolve_by_hand_needs_no_such_note(tmp_path: Path) -> None:
+    terminal = stopped(tmp_path, *WRITTEN["order"])
+    keep(terminal, "ours")
+    assert "both" not in terminal.run("resolve", "net.json").err
+
+
 @each_side
 def test_the_comments_of_the_writers_are_no_edit_of_yours(tmp_path: Path, side: str) -> None:
     ours, theirs = "a: 0\nl:\n# by us\n- 1\n- 2\n", "a: 0\nl:\n  # by them\n  k: 1\n"
-    terminal = yaml_stop(tmp_path, base="a: 0\nl: 0\n", ours=ours, theirs=theirs)
+    terminal = stopped_at(tmp_path, base="a: 0\nl: 0\n", ours=ours, theirs=theirs)
     assert terminal.read("a.yaml").count("# by") == 2
     terminal.write("a.yaml", terminal.read("a.yaml").replace("a: 0", "a: 1 # typed"))
     terminal.run("resolve", "a.yaml", f"--{side}")
@@ -294,6 +343,6 @@ def test_the_other_conflicts_keep_their_markers(tmp_path: Path, first: int, note
 
 
 def test_a_hidden_side_is_spelled_as_its_writer_did(tmp_path: Path) -> None:
-    terminal = yaml_stop(tmp_path, base="land: DE\n", ours="land: [SE]\n", theirs="land: 'NO'\n")
+    terminal = stopped_at(tmp_path, base="land: DE\n", ours="land: [SE]\n", theirs="land: 'NO'\n")
     [block] = parse_conflicts(terminal.read("a.yaml").encode())
     assert block == ConflictText(b"land: DE\n", b"land: [SE]\n", b"land: 'NO'\n")

@@ -118,3 +118,13 @@ def test_of_a_long_list_it_names_only_the_items_that_differ(tmp_path: Path) -> N
     versions = [json.dumps(old + new) for new in ([], ["tea==1"], ["tea==2"])]
     done = stopped(tmp_path, "s.json", versions).run("resolve", "--ours", ".")
     assert done.out == 's.json: took ["tea==1"]; dropped ["tea==2"]\n'
+
+
+def test_a_side_of_an_order_says_that_the_items_of_both_stay(tmp_path: Path) -> None:
+    path = ".github/workflows/ci.yml"
+    base = "jobs:\n  test:\n    steps:\n      - run: make\n"
+    ann = stopped(
+        tmp_path, path, [base, f"{base}      - run: lint\n", f"{base}      - run: ship\n"]
+    )
+    assert "keeps the items of both" in ann.run("resolve", "--ours", path).err
+    assert ann.read(path) == f"{base}      - run: lint\n      - run: ship\n"
