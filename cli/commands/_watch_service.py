@@ -1,0 +1,78 @@
+"""Start and remove the service of `pyvcs watch --install`, and say what happened."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Sequence
+
+from pyvcs.cli.exit_codes import DONE, NEEDS_ATTENTION
+from pyvcs.cli.output import info
+from pyvcs.cli.session import Session
+from pyvcs.ext.watch.service import (
+    Service,
+    add_notify_hook,
+    first_round,
+    install_service,
+    service_before_move,
+    starts_at_boot,
+)
+from pyvcs.ext.watch.watched_folder import check_shares_only
+from pyvcs.paths import shell_word
+from pyvcs.replica import Replica
+from pyvcs.state.watcher import WATCHER
+
+
+def start_service(replica: Replica, arguments: Sequence[str]) -> int:
+    """Install a service that runs `pyvcs watch` with `arguments`, and return the exit code."""
+    service = _service_of(replica)
+    known_problems = WATCHER.read(replica.backend).waiting
+    if hook := add_notify_hook(replica):
+        info(f"Added the hook {hook}, which shows problems on your desktop")
+    install_service(replica, service, arguments)
+    command = " ".join(map(shell_word, ["pyvcs", "watch", *arguments]))
+    info(f"Started a service that runs `{command}` in {service.folder}")
+    info(f"To read its log, run `journalctl --user-unit {service.name}`")
+    if starts_at_boot():
+        info("It starts at boot, even if you don't log in")
+    else:
+        info("It only runs while you are logged in; `loginctl enable-linger` starts it at boot")
+    return _check_first_round(replica, service, known_problems)
+
+
+def _check_first_round(replica: Replica, service: Service, known_problems: Sequence[str]) -> int:
+    """Report what worked in the terminal, but fails in the service, such as a login."""
+    state = first_round(replica)
+    if state is None:
+        info("warning: the service has not finished a sync yet; see its log, or `pyvcs status`")
+        return NEEDS_ATTENTION
+    problems = [state.failure] if state.failure else state.waiting
+    new_problems = [problem for problem in problems if problem not in known_problems]
+    if not new_problems:
+        return DONE
+    for problem in new_problems:
+        info(f"warning: in the service, {problem}")
+    info(
+        "hint: a service can't type a password, and lacks the ssh agent and the variables of your"
+        f" shell; `systemctl --user edit {service.name}` can set variables"
+    )
+    return NEEDS_ATTENTION
+
+
+def remove_service(session: Session) -> int:
+    """Stop and disable the service of the session's folder, and return the exit code."""
+    service = Service(os.path.realpath(session.folder))
+    if not service.is_installed:  # A service can outlast its repository.
+        check_shares_only(session.replica, session.folder, None)
+        service = service_before_move(session.replica) or _service_of(session.replica)
+    if service.is_installed:
+        service.uninstall()
+        info(f"Stopped and disabled the service for {service.folder}; your files and history stay")
+    else:
+        info(f"No service is installed for {service.folder}")
+    return DONE
+
+
+def _service_of(replica: Replica) -> Service:
+    folder = replica.root or replica.directory
+    assert folder is not None
+    return Service(os.path.realpath(folder))

@@ -1,0 +1,249 @@
+"""Run the watcher of a folder as a service of the user's systemd, for `pyvcs watch --install`.
+
+Idea.        Each folder has a unit of its own, because each has its own options. The unit's name
+             follows from the folder's path, so installing again replaces it.
+Invariant.   A file is only replaced or removed if pyvcs wrote it, and it was not edited since. The
+             first line of a unit has a checksum of the other lines, which shows both.
+Source.      `git maintenance start`, and the manuals systemd.service(5) and systemd.syntax(7).
+"""
+
+from __future__ import annotations
+
+import getpass
+import hashlib
+import os
+import re
+import subprocess
+import sys
+import time
+from collections.abc import Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from pyvcs.errors import Refused
+from pyvcs.ext.watch.watched_folder import holds_history
+from pyvcs.hooks import Hooks
+from pyvcs.path_text import printable
+from pyvcs.paths import shell_word
+from pyvcs.replica import Replica
+from pyvcs.state.atomic_write import replace_file
+from pyvcs.state.programs import command_line, find_program
+from pyvcs.state.state_file import StateFile
+from pyvcs.state.watcher import WATCHER, WatcherState
+
+_UNIT = """\
+[Unit]
+Description=Keep {description} in sync
+StartLimitIntervalSec=0
+
+[Service]
+Environment={environment}
+# If pyvcs is broken, as after an upgrade of Python, run the notify hook until that works, and stop.
+ExecCondition=:{check}
+ExecStart=:{watch}
+SyslogIdentifier=pyvcs
+Restart=always
+RestartSec=30
+# The last sync of a watcher that stops still needs its ssh connection.
+KillMode=mixed
+
+[Install]
+WantedBy=default.target
+"""
+"""The `:` before a command makes `$` an ordinary character."""
+
+_CHECK_SCRIPT = (
+    'folder=$1 hook=$2; shift 2; if "$@" --version; then exit 0; fi;'
+    ' cd "$folder" && test -O "$hook" &&'
+    ' echo "pyvcs does not start; repair it, and run pyvcs watch --install again" |'
+    ' "$hook" exit begin && exit 1; exit 255'
+)
+"""For systemd, exit code 1 means "don't start", and 255 "try again later"."""
+
+_PYVCS = (sys.executable, "-P", "-m", "pyvcs")
+"""A service starts in the home folder, which may sync. `-P` prevents imports from there."""
+
+_VARIABLES = ("XDG_CONFIG_HOME", "GIT_CONFIG_GLOBAL", "GIT_SSH_COMMAND", "PYVCS_SSH")
+"""What a unit copies from the environment, besides PATH. Secrets don't belong into a unit, and
+SSH_AUTH_SOCK usually changes with each login."""
+
+_NOTIFY_HOOK = """\
+#!/bin/sh
+timeout 30 notify-send -- "$PWD: $1 problem ${2}s" "$(cat)"
+"""
+
+_INSTALLED_FOLDER: StateFile[str] = StateFile(
+    "service", lambda folder: {"folder": folder}, lambda fields: str(fields["folder"]), str
+)
+"""Where the repository was when its service was installed. It may have been moved since."""
+
+_MAX_FIRST_ROUND_SECONDS = 30.0
+_POLL_SECONDS = 0.1
+
+
+@dataclass(frozen=True, slots=True)
+class Service:
+    """The service for a `folder`, installed or not. The path is absolute, and has no symlinks."""
+
+    folder: str
+
+    @property
+    def name(self) -> str:
+        """The unit's name, such as `pyvcs-notes-1f0e3dad.service`. A shell needs no quotes."""
+        words = re.findall("[A-Za-z0-9]+", os.path.basename(self.folder)[:40])
+        return "-".join(["pyvcs", *words, _checksum(os.fsencode(self.folder))]) + ".service"
+
+    @property
+    def path(self) -> Path:
+        """The unit's file."""
+        settings = os.environ.get("XDG_CONFIG_HOME") or os.path.expanduser("~/.config")
+        return Path(settings, "systemd", "user", self.name)
+
+    @property
+    def is_installed(self) -> bool:
+        """Whether the unit's file exists."""
+        return self.path.exists()
+
+    def install(self, arguments: Sequence[str], hook: str | None) -> None:
+        """Write a unit that runs `pyvcs watch` with `arguments`, enable it, and start it anew.
+
+        `hook` is the path of the folder's notify hook. Raises Refused if systemd fails, or if you
+        have edited the unit.
+        """
+        if self.is_installed and not self._is_as_written():
+            raise Refused(
+                f"{self.path} was edited, or pyvcs didn't write it, so it was not replaced",
+                hint="remove it, and try again; to change the service for good, use"
+                f" `systemctl --user edit {self.name}`",
+            )
+        self.path.parent.mkdir(parents=True, exist_ok=True)
+        replace_file(str(self.path), _with_header(self._unit(arguments, hook).encode()))
+        # Given a path, systemd also finds the unit if only your shell sets XDG_CONFIG_HOME.
+        _systemctl("enable", str(self.path))
+        _systemctl("restart", self.name)
+
+    def uninstall(self) -> None:
+        """Stop and disable the service, and remove its unit unless you have edited it."""
+        _systemctl("stop", self.name)
+        _systemctl("disable", self.name)
+        if self._is_as_written():
+            self.path.unlink()
+            _systemctl("daemon-reload")
+
+    def _is_as_written(self) -> bool:
+        content = self.path.read_bytes()
+        return content == _with_header(content.partition(b"\n")[2])
+
+    def _unit(self, arguments: Sequence[str], hook: str | None) -> str:
+        # With a relative folder in PATH, a hook could run a program that a sync has brought.
+        path = os.pathsep.join(filter(os.path.isabs, os.get_exec_path()))
+        variables = [f"{name}={os.environ[name]}" for name in _VARIABLES if name in os.environ]
+        return _UNIT.format(
+            description=printable(self.folder).replace("%", "%%"),
+            environment=_unit_words(f"PATH={path}", *variables),
+            check=_unit_words(
+                "/bin/sh", "-c", _CHECK_SCRIPT, "sh", self.folder, hook or "", *_PYVCS
+            ),
+            watch=_unit_words(*_PYVCS, "-C", self.folder, "watch", *arguments),
+        )
+
+
+def check_systemd() -> None:
+    """Raise Refused unless a systemd for this user is running."""
+    try:
+        _systemctl("show-environment")
+    except Refused as error:
+        raise Refused(
+            f"a service needs a systemd for your user, but {error.message}",
+            hint="on Linux, log in as this user, without su or sudo; for macOS and Windows, the"
+            " guide docs/guides/watch.md has the files pyvcs.notes.plist and pyvcs-notes.cmd",
+        ) from None
+
+
+def starts_at_boot() -> bool:
+    """Return whether `loginctl enable-linger` is in effect. Otherwise, services need a login."""
+    return Path("/var/lib/systemd/linger", getpass.getuser()).exists()
+
+
+def add_notify_hook(replica: Replica) -> str | None:
+    """Add a hook that shows problems on the desktop, and return its path.
+
+    Returns None if there is a hook already, if you keep your hooks in a folder of your own, or if
+    `notify-send` is not installed.
+    """
+    assert replica.directory is not None
+    hook = Path(replica.directory, "hooks", "notify")
+    has_own_hooks = os.path.lexists(hook) or replica.config.get("core.hooksPath")
+    if has_own_hooks or find_program("notify-send") is None:
+        return None
+    hook.parent.mkdir(exist_ok=True)
+    replace_file(str(hook), _NOTIFY_HOOK.encode())
+    hook.chmod(0o755)
+    return str(hook)
+
+
+def install_service(replica: Replica, service: Service, arguments: Sequence[str]) -> None:
+    """Install the service of a repository, in place of the one from before it was moved."""
+    service.install(arguments, Hooks(replica).find("notify"))
+    if former := service_before_move(replica):
+        former.uninstall()
+    _INSTALLED_FOLDER.update(replica.backend, lambda _: service.folder)
+
+
+def service_before_move(replica: Replica) -> Service | None:
+    """Return the service that still waits for this repository at its former path, if any."""
+    folder = _INSTALLED_FOLDER.read(replica.backend)
+    # If a repository is still there, this one is its copy, and both may need their service.
+    is_moved = folder and not holds_history(Path(folder))
+    former = Service(folder)
+    return former if is_moved and former.is_installed else None
+
+
+def first_round(replica: Replica) -> WatcherState | None:
+    """Wait until a service that was just started has finished a round, or has failed.
+
+    Returns None if that takes too long. The previous watcher must have recorded its stop.
+    """
+    deadline = time.monotonic() + _MAX_FIRST_ROUND_SECONDS
+    while time.monotonic() < deadline:
+        state = WATCHER.read(replica.backend)
+        if state.stopped_ms is None or state.failure is not None:
+            return state
+        time.sleep(_POLL_SECONDS)
+    return None
+
+
+def _systemctl(*arguments: str) -> None:
+    """Give a command to the user's systemd. Raises Refused if it fails."""
+    if find_program("systemctl") is None:
+        raise Refused("systemctl is not installed")
+    command = ["systemctl", "--user", *arguments]
+    done = subprocess.run(command_line(command), capture_output=True, check=False)
+    if done.returncode:
+        reason = " ".join(done.stderr.decode(errors="replace").split())
+        raise Refused(f"`{' '.join(map(shell_word, command))}` failed: {reason}")
+
+
+def _unit_words(*words: str) -> str:
+    r"""Quote words for a line of a unit, so that systemd reads exactly their bytes.
+
+    >>> print(_unit_words("-C", '100% "new"\n'))
+    "-C" "100%% \"new\"\x0a"
+    """
+    return " ".join(f'"{"".join(map(_unit_byte, os.fsencode(word)))}"' for word in words)
+
+
+def _unit_byte(byte: int) -> str:
+    character = chr(byte)
+    if not (character.isascii() and character.isprintable()):
+        return f"\\x{byte:02x}"
+    return {"%": "%%", '"': '\\"', "\\": "\\\\"}.get(character, character)
+
+
+def _with_header(unit: bytes) -> bytes:
+    header = f"# Written by `pyvcs watch --install`; checksum {_checksum(unit)}\n"
+    return header.encode() + unit
+
+
+def _checksum(content: bytes) -> str:
+    return hashlib.sha256(content).hexdigest()[:8]
