@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 
@@ -103,7 +104,7 @@ class RepositoryRoot:
             return is_plain_folder(self._remote.address)
         return True
 
-    def _folders(self) -> list[str]:
+    def _folders(self) -> Sequence[str]:
         if isinstance(self._remote, Bucket):
             from pyvcs.sync.storage.bucket import BucketStorage  # It needs an optional library.
 
