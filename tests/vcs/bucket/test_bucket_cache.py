@@ -21,6 +21,8 @@ from support.people import ADA
 from support.replication.machines import Machines
 from support.replication.moto_service import moto_bucket
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def machines(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Machines:

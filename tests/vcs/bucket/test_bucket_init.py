@@ -16,6 +16,8 @@ from pyvcs.sync.storage.files import new_key
 from support.people import ADA
 from support.replication.moto_service import MotoBucket, moto_bucket
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def bucket(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> MotoBucket:
@@ -64,7 +66,6 @@ def test_of_two_programs_that_both_found_it_free_only_one_creates_it(
     assert errors == [LocationTaken] * (2 - winners)
 
 
-@pytest.mark.slow
 def test_a_service_without_conditional_writes_works_too(bucket: MotoBucket) -> None:
     address = bucket.address()
     bucket.has_conditional_writes = False

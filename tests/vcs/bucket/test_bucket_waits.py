@@ -26,6 +26,8 @@ from support.replication.moto_service import moto_bucket
 from support.replication.servers import running
 from support.waiting import PATIENCE_SECONDS, wait_until
 
+pytestmark = pytest.mark.slow
+
 DOCUMENT = "api/documents/d.json"
 
 

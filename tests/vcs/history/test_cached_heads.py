@@ -12,6 +12,8 @@ from pyvcs.replica import Replica
 from support.counted_work import at_most_steps
 from support.heads import commit_changes
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(scope="module")
 def replica() -> Replica:

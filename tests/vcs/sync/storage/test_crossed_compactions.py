@@ -18,6 +18,8 @@ from support.heads import commit_changes
 from support.memory_storage import MemoryStorage
 from support.replication.storage_remotes import clone_of, sync_with
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize("delete_delay", [0, DAY], ids=["bucket", "folder"])
 def test_small_edits_make_each_writer_upload_the_old_history_only_once(
