@@ -1,8 +1,6 @@
 """Each format that holds records, against each law, on replicas that sync in a random order.
 
-A new format is a line in `FORMATS`, and a new law a function in `LAWS`. Each cell must hold, unless
-`EXCEPTIONS` says why not. Then it must fail, so that no reason outlives its cause, and it must hold
-with the rule that the exception names.
+A new format is a line in `FORMATS`, and a new law a function in `LAWS`. Each cell must hold.
 """
 
 from __future__ import annotations
@@ -278,43 +276,20 @@ LAWS: list[Law] = [
 ]
 
 
-@dataclass(frozen=True)
-class Exemption:
-    """Why a cell doesn't hold, and the rule with which it does, if there is one."""
-
-    reason: str
-    rule: str = ""
-
-
-NEIGHBOURS = "As in diff3, an edit or a deletion of a string conflicts with a change next to it."
-UNLESS_A_SET = Exemption(NEIGHBOURS, rule='order = "free"')
-EVEN_AS_A_SET = Exemption(f"{NEIGHBOURS} A set has no edits, so it doesn't ask about them.")
-
-EXCEPTIONS: dict[tuple[str, Law], Exemption] = {
-    ("JSON list of strings", edits_of_different_records_arrive): UNLESS_A_SET,
-    ("JSON list of strings", deleted_records_stay_deleted): UNLESS_A_SET,
-    ("JSON list of strings", deletion_against_an_edit_asks): EVEN_AS_A_SET,
-    ("JSON list of strings", open_conflict_hides_no_other_change): EVEN_AS_A_SET,
-}
-
-
-def cells_that_hold(*laws: Law) -> list[tuple[str, Law]]:
-    return [(name, law) for name in FORMATS for law in laws if (name, law) not in EXCEPTIONS]
-
-
-def check(law: Law, form: Format, stories: int = 3) -> None:
+def check(law: Law, form: Format) -> None:
     """Check a law with three, four and five replicas in turn."""
-    for seed in seed_range(stories):
+    for seed in seed_range(3):
         law(Story(form, seed))
 
 
-@pytest.mark.parametrize(("name", "law"), cells_that_hold(open_conflict_hides_no_other_change))
-def test_records_merge_around_a_conflict_in_a_short_story(name: str, law: Law) -> None:
-    law(Story(FORMATS[name], seed=0, rounds=2))
+@pytest.mark.parametrize("name", FORMATS)
+def test_records_merge_around_a_conflict_in_a_short_story(name: str) -> None:
+    open_conflict_hides_no_other_change(Story(FORMATS[name], seed=0, rounds=2))
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("name", "law"), cells_that_hold(*LAWS))
+@pytest.mark.parametrize("law", LAWS)
+@pytest.mark.parametrize("name", FORMATS)
 def test_each_format_keeps_each_law(name: str, law: Law) -> None:
     check(law, FORMATS[name])
 
@@ -327,15 +302,6 @@ def test_each_format_keeps_each_law(name: str, law: Law) -> None:
 def test_additions_to_a_strict_ledger_arrive_if_it_is_appended(name: str, law: Law) -> None:
     form = FORMATS[name]
     check(law, replace(form, rule=f'{form.rule}\nstrict = true\norder = "appended"'))
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(("name", "law"), EXCEPTIONS)
-def test_each_exception_occurs_and_its_rule_prevents_it(name: str, law: Law) -> None:
-    with pytest.raises(AssertionError):
-        check(law, FORMATS[name], stories=30)
-    if rule := EXCEPTIONS[name, law].rule:
-        check(law, replace(FORMATS[name], rule=rule))
 
 
 @pytest.mark.parametrize(
