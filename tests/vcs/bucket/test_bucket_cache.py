@@ -12,14 +12,17 @@ from pyvcs import Repository
 from pyvcs.api.repository import replica_of
 from pyvcs.errors import ConnectionLost
 from pyvcs.find_replica import open_replica
+from pyvcs.refs.ref import NO_REFS, Ref
 from pyvcs.sync.storage import remote
 from pyvcs.sync.storage.bucket import BucketStorage
+from pyvcs.sync.storage.files import StorageFiles
 from pyvcs.sync.storage.segment import MAX_INLINE_BYTES
 from pyvcs.sync.sync import SyncPolicy, sync
 from support.heads import commit_changes
 from support.people import ADA
 from support.replication.machines import Machines
 from support.replication.moto_service import moto_bucket
+from support.replication.storage_remotes import clone_of
 
 pytestmark = pytest.mark.slow
 
@@ -130,3 +133,24 @@ def test_a_cache_keeps_and_restores_what_a_damaged_compaction_has_lost(machines:
     machines.storage.overwrite(pack, bytes(info.size))
     commit_changes(machines.open("server"), "edit", {"new": b"1"}, author=ADA)
     assert Repository(machines.open("fresh")).files() == ["diary", "new"]
+
+
+def test_a_cache_keeps_its_refs_after_two_pushes_of_one_branch_have_crossed(
+    machines: Machines, caplog: pytest.LogCaptureFixture
+) -> None:
+    """Their merge is only in the cache, but that doesn't mean that the bucket has lost it."""
+    writers = {name: clone_of(machines.storage) for name in ("ada", "bob")}
+    remotes = {
+        name: remote.StorageRemote(writer, StorageFiles(machines.storage))
+        for name, writer in writers.items()
+    }
+    for each in remotes.values():
+        each.pull()
+    for name, writer in writers.items():
+        commit = commit_changes(writer, "edit", {name: b"1"}, author=ADA)
+        remotes[name].push(NO_REFS.with_pushed("topic", Ref().moved([commit])))
+
+    before = machines.open("server").refs
+    assert "topic" in before.pushed
+    assert machines.open("server").refs.operation == before.operation
+    assert "rolled back" not in caplog.text
