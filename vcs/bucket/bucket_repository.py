@@ -35,6 +35,7 @@ from pyvcs.refs.operation_log import LoggedCommand
 from pyvcs.refs.ref import Refs, check_ref_name, pushed_updates
 from pyvcs.refs.ref_store import RefStore
 from pyvcs.refs.rev import Rev
+from pyvcs.refs.shared_commits import SHARED_KEY
 from pyvcs.replica import Replica
 from pyvcs.state.location import RepositoryLocation, is_repository
 from pyvcs.state.remote import Bucket
@@ -272,6 +273,8 @@ class _BucketRefs(RefStore):
         if remote.is_rolled_back:
             # The bucket may hold another repository now, which must get nothing of ours.
             with transaction(cache, "sync") as tx:
+                # The old commits become private, or a server would still admit to having them.
+                cache.backend.delete(SHARED_KEY)
                 tx.record(Refs(tx.refs.position), LoggedCommand("follow the bucket back"))
         if not (remote.exists or theirs.branches):
             raise nothing_there(remote.files.name)

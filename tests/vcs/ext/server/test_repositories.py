@@ -17,7 +17,7 @@ from typing import Any
 import pytest
 
 from pyvcs import Repository
-from pyvcs.errors import PyvcsError, Usage
+from pyvcs.errors import PyvcsError, RemoteMismatch, Usage
 from pyvcs.ext.server import add_token, revoke_token
 from pyvcs.ext.server.access import Access
 from pyvcs.ext.server.api import Api
@@ -183,6 +183,16 @@ def test_creating_and_deleting_need_no_restart(site: Site) -> None:
         assert site.ask("/new/api/documents", "new") == site.ask("/no/api/documents", "new")
         site.replace("ada", by="bob")
         assert b"owned by bob" in site.ask("/ada/api/documents/d.json", "bob").body
+
+
+def test_a_clone_of_the_previous_repository_is_unrelated_to_the_next(site: Site) -> None:
+    """The cache of a bucket still has the old commits, but must not say so to a client."""
+    with site.serving():
+        clone = Repository.in_memory()
+        clone.sync(site.url + "ada", token=site.tokens["ada"])
+        site.replace("ada", by="bob")
+        with pytest.raises(RemoteMismatch, match="no commit in common"):
+            clone.sync(site.url + "ada", token=site.tokens["bob"])
 
 
 @pytest.mark.parametrize("route", ["documents", "raw", "history"])
