@@ -46,6 +46,12 @@ def test_the_home_folder_and_its_parents_need_an_ignore_file(
     assert watch(home, str(stick), folder=folder).code == 0
 
 
+@pytest.mark.parametrize("content", ["", "\ufeff# my dotfiles\r\n\n"])
+def test_an_ignore_file_without_rules_is_not_enough(home: Terminal, content: str) -> None:
+    home.write(".pyvcsignore", content)
+    assert "your whole home folder" in watch(home, "../../stick").err
+
+
 def test_a_home_folder_that_you_commit_by_hand_is_not_sent_either(home: Terminal) -> None:
     home.run("init")
     home.run("commit", "-m", "shell", ".bashrc")

@@ -164,6 +164,11 @@ def read_rules(worktree: Worktree, path: bytes) -> bytes | None:
         return None
 
 
+def has_rules(content: bytes) -> bool:
+    """Return whether the content of an ignore file is more than comments and blank lines."""
+    return bool(_FolderRules(b"", {b"": content}, inner=b"").lines)
+
+
 def local_excludes(worktree: Worktree) -> dict[bytes, bytes]:
     """Return this machine's ignore files by absolute path: the user's, then the repository's."""
     paths = (_exclude_path(worktree), repository_excludes_path(worktree.root))

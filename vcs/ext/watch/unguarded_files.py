@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 
 from pyvcs.conflicts.open_conflicts import conflicts_in_worktree
-from pyvcs.ext.watch.watched_folder import contains_home
+from pyvcs.ext.watch.watched_folder import is_home_without_rules
 from pyvcs.paths import folder_of, is_within
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.worktree.changes import new_files
@@ -39,6 +39,6 @@ def _problems(scan: WorktreeScan, ignore_files: list[bytes]) -> dict[bytes, Igno
             problems[path] = IgnoreProblem.CONFLICT
         elif problem := problem_of(worktree, path):
             problems[path] = problem
-    if contains_home(os.fsdecode(worktree.root)) and worktree.look(_HOME_IGNORE_FILE) is None:
-        problems[_HOME_IGNORE_FILE] = IgnoreProblem.MISSING
+    if is_home_without_rules(os.fsdecode(worktree.root)):
+        problems.setdefault(_HOME_IGNORE_FILE, IgnoreProblem.MISSING)
     return problems

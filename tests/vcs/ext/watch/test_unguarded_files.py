@@ -64,6 +64,11 @@ def move_it_out_of_home(ann: Terminal, path: str) -> None:
     (ann.folder / path).rename(ann.folder.parent / "rules")
 
 
+def empty_it_in_home(ann: Terminal, path: str) -> None:
+    move_it_out_of_home(ann, path)
+    ann.write(path, "")
+
+
 PROBLEMS = [
     (link_it, "is a symlink"),
     (save_it_as_utf16, "is not in UTF-8"),
@@ -80,6 +85,7 @@ PROBLEMS = [
     [
         *((path, *row) for path in (".pyvcsignore", "notes/.gitignore") for row in PROBLEMS),
         (".pyvcsignore", move_it_out_of_home, "is missing"),
+        (".pyvcsignore", empty_it_in_home, "is missing or has no rules"),
     ],
 )
 def test_new_files_wait_edits_sync_and_status_says_why(
