@@ -13,14 +13,18 @@ from pyvcs.ext.watch.watched_folder import is_home_without_rules
 from pyvcs.paths import folder_of, is_within
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.worktree.changes import new_files
+from pyvcs.worktree.skipped import SkipReason
 from pyvcs.worktree.unusable_ignore_files import IgnoreProblem, ignore_files_above, problem_of
 
 _HOME_IGNORE_FILE = b".pyvcsignore"
 
 
 def unguarded_files(scan: WorktreeScan) -> dict[str, list[bytes]]:
-    """Return the new files of a scan that must wait, by the sentence that says why."""
-    new = new_files(scan.cache, scan.changes.values())
+    """Return the new files and folders of a scan that must wait, by the sentence that says why."""
+    # If a sync has brought the problem, the scan has already skipped the files that it uncovered.
+    skipped = scan.worktree.skipped
+    uncovered = [path for path in skipped if skipped[path] is SkipReason.FORMERLY_IGNORED]
+    new = sorted([*new_files(scan.cache, scan.changes.values()), *uncovered])
     if not new:
         return {}
     return {

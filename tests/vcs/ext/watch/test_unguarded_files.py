@@ -130,6 +130,24 @@ def test_a_running_watcher_waits_until_the_file_is_repaired(ann: Terminal) -> No
 
 
 @pytest.mark.posix
+@pytest.mark.slow
+def test_a_machine_that_receives_a_link_says_so(ann: Terminal) -> None:
+    ann.commit("rules", {".pyvcsignore": RULES})
+    ann.run("clone", ".", "../ben")
+    ben = ann.at(ann.folder.parent / "ben")
+    ben.environ["HOME"] = os.fspath(ben.folder)
+    ben.write("diary/monday", "rain\n")
+    (ann.folder / ".pyvcsignore").unlink()
+    (ann.folder / ".pyvcsignore").symlink_to("dotfiles/.pyvcsignore")
+    ann.run("commit", "-am", "link")
+    ben.run("watch", "--once", "--every", "0.01", check=False)
+
+    said = ben.run("watch", "--once", "--every", "0.01", check=False).err
+    assert "not committed: diary: .pyvcsignore is a symlink" in said
+    assert "share it" not in said
+
+
+@pytest.mark.posix
 def test_a_commit_by_hand_warns_of_a_link(ann: Terminal) -> None:
     ann.write("notes/.gitignore", RULES)
     link_it(ann, "notes/.gitignore")
