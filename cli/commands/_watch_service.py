@@ -72,6 +72,11 @@ def remove_service(session: Session) -> int:
     return DONE
 
 
+def has_lost_service(replica: Replica) -> bool:
+    """Return whether the repository was moved, and its service still watches the former path."""
+    return service_before_move(replica) is not None
+
+
 def _service_of(replica: Replica) -> Service:
     folder = replica.root or replica.directory
     assert folder is not None

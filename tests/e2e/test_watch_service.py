@@ -142,7 +142,9 @@ def test_a_moved_folder_loses_its_old_service_but_a_copied_one_keeps_it(
     copy = install(login, shutil.copytree(notes, login.home / "copy"))
     assert set(units(login)) == {old, copy}
     login.systemctl("start", old)
+    wait_until(lambda: "watcher is running" in login.pyvcs(notes, "status").out, "a round")
     moved = notes.rename(login.home / "moved")
+    wait_until(lambda: "`pyvcs watch --install`" in login.pyvcs(moved, "status").out, "the hint")
     new = install(login, moved)
     assert (pid_of(login, old), set(units(login))) == (0, {new, copy})
     check_syncs(moved, stick, "tea\n")
