@@ -157,7 +157,10 @@ def test_an_outage_is_not_taken_for_a_wrong_token(site: Site, tmp_path: Path) ->
             assert site.ask(path, "ada").status == 503
 
 
-def test_the_secret_of_peers_opens_nothing(site: Site) -> None:
+def test_the_secret_of_peers_opens_nothing(
+    site: Site, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("XDG_CONFIG_HOME", str(tmp_path / "settings"))  # All tests share a home.
     site.tokens["peer"] = "a secret that all peers share"
     user_config().set("gossip.token", site.tokens["peer"], "user")
     with site.serving():
