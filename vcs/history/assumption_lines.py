@@ -50,8 +50,8 @@ def assumption_lines(notes: Iterable[MergeNote]) -> list[str]:
         return [f"{file}: {assumed_line(by_file[file])}" for file in files]
     named, others = files[: MAX_LINES - 1], files[MAX_LINES - 1 :]
     last_line = f"the merge also made assumptions in {some_of(others)}"
-    if commits := sorted(merge.short() for merge in merges if merge):
-        last_line += "; see " + some_of([f"`pyvcs show -s {commit}`" for commit in commits])
+    if commits := sorted(merge for merge in merges if merge):
+        last_line += "; see " + some_of([f"`pyvcs show -s {oid.short()}`" for oid in commits])
     return [*(f"{file}: {assumed_line(by_file[file])}" for file in named), last_line]
 
 
