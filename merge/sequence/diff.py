@@ -37,10 +37,15 @@ def diff(base: Sequence[T], other: Sequence[T]) -> tuple[Hunk[T], ...]:
     >>> diff("abcd", "abXd")
     (Hunk(base_start=2, other_start=2, removed=('c',), added=('X',)),)
     """
+    return hunks_between(matched_runs(list(base), list(other)), base, other)
+
+
+def hunks_between(runs: list[Run], base: Sequence[T], other: Sequence[T]) -> tuple[Hunk[T], ...]:
+    """Return the hunks that lie between the runs of equal items of `matched_runs`."""
     hunks: list[Hunk[T]] = []
     end: Run = (len(base), len(other), 0)
     i = j = 0
-    for start, other_start, length in (*matched_runs(list(base), list(other)), end):
+    for start, other_start, length in (*runs, end):
         if i < start or j < other_start:
             hunks.append(Hunk(i, j, tuple(base[i:start]), tuple(other[j:other_start])))
         i, j = start + length, other_start + length
