@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from functools import cache, partial
 from operator import itemgetter
 
-from pyvcs.merge.table.dialect import Cells
+from pyvcs.merge.table.dialect import Cells, Rows
 from pyvcs.merge.table.keyed_table import Column, KeyedTable
 
 MAX_COLUMNS = 8
@@ -30,25 +30,36 @@ def guess_key(*texts: bytes) -> tuple[str, ...]:
         return ()
     blank = first.dialect.delimiter + b'" \r\n'
     names = [name for name in first.names if all(name in table.names for table in tables)]
+    bodies = [[row for row in table.body if row.lstrip(blank)] for table in tables]
     for key in _candidates(names[:MAX_COLUMNS]):
         if len(key) == len(first.names):
             break  # Two edits of one row would look like two new rows.
         limit = 1 + max(table.names.index(name) for table in tables for name in key)
         cells = cache(partial(first.dialect.cells, limit=limit))  # Most rows are in all versions.
         versions = []
-        for table in tables:
-            indexes = [table.names.index(name) for name in key]
-            rows = [cells(row) for row in table.body if row.strip(blank)]
-            pick, width = itemgetter(*indexes), max(indexes) + 1
-            # A row whose key starts with an empty cell may continue the row above.
-            keys = {pick(row) for row in rows if len(row) >= width and row[indexes[0]]}
-            if 20 * len(keys) < 19 * len(rows):  # Real tables repeat a few keys.
+        for table, rows in zip(tables, bodies, strict=True):
+            keys = _keys(rows, [table.names.index(name) for name in key], cells)
+            if keys is None:
                 break
             versions.append(keys)
         else:
             if 2 * len(set.intersection(*versions)) >= min(map(len, versions)):
                 return key
     return ()
+
+
+def _keys(rows: Rows, indexes: list[int], cells: Callable[[bytes], Cells]) -> set[object] | None:
+    """Return the values that rows have in some columns, or None as soon as too many repeat."""
+    pick, width = itemgetter(*indexes), max(indexes) + 1
+    max_repeats = len(rows) // 20  # Real tables repeat a few keys.
+    keys: set[object] = set()
+    for seen, row in enumerate(map(cells, rows), 1):
+        # A row whose key starts with an empty cell may continue the row above.
+        if len(row) >= width and row[indexes[0]]:
+            keys.add(pick(row))
+        if seen - len(keys) > max_repeats:
+            return None
+    return keys
 
 
 def key_to_propose(*texts: bytes) -> tuple[str, ...]:

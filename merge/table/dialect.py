@@ -64,7 +64,7 @@ class Dialect:
         if b'"' in row:
             cells = self._cell.findall(self.delimiter + row)
         else:
-            cells = row.split(self.delimiter)
+            cells = row.split(self.delimiter, -1 if limit is None else limit)
         return tuple([cell.strip(b'" \r\n') for cell in cells[:limit]])
 
     def values(self, row: bytes) -> Cells:
