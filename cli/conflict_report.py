@@ -10,8 +10,6 @@ from itertools import islice
 
 import click
 
-from pyvcs.cli.format.conflict_hints import conflict_hint
-from pyvcs.cli.format.suggestion import MAX_SUGGESTIONS, location_text, suggested_line
 from pyvcs.cli.format.text import conflict_lines, refresh_hints
 from pyvcs.cli.output import info, write, write_warning
 from pyvcs.cli.session import Session
@@ -72,7 +70,10 @@ def print_next_step(
     if replica.refs.merging is not None:  # Unlike in git, the file may have their version.
         for sentence in whose_versions(replica, conflicts).values():
             info(f"note: {sentence}")
-    from pyvcs.conflicts.describe import suggestions_for  # It loads the merge engine.
+    # These load the merge engine.
+    from pyvcs.cli.format.conflict_hints import conflict_hint
+    from pyvcs.cli.format.suggestion import MAX_SUGGESTIONS, location_text, suggested_line
+    from pyvcs.conflicts.describe import suggestions_for
 
     # A suggestion may take a merge of values, so only those that we print are worked out.
     suggestions = suggestions_for(replica, list(islice(conflicts, MAX_SUGGESTIONS)))
