@@ -19,6 +19,7 @@ import git_host
 import history
 import idle_watch
 import json_merges
+import large_blame
 import large_documents
 import large_table
 import line_merges
@@ -35,6 +36,7 @@ BENCHMARKS = {
     "commands": commands.benchmark,
     "history": history.benchmark,
     "long_history": long_history.benchmark,
+    "large_blame": large_blame.benchmark,
     "git_driver": git_driver.benchmark,
     "git_host": git_host.benchmark,
     "large_documents": large_documents.benchmark,
