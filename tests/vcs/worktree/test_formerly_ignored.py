@@ -130,6 +130,16 @@ def test_a_renamed_folder_exposes_nothing_and_keeps_its_namesakes(here: Terminal
     assert here.run("cat", "main:shop/code/cache/lru.py").out == "2\n"
 
 
+def test_the_files_of_an_ignored_folder_count_as_new_if_you_rename_that_folder_itself(
+    here: Terminal,
+) -> None:
+    """This is a limit, which git shares. The guarantees and `help ignore` warn of it."""
+    here.run("status")
+    (here.folder / "app/cache").rename(here.folder / "app/cache-2026")
+    here.run("commit", "-A", "-m", "rename")
+    assert here.run("cat", "main:app/cache-2026/a").out == "secret\n"
+
+
 def test_a_rule_in_other_words_exposes_nothing(here: Terminal) -> None:
     here.write("../there/.gitignore", "/app/cache/*\n")
     assert "cache" not in receive(here, "status") + here.run("status").out
