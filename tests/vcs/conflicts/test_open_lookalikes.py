@@ -152,6 +152,20 @@ def test_a_second_pair_joins_the_first(people: People) -> None:
     assert results == [["heron=1", "loon=1", "swan=3"], ["heron=2", "loon=2", "swan=3"]]
 
 
+def test_a_second_pair_is_missed_in_a_short_list_but_stays(tmp_path: Path) -> None:
+    """This is a limit: with the first pair in it, the list seems to allow repeated hosts."""
+    people = People(tmp_path, has_records=True)
+    people.write(people.ann, OLD[:3])
+    pull(people.bob, people.ann)
+    for host in ("heron", "loon"):
+        people.add(people.ann, f"{host}=1")
+        people.add(people.bob, f"{host}=2")
+        pull(people.bob, people.ann)
+        pull(people.ann, people.bob)
+    results = people.after_each_side(people.bob)
+    assert results == [["heron=1", "loon=1", "loon=2"], ["heron=2", "loon=1", "loon=2"]]
+
+
 def test_no_side_drops_a_pair_that_other_people_have_added(people: People) -> None:
     pull(people.bob, people.ann)
     pull(people.cid, people.bob)

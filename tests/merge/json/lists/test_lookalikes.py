@@ -88,3 +88,15 @@ def test_one_slip_in_twenty_records_still_identifies(length: int, is_clean: bool
     base[0]["host"] = "h1"
     ours, theirs = ([*base, {"host": "heron", "n": n}] for n in (100, 200))
     assert merge_json(base=base, ours=ours, theirs=theirs).is_clean == is_clean
+
+
+def test_one_name_at_two_positions_is_missed_if_the_list_repeats_another_name() -> None:
+    def is_asked(old_names: list[str], rules: dict[str, Any]) -> bool:
+        old = [{"name": name, "port": port} for port, name in enumerate(old_names)]
+        ours, theirs = [{"name": "heron", "port": 81}, *old], [*old, {"name": "heron", "port": 82}]
+        return not merge_json(base=old, ours=ours, theirs=theirs, rules=rules).is_clean
+
+    assert is_asked(["crow", "ibis", "wren"], rules={})
+    assert not is_asked(["crow", "ibis", "ibis"], rules={})
+    with pytest.warns(UserWarning, match="two records have the same 'name'"):
+        assert is_asked(["crow", "ibis", "ibis"], rules={"": {"identity": "name"}})
