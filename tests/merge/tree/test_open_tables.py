@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from itertools import permutations
 
 import pytest
 
@@ -463,3 +464,23 @@ def test_a_choice_counts_in_the_commit_that_renames_its_table_a_second_time(rule
     overruled = past.resolve("a,egg b,jam c,soup", past.merge(ann, bob))
     agreed = past.go_on(past.merge(ann, cid))
     assert past.sides(past.merge(overruled, agreed)) == [{"c,tea", "c,soup"}]
+
+
+_SEEMS_NEW = pytest.mark.xfail(
+    raises=AssertionError, strict=True, reason="the moved row seems new, and the old one deleted"
+)
+
+
+@pytest.mark.parametrize(
+    "rules",
+    [pytest.param(KEY, id="key"), pytest.param("version = 1", id="no key", marks=_SEEMS_NEW)],
+)
+def test_an_id_in_the_last_column_stays_single_if_three_edit_its_row(rules: str) -> None:
+    for one, other in permutations("5678", 2):  # This varies the ids, and so the order of merges.
+        past = Tables(rules, "dish,price,note,id")
+        root = past.resolve("tea,1,x,K1 pie,4,,K3")
+        renamed = past.edit("tea,1,x,K1 bun,4,,K3", root)
+        ann = past.edit(f"tea,1,x,K1 pie,{one},,K3", root)
+        bob = past.edit(f"tea,1,x,K1 bun,{other},,K3", renamed)
+        cid = past.edit("bun,4,hot,K3 tea,1,x,K1", renamed)
+        assert sorted(row[-2:] for row in past.rows(past.merge(ann, bob, cid))) == ["K1", "K3"]
