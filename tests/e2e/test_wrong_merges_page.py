@@ -38,6 +38,10 @@ def examples(title: str) -> list[list[str]]:
     return [row.replace("`", "").split(" | ")[1:] for row in rows]
 
 
+def as_file(text: str) -> bytes:
+    return f"{text}⏎".replace("⏎", "\n").encode()
+
+
 @pytest.mark.parametrize("example", examples("Strings"), ids=lambda example: example[0])
 def test_strings_mix_with_a_line_unless_the_list_is_ordered(example: list[str]) -> None:
     base, ours, theirs, result = map(str.split, example)
@@ -51,11 +55,21 @@ def test_strings_mix_with_a_line_unless_the_list_is_ordered(example: list[str]) 
 @pytest.mark.parametrize("example", examples("Values that vanish"), ids=lambda example: example[0])
 def test_values_vanish_with_or_without_a_line(example: list[str], has_key: bool) -> None:
     *texts, has_line = example
-    base, ours, theirs, result = (f"{text}⏎".replace("⏎", "\n").encode() for text in texts)
+    base, ours, theirs, result = map(as_file, texts)
     rules = {"": {"identity": "id"}} if has_key else {}
     merged = merge_file("stock.csv", base=base, ours=ours, theirs=theirs, rules=rules)
     assert merged.value == result
     assert bool(assumed_line(merged.assumed)) == (has_line == "yes")
+
+
+@pytest.mark.parametrize(("title", "name"), [("Title lines", "a.csv"), ("Comments", "a.yml")])
+def test_a_line_at_the_top_misleads_silently_unless_ordered(title: str, name: str) -> None:
+    [example] = examples(title)
+    base, ours, theirs, result = map(as_file, example)
+    merged = merge_file(name, base=base, ours=ours, theirs=theirs)
+    assert (merged.value, merged.assumed) == (result, ())
+    ordered = {"": {"ordered": True}}
+    assert merge_file(name, base=base, ours=ours, theirs=theirs, rules=ordered).conflicts
 
 
 @pytest.mark.slow
