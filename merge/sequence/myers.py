@@ -38,7 +38,9 @@ MAX_STEPS = 4_000_000
 MIN_ROUNDS = 16
 
 LONG = 1 << 14
-"""Sequences are split into pieces if both are longer than this."""
+"""Sequences are split into pieces if both are longer than this.
+
+The diff may then not be the smallest one, so a conflict can be larger than necessary."""
 
 PIECE = 256
 """The number of unique elements between two borders that are tried."""
