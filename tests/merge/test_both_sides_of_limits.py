@@ -1,4 +1,4 @@
-"""The limits in docs/reference/merging.md, each with a merge at the limit and one beyond it.
+"""The limits in merge/ that can change a result, each with a merge at the limit and one beyond it.
 
 See also json/test_json_limits.py, documents/test_limits.py and tree/renames/test_rename_limits.py.
 """

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from pyvcs.merge import merge_file
@@ -48,5 +50,10 @@ def test_each_example_merges_unless_the_table_has_the_rule(row: str) -> None:
     assert not merged.conflicts
     assert assumed_line(merged.assumed)
     assert row.encode() in merged.shown.splitlines()
-    assert f"| `{row}` |" in SECTION
     assert merge_file("invoices.csv", base=base, ours=ours, theirs=theirs, rules=RULES).conflicts
+
+
+def test_each_example_of_the_page_is_among_these() -> None:
+    results = re.findall(r"`([^`]*)` \|$", SECTION, re.MULTILINE)
+    assert results
+    assert set(results) <= EXAMPLES.keys()
