@@ -166,6 +166,20 @@ def test_git_hangs_on_a_server_whose_ssh_still_responds(scene: Scene) -> None:
         (hub / "packed-refs").unlink()
 
 
+@pytest.mark.parametrize("kind", ["git+ssh"])
+@pytest.mark.parametrize("rule", ["insteadOf", "pushInsteadOf"])
+def test_git_replaces_an_http_address_with_one_that_falls_silent(scene: Scene, rule: str) -> None:
+    ann, top = scene.ann, scene.ann.folder.parent
+    url = ann.run("config", "remote.origin.url").out.strip().removeprefix("git+")
+    with git_http_server(top) as port:
+        http_url = f"http://127.0.0.1:{port}/hub.git"
+        ann.environ["GIT_CONFIG_GLOBAL"] = str(top / "config")
+        (top / "config").write_text(f'[url "{url}"]\n{rule} = {http_url}\n')
+        ann.run("config", "remote.origin.url", f"git+{http_url}")
+        ann.commit("photo", {"photo": os.urandom(PHOTO_BYTES)})
+        assert_gives_up(ann, scene.link, after_bytes=PHOTO_BYTES // 2)
+
+
 @pytest.mark.parametrize("kind", ["git+ssh", "git+http", "git"])
 def test_a_slow_download_may_take_longer_than_the_timeout(scene: Scene) -> None:
     ben = with_photo_to_download(scene)

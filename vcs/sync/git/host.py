@@ -70,11 +70,7 @@ class Host:
         self._environment = git_environment(may_ask=may_ask)
         for secret in ("PYVCS_TOKEN", "PYVCS_KEY"):  # The hooks of a `file://` would see them.
             self._environment.pop(secret, None)
-        # A repository on this machine has no connection to lose, and its hooks may take long.
-        self._seconds = math.inf if os.path.isabs(url) else seconds
-        self._is_http = url.startswith(("http://", "https://"))
-        if not (self._is_http or os.path.isabs(url)):
-            self._environment |= ssh_timeouts(git, self._environment, seconds)
+        self._seconds = seconds
         settings = ["protocol.ext.allow=never", *http_timeouts(seconds)]
         if token and (server := re.match(r"(https?://)(?:[^/@]*@)?([^/=]+)", url)):
             # Only this server gets it, even after a redirect, and no other helper stores it.
@@ -112,27 +108,42 @@ class Host:
         leases = [f"--force-with-lease={name}:{old}" for name, (old, _) in moves.items()]
         refspecs = [f"{new}:{name}" for name, (_, new) in moves.items()]
         options = ("--quiet", "--progress", "--no-recurse-submodules", *leases)
-        result = self._run("push", *options, "--", self._url, *refspecs, timeouts=_PUSH_TIMEOUTS)
+        result = self._run("push", *options, "--", self._url, *refspecs, is_push=True)
         return result.code == 0, self._said(result)
 
     def _run(
-        self, *arguments: str, stdin: bytes = b"", progress: Progress = quiet, timeouts: int = 1
+        self, *arguments: str, stdin: bytes = b"", progress: Progress = quiet, is_push: bool = False
     ) -> GitResult:
-        seconds = timeouts * self._seconds
+        url = self._real_url(is_push=is_push)
+        is_http = url.startswith(("http://", "https://"))
+        environment = self._environment
+        seconds = self._seconds * (_PUSH_TIMEOUTS if is_push else 1)
+        if os.path.isabs(url):  # It has no connection to lose, and its hooks may take long.
+            seconds = math.inf
+        elif not is_http:
+            environment = environment | ssh_timeouts(self._git, environment, self._seconds)
         try:
             return run_until_silent(
                 self._git,
                 (*self._options, *arguments),
                 stdin=stdin,
-                environment=self._environment,
+                environment=environment,
                 progress=progress,
                 seconds=seconds,
                 # Git may buffer a whole HTTP upload, so only its own timeout sees that progress.
-                seconds_after_response=math.inf if self._is_http else seconds,
+                seconds_after_response=math.inf if is_http else seconds,
             )
         except TimeoutError:
             message = f"{self._url} said nothing for {seconds:g} s"
             raise ConnectionLost(message, hint=TIMEOUT_HINT) from None
+
+    def _real_url(self, *, is_push: bool) -> str:
+        """Return the address that git will use. Its setting `insteadOf` may turn HTTP into ssh."""
+        # `git remote get-url` would refuse a remote that only the command line defines.
+        listing = self._git.attempt("-c", f"remote.host.url={self._url}", "remote", "-v").output
+        use = "push" if is_push else "fetch"
+        found = re.search(rf"^host\t(.*) \({use}\)$", os.fsdecode(listing), re.MULTILINE)
+        return found[1] if found else self._url
 
     def _output(self, result: GitResult) -> bytes:
         if result.code:
