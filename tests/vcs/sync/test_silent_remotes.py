@@ -214,6 +214,18 @@ def test_typing_a_passphrase_may_take_longer_than_the_timeout(scene: Scene, sshd
     assert process.returncode == 0
 
 
+@pytest.mark.parametrize("kind", ["git+ssh"])
+@pytest.mark.parametrize("after_bytes", [0, PHOTO_BYTES // 2])
+def test_a_timeout_in_your_ssh_config_wins(scene: Scene, after_bytes: int) -> None:
+    ann = scene.ann
+    config = ann.folder.parent / "ssh_config"
+    config.write_text("Host 127.0.0.1\nConnectTimeout 3\nServerAliveInterval 1\n")
+    ann.environ["GIT_SSH_COMMAND"] = ann.environ["PYVCS_SSH"].replace("-F none", f"-F {config}")
+    ann.commit("photo", {"photo": os.urandom(PHOTO_BYTES)})
+    scene.link.bytes_left = after_bytes
+    assert sync_process(ann, timeout=10 * MAX_SECONDS).returncode
+
+
 @pytest.mark.parametrize("name", ["ssh", "tunnel"])
 @pytest.mark.parametrize("setting", ["GIT_SSH_COMMAND", "core.sshCommand", "GIT_SSH"])
 def test_git_keeps_your_ssh_command_and_only_ssh_gets_timeouts(

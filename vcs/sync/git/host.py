@@ -121,7 +121,7 @@ class Host:
         if os.path.isabs(url):  # It has no connection to lose, and its hooks may take long.
             seconds = math.inf
         elif not is_http:
-            environment = environment | ssh_timeouts(self._git, environment, self._seconds)
+            environment = environment | ssh_timeouts(self._git, url, environment, self._seconds)
         try:
             return run_until_silent(
                 self._git,

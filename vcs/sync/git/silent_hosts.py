@@ -22,11 +22,14 @@ from tempfile import TemporaryDirectory
 
 from pyvcs.git.run_git import GitRepository, GitResult, without_progress
 from pyvcs.objects.progress import Progress
-from pyvcs.state.programs import command_line, split_words
+from pyvcs.state.programs import command_line, shell_command, split_words
 from pyvcs.sync.timeout import POLL_SECONDS, SilenceTimer
 
 _SSH_PROBES = 3
-"""After so many unanswered keep-alive messages, and one more interval, ssh disconnects."""
+"""After so many unanswered keep-alives, and one more interval, ssh disconnects by default."""
+
+_MAX_SSH_CONFIG_SECONDS = 2.0
+"""How long ssh may take to print its settings. `Match exec` lets them depend on any program."""
 
 
 def http_timeouts(seconds: float) -> list[str]:
@@ -34,11 +37,13 @@ def http_timeouts(seconds: float) -> list[str]:
     return ["http.lowSpeedLimit=1", f"http.lowSpeedTime={math.ceil(seconds)}"]
 
 
-def ssh_timeouts(git: GitRepository, environ: Mapping[str, str], seconds: float) -> dict[str, str]:
+def ssh_timeouts(
+    git: GitRepository, url: str, environ: Mapping[str, str], seconds: float
+) -> dict[str, str]:
     """Return the environment variables that add timeouts to the ssh command that git would choose.
 
-    Your own options come first, so they win. Any other program, such as plink or a script, is left
-    as it is, because it may not know these options.
+    A timeout that you have set for the host at `url` stays. Any other program, such as plink or a
+    script, is left as it is, because it may not know these options.
     """
     command = (
         environ.get("GIT_SSH_COMMAND")
@@ -48,12 +53,35 @@ def ssh_timeouts(git: GitRepository, environ: Mapping[str, str], seconds: float)
     words = split_words(command)
     if not words or os.path.basename(words[0]).lower() not in ("ssh", "ssh.exe"):
         return {}
-    options = (
-        f"-o ConnectTimeout={math.ceil(seconds)}"
-        f" -o ServerAliveInterval={math.ceil(seconds / _SSH_PROBES)}"
-        f" -o ServerAliveCountMax={_SSH_PROBES}"
-    )
-    return {"GIT_SSH_COMMAND": f"{command} {options}"}
+    timeouts = {"ConnectTimeout": seconds, "ServerAliveInterval": seconds / _SSH_PROBES}
+    # An option on the command line would override ~/.ssh/config.
+    settings = _ssh_settings(command, url, environ)
+    for option, value in timeouts.items():
+        if not re.search(rf"^{option.lower()} [1-9]", settings, re.MULTILINE):
+            command += f" -o {option}={math.ceil(value)}"
+    return {"GIT_SSH_COMMAND": command}
+
+
+def _ssh_settings(command: str, url: str, environ: Mapping[str, str]) -> str:
+    """Return the lines `option value` that an ssh `command` would use for `url`, or "" if unknown.
+
+    This doesn't connect to the host.
+    """
+    destination = re.match(r"ssh://[^/]+|[^:]+(?=:(?!//))", url)  # or git's short form HOST:PATH
+    if destination is None:
+        return ""
+    try:
+        done = subprocess.run(
+            shell_command(command, "-G", "--", destination[0], environ=environ),
+            env=environ,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            timeout=_MAX_SSH_CONFIG_SECONDS,
+            check=False,
+        )
+    except (OSError, subprocess.TimeoutExpired):
+        return ""
+    return done.stdout.decode(errors="replace")
 
 
 def run_until_silent(
