@@ -133,6 +133,17 @@ def test_each_folder_has_its_own_service_and_options(login: Login, tmp_path: Pat
     assert (pid_of(login, second), units(login)) == (0, [first, first])
 
 
+def test_installing_again_keeps_a_backup_that_you_have_added(login: Login, tmp_path: Path) -> None:
+    notes, stick, backup = notes_in(login.home / "notes"), tmp_path / "stick", tmp_path / "backup"
+    install(login, notes, str(stick))
+    login.pyvcs(notes, "init", "--folder", str(backup))
+    login.pyvcs(notes, "watch", "--once", "--every=0.1", str(backup))
+    assert arguments_of(login, install(login, notes, str(stick))) == ["--every=0.1"]
+    check_syncs(notes, backup, "tea\n")
+    # Origin may be a public template, so naming another remote must still exclude it.
+    assert arguments_of(login, install(login, notes, str(backup))) == ["--every=0.1", "remote2"]
+
+
 def test_a_moved_folder_loses_its_old_service_but_a_copied_one_keeps_it(
     login: Login, tmp_path: Path
 ) -> None:
