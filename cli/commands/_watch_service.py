@@ -14,6 +14,7 @@ from pyvcs.ext.watch.service import (
     first_round,
     install_service,
     service_before_move,
+    service_of,
     starts_at_boot,
 )
 from pyvcs.ext.watch.watched_folder import check_shares_only
@@ -24,7 +25,7 @@ from pyvcs.state.watcher import WATCHER
 
 def start_service(replica: Replica, arguments: Sequence[str]) -> int:
     """Install a service that runs `pyvcs watch` with `arguments`, and return the exit code."""
-    service = _service_of(replica)
+    service = service_of(replica)
     known_problems = WATCHER.read(replica.backend).waiting
     if hook := add_notify_hook(replica):
         info(f"Added the hook {hook}, which shows problems on your desktop")
@@ -63,7 +64,7 @@ def remove_service(session: Session) -> int:
     service = Service(os.path.realpath(session.folder))
     if not service.is_installed:  # A service can outlast its repository.
         check_shares_only(session.replica, session.folder, None)
-        service = service_before_move(session.replica) or _service_of(session.replica)
+        service = service_before_move(session.replica) or service_of(session.replica)
     if service.is_installed:
         service.uninstall()
         info(f"Stopped and disabled the service for {service.folder}; your files and history stay")
@@ -75,9 +76,3 @@ def remove_service(session: Session) -> int:
 def has_lost_service(replica: Replica) -> bool:
     """Return whether the repository was moved, and its service still watches the former path."""
     return service_before_move(replica) is not None
-
-
-def _service_of(replica: Replica) -> Service:
-    folder = replica.root or replica.directory
-    assert folder is not None
-    return Service(os.path.realpath(folder))

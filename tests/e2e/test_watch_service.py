@@ -161,6 +161,14 @@ def test_a_moved_folder_loses_its_old_service_but_a_copied_one_keeps_it(
     check_syncs(moved, stick, "tea\n")
 
 
+def test_a_link_at_the_former_path_hides_no_service(login: Login, tmp_path: Path) -> None:
+    notes = notes_in(login.home / "notes")
+    service = install(login, notes, str(tmp_path / "stick"))
+    notes.symlink_to(notes.rename(tmp_path / "large disk"))
+    assert login.pyvcs(notes, "watch", "--uninstall").code == 0
+    assert (pid_of(login, service), units(login)) == (0, [])
+
+
 def test_the_service_of_dotfiles_reports_a_missing_drive_and_catches_up(
     login: Login, desktop: Terminal, tmp_path: Path
 ) -> None:

@@ -182,6 +182,13 @@ def add_notify_hook(replica: Replica) -> str | None:
     return str(hook)
 
 
+def service_of(replica: Replica) -> Service:
+    """Return the service for the folder in which a repository is now."""
+    folder = replica.root or replica.directory
+    assert folder is not None
+    return Service(os.path.realpath(folder))
+
+
 def install_service(replica: Replica, service: Service, arguments: Sequence[str]) -> None:
     """Install the service of a repository, in place of the one from before it was moved."""
     service.install(arguments, Hooks(replica).find("notify"))
@@ -191,12 +198,13 @@ def install_service(replica: Replica, service: Service, arguments: Sequence[str]
 
 
 def service_before_move(replica: Replica) -> Service | None:
-    """Return the service that still waits for this repository at its former path, if any."""
-    folder = _INSTALLED_FOLDER.read(replica.backend)
-    # If a repository is still there, this one is its copy, and both may need their service.
-    is_moved = folder and not holds_history(Path(folder))
-    former = Service(folder)
-    return former if is_moved and former.is_installed else None
+    """Return the service that still watches the former path of this repository, if any."""
+    former, current = Service(_INSTALLED_FOLDER.read(replica.backend)), service_of(replica)
+    if not former.folder or former == current or not former.is_installed:
+        return None
+    is_link_to_here = os.path.realpath(former.folder) == current.folder
+    # If another repository is there, this one is its copy, and both may need their service.
+    return former if is_link_to_here or not holds_history(Path(former.folder)) else None
 
 
 def first_round(replica: Replica) -> WatcherState | None:
