@@ -155,7 +155,8 @@ def test_a_moved_folder_loses_its_old_service_but_a_copied_one_keeps_it(
     login.systemctl("start", old)
     wait_until(lambda: "watcher is running" in login.pyvcs(notes, "status").out, "a round")
     moved = notes.rename(login.home / "moved")
-    wait_until(lambda: "`pyvcs watch --install`" in login.pyvcs(moved, "status").out, "the hint")
+    hint = "`pyvcs watch --install` again, with the same options"
+    wait_until(lambda: hint in login.pyvcs(moved, "status").out, "the hint")
     new = install(login, moved)
     assert (pid_of(login, old), set(units(login))) == (0, {new, copy})
     check_syncs(moved, stick, "tea\n")
@@ -199,6 +200,7 @@ def test_a_broken_pyvcs_is_reported_once_and_installing_again_repairs_it(
     login.systemctl("restart", service)
     assert login.systemctl("show", "--value", "--property=SubState", service) == "dead"
     assert desktop.read("shown").count(f"{notes}: exit problem begins: pyvcs does not start") == 1
+    assert "with the same options" in desktop.read("shown")
     assert install(login, notes) == service
     check_syncs(notes, stick, "tea\n")
 

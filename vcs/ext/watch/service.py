@@ -55,7 +55,8 @@ WantedBy=default.target
 _CHECK_SCRIPT = (
     'folder=$1 hook=$2; shift 2; if "$@" --version; then exit 0; fi;'
     ' cd "$folder" && test -O "$hook" &&'
-    ' echo "pyvcs does not start; repair it, and run pyvcs watch --install again" |'
+    ' echo "pyvcs does not start; repair it, and run pyvcs watch --install again,'
+    ' with the same options" |'
     ' "$hook" exit begin && exit 1; exit 255'
 )
 """For systemd, exit code 1 means "don't start", and 255 "try again later"."""
