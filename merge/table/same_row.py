@@ -4,12 +4,13 @@ Matching by content is generous: a new row in the place of a deleted one passes 
 That does no harm while rows stay whole. But if cells merge, invoice 104 becomes paid because
 someone paid 101. So each method below looks for one sign that a row was replaced.
 
-Cost. One pass over a version for each column, and nothing unless both sides changed a row.
+Cost. Nothing unless both sides changed a row. Then one pass over a version for each column, and for
+each distinct set of kept cells, one over the rows that have the rarest of them.
 """
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Mapping
+from collections.abc import Hashable
 from functools import cache
 
 from pyvcs.merge.table.by_content import MOST
@@ -28,14 +29,15 @@ class ColumnIndex:
         self._cells = matching.cells
         self.rows = rows
         self.column = cache(self._rows_by_value)
+        self.count = cache(self._count_rows)  # Without ids, many rows ask about the same cells.
 
     def rows_with(self, column: int, value: bytes) -> set[bytes]:
         """Return the rows that have a value in a column."""
         return self.column(column).get(value, set())
 
-    def count(self, cells: Mapping[int, bytes]) -> int:
-        """Return how many rows have all of one or more values, which are given by column."""
-        candidates = (self.rows_with(column, value) for column, value in cells.items())
+    def _count_rows(self, cells: tuple[tuple[int, bytes], ...]) -> int:
+        """Return how many rows have all of one or more `cells`, each a column and a value."""
+        candidates = (self.rows_with(column, value) for column, value in cells)
         return len(set.intersection(*sorted(candidates, key=len)))
 
     def _rows_by_value(self, column: int) -> dict[bytes, set[bytes]]:
@@ -90,7 +92,7 @@ class SideOfTable:
         # The cells after a new name or id only describe it, and the next invoice has them, too.
         new_ids = (n for n in labels & changed if n >= self._first_column and self._keeps_ids(n))
         columns = range(self._first_column, min(new_ids, default=len(old)))
-        kept = {n: old[n] for n in columns if n not in changed}
+        kept = tuple((n, old[n]) for n in columns if n not in changed)
         # If the side has several rows with these cells, we may have taken a copy for the edit.
         return bool(kept) and self._base.count(kept) == 1 == self._side.count(kept)
 

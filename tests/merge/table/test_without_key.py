@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pyvcs.merge import Merged, merge_file
+from support.counted_work import counted_calls
 
 BASE = "id,name,n|1,ash,4|2,elm,5|"
 WIDE = "id,name,n,bin|1,ash,4,A|2,elm,5,B|"
@@ -235,3 +236,14 @@ def test_a_table_that_a_program_has_rewritten_does_not_mislead_the_merge(name: s
 def test_numbers_that_only_lose_their_zeros_keep_their_row() -> None:
     merged = merge(ORDERS, ORDERS.replace(",00", ","), ORDERS.replace("507,no", "507,yes"))
     assert text_of(merged.value) == ORDERS.replace(",00", ",").replace("507,no", "507,yes")
+
+
+def test_rows_that_kept_the_same_cells_are_searched_for_once() -> None:
+    """Each search can read most of the table, so one for each row would take quadratic time."""
+    rows = [f"{('yes', 'no')[n % 2]},north,a{n}|" for n in range(100)]
+    base = "answer,region,score|" + "".join(rows)
+    revised = base.replace(",a", ",b")
+    widened = "answer,region,score,year|" + "".join(rows).replace("|", ",2027|")
+    with counted_calls() as calls:
+        merge(base, revised, widened)
+    assert 0 < calls["_count_rows"] < 10
