@@ -16,6 +16,7 @@ from functools import cache
 from itertools import permutations
 
 from pyvcs.merge.table.cells import RowsAndColumns, merge_by_value
+from pyvcs.merge.table.columns import check_moved_names
 from pyvcs.merge.table.dialect import (
     Cells,
 )
@@ -34,6 +35,7 @@ class RowsByKey(RowsAndColumns):
 
     def __init__(self, texts: Versions[bytes], key: Sequence[str]) -> None:
         tables = read_tables(texts, key)
+        check_moved_names(tables)
         match_rows(*tables)
         super().__init__(tables)
         old = set(tables.base.columns) - set(tables.base.key)

@@ -61,8 +61,16 @@ def check_guessed_header(tables: Versions[KeyedTable]) -> None:
         have_names = names_all_columns(base) and names_all_columns(side)
         if len(side.names) != len(base.names) and not have_names:
             raise InvalidDocument("the width changed, and some names are empty or repeated")
-        if _moves_only_names(base, side):
-            raise InvalidDocument("a side moved names without their cells")
+
+
+def check_moved_names(tables: Versions[KeyedTable]) -> None:
+    """Raise InvalidDocument if a side gave cells other names, as when it corrects `lat,lon`.
+
+    The other side's new rows may then follow either the old names or the old positions.
+    """
+    base = tables.base
+    if any(side.names != base.names and _moves_only_names(base, side) for side in tables.heads):
+        raise InvalidDocument("a side moved names without their cells")
 
 
 def _moves_only_names(base: KeyedTable, side: KeyedTable) -> bool:

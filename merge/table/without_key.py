@@ -22,7 +22,12 @@ from pyvcs.errors import InvalidDocument
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.table.by_content import RowsByContent
 from pyvcs.merge.table.cells import RowsAndColumns
-from pyvcs.merge.table.columns import check_guessed_header, check_guessed_renames, names_all_columns
+from pyvcs.merge.table.columns import (
+    check_guessed_header,
+    check_guessed_renames,
+    check_moved_names,
+    names_all_columns,
+)
 from pyvcs.merge.table.dialect import Dialect, Rows, bare, plain, read_rows
 from pyvcs.merge.table.keyed_table import (
     Column,
@@ -65,6 +70,7 @@ class RowsByValues(RowsAndColumns):
 
     def __init__(self, tables: Versions[KeyedTable], known: Container[bytes]) -> None:
         check_guessed_header(tables)
+        check_moved_names(tables)
         self._shared = shared = _match_rows_and_columns(tables, known)
         check_guessed_renames(tables)
         super().__init__(tables)

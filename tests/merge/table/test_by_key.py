@@ -67,6 +67,11 @@ DISPUTED = {
     "balance": tuple("id,sum,left|a,90,90|" + row for row in ("", "b,-2,88|", "c,-3,87|")),
     "carriage returns": tuple(f"id,n\ra,1\r{row}" for row in ("", "b,2\r", "c,3\r")),
     "swapped names": (BASE, BASE.replace("en,de", "de,en"), BASE + "c,hi,hallo|"),
+    "swapped names, and a corrected row": (
+        "id,lat,lon|a,1,50|b,2,60|",
+        "id,lon,lat|a,9,51|b,2,60|",
+        "id,lat,lon|a,1,50|b,2,60|c,4,80|",
+    ),
     "a name that passes on": (BASE, "id,us,de,en|a,yes,,aye|b,no,,nay|", BASE + "c,hi,|"),
     "a repeated name": (
         "id,w,unit|a,5,kg|",

@@ -1,4 +1,4 @@
-"""Families of pinned merges of tables without a key, and of the signs that make them ask."""
+"""Families of pinned merges of tables, most without a key, and of the signs that make them ask."""
 
 from __future__ import annotations
 
@@ -171,6 +171,15 @@ def _with_rules(dice: Dice) -> str:
     return _merged(dice, _table(), edits, rule_for(pointer, settings))
 
 
+def _swap_names(dice: Dice, table: _Table) -> None:
+    table[0][4:] = "stock", "price"
+    dice.pick(table[1:])[4:] = "8", "2"
+
+
+def _swapped_names_with_a_key(dice: Dice) -> str:
+    return _merged(dice, _table(), [_swap_names, _add_a_row], rule_for("", 'identity = "code"'))
+
+
 def _moved_and_rewritten_row(dice: Dice) -> str:
     """Merge an edit of a row with a side that moves it and changes most cells, but not its key."""
     table = [["soil", "light", "water", "tree", "price", "stock"]]
@@ -314,5 +323,6 @@ FAMILIES: dict[str, tuple[Family, int]] = {
     "replaced columns": (_replaced_column, 40),
     "doubtful columns": (_doubtful_columns, 30),
     "cells at risk": (_cells_at_risk, 100),
+    "swapped names with a key": (_swapped_names_with_a_key, 10),
 }
 """Each family, with its number of merges."""
