@@ -11,6 +11,7 @@ from itertools import pairwise
 
 from pyvcs.objects.oid import Oid
 from simulation.checks.columns import check_columns, writes_in_a_lost_column
+from simulation.conflict_files import Question
 from simulation.contents import STOCK, WORDS, Row, Tokens, tokens
 from simulation.row_merges import RowMerge, ids_of, row_merges, unique_ids_of
 from simulation.versions import Version, Versions, ancestors, merge_bases
@@ -27,7 +28,10 @@ def check_merged_rows(world: World, oid: Oid) -> None:
         where = f"{oid.short()}: {'/'.join(filter(None, merge.location))}"
         if merge.merged.declares_key:
             _check_keys(world, oid)
-        disputed = _disputed_since_fork(versions, *versions.commits[oid].parents)
+        questions = _questions_since_fork(versions, *versions.commits[oid].parents)
+        disputed = Tokens().union(*(question.about for question in questions))
+        if merge.location.key == WORDS:
+            disputed |= _restored_strings(merge, questions)
         if merge.location.key:
             _check_lookalikes(world, where, merge, disputed)
         else:
@@ -93,15 +97,22 @@ def _with_id(table: list[Row], row_id: str) -> list[Row]:
     )
 
 
-def _disputed_since_fork(versions: Versions, ours: Oid, theirs: Oid) -> Tokens:
-    """Return the tokens of all conflicts that either side has had. A merge may ask again."""
+def _questions_since_fork(versions: Versions, ours: Oid, theirs: Oid) -> list[Question]:
+    """Return all conflicts that either side has had. A merge may ask again."""
     since_fork = ancestors(versions, [ours]) ^ ancestors(versions, [theirs])
     seen = [*(versions[oid] for oid in since_fork), *merge_bases(versions, ours, theirs)]
     seen += filter(None, map(versions.started_from, since_fork))
-    questions = [each for version in seen for each in version.questions]
-    # A string is its own id, so `resolve --base` would look like the addition of another item.
-    old_strings = (each.base for each in questions if each.kind == "value" and len(each.base) == 1)
-    return Tokens().union(*(each.about for each in questions), *old_strings)
+    return [question for version in seen for question in version.questions]
+
+
+def _restored_strings(merge: RowMerge, questions: list[Question]) -> Tokens:
+    """Return the strings that a side has brought back with `resolve --base`.
+
+    Known bug: the merge drops such a string if the other side has resolved that conflict, too.
+    Remove this excuse together with `BASE_LOSES` in merge/tree/test_opposed_choices.py.
+    """
+    bases = (each.base for each in questions if each.kind == "value" and len(each.base) == 1)
+    return Tokens().union(*bases) & merge.new_ids
 
 
 def _doubtful_ids(merge: RowMerge, disputed: Tokens) -> set[str]:
