@@ -129,7 +129,7 @@ def _doubtful_ids(merge: RowMerge, disputed: Tokens) -> set[str]:
     doubtful |= {row_id for row_id in merge.ids if _may_be_another_thing(merge, row_id)}
     doubtful |= _possible_rewrites(merge)
     if merge.location.key == STOCK and (_lookalikes(merge) or not _only_adds(merge)):
-        doubtful |= _in_open_order(merge) | _lookalikes(merge)
+        doubtful |= _lookalikes(merge).union(*_open_orders(merge))
     return doubtful
 
 
@@ -144,24 +144,27 @@ def _doubtful_strings(merge: RowMerge) -> set[str]:
         doubtful |= merge.deleted_ids | merge.new_ids
     if merge.new_ids & ids_of(ours) & ids_of(theirs):
         doubtful |= merge.new_ids  # The additions are partly equal.
-    if any(_adds_between_deleted_items(merge, side) for side in (ours, theirs)):
-        doubtful |= merge.new_ids & _in_open_order(merge)
+    without_place = _between_deleted_items(merge, ours) | _between_deleted_items(merge, theirs)
+    for ordered in _open_orders(merge):
+        if ordered & without_place:  # It may go before or after what has replaced its neighbours.
+            doubtful |= ordered & merge.new_ids
     return doubtful
 
 
-def _adds_between_deleted_items(merge: RowMerge, side: list[Row]) -> bool:
-    """Return whether a side has a new item whose old neighbours the other side has both deleted."""
-    old = [index for index, row in enumerate(side) if row["id"] not in merge.new_ids]
-    return any(
-        after - before > 1 and {side[before]["id"], side[after]["id"]} <= merge.deleted_ids
-        for before, after in pairwise(old)
-    )
+def _between_deleted_items(merge: RowMerge, side: list[Row]) -> set[str]:
+    """Return the new items of a side whose old neighbours the other side has both deleted."""
+    ids = [row["id"] for row in side]
+    old = [index for index, row_id in enumerate(ids) if row_id not in merge.new_ids]
+    found: set[str] = set()
+    for before, after in pairwise(old):
+        if {ids[before], ids[after]} <= merge.deleted_ids:
+            found.update(ids[before + 1 : after])
+    return found
 
 
-def _in_open_order(merge: RowMerge) -> set[str]:
-    """Return the ids of the items whose order the result asks about."""
-    about = (question.about for question in merge.questions if question.kind == "order")
-    return merge.ids_in(Tokens().union(*about))
+def _open_orders(merge: RowMerge) -> list[set[str]]:
+    """Return the ids of the items in each question about an order that the result has."""
+    return [merge.ids_in(each.about) for each in merge.questions if each.kind == "order"]
 
 
 def _only_adds(merge: RowMerge) -> bool:
