@@ -188,6 +188,29 @@ def test_creating_and_deleting_need_no_restart(site: Site) -> None:
         assert b"owned by bob" in site.ask("/ada/api/documents/d.json", "bob").body
 
 
+@pytest.mark.parametrize(
+    ("has_key", "reason"), [("repository", "you gave no key"), ("server", "you gave a key")]
+)
+def test_the_log_blames_a_wrong_key_and_not_the_token(
+    has_key: str,
+    reason: str,
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+    caplog: pytest.LogCaptureFixture,
+) -> None:
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    with monkeypatch.context() as creating:
+        if has_key == "repository":
+            creating.setenv("PYVCS_KEY", new_key())
+        site = Site(moto_bucket().address(), "ada")
+    if has_key == "server":
+        monkeypatch.setenv("PYVCS_KEY", new_key())
+    with site.serving():
+        assert site.ask("/ada/api/documents", "ada") == site.ask("/nobody/api/documents", "ada")
+    assert reason in caplog.text
+    assert "not a valid token" not in caplog.text
+
+
 def test_a_clone_of_the_previous_repository_is_unrelated_to_the_next(site: Site) -> None:
     """The cache of a bucket still has the old commits, but must not say so to a client."""
     with site.serving():
