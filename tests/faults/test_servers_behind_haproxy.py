@@ -230,3 +230,28 @@ def test_others_take_over_from_a_killed_or_frozen_server_and_each_edit_counts_on
             edits = [commit.id for commit in clone.log() if commit.message == "edit orders.json"]
             assert sorted(edits) == sorted(writer.confirmed)
             assert clone.conflicts() == []
+
+
+def test_a_page_that_closes_is_gone_before_the_next_heartbeat(tmp_path: Path) -> None:
+    """A proxy that only notices this when a write fails would keep the page for two heartbeats."""
+    repository = Repository.init(tmp_path / "all" / "office", bare=True)
+    repository.save({"orders.json": orders(0)}, "first", author=ADA)
+    headers = {"authorization": f"Bearer {add_token(repository, 'ada')}"}
+
+    with ExitStack() as stack:
+        site = Site(str(tmp_path / "all"), tmp_path, stack)
+
+        @contextmanager
+        def page(page_id: str) -> Iterator[Iterator[str]]:
+            url = f"{site.url}/office/api/events/orders.json?id={page_id}"
+            with site.client.stream("GET", url, headers=headers) as response:
+                yield filter(None, response.iter_lines())
+
+        with page("stays") as events:
+            with page("closes") as own_events:
+                # If it left something unread, its connection would be reset instead of closed.
+                assert any("closes" in event for event in own_events)
+                assert any("closes" in event for event in events)
+            after_closing = next(events)
+    assert "stays" in after_closing
+    assert "closes" not in after_closing
