@@ -154,3 +154,20 @@ def test_a_cache_keeps_its_refs_after_two_pushes_of_one_branch_have_crossed(
     assert "topic" in before.pushed
     assert machines.open("server").refs.operation == before.operation
     assert "rolled back" not in caplog.text
+
+
+NO_CURRENT_BRANCH = pytest.mark.xfail(
+    raises=AssertionError, strict=True, reason="a bucket doesn't record a current branch"
+)
+
+
+@pytest.mark.parametrize("first", ["main", pytest.param("master", marks=NO_CURRENT_BRANCH)])
+def test_a_new_cache_has_the_same_current_branch_as_an_old_one(
+    first: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    machines = Machines(tmp_path, monkeypatch, moto_bucket().address())
+    machines.use("old")
+    store = Repository.init(machines.address, branch=first)
+    store.save({"a": b"1"}, "first", author=ADA)
+    store.create_branch("dev")
+    assert machines.open("new").refs.position == machines.open("old").refs.position
