@@ -161,7 +161,9 @@ NO_CURRENT_BRANCH = pytest.mark.xfail(
 )
 
 
-@pytest.mark.parametrize("first", ["main", pytest.param("master", marks=NO_CURRENT_BRANCH)])
+@pytest.mark.parametrize(
+    "first", ["main", "master", pytest.param("trunk", marks=NO_CURRENT_BRANCH)]
+)
 def test_a_new_cache_has_the_same_current_branch_as_an_old_one(
     first: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
