@@ -199,12 +199,14 @@ def _is_identified(merge: RowMerge, *, old: list[Row], new: list[Row]) -> bool:
     """Return whether the cells that a side has kept still identify a row of a table.
 
     pyvcs doesn't know which column has the id. So of the cells that tell rows apart, the side must
-    have kept the first one, and at least half.
+    have kept the first one, and at least half. A value in an empty first cell may be a new id.
     """
     if not len(old) == len(new) == 1:
         return False
     _, _, old_columns, *_ = merge.columns
     shared = [column for column in old_columns if column not in merge.dropped_columns]
+    if not old[0].get(shared[0]) and new[0].get(shared[0]):
+        return False
     is_kept = [old[0].get(c) == new[0].get(c) for c in shared if tokens(old[0].get(c))]
     return is_kept[0] and 2 * sum(is_kept) >= len(is_kept)
 
