@@ -167,19 +167,35 @@ def _line_start(text: bytes, position: int) -> int:
 
 
 def _join_close(boxes: Iterable[Box]) -> list[Box]:
-    """Join neighbours if little lies between them, since a better match may cross it."""
+    """Join boxes if little lies between them, since a better match may cross it."""
     joined: list[Box] = []
     for box in boxes:
-        joined.append(box)
-        while len(joined) > 1 and _are_close(joined[-2], joined[-1]):
-            (a0, _, b0, _), (_, a1, _, b1) = joined[-2:]
-            joined[-2:] = [(a0, a1, b0, b1)]
+        _, a1, _, b1 = grown = box
+        while (index := _find_close(joined, grown)) is not None:
+            a0, _, b0, _ = joined[index]
+            grown = (a0, a1, b0, b1)
+            del joined[index:]
+        joined.append(grown)
     return joined
 
 
-def _are_close(first: Box, second: Box) -> bool:
-    """Return whether the gap is too narrow for two margins, or narrower than both boxes."""
-    _, gap_start, _, _ = first
-    gap_end, _, _, _ = second
-    smaller = min(max(a1 - a0, b1 - b0) for a0, a1, b0, b1 in (first, second))
-    return gap_end - gap_start <= max(2 * MARGIN, smaller)
+def _find_close(earlier: list[Box], box: Box) -> int | None:
+    """Return the index of the last earlier box such that both reach across the gap between them.
+
+    It needn't be the neighbour. If we cut within a block that was moved and edited, the small boxes
+    of those edits lie between two large ones, which remove and add all that the block moved past.
+    """
+    start, _, _, _ = box
+    for index in reversed(range(len(earlier))):
+        _, end, _, _ = earlier[index]
+        if start - end > _reach(box):
+            break
+        if start - end <= _reach(earlier[index]):
+            return index
+    return None
+
+
+def _reach(box: Box) -> int:
+    """Return the widest gap that a box may be joined across: its own size, or two margins."""
+    a0, a1, b0, b1 = box
+    return max(a1 - a0, b1 - b0, 2 * MARGIN)

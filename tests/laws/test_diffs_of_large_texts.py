@@ -140,6 +140,14 @@ def test_a_block_that_left_the_middle_is_all_that_changes() -> None:
     assert sum(len(hunk.removed) for hunk in diff_text(b"".join(lines), b"".join(moved))) == 40
 
 
+def test_edits_within_a_moved_block_do_not_make_the_rest_look_moved() -> None:
+    lines = [b"record %05d\n" % number for number in range(10_000)]
+    block = lines[4500:5500]
+    block[250] = block[750] = b"edited\n"
+    moved = [b"first\n", *block, *lines[:4500], *lines[5500:], b"last\n"]
+    assert sum(len(hunk.removed) for hunk in diff_text(b"".join(lines), b"".join(moved))) == 1000
+
+
 def test_of_two_swapped_lines_the_second_stays_as_in_git() -> None:
     old = list(range(900))
     new = [line for first in old[::3] for line in (first, first + 2, first + 1)]
