@@ -19,7 +19,7 @@ from __future__ import annotations
 from collections import defaultdict
 from itertools import accumulate
 
-from pyvcs.merge.sequence.matching import Elements
+from pyvcs.merge.sequence.matching import Elements, matched_runs, matched_runs_despite_moves
 from pyvcs.merge.sequence.myers import Run, shortest_edit
 
 MANY_EDITS = 256
@@ -32,6 +32,20 @@ BLOCK_ROWS = 256
 
 _FREQUENT = 8
 """Only the masks of elements that occur so often are kept. Others are quickly made again."""
+
+
+def quick_matched_runs(a: Elements, b: Elements) -> list[Run]:
+    """Return runs as `matched_runs` does, but stay quick if there are many edits.
+
+    Sequences of more than MAX_ELEMENTS may be left to Myers' search, which gets lost in a long
+    block that has moved. So their moved elements are set aside first.
+
+    >>> quick_matched_runs("abcd", "dabc")
+    [(0, 1, 3)]
+    """
+    if max(len(a), len(b)) > MAX_ELEMENTS:
+        return matched_runs_despite_moves(a, b, quick_shortest_edit)
+    return matched_runs(a, b, quick_shortest_edit)
 
 
 def quick_shortest_edit(a: Elements, b: Elements) -> list[Run]:

@@ -12,10 +12,9 @@ from __future__ import annotations
 from collections import defaultdict, deque
 from itertools import pairwise
 
-from pyvcs.merge.display.bit_vector_lcs import quick_shortest_edit
+from pyvcs.merge.display.bit_vector_lcs import quick_matched_runs
 from pyvcs.merge.display.changed_parts import Part, changed_parts, count_lines
 from pyvcs.merge.display.table_diff import splits_differently
-from pyvcs.merge.sequence.matching import matched_runs
 from pyvcs.merge.table.dialect import Rows
 from pyvcs.merge.table.keyed_table import KeyedTable, match_rows
 from pyvcs.merge.text.lines import LF
@@ -103,7 +102,7 @@ def _old_text_of_rewritten_rows(old: KeyedTable, new: KeyedTable) -> dict[bytes,
 
 def _old_indexes(old: Rows, new: Rows) -> dict[int, int]:
     """Map new rows to equal old ones. Among several copies, those that haven't moved come first."""
-    runs = matched_runs(list(old), list(new), quick_shortest_edit)
+    runs = quick_matched_runs(list(old), list(new))
     old_index = {
         new_start + offset: old_start + offset
         for old_start, new_start, length in runs

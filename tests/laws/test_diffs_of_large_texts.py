@@ -29,14 +29,16 @@ from support.longest_common import longest_common
 
 seeds = st.integers(0, 2**64)
 margins = st.sampled_from([0, 1, 5, 12])
+limits = st.sampled_from([0, 1000])
+"""With a limit of 0, every part is too long for the exact matcher. With 1,000, none is."""
 
 
 @contextmanager
-def every_text_is_large(margin: int = 0) -> Iterator[None]:
+def every_text_is_large(margin: int = 0, max_elements: int = 1000) -> Iterator[None]:
     sizes = {"LARGE_BYTES": 1, "MARGIN": margin, "MIN_BYTES_TO_CUT": 8, "ANCHOR_BYTES": 2}
     with (
         mock.patch.multiple(changed_parts, **sizes),  # type: ignore[call-overload]
-        mock.patch.multiple(bit_vector_lcs, MANY_EDITS=0, BLOCK_ROWS=7),
+        mock.patch.multiple(bit_vector_lcs, MANY_EDITS=0, BLOCK_ROWS=7, MAX_ELEMENTS=max_elements),
     ):
         yield
 
@@ -71,10 +73,10 @@ def assert_is_a_longest_match(runs: list[Run], a: list[str], b: list[str]) -> No
     assert len(pairs) == longest_common(a, b)
 
 
-@given(seeds, margins)
-def test_each_diff_applies_in_both_directions(seed: int, margin: int) -> None:
+@given(seeds, margins, limits)
+def test_each_diff_applies_in_both_directions(seed: int, margin: int, limit: int) -> None:
     old, new = text_and_edited(Random(seed))
-    with every_text_is_large(margin):
+    with every_text_is_large(margin, limit):
         hunks = diff_text(old, new)
     back = [Hunk(hunk.other_start, hunk.base_start, hunk.added, hunk.removed) for hunk in hunks]
     assert b"".join(patch(split_lines(old), hunks)) == new
@@ -95,13 +97,13 @@ def test_the_matcher_keeps_as_many_lines_at_its_real_sizes(swapped: int) -> None
     assert_is_a_longest_match(quick_shortest_edit(a, b), a, b)
 
 
-@given(seeds, margins)
+@given(seeds, margins, limits)
 def test_blame_finds_the_same_rows_in_a_large_table_as_in_a_small_one(
-    seed: int, margin: int
+    seed: int, margin: int, limit: int
 ) -> None:
     old, new = table_and_edited(Random(seed))
     expected = old_line_numbers(old, new)
-    with every_text_is_large(margin):
+    with every_text_is_large(margin, limit):
         assert old_line_numbers(old, new) == expected
 
 
@@ -146,6 +148,15 @@ def test_edits_within_a_moved_block_do_not_make_the_rest_look_moved() -> None:
     block[250] = block[750] = b"edited\n"
     moved = [b"first\n", *block, *lines[:4500], *lines[5500:], b"last\n"]
     assert sum(len(hunk.removed) for hunk in diff_text(b"".join(lines), b"".join(moved))) == 1000
+
+
+def test_a_moved_block_is_all_that_changes_in_a_part_too_long_for_the_exact_matcher() -> None:
+    size = bit_vector_lcs.MAX_ELEMENTS
+    lines = [b"record %06d\n" % number for number in range(2 * size)]
+    block = lines[size - 1000 : size + 3000]
+    block[500] = block[3500] = b"edited\n"
+    moved = [*block, *lines[: size - 1000], *lines[size + 3000 :], b"last\n"]
+    assert sum(len(hunk.removed) for hunk in diff_text(b"".join(lines), b"".join(moved))) == 4000
 
 
 def test_of_two_swapped_lines_the_second_stays_as_in_git() -> None:
