@@ -38,7 +38,8 @@ def quick_matched_runs(a: Elements, b: Elements) -> list[Run]:
     """Return runs as `matched_runs` does, but stay quick if there are many edits.
 
     Sequences of more than MAX_ELEMENTS may be left to Myers' search, which gets lost in a long
-    block that has moved. So their moved elements are set aside first.
+    block that has moved. So their moved elements are set aside first. Only unique elements decide
+    which of two blocks has moved, so a long block of repeated lines can lose to a shorter one.
 
     >>> quick_matched_runs("abcd", "dabc")
     [(0, 1, 3)]
