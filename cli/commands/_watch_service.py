@@ -5,9 +5,11 @@ from __future__ import annotations
 import os
 from collections.abc import Sequence
 
+from pyvcs.cli.commands.peers import peer_lines
 from pyvcs.cli.exit_codes import DONE, NEEDS_ATTENTION
 from pyvcs.cli.output import info
 from pyvcs.cli.session import Session
+from pyvcs.ext.watch.machines import ALONE
 from pyvcs.ext.watch.service import (
     Service,
     add_notify_hook,
@@ -47,7 +49,9 @@ def _check_first_round(replica: Replica, service: Service, known_problems: Seque
         info("warning: the service has not finished a sync yet; see its log, or `pyvcs status`")
         return NEEDS_ATTENTION
     problems = [state.failure] if state.failure else state.waiting
-    new_problems = [problem for problem in problems if problem not in known_problems]
+    for line in peer_lines(replica):  # On the first machine, none of them answers yet.
+        info(line)
+    new_problems = [problem for problem in problems if problem not in (*known_problems, ALONE)]
     if not new_problems:
         return DONE
     for problem in new_problems:

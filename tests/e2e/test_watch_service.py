@@ -248,3 +248,17 @@ def test_you_hear_of_a_sync_that_only_works_in_your_shell(login: Login, tmp_path
     override = f".config/systemd/user/{service_in(done)}.d/override.conf"
     Terminal(login.home).write(override, "[Service]\nEnvironment=SECRET=hunter2\n")
     install(login, notes.folder, SECRET="hunter2")
+
+
+def test_the_first_of_several_machines_gets_a_service_while_the_others_are_off(
+    login: Login, home: Path, desktop: Terminal
+) -> None:
+    notes = notes_in(home / "notes")
+    variables = {"PYVCS_SSH": "false", "PATH": f"{desktop.folder}:{login.environ['PATH']}"}
+    done = login.pyvcs(
+        notes, "watch", "--install", "--every=0.1", "aa:notes", "bb:notes", **variables
+    )
+    assert done.code == 0, done
+    assert "bb:notes\tnever seen" in done.err
+    os.utime(notes / ".pyvcs/watcher-alive", (0, 0))  # A new watcher counts as just called.
+    wait_until(lambda: "no other machine answers" in desktop.read("shown"), "a notification")

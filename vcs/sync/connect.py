@@ -7,11 +7,13 @@ from contextlib import AbstractContextManager, contextmanager
 
 from pyvcs.errors import FilterMismatch
 from pyvcs.history.notices import Notice
+from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 from pyvcs.state.address_secrets import check_no_secret
 from pyvcs.state.remote import Git, Http, LocalPath, Remote
 from pyvcs.sync.connection import Connection, ConnectOptions
 from pyvcs.sync.filter_mismatch import explain_mismatch
+from pyvcs.sync.integrate import store_objects
 from pyvcs.sync.keys import check_may_be_unencrypted
 
 
@@ -25,13 +27,21 @@ def connect(
         connection.record()
 
 
-def probe(replica: Replica, remote: Remote, options: ConnectOptions) -> None:
+def probe(replica: Replica, remote: Remote, options: ConnectOptions) -> Connection:
     """Check that a remote is readable and has a related history, without changing any refs.
 
-    If it isn't, raise the error that `sync` would raise.
+    If it isn't, raise the error that `sync` would raise. The connection is returned closed.
     """
     with _open(replica, remote, options) as connection:
         connection.list_refs()
+    return connection
+
+
+def preview(replica: Replica, remote: Remote, options: ConnectOptions) -> Refs:
+    """Store the commits of a remote, and return its refs. Not even `origin/NAME` changes."""
+    with _open(replica, remote, options) as connection:
+        store_objects(replica, connection.receive())
+    return connection.theirs
 
 
 def notices_at(replica: Replica, remote: Remote) -> list[Notice]:

@@ -7,6 +7,8 @@
     push_rules.py     decides what that server lets a client push
     peers.py          keeps the list of other peers, which travels with each sync
     allowed_peers.py  decides which of those we may contact
+    own_address.py    tells which of those is our own folder
+    failures.py       explains why a call to one has failed
 
 A repository on this disk gets the same requests as a distant one, so both pass the same checks.
 """

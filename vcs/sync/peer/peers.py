@@ -94,6 +94,10 @@ class PeerStore:
         """Return the addresses of the peers that are not removed."""
         return {peer.address for peer in self.read().live()}
 
+    def removed_addresses(self) -> set[str]:
+        """Return the addresses of the peers that were removed."""
+        return {address for address, peer in self.read().entries.items() if peer.is_removed}
+
     def update(self, change: Callable[[Peers], Peers]) -> Peers:
         """Change the list of peers with `change`, and return the new list.
 

@@ -1,0 +1,230 @@
+"""`watch HOST:PATH HOST:PATH`: machines that sync directly. A script stands in for ssh."""
+
+from __future__ import annotations
+
+import os
+import signal
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+import pytest
+
+from support.terminals.terminal import Terminal
+from support.waiting import wait_until
+
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name == "nt", reason="it needs sh")]
+
+LIST = ("desktop:notes", "laptop:notes", "nas:notes")
+
+SSH = """\
+#!/bin/sh
+cd "$(dirname "$0")/$1" && test ! -e off || exit 255
+test -e locked && echo "$1: Permission denied (publickey)." >&2 && exit 255
+test -e frozen && touch called && exec cat 3>&1 > /dev/null
+HOME=$PWD exec sh -c "$2"
+"""
+
+
+def machine(top: Path, name: str, *states: str) -> Terminal:
+    """Return the folder `notes` in the home of a new machine, which may be "off" or "frozen"."""
+    (top / "ssh").write_text(SSH)
+    (top / "ssh").chmod(0o755)
+    here = Terminal(top / name / "notes")
+    here.write(f"{name}.md", "mine\n")
+    here.write("both.txt", "So the folders look like copies.\n")
+    for state in states:
+        (top / name / state).touch()
+    home = {"HOME": str(top / name), "XDG_CONFIG_HOME": str(top / name / ".config")}
+    here.environ |= {**home, "PYVCS_SSH": str(top / "ssh")}
+    here.run("config", "--global", "user.machine", name)
+    return here
+
+
+def once(here: Terminal, *addresses: str) -> str:
+    done = here.run("watch", "--once", "--every", "0.01", *addresses, check=False)
+    return done.out + done.err
+
+
+def notes(here: Terminal) -> set[str]:
+    return {path.stem for path in here.folder.glob("*.md")}
+
+
+@contextmanager
+def watching(here: Terminal, *addresses: str) -> Iterator[None]:
+    command = [sys.executable, "-m", "pyvcs", "watch", "--every", "0.1", *addresses]
+    with subprocess.Popen(
+        command, cwd=here.folder, env=here.environ, start_new_session=True
+    ) as process:
+        try:
+            yield
+        finally:
+            os.killpg(process.pid, signal.SIGKILL)
+
+
+def test_a_folder_that_is_not_listed_is_refused(tmp_path: Path) -> None:
+    laptop = machine(tmp_path, "laptop")
+    assert "is not in the list" in once(laptop, "desktop:notes", "laptop:photos")
+    assert not (laptop.folder / ".pyvcs").exists()
+
+
+def test_our_own_address_under_another_name_is_no_other_machine(tmp_path: Path) -> None:
+    laptop = machine(tmp_path, "laptop")
+    (tmp_path / "alias").symlink_to("laptop")
+    assert "no other machine answers" in once(laptop, "alias:notes", "nas:notes")
+
+
+def test_an_old_copy_is_updated_and_a_retired_machine_stays_removed(tmp_path: Path) -> None:
+    desktop, laptop = machine(tmp_path, "desktop"), machine(tmp_path, "laptop")
+    once(desktop, *LIST)
+    desktop.commit("edit", {"desktop.md": "newer\n"})
+    desktop.run("peers", "remove", "nas:notes")
+    laptop.write("desktop.md", "mine\n")
+    assert "Left out nas:notes" in once(laptop, *LIST)
+    assert laptop.read("desktop.md") == "newer\n"
+
+
+def test_a_frozen_machine_delays_no_commit_and_no_other_machine(tmp_path: Path) -> None:
+    desktop, laptop = machine(tmp_path, "desktop"), machine(tmp_path, "laptop", "off")
+    once(desktop, *LIST)
+    once(laptop, *LIST)
+    machine(tmp_path, "nas", "frozen")
+    with watching(desktop), watching(laptop):
+        wait_until((tmp_path / "nas/called").exists, "a call that hangs")
+        laptop.write("one.md", "1\n")
+        desktop.write("two.md", "2\n")
+        wait_until(lambda: {"one", "two"} <= notes(desktop) & notes(laptop), "both edits")
+
+
+def test_a_machine_that_is_called_is_not_alone(tmp_path: Path) -> None:
+    desktop, laptop = machine(tmp_path, "desktop"), machine(tmp_path, "laptop", "off")
+    once(desktop, *LIST)
+    once(laptop, *LIST)
+    with watching(desktop):
+        wait_until(lambda: "is running" in desktop.run("status").out, "the watcher")
+        os.utime(desktop.folder / ".pyvcs/watcher-alive", (0, 0))
+        wait_until(lambda: "no other machine" in desktop.run("status").out, "the problem")
+        once(laptop)
+        wait_until(lambda: "waiting" not in desktop.run("status").out, "its end")
+
+
+def test_a_backup_over_ssh_may_be_empty_but_not_off(tmp_path: Path) -> None:
+    desktop, laptop = machine(tmp_path, "desktop"), machine(tmp_path, "laptop")
+    once(desktop, *LIST)
+    once(laptop, *LIST)
+    machine(tmp_path, "attic").run("init", "--bare", "../backup")
+    laptop.run("remote", "add", "origin", "attic:backup")
+    assert once(laptop) == ""
+    assert "mine" in laptop.run("-C", str(tmp_path / "attic/backup"), "cat", "main:laptop.md").out
+    (tmp_path / "attic/off").touch()
+    assert "attic:backup sent no response" in once(laptop)
+
+
+def test_machines_that_start_apart_are_joined_by_the_command_that_they_name(tmp_path: Path) -> None:
+    laptop, desktop = machine(tmp_path, "laptop", "off"), machine(tmp_path, "desktop", "off")
+    assert "no other machine answers" in once(laptop, *LIST)
+    once(desktop, *reversed(LIST))
+    (tmp_path / "desktop/off").unlink()
+    command = "sync --allow-unrelated-histories desktop:notes"
+    for said in (once(laptop), laptop.run("status").out, laptop.run("peers").out):
+        assert f"`pyvcs {command}`" in said
+    laptop.run(*command.split())
+    assert once(laptop) == ""
+    once(desktop)
+    assert notes(laptop) == notes(desktop) == {"laptop", "desktop"}
+    assert "laptop:notes\tthis folder" in laptop.run("peers").out
+
+
+def test_machines_that_are_set_up_at_the_same_moment_get_one_history(tmp_path: Path) -> None:
+    machines = [machine(tmp_path, name) for name in ("desktop", "laptop", "nas")]
+    command = [sys.executable, "-m", "pyvcs", "watch", "--once", "--every", "0.01", *LIST]
+    runs = [
+        subprocess.Popen(
+            command, cwd=one.folder, env=one.environ, stderr=subprocess.PIPE, text=True
+        )
+        for one in machines
+    ]
+    said = [run.communicate()[1] for run in runs]
+    assert ["Joined" in each for each in said].count(False) == 1, said
+
+
+@pytest.mark.parametrize("is_late", [False, True])
+@pytest.mark.parametrize("has_commits", [False, True])
+def test_a_mistyped_address_gets_no_files_and_no_peers(
+    tmp_path: Path, has_commits: bool, is_late: bool
+) -> None:
+    laptop, nas = machine(tmp_path, "laptop"), machine(tmp_path, "nas")
+    nas.run("init")
+    if has_commits:
+        nas.commit("another project", {"laptop.md": "mine\n"})
+    before = nas.run("log", "--all", check=False).out
+    if is_late:
+        (tmp_path / "nas/off").touch()
+        with watching(laptop, *LIST):
+            wait_until(lambda: "failed" in laptop.run("peers", check=False).out, "a call")
+            (tmp_path / "nas/off").unlink()
+            why = "in common" if has_commits else "empty"
+            wait_until(lambda: why in laptop.run("peers").out, "the refusal")
+    else:
+        once(laptop, *LIST)
+    assert nas.run("log", "--all", check=False).out == before
+    assert not nas.run("peers").out
+    assert notes(laptop) == {"laptop"}
+
+
+def test_a_new_folder_does_not_choose_between_two_histories(tmp_path: Path) -> None:
+    desktop, nas = machine(tmp_path, "desktop"), machine(tmp_path, "nas")
+    once(desktop, *LIST)
+    once(nas, str(tmp_path / "stick"))
+    laptop = machine(tmp_path, "laptop")
+    said = once(laptop, "--allow-unrelated-histories", *LIST)
+    assert "desktop:notes and nas:notes have no commit in common" in said
+    assert not (laptop.folder / ".pyvcs").exists()
+
+
+def test_a_new_folder_joins_machines_that_have_different_commits(tmp_path: Path) -> None:
+    desktop, nas = machine(tmp_path, "desktop"), machine(tmp_path, "nas")
+    once(desktop, *LIST)
+    once(nas, *LIST)
+    desktop.commit("one", {"one.md": "1\n"})
+    nas.commit("two", {"two.md": "2\n"})
+    laptop = machine(tmp_path, "laptop")
+    assert "Joined" in once(laptop, *LIST)
+    assert notes(laptop) == {"desktop", "laptop", "nas", "one", "two"}
+
+
+def test_a_folder_with_other_files_asks_before_it_joins(tmp_path: Path) -> None:
+    desktop, nas = machine(tmp_path, "desktop"), machine(tmp_path, "nas")
+    once(desktop, *LIST[:2])
+    (nas.folder / "both.txt").unlink()
+    assert "no file in common" in once(nas, *LIST)
+    assert "Joined desktop:notes" in once(nas, "--allow-unrelated-histories", *LIST)
+    assert notes(nas) == {"desktop", "nas"}
+
+
+def test_a_refused_key_is_a_problem_if_it_has_worked_before(tmp_path: Path) -> None:
+    desktop, laptop = machine(tmp_path, "desktop"), machine(tmp_path, "laptop")
+    machine(tmp_path, "nas", "locked")
+    once(desktop, *LIST)
+    once(laptop, *LIST)
+    with watching(laptop):
+        wait_until(lambda: "nas: Permission denied" in laptop.run("status").out, "the reason")
+        assert "waiting" not in laptop.run("status").out
+    (tmp_path / "desktop/locked").touch()
+    with watching(laptop):
+        wait_until(lambda: "desktop: Permission denied" in laptop.run("status").out, "the problem")
+        assert "waiting" in laptop.run("status").out
+
+
+def test_an_old_copy_is_updated_if_the_others_have_pushed_first(tmp_path: Path) -> None:
+    desktop, laptop = machine(tmp_path, "desktop"), machine(tmp_path, "laptop")
+    once(desktop, *LIST)
+    desktop.commit("edit", {"desktop.md": "newer\n"})
+    laptop.write("desktop.md", "mine\n")
+    laptop.run("init")
+    desktop.run("sync", "laptop:notes")  # as its watcher does, if it knew an earlier folder there
+    once(laptop, *LIST)
+    assert laptop.read("desktop.md") == "newer\n"
+    assert not list(laptop.folder.glob("*.conflict"))

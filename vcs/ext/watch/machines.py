@@ -1,0 +1,122 @@
+"""Sync machines directly over ssh: `pyvcs watch laptop:notes desktop:notes`, run on each of them.
+
+Idea.        The other addresses become peers. A new folder joins the history of one that answers,
+             as it would join a remote. If none has a history, it starts one. Two folders that
+             have started apart refuse each other, until a person joins them.
+Invariant.   An address gets files only if it has a commit in common with us, or once had one.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Sequence
+from contextlib import closing, suppress
+
+from pyvcs.errors import ConnectionLost, NotARepository, PyvcsError, Refused
+from pyvcs.objects.oid import Oid
+from pyvcs.replica import Replica
+from pyvcs.state.remote import Remote, Ssh
+from pyvcs.state.remote_state import RemoteState
+from pyvcs.sync.connect import preview, probe
+from pyvcs.sync.connection import ConnectOptions
+from pyvcs.sync.peer.allowed_peers import peer_addresses
+from pyvcs.sync.peer.failures import join_command
+from pyvcs.sync.peer.own_address import is_this_folder, is_this_host, is_this_path
+from pyvcs.sync.peer.peers import PeerStore, add_peer
+from pyvcs.sync.peer.transports.pipe import KeptPipes
+from pyvcs.sync.protocol.peer_list import check_address
+from pyvcs.sync.transfer.merge_refs import heads_of
+
+ALONE = "no other machine answers; `pyvcs peers` says why"
+SAME_COMMAND = "if the address is right, run the same `pyvcs watch` command there"
+
+_FIRST_CALL_SECONDS = 10.0
+"""How long a new folder waits for each machine, before it starts with its own files alone."""
+
+_START_SECONDS = 5.0
+"""How long a machine may need from its decision to start a history to its first commit."""
+
+
+def check_listed(replica: Replica, machines: Sequence[Ssh]) -> None:
+    """Raise Refused if this folder is none of `machines`."""
+    for each in machines:
+        check_address(each.address)
+    here = [each for each in machines if is_this_host(replica, each)]
+    if not any(is_this_path(replica, each) for each in here or machines):
+        raise Refused(
+            f"{replica.root} is not in the list",
+            hint="run this in one of the listed folders, or add this one to the list",
+        )
+
+
+def find_history(replica: Replica, machines: Sequence[Ssh]) -> Ssh | None:
+    """Return a machine that a new folder can join. Raises Refused if two have other histories."""
+    own = [each for each in machines if is_this_folder(replica, each)]
+    heads: dict[Ssh, frozenset[Oid]] = {}
+    with closing(KeptPipes()) as pipes:
+        options = ConnectOptions(pipes=pipes, seconds=_FIRST_CALL_SECONDS, shares_peers=False)
+
+        def ask(each: Ssh) -> None:  # If it fails, the watcher says why.
+            with suppress(PyvcsError):
+                answer = probe(replica, each, options)
+                if answer.is_ourselves:
+                    own.append(each)
+                else:
+                    heads[each] = frozenset(heads_of(answer.theirs))
+
+        for each in machines:
+            if each not in own:
+                ask(each)
+        # An empty repository may be set up at this moment. The first in the alphabet goes ahead.
+        earlier = sum(all(each.url < ours.url for ours in own) for each in heads)
+        deadline = time.monotonic() + _START_SECONDS * (1 + 2 * earlier)
+        while heads and not any(heads.values()) and time.monotonic() < deadline:
+            time.sleep(_START_SECONDS / 10)
+            for each in list(heads):
+                ask(each)
+        found = list({commits: each for each, commits in heads.items() if commits}.values())
+        _check_one_history(replica, found, options._replace(allow_unrelated=True))
+    return found[0] if found else None
+
+
+def _check_one_history(replica: Replica, found: list[Ssh], options: ConnectOptions) -> None:
+    def commits(machine: Ssh) -> list[Oid]:
+        return replica.store.commits_of(heads_of(preview(replica, machine, options)))
+
+    first = commits(found[0]) if found[1:] else []
+    for other in found[1:]:
+        if not replica.history.merge_bases(first, commits(other)):
+            raise Refused(
+                f"{found[0]} and {other} have no commit in common",
+                hint=f"check the addresses; if both are right, run `{join_command(other)}`"
+                f" in {found[0]}, and try again",
+            )
+
+
+def add_machines(replica: Replica, machines: Sequence[Ssh], notes: list[str]) -> None:
+    """Make the other `machines` peers."""
+    removed, known = PeerStore(replica.backend).removed_addresses(), peer_addresses(replica)
+    for each in machines:
+        if is_this_folder(replica, each) or each.address in known:
+            continue
+        if each.address in removed:  # An old start script must not bring it back.
+            notes.append(f"Left out {each}, which was removed; `pyvcs peers add` brings it back")
+        else:
+            add_peer(replica, each.address)
+            notes.append(f"Added the peer {each}")
+
+
+def check_first_call(replica: Replica, peer: Remote, options: ConnectOptions) -> None:
+    """Raise an error if a peer over ssh that we have never reached must not get our files."""
+    if RemoteState.load(replica.backend, peer.state_key) is not None:
+        return
+    answer = probe(replica, peer, options._replace(shares_peers=False))  # It refuses a stranger.
+    if answer.is_ourselves:  # under a name that isn't that of our host
+        raise ConnectionLost(f"{peer} is this folder", hint="")
+    if not heads_of(answer.theirs):  # It may be a new project, at a mistyped address.
+        raise NotARepository(f"{peer} is an empty repository")
+
+
+def is_machine(replica: Replica, remote: Remote) -> bool:
+    """Return whether this is a peer over ssh. Unlike a hub or a backup, it may well be off."""
+    return isinstance(remote, Ssh) and remote.address in peer_addresses(replica)
