@@ -188,6 +188,7 @@ class FileWriter:
 
         Each gets the permissions of the file that it replaces, or from which it was renamed.
         A conflict file, or a file that steps aside, gets no more than the file it is named after.
+        A new dotfile in your home folder is only for you.
         """
         self.untouched = {file.path for file in replacements}
         removed_by_version = {
@@ -229,6 +230,9 @@ class FileWriter:
         """
         entry = predecessors[path] if path in predecessors else self._worktree.look(path)
         own = self._permissions_of(entry)
+        is_new = entry is None or own is None or entry.path != path
+        if is_new and self._worktree.is_private(path):
+            return OWNER_ONLY_FILE
         if own is None and may_be_shortened(path):
             return OWNER_ONLY_FILE  # The name doesn't tell which file's content this is.
         if name := parse_conflict_name(path):
@@ -521,8 +525,9 @@ class OpenFolders:
                 raise NotADirectoryError(absolute)
 
     def _create_if_missing(self, path: bytes, name: bytes, directory: int | None) -> None:
+        mode = OWNER_ONLY if self._worktree.is_private(path) else EVERYONE
         try:
-            os.mkdir(name, dir_fd=directory)
+            os.mkdir(name, mode, dir_fd=directory)
         except FileExistsError:
             return
         if path in self._recorded and os.name != "nt":  # Windows can't open a folder.
