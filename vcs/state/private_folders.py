@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import stat
 import sys
+from contextlib import suppress
 
 
 def is_own_home(folder: bytes) -> bool:
@@ -20,3 +21,16 @@ def is_own_home(folder: bytes) -> bool:
         return False
     is_yours = status.st_uid == os.geteuid() and not status.st_mode & stat.S_ISGID
     return is_yours and os.path.samestat(status, home)
+
+
+def create_closed(path: str, *, like: bytes) -> None:
+    """Create a folder only for you, if the working tree `like` is your home folder or has mode 700.
+
+    That is for a copy of its history. A folder that exists stays as it is, and one inside the
+    folder of a group is left to the caller, so that the umask decides.
+    """
+    with suppress(OSError):  # The caller reports that, when it creates the folder itself.
+        is_closed = not os.stat(like).st_mode & (stat.S_IRWXG | stat.S_IRWXO)
+        is_for_group = os.stat(os.path.dirname(os.path.abspath(path))).st_mode & stat.S_ISGID
+        if (is_closed or is_own_home(like)) and not is_for_group:
+            os.mkdir(path, stat.S_IRWXU)

@@ -1,7 +1,9 @@
-"""A new watcher says so if other accounts may read what arrives."""
+"""A new watcher says so if other accounts may read what arrives, or what it sends."""
 
 from __future__ import annotations
 
+import os
+from collections.abc import Iterator
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -24,3 +26,50 @@ def test_only_an_open_folder_gets_the_note(mode: int, *, is_told: bool, has_comm
         watch = "watch", "--once", "--every=0.01", "../stick"
         assert ("chmod 700" in ann.run(*watch).err) == is_told
         assert "chmod 700" not in ann.run(*watch).err
+
+
+@pytest.fixture
+def top() -> Iterator[Path]:
+    """A folder that every account can enter, unlike those of pytest."""
+    before = os.umask(0o022)
+    with TemporaryDirectory(dir="/tmp") as folder:
+        Path(folder).chmod(0o755)
+        yield Path(folder)
+    os.umask(before)
+
+
+def first_watch(terminal: Terminal, remote: Path) -> tuple[int, bool]:
+    """Return the permissions of a remote, and whether the watcher says how to close it."""
+    said = terminal.run("watch", "--once", "--every=0.01", str(remote)).err
+    return remote.stat().st_mode & 0o777, f"chmod 700 {remote}" in said
+
+
+@pytest.mark.posix
+@pytest.mark.parametrize(
+    ("notes", "disk", "remote", "is_told"),
+    [
+        (0o700, 0o755, 0o700, False),
+        (0o755, 0o755, 0o755, False),
+        (0o750, 0o755, 0o755, True),
+        (0o700, 0o2770, 0o755, False),
+        (0o700, 0o2775, 0o755, True),
+    ],
+)
+def test_a_closed_folder_gets_a_closed_remote_or_a_note(
+    top: Path, notes: int, disk: int, remote: int, *, is_told: bool
+) -> None:
+    ann = Terminal(top / "notes")
+    ann.folder.chmod(notes)
+    (top / "disk").mkdir()
+    (top / "disk").chmod(disk)
+    assert first_watch(ann, top / "disk/hub") == (remote, is_told)
+
+
+@pytest.mark.posix
+def test_dotfiles_get_a_closed_remote_but_one_that_exists_stays_open(top: Path) -> None:
+    ann = Terminal(top / "home")
+    ann.environ["HOME"] = str(ann.folder)
+    ann.write(".pyvcsignore", "/*\n!/.pyvcsignore\n")
+    assert first_watch(ann, top / "first") == (0o700, False)
+    ann.run("init", "--folder", str(top / "second"))
+    assert first_watch(ann, top / "second") == (0o755, True)
