@@ -17,6 +17,7 @@ from pyvcs.state.address_secrets import without_secret
 from pyvcs.state.config import (
     KNOWN_KEYS,
     RENAMED_KEYS,
+    SECRETS,
     Config,
     Setting,
     is_address_key,
@@ -93,7 +94,7 @@ def _get(config: Config, key: str, as_json: bool) -> int:
 
 
 def _is_known(key: str) -> bool:
-    patterns = (known.replace("NAME", "*") for known in KNOWN_KEYS)
+    patterns = (known.replace("NAME", "*").replace("URL", "http*://*") for known in KNOWN_KEYS)
     return key in RENAMED_KEYS or any(fnmatchcase(key, pattern) for pattern in patterns)
 
 
@@ -103,6 +104,8 @@ def _note_unused(key: str) -> None:
 
 def _instead_of(key: str) -> str:
     """Return what to do about an unknown key. git ignores the case of keys, but pyvcs doesn't."""
+    if key.lower().endswith(".extraheader"):
+        return "name the server that may get it, as in http.https://example.org.extraHeader"
     for known in KNOWN_KEYS:
         if known.lower() == key.lower():
             return f"write {known}, because case matters"
@@ -110,9 +113,9 @@ def _instead_of(key: str) -> str:
 
 
 def _list(config: Config, as_json: bool) -> None:
-    secrets = (".token", ".key")
+    secrets = tuple(f".{word}" for word in SECRETS)
     settings = [
-        (key, "***" if key.endswith(secrets) else _shown(key, value))
+        (key, "***" if key.lower().endswith(secrets) else _shown(key, value))
         for key, value in config.items()
     ]
     if as_json:
