@@ -7,6 +7,7 @@ import click
 from pyvcs.cli.commands.checkout import is_revision, names_paths
 from pyvcs.cli.output import write
 from pyvcs.cli.parser.parameters import CommandWithPaths, git_defaults, quiet_option
+from pyvcs.cli.parser.revisions_and_paths import check_is_no_path
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
 from pyvcs.operations.add import unstage
@@ -37,6 +38,9 @@ def reset_command(
     if soft and hard:
         raise Usage("use either --soft or --hard")
     replica = session.replica
+    may_be_path = words and after is None and not (soft or hard)
+    if may_be_path and is_revision(replica, words[0]):
+        check_is_no_path(session, words[0])  # To unstage a folder must never move the branch.
     precedes_first_commit = replica.refs.position.commit is None and replica.refs.stage is not None
     if names_paths(session, words, after) or (precedes_first_commit and not words):
         if soft or hard:
