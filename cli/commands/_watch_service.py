@@ -23,6 +23,7 @@ from pyvcs.ext.watch.watched_folder import check_shares_only
 from pyvcs.paths import shell_word
 from pyvcs.replica import Replica
 from pyvcs.state.watcher import WATCHER
+from pyvcs.sync.receivers import watched_remotes
 
 
 def start_service(replica: Replica, arguments: Sequence[str]) -> int:
@@ -31,6 +32,7 @@ def start_service(replica: Replica, arguments: Sequence[str]) -> int:
     known_problems = WATCHER.read(replica.backend).waiting
     if hook := add_notify_hook(replica):
         info(f"Added the hook {hook}, which shows problems on your desktop")
+    dropped = _dropped_remotes(replica, service, arguments)
     install_service(replica, service, arguments)
     command = " ".join(map(shell_word, ["pyvcs", "watch", *arguments]))
     info(f"Started a service that runs `{command}` in {service.folder}")
@@ -39,7 +41,18 @@ def start_service(replica: Replica, arguments: Sequence[str]) -> int:
         info("It starts at boot, even if you don't log in")
     else:
         info("It only runs while you are logged in; `loginctl enable-linger` starts it at boot")
+    if dropped:
+        info(f"warning: this replaces the former service, and leaves out {', '.join(dropped)}")
+        info("hint: to sync with all of them, run `pyvcs watch --install` without an address")
     return _check_first_round(replica, service, known_problems)
+
+
+def _dropped_remotes(replica: Replica, service: Service, arguments: Sequence[str]) -> list[str]:
+    """Return the watched remotes that an installed service loses if it gets `arguments`."""
+    named = [word for word in arguments if not word.startswith("--")]
+    if not named or not service.is_installed or service.has_argument(named[0]):
+        return []
+    return [each.name for each in watched_remotes(replica) if each.name not in named]
 
 
 def _check_first_round(replica: Replica, service: Service, known_problems: Sequence[str]) -> int:

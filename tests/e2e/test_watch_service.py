@@ -141,7 +141,10 @@ def test_installing_again_keeps_a_backup_that_you_have_added(login: Login, tmp_p
     assert arguments_of(login, install(login, notes, str(stick))) == ["--every=0.1"]
     check_syncs(notes, backup, "tea\n")
     # Origin may be a public template, so naming another remote must still exclude it.
-    assert arguments_of(login, install(login, notes, str(backup))) == ["--every=0.1", "remote2"]
+    first, again = (login.pyvcs(notes, "watch", "--install", str(backup)) for _ in range(2))
+    assert arguments_of(login, service_in(first)) == ["remote2"]
+    assert "leaves out origin" in first.err
+    assert "leaves out" not in again.err
 
 
 def test_a_moved_folder_loses_its_old_service_but_a_copied_one_keeps_it(

@@ -105,6 +105,10 @@ class Service:
         """Whether the unit's file exists."""
         return self.path.exists()
 
+    def has_argument(self, word: str) -> bool:
+        """Return whether the installed unit ends its command with `word`."""
+        return f"{_unit_words(word)}\n".encode() in self.path.read_bytes()
+
     def install(self, arguments: Sequence[str], hook: str | None) -> None:
         """Write a unit that runs `pyvcs watch` with `arguments`, enable it, and start it anew.
 
