@@ -265,3 +265,14 @@ def test_the_first_of_several_machines_gets_a_service_while_the_others_are_off(
     assert "bb:notes\tnever seen" in done.err
     os.utime(notes / ".pyvcs/watcher-alive", (0, 0))  # A new watcher counts as just called.
     wait_until(lambda: "no other machine answers" in desktop.read("shown"), "a notification")
+
+
+def test_the_service_has_the_umask_and_the_certificates_of_your_shell(
+    login: Login, tmp_path: Path
+) -> None:
+    script = 'umask 027; SSL_CERT_FILE=/ours.pem exec "$0" -P -m pyvcs watch --install "$1"'
+    notes, stick = notes_in(login.home / "notes"), str(tmp_path / "stick")
+    service = service_in(login.run("sh", "-c", script, sys.executable, stick, folder=notes))
+    shown = login.systemctl("show", "--property=UMask,Environment", service)
+    assert "UMask=0027" in shown
+    assert "SSL_CERT_FILE=/ours.pem" in shown

@@ -38,6 +38,7 @@ StartLimitIntervalSec=0
 
 [Service]
 Environment={environment}
+UMask={umask:04o}
 # If pyvcs is broken, as after an upgrade of Python, run the notify hook until that works, and stop.
 ExecCondition=:{check}
 ExecStart=:{watch}
@@ -64,7 +65,13 @@ _CHECK_SCRIPT = (
 _PYVCS = (sys.executable, "-P", "-m", "pyvcs")
 """A service starts in the home folder, which may sync. `-P` prevents imports from there."""
 
-_VARIABLES = ("XDG_CONFIG_HOME", "GIT_CONFIG_GLOBAL", "GIT_SSH_COMMAND", "PYVCS_SSH")
+_VARIABLES = (
+    "XDG_CONFIG_HOME",
+    "GIT_CONFIG_GLOBAL",
+    "GIT_SSH_COMMAND",
+    "PYVCS_SSH",
+    "SSL_CERT_FILE",
+)
 """What a unit copies from the environment, besides PATH. Secrets don't belong into a unit, and
 SSH_AUTH_SOCK usually changes with each login."""
 
@@ -143,7 +150,10 @@ class Service:
         # With a relative folder in PATH, a hook could run a program that a sync has brought.
         path = os.pathsep.join(filter(os.path.isabs, os.get_exec_path()))
         variables = [f"{name}={os.environ[name]}" for name in _VARIABLES if name in os.environ]
+        umask = os.umask(0o077)  # The only portable way to read it is to set it.
+        os.umask(umask)
         return _UNIT.format(
+            umask=umask,
             description=printable(self.folder).replace("%", "%%"),
             environment=_unit_words(f"PATH={path}", *variables),
             check=_unit_words(
