@@ -11,13 +11,12 @@ import click
 from pyvcs.cli.commands.restore import print_restored
 from pyvcs.cli.commands.switch import switch_command
 from pyvcs.cli.parser.parameters import CommandWithPaths, quiet_option
-from pyvcs.cli.parser.revisions_and_paths import commit_and_paths, is_path
+from pyvcs.cli.parser.revisions_and_paths import commit_and_paths, is_path, is_revision
 from pyvcs.cli.session import Session
-from pyvcs.errors import Ambiguous, RevisionUnknown, Usage
+from pyvcs.errors import Ambiguous, Usage
 from pyvcs.operations.checkout import check_out_conflicts, check_out_files, check_out_side
 from pyvcs.paths import has_wildcards, shell_word
 from pyvcs.queries.remotes import DEFAULT_REMOTE, remote_branches
-from pyvcs.queries.revision import resolve_commit
 from pyvcs.refs.names import branch_named
 from pyvcs.replica import Replica
 
@@ -112,12 +111,3 @@ def _check_is_no_remote_branch(replica: Replica, path: str) -> None:
 def _is_commit_without_branch(replica: Replica, word: str) -> bool:
     is_branch = word in ("-", "@{-1}") or branch_named(replica.refs, word) is not None
     return not is_branch and is_revision(replica, word)
-
-
-def is_revision(replica: Replica, word: str) -> bool:
-    """Return whether an argument on the command line identifies a commit."""
-    try:
-        resolve_commit(replica, word)
-    except RevisionUnknown:
-        return False
-    return True

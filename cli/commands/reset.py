@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import click
 
-from pyvcs.cli.commands.checkout import is_revision, names_paths
+from pyvcs.cli.commands.checkout import names_paths
 from pyvcs.cli.output import write
 from pyvcs.cli.parser.parameters import CommandWithPaths, git_defaults, quiet_option
-from pyvcs.cli.parser.revisions_and_paths import check_is_no_path
+from pyvcs.cli.parser.revisions_and_paths import check_is_no_path, is_revision
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
 from pyvcs.operations.add import unstage
@@ -38,16 +38,14 @@ def reset_command(
     if soft and hard:
         raise Usage("use either --soft or --hard")
     replica = session.replica
-    may_be_path = words and after is None and not (soft or hard)
-    if may_be_path and is_revision(replica, words[0]):
-        check_is_no_path(session, words[0])  # To unstage a folder must never move the branch.
+    names_commit = bool(words) and is_revision(replica, words[0])
+    if names_commit and after is None:
+        check_is_no_path(session, words[0])
     precedes_first_commit = replica.refs.position.commit is None and replica.refs.stage is not None
     if names_paths(session, words, after) or (precedes_first_commit and not words):
         if soft or hard:
             raise Usage("--soft and --hard take a commit, and no paths")
-        source = (
-            resolve_commit(replica, words[0]) if words and is_revision(replica, words[0]) else None
-        )
+        source = resolve_commit(replica, words[0]) if names_commit else None
         unstage(replica, session.paths([*(words[1:] if source else words), *(after or ())]), source)
         return
     commit = reset_branch(replica, words[0] if words else "HEAD", hard=hard, soft=soft)
