@@ -20,9 +20,12 @@ from pyvcs.ext.watch.service import (
     starts_at_boot,
 )
 from pyvcs.ext.watch.watched_folder import check_shares_only
+from pyvcs.operations.remotes.settings import remote_called
 from pyvcs.paths import shell_word
+from pyvcs.queries.remotes import remotes
 from pyvcs.replica import Replica
 from pyvcs.state.watcher import WATCHER
+from pyvcs.sync.peer.allowed_peers import allowed_addresses
 from pyvcs.sync.receivers import watched_remotes
 
 
@@ -32,27 +35,52 @@ def start_service(replica: Replica, arguments: Sequence[str]) -> int:
     known_problems = WATCHER.read(replica.backend).waiting
     if hook := add_notify_hook(replica):
         info(f"Added the hook {hook}, which shows problems on your desktop")
-    dropped = _dropped_remotes(replica, service, arguments)
+    former_arguments = (service_before_move(replica) or service).arguments()
     install_service(replica, service, arguments)
-    command = " ".join(map(shell_word, ["pyvcs", "watch", *arguments]))
-    info(f"Started a service that runs `{command}` in {service.folder}")
+    info(f"Started a service that runs `{_command('watch', *arguments)}` in {service.folder}")
     info(f"To read its log, run `journalctl --user-unit {service.name}`")
     if starts_at_boot():
         info("It starts at boot, even if you don't log in")
     else:
         info("It only runs while you are logged in; `loginctl enable-linger` starts it at boot")
-    if dropped:
-        info(f"warning: this replaces the former service, and leaves out {', '.join(dropped)}")
-        info("hint: to sync with all of them, run `pyvcs watch --install` without an address")
+    if former_arguments is not None:
+        _warn_of_dropped_remotes(replica, before=former_arguments, now=arguments)
     return _check_first_round(replica, service, known_problems)
 
 
-def _dropped_remotes(replica: Replica, service: Service, arguments: Sequence[str]) -> list[str]:
-    """Return the watched remotes that an installed service loses if it gets `arguments`."""
-    named = [word for word in arguments if not word.startswith("--")]
-    if not named or not service.is_installed or service.has_argument(named[0]):
-        return []
-    return [each.name for each in watched_remotes(replica) if each.name not in named]
+def _warn_of_dropped_remotes(
+    replica: Replica, *, before: Sequence[str], now: Sequence[str]
+) -> None:
+    """Name the remotes that a service has lost, because its arguments have changed."""
+    kept = _remotes_of(replica, now)
+    dropped = [each for each in _remotes_of(replica, before) if each not in kept]
+    if not dropped:
+        return
+    info(f"warning: this replaces the former service, and leaves out {', '.join(dropped)}")
+    by_default = _remotes_of(replica, [])
+    unwatched = [each for each in (*dropped, *kept) if each not in by_default]
+    if all(remote_called(replica, each) for each in unwatched):  # A mere address has no setting.
+        commands = [_command("config", f"remote.{each}.watch", "true") for each in unwatched]
+        commands.append(_command("watch", "--install", *filter(_is_option, now)))
+        everyone = ", ".join([*by_default, *unwatched])
+        info(f"hint: to sync with all of {everyone}, run `{' && '.join(commands)}`")
+
+
+def _remotes_of(replica: Replica, arguments: Sequence[str]) -> list[str]:
+    """Return the names or addresses that `pyvcs watch` syncs with, given these arguments."""
+    if named := [word for word in arguments if not _is_option(word)]:
+        return named
+    known = {remote.address for remote in remotes(replica)}
+    peers = [address for address in allowed_addresses(replica) if address not in known]
+    return [*(remote.name for remote in watched_remotes(replica)), *peers]
+
+
+def _is_option(word: str) -> bool:
+    return word.startswith("--")
+
+
+def _command(*words: str) -> str:
+    return " ".join(map(shell_word, ["pyvcs", *words]))
 
 
 def _check_first_round(replica: Replica, service: Service, known_problems: Sequence[str]) -> int:

@@ -141,10 +141,30 @@ def test_installing_again_keeps_a_backup_that_you_have_added(login: Login, tmp_p
     assert arguments_of(login, install(login, notes, str(stick))) == ["--every=0.1"]
     check_syncs(notes, backup, "tea\n")
     # Origin may be a public template, so naming another remote must still exclude it.
-    first, again = (login.pyvcs(notes, "watch", "--install", str(backup)) for _ in range(2))
-    assert arguments_of(login, service_in(first)) == ["remote2"]
+    assert arguments_of(login, install(login, notes, str(backup))) == ["--every=0.1", "remote2"]
+
+
+@pytest.mark.parametrize("option", ["--no-verify", "--pull"])
+def test_a_service_for_a_backup_names_the_command_that_syncs_with_both(
+    login: Login, tmp_path: Path, option: str
+) -> None:
+    notes, stick, backup = notes_in(login.home / "notes"), tmp_path / "stick", tmp_path / "backup"
+    install(login, notes, str(stick))
+    login.pyvcs(notes, "init", "--folder", str(backup))
+    command = "watch", "--install", "--every=0.1", option, str(backup)
+    first, again = (login.pyvcs(notes, *command) for _ in range(2))
     assert "leaves out origin" in first.err
     assert "leaves out" not in again.err
+    [hint] = re.findall("all of origin, remote2, run `(.*)`", first.err)
+    followed = login.run("sh", "-c", hint, folder=notes, PATH=Terminal(notes).environ["PATH"])
+    assert (followed.code, "leaves out" in followed.err) == (0, False)
+    assert arguments_of(login, service_in(followed)) == ["--every=0.1", option]
+    for remote in (stick, backup):
+        other = Terminal(tmp_path / f"other-{remote.name}")
+        other.run("clone", str(stick), ".")
+        other.commit("new", {f"{remote.name}.md": "tea\n"})
+        other.run("sync", str(remote))
+        wait_until((notes / f"{remote.name}.md").exists, f"the note from {remote}")
 
 
 def test_a_moved_folder_loses_its_old_service_but_a_copied_one_keeps_it(
@@ -270,9 +290,10 @@ def test_the_first_of_several_machines_gets_a_service_while_the_others_are_off(
 def test_the_service_has_the_umask_and_the_certificates_of_your_shell(
     login: Login, tmp_path: Path
 ) -> None:
-    script = 'umask 027; SSL_CERT_FILE=/ours.pem exec "$0" -P -m pyvcs watch --install "$1"'
+    certificates = "SSL_CERT_FILE=ours.pem SSL_CERT_DIR=/a:/b"
+    script = f'umask 027; {certificates} exec "$0" -P -m pyvcs watch --install "$1"'
     notes, stick = notes_in(login.home / "notes"), str(tmp_path / "stick")
     service = service_in(login.run("sh", "-c", script, sys.executable, stick, folder=notes))
     shown = login.systemctl("show", "--property=UMask,Environment", service)
     assert "UMask=0027" in shown
-    assert "SSL_CERT_FILE=/ours.pem" in shown
+    assert f"SSL_CERT_FILE={notes}/ours.pem SSL_CERT_DIR=/a:/b" in shown

@@ -16,7 +16,7 @@ import re
 import subprocess
 import sys
 import time
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -65,15 +65,12 @@ _CHECK_SCRIPT = (
 _PYVCS = (sys.executable, "-P", "-m", "pyvcs")
 """A service starts in the home folder, which may sync. `-P` prevents imports from there."""
 
-_VARIABLES = (
-    "XDG_CONFIG_HOME",
-    "GIT_CONFIG_GLOBAL",
-    "GIT_SSH_COMMAND",
-    "PYVCS_SSH",
-    "SSL_CERT_FILE",
-)
+_VARIABLES = ("XDG_CONFIG_HOME", "GIT_CONFIG_GLOBAL", "GIT_SSH_COMMAND", "PYVCS_SSH")
 """What a unit copies from the environment, besides PATH. Secrets don't belong into a unit, and
 SSH_AUTH_SOCK usually changes with each login."""
+
+_CERTIFICATE_VARIABLES = ("SSL_CERT_FILE", "SSL_CERT_DIR", "GIT_SSL_CAINFO", "GIT_SSL_CAPATH")
+"""The paths of the certificates that pyvcs and git trust. A unit copies these, too."""
 
 _NOTIFY_HOOK = """\
 #!/bin/sh
@@ -112,9 +109,14 @@ class Service:
         """Whether the unit's file exists."""
         return self.path.exists()
 
-    def has_argument(self, word: str) -> bool:
-        """Return whether the installed unit ends its command with `word`."""
-        return f"{_unit_words(word)}\n".encode() in self.path.read_bytes()
+    def arguments(self) -> list[str] | None:
+        """Return the arguments of `pyvcs watch` in the unit, or None if it is missing or edited."""
+        if not (self.is_installed and self._is_as_written()):
+            return None
+        line = self.path.read_bytes().partition(b"\nExecStart=")[2].partition(b"\n")[0]
+        words = _read_unit_words(line)
+        _folder, _watch, *arguments = words[words.index("-C") + 1 :]
+        return arguments
 
     def install(self, arguments: Sequence[str], hook: str | None) -> None:
         """Write a unit that runs `pyvcs watch` with `arguments`, enable it, and start it anew.
@@ -147,15 +149,10 @@ class Service:
         return content == _with_header(content.partition(b"\n")[2])
 
     def _unit(self, arguments: Sequence[str], hook: str | None) -> str:
-        # With a relative folder in PATH, a hook could run a program that a sync has brought.
-        path = os.pathsep.join(filter(os.path.isabs, os.get_exec_path()))
-        variables = [f"{name}={os.environ[name]}" for name in _VARIABLES if name in os.environ]
-        umask = os.umask(0o077)  # The only portable way to read it is to set it.
-        os.umask(umask)
         return _UNIT.format(
-            umask=umask,
+            umask=_umask(),
             description=printable(self.folder).replace("%", "%%"),
-            environment=_unit_words(f"PATH={path}", *variables),
+            environment=_unit_words(*_environment()),
             check=_unit_words(
                 "/bin/sh", "-c", _CHECK_SCRIPT, "sh", self.folder, hook or "", *_PYVCS
             ),
@@ -236,6 +233,24 @@ def first_round(replica: Replica) -> WatcherState | None:
     return None
 
 
+def _environment() -> Iterator[str]:
+    """Yield the variables that a service gets from this process, each as NAME=VALUE."""
+    # With a relative folder in PATH, a hook could run a program that a sync has brought.
+    yield "PATH=" + os.pathsep.join(filter(os.path.isabs, os.get_exec_path()))
+    for name in _VARIABLES:
+        if name in os.environ:
+            yield f"{name}={os.environ[name]}"
+    for name in _CERTIFICATE_VARIABLES:
+        if paths := os.environ.get(name):  # A service starts in another folder.
+            yield f"{name}=" + os.pathsep.join(map(os.path.abspath, paths.split(os.pathsep)))
+
+
+def _umask() -> int:
+    umask = os.umask(0o077)  # The only portable way to read it is to set it.
+    os.umask(umask)
+    return umask
+
+
 def _systemctl(*arguments: str) -> None:
     """Give a command to the user's systemd. Raises Refused if it fails."""
     if find_program("systemctl") is None:
@@ -254,6 +269,16 @@ def _unit_words(*words: str) -> str:
     "-C" "100%% \"new\"\x0a"
     """
     return " ".join(f'"{"".join(map(_unit_byte, os.fsencode(word)))}"' for word in words)
+
+
+def _read_unit_words(line: bytes) -> list[str]:
+    r"""Return the words that `_unit_words` has quoted.
+
+    >>> _read_unit_words(_unit_words("-C", '100% "new"\n').encode())
+    ['-C', '100% "new"\n']
+    """
+    words = re.findall(rb'"((?>[^"\\]|\\.)*+)"', line.replace(b"%%", b"%"))
+    return [os.fsdecode(word.decode("unicode_escape").encode("latin-1")) for word in words]
 
 
 def _unit_byte(byte: int) -> str:
