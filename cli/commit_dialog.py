@@ -38,7 +38,8 @@ class CommitDialog:
     def message(self, options: CommitOptions, plan: CommitPlan) -> str:
         """Return the message, after the hook commit-msg. Warns of what is skipped."""
         self.plan = plan
-        for warning in skipped_warnings(plan.selection.skipped):
+        ignore_file = self.replica.worktree.ignore_file()
+        for warning in skipped_warnings(plan.selection.skipped, ignore_file):
             self.replica.warn(warning)
         if self.text is None:
             self.text = self._ask(options, plan)

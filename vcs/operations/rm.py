@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import posixpath
 import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -33,6 +32,7 @@ from pyvcs.refs.stage import staged_files, with_staged
 from pyvcs.replica import Replica
 from pyvcs.state.watcher import read_watcher
 from pyvcs.transaction import transaction
+from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.ignore_rules import Ignore, committed_ignore, worktree_ignore
 from pyvcs.worktree.local_deletions import is_ignored_only_here
 
@@ -221,11 +221,13 @@ def _checked_removals(
     # An ignore file that is removed, too, protects nothing.
     shared = committed_ignore(replica.store, commit, removals)
     for path, below in files.items():
-        _check_can_untrack(shared, path, below)
+        _check_can_untrack(replica.worktree, shared, path, below)
     return removals
 
 
-def _check_can_untrack(shared: Ignore, path: bytes, files: Collection[bytes]) -> None:
+def _check_can_untrack(
+    worktree: Worktree, shared: Ignore, path: bytes, files: Collection[bytes]
+) -> None:
     """Raise Refused unless the committed ignore rules, `shared`, cover all `files`.
 
     Without such a rule, other replicas would delete their copies. `path` is used for the hint.
@@ -235,7 +237,7 @@ def _check_can_untrack(shared: Ignore, path: bytes, files: Collection[bytes]) ->
             continue
         folder, _, name = (path or file).rpartition(b"/")
         line = "/" + re.sub(r"[*?\[\\]| $", r"\\\g<0>", printable(os.fsdecode(name)))
-        ignore_file = posixpath.join(folder, b".gitignore")
+        ignore_file = worktree.ignore_file(folder)
         raise Refused(
             f"no committed rule ignores {in_quotes(file)}, so other machines would delete it",
             hint=f"add the line `{line}` to {in_quotes(ignore_file)},"

@@ -24,7 +24,7 @@ from pyvcs.refs.stage import staged_files
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.files import Worktree
-from pyvcs.worktree.skipped import IGNORE_OR_NAME, STOPS_COMMIT, Skipped, SkipReason
+from pyvcs.worktree.skipped import HOW_TO_SHARE, STOPS_COMMIT, Skipped, SkipReason, how_to_ignore
 
 
 class Take(Enum):
@@ -176,16 +176,17 @@ def check_confirmed(
         return
     reasons = unconfirmed_paths(replica, paths)
     lines = [f"  {path_text(path)} ({reasons[path].value})" for path in sorted(reasons)]
+    ignore_it = f"check each path: {how_to_ignore(replica.worktree.ignore_file())}"
     if staging:
         raise UnconfirmedFiles(
             "\n".join(["nothing was staged, because of these new paths:", *lines]),
-            hint="check each path: list it in .gitignore, or stage it with `pyvcs add PATH`",
+            hint=f"{ignore_it}, or stage it with `pyvcs add PATH`",
         )
     raise UnconfirmedFiles(
         "\n".join(["nothing was committed, because of these new paths:", *lines]),
         # Only this list includes the keys inside a large folder, so no warning suggests --force.
-        hint=f"check each path: {IGNORE_OR_NAME}; --force shares them all",
-        python='check each path: list it in .gitignore, or share it with `paths=[".", PATH]`',
+        hint=f"{ignore_it}, or {HOW_TO_SHARE}; --force shares them all",
+        python=f'{ignore_it}, or share it with `paths=[".", PATH]`',
     )
 
 
