@@ -43,7 +43,8 @@ def replacing_file(path: str, *, is_owner_only: bool = False) -> Iterator[IO[byt
             with open(path, "wb") as file:
                 yield file
             return
-        with open(temporary, "xb", opener=_open_owner_only if is_owner_only else None) as file:
+        may_be_private = is_owner_only or mode is not None
+        with open(temporary, "xb", opener=_open_owner_only if may_be_private else None) as file:
             yield file
             file.flush()
             flush_file(file.fileno())

@@ -7,6 +7,8 @@ import stat
 import sys
 from contextlib import suppress
 
+from pyvcs.state.trust import upwards
+
 
 def is_own_home(folder: bytes) -> bool:
     """Return whether a folder is your home folder, and you don't share it with a group.
@@ -21,6 +23,15 @@ def is_own_home(folder: bytes) -> bool:
         return False
     is_yours = status.st_uid == os.geteuid() and not status.st_mode & stat.S_ISGID
     return is_yours and os.path.samestat(status, home)
+
+
+def is_open_to_all(path: bytes) -> bool:
+    """Return whether a folder exists, and every account can enter it and all folders above it."""
+    try:
+        modes = [os.stat(folder).st_mode for folder in upwards(os.path.realpath(path))]
+    except OSError:
+        return False
+    return sys.platform != "win32" and all(mode & stat.S_IXOTH for mode in modes)
 
 
 def create_closed(path: str, *, like: bytes) -> None:

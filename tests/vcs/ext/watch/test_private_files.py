@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Iterator
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -73,3 +74,52 @@ def test_dotfiles_get_a_closed_remote_but_one_that_exists_stays_open(top: Path) 
     assert first_watch(ann, top / "first") == (0o700, False)
     ann.run("init", "--folder", str(top / "second"))
     assert first_watch(ann, top / "second") == (0o755, True)
+
+
+@pytest.mark.posix
+@pytest.mark.parametrize("arguments", [[], ["origin"], ["../hub"]])
+def test_an_open_remote_that_you_add_yourself_gets_the_note_once(
+    top: Path, arguments: list[str]
+) -> None:
+    ann = Terminal.init(top / "notes")
+    ann.folder.chmod(0o700)
+    ann.run("init", "--bare", "../hub")
+    ann.run("remote", "add", "origin", "../hub")
+    watch = "watch", "--once", "--every=0.01", *arguments
+    [command] = re.findall("`(chmod .*?)`", ann.run(*watch).err)
+    assert "chmod" not in ann.run(*watch).err
+    assert ann.type_line(command).code == 0
+    assert (top / "hub").stat().st_mode & 0o777 == 0o700
+
+
+@pytest.fixture
+def dotfiles(tmp_path: Path) -> Terminal:
+    """A home folder as in the guide, whose list lets in a password that the watcher withholds."""
+    home = Terminal(tmp_path / "home")
+    home.environ["HOME"] = str(home.folder)
+    home.write(".pyvcsignore", "/*\n!/.pyvcsignore\n!/.pyvcs.toml\n!/.netrc\n!/.bashrc\n")
+    home.write(".bashrc", "true\n")
+    home.run("watch", "--once", "--every=0.01", "../stick")
+    home.write(".netrc", "machine example.org login ann password sesame\n")
+    return home
+
+
+@pytest.mark.parametrize(
+    "command", ["watch --once --every=0.01", "status", "add -A", "commit -Am all"]
+)
+def test_the_hint_for_a_withheld_dotfile_names_the_ignore_file_that_works(
+    dotfiles: Terminal, command: str
+) -> None:
+    done = dotfiles.run(*command.split(), check=False)
+    [ignore_file] = re.findall(r"list it in (\S+)", done.out + done.err)
+    dotfiles.write(ignore_file, dotfiles.read(ignore_file) + ".netrc\n")
+    done = dotfiles.run(*command.split())
+    assert ".netrc" not in done.out + done.err
+
+
+def test_the_hint_for_untracking_a_dotfile_names_it_too(dotfiles: Terminal) -> None:
+    hint = dotfiles.run("rm", "--cached", ".bashrc", check=False).err
+    assert "add the line `/.bashrc` to '.pyvcsignore'" in hint
+    dotfiles.write(".pyvcsignore", dotfiles.read(".pyvcsignore") + "/.bashrc\n")
+    dotfiles.run("commit", "-m", "ignore it", ".pyvcsignore")
+    dotfiles.run("rm", "--cached", ".bashrc")

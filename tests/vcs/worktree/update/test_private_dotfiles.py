@@ -6,14 +6,18 @@ import os
 from collections.abc import Iterator
 from pathlib import Path
 from stat import S_IMODE
+from types import FrameType
+from typing import Any
 
 import pytest
 
 from support.terminals.terminal import Terminal
+from support.tracing import tracing
 
 pytestmark = pytest.mark.posix
 
 FILES = {".mailrc": "a\n", ".ssh/config": "b\n", ".local/run": "c\n", "www/.htaccess": "d\n"}
+RULES = {".pyvcsignore": "/Documents\n"}
 
 
 @pytest.fixture(autouse=True)
@@ -28,7 +32,7 @@ def source(tmp_path: Path) -> Terminal:
     source = Terminal.init(tmp_path / "source")
     source.write(".local/run", "")
     (source.folder / ".local/run").chmod(0o755)
-    source.commit("first", FILES)
+    source.commit("first", FILES | RULES)
     return source
 
 
@@ -50,21 +54,119 @@ def test_only_dotfiles_arrive_private(home: Terminal) -> None:
     assert home.run("status", "--short").out == ""
 
 
+SECRET = {".mail/login": "sesame\n"}
+WATCH = "watch --once --every=0.01"
+_CHANGING_CALLS = {"open", "mkdir", "rename", "replace", "chmod", "fchmod"}
+
+
+def open_dot_paths(home: Path) -> set[str]:
+    """Return the dot paths that others may use. Of the repository, only its folder counts."""
+    tops = [path for path in home.glob(".*") if path.name != ".pyvcs"]
+    paths = [*tops, *(path for top in tops for path in top.rglob("*"))]
+    if any(home.glob(".pyvcs/*")):
+        paths.append(home / ".pyvcs")
+    return {str(path) for path in paths if path.lstat().st_mode & 0o077}
+
+
+def run_and_spy(home: Terminal, commands: str, stdin: str = "") -> set[str]:
+    """Run commands, and return the dot paths that were open after any of their system calls."""
+    seen: set[str] = set()
+
+    def look(_frame: FrameType, event: str, function: Any) -> None:
+        if event == "c_return" and function.__name__ in _CHANGING_CALLS:
+            seen.update(open_dot_paths(home.folder))
+
+    with tracing(profile=look):
+        for command in commands.split("; "):
+            assert home.run(*command.split(), check=False, stdin=stdin).code in (0, 1), command
+    return seen
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "commands",
     [
-        ["stash -u", "stash pop"],
-        ["commit -Am new", "switch --detach HEAD~", "switch main"],
-        ["commit -Am new", "rm -r .mail", "restore --source HEAD .mail"],
-        ["commit -Am new", "rm -r .mail", "undo"],
-        ["commit -Am new", "revert HEAD", "revert HEAD"],
+        "clone ../source .",
+        "init; remote add origin ../source; sync",
+        f"{WATCH} ../source",
+        f"{WATCH} --pull ../source",
+        f"{WATCH} ../new-remote",
     ],
 )
-def test_a_dotfile_comes_back_private(home: Terminal, commands: list[str]) -> None:
-    home.write(".mail/login", "sesame\n")
-    for command in commands:
-        home.run(*command.split())
+def test_no_way_to_start_opens_a_dot_path(source: Terminal, commands: str) -> None:
+    home = Terminal(source.folder.with_name("home"))
+    home.environ["HOME"] = str(home.folder)
+    if commands.startswith(WATCH):
+        home.write(".pyvcsignore", RULES[".pyvcsignore"])
+        (home.folder / ".pyvcsignore").chmod(0o600)
+    assert run_and_spy(home, commands) == set()
+    assert (home.folder / (".pyvcs.toml" if "new" in commands else ".ssh/config")).exists()
+
+
+DROP = "sync; rm -r .mail; commit -m drop"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "commands",
+    [
+        "sync",
+        "pull",
+        WATCH,
+        f"{WATCH} --pull",
+        "fetch; merge origin/main",
+        "fetch; rebase origin/main",
+        "fetch; cherry-pick origin/main",
+        "fetch; switch --detach origin/main",
+        "fetch; checkout origin/main -- .mail",
+        "fetch; restore --source origin/main .mail",
+        "fetch; reset --hard origin/main",
+        "sync; rm -r .mail; reset --hard",
+        "sync; rm -r .mail; undo",
+        "sync; mv .mail/login login; undo",
+        "sync; undo; redo",
+        f"{DROP}; revert HEAD",
+        f"{DROP}; restore --source HEAD~ .mail; stash -u; stash pop",
+        f"{DROP}; switch -c topic HEAD~; switch main; switch topic",
+        "mv .mailrc .mail/login",
+    ],
+)
+def test_no_way_to_write_opens_a_dot_path(source: Terminal, home: Terminal, commands: str) -> None:
+    source.commit("secret", SECRET)
+    assert run_and_spy(home, commands) == set()
     assert modes(home, ".mail", ".mail/login") == [0o700, 0o600]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("command", ["sync", "sync; merge --abort", WATCH])
+@pytest.mark.parametrize(
+    ("ours", "theirs"),
+    [
+        ({".mail": "ours\n"}, {".mail": "theirs\n"}),
+        ({".mail": "\0ours"}, {".mail": "\0theirs"}),
+        ({".mail": "a file that steps aside\n"}, SECRET),
+    ],
+)
+def test_no_conflict_opens_a_dot_path(
+    source: Terminal, home: Terminal, command: str, ours: dict[str, str], theirs: dict[str, str]
+) -> None:
+    source.commit("theirs", theirs)
+    home.commit("ours", ours)
+    (home.folder / ".mail").chmod(0o600)
+    assert run_and_spy(home, command) == set()
+    assert len(list(home.folder.glob(".mail*"))) > 2 or "abort" in command
+
+
+@pytest.mark.slow
+def test_a_filter_opens_no_dot_path(home: Terminal) -> None:
+    home.commit("secret", {".mailrc": "password sesame\n"})
+    assert run_and_spy(home, "filter --text --yes", stdin="sesame\n") == set()
+    assert "sesame" not in home.read(".mailrc")
+
+
+def test_a_merged_file_is_never_open_before_it_replaces_a_private_one(home: Terminal) -> None:
+    assert run_and_spy(home, "merge-file -o .mailrc .mailrc .mailrc .ssh/config") == set()
+    assert home.read(".mailrc") == "b\n"
 
 
 def test_a_dotfile_that_you_open_stays_open(source: Terminal, home: Terminal) -> None:
@@ -79,18 +181,6 @@ def test_a_file_that_becomes_a_dotfile_is_private(source: Terminal, home: Termin
     source.run("commit", "-m", "rename")
     home.run("sync")
     assert modes(home, ".login") == [0o600]
-
-
-@pytest.mark.parametrize("content", [b"text\n", b"\0binary"])
-def test_the_files_of_a_conflict_are_private(
-    source: Terminal, home: Terminal, content: bytes
-) -> None:
-    source.commit("theirs", {".mailrc": b"their " + content})
-    home.commit("ours", {".mailrc": b"our " + content})
-    home.run("sync", check=False)
-    names = [path.name for path in home.folder.glob(".mailrc*")]
-    assert len(names) > 1
-    assert set(modes(home, *names)) == {0o600}
 
 
 @pytest.mark.parametrize("folder", [".", ".cache/build"])
