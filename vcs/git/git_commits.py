@@ -48,6 +48,9 @@ RAW = "git-commit"
 ENTRY = "git-entry"
 RAW_TREE = "git-tree"
 
+SIGNED = "git-signed"
+"""An extra field of a commit that we sign for git: the hashes of its tree and its parents there."""
+
 HEADER = b"pyvcs"
 """The header of a git commit that was exported from one of ours."""
 
@@ -160,12 +163,29 @@ def to_git(
 ) -> bytes:
     """Return the bytes of the git commit for one of ours that did not come from git.
 
-    `merged` are the parents of a canonical merge.
+    `merged` are the parents of a canonical merge. A signature goes where git looks for it, if it
+    was made for these hashes. Otherwise it stays in our header, so that git doesn't call it bad.
     """
     headers = _headers(commit, tree, parents, author_of_merge(merged) if merged else NOBODY)
-    headers.append((HEADER, _our_header(commit)))
+    if _extra_of(commit, SIGNED) == " ".join([tree, *parents]).encode():
+        # Git never writes this, so `git commit --amend -S` can't sign fields that others prepared.
+        headers.append((b"encoding", b"UTF-8"))
+        headers.append((HEADER, _our_header(replace(commit, signature=b""))))
+        if commit.signature:
+            headers.append((b"gpgsig", commit.signature))
+    else:
+        headers.append((HEADER, _our_header(commit)))
     message = message_of_merge(merged) if merged else commit.message
     return write_commit(headers, message.encode())
+
+
+def signed_bytes(commit: Commit) -> bytes:
+    """Return what our signature covers: the unsigned export, with the hashes in SIGNED, or none.
+
+    Its header has all our fields. So a verifier needs no git hash, and doesn't rely on SHA-1.
+    """
+    tree, *parents = (_extra_of(commit, SIGNED) or b"").decode("ascii", "replace").split(" ")
+    return to_git(replace(commit, signature=b""), tree, parents, ())
 
 
 def _our_header(commit: Commit) -> bytes:
@@ -254,6 +274,8 @@ def _exported_commit(
         return None
     if commit.is_automatic and len(parents) < 2:  # It merges nothing, and would hide its author.
         return None
+    if not commit.is_canonical:
+        commit = replace(commit, signature=git.first(b"gpgsig") or commit.signature)
     if len(git.parents) != len(parents):  # Git has a parent twice.
         return None
     if any(override != TreeOverride(override.path, GITLINK) for override in tree.overrides):

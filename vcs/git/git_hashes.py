@@ -15,7 +15,7 @@ Cost.        An import records the hashes as it goes. Commits that arrived by a 
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from pathlib import Path
 from typing import Self
 
@@ -101,13 +101,24 @@ class GitHashes:
         """Note the hash of a commit that was just imported or converted."""
         self._ids.add(oid, sha)
 
-    def start_from_git(self, oid: Oid) -> None:
+    def start_from_git(self, commit: Commit) -> None:
         """Find the nearest ancestor that git has, so that `sha` reads only files changed since."""
-        while self._similar is None and (parents := self._store.commit(oid).parents):
-            oid = parents[0]
+        while self._git and self._similar is None and commit.parents:
+            oid = commit.parents[0]
+            commit = self._store.commit(oid)
             if sha := self._ids.computed(oid):
                 with suppress(ObjectMissing):  # It isn't pushed yet.
                     self._similar = self.tree_in_both(oid, sha)
+
+    def tree_and_parents(self, commit: Commit) -> list[Sha]:
+        """Return the hashes that the export of a new commit begins with; [] if it has none."""
+        self.start_from_git(commit)
+        with suppress(RecursionError):
+            if all(map(self.sha, commit.parents)):
+                submodules = self._inherited_submodules(commit)
+                tree = self._trees.tree(commit.tree, submodules, self._similar)
+                return [tree.hex(), *self._parent_shas(commit)]
+        return []
 
     def save(self) -> None:
         """Save the new hashes for later commands, unless the disk is read-only or full."""
@@ -316,12 +327,22 @@ def git_id_lookup(replica: Replica) -> Callable[[Oid], Sha | None]:
     return git_id
 
 
+def hashes_to_sign(replica: Replica, commit: Commit) -> list[Sha]:
+    """Return `GitHashes.tree_and_parents`, without reading the files that a mirror has."""
+    mirror = _any_mirror(replica)
+    with (
+        mirror.objects() if mirror else nullcontext() as git,
+        GitHashes(replica.store, git, progress=replica.progress) as hashes,
+    ):
+        return hashes.tree_and_parents(commit)
+
+
 def _sha_by_mirror(replica: Replica, ids: GitIds, commit: Oid) -> Sha | None:
     """Compute a hash without reading the files that a mirror has. Return None if that fails."""
     if mirror := _any_mirror(replica):
         with suppress(PyvcsError, OSError), mirror.objects() as git:
             hashes = GitHashes(replica.store, git, progress=replica.progress, ids=ids)
-            hashes.start_from_git(commit)
+            hashes.start_from_git(replica.store.commit(commit))
             return hashes.sha(commit)
     return None
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 
 from pyvcs.errors import InvalidRules, NothingToCommit
@@ -18,7 +18,9 @@ from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import Changes, File, apply_changes, entry_at, file_at
 from pyvcs.operations.common.git_attributes import ATTRIBUTES, warn_of_new_rules
 from pyvcs.path_text import in_quotes
+from pyvcs.refs.ref import STASH_FIELD
 from pyvcs.replica import Replica
+from pyvcs.state.config import SIGN_KEY, is_on
 from pyvcs.state.machine import machine_name
 from pyvcs.worktree.changes import store_file
 from pyvcs.worktree.files import Worktree, WorktreeEntry
@@ -47,8 +49,27 @@ class CommitInfo:
     may_change_nothing: bool = False
 
 
-def new_commit(replica: Replica, info: CommitInfo, tree: Oid) -> Commit:
-    """Build a commit object for `tree` from `info`, without storing it."""
+def new_commit(
+    replica: Replica,
+    info: CommitInfo,
+    tree: Oid,
+    finish: Callable[[Commit], Commit] = lambda commit: commit,
+    unstored: StoreWriter | OverlayStore | None = None,
+) -> Commit:
+    """Build a commit object for `tree` from `info`, without storing it. Raises CannotSign.
+
+    It may be signed, so make any changes in `finish`, and not afterwards. `unstored` has the tree,
+    if the store lacks it.
+    """
+    commit = finish(_unsigned_commit(replica, info, tree))
+    if STASH_FIELD in dict(commit.extra) or not is_on(replica.config, SIGN_KEY):
+        return commit
+    from pyvcs.operations.common import signing  # Most commits aren't signed.
+
+    return signing.signed(replica, signing.with_signed_parents(replica, commit), unstored)
+
+
+def _unsigned_commit(replica: Replica, info: CommitInfo, tree: Oid) -> Commit:
     if info.request_ms is not None:
         return _commit_of_request(replica, info, tree, info.request_ms)
     now = replica.timestamp()
@@ -123,13 +144,18 @@ def put_commit(
     before = None if info.onto is None else store.commit(info.onto)
     tree = None if before is None else before.tree
     files = put_files(replica, writer, tree, contents, worktree)
-    commit = new_commit(replica, info, apply_changes(store, writer, tree, files))
-    is_empty = _records_nothing(before, commit, files, amends=info.onto not in info.parents)
-    if is_empty and not info.may_change_nothing:
-        raise nothing_to_commit()
-    if before is not None and len(before.parents) > 1 and {*before.parents} == {*commit.parents}:
-        commit = _in_place_of_merge(replica, commit, before, files)
-    return commit, files
+
+    def finish(commit: Commit) -> Commit:
+        amends = before is not None and info.onto not in info.parents
+        may_be_empty = info.may_change_nothing or (amends and is_on(replica.config, SIGN_KEY))
+        if _records_nothing(before, commit, files, amends=amends) and not may_be_empty:
+            raise nothing_to_commit()
+        if before and len(before.parents) > 1 and {*before.parents} == {*commit.parents}:
+            return _in_place_of_merge(replica, commit, before, files)
+        return commit
+
+    new_tree = apply_changes(store, writer, tree, files)
+    return new_commit(replica, info, new_tree, finish, writer), files
 
 
 def store_files(

@@ -37,7 +37,7 @@ def trial_merge(replica: Replica, parents: tuple[Oid, ...]) -> TrialMerge:
 
 def commit_trial(replica: Replica, trial: TrialMerge, info: CommitInfo) -> Oid:
     """Store an in-memory merge as a commit, and return its id. No branch moves."""
-    oid = trial.objects.put(new_commit(replica, info, trial.tree))
+    oid = trial.objects.put(new_commit(replica, info, trial.tree, unstored=trial.objects))
     publish(replica, trial.objects, oid)
     cache_assumed(replica, oid, trial.assumed)
     return oid

@@ -9,12 +9,13 @@ Not handled. If a commit was dropped before this replica saw it there, a sync se
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import replace
 from shlex import quote
 
-from pyvcs.errors import Usage
+from pyvcs.errors import CannotSign, Usage
 from pyvcs.git.git_ids import index_packs
 from pyvcs.history.notices import Notice
 from pyvcs.history.remerge import Remerger
@@ -111,7 +112,10 @@ class GitConnection(Connection):
         self.has_lost_race = False
         if behind := sorted(refs.branches.keys() & self.theirs.pushed.keys()):
             return Sent(_refused(behind, *why_not_sent(behind[0], NotSent(NotSentReason.BEHIND))))
-        updates, refs = leaving_out_lost(self._replica.store, refs, self._export)
+        try:
+            updates, refs = leaving_out_lost(self._replica.store, refs, self._export)
+        except CannotSign as error:  # We still receive.
+            return Sent(_refused(sorted(refs.branches), error.message, error.hint))
         result = StepResult(outcomes=lost_outcomes(refs))
         for name, oid in list(updates.items()):
             if oid and (reason := unconverted_file(self._mirror, oid)):
@@ -241,6 +245,11 @@ class GitConnection(Connection):
         hint = ""
         if self.has_lost_race:
             hint = "another push was faster, so pull first"
+        elif re.search(r"\b(unverified|(un)?signed|signatures?)\b", " ".join(said)):
+            hint = (
+                "set commit.gpgSign and user.signingKey with `pyvcs config`, and sign again:"
+                " `pyvcs commit --amend --no-edit`; older ones at `edit` in `pyvcs rebase -i`"
+            )
         elif any(updates[name] for name in self._shared.intersection(names)):
             push = f"pyvcs push -u {quote(remote)} NAME"
             branch = min(self._shared.intersection(names))

@@ -21,11 +21,15 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.operations.common.heads import publish
 from pyvcs.replica import Replica
+from pyvcs.state.config import SIGN_KEY, is_on
 from pyvcs.transaction import transaction
 
 
 def next_tip(replica: Replica, *, ours: Collection[Oid], theirs: tuple[Oid, ...]) -> Oid:
-    """Return the new tip for a host whose branch has the head `theirs`, or none."""
+    """Return the new tip for a host whose branch has the head `theirs`, or none.
+
+    Raises CannotSign.
+    """
     history = replica.history
     heads = history.heads({*ours, *theirs})
     if len(heads) == 1:
@@ -34,6 +38,7 @@ def next_tip(replica: Replica, *, ours: Collection[Oid], theirs: tuple[Oid, ...]
         return theirs[0]
     # Most pushes needn't load the engine.
     from pyvcs.merge.virtual_bases import merge_commits
+    from pyvcs.operations.common.signing import signed
     from pyvcs.queries.assumed import cache_assumed
 
     overlay = OverlayStore(replica.store)
@@ -57,6 +62,9 @@ def next_tip(replica: Replica, *, ours: Collection[Oid], theirs: tuple[Oid, ...]
         committer=author,
         extra=((SERVER_MERGE, b"%d" % ENGINE),),
     )
+    if is_on(replica.config, SIGN_KEY):
+        with transaction(replica, "sync"):
+            merge = signed(replica, merge, overlay)
     oid = overlay.put(merge)
     cache_assumed(replica, oid, merged.assumed)
     if not replica.store.has(oid):
