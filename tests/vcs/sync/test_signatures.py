@@ -13,10 +13,13 @@ from typing import Any
 
 import pytest
 
+from pyvcs import Repository
+from pyvcs.git.git_commits import RAW
 from pyvcs.merge.engine import ENGINE
 from pyvcs.merge.server_merge import AUTHOR
 from pyvcs.objects.commit import SERVER_MERGE, Commit
 from pyvcs.objects.oid import Oid
+from pyvcs.operations.common.commit_contents import NewEdit, commit_together
 from pyvcs.operations.common.heads import publish, publish_merge, publish_object
 from pyvcs.operations.common.trial_merge import trial_merge
 from pyvcs.replica import Replica
@@ -145,6 +148,71 @@ def signed_in_git(team: Team) -> str:
     return "".join(subprocess.check_output(command, cwd=team.top / "hub", text=True).split())
 
 
+@pytest.mark.parametrize("kind", ["folder", "git"])
+def test_each_way_signs(tmp_path: Path, kind: str) -> None:
+    team = Team(tmp_path, kind)
+    ada, bob = team.ada, team.person("bob", signs=True)
+    run(bob, f"clone {team.url} .")
+    for name in ("merged", "picked", "squashed", "rebased", "clash"):
+        run(ada, f"switch -c {name} main")
+        ada.commit(name, {name: "1\n", **({"door": "ajar\n"} if name == "clash" else {})})
+    run(ada, "switch main")
+    ada.commit("plain", {"door": "locked\n", "x.json": '{"a": 1, "b": 1}'})
+    run(ada, "commit --amend -m amended", "merge merged", "cherry-pick picked", "revert HEAD")
+    run(ada, "merge --squash squashed", "commit -m squash")
+    run(ada, "merge clash", "resolve door --ours", "merge --continue", check=False)
+    assert Replica.open(ada.folder).store.commit(head(ada)).resolved_paths
+    run(ada, "switch rebased", "rebase main", "switch main", "merge rebased")
+    ada.write("door", "stashed\n")
+    run(ada, "stash", "stash pop", "watch --once --every 0.01")
+    with ada._here(""), Repository.open(ada.folder) as repository:
+        old = repository.lookup()
+        repository.save({"x.json": b'{"a": 2, "b": 1}'}, "save", onto=old)
+        repository.save({"x.json": b'{"a": 1, "b": 2}'}, "stale save", onto=old)
+        edit = NewEdit(
+            changed={b"web": b"1"}, message="edit web", onto=head(ada), request_ms=2 * 10**12
+        )
+        assert len(set(commit_together(Replica.open(ada.folder), [edit, edit]))) == 1
+    bob.commit("meanwhile", {"bob": "1\n"})
+    run(bob, "sync")
+    run(ada, "merge")
+    ada.commit("last", {"last": "1\n"})
+    run(ada, "sync")
+    lines = run(ada, "log --format='%G? %s'").splitlines()
+    assert len(lines) > 15
+    unsigned = [line for line in lines if line[0] != "G"]
+    assert unsigned == ([] if kind == "git" else ["N Merge of concurrent heads"])
+    team.deploy()
+    assert head(team.host) == head(ada)
+    if kind == "git":
+        assert signed_in_git(team) == "G" * len(lines)
+        run(team.host, "fsck")
+
+
+def test_amend_signs_for_a_git_remote_that_came_later(team: Team) -> None:
+    ada, hub = team.ada, team.top / "hub"
+    shutil.rmtree(hub)
+    subprocess.run(["git", "init", "-q", "--bare", "-b", "main", hub], check=True)
+    ada.commit("second", {"door": "ajar\n"})
+    run(ada, "remote remove origin", f"remote add origin file://{hub}")
+    run(ada, "commit --amend --no-edit", "sync")
+    assert signed_in_git(team) == "GN"
+    run(new := team.person("new"), f"clone file://{hub} .")
+    assert head(new) == head(ada)
+    assert run(new, "log --format=%G?").split() == ["G", "G"]
+
+
+def test_the_export_of_a_signed_commit_is_no_twin(tmp_path: Path) -> None:
+    team = Team(tmp_path, "git")
+    opened = team.read(team.ada_sends(door="open\n"))
+    raw = subprocess.check_output(["git", "cat-file", "commit", "main"], cwd=tmp_path / "hub")
+    sha = run(team.ada, "rev-parse --git main").strip().encode()
+    extra = (("git", sha), (RAW, raw))
+    twin = team.put(replace(opened, signature=b"", replica=None, extra=extra))
+    run(team.eve, f"config gpg.ssh.allowedSignersFile {team.signers}")
+    assert run(team.eve, f"log -1 --format=%G? {twin}") == "N\n"
+
+
 def test_a_forged_canonical_merge_is_not_signed(tmp_path: Path) -> None:
     team = Team(tmp_path, "git")
     parents = tuple(sorted([team.apart(a="1\n"), team.apart(b="1\n")]))
@@ -249,3 +317,16 @@ def test_a_host_gets_no_merge_that_lacks_its_signature(tmp_path: Path) -> None:
     (tmp_path / "away").rename(team.key)
     run(team.ada, "sync")
     assert signed_in_git(team) == "GGGG"
+
+
+def test_we_agree_with_git_about_its_signatures(tmp_path: Path) -> None:
+    team = Team(tmp_path, "git", key="ecdsa")
+    for number in range(8):
+        gil_sends(team, "count", f"{number}\n")
+    run(team.eve, "sync", f"config gpg.ssh.allowedSignersFile {team.signers}")
+    assert run(team.eve, "log --format=%G?").split() == ["G"] * 9
+    for revision in ("main", "main~8"):  # from git, and from pyvcs
+        forged = replace(
+            team.read(head(team.eve, revision)), tree=team.read(head(team.eve, "main~1")).tree
+        )
+        assert run(team.eve, f"log -1 --format=%G? {team.put(forged)}") in ("B\n", "N\n")
