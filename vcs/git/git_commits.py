@@ -23,6 +23,7 @@ from pyvcs.git.git_objects import (
     GitCommit,
     Sha,
     message_of,
+    object_hash,
     read_commit,
     read_person,
     write_commit,
@@ -53,6 +54,19 @@ SIGNED = "git-signed"
 
 HEADER = b"pyvcs"
 """The header of a git commit that was exported from one of ours."""
+
+_GPGSIG = b"gpgsig"
+
+
+class SignedContent(NamedTuple):
+    """A signature, and the bytes that it covers.
+
+    If these have git's hashes, the signature counts only for the commit whose git hash is `sha`.
+    """
+
+    signature: bytes
+    content: bytes
+    sha: Sha | None
 
 
 class MergedParent(NamedTuple):
@@ -167,12 +181,9 @@ def to_git(
     was made for these hashes. Otherwise it stays in our header, so that git doesn't call it bad.
     """
     headers = _headers(commit, tree, parents, author_of_merge(merged) if merged else NOBODY)
-    if _extra_of(commit, SIGNED) == " ".join([tree, *parents]).encode():
-        # Git never writes this, so `git commit --amend -S` can't sign fields that others prepared.
-        headers.append((b"encoding", b"UTF-8"))
+    if commit.signature and _extra_of(commit, SIGNED) == " ".join([tree, *parents]).encode():
         headers.append((HEADER, _our_header(replace(commit, signature=b""))))
-        if commit.signature:
-            headers.append((b"gpgsig", commit.signature))
+        headers.append((_GPGSIG, commit.signature))
     else:
         headers.append((HEADER, _our_header(commit)))
     message = message_of_merge(merged) if merged else commit.message
@@ -182,10 +193,35 @@ def to_git(
 def signed_bytes(commit: Commit) -> bytes:
     """Return what our signature covers: the unsigned export, with the hashes in SIGNED, or none.
 
-    Its header has all our fields. So a verifier needs no git hash, and doesn't rely on SHA-1.
+    Its header has all our fields, so the signature doesn't rely on SHA-1.
     """
+    return _claimed_export(replace(commit, signature=b""))
+
+
+def signature_of(commit: Commit) -> SignedContent | None:
+    """Return the signature that pyvcs or git has given a commit, unchecked; None if it has none."""
+    if commit.signature:
+        is_for_git = _extra_of(commit, SIGNED) is not None
+        sha = commit_hash(_claimed_export(commit)) if is_for_git else None
+        return SignedContent(commit.signature, signed_bytes(commit), sha)
+    raw = _extra_of(commit, RAW) or b""
+    git = read_commit(raw)
+    *headers, (last_key, signature) = git.headers
+    # Git writes it last. Moved above the parents, it would hide them, and still be valid.
+    if last_key != _GPGSIG or write_commit(git.headers, git.message) != raw:
+        return None
+    return SignedContent(signature, write_commit(headers, git.message), commit_hash(raw))
+
+
+def _claimed_export(commit: Commit) -> bytes:
+    """Return the export of a commit, assuming that its field SIGNED is true."""
     tree, *parents = (_extra_of(commit, SIGNED) or b"").decode("ascii", "replace").split(" ")
-    return to_git(replace(commit, signature=b""), tree, parents, ())
+    return to_git(commit, tree, parents, ())
+
+
+def commit_hash(raw: bytes) -> Sha:
+    """Return the hash of the git commit with these bytes."""
+    return object_hash("commit", len(raw), [raw])
 
 
 def _our_header(commit: Commit) -> bytes:
@@ -275,7 +311,7 @@ def _exported_commit(
     if commit.is_automatic and len(parents) < 2:  # It merges nothing, and would hide its author.
         return None
     if not commit.is_canonical:
-        commit = replace(commit, signature=git.first(b"gpgsig") or commit.signature)
+        commit = replace(commit, signature=git.first(_GPGSIG) or commit.signature)
     if len(git.parents) != len(parents):  # Git has a parent twice.
         return None
     if any(override != TreeOverride(override.path, GITLINK) for override in tree.overrides):

@@ -15,7 +15,7 @@ Cost.        An import records the hashes as it goes. Commits that arrived by a 
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator
-from contextlib import nullcontext, suppress
+from contextlib import suppress
 from pathlib import Path
 from typing import Self
 
@@ -33,12 +33,13 @@ from pyvcs.git.git_commits import (
     claimed_commit,
     claimed_overrides,
     claimed_sha,
+    commit_hash,
     is_canonical,
     to_git,
     to_ours,
 )
 from pyvcs.git.git_ids import GitIds
-from pyvcs.git.git_objects import GITLINK, Sha, object_hash, read_commit
+from pyvcs.git.git_objects import GITLINK, Sha, read_commit
 from pyvcs.git.git_trees import TreeOverride, TreePair
 from pyvcs.git.run_git import GitReader, GitRepository
 from pyvcs.objects.commit import Commit
@@ -103,7 +104,7 @@ class GitHashes:
 
     def start_from_git(self, commit: Commit) -> None:
         """Find the nearest ancestor that git has, so that `sha` reads only files changed since."""
-        while self._git and self._similar is None and commit.parents:
+        while self._similar is None and commit.parents:
             oid = commit.parents[0]
             commit = self._store.commit(oid)
             if sha := self._ids.computed(oid):
@@ -112,7 +113,6 @@ class GitHashes:
 
     def tree_and_parents(self, commit: Commit) -> list[Sha]:
         """Return the hashes that the export of a new commit begins with; [] if it has none."""
-        self.start_from_git(commit)
         with suppress(RecursionError):
             if all(map(self.sha, commit.parents)):
                 submodules = self._inherited_submodules(commit)
@@ -189,7 +189,7 @@ class GitHashes:
                 return False
             merged_shas = git.parents if is_canonical(git) else ()
             merged = [self._as_merged_in_git(oids[sha]) for sha in merged_shas]
-            return to_ours(_commit_hash(raw), raw, tree, clocks, merged, self.fits) == commit
+            return to_ours(commit_hash(raw), raw, tree, clocks, merged, self.fits) == commit
         except InvalidObject:
             return False
 
@@ -199,7 +199,7 @@ class GitHashes:
         if not all(map(self._ids.computed, commit.parents)):
             return
         try:
-            self.add(oid, _commit_hash(self.convert(oid, self._trees, self._similar)))
+            self.add(oid, commit_hash(self.convert(oid, self._trees, self._similar)))
         except InvalidObject:
             return  # An export of this commit says why.
 
@@ -278,10 +278,6 @@ def _submodules_in_git(repository: GitRepository, sha: Sha) -> Iterator[TreeOver
             yield TreeOverride(row.partition(b"\t")[2], GITLINK)
 
 
-def _commit_hash(raw: bytes) -> Sha:
-    return object_hash("commit", len(raw), [raw])
-
-
 def commit_by_git_id(replica: Replica, digits: str, tips: Collection[Oid] = ()) -> Oid | None:
     """Return the commit whose git hash begins with these lower-case hex digits, or None.
 
@@ -329,11 +325,15 @@ def git_id_lookup(replica: Replica) -> Callable[[Oid], Sha | None]:
 
 def hashes_to_sign(replica: Replica, commit: Commit) -> list[Sha]:
     """Return `GitHashes.tree_and_parents`, without reading the files that a mirror has."""
-    mirror = _any_mirror(replica)
-    with (
-        mirror.objects() if mirror else nullcontext() as git,
-        GitHashes(replica.store, git, progress=replica.progress) as hashes,
-    ):
+    if mirror := _any_mirror(replica):
+        with (
+            suppress(PyvcsError, OSError),  # It is only a cache.
+            mirror.objects() as git,
+            GitHashes(replica.store, git, progress=replica.progress) as hashes,
+        ):
+            hashes.start_from_git(commit)
+            return hashes.tree_and_parents(commit)
+    with GitHashes(replica.store, progress=replica.progress) as hashes:
         return hashes.tree_and_parents(commit)
 
 

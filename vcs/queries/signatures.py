@@ -1,60 +1,40 @@
-"""Check the signature of one commit, whether pyvcs or git has signed it."""
+"""Check the signature of a commit, whether pyvcs or git has signed it."""
 
 from __future__ import annotations
 
-from enum import Enum
+from functools import cached_property
 
-from pyvcs.git.git_commits import RAW, signed_bytes
+from pyvcs.git.git_commits import signature_of
 from pyvcs.git.git_hashes import git_id_lookup
-from pyvcs.git.git_objects import object_hash, read_commit, write_commit
-from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.replica import Replica
-from pyvcs.state.ssh_signature import BEGIN, AllowedSigners
-
-
-class Signed(Enum):
-    """The result of a check. The values are those of git's `%G?`."""
-
-    GOOD = "G"
-    BAD = "B"
-    UNKNOWN_KEY = "U"
-    UNCHECKED = "E"
-    NO = "N"
+from pyvcs.state.ssh_signature import BEGIN, AllowedSigners, Status, Verdict
 
 
 class Signatures:
-    """Checks signatures against the allowed signers. Raises InvalidConfig if there are none."""
+    """Checks the signatures of commits against gpg.ssh.allowedSignersFile."""
 
     def __init__(self, replica: Replica) -> None:
-        self._store = replica.store
-        self._signers = AllowedSigners(replica.config, replica.root or replica.directory)
+        self._replica = replica
         self._git_id = git_id_lookup(replica)
 
-    def of(self, oid: Oid) -> Signed:
-        """Return whether a key of the committer has signed a commit. This starts one process."""
-        commit = self._store.commit(oid)
-        content, signature = self._content_and_signature(oid, commit)
-        if not signature or commit.committer is None:
-            return Signed.NO
-        if not signature.startswith(BEGIN):
-            return Signed.UNCHECKED
-        try:
-            if not self._signers.lists_key_of(signature):
-                return Signed.UNKNOWN_KEY
-        except ValueError:
-            return Signed.UNCHECKED
-        is_good = self._signers.verify(content, signature, commit.committer.email)
-        return Signed.GOOD if is_good else Signed.BAD
+    def check(self, oid: Oid) -> Verdict:
+        """Return whether a commit has a good signature, and whose. This runs ssh-keygen twice.
 
-    def _content_and_signature(self, oid: Oid, commit: Commit) -> tuple[bytes, bytes]:
-        raw = dict(commit.extra).get(RAW)
-        if commit.signature or raw is None:
-            return signed_bytes(commit), commit.signature
-        git = read_commit(raw)
-        *headers, (last_key, signature) = git.headers
-        # A moved header would make a twin. And anyone can put a signed original on other files.
-        is_as_git_writes = last_key == b"gpgsig" and write_commit(git.headers, git.message) == raw
-        if not is_as_git_writes or self._git_id(oid) != object_hash("commit", len(raw), [raw]):
-            return b"", b""
-        return write_commit(headers, git.message), signature
+        Raises InvalidConfig if it has an ssh signature, but the allowed signers can't be read.
+        """
+        commit = self._replica.store.commit(oid)
+        signed = signature_of(commit)
+        if signed is None:
+            return Verdict(Status.UNSIGNED)
+        if not signed.signature.startswith(BEGIN):
+            return Verdict(Status.UNCHECKED)
+        signers = self._signers
+        # A user of git signs only git's hashes, and anyone can attach that to other files.
+        if signed.sha is not None and signed.sha != self._git_id(oid):
+            return Verdict(Status.BAD)
+        return signers.check(signed.content, signed.signature, seconds=commit.committed.seconds)
+
+    @cached_property
+    def _signers(self) -> AllowedSigners:
+        return AllowedSigners(self._replica.config, self._replica.root or self._replica.directory)

@@ -1,17 +1,16 @@
-"""Make and check ssh signatures with `ssh-keygen -Y`, under git's settings.
+"""Make and check ssh signatures with `ssh-keygen -Y`, under git's settings and by its rules.
 
-Idea.        ssh-keygen does all the cryptography, so agents and hardware keys work.
-Invariant.   We write only the *normal form* of a signature. ssh-keygen accepts many spellings, and
-             each gives the commit another id, so a sync that verifies could take only that one.
-Source.      PROTOCOL.sshsig and PROTOCOL.u2f of OpenSSH; BIP 62 for the lower of the two `s`.
-Not handled. Certificates, and ECDSA on other curves than P-256.
+ssh-keygen does all the cryptography, so every key that works with git works here, also in an agent.
 """
 
 from __future__ import annotations
 
 import os
+import re
 import subprocess
-from base64 import b64decode, b64encode
+from dataclasses import dataclass
+from datetime import UTC, datetime
+from enum import Enum
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -19,109 +18,128 @@ from pyvcs.errors import CannotSign, InvalidConfig
 from pyvcs.state.config import SIGNERS_KEY, SIGNING_KEY, Config
 from pyvcs.state.programs import command_line
 
-BEGIN, _END = b"-----BEGIN SSH SIGNATURE-----", b"-----END SSH SIGNATURE-----"
-_START = b"SSHSIG\0\0\0\1"
-_NAMESPACE = "git"
-"""We sign what git would: see `signed_bytes` in vcs/git/git_commits.py."""
-_MAX_EMAIL = 254
-_ED25519_ORDER = 2**252 + 27742317777372353535851937790883648493
-_P256_ORDER = 0xFFFFFFFF00000000FFFFFFFFFFFFFFFFBCE6FAADA7179E84F3B9CAC2FC632551
+BEGIN = b"-----BEGIN SSH SIGNATURE-----"
+
+_PUBLIC_KEY_TYPES = ("ssh-", "ecdsa-", "sk-")
+_OPENPGP_ID = re.compile(r"(0x)?[0-9a-fA-F]{8,}!?|[^/]*@[^/]*")
+_SET_KEY = f"name your ssh key, as in `pyvcs config {SIGNING_KEY} ~/.ssh/id_ed25519.pub`"
+_MIN_SECONDS, _MAX_SECONDS = 2 * 86_400, 253_402_000_000
+"""The years 1970 to 9999 in every time zone. ssh-keygen reads no other dates."""
+
+
+class Status(Enum):
+    """Whether a signature is good. The values are those of git's `%G?`."""
+
+    GOOD = "G"
+    BAD = "B"
+    UNKNOWN_KEY = "U"
+    UNCHECKED = "E"
+    UNSIGNED = "N"
+
+
+@dataclass(frozen=True, slots=True)
+class Verdict:
+    """The result of a check. If it is good, `signer` is the key's name in the allowed signers."""
+
+    status: Status
+    signer: str = ""
 
 
 def sign(config: Config, content: bytes) -> bytes:
-    """Return the signature of `content` with user.signingKey. Raises CannotSign."""
-    key = str(config.get(SIGNING_KEY) or "").removeprefix("key::")
-    with TemporaryDirectory() as folder:
-        path = Path(folder, "commit")
+    """Return the signature of `content` with user.signingKey, without a final line break.
+
+    This may ask for the key's passphrase. Raises CannotSign.
+    """
+    setting = str(config.get(SIGNING_KEY) or "")
+    with TemporaryDirectory(prefix="pyvcs-") as folder:
+        path = Path(folder, "commit")  # With content on stdin, it wouldn't ask for a passphrase.
         path.write_bytes(content)
-        if key.startswith(("ssh-", "ecdsa-", "sk-")):  # The agent has the private key.
-            Path(folder, "key").write_text(key)
-            key = os.path.join(folder, "key")
-        elif not os.path.isabs(key := os.path.expanduser(key)):
-            raise CannotSign(f"cannot sign: {SIGNING_KEY} is not the full path of an ssh key")
-        done = _ssh_keygen("sign", "-f", key, str(path))
+        try:
+            done = _ssh_keygen("sign", "-f", _key_file(setting, folder), str(path))
+        except FileNotFoundError:
+            raise CannotSign("cannot sign without ssh-keygen", hint="install OpenSSH") from None
         if done.returncode:
             said = done.stderr.decode(errors="replace").strip().rpartition("\n")[2]
-            raise CannotSign(f"cannot sign with {config.get(SIGNING_KEY)}: {said}")
-        try:
-            return _normal_form(Path(f"{path}.sig").read_bytes())[0]
-        except ValueError:
-            raise CannotSign("cannot sign: use a plain Ed25519, RSA or P-256 key") from None
+            said = said.rpartition("Enter passphrase: ")[2]
+            raise CannotSign(f"cannot sign with {setting}: {said}", hint=_agent_hint())
+        return b"\n".join(Path(f"{path}.sig").read_bytes().splitlines())
+
+
+def _key_file(setting: str, folder: str) -> str:
+    """Return the path of the key in user.signingKey. A public key is first written to `folder`."""
+    if not setting:
+        raise CannotSign(f"cannot sign, because {SIGNING_KEY} is not set", hint=_SET_KEY)
+    if setting.startswith(("key::", *_PUBLIC_KEY_TYPES)):  # The agent has the private key.
+        Path(folder, "key").write_bytes(setting.removeprefix("key::").encode())
+        return os.path.join(folder, "key")
+    path = os.path.expanduser(setting)
+    if os.path.isabs(path) and os.path.isfile(path):
+        return path
+    if os.path.isabs(path):
+        why = "there is no such file"
+    elif _OPENPGP_ID.fullmatch(setting):
+        why = "this looks like an OpenPGP key, but pyvcs signs only with ssh keys"
+    else:
+        why = f"{SIGNING_KEY} must be a full path"
+    raise CannotSign(f"cannot sign with {setting}: {why}", hint=_SET_KEY)
+
+
+def _agent_hint() -> str:
+    if os.environ.get("SSH_AUTH_SOCK"):
+        return "add the key to your ssh agent with `ssh-add`"
+    return (
+        "there is no ssh agent, because SSH_AUTH_SOCK is not set;"
+        f" set it, or name a private key without a passphrase in {SIGNING_KEY}"
+    )
 
 
 class AllowedSigners:
     """The file gpg.ssh.allowedSignersFile. Raises InvalidConfig if it can't be read.
 
-    A relative path starts at `top`.
+    A relative path starts at the folder `top`.
     """
 
     def __init__(self, config: Config, top: str | None) -> None:
         name = os.path.expanduser(str(config.get(SIGNERS_KEY) or ""))
-        self.path = os.path.join(top or os.devnull, name)
+        self._path = os.path.join(top or os.devnull, name)
         try:
-            self._words = Path(self.path).read_bytes().split()
+            Path(self._path).read_bytes()
         except OSError as error:
-            why = f"can't be read: {self.path}: {error.strerror}" if name else "is not set"
-            hint = "name a file with one line for each key: E-MAIL ssh-ed25519 AAAA..."
+            why = f"can't be read: {self._path}: {error.strerror}" if name else "is not set"
+            hint = "set it to a file with one line for each key: E-MAIL ssh-ed25519 AAAA..."
             raise InvalidConfig(f"{SIGNERS_KEY} {why}", hint=hint) from None
 
-    def lists_key_of(self, signature: bytes) -> bool:
-        """Return whether the key is in the file. Raises ValueError if we can't read it."""
-        return b64encode(_normal_form(signature)[1]) in self._words
+    def check(self, content: bytes, signature: bytes, *, seconds: int) -> Verdict:
+        """Check a signature of `content` that claims to be from this Unix time.
 
-    def verify(self, content: bytes, signature: bytes, email: str) -> bool:
-        """Return whether a key that `email` may use today has signed `content`."""
-        if len(email) > _MAX_EMAIL:  # A command line that is too long would be an error.
-            return False
-        with TemporaryDirectory() as folder:
+        Raises InvalidConfig if ssh-keygen is not installed.
+        """
+        moment = datetime.fromtimestamp(min(max(seconds, _MIN_SECONDS), _MAX_SECONDS), UTC)
+        with TemporaryDirectory(prefix="pyvcs-") as folder:
             path = Path(folder, "signature")
-            path.write_bytes(signature)
-            options = "-f", self.path, "-I", email, "-s", str(path)
-            return _ssh_keygen("verify", *options, content=content).returncode == 0
+            path.write_bytes(signature + b"\n")
+            options = ["-s", str(path), f"-Overify-time={moment.astimezone():%Y%m%d%H%M%S}"]
+            try:
+                return self._verdict(content, options)
+            except FileNotFoundError:
+                message = "cannot check signatures without ssh-keygen"
+                raise InvalidConfig(message, hint="install OpenSSH") from None
+
+    def _verdict(self, content: bytes, options: list[str]) -> Verdict:
+        found = _ssh_keygen("find-principals", "-f", self._path, *options)
+        signers = os.fsdecode(found.stdout).splitlines()
+        for signer in signers:
+            done = _ssh_keygen("verify", "-f", self._path, "-I", signer, *options, content=content)
+            if done.returncode == 0:
+                return Verdict(Status.GOOD, signer)
+        if signers or _ssh_keygen("check-novalidate", *options, content=content).returncode:
+            return Verdict(Status.BAD)
+        return Verdict(Status.UNKNOWN_KEY)
 
 
 def _ssh_keygen(*words: str, content: bytes | None = None) -> subprocess.CompletedProcess[bytes]:
-    try:
-        command = command_line(["ssh-keygen", "-n", _NAMESPACE, "-Y", *words])
-        return subprocess.run(command, input=content, capture_output=True, check=False)
-    except FileNotFoundError:
-        raise InvalidConfig("signatures need ssh-keygen", hint="install OpenSSH") from None
-
-
-def _normal_form(armored: bytes) -> tuple[bytes, bytes]:
-    """Return the normal form of a signature, and its key. Raises ValueError."""
-    blob = b64decode(armored.strip().removeprefix(BEGIN).removesuffix(_END))
-    key, _namespace, _reserved, _hash, inner, _ = _split(blob.removeprefix(_START), 5)
-    kind, value, flags_and_counter = _split(inner, 2)
-    if kind in (b"ssh-ed25519", b"sk-ssh-ed25519@openssh.com"):
-        s = int.from_bytes(value[32:], "little") % _ED25519_ORDER
-        value = value[:32] + s.to_bytes(32, "little")
-    elif kind in (b"ecdsa-sha2-nistp256", b"sk-ecdsa-sha2-nistp256@openssh.com"):
-        r, s = (int.from_bytes(number) % _P256_ORDER for number in _split(value, 2)[:2])
-        value = _join(*(n.to_bytes(n.bit_length() // 8 + 1) for n in (r, min(s, _P256_ORDER - s))))
-    elif kind == b"rsa-sha2-512":
-        value = value.lstrip(b"\0").rjust(len(_split(key, 3)[2].lstrip(b"\0")), b"\0")
-    else:
-        raise ValueError("an unknown kind of signature")
-    if b"-cert-" in _split(key, 1)[0]:
-        raise ValueError("a certificate")
-    inner = _join(kind, value) + flags_and_counter
-    text = b64encode(_START + _join(key, _NAMESPACE.encode(), b"", b"sha512", inner))
-    lines = (text[start : start + 70] for start in range(0, len(text), 70))
-    return b"\n".join([BEGIN, *lines, _END]), key
-
-
-def _split(blob: bytes, count: int) -> list[bytes]:
-    """Return `count` strings that each follow their length, and then the rest."""
-    strings = []
-    for _ in range(count):
-        end = 4 + int.from_bytes(blob[:4])
-        if end > len(blob):
-            raise ValueError("cut off")
-        strings.append(blob[4:end])
-        blob = blob[end:]
-    return [*strings, blob]
-
-
-def _join(*strings: bytes) -> bytes:
-    return b"".join(len(each).to_bytes(4) + each for each in strings)
+    """Run `ssh-keygen -Y` in git's namespace. Raises FileNotFoundError if it is not installed."""
+    if content is None and not os.isatty(0):
+        content = b""  # It must not read a passphrase from a pipe that is meant for us.
+    command = command_line(["ssh-keygen", "-n", "git", "-Y", *words])
+    return subprocess.run(command, input=content, capture_output=True, check=False)
