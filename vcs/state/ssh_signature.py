@@ -60,7 +60,8 @@ def sign(config: Config, content: bytes) -> bytes:
             raise CannotSign("cannot sign without ssh-keygen", hint="install OpenSSH") from None
         if done.returncode:
             said = done.stderr.decode(errors="replace").strip().rpartition("\n")[2]
-            said = said.rpartition("Enter passphrase: ")[2]
+            # A watcher reports each new text, so leave out the random name of the folder.
+            said = said.removeprefix("Enter passphrase: ").replace(folder + os.sep, "")
             raise CannotSign(f"cannot sign with {setting}: {said}", hint=_agent_hint())
         return b"\n".join(Path(f"{path}.sig").read_bytes().splitlines())
 

@@ -18,7 +18,6 @@ from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import Changes, File, apply_changes, entry_at, file_at
 from pyvcs.operations.common.git_attributes import ATTRIBUTES, warn_of_new_rules
 from pyvcs.path_text import in_quotes
-from pyvcs.refs.ref import STASH_FIELD
 from pyvcs.replica import Replica
 from pyvcs.state.config import SIGN_KEY, is_on
 from pyvcs.state.machine import machine_name
@@ -35,7 +34,8 @@ class CommitInfo:
     The changed files are applied to the tree of the commit `onto`, or to an empty tree if it is
     None. `time` is the author date, by default now. `committer` defaults to the author. `extra` are
     additional header fields. A server that commits for a client sets `request_ms` to the time of
-    the request. `may_change_nothing` allows an empty commit.
+    the request. `may_change_nothing` allows an empty commit. One that `is_stash` holds uncommitted
+    edits; as in git, it is never signed.
     """
 
     parents: tuple[Oid, ...]
@@ -47,6 +47,7 @@ class CommitInfo:
     extra: tuple[tuple[str, bytes], ...] = ()
     request_ms: int | None = None
     may_change_nothing: bool = False
+    is_stash: bool = False
 
 
 def new_commit(
@@ -62,7 +63,7 @@ def new_commit(
     if the store lacks it.
     """
     commit = finish(_unsigned_commit(replica, info, tree))
-    if STASH_FIELD in dict(commit.extra) or not is_on(replica.config, SIGN_KEY):
+    if info.is_stash or not is_on(replica.config, SIGN_KEY):
         return commit
     from pyvcs.operations.common import signing  # Most commits aren't signed.
 
@@ -145,12 +146,14 @@ def put_commit(
     tree = None if before is None else before.tree
     files = put_files(replica, writer, tree, contents, worktree)
 
+    amends = before is not None and info.onto not in info.parents
+    is_signed_again = amends and is_on(replica.config, SIGN_KEY)
+
     def finish(commit: Commit) -> Commit:
-        amends = before is not None and info.onto not in info.parents
-        may_be_empty = info.may_change_nothing or (amends and is_on(replica.config, SIGN_KEY))
-        if _records_nothing(before, commit, files, amends=amends) and not may_be_empty:
+        is_empty = _records_nothing(before, commit, files, amends=amends)
+        if is_empty and not (info.may_change_nothing or is_signed_again):
             raise nothing_to_commit()
-        if before and len(before.parents) > 1 and {*before.parents} == {*commit.parents}:
+        if amends and before is not None and len(before.parents) > 1:
             return _in_place_of_merge(replica, commit, before, files)
         return commit
 

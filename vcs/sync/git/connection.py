@@ -52,6 +52,9 @@ from pyvcs.transaction import transaction
 _Updates = Mapping[str, Oid | None]
 """The new target of each branch and `tag:NAME` of a host. None deletes it."""
 
+_ABOUT_SIGNATURES = re.compile(r"(?<![\w/-])(unverified|(un)?signed|signatures?)(?![\w/-])")
+"""Words with which hosts refuse unsigned commits, but not in a name like `fix/signed-urls`."""
+
 
 @contextmanager
 def open_connection(
@@ -245,10 +248,11 @@ class GitConnection(Connection):
         hint = ""
         if self.has_lost_race:
             hint = "another push was faster, so pull first"
-        elif re.search(r"\b(unverified|(un)?signed|signatures?)\b", " ".join(said)):
+        elif _ABOUT_SIGNATURES.search(" ".join(said)):
             hint = (
-                "set commit.gpgSign and user.signingKey with `pyvcs config`, and sign again:"
-                " `pyvcs commit --amend --no-edit`; older ones at `edit` in `pyvcs rebase -i`"
+                "set commit.gpgSign and user.signingKey with `pyvcs config`, and sign the last"
+                " commit with `pyvcs commit --amend --no-edit`; for several, do that after `edit`"
+                " of the oldest in `pyvcs rebase -i`"
             )
         elif any(updates[name] for name in self._shared.intersection(names)):
             push = f"pyvcs push -u {quote(remote)} NAME"

@@ -10,9 +10,7 @@ Termination. We do so only if the remote lacks a commit of ours that is not a me
 
 from __future__ import annotations
 
-from contextlib import suppress
-
-from pyvcs.errors import IdentityUnknown
+from pyvcs.errors import CannotSign, IdentityUnknown
 from pyvcs.merge.canonical import flatten
 from pyvcs.merge.engine import is_reproducible
 from pyvcs.objects.oid import Oid
@@ -26,15 +24,21 @@ def with_own_merges(replica: Replica, *, ours: Refs, theirs: Refs, merged: Refs)
 
     This applies to each branch on which the user's new commits were merged with the remote's.
     Returns the updated `merged` refs. Nothing is replaced during an unfinished merge, if sync.push
-    is false, or if the user's identity is unknown.
+    is false, if the user's identity is unknown, or if signing fails.
     """
     if ours.merging is not None or not replica.may_send:
         return merged
     for move in branch_updates(ours, merged):
         their_ref = theirs.branch(move.branch)
         if _adds_own_work(replica, move, their_ref) and _is_full_merge(replica, move, their_ref):
-            with suppress(IdentityUnknown):
+            try:
                 commit = _commit_merge(replica, move, their_ref)
+            except IdentityUnknown:
+                pass
+            except CannotSign as error:
+                reason = f"{error.message}; {error.hint}"
+                replica.warn(f"{move.branch} has an automatic merge instead of yours: {reason}")
+            else:
                 merged = with_heads(replica, merged, move.branch, [commit])
     return merged
 
