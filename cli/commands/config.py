@@ -15,13 +15,14 @@ from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
 from pyvcs.state.address_secrets import without_secret
 from pyvcs.state.config import (
+    FORMAT_KEY,
     KNOWN_KEYS,
-    RENAMED_KEYS,
     SECRETS,
     Config,
     Setting,
     is_address_key,
     load_config,
+    present_name,
 )
 
 _MAX_DIGITS = 18
@@ -95,7 +96,8 @@ def _get(config: Config, key: str, as_json: bool) -> int:
 
 def _is_known(key: str) -> bool:
     patterns = (known.replace("NAME", "*").replace("URL", "http*://*") for known in KNOWN_KEYS)
-    return key in RENAMED_KEYS or any(fnmatchcase(key, pattern) for pattern in patterns)
+    name = present_name(key)
+    return name == FORMAT_KEY or any(fnmatchcase(name, pattern) for pattern in patterns)
 
 
 def _note_unused(key: str) -> None:

@@ -15,7 +15,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from pyvcs.errors import CannotSign, InvalidConfig
-from pyvcs.state.config import SIGNERS_KEY, SIGNING_KEY, Config
+from pyvcs.state.config import SIGNERS_KEY, SIGNING_KEY, Config, check_gpg_settings
 from pyvcs.state.programs import command_line
 
 BEGIN = b"-----BEGIN SSH SIGNATURE-----"
@@ -50,6 +50,10 @@ def sign(config: Config, content: bytes) -> bytes:
 
     This may ask for the key's passphrase. Raises CannotSign.
     """
+    try:
+        check_gpg_settings(config)
+    except InvalidConfig as error:
+        raise CannotSign(f"cannot sign: {error.message}", hint=error.hint) from None
     setting = str(config.get(SIGNING_KEY) or "")
     with TemporaryDirectory(prefix="pyvcs-") as folder:
         path = Path(folder, "commit")  # With content on stdin, it wouldn't ask for a passphrase.
@@ -101,6 +105,7 @@ class AllowedSigners:
     """
 
     def __init__(self, config: Config, top: str | None) -> None:
+        check_gpg_settings(config)
         name = os.path.expanduser(str(config.get(SIGNERS_KEY) or ""))
         self._path = os.path.join(top or os.devnull, name)
         try:
