@@ -78,6 +78,7 @@ def show_command(
         for line in printer.commit_lines(oid, read_commit(replica, oid)):
             write_data(line)
         if not printer.is_short:
+            _print_signature(replica, oid)
             _print_conflicts(replica, oid)
             _print_assumptions(replica, oid)
         if no_patch:
@@ -96,6 +97,15 @@ def _print_tag(replica: Replica, name: str) -> None:
         write_data(f"Tagger: {tag.tagger}")
         write(f"Date:   {time_text(tag.tagged)}")
         write_data(f"\n{tag.message}")
+
+
+def _print_signature(replica: Replica, oid: Oid) -> None:
+    if not read_commit(replica, oid).may_be_signed:
+        return
+    from pyvcs.queries.signatures import signature_sentence  # Most commits aren't signed.
+
+    if sentence := signature_sentence(replica, oid):
+        write_data(f"\n{sentence}")
 
 
 def _print_conflicts(replica: Replica, oid: Oid) -> None:

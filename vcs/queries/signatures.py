@@ -4,11 +4,30 @@ from __future__ import annotations
 
 from functools import cached_property
 
+from pyvcs.errors import InvalidConfig
 from pyvcs.git.git_commits import signature_of
 from pyvcs.git.git_hashes import git_id_lookup
 from pyvcs.objects.oid import Oid
 from pyvcs.replica import Replica
 from pyvcs.state.ssh_signature import BEGIN, AllowedSigners, Status, Verdict
+
+_SENTENCES = {
+    Status.BAD: "Bad signature: it is not valid for this commit",
+    Status.UNKNOWN_KEY: "Signed with a key that is not among the allowed signers",
+    Status.UNCHECKED: "Signed, but not checked: pyvcs checks only ssh signatures",
+    Status.UNSIGNED: "",
+}
+
+
+def signature_sentence(replica: Replica, oid: Oid) -> str:
+    """Return a line that says whether a commit is signed, and by whom; "" if it isn't signed."""
+    try:
+        verdict = Signatures(replica).check(oid)
+    except InvalidConfig as error:
+        return f"Signed, but not checked: {error.message}"
+    if verdict.status is Status.GOOD:
+        return f"Signed by {verdict.signer}"
+    return _SENTENCES[verdict.status]
 
 
 class Signatures:

@@ -111,8 +111,10 @@ class AllowedSigners:
         try:
             Path(self._path).read_bytes()
         except OSError as error:
-            why = f"can't be read: {self._path}: {error.strerror}" if name else "is not set"
-            hint = "set it to a file with one line for each key: E-MAIL ssh-ed25519 AAAA..."
+            # Visitors of a server's pages see the message, so only the hint has the path.
+            why = f"can't be read: {error.strerror}" if name else "is not set"
+            file = self._path if name else "the file that you name there"
+            hint = f"{file} needs one line for each key: E-MAIL ssh-ed25519 AAAA..."
             raise InvalidConfig(f"{SIGNERS_KEY} {why}", hint=hint) from None
 
     def check(self, content: bytes, signature: bytes, *, seconds: int) -> Verdict:

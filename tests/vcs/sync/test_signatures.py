@@ -87,7 +87,29 @@ def test_only_a_signed_commit_needs_the_list_of_signers(team: Team) -> None:
     assert statuses(team.ada, "-1") == "N"
     done = team.ada.run("log", "--format=%G?", check=False)
     assert done.code != 0
-    assert f"gpg.ssh.allowedSignersFile can't be read: {team.signers}" in done.err
+    assert "gpg.ssh.allowedSignersFile can't be read" in done.err
+    assert str(team.signers) in done.err
+
+
+@pytest.mark.slow
+def test_show_says_in_one_line_who_has_signed(team: Team) -> None:
+    ada = team.ada
+
+    def line(revision: object = "HEAD") -> str:
+        return run(ada, f"show -s {revision}").splitlines()[-1]
+
+    team.gil_sends("gil")
+    run(ada, "sync")
+    assert line() == line("HEAD~1") == "Signed by ada@example.org"
+    first = commit_of(ada, "HEAD~1")
+    assert line(planted(ada, replace(first, signature=b""))) == "    first"
+    assert line(planted(ada, replace(first, message="other\n"))).startswith("Bad signature")
+    pgp = replace(first, signature=b"-----BEGIN PGP SIGNATURE-----")
+    assert line(planted(ada, pgp)) == "Signed, but not checked: pyvcs checks only ssh signatures"
+    team.signers.write_text("")
+    assert line() == "Signed with a key that is not among the allowed signers"
+    run(ada, "config --global --unset gpg.ssh.allowedSignersFile")
+    assert line() == "Signed, but not checked: gpg.ssh.allowedSignersFile is not set"
 
 
 @pytest.mark.slow
@@ -138,8 +160,8 @@ def test_an_amend_with_git_signs_no_files_that_git_did_not_show(team: Team) -> N
     signature = read_commit(team.git("cat-file commit HEAD")).first(b"gpgsig")
     assert signature is not None
     (team.top / "signature").write_bytes(signature + b"\n")
-    is_valid = ["ssh-keygen", "-Y", "check-novalidate", "-n", "git", "-s", team.top / "signature"]
-    subprocess.run(is_valid, input=signed_bytes(evil), check=True)
+    is_valid = ["ssh-keygen", "-Y", "check-novalidate", "-n", "git", "-s", "signature"]
+    subprocess.run(is_valid, input=signed_bytes(evil), cwd=team.top, check=True)
     assert statuses(ada, str(planted(ada, replace(evil, signature=signature)))) == "B"
 
 
