@@ -13,6 +13,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from tempfile import TemporaryDirectory
+from typing import Literal
 
 import httpx
 import pytest
@@ -49,7 +50,7 @@ def save_with_a_choice(repository: Repository) -> None:
     try:
         repository.save(edit, "save", onto=first, on_conflict="raise")
     except WouldConflict as error:
-        choices = dict.fromkeys((each.fingerprint for each in error.conflicts), "ours")
+        choices: dict[str, Literal["ours"]] = {each.fingerprint: "ours" for each in error.conflicts}
         saved = repository.save(edit, "save", onto=first, on_conflict="raise", choices=choices)
     merge = Replica.open(str(repository.root)).store.commit(Oid.from_hex(saved.merged.id))
     assert merge.resolved_paths == {b"menu.json"}
@@ -253,3 +254,19 @@ def test_a_host_that_requires_signatures_gets_them_after_the_hint(tmp_path: Path
     run(ada, "rebase -i origin/main", check=False)
     run(ada, "commit --amend --no-edit", "rebase --continue", "push")
     assert team.statuses_in_git() == "GGG"
+
+
+def test_a_server_that_signs_for_git_leaves_no_unsigned_merge_in_the_history(
+    tmp_path: Path,
+) -> None:
+    team = Team(tmp_path)
+    with team.ada.inside(), serving(replica := Replica.open(team.ada.folder)) as url:
+        headers = {"authorization": f"Bearer {new_token(replica)}"}
+        with httpx.Client(headers=headers, timeout=PATIENCE_SECONDS) as client:
+            rev = client.get(f"{url}api/status").json()["rev"]
+            for name in ("one", "two", "three"):  # None of these edits knows of the others.
+                body = {"id": name, "rev": rev, "value": "new\n"}
+                client.put(f"{url}api/documents/{name}.txt", json=body).raise_for_status()
+    run(team.ada, "sync")
+    assert set(team.statuses_in_git()) == {"G"}
+    assert team.git("ls-tree main", folder="hub").count(b".txt") == 3
