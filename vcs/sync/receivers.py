@@ -5,6 +5,7 @@ Idea.        A second remote may be your backup, or a public template that you o
 Invariant.   While you push a shared branch elsewhere, origin gets nothing unless you ask for it.
              Syncs don't go to that branch's upstream instead, because after `remote rename origin
              upstream`, that is the public repository.
+             Watchers skip a remote whose address was removed as a peer, whatever its settings say.
 """
 
 from __future__ import annotations
@@ -54,7 +55,15 @@ def unwatched_warnings(replica: Replica) -> list[str]:
     """Return a warning for each remote that watchers skip, unless you have excluded it yourself."""
     warnings = []
     for remote in remotes(replica):
-        if not _is_watched(replica, remote) and replica.config.get(_key(remote)) is not False:
+        if _is_watched(replica, remote) or replica.config.get(_key(remote)) is False:
+            continue
+        if _is_removed_peer(replica, remote):
+            warnings.append(
+                f"the watcher skips {remote.name}, because it was removed as a peer; `pyvcs peers"
+                f" add {quote(remote.address)}` brings it back, and `pyvcs remote remove"
+                f" {quote(remote.name or '')}` ends this warning"
+            )
+        else:
             reason = _reason_to_skip(replica, remote) or "its setting is neither true nor false"
             warnings.append(
                 f"the watcher skips {remote.name}, because {reason}; `pyvcs config"
@@ -78,10 +87,18 @@ def _key(remote: Remote) -> str:
 
 
 def _is_watched(replica: Replica, remote: Remote) -> bool:
+    if _is_removed_peer(replica, remote):
+        return False
     setting = replica.config.get(_key(remote))
     if setting is None:
         return _reason_to_skip(replica, remote) is None
     return setting is True
+
+
+def _is_removed_peer(replica: Replica, remote: Remote) -> bool:
+    from pyvcs.sync.peer.peers import PeerStore  # Most commands needn't load it.
+
+    return PeerStore(replica.backend).is_removed(remote.address)
 
 
 def _reason_to_skip(replica: Replica, remote: Remote, branches: Collection[str] = ()) -> str | None:

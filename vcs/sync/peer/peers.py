@@ -98,6 +98,12 @@ class PeerStore:
         """Return the addresses of the peers that were removed."""
         return {address for address, peer in self.read().entries.items() if peer.is_removed}
 
+    def is_removed(self, address: str) -> bool:
+        """Return whether a peer was removed, and not added again. A trailing slash is ignored."""
+        entries = self.read().entries.values()
+        same = [peer for peer in entries if peer.address.rstrip("/") == address.rstrip("/")]
+        return bool(same) and all(peer.is_removed for peer in same)
+
     def update(self, change: Callable[[Peers], Peers]) -> Peers:
         """Change the list of peers with `change`, and return the new list.
 
