@@ -88,7 +88,7 @@ def add_command(
 @click.argument("name")
 @click.pass_obj
 def revoke_command(session: Session, name: str) -> None:
-    """Revoke a token: new requests with it are refused."""
+    """Revoke a token, even for pages that are open."""
     revoke_token(session.replica, name)
 
 

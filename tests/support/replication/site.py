@@ -78,8 +78,10 @@ class Site:
         return {path.relative_to(folder).as_posix(): path.read_bytes() for path in paths}
 
     @contextmanager
-    def serving(self, **limits: Any) -> Iterator[None]:
-        server = HttpServer(self.root, "127.0.0.1:0", limits=Limits(**limits), all_below=True)
+    def serving(self, only: str = "", **limits: Any) -> Iterator[None]:
+        """Serve all repositories, or `only` one of them, at the root of the server."""
+        path = self.address(only) if only else self.root
+        server = HttpServer(path, "127.0.0.1:0", limits=Limits(**limits), all_below=not only)
         self.url = server.url
         thread = threading.Thread(target=server.run)
         thread.start()

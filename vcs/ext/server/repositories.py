@@ -16,14 +16,13 @@ from functools import partial
 
 from starlette.concurrency import run_in_threadpool
 from starlette.exceptions import HTTPException
-from starlette.middleware.exceptions import ExceptionMiddleware
 from starlette.requests import Request
 from starlette.responses import RedirectResponse
 from starlette.routing import Match, Route, Router
-from starlette.types import ASGIApp, Message, Receive, Scope, Send
+from starlette.types import Receive, Scope, Send
 
-from pyvcs.ext.server.access import RETRY_LATER, AdmittedClient
-from pyvcs.ext.server.api import ERROR_HANDLERS, Api
+from pyvcs.ext.server.access import RETRY_LATER
+from pyvcs.ext.server.api import Api
 from pyvcs.ext.server.app import app_with, health
 from pyvcs.ext.server.limits import Limits, RateLimit
 from pyvcs.ext.server.named_access import NamedAccess
@@ -77,14 +76,14 @@ class Repositories:
     ) -> None:
         request = Request(scope)
         access = self._access_to(name)
-        client = await access.admit(request)
+        await access.admit(request)
         repository = self._open.pop(name, None)
         if repository is None:
             repository = _OpenRepository(access, self._limits, self._sync_slots)
         self._open[name] = repository
         try:
             with repository.counting(request):
-                await _respond_if_confirmed(client, repository.app, scope, receive, send)
+                await repository.respond(scope, receive, send)
         finally:
             self._close_unused()
 
@@ -102,7 +101,7 @@ class Repositories:
 
 
 class _OpenRepository:
-    """The routes, threads and caches for one name. The first request to `app` creates them."""
+    """The routes, threads and caches for one name. The first request creates them."""
 
     def __init__(self, access: NamedAccess, limits: Limits, sync_slots: asyncio.Semaphore) -> None:
         self.access = access
@@ -113,11 +112,6 @@ class _OpenRepository:
         self._api: Api | None = None
         self._router = Router(redirect_slashes=False)
         self._opening = asyncio.Lock()
-
-    @property
-    def app(self) -> ASGIApp:
-        """The application. It turns errors into responses itself, as they may quote data."""
-        return ExceptionMiddleware(self._route, ERROR_HANDLERS)
 
     @contextmanager
     def counting(self, request: Request) -> Iterator[None]:
@@ -151,7 +145,8 @@ class _OpenRepository:
         if self._api is not None:
             self._api.close()
 
-    async def _route(self, scope: Scope, receive: Receive, send: Send) -> None:
+    async def respond(self, scope: Scope, receive: Receive, send: Send) -> None:
+        """Pass a request on to its route."""
         async with self._opening:  # Otherwise, each request would download the history.
             if self._api is None:
                 await run_in_threadpool(self._load)
@@ -168,29 +163,3 @@ class _OpenRepository:
 def _too_many(what: str) -> HTTPException:
     headers = {**RETRY_LATER, "connection": "close"}  # An idle connection would count, too.
     return HTTPException(429, f"this repository has too many {what}; try later", headers)
-
-
-class _UnconfirmedError(Exception):
-    """Carries a `refusal` past Starlette's handlers, for which the response has already begun."""
-
-    def __init__(self, refusal: HTTPException) -> None:
-        self.refusal = refusal
-
-
-async def _respond_if_confirmed(
-    client: AdmittedClient, app: ASGIApp, scope: Scope, receive: Receive, send: Send
-) -> None:
-    """Run `app`, but raise HTTPException in place of its response if the token is invalid now."""
-
-    async def confirm_and_send(message: Message) -> None:
-        if message["type"] == "http.response.start":
-            try:
-                await client.confirm_in_thread()
-            except HTTPException as refusal:
-                raise _UnconfirmedError(refusal) from None
-        await send(message)
-
-    try:
-        await app(scope, receive, confirm_and_send)
-    except _UnconfirmedError as error:
-        raise error.refusal from None
