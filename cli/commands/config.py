@@ -23,6 +23,7 @@ from pyvcs.state.config import (
     is_address_key,
     load_config,
     present_name,
+    url_in_header_key,
 )
 
 _MAX_DIGITS = 18
@@ -54,7 +55,7 @@ def config_command(
     """Read and change settings.
 
     With KEY, print that setting; with KEY and VALUE, set it; without arguments, list all
-    settings, except tokens and keys. Settings of the repository override your own (--global).
+    settings, except for their secrets. Settings of the repository override your own (--global).
     VALUE is text, a number, true or false. Exits with 1 if KEY is not set.
 
     \b
@@ -95,9 +96,11 @@ def _get(config: Config, key: str, as_json: bool) -> int:
 
 
 def _is_known(key: str) -> bool:
-    patterns = (known.replace("NAME", "*").replace("URL", "http*://*") for known in KNOWN_KEYS)
+    patterns = (known.replace("NAME", "*") for known in KNOWN_KEYS)
     name = present_name(key)
-    return name == FORMAT_KEY or any(fnmatchcase(name, pattern) for pattern in patterns)
+    if name == FORMAT_KEY or url_in_header_key(name):
+        return True
+    return any(fnmatchcase(name, pattern) for pattern in patterns)
 
 
 def _note_unused(key: str) -> None:

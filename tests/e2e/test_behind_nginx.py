@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+import re
 import socket
 import subprocess
 from collections.abc import Iterator
@@ -18,6 +19,7 @@ from support.people import ADA
 from support.replication.dying_link import DyingLink
 from support.replication.ports import reserved_ports
 from support.replication.servers import Server
+from support.terminals.terminal import Terminal
 from support.waiting import PATIENCE_SECONDS, wait_until
 
 NGINX = "/usr/sbin/nginx"
@@ -27,7 +29,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.root, pytest.mark.needs(NGINX)]
 BYTES_EACH = 3_000_000
 MAX_ATTEMPTS = 8
 
-# Only the lines about its process and its files differ from the defaults.
+# Only the lines about its process and its files differ from the defaults, except below /guarded/.
 CONFIG = """\
 daemon off;
 master_process off;
@@ -41,6 +43,12 @@ http {{
     server {{
         listen 127.0.0.1:{port};
         location / {{ proxy_pass {server}; }}
+        location /guarded/ {{
+            auth_basic home;
+            auth_basic_user_file {folder}/passwords;
+            if ($http_x_gate != open) {{ return 403; }}
+            proxy_pass {server};
+        }}
     }}
 }}
 """
@@ -133,3 +141,28 @@ def test_live_events_arrive(store: Repository, url: str, token: str) -> None:
         assert store.lookup().id in next(events)
         store.save({"a.json": {"n": 2}}, "edit", author=ADA)
         assert store.lookup().id in next(events)
+
+
+def test_a_guard_lets_us_pass_with_its_header_and_password(
+    store: Repository, url: str, token: str, tmp_path: Path
+) -> None:
+    (tmp_path / "passwords").write_text("ann:{PLAIN}sesame\n")
+    ann = Terminal(tmp_path / "ann")
+    ann.environ |= {"PYVCS_HOST": url, "PYVCS_TOKEN": token}
+
+    def follow_hint(*replacements: tuple[str, str]) -> str:
+        said = ann.run("clone", f"{url}guarded/", ".", check=False).err
+        [command] = re.findall("`(pyvcs config .*)`", said)
+        for placeholder, value in replacements:
+            command = command.replace(placeholder, value)
+        subprocess.run(["sh", "-ec", command], env=ann.environ, check=True)
+        return said
+
+    both = ('"Authorization', '"X-Gate: open\nAuthorization')
+    follow_hint(("NAME: VALUE", "X-Gate: open"))
+    assert "asks for a password" in follow_hint(both, ("USER:PASSWORD", "ann:wrong"))
+    assert "refused your password" in follow_hint(both, ("USER:PASSWORD", "ann:sesame"))
+    ann.run("clone", f"{url}guarded/", ".")
+    (ann.folder / "photo").write_bytes(random.randbytes(3_000_000))  # It is uploaded in parts.
+    ann.run("watch", "--once", "--every", "0.1")
+    assert store.lookup().id == ann.run("rev-parse", "HEAD").out.strip()

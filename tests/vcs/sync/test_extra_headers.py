@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import subprocess
 from collections.abc import Iterator
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
@@ -9,6 +10,8 @@ from threading import Thread
 
 import pytest
 
+from pyvcs.replica import Replica
+from pyvcs.sync.peer.transports.extra_headers import extra_headers
 from support.terminals.terminal import Terminal
 
 
@@ -62,12 +65,41 @@ def test_no_other_server_gets_them(ann: Terminal, proxy: Proxy, scope: str) -> N
     assert "secret" not in proxy.seen
 
 
-def test_the_token_makes_room_for_a_password(ann: Terminal, proxy: Proxy) -> None:
-    ann.environ |= {"PYVCS_TOKEN": "ours", "PYVCS_HOST": proxy.url}
-    ann.run("config", "--global", f"http.{proxy.url}.extraHeader", "Authorization: Basic YTpi")
-    ann.run("clone", f"{proxy.url}/notes", check=False)
-    assert proxy.seen["authorization"] == "Basic YTpi"
-    assert proxy.seen["pyvcs-authorization"] == "Bearer ours"
+@pytest.mark.git
+@pytest.mark.parametrize(
+    "scope",
+    [
+        "https://eu.example.org",
+        "HTTPS://EU.Example.org:443/",
+        "https://*.example.org/team",
+        "https://eu.example.org/team/notes/",
+        "https://*.org",
+        "https://example.org",
+        "https://eu.example.org:8443",
+        "https://ann@eu.example.org",
+        "http://eu.example.org",
+    ],
+)
+def test_a_key_matches_the_same_urls_as_in_git(tmp_path: Path, scope: str) -> None:
+    config = Replica.init(tmp_path / "ann").config
+    config.set(f"HTTP.{scope}.extraheader", "X-Gate: sesame")
+    git = ["git", "config", "--file", str(tmp_path / "gitconfig")]
+    subprocess.run([*git, f"HTTP.{scope}.extraheader", "X-Gate: sesame"], check=True)
+    paths = ["", "/team", "/team/notes", "/team/notes-old", "/Team/notes", "/team/../other"]
+    urls = [f"https://eu.example.org{path}" for path in paths]
+    for url in [*urls, "https://eu.example.org.evil.example/team", "https://euxexample.org/team"]:
+        ask = [*git, "--get-urlmatch", "http.extraHeader", url]
+        in_git = subprocess.run(ask, capture_output=True, check=False).stdout
+        assert bool(extra_headers(config, url)) == bool(in_git), url
+
+
+def test_a_longer_path_overrides_a_header_or_drops_all(tmp_path: Path) -> None:
+    config = Replica.init(tmp_path).config
+    config.set("http.https://example.org.extraHeader", "Id: ann\nSecret: all")
+    config.set("http.https://example.org/a.extraHeader", "secret: a")
+    config.set("http.https://example.org/public.extraHeader", "")
+    assert extra_headers(config, "https://example.org/a/") == {"id": "ann", "secret": "a"}
+    assert extra_headers(config, "https://example.org/public/") == {}
 
 
 @pytest.mark.posix

@@ -43,9 +43,9 @@ class _Handler(BaseHTTPRequestHandler):
         self.rfile.read(int(self.headers.get("Content-Length", 0)))
         scheme, _, login = self.headers.get("Authorization", "").partition(" ")
         secret = base64.b64decode(login).decode() if scheme == "Basic" else login
-        self.server.has_token |= TOKEN in secret
+        self.server.has_token |= TOKEN in secret or TOKEN in str(self.headers)
         self.server.was_asked.set()
-        if login and self.server.moved_to:
+        if self.server.has_token and self.server.moved_to:
             self.send_response(307)
             self.send_header("Location", self.server.moved_to + self.path[1:])
         else:
@@ -118,6 +118,10 @@ def learned_peer(ann: Terminal, url: str) -> None:
     announce(ann, url)
 
 
+def proxy_header(ann: Terminal, url: str) -> None:
+    ann.run("config", "--global", f"http.{url}.extraHeader", f"X-Gate: {TOKEN}")
+
+
 def announce(ann: Terminal, url: str) -> None:
     """Let another replica put a URL into Ann's list of peers."""
     ann.run("init", "--bare", "../peer")
@@ -127,6 +131,7 @@ def announce(ann: Terminal, url: str) -> None:
 
 SOURCES = [
     *((source, "") for source in (environment, setting, global_setting, added_peer, learned_peer)),
+    (proxy_header, ""),
     *(
         pytest.param(source, "soup.git", marks=pytest.mark.git)
         for source in (environment, setting, global_setting)
@@ -197,7 +202,7 @@ def test_a_redirect_gets_no_token(
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("source", [environment, setting, global_setting])
+@pytest.mark.parametrize("source", [environment, setting, global_setting, proxy_header])
 def test_a_learned_peer_gets_no_token_of_a_remote(
     ann: Terminal, ours: Listener, stranger: Listener, source: Source
 ) -> None:
