@@ -1,0 +1,50 @@
+"""Runs in which everybody signs their commits, with the real ssh-keygen."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+from cryptography.hazmat.primitives.serialization import (
+    Encoding,
+    NoEncryption,
+    PrivateFormat,
+    PublicFormat,
+)
+
+from pyvcs.objects.oid import Oid
+from pyvcs.refs.ref import STASH_FIELD
+from simulation.leaks import is_notice
+from simulation.versions import ancestors
+from simulation.world import World
+
+
+def start_signing(world: World) -> None:
+    """Give everybody one fixed key. Ed25519 needs no random bytes, so a seed keeps its commits."""
+    key = Ed25519PrivateKey.from_private_bytes(bytes(32))
+    private, signers = Path("key").absolute(), Path("signers").absolute()
+    private.touch(0o600)
+    private.write_bytes(key.private_bytes(Encoding.PEM, PrivateFormat.OpenSSH, NoEncryption()))
+    public = key.public_key().public_bytes(Encoding.OpenSSH, PublicFormat.OpenSSH)
+    signers.write_bytes(b"* %s\n" % public)
+    world.shell.look(".", "config", "--global", "user.signingKey", str(private))
+    world.shell.look(".", "config", "--global", "gpg.ssh.allowedSignersFile", str(signers))
+    world.shell.look(".", "config", "--global", "commit.gpgSign", "true")
+    world.shell.script.append("# everybody signs their commits; see simulation/signing.py")
+    world.signs = True
+
+
+def check_signature(world: World, name: str, oid: Oid) -> None:
+    """Check that a person's commit has a good signature, and that no commit has a bad one."""
+    commits = world.versions.commits
+    commit = commits[oid]
+    may_be_unsigned = (
+        commit.is_automatic
+        or STASH_FIELD in dict(commit.extra)
+        # A filter drops the signatures of the commits that it rewrites.
+        or any(is_notice(commits[each]) for each in ancestors(world.versions, [oid]))
+    )
+    if commit.signature or not may_be_unsigned:
+        done = world.shell.look(name, "log", "-1", "--format=%G?", str(oid))
+        if done.out != "G\n":
+            world.fault("bad-signature", f"{oid.short()} {commit.subject}: {done.out}{done.err}")
