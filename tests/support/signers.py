@@ -54,6 +54,14 @@ def new_key(path: Path, kind: str = "ed25519", passphrase: str = "") -> str:
     return Path(f"{path}.pub").read_text().strip()
 
 
+def start_signing(who: Terminal) -> str:
+    """Let a person sign all commits with a new key, and return its public key."""
+    key = Path(f"{who.folder}.key")
+    who.run("config", "--global", "user.signingKey", str(key))
+    who.run("config", "--global", "commit.gpgSign", "true")
+    return new_key(key)
+
+
 class Team:
     """Ada signs with pyvcs, and has sent one commit to a git repository or a folder remote."""
 

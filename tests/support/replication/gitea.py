@@ -5,10 +5,11 @@ from __future__ import annotations
 import getpass
 import os
 import shutil
+import sqlite3
 import ssl
 import subprocess
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import closing, contextmanager, suppress
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -37,6 +38,7 @@ SSH_PORT = {ssh_port}
 SSH_SERVER_HOST_KEYS = {data}/host-key
 [database]
 DB_TYPE = sqlite3
+PATH = {data}/gitea.db
 SQLITE_JOURNAL_MODE = WAL
 SQLITE_TIMEOUT = 60000
 # Queues and indexes on the disk might not survive a kill.
@@ -107,6 +109,15 @@ class Gitea:
         """Send a request to the API, which must succeed."""
         response = self.api.post(path, json=fields)
         assert response.is_success, response.text
+
+    def add_signer(self, email: str, public_key: str) -> None:
+        """Give the user another address, and a key that may sign commits."""
+        self.post("user/emails", emails=[email])
+        self.post("user/keys", title=email, key=public_key)
+        # People prove on a web page that a key is theirs. The API has no call for that.
+        with closing(sqlite3.connect(self._data / "gitea.db", PATIENCE_SECONDS)) as database:
+            database.execute("UPDATE public_key SET verified = 1 WHERE name = ?", [email])
+            database.commit()
 
     def _answers(self) -> bool:
         assert self._process is not None

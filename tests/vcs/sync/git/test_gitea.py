@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 
 from support.replication.gitea import USER, Gitea, running_gitea
+from support.signers import new_key, oid_of, start_signing, statuses
 from support.terminals.terminal import Terminal
 from support.waiting import wait_until
 
@@ -175,6 +176,77 @@ def test_a_commit_that_a_protected_main_refuses_arrives_by_a_pull_request(team: 
     team.merge_pull_request("fix", "squash")
     ann.run("sync")
     assert ann.read("a") == "a"
+
+
+def test_a_branch_that_requires_signatures_takes_ours_and_those_of_git(team: Team) -> None:
+    ann, bob, signers = team.ann, team.bob, team.folder / "signers"
+    team.git("config gpg.format ssh")
+    team.git("config commit.gpgSign true")
+    team.git(f"config user.signingKey {team.folder}/gus.key")
+    team.git(f"config gpg.ssh.allowedSignersFile {signers}")
+    start = team.git("rev-parse main").strip()
+    protection = {"rule_name": "main", "enable_push": True, "require_signed_commits": True}
+    team.gitea.post(f"{team.api_path}/branch_protections", **protection)
+    add(ann, "a")
+    assert "commit.gpgSign" in ann.run("push", check=False).err
+    assert team.hosted_files() == set()
+
+    keys = {
+        "ada@example.org": start_signing(ann),
+        "bob@example.org": start_signing(bob),
+        "gus@example.org": new_key(team.folder / "gus.key"),
+    }
+    bob.environ["PYVCS_AUTHOR_EMAIL"] = "bob@example.org"
+    signers.write_text("".join(f"{email} {key}\n" for email, key in keys.items()))
+    for email, key in keys.items():
+        team.gitea.add_signer(email, key)
+
+    # An amend, a merge and a rebase, first with pyvcs.
+    ann.run("commit", "--amend", "--no-edit")
+    team.gus_adds("g")
+    ann.run("pull")
+    ann.run("push")
+    add(bob, "b")
+    bob.run("pull", "--rebase")
+    bob.run("push")
+
+    # The same with git, which rewrites a commit that pyvcs has signed.
+    bob.run("switch", "-c", "topic")
+    add(bob, "t")
+    bob.run("push", "origin", "topic")
+    bob.run("switch", "main")
+    team.gus_adds("h")
+    team.git("switch topic")
+    team.git("commit --amend -m reviewed")
+    team.git("rebase main")
+    team.git("switch main")
+    team.git("merge --no-ff --no-edit topic")
+    team.git("push")
+
+    # Nobody signs an automatic merge, so the host needs a signed one in its place.
+    for person, name in ((ann, "c"), (bob, "d")):
+        person.run("config", "sync.conflicts", "continue")
+        add(person, name)
+    ann.run("sync", "../bob")
+    add(ann, "e")
+    ann.run("sync")
+    bob.run("sync")
+
+    assert team.hosted_files() == set("abcdeght")
+    commits = team.git(f"rev-list {start}..main").split()
+    assert len(team.git("rev-list --merges main").split()) == 4
+    team.git(f"verify-commit {' '.join(commits)}")
+    for commit in commits:
+        shown = team.gitea.api.get(f"{team.api_path}/git/commits/{commit}").json()
+        assert shown["commit"]["verification"]["verified"]
+
+    carl = team.person("carl")
+    carl.run("clone", team.ssh, ".")
+    for person in (ann, bob, carl):
+        person.run("config", "gpg.ssh.allowedSignersFile", str(signers))
+        assert oid_of(person, "main") == oid_of(ann, "main")
+        assert person.run("rev-parse", "--git", "main").out == team.git("rev-parse main")
+        assert statuses(person, f"{start}..main") == "G" * len(commits)
 
 
 def test_a_wrong_token_is_refused_and_never_printed(team: Team) -> None:
