@@ -15,15 +15,13 @@ from tempfile import TemporaryDirectory
 from pyvcs.errors import FilterMismatch, InvalidObject, ObjectMissing, Refused, Usage
 from pyvcs.git.git_objects import Sha
 from pyvcs.git.run_git import GitRepository
-from pyvcs.objects.backends.folder import Folder
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.names import HEADS, TAGS
 from pyvcs.refs.ref import TAG_PREFIX, check_ref_name
 from pyvcs.replica import Replica
-from pyvcs.state.git_hosts import MIRROR_LOCK, delete_git_folder, host_key
+from pyvcs.state.git_hosts import delete_mirror, host_key, mirror_lock
 from pyvcs.state.location import MIRRORS
-from pyvcs.state.lock import lock
 from pyvcs.sync.git.export_git import exporting
 from pyvcs.sync.git.host import Host, url_for_git
 from pyvcs.sync.git.import_git import importing
@@ -41,12 +39,13 @@ def open_mirror(replica: Replica, address: str, token: str | None) -> Iterator[M
         with TemporaryDirectory(prefix="pyvcs-") as folder:
             yield Mirror(replica, _repository_at(Path(folder)), url, token)
         return
-    mirrors = os.path.join(replica.directory, MIRRORS)
-    with lock(Folder(replica.directory), command="sync with git", name=MIRROR_LOCK):
+    key = host_key(address)
+    mirror = os.path.join(replica.directory, MIRRORS, key)
+    with mirror_lock(replica.directory, key, "sync with git"):
         try:
-            yield Mirror(replica, _repository_at(Path(mirrors, host_key(address))), url, token)
+            yield Mirror(replica, _repository_at(Path(mirror)), url, token)
         except FilterMismatch:
-            delete_git_folder(mirrors)  # We have just fetched what the filter removed.
+            delete_mirror(mirror)  # We have just fetched what the filter removed.
             raise
 
 
