@@ -23,6 +23,7 @@ from tempfile import TemporaryDirectory
 from pyvcs.git.run_git import GitRepository, GitResult, without_progress
 from pyvcs.objects.progress import Progress
 from pyvcs.state.programs import command_line, shell_command, split_words
+from pyvcs.sync.remote_programs import start_program
 from pyvcs.sync.timeout import POLL_SECONDS, SilenceTimer
 
 _SSH_PROBES = 3
@@ -106,7 +107,7 @@ def run_until_silent(
         trace.touch()
         tracing = {"GIT_TRACE_PACKET": str(trace), "GIT_TRACE_PACKFILE": str(trace)}
         with given.open("rb") as source, output.open("wb") as out, errors.open("wb") as err:
-            process = subprocess.Popen(
+            process = start_program(
                 command_line(["git", *git.options, *arguments]),
                 cwd=git.folder,
                 env={**environment, **tracing},

@@ -1,0 +1,33 @@
+"""Start the programs that talk to a remote, ssh and git, and end those that are left at the exit.
+
+A sync ends its own program. But a watcher or a server exits without a sync that waits for a silent
+remote in another thread, and its ssh would then keep waiting, perhaps for ever.
+"""
+
+from __future__ import annotations
+
+import atexit
+from collections.abc import Sequence
+from subprocess import Popen
+from threading import RLock
+from typing import Any
+from weakref import WeakSet
+
+_started: WeakSet[Popen[bytes]] = WeakSet()
+_lock = RLock()
+
+
+def start_program(command: Sequence[str], **options: Any) -> Popen[bytes]:
+    """Start a program with the options of `subprocess.Popen`. Raises OSError if it can't run."""
+    with _lock:
+        process = Popen(command, **options)
+        _started.add(process)
+    return process
+
+
+@atexit.register
+def end_programs() -> None:
+    """End the programs that are still running. Call it only if this process is about to end."""
+    _lock.acquire()  # for good, or the thread of a sync would connect again
+    for process in _started:
+        process.terminate()  # Unlike `kill`, this lets git remove its locks.
