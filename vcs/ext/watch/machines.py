@@ -37,6 +37,10 @@ _START_SECONDS = 5.0
 """How long a machine may need from its decision to start a history to its first commit."""
 
 
+class OwnAddress(ConnectionLost):
+    """A call has reached this folder, or a copy of it that has no commit of its own yet."""
+
+
 def check_listed(replica: Replica, machines: Sequence[Ssh]) -> None:
     """Raise Refused if this folder is none of `machines`."""
     for each in machines:
@@ -112,7 +116,7 @@ def check_first_call(replica: Replica, peer: Remote, options: ConnectOptions) ->
         return
     answer = probe(replica, peer, options._replace(shares_peers=False))  # It refuses a stranger.
     if answer.is_ourselves:  # under a name that isn't that of our host
-        raise ConnectionLost(f"{peer} is this folder", hint="")
+        raise OwnAddress(f"{peer} is this folder", hint="")
     if not heads_of(answer.theirs):  # It may be a new project, at a mistyped address.
         raise NotARepository(f"{peer} is an empty repository")
 

@@ -44,7 +44,7 @@ class PeerRecord:
     lacked at the last sync, and `ahead` is how many of its commits we lacked. `error` is the
     message of the last attempt, or "" if it succeeded. `failures` counts consecutive failures.
     `is_named` is True if the user added the peer here, and False if we only learned of it from
-    others.
+    others. `is_own` is True if the address has turned out to be that of this repository.
     """
 
     seen_ms: int | None = None
@@ -54,6 +54,7 @@ class PeerRecord:
     error: str = ""
     failures: int = 0
     is_named: bool = False
+    is_own: bool = False
 
     def met(self, now_ms: int, *, behind: int, ahead: int) -> PeerRecord:
         """Return a copy of the record, updated for a successful sync at `now_ms`."""
@@ -155,7 +156,10 @@ def _peer(address: str, document: Mapping[str, Any]) -> Peer:
 
 
 def _records_to_json(records: Mapping[str, PeerRecord]) -> dict[str, Any]:
-    shapes = {address: record.as_json() for address, record in records.items()}
+    shapes = {
+        address: record.as_json() | ({"own": True} if record.is_own else {})
+        for address, record in records.items()
+    }
     return {"records": shapes}
 
 
@@ -169,6 +173,7 @@ def _records_from_json(document: dict[str, Any]) -> dict[str, PeerRecord]:
             error=str(record["error"]),
             failures=int(record["failures"]),
             is_named=record.get("named") is True,
+            is_own=record.get("own") is True,
         )
         for address, record in document["records"].items()
     }
