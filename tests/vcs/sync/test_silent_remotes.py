@@ -11,6 +11,7 @@ import math
 import os
 import shlex
 import shutil
+import signal
 import subprocess
 import sys
 import time
@@ -30,6 +31,7 @@ from support.replication.servers import serving
 from support.replication.sshd import Sshd, running_sshd
 from support.replication.stalling_link import StallingLink
 from support.terminals.terminal import Terminal
+from support.waiting import wait_until
 
 pytestmark = [pytest.mark.posix, pytest.mark.git, pytest.mark.needs("ssh", "ssh-keygen")]
 
@@ -136,6 +138,40 @@ def with_photo_to_download(scene: Scene) -> Terminal:
 @pytest.mark.parametrize("kind", ADDRESSES)
 def test_a_remote_accepts_and_never_responds(scene: Scene) -> None:
     assert_gives_up(scene.ann, scene.link, after_bytes=0)
+
+
+@pytest.mark.parametrize(
+    ("kind", "is_new"), [*((kind, False) for kind in WITH_TRANSFERS), ("ssh", True)]
+)
+def test_a_watcher_commits_and_syncs_with_others_meanwhile(scene: Scene, is_new: bool) -> None:
+    """The other remote is a git repository, because two of those have the most in common."""
+    ann, backup = scene.ann, scene.ann.folder.parent / "backup.git"
+    subprocess.run(["git", "init", "-q", "--bare", backup], check=True)
+    ann.run("sync", f"file://{backup}")
+    if is_new:  # Its first syncs take turns, so that it joins only one history.
+        origin = ann.run("config", "remote.origin.url").out.strip()
+        ann = ann.at(ann.folder.parent / "new")
+        ann.run("init")
+        ann.run("remote", "add", "origin", origin)
+    ann.run("remote", "add", "spare", f"file://{backup}")
+    ann.run("config", "remote.spare.watch", "true")
+    scene.link.bytes_left = 0
+    command = [sys.executable, "-m", "pyvcs", "watch", "--every", "0.1"]
+    command += ["--no-commit"] if is_new else []
+    with subprocess.Popen(
+        command, cwd=ann.folder, env=ann.environ, start_new_session=True
+    ) as watcher:
+        try:
+            wait_until(lambda: scene.link.has_stalled, "a call that hangs")
+            if is_new:
+                wait_until((ann.folder / "list").exists, "the other remote's file")
+            else:
+                ann.write("new", "tea\n")
+                show = ["git", "-C", str(backup), "cat-file", "-e", "main:new"]
+                wait_until(lambda: not subprocess.call(show, stderr=subprocess.DEVNULL), "the edit")
+            assert "waiting" not in ann.run("status").out  # So that call hasn't failed yet.
+        finally:
+            os.killpg(watcher.pid, signal.SIGKILL)
 
 
 @pytest.mark.parametrize("kind", WITH_TRANSFERS)

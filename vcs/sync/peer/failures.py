@@ -8,15 +8,21 @@ from pyvcs.paths import shell_word
 from pyvcs.state.remote import Remote
 from pyvcs.sync.transfer.merge_refs import unrelated
 
-_REFUSAL = re.compile(
-    r"exited with 127|Permission denied \(|Host key verification failed|authentication failures"
-)
-"""How a machine that is on fails: its shell finds no pyvcs, or ssh rejects one of the keys."""
+_REFUSED_LOGIN = re.compile(r"Permission denied \(|Too many authentication failures")
+"""What ssh says if the host accepts none of our keys."""
+
+_OTHER_REFUSAL = re.compile(r"Host key verification failed|exited with 127")
+"""What ssh says if it distrusts the host, and how a shell exits if it finds no pyvcs."""
+
+
+def is_refused_login(error: str) -> bool:
+    """Return whether a host has refused our keys. It may ban us if that happens often."""
+    return _REFUSED_LOGIN.search(error) is not None
 
 
 def is_refusal(error: str) -> bool:
     """Return whether a call has failed although the machine is on, so that waiting won't help."""
-    return _REFUSAL.search(error) is not None
+    return is_refused_login(error) or _OTHER_REFUSAL.search(error) is not None
 
 
 def joining_hint(machine: Remote, error: str) -> str:

@@ -3,15 +3,25 @@
 from __future__ import annotations
 
 import os
+import re
 import signal
 import subprocess
 import sys
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, closing, contextmanager, suppress
 from pathlib import Path
+from random import Random
 
 import pytest
 
+from pyvcs.ext.watch.gossip import Gossip, SyncAttempt
+from pyvcs.replica import Replica
+from pyvcs.state.remote import Remote
+from pyvcs.sync.peer.transports.pipe import KeptPipes
+from pyvcs.sync.report import SyncReport
+from pyvcs.sync.sync import sync
+from support.replication.ports import reserved_ports
+from support.replication.sshd import running_sshd
 from support.terminals.terminal import Terminal
 from support.waiting import wait_until
 
@@ -23,7 +33,7 @@ SSH = """\
 #!/bin/sh
 cd "$(dirname "$0")/$1" && test ! -e off || exit 255
 test -e locked && echo "$1: Permission denied (publickey)." >&2 && exit 255
-test -e frozen && touch called && exec cat 3>&1 > /dev/null
+test -e frozen && exec 3>> called && echo >&3 && exec sleep 600
 HOME=$PWD exec sh -c "$2"
 """
 
@@ -53,15 +63,16 @@ def notes(here: Terminal) -> set[str]:
 
 
 @contextmanager
-def watching(here: Terminal, *addresses: str) -> Iterator[None]:
+def watching(here: Terminal, *addresses: str) -> Iterator[subprocess.Popen[bytes]]:
     command = [sys.executable, "-m", "pyvcs", "watch", "--every", "0.1", *addresses]
     with subprocess.Popen(
         command, cwd=here.folder, env=here.environ, start_new_session=True
     ) as process:
         try:
-            yield
+            yield process
         finally:
-            os.killpg(process.pid, signal.SIGKILL)
+            with suppress(ProcessLookupError):
+                os.killpg(process.pid, signal.SIGKILL)
 
 
 def test_a_folder_that_is_not_listed_is_refused(tmp_path: Path) -> None:
@@ -74,6 +85,8 @@ def test_our_own_address_under_another_name_is_no_other_machine(tmp_path: Path) 
     laptop = machine(tmp_path, "laptop")
     (tmp_path / "alias").symlink_to("laptop")
     assert "no other machine answers" in once(laptop, "alias:notes", "nas:notes")
+    assert "alias:notes\tthis folder" in laptop.run("peers").out
+    assert "alias" not in laptop.run("status").out
 
 
 def test_an_old_copy_is_updated_and_a_retired_machine_stays_removed(tmp_path: Path) -> None:
@@ -96,6 +109,40 @@ def test_a_frozen_machine_delays_no_commit_and_no_other_machine(tmp_path: Path) 
         laptop.write("one.md", "1\n")
         desktop.write("two.md", "2\n")
         wait_until(lambda: {"one", "two"} <= notes(desktop) & notes(laptop), "both edits")
+
+
+@pytest.mark.parametrize("is_repeated", [False, True])
+def test_ctrl_c_leaves_no_ssh_behind(tmp_path: Path, is_repeated: bool) -> None:
+    laptop = machine(tmp_path, "laptop")
+    once(laptop, "laptop:notes", "nas:notes")
+    machine(tmp_path, "nas", "frozen")
+    os.mkfifo(tmp_path / "nas/called")  # Its ssh keeps this open for as long as it runs.
+    called = os.open(tmp_path / "nas/called", os.O_RDONLY | os.O_NONBLOCK)
+    with open(called, "rb", buffering=0) as pipe, watching(laptop) as watcher:
+        wait_until(lambda: bool(pipe.read(1)), "a call that hangs")
+        watcher.send_signal(signal.SIGINT)  # Unlike a terminal, this doesn't reach ssh.
+
+        def has_ended() -> bool:
+            if is_repeated:
+                watcher.send_signal(signal.SIGINT)
+            return watcher.poll() is not None
+
+        wait_until(has_ended, "the end of the watcher")
+        assert watcher.returncode == (-signal.SIGINT if is_repeated else 0)
+        wait_until(lambda: pipe.read(1) == b"", "the end of ssh")
+    laptop.run("fsck")
+
+
+def test_a_conflict_from_joining_names_both_machines(tmp_path: Path) -> None:
+    desktop, laptop = machine(tmp_path, "desktop"), machine(tmp_path, "laptop")
+    desktop.write(".bashrc", "set -o vi\nalias l=ls\n")
+    laptop.write(".bashrc", "set -o vi\n")
+    for each in (desktop, laptop):
+        each.environ = {key: text for key, text in each.environ.items() if "AUTHOR" not in key}
+        once(each, *LIST)
+    shown = laptop.run("conflicts", check=False).out
+    assert re.match(r"(\S+) on desktop and \1 on laptop both added \.bashrc", shown), shown
+    assert "deleted" not in shown
 
 
 def test_a_machine_that_is_called_is_not_alone(tmp_path: Path) -> None:
@@ -216,6 +263,44 @@ def test_a_refused_key_is_a_problem_if_it_has_worked_before(tmp_path: Path) -> N
     with watching(laptop):
         wait_until(lambda: "desktop: Permission denied" in laptop.run("status").out, "the problem")
         assert "waiting" in laptop.run("status").out
+
+
+@pytest.mark.needs("ssh", "ssh-keygen")
+@pytest.mark.parametrize("fault", ["refused key", "too many keys", "changed host key", "off"])
+def test_real_ssh_tells_a_broken_login_from_a_machine_that_is_off(
+    tmp_path: Path, fault: str
+) -> None:
+    here = Terminal.init(tmp_path / "here")
+    here.commit("first", {"a": "1\n"})
+    here.run("clone", ".", "../there")
+    with ExitStack() as stack:
+        [port] = stack.enter_context(reserved_ports(1))
+        sshd = stack.enter_context(running_sshd(tmp_path, port))
+        here.run("peers", "add", sshd.url(tmp_path / "there"))
+        ssh = sshd.command()
+
+        def attempt() -> SyncAttempt:  # as after a restart
+            def meet(replica: Replica, remote: Remote, _token: str | None) -> SyncReport:
+                replica.environ = {**os.environ, "PYVCS_SSH": ssh}
+                with closing(KeptPipes()) as pipes:
+                    return sync(replica, remote, pipes=pipes)
+
+            return Gossip(lambda: Replica.open(here.folder), Random(0), sync=meet).step()[0]
+
+        assert attempt().report
+        if fault == "off":
+            stack.close()
+        elif fault == "changed host key":
+            (tmp_path / "known").write_text(f"* {(tmp_path / 'user.pub').read_text()}")
+        else:
+            (tmp_path / "user.pub").write_text("")
+        for number in range(6 if fault == "too many keys" else 0):
+            key = tmp_path / f"key{number}"
+            subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key], check=True)
+            ssh += f" -i {key}"
+        failure = attempt()
+    assert failure.error
+    assert failure.is_absent == (fault == "off"), failure
 
 
 def test_an_old_copy_is_updated_if_the_others_have_pushed_first(tmp_path: Path) -> None:
