@@ -14,6 +14,7 @@ from contextlib import closing, suppress
 
 from pyvcs.errors import ConnectionLost, NotARepository, PyvcsError, Refused
 from pyvcs.objects.oid import Oid
+from pyvcs.operations.remotes.settings import find_remote
 from pyvcs.replica import Replica
 from pyvcs.state.remote import Remote, Ssh
 from pyvcs.state.remote_state import RemoteState
@@ -110,9 +111,14 @@ def add_machines(replica: Replica, machines: Sequence[Ssh], notes: list[str]) ->
             notes.append(f"Added the peer {each}")
 
 
+def was_reached(replica: Replica, address: str) -> bool:
+    """Return whether a sync that we have started with a peer has ever worked."""
+    return RemoteState.load(replica.backend, find_remote(replica, address).state_key) is not None
+
+
 def check_first_call(replica: Replica, peer: Remote, options: ConnectOptions) -> None:
     """Raise an error if a peer over ssh that we have never reached must not get our files."""
-    if RemoteState.load(replica.backend, peer.state_key) is not None:
+    if was_reached(replica, peer.address):
         return
     answer = probe(replica, peer, options._replace(shares_peers=False))  # It refuses a stranger.
     if answer.is_ourselves:  # under a name that isn't that of our host

@@ -63,10 +63,12 @@ def notes(here: Terminal) -> set[str]:
 
 
 @contextmanager
-def watching(here: Terminal, *addresses: str) -> Iterator[subprocess.Popen[bytes]]:
+def watching(
+    here: Terminal, *addresses: str, log: int | None = None
+) -> Iterator[subprocess.Popen[bytes]]:
     command = [sys.executable, "-m", "pyvcs", "watch", "--every", "0.1", *addresses]
     with subprocess.Popen(
-        command, cwd=here.folder, env=here.environ, start_new_session=True
+        command, cwd=here.folder, env=here.environ, stderr=log, start_new_session=True
     ) as process:
         try:
             yield process
@@ -131,6 +133,16 @@ def test_ctrl_c_leaves_no_ssh_behind(tmp_path: Path, is_repeated: bool) -> None:
         assert watcher.returncode == (-signal.SIGINT if is_repeated else 0)
         wait_until(lambda: pipe.read(1) == b"", "the end of ssh")
     laptop.run("fsck")
+
+
+def test_a_machine_that_is_only_called_does_not_warn_of_unsent_commits(tmp_path: Path) -> None:
+    desktop = machine(tmp_path, "desktop")
+    once(desktop, *LIST[:2])
+    once(machine(tmp_path, "laptop", "off"), *LIST[:2])
+    with watching(desktop, log=subprocess.PIPE) as watcher:
+        wait_until(lambda: "is running" in desktop.run("status").out, "the watcher")
+        watcher.send_signal(signal.SIGINT)
+        assert b"not sent" not in watcher.communicate()[1]
 
 
 def test_a_conflict_from_joining_names_both_machines(tmp_path: Path) -> None:
