@@ -52,9 +52,11 @@ class Site:
         assert self.choose(oid_of(self.ada)).code == 0
 
     def follow(self, script: str) -> Done:
-        """Run commands of the guide on the server. The hook only notes what it would load."""
+        """Run commands of the guide on the server. A reload only notes what it would load."""
         for shown, real in {
-            '/usr/sbin/nginx -qt && kill -HUP "$(cat /run/nginx.pid)"': "cat door >> ../loaded",
+            "/usr/sbin/nginx -qt": "test ! -e ../broken",
+            'kill -HUP "$(cat /run/nginx.pid)"': "cat door >> ../loaded",
+            "/run/nginx.commit": "../reloaded",
             "/etc/nginx": str(self.server.folder),
             "/etc/allowed_signers": f"{self.top}/allowed_signers",
             "/usr/local/bin": f"{self.top}/bin",
@@ -65,11 +67,12 @@ class Site:
         return self.server.type_line("sh ../script")
 
     def choose(self, commit: Oid) -> Done:
-        return self.follow(CHOOSE.replace("ID", str(commit)))
+        chosen = self.follow(CHOOSE.replace("ID", str(commit)))
+        return chosen if chosen.code else self.follow(SCRIPT)
 
     @property
     def files(self) -> dict[str, str]:
-        """The server's files, and all that its hook has loaded."""
+        """The server's files, and all that it has loaded."""
         names = [path.name for path in self.server.folder.iterdir() if path.is_file()]
         return {name: self.server.read(name) for name in (*names, "../loaded")}
 
@@ -247,6 +250,27 @@ def test_no_tag_or_branch_passes_for_a_commit_id(tmp_path: Path) -> None:
     site.ada.run("push")
     assert site.follow(SCRIPT).code == 0
     assert site.files == {"door": "locked\n", "../loaded": "shut\nlocked\n"}
+
+
+def test_a_failed_reload_fails_the_script_until_it_has_worked(folder_site: Site) -> None:
+    site = folder_site
+    (site.top / "broken").touch()
+    site.ada.commit("locked", {"door": "locked\n"})
+    site.ada.run("push")
+    assert [site.follow(SCRIPT).code for _ in range(2)] == [1, 1]
+    (site.top / "broken").unlink()
+    assert [site.follow(SCRIPT) for _ in range(2)] == [QUIET, QUIET]
+    assert site.server.read("../loaded") == "shut\nlocked\n"
+
+
+def test_a_sync_from_habit_deploys_no_forgery(folder_site: Site) -> None:
+    unsigned_commit(folder_site)
+    folder_site.refuses("has no good signature")
+    before = folder_site.files
+    for command in ("watch --once --pull", "sync --reset", "pull origin main", "sync"):
+        done = folder_site.server.run(*command.split(), check=False)
+        assert done.code != 0, command
+        assert folder_site.files == before, command
 
 
 def test_without_the_list_of_signers_nothing_is_deployed(folder_site: Site) -> None:
