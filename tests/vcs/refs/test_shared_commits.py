@@ -18,6 +18,8 @@ from pyvcs.operations.undo import undo
 from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
 from pyvcs.sync.sync import sync
+from pyvcs.sync.transfer.merge_refs import offered_refs
+from pyvcs.sync.transfer.send import begin_sending
 from support.memory_storage import MemoryStorage
 from support.people import commit, new_repository, root_of
 from support.replication.storage_remotes import sync_with
@@ -104,6 +106,16 @@ def test_a_fast_forward_stays_once_another_replica_may_have_it(pair: Pair, way: 
     else:
         merge(pair.ben, "topic")
         sync(pair.ann, pair.ben)
+    assert_kept(pair.ann)
+
+
+def test_a_slow_sync_does_not_forget_what_another_has_sent_meanwhile(pair: Pair) -> None:
+    first = commit(pair.ann, {"a": "2"})
+    with Replica.open(root_of(pair.ann)) as slow:
+        offered = offered_refs(slow)
+        commit(pair.ann, {"a": "3"})
+        sync(pair.ann, pair.ben)
+        begin_sending(slow, [first], offered)
     assert_kept(pair.ann)
 
 
