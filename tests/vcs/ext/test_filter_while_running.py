@@ -3,16 +3,21 @@
 from __future__ import annotations
 
 import subprocess
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 import httpx
 import pytest
 
 from pyvcs import PyvcsError, Repository
+from pyvcs.errors import ConnectionLost
+from pyvcs.replica import Replica
 from support.leaks import SECRET, Team, leaking_team, own_files_with, run_filter
 from support.people import ADA
 from support.processes import STOPPABLE_PYVCS, ask_to_stop
+from support.replication.exchanges import run_over
 from support.replication.servers import Server
+from support.replication.wires import Wire
 from support.waiting import wait_until
 
 
@@ -39,6 +44,24 @@ def test_an_open_repository_stops_returning_the_content(team: Team) -> None:
     app.save({"d.json": {"key": "new"}}, "later", author=ADA)
     assert own_files_with(team.hub) == []
     team.hub.run("fsck")
+
+
+@pytest.mark.slow
+def test_a_download_that_breaks_off_after_a_filter_is_not_kept(team: Team) -> None:
+    class BreakingWire(Wire):
+        def exchange(self, turn: Iterable[bytes]) -> Iterator[bytes]:
+            *beginning, _end = super().exchange(turn)
+            yield from beginning
+            run_filter(team.ben, "--text", texts=SECRET)
+
+    team.ann.commit("again", {"other": f"{SECRET} once more\n"})
+    with (
+        Replica.open(team.ann.folder) as ann,
+        Replica.open(team.ben.folder) as ben,
+        pytest.raises(ConnectionLost),
+    ):
+        run_over(ben, BreakingWire(ann), push=False)
+    assert own_files_with(team.ben) == []
 
 
 @pytest.mark.slow
