@@ -5,14 +5,15 @@ from __future__ import annotations
 import getpass
 import os
 import shutil
+import signal
 import subprocess
 import sys
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
-import pytest
+from support.waiting import wait_until
 
 SSHD = shutil.which("sshd", path=f"{os.environ.get('PATH', '')}{os.pathsep}/usr/sbin")
 
@@ -36,6 +37,7 @@ class Sshd:
 
     port: int
     folder: Path
+    pid: int
 
     def url(self, path: Path) -> str:
         return f"ssh://{getpass.getuser()}@127.0.0.1:{self.port}{path}"
@@ -46,12 +48,33 @@ class Sshd:
             f" -o UserKnownHostsFile={self.folder}/{known_hosts} -o StrictHostKeyChecking=yes"
         )
 
+    def kill_sessions(self) -> None:
+        """Kill all that runs for those who have logged in. It needs Linux."""
+        for pid in _descendants(self.pid):
+            with suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGKILL)
+
+
+def _descendants(pid: int) -> list[int]:
+    """Return the processes below one, each before its parent."""
+    try:
+        children = map(int, Path(f"/proc/{pid}/task/{pid}/children").read_text().split())
+    except OSError:  # It has just ended.
+        return []
+    return [each for child in children for each in (*_descendants(child), child)]
+
 
 @contextmanager
-def running_sshd(folder: Path, port: int) -> Iterator[Sshd]:
-    """Run a server that lets this user in. Its keys and settings are written to `folder`."""
+def running_sshd(folder: Path, port: int, home: Path | None = None) -> Iterator[Sshd]:
+    """Run a server that lets this user in. Its keys and settings are written to `folder`.
+
+    With `home`, pyvcs runs in that folder, and takes it for the user's home.
+    """
+    enter = f"export HOME={home}; cd\n" if home else ""
     (folder / "bin").mkdir()
-    (folder / "bin" / "pyvcs").write_text(f'#!/bin/sh\nexec {sys.executable} -m pyvcs "$@"\n')
+    (folder / "bin" / "pyvcs").write_text(
+        f'#!/bin/sh\n{enter}exec {sys.executable} -m pyvcs "$@"\n'
+    )
     (folder / "bin" / "pyvcs").chmod(0o755)
     for name in ("host", "user"):
         subprocess.run(
@@ -64,16 +87,12 @@ def running_sshd(folder: Path, port: int) -> Iterator[Sshd]:
     if os.getuid() == 0:
         Path("/run/sshd").mkdir(exist_ok=True)
     assert SSHD is not None, "sshd is not installed"
-    with subprocess.Popen(
-        [SSHD, "-D", "-e", "-f", folder / "config"], stderr=subprocess.PIPE, text=True
-    ) as server:
-        assert server.stderr is not None
-        for line in server.stderr:
-            if "listening" in line:
-                break
-        else:
-            pytest.fail("sshd did not start")
+    log = folder / "log"  # A pipe would be full after some hundred logins.
+    log.touch()
+    with subprocess.Popen([SSHD, "-D", "-E", log, "-f", folder / "config"]) as server:
         try:
-            yield Sshd(port, folder)
+            wait_until(lambda: "listening" in log.read_text() or bool(server.poll()), "sshd")
+            assert server.poll() is None, log.read_text()
+            yield Sshd(port, folder, server.pid)
         finally:
             server.terminate()
