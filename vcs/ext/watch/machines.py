@@ -38,7 +38,7 @@ _START_SECONDS = 5.0
 """How long a machine may need from its decision to start a history to its first commit."""
 
 
-class OwnAddress(ConnectionLost):
+class _OwnAddressError(ConnectionLost):
     """A call has reached this folder, or a copy of it that has no commit of its own yet."""
 
 
@@ -122,9 +122,14 @@ def check_first_call(replica: Replica, peer: Remote, options: ConnectOptions) ->
         return
     answer = probe(replica, peer, options._replace(shares_peers=False))  # It refuses a stranger.
     if answer.is_ourselves:  # under a name that isn't that of our host
-        raise OwnAddress(f"{peer} is this folder", hint="")
+        raise _OwnAddressError(f"{peer} is this folder", hint="")
     if not heads_of(answer.theirs):  # It may be a new project, at a mistyped address.
         raise NotARepository(f"{peer} is an empty repository")
+
+
+def is_own_address(error: Exception) -> bool:
+    """Return whether `check_first_call` has raised `error` because we have called ourselves."""
+    return isinstance(error, _OwnAddressError)
 
 
 def is_machine(replica: Replica, remote: Remote) -> bool:
