@@ -112,7 +112,7 @@ def add_machines(replica: Replica, machines: Sequence[Ssh], notes: list[str]) ->
 
 
 def was_reached(replica: Replica, address: str) -> bool:
-    """Return whether a sync that we have started with a peer has ever worked."""
+    """Return whether a sync that we have started with an address has ever worked."""
     return RemoteState.load(replica.backend, find_remote(replica, address).state_key) is not None
 
 

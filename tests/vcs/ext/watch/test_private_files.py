@@ -92,6 +92,30 @@ def test_an_open_remote_that_you_add_yourself_gets_the_note_once(
     assert (top / "hub").stat().st_mode & 0o777 == 0o700
 
 
+@pytest.mark.posix
+@pytest.mark.parametrize(
+    ("setup", "arguments"),
+    [
+        ("pyvcs remote add backup ../open && pyvcs config remote.backup.watch true", []),
+        ("pyvcs remote add backup ../open && pyvcs config remote.backup.watch true", ["backup"]),
+        ("pyvcs config remote.origin.url ../open", []),
+        ("pyvcs config remote.origin.url ../open", ["--no-commit"]),
+        ("true", ["--no-commit", "../open"]),
+    ],
+)
+def test_an_open_remote_that_comes_later_gets_the_note_once(
+    top: Path, setup: str, arguments: list[str]
+) -> None:
+    ann = Terminal(top / "notes")
+    ann.folder.chmod(0o700)
+    assert first_watch(ann, top / "closed") == (0o700, False)
+    ann.run("init", "--bare", "../open")
+    assert ann.type_line(setup).code == 0
+    watch = "watch", "--once", "--every=0.01", *arguments
+    assert len(re.findall("`chmod 700 .*open`", ann.run(*watch).err)) == 1
+    assert "chmod" not in ann.run(*watch).err
+
+
 @pytest.fixture
 def dotfiles(tmp_path: Path) -> Terminal:
     """A home folder as in the guide, whose list lets in a password that the watcher withholds."""
