@@ -26,7 +26,7 @@ from pyvcs.sync.peer.own_address import is_this_folder, is_this_host, is_this_pa
 from pyvcs.sync.peer.peers import PeerStore, add_peer
 from pyvcs.sync.peer.transports.pipe import KeptPipes
 from pyvcs.sync.protocol.peer_list import check_address
-from pyvcs.sync.transfer.merge_refs import heads_of
+from pyvcs.sync.transfer.merge_refs import heads_of, unrelated
 
 ALONE = "no other machine answers; `pyvcs peers` says why"
 SAME_COMMAND = "if the address is right, run the same `pyvcs watch` command there"
@@ -125,6 +125,8 @@ def check_first_call(replica: Replica, peer: Remote, options: ConnectOptions) ->
         raise _OwnAddressError(f"{peer} is this folder", hint="")
     if not heads_of(answer.theirs):  # It may be a new project, at a mistyped address.
         raise NotARepository(f"{peer} is an empty repository")
+    if not replica.refs.tips:  # Without a commit, we can't tell our machines from a stranger.
+        raise unrelated()
 
 
 def is_own_address(error: Exception) -> bool:

@@ -233,6 +233,20 @@ def test_a_mistyped_address_gets_no_files_and_no_peers(
     assert notes(laptop) == {"laptop"}
 
 
+def test_a_folder_without_commits_joins_no_machine_that_answers_later(tmp_path: Path) -> None:
+    laptop, nas = machine(tmp_path, "laptop"), machine(tmp_path, "nas", "off")
+    once(nas, "nas:notes", "attic:notes")  # another project
+    laptop.write(".pyvcsignore", "/*\n!/later.md\n")  # So far, there is nothing to commit.
+    once(laptop, *LIST)
+    (tmp_path / "nas/off").unlink()
+    said = once(laptop)
+    laptop.write("later.md", "private\n")
+    once(laptop)
+    assert "later.md" not in nas.run("log", "--stat").out
+    assert notes(laptop) == {"laptop", "later"}
+    assert "pyvcs sync --allow-unrelated-histories nas:notes" in said
+
+
 def test_a_new_folder_does_not_choose_between_two_histories(tmp_path: Path) -> None:
     desktop, nas = machine(tmp_path, "desktop"), machine(tmp_path, "nas")
     once(desktop, *LIST)
