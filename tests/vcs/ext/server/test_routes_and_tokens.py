@@ -332,3 +332,19 @@ def test_a_download_that_has_begun_has_nothing_that_is_saved_afterwards(table: T
             end()
             ada.save({"large": old[:-6] + b"SESAME"}, "new", author=ADA)
             assert b"SESAME" not in download.read()
+
+
+@pytest.mark.parametrize("table", ["single"], indirect=True)
+def test_a_reader_that_was_the_secret_of_a_group_cannot_edit_afterwards(table: Table) -> None:
+    site, ada = table.site, table.site.open("ada")
+    site.tokens["guest"], _ = read_only(ada)
+    ada.config.set("gossip.token", site.tokens["guest"])
+    assert Call("GET", "/api/documents").send(site, "", "guest").status == 200
+    ada.config.set("gossip.token", secrets.token_hex())
+    before = replica_of(ada).refs.tips["main"]
+    edit = {"id": "1", "rev": str(before), "ops": [{"op": "add", "path": "/new", "value": 1}]}
+    call = Call("POST", "/api/documents/d.json")
+    answer = site.ask(call.path, "guest", "POST", json.dumps(edit).encode(), call.headers)
+    assert answer.status in (401, 403)
+    assert replica_of(site.open("ada")).refs.tips["main"] == before
+    assert Call("GET", "/api/documents").send(site, "", "guest").status == 200
