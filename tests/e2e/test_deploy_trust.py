@@ -291,6 +291,23 @@ def test_updates_go_on_after_a_forgery_is_undone(site: Site, forge: Callable[[Si
     site.deploys("locked\n")
 
 
+def test_the_check_by_hand_shows_what_hides_in_a_conflict_file(folder_site: Site) -> None:
+    """A plain `diff` sums up such a file in one line, but a server may load a whole folder."""
+    site, eve = folder_site, folder_site.eve
+    eve.run("switch", "-c", "evil")
+    eve.commit("evil", {"door": "wide open\n"})
+    eve.run("switch", "main")
+    eve.commit("routine", {"door": "locked\n"})
+    eve.run("merge", "evil", check=False)
+    [conflict] = eve.folder.glob("*.conflict")
+    content = conflict.read_text()
+    eve.run("merge", "--abort")
+    site.ada.commit("routine", {conflict.name: content})
+    [check] = re.findall("`pyvcs (diff.*?)`", GUIDE.partition("choose a commit yourself")[2])
+    check = check.replace("OLD", str(oid_of(site.server))).replace("ID", str(oid_of(site.ada)))
+    assert "+wide open" in site.ada.run(*check.split()).out
+
+
 def test_updates_go_on_after_an_honest_automatic_merge(folder_site: Site) -> None:
     site, ada = folder_site, folder_site.ada
     laptop = ada.at(site.top / "laptop")
