@@ -291,6 +291,19 @@ def test_updates_go_on_after_a_forgery_is_undone(site: Site, forge: Callable[[Si
     site.deploys("locked\n")
 
 
+def test_a_forgery_that_switch_main_has_checked_out_is_not_loaded(site: Site) -> None:
+    """For other servers, the guide ends a rollback with this command."""
+    unsigned_commit(site)
+    site.refuses("has no good signature")
+    site.server.run("switch", "main")
+    site.refuses("a branch is checked out")
+    site.ada.run("pull")
+    site.ada.commit("repair", {"door": "repaired\n"})
+    site.ada.run("push")
+    assert site.choose(oid_of(site.ada)).code == 0
+    assert site.files["../loaded"] == "shut\nrepaired\n"
+
+
 def test_the_check_by_hand_shows_what_hides_in_a_conflict_file(folder_site: Site) -> None:
     """A plain `diff` sums up such a file in one line, but a server may load a whole folder."""
     site, eve = folder_site, folder_site.eve
