@@ -26,11 +26,16 @@ from pyvcs.queries.remotes import remotes
 from pyvcs.replica import Replica
 from pyvcs.state.watcher import WATCHER
 from pyvcs.sync.peer.allowed_peers import allowed_addresses
+from pyvcs.sync.peer.failures import is_refusal
+from pyvcs.sync.peer.peers import list_peers
 from pyvcs.sync.receivers import watched_remotes
 
 
-def start_service(replica: Replica, arguments: Sequence[str]) -> int:
-    """Install a service that runs `pyvcs watch` with `arguments`, and return the exit code."""
+def start_service(replica: Replica, arguments: Sequence[str], *, has_synced: bool) -> int:
+    """Install a service that runs `pyvcs watch` with `arguments`, and return the exit code.
+
+    `has_synced` says whether a round has just worked in the terminal.
+    """
     service = service_of(replica)
     known_problems = WATCHER.read(replica.backend).waiting
     if hook := add_notify_hook(replica):
@@ -45,7 +50,7 @@ def start_service(replica: Replica, arguments: Sequence[str]) -> int:
         info("It only runs while you are logged in; `loginctl enable-linger` starts it at boot")
     if former_arguments is not None:
         _warn_of_dropped_remotes(replica, before=former_arguments, now=arguments)
-    return _check_first_round(replica, service, known_problems)
+    return _check_first_round(replica, service, known_problems, has_synced=has_synced)
 
 
 def _warn_of_dropped_remotes(
@@ -83,7 +88,9 @@ def _command(*words: str) -> str:
     return " ".join(map(shell_word, ["pyvcs", *words]))
 
 
-def _check_first_round(replica: Replica, service: Service, known_problems: Sequence[str]) -> int:
+def _check_first_round(
+    replica: Replica, service: Service, known_problems: Sequence[str], *, has_synced: bool
+) -> int:
     """Report what worked in the terminal, but fails in the service, such as a login."""
     state = first_round(replica)
     if state is None:
@@ -97,11 +104,19 @@ def _check_first_round(replica: Replica, service: Service, known_problems: Seque
         return DONE
     for problem in new_problems:
         info(f"warning: in the service, {problem}")
-    info(
-        "hint: a service can't type a password, and lacks the ssh agent and the variables of your"
-        f" shell; `systemctl --user edit {service.name}` can set variables"
-    )
+    # Without a round in the terminal to compare with, a problem may well be the same there.
+    if has_synced or _has_lost_a_login(replica):
+        info(
+            "hint: a service can't type a password, and lacks the ssh agent and the variables of"
+            f" your shell; `systemctl --user edit {service.name}` can set variables"
+        )
     return NEEDS_ATTENTION
+
+
+def _has_lost_a_login(replica: Replica) -> bool:
+    """Return whether a machine that we have reached before refuses us now."""
+    records = (peer.record for peer in list_peers(replica))
+    return any(each.seen_ms is not None and is_refusal(each.error) for each in records)
 
 
 def remove_service(session: Session) -> int:

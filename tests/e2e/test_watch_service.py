@@ -8,12 +8,15 @@ import shutil
 import signal
 import sys
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
 import pytest
 
 from pyvcs.cli.exit_codes import NEEDS_ATTENTION, REFUSED
+from pyvcs.replica import Replica
+from pyvcs.sync.peer.peers import PeerStore
 from support.project_files import ROOT
 from support.terminals.terminal import Done, Terminal
 from support.user_systemd import Login, logged_in
@@ -265,8 +268,10 @@ def test_you_hear_of_a_sync_that_only_works_in_your_shell(login: Login, tmp_path
     notes = Terminal.init(login.home / "notes")
     notes.write(".pyvcs/hooks/pre-sync", '#!/bin/sh\ntest -n "$SECRET"\n')
     (notes.folder / ".pyvcs/hooks/pre-sync").chmod(0o755)
+    notes.write(".env", "")  # Its warning is the same in your shell, and so it gets no hint.
     done = login.pyvcs(notes.folder, "watch", "--install", f"{tmp_path}/stick", SECRET="hunter2")
     assert (done.code, "in the service" in done.err) == (NEEDS_ATTENTION, True)
+    assert "can set variables" in done.err
     assert "hunter2" not in login.systemctl("cat", service_in(done))
     override = f".config/systemd/user/{service_in(done)}.d/override.conf"
     Terminal(login.home).write(override, "[Service]\nEnvironment=SECRET=hunter2\n")
@@ -285,6 +290,22 @@ def test_the_first_of_several_machines_gets_a_service_while_the_others_are_off(
     assert "bb:notes\tnever seen" in done.err
     os.utime(notes / ".pyvcs/watcher-alive", (0, 0))  # A new watcher counts as just called.
     wait_until(lambda: "no other machine answers" in desktop.read("shown"), "a notification")
+
+
+def test_only_a_lost_login_is_blamed_on_the_service_of_a_machine(login: Login) -> None:
+    home = Terminal(login.home)
+    home.write("notes/.env", "PASSWORD=hunter2\n")
+    home.write("ssh", '#!/bin/sh\necho "Permission denied (publickey)." >&2\nexit 255\n')
+    (home.folder / "ssh").chmod(0o755)
+    notes, ssh = notes_in(home.folder / "notes"), str(home.folder / "ssh")
+    command = ("watch", "--install", "--every=0.1", "aa:notes", "bb:notes")
+    done = login.pyvcs(notes, *command, PYVCS_SSH=ssh)
+    assert "in the service, not committed: .env" in done.err
+    assert "can set variables" not in done.err
+
+    login.pyvcs(notes, "watch", "--uninstall")
+    PeerStore(Replica.open(notes).backend).note("aa:notes", lambda old: replace(old, seen_ms=1))
+    assert "can set variables" in login.pyvcs(notes, *command, PYVCS_SSH=ssh).err
 
 
 def test_the_service_has_the_umask_and_the_certificates_of_your_shell(
