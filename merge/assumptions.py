@@ -10,6 +10,8 @@ from dataclasses import dataclass
 from typing import Literal, TypeAlias
 
 AssumptionKind: TypeAlias = Literal[
+    "entry-without-new-field",
+    "entry-with-removed-field",
     "independent-cells",
     "same-record-by-values",
     "independent-column",
@@ -35,6 +37,10 @@ class Assumption:
     - "order-of-new-items": both sides added items at one position of a list. All of them are
       wanted, and their order doesn't matter.
     - "order-of-new-rows": the same, for the rows of a table.
+    - "entry-without-new-field": one side gave a field to several entries of a list, map or table,
+      so that all have it, and the other added an entry without it. That entry doesn't need it.
+    - "entry-with-removed-field": the same, for a field that one side took from all entries of a
+      document.
     - "same-record-by-id": both sides changed a record, and a field such as `id` or `name`
       identifies it, although no rule says so.
     - "same-record-by-values": both sides changed a record that has no such field. Its other values
@@ -59,8 +65,8 @@ class Assumption:
     The other fields give the place in the result, and are None where they don't apply. `pointer` is
     a JSON pointer to an item or key of a document, or to its list if the item is gone. `row` counts
     the rows of a table from 1, including its header; a deleted row has no number. `column` is the
-    name of a column. `path` is the file, in a merge of commits. If more than two commits are
-    merged, the third can shift a row or an index.
+    name of a column, or of an entry's field. `path` is the file, in a merge of commits. If more
+    than two commits are merged, the third can shift a row or an index.
 
     >>> from pyvcs.merge import merge_json
     >>> merged = merge_json(base=["log"], ours=["log", "deny"], theirs=["log", "allow"])

@@ -12,19 +12,27 @@ from collections.abc import Iterable, Sequence
 from pyvcs.merge.assumptions import Assumption, AssumptionKind
 
 _SENTENCES: dict[AssumptionKind, str] = {
+    "entry-without-new-field": (
+        "one side added {place} without {column}, which the other gave to all others;"
+        " assumed that it is not needed there"
+    ),
+    "entry-with-removed-field": (
+        "one side added {place} with {column}, which the other took from all others;"
+        " assumed that it is still wanted there"
+    ),
     "value-in-deleted-column": (
-        "one side wrote a value in {place}, and the other deleted that column;"
+        "one side wrote a value in column {column} of {place}, and the other deleted that column;"
         " assumed that the value is not needed"
     ),
     "value-in-deleted-row": (
-        "one side deleted a row to which the other gave a value in {place};"
+        "one side deleted a row to which the other gave a value in column {column};"
         " assumed that the value is not needed"
     ),
     "independent-cells": (
         "the two sides changed different cells of {place}; assumed that the changes fit together"
     ),
     "independent-column": (
-        "one side added {place}, and the other changed rows;"
+        "one side added column {column}, and the other changed rows;"
         " assumed that the new values still fit those rows"
     ),
     "same-record-by-values": (
@@ -78,8 +86,9 @@ def assumed_line(assumed: Iterable[Assumption]) -> str:
     said = worth_saying(assumed)
     if not said:
         return ""
-    riskiest = min((each.kind for each in said), key=list(_SENTENCES).index)
-    named = [each for each in said if each.kind == riskiest][:_MAX_PLACES]
+    first = min(said, key=lambda each: list(_SENTENCES).index(each.kind))
+    alike = [each for each in said if (each.kind, each.column) == (first.kind, first.column)]
+    named = alike[:_MAX_PLACES]
     others = len(said) - len(named)
     if not others:
         return _sentence(named)
@@ -87,18 +96,14 @@ def assumed_line(assumed: Iterable[Assumption]) -> str:
     return f"{_sentence(named)} (and {others} more {noun} in this file)"
 
 
-def _sentence(of_one_kind: Sequence[Assumption]) -> str:
-    return _SENTENCES[of_one_kind[0].kind].format(place=" and ".join(map(_place, of_one_kind)))
+def _sentence(alike: Sequence[Assumption]) -> str:
+    place = " and ".join(map(_place, alike))
+    return _SENTENCES[alike[0].kind].format(place=place, column=repr(alike[0].column))
 
 
 def _place(assumption: Assumption) -> str:
-    """Return a place such as `/rules/1` or `column 'price' of row 3`, on one line."""
-    parts = []
-    if assumption.column is not None:
-        parts.append(f"column {assumption.column!r}")
-    if assumption.row is not None:
-        parts.append(f"row {assumption.row}")
-    place = " of ".join(parts) or assumption.pointer or "the top level"
+    """Return a place such as `/rules/1` or `row 3`, on one line."""
+    place = f"row {assumption.row}" if assumption.row else assumption.pointer or "the top level"
     if assumption.kind == "order-of-new-items":  # The rule that ends this line is for the list.
         items, _, index = place.rpartition("/")
         place = f"{items or 'the top-level list'} (at index {index})"

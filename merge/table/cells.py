@@ -88,14 +88,25 @@ class RowsAndColumns(MatchedRows):
 
     @cached_property
     def _may_need_an_assumption(self) -> set[Hashable]:
-        """The rows that the sides changed in different ways, and new ones that lose a column."""
+        """The rows that the sides changed in different ways, and new ones with other columns."""
         base, ours, theirs = self._as_written
         names = {n for n, row in base.items() if row != ours.get(n) != theirs.get(n) != row}
         names |= (ours.keys() & theirs.keys()) - base.keys()
         for side in self.sources.heads:
-            if not set(side.columns).issubset(self.columns):
+            if set(side.columns) != set(self.columns):
                 names |= side.rows.keys() - base.keys()
         return names
+
+    @cached_property
+    def _given_to_all(self) -> list[Column]:
+        """The new columns in which a side has given a value to each of several rows."""
+        return sorted(
+            column
+            for side in self.sources.heads
+            for column in self.new_columns.intersection(side.columns)
+            if len(rows := [row for row in side.body if bytes.strip(row)]) > 1
+            and all(any(side.values(row, [column])) for row in rows)
+        )
 
     def _edits(self, name: Hashable) -> tuple[dict[Column, bytes], dict[Column, bytes]]:
         """Return the values that ours has written in a row, and those that theirs has."""
@@ -128,6 +139,9 @@ class RowsAndColumns(MatchedRows):
                 yield Assumption("value-in-deleted-row", column=_name_of(column))
             elif column not in self.columns:
                 yield Assumption("value-in-deleted-column", column=_name_of(column))
+        if bool(ours) != bool(theirs) and not self.row(name).base:
+            lacking = [column for column in self._given_to_all if column not in ours | theirs]
+            yield from (Assumption("entry-without-new-field", column=_name_of(c)) for c in lacking)
         only_ours, only_theirs = ours.keys() - theirs, theirs.keys() - ours
         if only_ours and only_theirs and not self.sources.base.key:
             for column in sorted((only_ours | only_theirs) & self.new_columns):

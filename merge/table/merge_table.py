@@ -71,7 +71,7 @@ def match_by_key(texts: Versions[bytes], key: Sequence[str], rules: FileRules) -
     if rules.has_strict_rule:
         losing = {name for name in merge_row_order(matching) if any(matching.assumed_about(name))}
         if not losing.issubset(matching.tables.base):  # A conflict of rows would lack that cell.
-            raise InvalidDocument("a side wrote in a column that the other removed")
+            raise InvalidDocument("one side added a row, and the other changed the columns")
         matching.doubt(losing)
     return matching
 

@@ -47,6 +47,18 @@ def record(**changes: object) -> list[object]:
 
 
 KINDS: dict[AssumptionKind, Case] = {
+    "entry-without-new-field": listed(
+        [{"id": "a"}, {"id": "b"}],
+        [{"id": "a", "on": True}, {"id": "b", "on": True}],
+        [{"id": "a"}, {"id": "b"}, {"id": "c"}],
+        "/rules/2 without 'on'",
+    ),
+    "entry-with-removed-field": listed(
+        [{"id": "a", "on": True}, {"id": "b", "on": True}],
+        [{"id": "a"}, {"id": "b"}],
+        [{"id": "a", "on": True}, {"id": "b", "on": True}, {"id": "c", "on": True}],
+        "/rules/2 with 'on'",
+    ),
     "order-of-new-items": listed(["log"], ["log", "deny"], ["log", "allow"], "/rules (at index 1)"),
     "independent-neighbours": listed(["r", "w"], ["r"], ["r", "w", "admin"], "/rules/1"),
     "independent-replacements": Case(

@@ -65,8 +65,8 @@ def test_recording_an_assumption_changes_no_result(name: str, random: Random) ->
 def test_the_generated_merges_reach_each_kind_of_assumption() -> None:
     merges = (
         FORMATS[name](Random(seed)).merge()
-        for name in ("json", "notebook", "csv")
-        for seed in range(300)
+        for name in ("json", "yaml", "toml", "notebook", "csv")
+        for seed in range(500)
     )
     counts = Counter(each.kind for merged in merges if merged.is_clean for each in merged.assumed)
     assert not [kind for kind in get_args(AssumptionKind) if counts[kind] < 3], counts

@@ -123,6 +123,25 @@ EXAMPLES = {
         (BY_ID,),
         (WHOLE_ITEMS,),
     ),
+    "a new record without a new field": Example(
+        "a.json",
+        values([LOG, DENY], [LOG | {"on": 1}, DENY | {"on": 0}], [LOG, DENY, ALLOW]),
+        Assumption("entry-without-new-field", "/2", column="on"),
+    ),
+    "a new member with a removed field": Example(
+        "a.json",
+        values({"a": LOG, "b": DENY}, {"a": {}, "b": {}}, {"a": LOG, "b": DENY, "c": ALLOW}),
+        Assumption("entry-with-removed-field", "/c", column="id"),
+    ),
+    **{
+        f"a new row without a new column, {name}": Example(
+            "a.csv",
+            (BILLS, BILLS + "|p3,40,cy", "id,sum,by,tax|p1,10,ann,1|p2,25,bob,3"),
+            Assumption("entry-without-new-field", row=4, column="tax"),
+            rules=rules,
+        )
+        for name, rules in {"no key": None, "key": BY_ID}.items()
+    },
     "a renamed key": Example(
         "a.yaml",
         ("x:|  a: 1|  b: 2|  c: 3", "y:|  a: 1|  b: 2|  c: 3", "x:|  a: 1|  b: 2|  c: 4"),

@@ -50,6 +50,12 @@ class Example(NamedTuple):
 
 
 EXAMPLES = {
+    "entry-without-new-field": Example(
+        "a.yml", "a: {}|b: {}", "a: {n: 1}|b: {n: 2}", "a: {}|b: {}|c: {}"
+    ),
+    "entry-with-removed-field": Example(
+        "a.yml", "a: {n: 1}|b: {n: 2}", "a: {}|b: {}", "a: {n: 1}|b: {n: 2}|c: {n: 3}"
+    ),
     "order-of-new-items": Example("a.yml", "[a]", "[a, b]", "[a, c]"),
     "independent-neighbours": Example("a.yml", "[a, b]", "[a]", "[a, b, c]"),
     "independent-replacements": Example(

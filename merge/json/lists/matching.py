@@ -24,6 +24,7 @@ from pyvcs.merge.json.lists.free_order import SettledOrder, settle_order
 from pyvcs.merge.json.lists.match_items import identity_of
 from pyvcs.merge.json.lists.name_items import ItemNames, name_items
 from pyvcs.merge.json.lists.sorted_lists import sort_key
+from pyvcs.merge.json.missed_migrations import missed_migrations, report_missed
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.json.value_conflict import orders_differ, with_disputed
 from pyvcs.merge.json.value_merge import ListOrigins, Triple, ValueMerge
@@ -252,6 +253,7 @@ def merge_items(
             merge.changes.record_superseded((*path, index), item)
     merged: Items = {}
     in_conflict: set[Hashable] = set()
+    missed = missed_migrations(base, ours, theirs)
     names = matching.order.items if names is None else names
     for name in sorted_names(merge, path, matching, names, given):
         if name in given:
@@ -270,6 +272,8 @@ def merge_items(
             is_about_others = kind == "order-of-new-items" and not (name in ours and name in theirs)
             if is_about_others or name not in in_conflict:
                 merge.record_assumed(kind, item_path)
+        if name in missed:
+            report_missed(merge, item_path, merged[name], missed[name])
     return merged, in_conflict
 
 

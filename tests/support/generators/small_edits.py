@@ -100,7 +100,11 @@ def _document(name: str, write: Callable[[Any, int], str], random: Random) -> Fi
     rule = random.choice(LIST_RULES)
     has_field = "identity" in rule or "sort-by" in rule
     item = random.choice(_ITEMS[:2] if has_field else _ITEMS)
-    lists = [list(map(item, records)) for records in _versions(random)]
+    versions = _versions(random)
+    if random.random() < 0.25:  # A migration: either only ours has a field, or only ours lacks it.
+        for index in random.choice([[1], [0, 2]]):
+            versions[index] = [record | {"age": 1} for record in versions[index]]
+    lists = [list(map(item, records)) for records in versions]
     if write is write_jsonl:
         return FileCase(name, [write(items, 0) for items in lists], "", rule)
     style = random.randrange(6)
