@@ -18,6 +18,7 @@ AssumptionKind: TypeAlias = Literal[
     "value-in-deleted-column",
     "value-in-deleted-row",
     "same-record-by-id",
+    "same-record-by-lines",
     "merged-by-lines",
     "moved-items",
     "independent-neighbours",
@@ -45,6 +46,7 @@ class Assumption:
       identifies it, although no rule says so.
     - "same-record-by-values": both sides changed a record that has no such field. Its other values
       show that it is still the same record.
+    - "same-record-by-lines": the same, but a merge by lines, as in git, gives the very same file.
     - "independent-neighbours": one side removed or replaced a string in a list, and the other made
       a change next to it. Both changes are wanted.
     - "independent-replacements": both sides removed the same item from a list that keeps all
@@ -59,8 +61,8 @@ class Assumption:
     - "merged-by-lines": the changes conflict as values, but are in different lines, and fit
       together.
 
-    Commands don't print "order-of-new-rows" and "same-record-by-id", which are very common. Later
-    releases may add kinds.
+    Commands don't print "order-of-new-rows", "same-record-by-id" and "same-record-by-lines", which
+    are very common. Later releases may add kinds.
 
     The other fields give the place in the result, and are None where they don't apply. `pointer` is
     a JSON pointer to an item or key of a document, or to its list if the item is gone. `row` counts

@@ -74,12 +74,18 @@ def merge_by_value(
             raise CannotWrite(str(error)) from None
         raise
     conflicts = tuple(FileConflict.of(conflict, merged.value) for conflict in merged.conflicts)
+    assumed = tuple(
+        replace(each, kind="same-record-by-lines")
+        if each.kind == "same-record-by-values" and merge_lines() == content
+        else each
+        for each in merged.assumed
+    )
     return MergedFile(
         content,
         conflicts,
         versions.ours.format.name,
         settled=merged.settled,
-        assumed=merged.assumed,
+        assumed=assumed,
         value=merged.value,
         value_conflicts=merged.conflicts,
         parsed=tuple(filter(None, versions)),

@@ -36,8 +36,8 @@ _SENTENCES: dict[AssumptionKind, str] = {
         " assumed that the new values still fit those rows"
     ),
     "same-record-by-values": (
-        "both sides changed a record without an id at {place};"
-        " assumed that it is still the same record, and combined the changes"
+        "both sides changed the record at {place};"
+        " assumed from its values that it is still the same one, and combined the changes"
     ),
     "merged-by-lines": (
         "both sides changed {place}, and one may have renamed or moved it;"

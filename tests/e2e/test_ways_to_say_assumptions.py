@@ -70,6 +70,13 @@ KINDS: dict[AssumptionKind, Case] = {
     ),
     "moved-items": listed(list("abcd"), list("acdb"), list("abcde"), "/rules/3"),
     "same-record-by-values": listed(record(), record(port=81), record(tls=True), "/rules/0"),
+    "same-record-by-lines": Case(
+        "wall.yml",
+        "- port: 80\n  host: db\n  tls: false\n",
+        "- port: 81\n  host: db\n  tls: false\n",
+        "- port: 80\n  host: db\n  tls: true\n",
+        None,
+    ),
     "same-record-by-id": listed(record(id=1), record(id=1, port=81), record(id=1, tls=True), None),
     "merged-by-lines": Case(
         "wall.yml",

@@ -46,6 +46,7 @@ def values(*versions: Any) -> tuple[str, str, str]:
 
 
 TEA = {"sku": "tea", "title": "Green tea", "price": 3, "stock": 5}
+TEA_LINES = "- sku: tea|  price: 3|  title: Green tea|  stock: 5"
 LOG, DENY, ALLOW = ({"id": word} for word in ("log", "deny", "allow"))
 BILLS = "id,sum,by|p1,10,ann|p2,25,bob"
 NEW_ROWS = BILLS, BILLS + "|p3,40,cy", BILLS + "|p4,7,di"
@@ -113,6 +114,13 @@ EXAMPLES = {
         "a.json",
         values([TEA], [TEA | {"price": 4}], [TEA | {"stock": 9}]),
         Assumption("same-record-by-values", "/0"),
+        ({"": {"identity": "sku"}},),
+        (WHOLE_ITEMS,),
+    ),
+    "a record whose lines merge": Example(
+        "a.yaml",
+        (TEA_LINES, TEA_LINES.replace("3", "4"), TEA_LINES.replace("5", "9")),
+        Assumption("same-record-by-lines", "/0"),
         ({"": {"identity": "sku"}},),
         (WHOLE_ITEMS,),
     ),

@@ -65,6 +65,13 @@ EXAMPLES = {
     "same-record-by-values": Example(
         "a.yml", "- {sku: t, a: 1, b: 1}", "- {sku: t, a: 2, b: 1}", "- {sku: t, a: 1, b: 2}", "sku"
     ),
+    "same-record-by-lines": Example(
+        "a.yml",
+        "- a: 1|  sku: t|  b: 1",
+        "- a: 2|  sku: t|  b: 1",
+        "- a: 1|  sku: t|  b: 2",
+        "sku",
+    ),
     "same-record-by-id": Example(
         "a.yml", "- {id: t, a: 1, b: 1}", "- {id: t, a: 2, b: 1}", "- {id: t, a: 1, b: 2}"
     ),
