@@ -6,7 +6,7 @@ them into words.
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Literal, TypeAlias
 
 AssumptionKind: TypeAlias = Literal[
@@ -68,7 +68,8 @@ class Assumption:
     a JSON pointer to an item or key of a document, or to its list if the item is gone. `row` counts
     the rows of a table from 1, including its header; a deleted row has no number. `column` is the
     name of a column, or of an entry's field. `path` is the file, in a merge of commits. If more
-    than two commits are merged, the third can shift a row or an index.
+    than two commits are merged, the third can shift a row or an index. `label` is for people: the
+    key of a row as `diff` prints it, and for "independent-cells", the columns that changed.
 
     >>> from pyvcs.merge import merge_json
     >>> merged = merge_json(base=["log"], ours=["log", "deny"], theirs=["log", "allow"])
@@ -81,3 +82,4 @@ class Assumption:
     row: int | None = None
     column: str | None = None
     path: str | None = None
+    label: str | None = field(default=None, compare=False)

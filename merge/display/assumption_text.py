@@ -104,6 +104,8 @@ def _sentence(alike: Sequence[Assumption]) -> str:
 def _place(assumption: Assumption) -> str:
     """Return a place such as `/rules/1` or `row 3`, on one line."""
     place = f"row {assumption.row}" if assumption.row else assumption.pointer or "the top level"
+    if assumption.label:
+        place += f" ({assumption.label})"
     if assumption.kind == "order-of-new-items":  # The rule that ends this line is for the list.
         items, _, index = place.rpartition("/")
         place = f"{items or 'the top-level list'} (at index {index})"

@@ -13,7 +13,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 from typing import Any
 
-from pyvcs.merge.display.guess_key import is_named_like_a_key
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.lists.match_items import field_ids, item_ids
 from pyvcs.merge.json.merge_json import merge_values
@@ -22,6 +21,7 @@ from pyvcs.merge.json.value import Json
 from pyvcs.merge.json.value_rules import SAME_RECORDS, FileRules
 from pyvcs.merge.merged_file import FileConflict, MergedFile
 from pyvcs.merge.result import ConflictKind
+from pyvcs.merge.table.guess_key import is_named_like_a_key
 
 MAX_FIELDS = 100
 """The most fields to try, since each costs a pass over the list."""

@@ -12,9 +12,9 @@ from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from pyvcs.errors import InvalidDocument
-from pyvcs.merge.display.guess_key import guess_key
 from pyvcs.merge.sequence.myers import common_prefix, common_suffix
 from pyvcs.merge.table.dialect import Cells
+from pyvcs.merge.table.guess_key import guess_key
 from pyvcs.merge.table.keyed_table import Column, KeyedTable, RowName, match_rows
 
 MIN_BULK_ROWS = 10

@@ -30,7 +30,11 @@ def numbered_assumptions(
         row += bool(ours or theirs)
         for assumption in matching.assumed_about(name):
             has_row = ours and assumption.kind != "independent-column"
-            yield replace(assumption, row=row) if has_row else assumption
+            if has_row:
+                label = f"{matching.key_of(ours)} {assumption.label or ''}".strip() or None
+                yield replace(assumption, row=row, label=label)
+            else:
+                yield assumption
         if ours == theirs and name not in matching.doubtful:
             if name in unordered and above not in unordered:
                 yield Assumption("order-of-new-rows", row=row)

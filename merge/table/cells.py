@@ -23,6 +23,7 @@ from pyvcs.merge.table.dialect import (
     unquoted,
     with_newest_spelling,
 )
+from pyvcs.merge.table.guess_key import guess_key
 from pyvcs.merge.table.keyed_table import (
     Column,
     KeyedTable,
@@ -147,7 +148,20 @@ class RowsAndColumns(MatchedRows):
             for column in sorted((only_ours | only_theirs) & self.new_columns):
                 yield Assumption("independent-column", column=_name_of(column))
             if only_ours - self.new_columns and only_theirs - self.new_columns:
-                yield Assumption("independent-cells")
+                edited = (only_ours | only_theirs) - self.new_columns
+                names = ", ".join(_name_of(column) for column in self.columns if column in edited)
+                yield Assumption("independent-cells", label=names)
+
+    def key_of(self, row: bytes, /) -> str:
+        """Return the cells by which `diff` names a merged row."""
+        cells = dict(zip(self.columns, self.cells(row), strict=False))
+        return ",".join(cells.get(column, b"").decode(errors="replace") for column in self._key)
+
+    @cached_property
+    def _key(self) -> list[Column]:
+        base = self.sources.base
+        guessed = () if base.key else guess_key(base.header + b"".join(base.body))
+        return base.key or [column for column in base.columns if _name_of(column) in guessed]
 
     def assumed_about_header(self) -> Iterator[Assumption]:
         """Yield an assumption if each side changed a cell of the first row that the other kept."""

@@ -49,6 +49,10 @@ class MatchedRows:
         """Yield an assumption if the header mixes both sides. It may be a row of data."""
         yield from ()
 
+    def key_of(self, _row: bytes, /) -> str:
+        """Return a name for people of a merged row, or "" if it has none."""
+        return ""
+
     def written(self, side: NamedRows) -> NamedRows:
         """Return the rows that a side has added or edited."""
         base = self.tables.base

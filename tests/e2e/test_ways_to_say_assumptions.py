@@ -85,7 +85,7 @@ KINDS: dict[AssumptionKind, Case] = {
         "old:\n  a: 1\n  b: 2\n  c: 4\n",
         "/new",
     ),
-    "independent-cells": bills("r2,120,yes\n", "r2,1200,no\n", "row 4"),
+    "independent-cells": bills("r2,120,yes\n", "r2,1200,no\n", "row 4 (r2 sum, paid)"),
     "order-of-new-rows": bills("r2,120,no\nr3,1,no\n", "r2,120,no\nr4,9,no\n", None),
     "independent-column": Case(
         "bills.csv",
@@ -441,7 +441,7 @@ def test_programs_also_get_the_common_kinds(tmp_path: Path, way: str) -> None:
     team = Team.at_work(tmp_path, WALL, {"bills.csv": KINDS["order-of-new-rows"]})
     printed: Any = json.loads(team.type(f"{JSON_COMMANDS[way]} --json").out)
     result = printed[0] if isinstance(printed, list) else printed
-    nowhere = {"pointer": None, "row": None, "column": None}
+    nowhere = {"pointer": None, "row": None, "column": None, "label": None}
     assert result["assumed"] == [
         {**nowhere, "kind": "order-of-new-rows", "path": "bills.csv", "row": 5},
         {**nowhere, "kind": "order-of-new-items", "path": "wall.json", "pointer": "/rules/1"},

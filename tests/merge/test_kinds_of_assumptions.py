@@ -287,3 +287,17 @@ def test_nothing_is_assumed_about_lookalikes_because_you_are_asked() -> None:
     assert (len(strings.conflicts), strings.assumed) == (1, ())
     with_another = merge_json(base=clubs, ours=[*clubs, ayr, chess], theirs=[*clubs, hull])
     assert [each.kind for each in with_another.assumed] == ["order-of-new-items"]
+
+
+@pytest.mark.parametrize(
+    ("header", "rows", "label"),
+    [
+        ("town,code,rain,sun", "Ayr,A,7,1|Rye,R,8,2", "R rain, sun"),
+        ("town,year,rain,sun", "Ayr,1990,7,1|Ayr,1991,5,3|Rye,1991,8,2", "Rye,1991 rain, sun"),
+    ],
+)
+def test_a_row_is_named_as_in_a_diff(header: str, rows: str, label: str) -> None:
+    base = f"{header}|{rows}"
+    texts = base, base.replace(",8,", ",9,"), base.replace("8,2", "8,4")
+    [assumption] = Example("a.csv", texts, Assumption("independent-cells")).merge().assumed
+    assert assumption.label == label

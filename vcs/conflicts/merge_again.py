@@ -25,7 +25,6 @@ from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.names import short_id
 from pyvcs.merge.conflicts.take_sides import take_sides
 from pyvcs.merge.conflicts.value_hunks import decode_value, document_value, locate_value, value_hunk
-from pyvcs.merge.display.guess_key import key_to_propose
 from pyvcs.merge.display.missing_identity import missing_identities
 from pyvcs.merge.driver import merge_versions
 from pyvcs.merge.file_format import RULES_PATH
@@ -45,6 +44,7 @@ from pyvcs.merge.suggestions.new_identity import (
     settles_cells,
 )
 from pyvcs.merge.table.dialect import Cells
+from pyvcs.merge.table.guess_key import key_to_propose
 from pyvcs.merge.table.keyed_table import KeyedTable
 from pyvcs.merge.tree.new_hunks import hunks_without_authors
 from pyvcs.merge.versions import Versions
