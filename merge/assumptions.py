@@ -54,8 +54,8 @@ class Assumption:
     - "moved-items": one side moved items of a list, although its change can be read in another way.
     - "independent-cells": the sides changed different cells of a row, in a table without a declared
       key. The changes fit together.
-    - "independent-column": one side added a column to such a table, and the other changed rows. The
-      values in the new column still fit. This is one assumption, however many rows changed.
+    - "independent-column": one side added a column to a table, and the other changed a row. Its
+      value in the new column still fits.
     - "value-in-deleted-row", "value-in-deleted-column": one side wrote a value, and the other
       deleted its row, or its column. The value is not needed.
     - "merged-by-lines": the changes conflict as values, but are in different lines, and fit

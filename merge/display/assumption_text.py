@@ -32,8 +32,8 @@ _SENTENCES: dict[AssumptionKind, str] = {
         "the two sides changed different cells of {place}; assumed that the changes fit together"
     ),
     "independent-column": (
-        "one side added column {column}, and the other changed rows;"
-        " assumed that the new values still fit those rows"
+        "one side added column {column}, and the other changed {place};"
+        " assumed that the new values still fit"
     ),
     "same-record-by-values": (
         "both sides changed the record at {place};"

@@ -29,12 +29,8 @@ def numbered_assumptions(
         ours, theirs = matching.merged(name)
         row += bool(ours or theirs)
         for assumption in matching.assumed_about(name):
-            has_row = ours and assumption.kind != "independent-column"
-            if has_row:
-                label = f"{matching.key_of(ours)} {assumption.label or ''}".strip() or None
-                yield replace(assumption, row=row, label=label)
-            else:
-                yield assumption
+            label = f"{matching.key_of(ours)} {assumption.label or ''}".strip() or None
+            yield replace(assumption, row=row, label=label) if ours else assumption
         if ours == theirs and name not in matching.doubtful:
             if name in unordered and above not in unordered:
                 yield Assumption("order-of-new-rows", row=row)

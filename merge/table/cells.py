@@ -144,13 +144,13 @@ class RowsAndColumns(MatchedRows):
             lacking = [column for column in self._given_to_all if column not in ours | theirs]
             yield from (Assumption("entry-without-new-field", column=_name_of(c)) for c in lacking)
         only_ours, only_theirs = ours.keys() - theirs, theirs.keys() - ours
-        if only_ours and only_theirs and not self.sources.base.key:
-            for column in sorted((only_ours | only_theirs) & self.new_columns):
-                yield Assumption("independent-column", column=_name_of(column))
-            if only_ours - self.new_columns and only_theirs - self.new_columns:
-                edited = (only_ours | only_theirs) - self.new_columns
-                names = ", ".join(_name_of(column) for column in self.columns if column in edited)
-                yield Assumption("independent-cells", label=names)
+        our_edits, their_edits = only_ours - self.new_columns, only_theirs - self.new_columns
+        beside_edits = (their_edits and only_ours) | (our_edits and only_theirs)
+        for column in sorted(beside_edits & self.new_columns):
+            yield Assumption("independent-column", column=_name_of(column))
+        if our_edits and their_edits and not self.sources.base.key:
+            names = (_name_of(c) for c in self.columns if c in our_edits | their_edits)
+            yield Assumption("independent-cells", label=", ".join(names))
 
     def key_of(self, row: bytes, /) -> str:
         """Return the cells by which `diff` names a merged row."""

@@ -92,7 +92,7 @@ KINDS: dict[AssumptionKind, Case] = {
         "id,sum\np1,10\np2,25\n",
         "id,sum\np1,10\np2,26\n",
         "id,sum,tax\np1,10,1\np2,25,3\n",
-        "column 'tax'",
+        "column 'tax', and the other changed row 3 (p2)",
     ),
     "value-in-deleted-row": Case(
         "bills.csv",

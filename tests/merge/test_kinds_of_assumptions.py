@@ -173,20 +173,17 @@ EXAMPLES = {
         (BY_ID,),
         (WHOLE_ITEMS,),
     ),
-    "a new column, and two edited rows": Example(
-        "a.csv",
-        (BILLS, "id,sum,by|p1,11,ann|p2,26,bob", "id,sum,by,tax|p1,10,ann,1|p2,25,bob,3"),
-        Assumption("independent-column", column="tax"),
-        (BY_ID,),
-        (WHOLE_ITEMS, BY_ID | WHOLE_ITEMS),
-    ),
-    "two new columns": Example(
-        "a.csv",
-        (BILLS, "id,sum,by,due|p1,10,ann,x|p2,25,bob,y", "id,sum,by,tax|p1,10,ann,1|p2,25,bob,3"),
-        Assumption("independent-column", column="due"),
-        (BY_ID,),
-        also=(Assumption("independent-column", column="tax"),),
-    ),
+    **{
+        f"a new column, and two edited rows, {name}": Example(
+            "a.csv",
+            (BILLS, "id,sum,by|p1,11,ann|p2,26,bob", "id,sum,by,tax|p1,10,ann,1|p2,25,bob,3"),
+            Assumption("independent-column", row=2, column="tax"),
+            asked_by=(WHOLE_ITEMS, BY_ID | WHOLE_ITEMS),
+            rules=rules,
+            also=(Assumption("independent-column", row=3, column="tax"),),
+        )
+        for name, rules in {"no key": None, "key": BY_ID}.items()
+    },
     "two cells of a first row that is no header": Example(
         "a.csv",
         (
@@ -301,3 +298,9 @@ def test_a_row_is_named_as_in_a_diff(header: str, rows: str, label: str) -> None
     texts = base, base.replace(",8,", ",9,"), base.replace("8,2", "8,4")
     [assumption] = Example("a.csv", texts, Assumption("independent-cells")).merge().assumed
     assert assumption.label == label
+
+
+def test_two_new_columns_assume_nothing_about_each_other() -> None:
+    ours, theirs = "id,sum,by,due|p1,10,ann,x|p2,25,bob,y", "id,sum,by,tax|p1,10,ann,1|p2,25,bob,3"
+    merged = Example("a.csv", (BILLS, ours, theirs), Assumption("independent-column")).merge()
+    assert (merged.conflicts, merged.assumed) == ((), ())
