@@ -1,11 +1,12 @@
 """What a merge has assumed where it might have asked.
 
-Assumptions are never stored, and recording one changes no result. display/assumption_text.py puts
-them into words.
+Assumptions are never stored, and recording one changes no result.
 """
 
 from __future__ import annotations
 
+import re
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Literal, TypeAlias
 
@@ -26,6 +27,66 @@ AssumptionKind: TypeAlias = Literal[
     "order-of-new-items",
     "order-of-new-rows",
 ]
+
+_SAME_RECORD = (
+    "both sides changed the record at {place};"
+    " assumed that it is still the same one, and combined the changes"
+)
+SENTENCES: dict[AssumptionKind, str] = {
+    "entry-without-new-field": (
+        "one side added {place} without {column}, which the other gave to all others;"
+        " assumed that it is not needed there"
+    ),
+    "entry-with-removed-field": (
+        "one side added {place} with {column}, which the other took from all others;"
+        " assumed that it is still wanted there"
+    ),
+    "value-in-deleted-column": (
+        "one side wrote a value in column {column} of {place}, and the other deleted that column;"
+        " assumed that the value is not needed"
+    ),
+    "value-in-deleted-row": (
+        "one side deleted a row to which the other gave a value in column {column};"
+        " assumed that the value is not needed"
+    ),
+    "independent-cells": (
+        "the two sides changed different cells of {place}; assumed that the changes fit together"
+    ),
+    "independent-column": (
+        "one side added column {column}, and the other changed {place};"
+        " assumed that the new values still fit"
+    ),
+    "same-record-by-values": _SAME_RECORD,
+    "merged-by-lines": (
+        "both sides changed {place}, and one may have renamed or moved it;"
+        " assumed that the other's edit still belongs there"
+    ),
+    "independent-neighbours": (
+        "one side removed or replaced a list item, and the other changed the list next to it,"
+        " at {place}; assumed that you want both changes"
+    ),
+    "independent-replacements": (
+        "both sides replaced the same list item, at {place}; assumed that you want both new items"
+    ),
+    "moved-items": (
+        "one side moved a list item, at {place};"
+        " assumed that the other side's changes fit the new order"
+    ),
+    "order-of-new-items": (
+        "both sides added items to {place}; assumed that you want each of them once, in any order"
+    ),
+    "order-of-new-rows": (
+        "both sides added rows at {place}; assumed that you want each of them once, in any order"
+    ),
+    "same-record-by-id": _SAME_RECORD,
+    "same-record-by-lines": _SAME_RECORD,
+}
+"""What each kind says, the riskiest first: what the sides did, where, and what the merge assumed.
+
+Someone who has never read the documentation should be able to open the file there, and check it."""
+
+_CONTROL = re.compile(r"[\x00-\x1f\x7f-\x9f\ud800-\udfff]")
+"""A key with one of these could forge a line of a log, or be impossible to encode."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,6 +136,11 @@ class Assumption:
     >>> merged = merge_json(base=["log"], ours=["log", "deny"], theirs=["log", "allow"])
     >>> merged.value, [(each.kind, each.pointer) for each in merged.assumed]
     (['log', 'deny', 'allow'], [('order-of-new-items', '/1')])
+
+    `str` gives the sentence that commands print, without the file. Its words may change.
+
+    >>> str(merged.assumed[0]).partition(";")[0]
+    'both sides added items to the top-level list (at index 1)'
     """
 
     kind: AssumptionKind
@@ -83,3 +149,23 @@ class Assumption:
     column: str | None = None
     path: str | None = None
     label: str | None = field(default=None, compare=False)
+
+    def __str__(self) -> str:
+        return sentence([self])
+
+
+def sentence(alike: Sequence[Assumption]) -> str:
+    """Describe assumptions that differ only in their places."""
+    place = " and ".join(map(_place, alike))
+    return SENTENCES[alike[0].kind].format(place=place, column=repr(alike[0].column))
+
+
+def _place(assumption: Assumption) -> str:
+    """Return a place such as `/rules/1` or `row 3`, on one line."""
+    place = f"row {assumption.row}" if assumption.row else assumption.pointer or "the top level"
+    if assumption.label:
+        place += f" ({assumption.label})"
+    if assumption.kind == "order-of-new-items":  # The rule that ends this line is for the list.
+        items, _, index = place.rpartition("/")
+        place = f"{items or 'the top-level list'} (at index {index})"
+    return ascii(place) if _CONTROL.search(place) else place

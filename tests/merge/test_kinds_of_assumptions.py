@@ -10,6 +10,7 @@ import pytest
 
 from pyvcs.merge import Assumption, Merged, merge_file, merge_json
 from pyvcs.merge.assumptions import AssumptionKind
+from pyvcs.merge.display.assumption_text import assumed_line
 
 Rules: TypeAlias = dict[str, dict[str, Any]]
 
@@ -224,6 +225,12 @@ def test_each_kind_has_an_example() -> None:
 def test_a_clean_merge_names_the_kind_and_the_place(example: Example) -> None:
     merged = example.merge()
     assert (merged.conflicts, merged.assumed) == ((), (example.assumed, *example.also))
+
+
+@each_example
+def test_str_is_the_sentence_that_a_command_prints(example: Example) -> None:
+    assert "; assumed that " in str(example.assumed)
+    assert assumed_line([example.assumed]) in (str(example.assumed), "")
 
 
 @each_example

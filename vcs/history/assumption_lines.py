@@ -16,7 +16,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from pyvcs.merge.assumptions import Assumption
-from pyvcs.merge.display.assumption_text import assumed_line, assumption_sentence, worth_saying
+from pyvcs.merge.display.assumption_text import assumed_line, worth_saying
 from pyvcs.objects.oid import Oid
 from pyvcs.path_text import path_text, some_of
 
@@ -58,7 +58,7 @@ def assumption_lines(notes: Iterable[MergeNote]) -> list[str]:
 def all_assumption_lines(assumed: Iterable[Assumption]) -> list[str]:
     """Return a line for each assumption that a person should check, sorted by file."""
     said = sorted(worth_saying(assumed), key=_file_name)
-    return [f"{_file_name(each)}: {assumption_sentence(each)}" for each in said]
+    return [f"{_file_name(each)}: {each}" for each in said]
 
 
 def _file_name(assumption: Assumption) -> str:
