@@ -15,7 +15,7 @@ Three `TreeSide`s (side.py) become a `MergedTree`, in these steps:
 
 Each side of a conflict records who wrote it. latest_sides.py looks that up for values, and
 side_writers.py for lines and paths. They read older versions of the file through file_history.py,
-and individual values in those versions through value_history.py.
+and the values or cells in those versions through value_history.py and cell_history.py.
 
 Why not always show our side? Ann's "ours" is Bob's "theirs", and both must compute the same tree.
 Ties are therefore broken by comparing contents, oids or paths; see merge/shown_head.py.

@@ -235,7 +235,8 @@ class _OpenRows(Generic[_Matching]):
         match [(source, row) for source, row, now in heads if own <= cells(now)]:
             case [(source, row)]:
                 history = conflicts.history_of(self._merge.path)
-                return conflicts.writers.of_lines(source, history, base=base, side=row)
+                alike = self._matching.row(name).base, side, min(set(sides) - {side})
+                return conflicts.writers.of_lines(source, history, base=base, side=row, rows=alike)
         return ()
 
 
