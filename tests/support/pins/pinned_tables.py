@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from functools import partial
-from itertools import accumulate
+from itertools import accumulate, product
+from string import punctuation
 
 from pyvcs.objects.oid import Oid
 from support.generators.pasts import Past
 from support.pins.dice import Dice
-from support.pins.pinned_files import Family, merged
+from support.pins.pinned_files import Family, merged, merged_as_written
 from support.pins.pinned_histories import described
 from support.pins.pinned_values import WORDS, text_of
 
@@ -73,6 +74,16 @@ def _plain(dice: Dice) -> str:
         return tuple(dice.pick(_ODD_CELLS) if dice.one_in(8) else cell for cell in _row(dice))
 
     return _merged(dice, _versions(dice, new))
+
+
+def _delimiters(_dice: Dice) -> str:
+    """Merge two cells of a row with each sign as the delimiter, also those that are none."""
+    texts = [f"id,a,b\nash,{a},{b}\nelm,3,4\n" for a, b in ("12", "52", "16")]
+    endings = ("csv", "tsv", "psv", "tab", "dat", "txt")
+    return " ".join(
+        merged_as_written(f"a.{ending}", [text.replace(",", sign) for text in texts])
+        for ending, sign in product(endings, f"{punctuation} \t\x1f")
+    )
 
 
 def _compound_ids(dice: Dice) -> str:
@@ -304,6 +315,7 @@ def _long_conflicts(
 
 FAMILIES: dict[str, tuple[Family, int]] = {
     "tables": (_plain, 600),
+    "delimiters": (_delimiters, 1),
     "compound ids": (_compound_ids, 200),
     "tables with rules": (_declared, 60),
     "reformatted tables": (_reformatted, 150),
