@@ -69,7 +69,7 @@ SENTENCES: dict[AssumptionKind, str] = {
         "both sides replaced the same list item, at {place}; assumed that you want both new items"
     ),
     "moved-items": (
-        "one side moved a list item, at {place};"
+        "one side moved a list item or a row, at {place};"
         " assumed that the other side's changes fit the new order"
     ),
     "order-of-new-items": (

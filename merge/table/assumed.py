@@ -13,7 +13,7 @@ from dataclasses import replace
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.json.value_rules import FileRules
-from pyvcs.merge.sequence.merge_order import has_three_orders, rival_replacements
+from pyvcs.merge.sequence.merge_order import has_three_orders, moved_and_deleted, rival_replacements
 from pyvcs.merge.table.matched_rows import MatchedRows
 
 
@@ -24,6 +24,8 @@ def numbered_assumptions(
     assumes_order = not _has_declared_order(rules) and not is_cautious(rules)
     unordered = matching.in_assumed_order if assumes_order else ()
     yield from matching.assumed_about_header()
+    if loses_a_move(matching, rules):
+        yield Assumption("moved-items")
     row, above = 1, None
     for name in order:
         ours, theirs = matching.merged(name)
@@ -35,6 +37,16 @@ def numbered_assumptions(
             if name in unordered and above not in unordered:
                 yield Assumption("order-of-new-rows", row=row)
             above = name
+
+
+def loses_a_move(matching: MatchedRows, rules: FileRules) -> bool:
+    """Return whether the sides moved rows or columns differently, or deleted a moved one."""
+    if matching.loses_a_column_move and not rules.has_virtual_base:
+        return True
+    if rules.has_virtual_base or rules.rule_for(()).unordered:
+        return False
+    deleted = moved_and_deleted(matching.tables)
+    return has_three_orders(matching.tables) or not all(any(matching.merged(n)) for n in deleted)
 
 
 def is_cautious(rules: FileRules) -> bool:
@@ -54,9 +66,8 @@ def rival_rows(matching: MatchedRows, rules: FileRules) -> set[Hashable]:
     """
     if not is_cautious(rules):
         return set()
-    has_free_moves = rules.has_virtual_base or rules.rule_for(()).unordered
-    if not has_free_moves and has_three_orders(matching.tables):
-        raise InvalidDocument("both sides moved rows")
+    if loses_a_move(matching, rules):
+        raise InvalidDocument("a move of rows or columns would be lost")
     if not _has_declared_order(rules):
         return matching.in_assumed_order
     rivals = rival_replacements(matching.tables) if rules.has_strict_rule else set()

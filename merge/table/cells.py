@@ -16,6 +16,7 @@ from typing import Any
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.assumptions import Assumption
+from pyvcs.merge.sequence.merge_order import has_three_orders, moved_and_deleted
 from pyvcs.merge.table.columns import merge_columns
 from pyvcs.merge.table.dialect import (
     is_respelled,
@@ -41,6 +42,8 @@ class RowsAndColumns(MatchedRows):
         self.sources = tables
         super().__init__(tables.base.dialect)
         self.columns = merge_columns(tables)
+        names = tables.map(lambda table: table.columns)
+        self.loses_a_column_move = has_three_orders(names) or bool(moved_and_deleted(names))
         self.header = self._merge_header()
         self._as_written: Versions[Mapping[Any, bytes]] = tables.map(lambda table: table.rows)
         self.tables = tables.map(self._with_merged_columns)

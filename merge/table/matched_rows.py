@@ -19,6 +19,7 @@ class MatchedRows:
 
     header: bytes
     tables: Versions[NamedRows]
+    loses_a_column_move = False
 
     def __init__(self, dialect: Dialect) -> None:
         self.dialect = dialect
