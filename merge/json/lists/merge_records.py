@@ -33,6 +33,7 @@ from pyvcs.merge.json.value_conflict import with_disputed
 from pyvcs.merge.json.value_merge import ValueMerge
 from pyvcs.merge.json.value_rules import Path, ValueRule
 from pyvcs.merge.result import ConflictKind
+from pyvcs.merge.sequence.merge_order import moved_and_deleted
 
 
 def merge_records(merge: ValueMerge, path: Path, lists: Lists) -> list[Json] | None:
@@ -43,11 +44,22 @@ def merge_records(merge: ValueMerge, path: Path, lists: Lists) -> list[Json] | N
     matching = match_records(merge, path, lists, doubts)
     if has_serial_id(doubts):
         return report_disputed(merge, path, matching, _renumbered_records(matching, merge.keys))
+    if _loses_a_move(merge, matching, rule):
+        if not merge.may_assume(path, lists):
+            return None
+        merge.record_assumed("moved-items", path)
     if shifted := shifted_in_doubt(matching, rule, merge.keys):
         matching = Matching(lists, matching.naming.with_untraced(shifted), rule)
     if shifted or _needs_one_conflict(matching, rule):
         return _merge_beside_untraced(merge, path, matching)
     return _merge_traced(merge, path, matching)
+
+
+def _loses_a_move(merge: ValueMerge, matching: Matching, rule: ValueRule) -> bool:
+    """Return whether a record is gone that one side moved, and the other deleted."""
+    if not rule.has_positions or merge.rules.has_virtual_base:
+        return False
+    return not moved_and_deleted(matching.versions).issubset(matching.order.items)
 
 
 def merge_new_records(
