@@ -26,7 +26,6 @@ from pyvcs.merge.table.matched_rows import MatchedRows, NamedRows
 from pyvcs.merge.table.row_order import depth_of
 
 _GRID_CELL = re.compile(rb".|-?[\d.,]*")
-_NUMBER = re.compile(rb"\W{0,4}\d")
 
 
 def checked(matching: RowsByContent) -> RowsByContent:
@@ -111,23 +110,26 @@ def rows_depend_on_each_other(matching: RowsByContent) -> bool:
 
 
 def _converts_a_column(matching: MatchedRows, side: NamedRows, other: NamedRows) -> bool:
-    """New numbers in most rows may be a new unit or format, which the other's new rows lack."""
+    """New values in most rows may be a new unit or format, which the other's new rows lack.
+
+    Below a title, that is also all we see if a side has moved, added or removed a column.
+    """
     base = matching.tables.base
     if not set(other).difference(base, side):
         return False
     counts: Counter[int] = Counter()
     for name, row in matching.written(side).items():
-        pairs = list(zip(matching.cells(base.get(name, row)), matching.cells(row), strict=False))
-        if row != other.get(name) and any(old == new for old, new in pairs):
-            counts.update(n for n, pair in enumerate(pairs) if _is_another_number(*pair))
+        pairs = zip(matching.cells(base.get(name, row)), matching.cells(row), strict=False)
+        if row != other.get(name):
+            counts.update(n for n, pair in enumerate(pairs) if _is_another_value(*pair))
     return any(count >= max(2, MOST * len(base)) for count in counts.values())
 
 
-def _is_another_number(old: bytes, new: bytes) -> bool:
+def _is_another_value(old: bytes, new: bytes) -> bool:
     """A number that was only rounded keeps its unit."""
     with suppress(ValueError):
         return abs(float(old) - float(new)) > 0.501 * 0.1 ** len(new.partition(b".")[2])
-    return old != new and bool(_NUMBER.match(old))
+    return old != new
 
 
 def _renumbers_rows(matching: RowsByContent, side: NamedRows, other: NamedRows) -> bool:
