@@ -62,7 +62,7 @@ SENTENCES: dict[AssumptionKind, str] = {
         " assumed that the other's edit still belongs there"
     ),
     "independent-neighbours": (
-        "one side removed or replaced a list item, and the other changed the list next to it,"
+        "one side removed or replaced a list item or a row, and the other made a change next to it,"
         " at {place}; assumed that you want both changes"
     ),
     "independent-replacements": (

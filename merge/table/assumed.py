@@ -26,6 +26,7 @@ def numbered_assumptions(
     yield from matching.assumed_about_header()
     if loses_a_move(matching, rules):
         yield Assumption("moved-items")
+    beside_changes = set(matching.new_rows_beside_changes())
     row, above = 1, None
     for name in order:
         ours, theirs = matching.merged(name)
@@ -36,6 +37,8 @@ def numbered_assumptions(
         if ours == theirs and name not in matching.doubtful:
             if name in unordered and above not in unordered:
                 yield Assumption("order-of-new-rows", row=row)
+            if name in beside_changes:
+                yield Assumption("independent-neighbours", row=row)
             above = name
 
 

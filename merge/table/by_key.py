@@ -56,6 +56,10 @@ class RowsByKey(RowsAndColumns):
         is_simple = self._has_same_columns and len(set(row)) < 3
         return super().merged(name) if is_simple or not any(row.heads) else self._merged(name)
 
+    def new_rows_beside_changes(self) -> Iterator[Hashable]:
+        """Yield nothing: a key shows which line is the header, and that rows are independent."""
+        yield from ()
+
     def doubt(self, names: Iterable[Hashable]) -> None:
         """Put some more rows in conflict."""
         self.doubtful.update(names)

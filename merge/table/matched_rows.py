@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterator
 from functools import cache
+from itertools import pairwise, permutations
 from typing import TypeAlias
 
 from pyvcs.merge.assumptions import Assumption
@@ -53,6 +54,22 @@ class MatchedRows:
     def key_of(self, _row: bytes, /) -> str:
         """Return a name for people of a merged row, or "" if it has none."""
         return ""
+
+    def new_rows_beside_changes(self) -> Iterator[Hashable]:
+        """Yield the new rows below a title that touch a row which only the other side changed.
+
+        That may be all we see if the other side has moved columns. The first line counts as a
+        title if it lacks a name for a cell of these rows. An index needs none.
+        """
+        base, named = self.tables.base, len({*self.cells(self.header)[1:]} - {b""}) + 1
+        for side, other in permutations(self.tables.heads):
+            new = side.keys() - base.keys() - other.keys()
+            for pair in pairwise(side if new else ()):
+                for name, beside in (pair, pair[::-1]):
+                    if name in new and side[beside] == base.get(beside) != other.get(beside):
+                        rows = side[name], other.get(beside, b"")
+                        if any(len(self.cells(row)) > named for row in rows):
+                            yield name
 
     def written(self, side: NamedRows) -> NamedRows:
         """Return the rows that a side has added or edited."""
