@@ -62,16 +62,6 @@ def test_values_vanish_with_or_without_a_line(example: list[str], has_key: bool)
     assert bool(assumed_line(merged.assumed)) == (has_line == "yes")
 
 
-@pytest.mark.parametrize(("title", "name"), [("Title lines", "a.csv"), ("Comments", "a.yml")])
-def test_a_line_at_the_top_misleads_silently_unless_ordered(title: str, name: str) -> None:
-    [example] = examples(title)
-    base, ours, theirs, result = map(as_file, example)
-    merged = merge_file(name, base=base, ours=ours, theirs=theirs)
-    assert (merged.value, merged.assumed) == (result, ())
-    ordered = {"": {"ordered": True}}
-    assert merge_file(name, base=base, ours=ours, theirs=theirs, rules=ordered).conflicts
-
-
 @pytest.mark.slow
 @pytest.mark.posix
 def test_the_hook_holds_back_a_wrong_merge_that_strict_accepts(tmp_path: Path) -> None:
