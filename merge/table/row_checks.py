@@ -10,7 +10,7 @@ import re
 from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator
 from contextlib import suppress
-from itertools import permutations
+from itertools import permutations, zip_longest
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.table.by_content import (
@@ -26,6 +26,7 @@ from pyvcs.merge.table.matched_rows import MatchedRows, NamedRows
 from pyvcs.merge.table.row_order import depth_of
 
 _GRID_CELL = re.compile(rb".|-?[\d.,]*")
+_NUMBER = re.compile(rb"\W{0,4}\d")
 
 
 def checked(matching: RowsByContent) -> RowsByContent:
@@ -110,26 +111,30 @@ def rows_depend_on_each_other(matching: RowsByContent) -> bool:
 
 
 def _converts_a_column(matching: MatchedRows, side: NamedRows, other: NamedRows) -> bool:
-    """New values in most rows may be a new unit or format, which the other's new rows lack.
+    """New numbers in most rows may be a new unit or format, which the other's new rows lack.
 
-    Below a title, that is also all we see if a side has moved, added or removed a column.
+    So may cells that went to another column. Below a title, that is all we see of new columns.
     """
     base = matching.tables.base
     if not set(other).difference(base, side):
         return False
     counts: Counter[int] = Counter()
     for name, row in matching.written(side).items():
-        pairs = zip(matching.cells(base.get(name, row)), matching.cells(row), strict=False)
+        before, after = matching.cells(base.get(name, row)), matching.cells(row)
+        pairs = enumerate(zip_longest(before, after, fillvalue=b""))
+        changed = {n: (old, new) for n, (old, new) in pairs if old != new}
         if row != other.get(name):
-            counts.update(n for n, pair in enumerate(pairs) if _is_another_value(*pair))
+            gone = {old for old, _ in changed.values() if old}
+            has_moved = any(new in gone for _, new in changed.values())
+            counts.update(n for n in changed if has_moved or _is_another_number(*changed[n]))
     return any(count >= max(2, MOST * len(base)) for count in counts.values())
 
 
-def _is_another_value(old: bytes, new: bytes) -> bool:
+def _is_another_number(old: bytes, new: bytes) -> bool:
     """A number that was only rounded keeps its unit."""
     with suppress(ValueError):
         return abs(float(old) - float(new)) > 0.501 * 0.1 ** len(new.partition(b".")[2])
-    return old != new
+    return old != new and bool(_NUMBER.match(old))
 
 
 def _renumbers_rows(matching: RowsByContent, side: NamedRows, other: NamedRows) -> bool:

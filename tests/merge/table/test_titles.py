@@ -1,0 +1,35 @@
+"""Below a title, a new row never keeps the old columns in silence. Other tables merge as always."""
+
+from __future__ import annotations
+
+import pytest
+
+from pyvcs.merge import Merged, merge_file
+
+
+def merge(*texts: str) -> Merged[bytes]:
+    base, ours, theirs = (f"{text} ".replace(" ", "\n").encode() for text in texts)
+    return merge_file("a.csv", base=base, ours=ours, theirs=theirs)
+
+
+@pytest.mark.parametrize("title", ["Staff,", "Staff,2026", "sep=,"])
+@pytest.mark.parametrize("moved", ["last,first Lee,Ann", "first,mid,last Ann,B,Lee"])
+def test_a_new_row_conflicts_with_other_columns(title: str, moved: str) -> None:
+    base = f"{title} first,last Ann,Lee"
+    assert merge(base, f"{title} {moved}", f"{base} Cy,Orr").conflicts
+
+
+@pytest.mark.parametrize(("title", "kinds"), [("", []), ("Stock, ", ["independent-neighbours"])])
+def test_a_new_row_beside_an_edit_gets_a_line_only_below_a_title(
+    title: str, kinds: list[str]
+) -> None:
+    base = f"{title}id,n ash,1 elm,2"
+    merged = merge(base, base.replace("2", "5"), f"{base} oak,3")
+    assert merged.is_clean
+    assert [each.kind for each in merged.assumed] == kinds
+
+
+def test_new_words_in_all_rows_merge_with_a_new_row() -> None:
+    base = "task,late,done mow,no,no paint,no,no shop,no,no"
+    merged = merge(base, base.replace("no,no", "no,yes"), f"{base} cook,no,no")
+    assert (merged.is_clean, merged.assumed) == (True, ())
