@@ -62,14 +62,14 @@ SENTENCES: dict[AssumptionKind, str] = {
         " assumed that the other's edit still belongs there"
     ),
     "independent-neighbours": (
-        "one side removed or replaced a list item or a row, and the other made a change next to it,"
+        "one side removed or replaced a list item, and the other changed the list next to it,"
         " at {place}; assumed that you want both changes"
     ),
     "independent-replacements": (
         "both sides replaced the same list item, at {place}; assumed that you want both new items"
     ),
     "moved-items": (
-        "one side moved a list item or a row, at {place};"
+        "one side moved a list item, at {place};"
         " assumed that the other side's changes fit the new order"
     ),
     "order-of-new-items": (
@@ -84,6 +84,17 @@ SENTENCES: dict[AssumptionKind, str] = {
 """What each kind says, the riskiest first: what the sides did, where, and what the merge assumed.
 
 Someone who has never read the documentation should be able to open the file there, and check it."""
+
+_IN_TABLES: dict[AssumptionKind, str] = {
+    "independent-neighbours": (
+        "one side added {place} below a title, and the other changed the row next to it;"
+        " assumed that the new row has the right columns"
+    ),
+    "moved-items": (
+        "one side moved rows or columns that the other moved or deleted;"
+        " assumed that their order doesn't matter"
+    ),
+}
 
 _CONTROL = re.compile(r"[\x00-\x1f\x7f-\x9f\ud800-\udfff]")
 """A key with one of these could forge a line of a log, or be impossible to encode."""
@@ -109,10 +120,12 @@ class Assumption:
       show that it is still the same record.
     - "same-record-by-lines": the same, but a merge by lines, as in git, gives the very same file.
     - "independent-neighbours": one side removed or replaced a string in a list, and the other made
-      a change next to it. Both changes are wanted.
+      a change next to it. Both changes are wanted. In a table with a title, one side changed a
+      row, and the other added one next to it, whose columns still fit.
     - "independent-replacements": both sides removed the same item from a list that keeps all
       additions, and each added a new one. Both new items are wanted.
     - "moved-items": one side moved items of a list, although its change can be read in another way.
+      Or it moved a record, row or column that the other deleted or moved, and that move is lost.
     - "independent-cells": the sides changed different cells of a row, in a table without a declared
       key. The changes fit together.
     - "independent-column": one side added a column to a table, and the other changed a row. Its
@@ -157,7 +170,9 @@ class Assumption:
 def sentence(alike: Sequence[Assumption]) -> str:
     """Describe assumptions that differ only in their places."""
     place = " and ".join(map(_place, alike))
-    return SENTENCES[alike[0].kind].format(place=place, column=repr(alike[0].column))
+    first = alike[0]
+    sentences = SENTENCES | _IN_TABLES if first.pointer is None else SENTENCES
+    return sentences[first.kind].format(place=place, column=repr(first.column))
 
 
 def _place(assumption: Assumption) -> str:
