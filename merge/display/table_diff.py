@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.sequence.myers import common_prefix, common_suffix
-from pyvcs.merge.table.dialect import Cells
+from pyvcs.merge.table.dialect import Cells, is_respelled
 from pyvcs.merge.table.guess_key import guess_key
 from pyvcs.merge.table.keyed_table import Column, KeyedTable, RowName, match_rows
 
@@ -51,7 +51,7 @@ class RowChange(NamedTuple):
 
 
 class BulkChange(NamedTuple):
-    """A column that changed in most rows: in how many, and the key and the cell of the first."""
+    """Many like changes of a column: in how many rows, and the key and the cell of the first."""
 
     row_count: int
     key: Cells
@@ -109,25 +109,32 @@ def compare_tables(before: bytes, after: bytes, key: Sequence[str] = ()) -> Tabl
 
 
 def fold_bulk_changes(diff: TableDiff) -> TableDiff:
-    """Move the cells of each column that changed in most rows from `rows` into one of `bulk`.
+    """Move many like changes of a column from `rows` into one of `bulk`.
 
-    A spreadsheet that saves `008` as `8` would otherwise bury the edits in other columns.
+    A spreadsheet that saves `008` as `8` would otherwise bury the edits. Cells are alike if they
+    are respelled, lose the same value, or fill a new column. Others fold if most rows have one.
     """
-    changes: defaultdict[Column, list[tuple[Cells, CellChange]]] = defaultdict(list)
+
+    def group_of(cell: CellChange) -> tuple[Column, Hashable]:
+        if cell.column not in diff.old.columns or is_respelled(cell.before, cell.after):
+            return cell.column, True
+        return cell.column, not cell.after and cell.before
+
+    changes = defaultdict(list)
     for row in diff.rows:
         if row.sign == "~":
             for cell in row.cells:
-                changes[cell.column].append((row.key, cell))
+                changes[group_of(cell)].append((row.key, cell))
     bulk = {
-        column: BulkChange(len(cells), *cells[0])
-        for column, cells in changes.items()
-        if len(cells) >= MIN_BULK_ROWS and 2 * len(cells) > diff.shared_rows
+        (column, alike): BulkChange(len(cells), *cells[0])
+        for (column, alike), cells in changes.items()
+        if len(cells) >= MIN_BULK_ROWS and (alike or 2 * len(cells) > diff.shared_rows)
     }
     rows = []
     for row in diff.rows:
         if row.sign != "~":
             rows.append(row)
-        elif others := tuple(cell for cell in row.cells if cell.column not in bulk):
+        elif others := tuple(cell for cell in row.cells if group_of(cell) not in bulk):
             rows.append(row._replace(cells=others))
     return diff._replace(rows=_edits_first(rows, diff.columns), bulk=list(bulk.values()))
 

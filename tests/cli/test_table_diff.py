@@ -82,13 +82,38 @@ def test_a_column_that_changed_in_most_rows_buries_no_other_change(
 
 
 @pytest.mark.parametrize(
-    ("rows", "stripped", "lines"), [(9, 9, 9), (10, 10, 1), (30, 15, 15), (30, 16, 1)]
+    ("rows", "stripped", "lines"), [(9, 9, 9), (10, 10, 1), (30, 9, 9), (30, 10, 1)]
 )
 def test_few_changes_of_a_column_are_listed(
     tmp_path: Path, rows: int, stripped: int, lines: int
 ) -> None:
     terminal = edited(tmp_path, codes(rows), codes(rows, stripped=stripped))
     assert len(changes(terminal, "diff")) == lines
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "count", "lines"),
+    [("NA", "", 10, 1), ("no", "yes", 15, 15), ("no", "yes", 16, 1), ("{}", "", 10, 10)],
+    ids=["one value is cleared", "half are edited", "most are edited", "ten values are cleared"],
+)
+def test_edits_fold_only_in_most_rows(
+    tmp_path: Path, old: str, new: str, count: int, lines: int
+) -> None:
+    def table(changed: int) -> str:
+        rows = (f"r{n},{(new if n < changed else old).format(n)}\n" for n in range(30))
+        return "".join(["id,state\n", *rows])
+
+    assert len(changes(edited(tmp_path, table(0), table(count)), "diff")) == lines
+
+
+def test_respelled_cells_bury_no_edit_of_their_own_column(tmp_path: Path) -> None:
+    terminal = edited(tmp_path, codes(12), codes(12, stripped=12).replace("r7,7,", "r7,70,"))
+    assert changes(terminal, "diff")[1:] == ["~ r7 code: 007 -> 70"]
+
+
+def test_a_sparse_new_column_takes_one_line(tmp_path: Path) -> None:
+    new = codes(30, header="id,code,price,note").replace(",1\n", ",1,ask\n", 10)
+    assert len(changes(edited(tmp_path, codes(30), new), "diff")) == 2
 
 
 def test_patches_and_hooks_get_each_row_of_a_changed_column(tmp_path: Path) -> None:

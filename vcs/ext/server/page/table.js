@@ -87,7 +87,7 @@ export function tableChanges({columns, rows, bulk, moved, cut}) {
   );
 }
 
-// Return the parts of a sentence about a column that has changed in most rows.
+// Return the parts of a sentence about many like changes of a column.
 function bulkText({column, changed, of, key, before, after}) {
   const rows = `${changed.toLocaleString()} of ${counted(of, 'row')}`;
   const start = `The column ${column} has changed in ${rows}, such as ${key.join(', ')}: `;
