@@ -21,6 +21,8 @@ _NUMBER_OR_DATE = re.compile(rb"\W{0,4}\d")
 def guess_key(*texts: bytes) -> tuple[str, ...]:
     r"""Return the first columns that tell the rows apart, and mostly keep their values. Else none.
 
+    If these have blanks, and aren't named like a key, later ones win if they match more rows.
+
     >>> guess_key(b"town,year,rain\nAyr,1990,7\nAyr,1991,9\nRye,1990,8\n")
     ('town', 'year')
     """
@@ -31,6 +33,8 @@ def guess_key(*texts: bytes) -> tuple[str, ...]:
     blank = first.dialect.delimiter + b'" \r\n'
     names = [name for name in first.names if all(name in table.names for table in tables)]
     bodies = [[row for row in table.body if row.lstrip(blank)] for table in tables]
+    best: tuple[str, ...] = ()
+    most = 0
     for key in _candidates(names[:MAX_COLUMNS]):
         if len(key) == len(first.names):
             break  # Two edits of one row would look like two new rows.
@@ -43,9 +47,15 @@ def guess_key(*texts: bytes) -> tuple[str, ...]:
                 break
             versions.append(keys)
         else:
-            if 2 * len(set.intersection(*versions)) >= min(map(len, versions)):
+            matched = len(set.intersection(*versions))
+            if 2 * matched < min(map(len, versions)) or (best and matched <= most):
+                continue
+            index = first.names.index(key[0])
+            has_blanks = not all(any(cells(row)[index : index + 1]) for row in bodies[0])
+            if not has_blanks or is_named_like_a_key(key[0]):
                 return key
-    return ()
+            best, most = key, matched
+    return best
 
 
 def _keys(rows: Rows, indexes: list[int], cells: Callable[[bytes], Cells]) -> set[object] | None:

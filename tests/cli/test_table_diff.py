@@ -116,6 +116,15 @@ def test_a_sparse_new_column_takes_one_line(tmp_path: Path) -> None:
     assert len(changes(edited(tmp_path, codes(30), new), "diff")) == 2
 
 
+@pytest.mark.parametrize(("name", "lines"), [("team", ["~ c0 n: 1 -> 2"]), ("id", None)])
+def test_a_column_with_blanks_is_a_key_only_by_its_name(
+    tmp_path: Path, name: str, lines: list[str] | None
+) -> None:
+    old = f"{name},code,n\n,c0,1\n" + "".join(f"t{n},c{n},1\n" for n in range(1, 30))
+    printed = changes(edited(tmp_path, old, old.replace("c0,1", "c0,2")), "diff")
+    assert printed == (lines or ['- "" code: c0, n: 1', '+ "" code: c0, n: 2'])
+
+
 def test_patches_and_hooks_get_each_row_of_a_changed_column(tmp_path: Path) -> None:
     new = codes(12, stripped=12)
     terminal = edited(tmp_path, codes(12), new)
