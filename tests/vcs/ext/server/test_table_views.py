@@ -51,7 +51,7 @@ def drawn(table: Any) -> str:
 )
 def test_a_table_has_its_columns_and_cells(name: bytes, content: bytes, cells: list[str]) -> None:
     table: Any = whole_table(name, content)
-    assert table == {"columns": ["a", "b"], "rows": [{"line": 2, "cells": cells}]}
+    assert table == {"columns": ["a", "b"], "key": ["a"], "rows": [{"line": 2, "cells": cells}]}
 
 
 @pytest.mark.parametrize(
@@ -105,9 +105,9 @@ def test_a_column_that_changed_in_most_rows_is_one_note() -> None:
     old = b"id,code,price\n" + b"".join(b"r%d,00%d,1\n" % (n, n) for n in range(12))
     table = change(old, old.replace(b",00", b",").replace(b"r7,7,1", b"r7,7,4"))["table"]
     assert drawn(table) == "id,code,price r7,007,1>r7,7,4"
-    assert table["bulk"] == [
-        {"column": "code", "changed": 12, "of": 12, "key": ["r0"], "before": "000", "after": "0"}
-    ]
+    example = {"key": ["r0"], "before": "000", "after": "0"}
+    summary = {"column": "code", "changed": 12, "of": 12, "has_others": False}
+    assert table["bulk"] == [summary | example]
 
 
 @pytest.mark.parametrize("surplus", [0, 1])

@@ -5,6 +5,7 @@ from __future__ import annotations
 from pyvcs.ext.server.browse.tables import MAX_BYTES, Row, read_table
 from pyvcs.merge.display.table_diff import BulkChange, RowChange, TableDiff
 from pyvcs.merge.json.value import Json
+from pyvcs.merge.table.guess_key import guess_key
 from pyvcs.merge.table.keyed_table import Column, KeyedTable
 from pyvcs.queries.diff import FileDiff
 
@@ -13,12 +14,13 @@ MAX_CELLS = 30_000
 
 
 def whole_table(path: bytes, content: bytes) -> Json:
-    """Return the `columns` and `rows` of a file, or None if it can't be shown as a table."""
+    """Return the `columns`, guessed `key` and `rows` of a file, or None if it is no table."""
     if not (table := _rows_if_small(path, content)):
         return None
     header, *rows = table
     return {
         "columns": list(header.cells),
+        "key": list(guess_key(content)),
         "rows": [{"line": row.line, "cells": list(row.cells)} for row in rows],
     }
 

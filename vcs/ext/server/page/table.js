@@ -54,10 +54,12 @@ function foldIfTooWide(box, count) {
   observer.observe(box);
 }
 
-// Return a file as the server sends it. Rows are labelled with their line numbers.
-export function numberedTable({columns, rows}) {
+// Return a file as the server sends it. Rows are labelled with their line numbers, which
+// stay on the screen, as does the key.
+export function numberedTable({columns, key, rows}) {
+  const stays = Math.max(0, columns.indexOf(key[0]));
   return table(
-    columns.map(heading => ({heading})),
+    columns.map((heading, n) => ({heading, kind: n === stays && 'key'})),
     rows.map(({line, cells}) => ({label: line, cells})),
   );
 }
