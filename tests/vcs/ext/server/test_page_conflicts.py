@@ -104,6 +104,9 @@ def test_you_resolve_values_lines_and_a_row_with_your_own(
         type_into(port, value=LARGE)
         type_into(title, text='The "Pier"')
         type_into(plan, lines="Open on Sunday\nat noon")
+        type_into(row)
+        expect(row.locator("label mark").first).to_have_text("price")
+        expect(row.get_by_label("price")).to_be_focused()
         type_into(row, stock="7", note='hot; "new"')
         for card in (port, title, plan, row):
             submit(card)

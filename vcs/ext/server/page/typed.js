@@ -28,7 +28,8 @@ export function typedForm(conflict, send) {
     });
   };
   const summary = element('summary', {className: 'button'}, name);
-  return element('details', {className: 'typed'}, summary, form);
+  const ontoggle = () => form.querySelector('label:has(mark) > :last-child')?.focus();
+  return element('details', {className: 'typed', ontoggle}, summary, form);
 }
 
 // An editor has a `name`, `fields` that start with the first side, and a function to `read` them.
@@ -37,7 +38,7 @@ function editorFor({pointer, sides, columns}) {
     return valueEditor(sides.filter(side => 'value' in side).map(side => side.value));
   const {text, rows} = sides.find(side => side.text) ?? sides[0];
   if (rows?.[0]?.length && sides.every(side => side.rows.length <= 1))
-    return rowEditor(columns, rows[0], text);
+    return rowEditor(columns, rows[0], text, sides);
   const {label, read} = field('The lines as they should be', text, 'textarea');
   return {name: 'Edit the lines', fields: [label], read};
 }
@@ -56,8 +57,10 @@ function valueEditor(values) {
   };
 }
 
-function rowEditor(columns, cells, text) {
-  const fields = cells.map((cell, n) => field(columns[n], cell));
+function rowEditor(columns, cells, text, sides) {
+  const isDisputed = n => sides.some(({rows: [row = cells]}) => row[n] !== cells[n]);
+  const name = n => (isDisputed(n) ? element('mark', {}, columns[n]) : columns[n]);
+  const fields = cells.map((cell, n) => field(name(n), cell));
   const typedCells = () => fields.map(({read}) => read());
   return {
     name: 'Edit the row',
