@@ -113,6 +113,7 @@ def test_you_resolve_values_lines_and_a_row_with_your_own(
             submit(card)
             expect(card).to_have_count(0)
         expect(page.locator(".said")).to_contain_text("Your choice is committed")
+        expect(page.locator(".said")).to_contain_text("Nothing was sent yet")
         expect(page.locator("#waiting")).to_be_empty()
         page.get_by_role("link", name="plan.txt", exact=True).click()
         expect(page.get_by_role("link", name="Edit")).to_be_visible()
