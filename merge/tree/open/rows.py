@@ -344,7 +344,7 @@ class _OpenCells(_OpenRows[RowsByKey]):
     ) -> Siblings[Content]:
         """Merge a cell, or the existence of a row. Opposite choices don't cancel each other out."""
         base, ours, theirs = versions
-        if base.sides.isdisjoint(ours.contents & theirs.contents):
+        if base not in versions.heads and base.sides.isdisjoint(ours.contents & theirs.contents):
             saved = saved | base.sides
         if any(version.sides for version in versions):
             saved = saved | saved_if_open

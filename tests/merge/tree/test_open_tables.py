@@ -81,6 +81,17 @@ def test_the_other_rows_go_on_merging(rules: str) -> None:
     assert past.sides(merged) == [{"c,tea", "c,soup"}]
 
 
+@pytest.mark.parametrize("edited", ["a,ham,S c,tea,S", "a,egg,S c,tea,L"])
+def test_a_third_value_settles_a_conflict_that_the_other_left_open(edited: str) -> None:
+    past = Tables(KEY, "id,dish,size")
+    start = past.in_conflict(
+        base="a,egg,S c,old,S", ours="a,egg,S c,tea,S", theirs="a,egg,S c,soup,S"
+    )
+    merged = past.merge(past.resolve("a,egg,S c,wine,S", start), past.edit(edited, start))
+    assert past.rows(merged) == edited.replace("tea", "wine").split()
+    assert not past.sides(merged)
+
+
 @with_and_without_key
 def test_opposed_choices_reopen_only_their_row(rules: str) -> None:
     past = Tables(rules)
