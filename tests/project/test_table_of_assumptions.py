@@ -94,9 +94,10 @@ def test_each_kind_has_one_row() -> None:
 
 
 def test_the_help_has_the_same_table() -> None:
-    """There, a row takes two lines."""
+    """There, a row takes two lines, so only the kinds that commands print have room."""
     rows = re.findall(r"^  (\S.*)\n {6}(.*)", topic_text("merging") or "", re.MULTILINE)
-    assert [[first, *re.split(" {2,}", others)] for first, others in rows] == [HEADER, *ROWS]
+    printed = [row for row in ROWS if not row[0].endswith("*")]
+    assert [[first, *re.split(" {2,}", others)] for first, others in rows] == [HEADER, *printed]
 
 
 @pytest.mark.parametrize("kind", ROW_OF_KIND)
