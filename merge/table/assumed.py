@@ -32,7 +32,7 @@ def numbered_assumptions(
         ours, theirs = matching.merged(name)
         row += bool(ours or theirs)
         for assumption in matching.assumed_about(name):
-            label = f"{matching.key_of(ours)} {assumption.label or ''}".strip() or None
+            label = f"{matching.key_of(ours)} {assumption.label or ''}".strip(" ") or None
             yield replace(assumption, row=row, label=label) if ours else assumption
         if ours == theirs and name not in matching.doubtful:
             if name in unordered and above not in unordered:
