@@ -1,0 +1,84 @@
+"""Families of small written merges, each right beside the line between merging and asking.
+
+Drawn merges rarely reach these, and most of them change their result only under some rules.
+"""
+
+from __future__ import annotations
+
+from itertools import product
+
+from support.generators.pasts import Past
+from support.pins.dice import Dice
+from support.pins.pinned_files import Family, merged_as_written, rule_for
+from support.pins.pinned_histories import described
+
+_TABLES = (
+    # A respelled number meets an edit, an equal new row, and the deletion of its row or column.
+    ("id,v a,3.10 b,1", "id,v a,3.1 b,1", "id,v a,3.9 b,1"),
+    ("id,v a,1", "id,v a,1 b,2.1", "id,v a,1 b,2.10"),
+    ("id,v a,3.10 b,1", "id,v a,3.1 b,1", "id,v b,1"),
+    ("id,v,n a,3.10,x b,1,y", "id,v,n a,3.1,x b,1,y", "id,n a,x b,y"),
+    # A new column meets a new row, and an edit.
+    ("id,n a,1 b,2", "id,n,bin a,1,x b,2,y", "id,n a,1 b,2 c,3"),
+    ("id,n a,1 b,2", "id,n,bin a,1,x b,2,y", "id,n a,1 b,5"),
+    # A moved row or column is deleted, or moved elsewhere.
+    ("id,n a,1 b,2 c,3", "id,n b,2 c,3 a,1", "id,n b,2 c,3 d,4"),
+    ("id,n,v,w a,1,x,p", "id,v,w,n a,x,p,1", "id,v,w a,x,p"),
+    ("id,n,v,w a,1,x,p", "id,v,n,w a,x,1,p", "id,n,w,v a,1,p,x"),
+    # Most words of a column change, columns move below a title, or one row changes there.
+    ("id,n a,no b,no", "id,n a,off b,off", "id,n a,no b,no c,no"),
+    ("Staff, id,last Ann,Lee", "Staff, last,id Lee,Ann", "Staff, id,last Ann,Lee Cy,Orr"),
+    ("Staff, id,n a,1 b,2", "Staff, id,n a,1 b,5", "Staff, id,n a,1 b,2 c,3"),
+)
+_DOCUMENTS = (
+    # A new entry lacks a new field, or has a removed one.
+    ("a:|  n: 1|b:|  n: 2", "a: {n: 1, v: 0}|b: {n: 2, v: 0}", "a:|  n: 1|b:|  n: 2|c:|  n: 3"),
+    ("- {id: a, v: 0}|- {id: b, v: 0}", "- {id: a}|- {id: b}", "- {id: c, v: 0}|{base}"),
+    # A moved record is deleted.
+    ("- id: a|- id: b|- id: c", "- id: b|- id: c|- id: a", "- id: b|- id: c"),
+    # A new comment at the top meets another first entry, or the deletion of its own.
+    ("tea: 1", "# draft|pie: 2|tea: 1", "jam: 3|tea: 1"),
+    ("tea: 1", "# MIT||pie: 2|tea: 1", "jam: 3|tea: 1"),
+    ("# MIT||- a", "# MIT||# draft|- p|- a", "# MIT||# new|- c|- a"),
+    ("# May|a: 1|b: 2|c: 3", "# June|b: 2|c: 3", "# May|a: 1|c: 3"),
+)
+_RULES = [
+    rule_for("", "\n".join(settings)) if any(settings) else ""
+    for settings in product(
+        ("", 'identity = "id"'), ("", 'order = "appended"'), ("", "strict = true")
+    )
+]
+
+
+def _files(_dice: Dice) -> str:
+    """Merge each example with and without a key, an order and `strict`."""
+    tables = [("a.csv", [f"{text} ".replace(" ", "\n") for text in texts]) for texts in _TABLES]
+    documents = [
+        ("a.yaml", [f"{text}|".replace("{base}", texts[0]).replace("|", "\n") for text in texts])
+        for texts in _DOCUMENTS
+    ]
+    examples = product(tables + documents, _RULES)
+    return " ".join(merged_as_written(path, texts, rules) for (path, texts), rules in examples)
+
+
+def _histories(_dice: Dice) -> str:
+    """Dispute a cell of a row that is edited again later. Then settle it beside another edit."""
+    table = "id,dish,size\na,egg,S\nc,{},{}\n".format
+    results = []
+    for rule in ("", rule_for("", 'identity = "id"')):
+        past, rules = Past(), {".pyvcs.toml": f"version = 1\n{rule}"}
+        root = past.commit({**rules, "a.csv": table("old", "S")})
+        tea, soup = (past.go_on(root, {"a.csv": table(dish, "S")}) for dish in ("tea", "soup"))
+        later = past.merge(past.go_on(tea, {"a.csv": table("tea", "M")}), soup)
+        start = past.go_on(past.merge(tea, soup))
+        settled = past.commit({**rules, "a.csv": table("wine", "S")}, start)
+        left_open = past.go_on(start, {"a.csv": past.files(start)["a.csv"].replace("egg", "ham")})
+        results += [described(past, later), described(past, past.merge(settled, left_open))]
+    return " ".join(results)
+
+
+FAMILIES: dict[str, tuple[Family, int]] = {
+    "close calls": (_files, 1),
+    "close calls in histories": (_histories, 1),
+}
+"""Each family, with its number of merges."""
