@@ -34,11 +34,11 @@ _SAME_RECORD = (
 )
 SENTENCES: dict[AssumptionKind, str] = {
     "entry-without-new-field": (
-        "one side added {place} without {column}, which the other gave to all others;"
+        "one side added {place} without {column}, which all entries of the other side now have;"
         " assumed that it is not needed there"
     ),
     "entry-with-removed-field": (
-        "one side added {place} with {column}, which the other took from all others;"
+        "one side added {place} with {column}, which no entry of the other side has any more;"
         " assumed that it is still wanted there"
     ),
     "value-in-deleted-column": (
@@ -86,6 +86,10 @@ SENTENCES: dict[AssumptionKind, str] = {
 Someone who has never read the documentation should be able to open the file there, and check it."""
 
 _IN_TABLES: dict[AssumptionKind, str] = {
+    "entry-without-new-field": (
+        "one side added {place}, and the other added column {column} and filled it in every row;"
+        " assumed that the new row needs no value there"
+    ),
     "independent-neighbours": (
         "one side added {place} below a title, and the other changed the row next to it;"
         " assumed that the new row has the right columns"
@@ -112,8 +116,8 @@ class Assumption:
     - "order-of-new-rows": the same, for the rows of a table.
     - "entry-without-new-field": one side gave a field to several entries of a list, map or table,
       so that all have it, and the other added an entry without it. That entry doesn't need it.
-    - "entry-with-removed-field": the same, for a field that one side took from all entries of a
-      document.
+    - "entry-with-removed-field": one side removed a field from several entries of a list or map,
+      so that none has it, and the other added an entry with it. That entry may keep it.
     - "same-record-by-id": both sides changed a record, and a field such as `id` or `name`
       identifies it, although no rule says so.
     - "same-record-by-values": both sides changed a record that has no such field. Its other values

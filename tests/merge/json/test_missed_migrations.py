@@ -28,7 +28,7 @@ def assumed(base: Any, ours: Any, theirs: Any) -> tuple[Assumption, ...]:
 
 def test_the_line_names_the_entry_and_the_field() -> None:
     assert assumed_line(assumed(plans(OLD, OLD), plans(NEW, NEW), plans(OLD, OLD, OLD))) == (
-        "one side added /c without 'tax', which the other gave to all others;"
+        "one side added /c without 'tax', which all entries of the other side now have;"
         " assumed that it is not needed there"
     )
 
@@ -48,7 +48,13 @@ def test_a_field_can_be_inside_another() -> None:
 
 
 def test_a_migration_can_complete_what_some_entries_had() -> None:
-    assert assumed(plans(NEW, OLD, OLD), plans(NEW, NEW, NEW), plans(NEW, OLD, OLD, OLD))
+    """The line must not claim that a side has changed all entries."""
+    base = plans(NEW, OLD, OLD)
+    (lacking,) = assumed(base, plans(NEW, NEW, NEW), base | {"d": OLD})
+    assert "/d without 'tax', which all entries of the other side now have;" in str(lacking)
+    base = plans(OLD, NEW, NEW)
+    (left,) = assumed(base, plans(OLD, OLD, OLD), base | {"d": NEW})
+    assert "/d with 'tax', which no entry of the other side has any more;" in str(left)
 
 
 NO_MISS = {
