@@ -46,7 +46,7 @@ SENTENCES: dict[AssumptionKind, str] = {
         " assumed that the value is not needed"
     ),
     "value-in-deleted-row": (
-        "one side deleted a row to which the other gave a value in column {column};"
+        "one side deleted {place}, to which the other gave a value in column {column};"
         " assumed that the value is not needed"
     ),
     "independent-cells": (
@@ -182,6 +182,8 @@ def sentence(alike: Sequence[Assumption]) -> str:
 def _place(assumption: Assumption) -> str:
     """Return a place such as `/rules/1` or `row 3`, on one line."""
     place = f"row {assumption.row}" if assumption.row else assumption.pointer or "the top level"
+    if assumption.kind == "value-in-deleted-row":  # It has no number, and stands for all such rows.
+        place = "at least one row"
     if assumption.label:
         place += f" ({assumption.label})"
     if assumption.kind == "order-of-new-items":  # The rule that ends this line is for the list.

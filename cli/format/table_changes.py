@@ -2,18 +2,15 @@
 
 from __future__ import annotations
 
-import json
-import re
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
 from pyvcs.cli.format.colour import Paint
+from pyvcs.merge.table.cell_text import cell_text
 from pyvcs.path_text import printable
 
 if TYPE_CHECKING:
     from pyvcs.merge.display.table_diff import TableDiff
-
-_NEEDS_QUOTES = re.compile(r'^$|^\s|\s$|[",\\]|: |->')
 
 
 def table_lines(diff: TableDiff, paint: Paint) -> Iterator[str]:
@@ -47,6 +44,4 @@ def table_lines(diff: TableDiff, paint: Paint) -> Iterator[str]:
 
 
 def _text(cell: bytes) -> str:
-    text = cell.decode(errors="backslashreplace")
-    is_plain = text.isprintable() and not _NEEDS_QUOTES.search(text)
-    return text if is_plain else printable(json.dumps(text, ensure_ascii=False))
+    return printable(cell_text(cell))

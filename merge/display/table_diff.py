@@ -14,7 +14,7 @@ from typing import NamedTuple
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.sequence.myers import common_prefix, common_suffix
 from pyvcs.merge.table.dialect import Cells, is_respelled
-from pyvcs.merge.table.guess_key import guess_key
+from pyvcs.merge.table.guess_key import key_for_diff
 from pyvcs.merge.table.keyed_table import Column, KeyedTable, RowName, match_rows
 
 MIN_BULK_ROWS = 10
@@ -80,10 +80,9 @@ def compare_tables(before: bytes, after: bytes, key: Sequence[str] = ()) -> Tabl
     >>> compare_tables(b"id,n\na,1\n", b"id,n\na,2\n").rows[0].cells
     (CellChange(column=(b'n', 0), title=b'n', before=b'1', after=b'2'),)
     """
+    key = key or key_for_diff(before, after)
     if not key:
-        key = guess_key(before, after)
-        if not key or key[0][:1].isdigit():  # The first line is no header.
-            return None
+        return None
     try:
         old, new = KeyedTable(before, key), KeyedTable(after, key)
     except InvalidDocument:

@@ -32,8 +32,9 @@ def numbered_assumptions(
         ours, theirs = matching.merged(name)
         row += bool(ours or theirs)
         for assumption in matching.assumed_about(name):
-            label = f"{matching.key_of(ours)} {assumption.label or ''}".strip(" ") or None
-            yield replace(assumption, row=row, label=label) if ours else assumption
+            key = matching.key_text(ours or max(matching.row(name)))
+            label = " ".join(filter(None, (key, assumption.label))) or None
+            yield replace(assumption, row=row if ours else None, label=label)
         if ours == theirs and name not in matching.doubtful:
             if name in unordered and above not in unordered:
                 yield Assumption("order-of-new-rows", row=row)

@@ -9,7 +9,8 @@ Not handled. Cells that depend on each other, like a length and a unit.
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterator, Mapping
+from codecs import BOM_UTF8
+from collections.abc import Hashable, Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import permutations
 from typing import Any
@@ -17,6 +18,7 @@ from typing import Any
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.sequence.merge_order import has_three_orders, moved_and_deleted
+from pyvcs.merge.table.cell_text import cell_text
 from pyvcs.merge.table.columns import merge_columns
 from pyvcs.merge.table.dialect import (
     is_respelled,
@@ -24,7 +26,7 @@ from pyvcs.merge.table.dialect import (
     unquoted,
     with_newest_spelling,
 )
-from pyvcs.merge.table.guess_key import guess_key
+from pyvcs.merge.table.guess_key import key_for_diff
 from pyvcs.merge.table.keyed_table import (
     Column,
     KeyedTable,
@@ -152,19 +154,23 @@ class RowsAndColumns(MatchedRows):
         for column in sorted(beside_edits & self.new_columns):
             yield Assumption("independent-column", column=_name_of(column))
         if our_edits and their_edits and not self.sources.base.key:
-            names = (_name_of(c) for c in self.columns if c in our_edits | their_edits)
-            yield Assumption("independent-cells", label=", ".join(names))
+            titles = zip(self.columns, self.cells(self.header.removeprefix(BOM_UTF8)), strict=False)
+            edited = (cell_text(title) for c, title in titles if c in our_edits | their_edits)
+            yield Assumption("independent-cells", label=", ".join(edited))
 
-    def key_of(self, row: bytes, /) -> str:
-        """Return the cells by which `diff` names a merged row."""
+    def key_text(self, row: bytes, /) -> str:
+        """Return the cells by which `diff` names a row that has the merged columns."""
         cells = dict(zip(self.columns, self.cells(row), strict=False))
-        return ",".join(cells.get(column, b"").decode(errors="replace") for column in self._key)
+        return ",".join(cell_text(cells.get(column, b"")) for column in self._naming_columns)
 
     @cached_property
-    def _key(self) -> list[Column]:
+    def _naming_columns(self) -> Sequence[Column]:
+        """The declared key, or else the one that a diff guesses."""
         base = self.sources.base
-        guessed = () if base.key else guess_key(base.header + b"".join(base.body))
-        return base.key or [column for column in base.columns if _name_of(column) in guessed]
+        if base.key:
+            return base.key
+        texts = [table.header + b"".join(table.body) for table in self.sources]
+        return [base.columns[base.names.index(name)] for name in key_for_diff(*texts)]
 
     def assumed_about_header(self) -> Iterator[Assumption]:
         """Yield an assumption if each side changed a cell of the first row that the other kept."""

@@ -72,6 +72,12 @@ def _keys(rows: Rows, indexes: list[int], cells: Callable[[bytes], Cells]) -> se
     return keys
 
 
+def key_for_diff(*texts: bytes) -> tuple[str, ...]:
+    """Return the guessed key that names rows for people, or none if the first line is no header."""
+    key = guess_key(*texts)
+    return () if key and bytes.isdigit(key[0].encode()[:1]) else key
+
+
 def key_to_propose(*texts: bytes) -> tuple[str, ...]:
     r"""Return the guessed key, unless it looks like a rank, or like a price or date that is unique.
 

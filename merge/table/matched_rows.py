@@ -51,7 +51,7 @@ class MatchedRows:
         """Yield an assumption if the header mixes both sides. It may be a row of data."""
         yield from ()
 
-    def key_of(self, _row: bytes, /) -> str:
+    def key_text(self, _row: bytes, /) -> str:
         """Return a name for people of a merged row, or "" if it has none."""
         return ""
 

@@ -298,6 +298,7 @@ def test_nothing_is_assumed_about_lookalikes_because_you_are_asked() -> None:
     [
         ("town,code,rain,sun", "Ayr,A,7,1|Rye,R,8,2", "R rain, sun"),
         ("town,year,rain,sun", "Ayr,1990,7,1|Ayr,1991,5,3|Rye,1991,8,2", "Rye,1991 rain, sun"),
+        ("name,rain,sun", 'Ayr,7,1|"Rye, Kent",8,2', '"Rye, Kent" rain, sun'),
     ],
 )
 def test_a_row_is_named_as_in_a_diff(header: str, rows: str, label: str) -> None:
@@ -305,6 +306,29 @@ def test_a_row_is_named_as_in_a_diff(header: str, rows: str, label: str) -> None
     texts = base, base.replace(",8,", ",9,"), base.replace("8,2", "8,4")
     [assumption] = Example("a.csv", texts, Assumption("independent-cells")).merge().assumed
     assert assumption.label == label
+
+
+@pytest.mark.parametrize("rules", [{}, {"": {"identity": "sku"}}], ids=["guessed", "declared"])
+@pytest.mark.parametrize(
+    ("theirs", "words"),
+    [
+        (b"sku,n\nK-1,1\nK-2,5\n", "column 'bin', and the other changed row 3 (K-2);"),
+        (b"sku,n\nK-1,1\nK-2,2\nK-3,3\n", "added row 4 (K-3), and the other added column 'bin'"),
+        (b"sku,n\nK-1,1\n", "one row (K-2), to which the other gave a value in column 'bin';"),
+    ],
+    ids=["edited", "added", "deleted"],
+)
+def test_a_line_about_a_new_column_names_the_row(theirs: bytes, words: str, rules: Any) -> None:
+    base, ours = b"sku,n\nK-1,1\nK-2,2\n", b"sku,n,bin\nK-1,1,x\nK-2,2,y\n"
+    [assumption] = merge_file("a.csv", base=base, ours=ours, theirs=theirs, rules=rules).assumed
+    assert words in str(assumption)
+
+
+def test_a_renamed_column_is_named_as_in_the_result() -> None:
+    rows = "a,1,5|b,2,6|c,3,7"
+    texts = f"id,n,m|{rows}", f"id,n,size|{rows}".replace("c,3", "c,4"), f"id,n,m|{rows}0"
+    [assumption] = Example("a.csv", texts, Assumption("independent-cells")).merge().assumed
+    assert assumption.label == "c n, size"
 
 
 def test_two_new_columns_assume_nothing_about_each_other() -> None:

@@ -1,0 +1,19 @@
+"""Write a cell for people, so that diffs and warnings name a row in the same way."""
+
+from __future__ import annotations
+
+import json
+import re
+
+_NEEDS_QUOTES = re.compile(r'^$|^ | $|[",\\]|: |->')
+
+
+def cell_text(cell: bytes) -> str:
+    """Return the text of a cell, in quotes if its start or end would otherwise be unclear.
+
+    >>> print(cell_text(b"K-18"), cell_text(b"Lee, Ann"), cell_text(b""))
+    K-18 "Lee, Ann" ""
+    """
+    text = cell.decode(errors="backslashreplace")
+    is_plain = text.isprintable() and not _NEEDS_QUOTES.search(text)
+    return text if is_plain else json.dumps(text, ensure_ascii=False)
