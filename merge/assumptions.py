@@ -119,7 +119,7 @@ class Assumption:
     - "entry-with-removed-field": one side removed a field from several entries of a list or map,
       so that none has it, and the other added an entry with it. That entry may keep it.
     - "same-record-by-id": both sides changed a record, and a field such as `id` or `name`
-      identifies it, although no rule says so.
+      identifies it, although no rule says so. Or it is the only document of a YAML file.
     - "same-record-by-values": both sides changed a record that has no such field. Its other values
       show that it is still the same record.
     - "same-record-by-lines": the same, but a merge by lines, as in git, gives the very same file.

@@ -74,21 +74,37 @@ def merge_by_value(
             raise CannotWrite(str(error)) from None
         raise
     conflicts = tuple(FileConflict.of(conflict, merged.value) for conflict in merged.conflicts)
-    assumed = tuple(
-        replace(each, kind="same-record-by-lines")
-        if each.kind == "same-record-by-values" and merge_lines() == content
-        else each
-        for each in merged.assumed
-    )
+
+    def with_evidence(assumption: Assumption) -> Assumption:
+        """Give a record that was matched by its values a quieter kind, if the file confirms it."""
+        if assumption.kind != "same-record-by-values":
+            return assumption
+        if _is_the_only_document(assumption.pointer or "", versions):
+            return replace(assumption, kind="same-record-by-id")
+        if merge_lines() == content:
+            return replace(assumption, kind="same-record-by-lines")
+        return assumption
+
     return MergedFile(
         content,
         conflicts,
         versions.ours.format.name,
         settled=merged.settled,
-        assumed=assumed,
+        assumed=tuple(map(with_evidence, merged.assumed)),
         value=merged.value,
         value_conflicts=merged.conflicts,
         parsed=tuple(filter(None, versions)),
+    )
+
+
+def _is_the_only_document(pointer: str, versions: _Documents) -> bool:
+    """Return whether a pointer names all that a YAML file has, beside empty documents.
+
+    A last line `---` is enough to make the file a list of documents.
+    """
+    streams = (each.value if each and each.is_stream else None for each in versions)
+    return pointer.count("/") == 1 and all(
+        isinstance(each, list) and len(each) - each.count(None) == 1 for each in streams
     )
 
 

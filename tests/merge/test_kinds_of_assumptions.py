@@ -331,6 +331,17 @@ def test_a_renamed_column_is_named_as_in_the_result() -> None:
     assert assumption.label == "c n, size"
 
 
+@pytest.mark.parametrize(("end", "has_line"), [("---\n", False), ("---\ntitle: Pot\n", True)])
+def test_the_only_document_of_a_file_gets_no_line(end: str, has_line: bool) -> None:
+    """The edits are in adjacent lines, so a merge by lines has a conflict."""
+    base, ours, theirs = (
+        f"---\ntitle: Kettle\nsize: {size}\nshelf: {shelf}\n{end}".encode()
+        for size, shelf in ((1, 1), (2, 1), (1, 2))
+    )
+    merged = merge_file("a.yaml", base=base, ours=ours, theirs=theirs)
+    assert (merged.is_clean, bool(assumed_line(merged.assumed))) == (True, has_line)
+
+
 def test_two_new_columns_assume_nothing_about_each_other() -> None:
     ours, theirs = "id,sum,by,due|p1,10,ann,x|p2,25,bob,y", "id,sum,by,tax|p1,10,ann,1|p2,25,bob,3"
     merged = Example("a.csv", (BILLS, ours, theirs), Assumption("independent-column")).merge()
