@@ -70,8 +70,12 @@ def match_by_key(texts: Versions[bytes], key: Sequence[str], rules: FileRules) -
         matching.doubt(matching.edited_differently())
     if rules.has_strict_rule:
         losing = {name for name in merge_row_order(matching) if any(matching.assumed_about(name))}
-        if not losing.issubset(matching.tables.base):  # A conflict of rows would lack that cell.
-            raise InvalidDocument("one side added a row, and the other changed the columns")
+        in_new_rows = (
+            a for n in losing - {*matching.tables.base} for a in matching.assumed_about(n)
+        )
+        if any(each.kind != "entry-without-new-field" for each in in_new_rows):
+            # A conflict of rows would lack that cell.
+            raise InvalidDocument("a side wrote in a column that the other removed")
         matching.doubt(losing)
     return matching
 
