@@ -272,11 +272,16 @@ class _Judge:
         Exactly one side must come from us while all others can come from the merged commits. After
         a sync, those commits are unknown, so only our own uncommitted edit can be recognized.
         """
+        lists_one_value = hunk.kind is ConflictKind.REVIEW and len(set(hunk.contents)) == 1
+        if lists_one_value:  # Its sides only differ in who wrote them, so a guess loses nothing.
+            index = _only_true(map(self._comes_from_us, hunk.sides))
+            if index is not None:
+                return index
         if not self._theirs:
             return _only_true(map(self._is_our_edit, hunk.sides))
         is_made_now = self._their_keys.isdisjoint(keys)
-        if is_made_now and hunk.kind is ConflictKind.REVIEW and len(set(hunk.contents)) == 1:
-            return 0  # A review can list one side twice.
+        if is_made_now and lists_one_value:
+            return 0
         from_them = [self._can_come_from_them(side) for side in hunk.sides]
         fits = []
         for index, side in enumerate(hunk.sides):
