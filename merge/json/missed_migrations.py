@@ -10,12 +10,12 @@ Not handled. A migration with exceptions, a new type or unit of a field, and ent
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Hashable, Iterator, Mapping
+from collections.abc import Hashable, Iterator, Mapping, Sequence
 from itertools import permutations
 from typing import Any, TypeAlias
 
 from pyvcs.merge.assumptions import AssumptionKind
-from pyvcs.merge.json.value import ABSENT, Json
+from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.json.value_merge import ValueMerge
 from pyvcs.merge.json.value_rules import Path
 from pyvcs.merge.result import ConflictKind
@@ -66,6 +66,21 @@ def report_missed(merge: ValueMerge, path: Path, entry: Json, miss: _Miss) -> No
         merge.add_conflict(ConflictKind.REVIEW, path, ABSENT, entry, entry)
     else:
         merge.record_assumed(kind, path, "/".join(field))
+
+
+def is_review_of_new_entry(kind: ConflictKind, base: SideValue, sides: Sequence[SideValue]) -> bool:
+    """Return whether a conflict comes from `report_missed`. Conflicts don't store their reason."""
+    first = sides[0]
+    is_new_entry = base is ABSENT and isinstance(first, dict)
+    return kind is ConflictKind.REVIEW and is_new_entry and all(side == first for side in sides)
+
+
+def new_entry_sentence(*, who: str, location: str) -> str:
+    """Explain the review of an entry that has missed a migration."""
+    return (
+        f"{who} added {location}, while the other changed which fields the entries have;"
+        " check the fields of the new entry"
+    )
 
 
 def _migration(
