@@ -76,12 +76,11 @@ def merge_by_value(
     conflicts = tuple(FileConflict.of(conflict, merged.value) for conflict in merged.conflicts)
 
     def with_evidence(assumption: Assumption) -> Assumption:
-        """Give a record that was matched by its values a quieter kind, if the file confirms it."""
-        if assumption.kind != "same-record-by-values":
-            return assumption
-        if _is_the_only_document(assumption.pointer or "", versions):
+        """Use a kind that isn't printed, if the file confirms that a record is the same one."""
+        doubts_identity = assumption.kind in ("same-record-by-values", "merged-by-lines")
+        if doubts_identity and _is_the_only_document(assumption.pointer or "", versions):
             return replace(assumption, kind="same-record-by-id")
-        if merge_lines() == content:
+        if assumption.kind == "same-record-by-values" and merge_lines() == content:
             return replace(assumption, kind="same-record-by-lines")
         return assumption
 

@@ -342,6 +342,12 @@ def test_the_only_document_of_a_file_gets_no_line(end: str, has_line: bool) -> N
     assert (merged.is_clean, bool(assumed_line(merged.assumed))) == (True, has_line)
 
 
+def test_the_only_document_needs_no_value_that_identifies_it() -> None:
+    base, ours, theirs = (b"a: %d\nb: 0\nc: %d\n---\n" % each for each in ((1, 1), (2, 1), (1, 2)))
+    merged = merge_file("a.yaml", base=base, ours=ours, theirs=theirs)
+    assert (merged.is_clean, assumed_line(merged.assumed)) == (True, "")
+
+
 def test_two_new_columns_assume_nothing_about_each_other() -> None:
     ours, theirs = "id,sum,by,due|p1,10,ann,x|p2,25,bob,y", "id,sum,by,tax|p1,10,ann,1|p2,25,bob,3"
     merged = Example("a.csv", (BILLS, ours, theirs), Assumption("independent-column")).merge()
