@@ -18,6 +18,7 @@ AssumptionKind: TypeAlias = Literal[
     "independent-column",
     "value-in-deleted-column",
     "value-in-deleted-row",
+    "respelled-number",
     "same-record-by-id",
     "same-record-by-lines",
     "merged-by-lines",
@@ -55,6 +56,10 @@ SENTENCES: dict[AssumptionKind, str] = {
     "independent-column": (
         "one side added column {column}, and the other changed {place};"
         " assumed that the new values still fit"
+    ),
+    "respelled-number": (
+        "one side left out the final zeros of a number in column {column} of {place},"
+        " and the other wrote something else there; assumed that these zeros mean nothing"
     ),
     "same-record-by-values": _SAME_RECORD,
     "merged-by-lines": (
@@ -95,7 +100,7 @@ _IN_TABLES: dict[AssumptionKind, str] = {
         " assumed that the new row has the right columns"
     ),
     "moved-items": (
-        "one side moved rows or columns that the other moved or deleted;"
+        "both sides moved rows or columns, or one deleted what the other moved;"
         " assumed that their order doesn't matter"
     ),
 }
@@ -136,6 +141,8 @@ class Assumption:
       value in the new column still fits.
     - "value-in-deleted-row", "value-in-deleted-column": one side wrote a value, and the other
       deleted its row, or its column. The value is not needed.
+    - "respelled-number": one side wrote 3.1 for 3.10 in a cell, and the other changed that number,
+      or added the same row with 3.10. The zeros mean nothing, so only one number stays.
     - "merged-by-lines": the changes conflict as values, but are in different lines, and fit
       together.
 

@@ -9,8 +9,10 @@ Not handled. Cells that depend on each other, like a length and a unit.
 
 from __future__ import annotations
 
+import re
 from codecs import BOM_UTF8
 from collections.abc import Hashable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from functools import cached_property
 from itertools import permutations
 from typing import Any
@@ -21,6 +23,7 @@ from pyvcs.merge.sequence.merge_order import has_three_orders, moved_and_deleted
 from pyvcs.merge.table.cell_text import cell_text
 from pyvcs.merge.table.columns import merge_columns
 from pyvcs.merge.table.dialect import (
+    drops_final_zeros,
     is_respelled,
     row_ending,
     unquoted,
@@ -35,6 +38,8 @@ from pyvcs.merge.table.keyed_table import (
 from pyvcs.merge.table.matched_rows import MatchedRows, NamedRows
 from pyvcs.merge.text.lines import merge_setting
 from pyvcs.merge.versions import Versions
+
+_DIGIT = re.compile(rb"[0-9]")
 
 
 class RowsAndColumns(MatchedRows):
@@ -138,6 +143,8 @@ class RowsAndColumns(MatchedRows):
         merged, disputed = self.merged(name)
         if merged != disputed:
             return
+        if merged:
+            yield from self._yielding_numbers(self.as_written(name))
         ours, theirs = self._edits(name)
         written = (c for c in sorted(ours.keys() | theirs.keys()) if ours.get(c) or theirs.get(c))
         for column in written:
@@ -158,6 +165,16 @@ class RowsAndColumns(MatchedRows):
             edited = (cell_text(title) for c, title in titles if c in our_edits | their_edits)
             yield Assumption("independent-cells", label=", ".join(edited))
 
+    def _yielding_numbers(self, rows: Versions[bytes]) -> Iterator[Assumption]:
+        """Yield an assumption for each cell of a merged row in which 3.1 counts as 3.10."""
+        base, ours, theirs = map(KeyedTable.cells, self.sources, rows)
+        for column in self.columns:
+            for own, rival in permutations((ours.get(column, b""), theirs.get(column, b""))):
+                old = base.get(column, b"")
+                is_replaced = _DIGIT.search(rival) and not is_respelled(old, rival)
+                if is_replaced and drops_final_zeros(old or rival, own):
+                    yield Assumption("respelled-number", column=_name_of(column))
+
     def key_text(self, row: bytes, /) -> str:
         """Return the cells by which `diff` names a row that has the merged columns."""
         cells = dict(zip(self.columns, self.cells(row), strict=False))
@@ -173,7 +190,9 @@ class RowsAndColumns(MatchedRows):
         return [base.columns[base.names.index(name)] for name in key_for_diff(*texts)]
 
     def assumed_about_header(self) -> Iterator[Assumption]:
-        """Yield an assumption if each side changed a cell of the first row that the other kept."""
+        """Yield what the cells of the first row assume, because it may be a row of data."""
+        headers = self.sources.map(lambda table: table.header)
+        yield from (replace(each, row=1) for each in self._yielding_numbers(headers))
         old, *heads = (table.cells(table.header) for table in self.sources)
         ours, theirs = (
             {c for c in old.keys() & new.keys() if not is_respelled(old[c], new[c])}

@@ -110,6 +110,21 @@ def is_respelled(old: bytes, new: bytes) -> bool:
     return old == new or (plain(old) == plain(new) == new.removesuffix(b".0"))
 
 
+def drops_final_zeros(old: bytes, new: bytes) -> bool:
+    """Return whether a respelling may be an edit after all, as of the version 3.10 to 3.1.
+
+    >>> drops_final_zeros(b"3.10", b"3.1"), drops_final_zeros(b"10.0", b"10")
+    (True, False)
+    """
+    old, new = unquoted(old), unquoted(new)
+    return (
+        old != new
+        and old.endswith(b"0")
+        and b"." in new.removesuffix(b".0")
+        and is_respelled(old, new)
+    )
+
+
 def with_newest_spelling(cell: Versions[bytes]) -> Versions[bytes]:
     """If a side has only respelled a cell, write the old value like that in all versions."""
     new = [side for side in cell.heads if side != cell.base and is_respelled(cell.base, side)]

@@ -69,14 +69,13 @@ def match_by_key(texts: Versions[bytes], key: Sequence[str], rules: FileRules) -
     if rules.has_whole_rows:
         matching.doubt(matching.edited_differently())
     if rules.has_strict_rule:
-        losing = {name for name in merge_row_order(matching) if any(matching.assumed_about(name))}
-        in_new_rows = (
-            a for n in losing - {*matching.tables.base} for a in matching.assumed_about(n)
-        )
-        if any(each.kind != "entry-without-new-field" for each in in_new_rows):
+        order = merge_row_order(matching)
+        assumed = {(name, each.kind) for name in order for each in matching.assumed_about(name)}
+        of_new_rows = {kind for name, kind in assumed if name not in matching.tables.base}
+        if of_new_rows - {"entry-without-new-field", "respelled-number"}:
             # A conflict of rows would lack that cell.
             raise InvalidDocument("a side wrote in a column that the other removed")
-        matching.doubt(losing)
+        matching.doubt(name for name, _ in assumed)
     return matching
 
 

@@ -101,6 +101,9 @@ KINDS: dict[AssumptionKind, Case] = {
         "id,sum,tax\np1,10,1\np2,25,3\n",
         "column 'tax'",
     ),
+    "respelled-number": Case(
+        "apps.csv", "id,v\nash,3.10\n", "id,v\nash,3.1\n", "id,v\nash,3.11\n", "column 'v' of row 2"
+    ),
     "value-in-deleted-column": Case(
         "bills.csv",
         "id,sum,by\np1,10,ann\np2,25,bob\n",

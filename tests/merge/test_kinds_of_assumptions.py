@@ -185,6 +185,26 @@ EXAMPLES = {
         )
         for name, rules in {"no key": None, "key": BY_ID}.items()
     },
+    "a respelled number": Example(
+        "a.csv",
+        ("id,v|a,3.10", "id,v|a,3.1", "id,v|a,3.11"),
+        Assumption("respelled-number", row=2, column="v"),
+    ),
+    **{
+        f"{subject}, {name}": Example("a.csv", texts, Assumption("moved-items"), rules=rules)
+        for subject, texts in {
+            "a moved row is deleted": ("id,n|a,1|b,2|c,3", "id,n|b,2|c,3|a,1", "id,n|b,2|c,4"),
+            "a moved column is deleted": ("id,n,v,w|a,1,x,p", "id,v,w,n|a,x,p,1", "id,v,w|a,x,p"),
+            "columns move twice": ("id,n,v,w|a,1,x,p", "id,v,n,w|a,x,1,p", "id,n,w,v|a,1,p,x"),
+        }.items()
+        for name, rules in {"no key": None, "key": BY_ID}.items()
+    },
+    "a moved record is deleted": Example(
+        "a.json",
+        values([LOG, DENY, ALLOW], [DENY, ALLOW, LOG], [DENY, ALLOW]),
+        Assumption("moved-items", ""),
+        (FREE,),
+    ),
     "two cells of a first row that is no header": Example(
         "a.csv",
         (

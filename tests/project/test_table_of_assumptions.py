@@ -82,6 +82,7 @@ EXAMPLES = {
     "independent-cells": Example("a.csv", "id,m,n|a,1,1", "id,m,n|a,2,1", "id,m,n|a,1,2"),
     "independent-column": Example("a.csv", "id,n|a,1|b,2", "id,n|a,1|b,3", "id,n,m|a,1,x|b,2,y"),
     "value-in-deleted-row": Example("a.csv", "id,n|a,1|b,2", "id,n|a,1", "id,n,bin|a,1,x|b,2,y"),
+    "respelled-number": Example("a.csv", "id,v|a,3.10", "id,v|a,3.1", "id,v|a,3.11"),
     "value-in-deleted-column": Example(
         "a.csv", "id,n,m|a,1,x|b,2,y", "id,n|a,1|b,2", "id,n,m|a,1,x|b,2,y|c,3,z"
     ),

@@ -1,0 +1,108 @@
+"""A respelled number yields to an edit. You are told only if it may have been an edit itself."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from pyvcs.merge import Merged, merge_file
+from pyvcs.merge.display.assumption_text import assumed_line
+
+KEY = {"identity": "id"}
+FREE = {"order": "free"}
+each_rule = pytest.mark.parametrize("rule", [{}, FREE, KEY], ids=["none", "order", "key"])
+
+
+def as_file(text: str) -> bytes:
+    return f"{text}|".replace("|", "\n").encode()
+
+
+def merge(*texts: str, rule: dict[str, Any], strict: bool = False) -> Merged[bytes]:
+    """Merge base, ours and theirs, and check that it doesn't matter which side is ours."""
+    base, *sides = map(as_file, texts)
+    merged, swapped = (
+        merge_file("a.csv", base=base, ours=ours, theirs=theirs, rules={"": rule}, strict=strict)
+        for ours, theirs in (sides, sides[::-1])
+    )
+    assert (merged.take("ours"), merged.assumed) == (swapped.take("theirs"), swapped.assumed)
+    return merged
+
+
+def with_cells(*cells: str) -> list[str]:
+    return [f"id,v|ash,{cell}|elm,5" for cell in cells]
+
+
+@each_rule
+@pytest.mark.parametrize(
+    "cells",
+    [
+        ("3.10", "3.1", "3.11"),
+        ("3.10", "3.1", "3.10.2"),
+        ("-0.500", "-0.5", "4"),
+        ('"3.10"', "3.1", '"3.9"'),
+        ("3.10", '"3.1"', "3.9"),
+    ],
+)
+def test_dropped_zeros_yield_with_a_line(cells: tuple[str, ...], rule: dict[str, Any]) -> None:
+    texts = with_cells(*cells)
+    merged = merge(*texts, rule=rule)
+    assert merged.value == as_file(texts[2])
+    assert [(a.kind, a.row, a.column) for a in merged.assumed] == [("respelled-number", 2, "v")]
+    assert merge(*texts, rule=rule, strict=True).conflicts
+
+
+@each_rule
+@pytest.mark.parametrize(
+    "texts",
+    [
+        with_cells("10", "10.0", "11"),
+        with_cells("10.0", "10", "11"),
+        with_cells("10.00", "10.0", "11"),
+        with_cells("010", "10", "11"),
+        with_cells("03.1", "3.1", "3.2"),
+        with_cells("3.10", '"3.10"', "3.11"),
+        with_cells("3.10", "3.1", '"3.1"'),
+        with_cells("3.10", "3.1", '"3.10"'),
+        with_cells("3.10", "3.1", ""),
+        [*with_cells("3.10", "3.1"), "id,v|elm,5"],
+        ["id,v,n|ash,3.10,x|elm,5,y", "id,v,n|ash,3.1,x|elm,5,y", "id,n|ash,x|elm,y"],
+        ["id,v,n|ash,3.10,x|elm,5,y", "id,v,n|ash,3.1,x|elm,5,y", "id,v,n|ash,3.10,z|elm,5,y"],
+    ],
+)
+def test_other_respellings_are_silent(texts: list[str], rule: dict[str, Any]) -> None:
+    merged = merge(*texts, rule=rule)
+    assert (merged.conflicts, merged.assumed) == ((), ())
+    assert merge(*texts, rule=KEY, strict=True).value == merged.value
+
+
+@each_rule
+def test_two_new_rows_become_one_with_a_line(rule: dict[str, Any]) -> None:
+    texts = "id,v|ash,1.50", "id,v|ash,1.5|elm,2.1", "id,v|ash,1.50|elm,2.10"
+    merged = merge(*texts, rule=rule)
+    assert merged.value == as_file("id,v|ash,1.5|elm,2.10")
+    assert [(each.kind, each.row) for each in merged.assumed] == [("respelled-number", 3)]
+    assert merge(*texts, rule=rule, strict=True).conflicts
+
+
+def test_with_a_key_strict_asks_only_about_the_two_new_rows() -> None:
+    texts = "id,v|ash,1", "id,v|ash,2|elm,2.1", "id,v|ash,1|elm,2.10"
+    merged = merge(*texts, rule=KEY, strict=True)
+    assert merged.take("theirs") == as_file("id,v|ash,2|elm,2.10")
+
+
+def test_the_first_row_may_be_data() -> None:
+    rest = "|elm,5|fir,6|oak,7"
+    merged = merge(*(f"ash,{cell}{rest}" for cell in ("3.10", "3.1", "3.11")), rule={})
+    assert [(each.kind, each.row) for each in merged.assumed] == [("respelled-number", 1)]
+
+
+@each_rule
+def test_a_saved_price_list_takes_new_prices_with_one_line(rule: dict[str, Any]) -> None:
+    def prices(*cents: str) -> str:
+        return "id,price|" + "|".join(f"p{n},{n}.{each}" for n, each in enumerate(cents))
+
+    saved, edited = prices(*["5"] * 12), prices(*["95"] * 8, *["50"] * 4)
+    merged = merge(prices(*["50"] * 12), saved, edited, rule=rule)
+    assert merged.value == as_file(prices(*["95"] * 8, *["5"] * 4))
+    assert assumed_line(merged.assumed).endswith("(and 6 more assumptions in this file)")
