@@ -53,7 +53,7 @@ class Matching:
             for names, items in zip(naming.names, lists, strict=True)
         ]
         settled = _order(self.versions, rule, naming)
-        self.order, self.lookalikes, self.assumed_orders, self._assumed_moves = settled
+        self.order, self.lookalikes, self.assumed_orders, self.assumed_moves = settled
 
     def item(self, name: Hashable) -> Triple:
         """Return the versions of an item."""
@@ -68,7 +68,7 @@ class Matching:
         """Yield the assumptions on which the position and the merged value of an item rely."""
         if name in self.assumed_orders:
             yield "order-of-new-items"
-        if name in self._assumed_moves:
+        if name in self.assumed_moves:
             yield "moved-items"
         if name in self.naming.replacements:
             yield "independent-replacements"

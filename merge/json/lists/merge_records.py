@@ -33,7 +33,7 @@ from pyvcs.merge.json.value_conflict import with_disputed
 from pyvcs.merge.json.value_merge import ValueMerge
 from pyvcs.merge.json.value_rules import Path, ValueRule
 from pyvcs.merge.result import ConflictKind
-from pyvcs.merge.sequence.merge_order import moved_and_deleted
+from pyvcs.merge.sequence.merge_order import moved_and_deleted, undoes_a_move
 
 
 def merge_records(merge: ValueMerge, path: Path, lists: Lists) -> list[Json] | None:
@@ -56,10 +56,14 @@ def merge_records(merge: ValueMerge, path: Path, lists: Lists) -> list[Json] | N
 
 
 def _loses_a_move(merge: ValueMerge, matching: Matching, rule: ValueRule) -> bool:
-    """Return whether a record is gone that one side moved, and the other deleted."""
+    """Return whether the move of a record loses against its deletion, or against other moves."""
     if not rule.has_positions or merge.rules.has_virtual_base:
         return False
-    return not moved_and_deleted(matching.versions).issubset(matching.order.items)
+    order = matching.order
+    if not moved_and_deleted(matching.versions).issubset(order.items):
+        return True
+    is_told = order.conflicts or matching.assumed_moves
+    return not is_told and undoes_a_move(order.items, matching.versions)
 
 
 def merge_new_records(
