@@ -13,7 +13,12 @@ from dataclasses import replace
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.json.value_rules import FileRules
-from pyvcs.merge.sequence.merge_order import has_three_orders, moved_and_deleted, rival_replacements
+from pyvcs.merge.sequence.merge_order import (
+    has_three_orders,
+    moved_and_deleted,
+    moved_items,
+    rival_replacements,
+)
 from pyvcs.merge.table.matched_rows import MatchedRows
 
 
@@ -44,11 +49,18 @@ def numbered_assumptions(
 
 
 def loses_a_move(matching: MatchedRows, rules: FileRules) -> bool:
-    """Return whether the sides moved rows or columns differently, or deleted a moved one."""
+    """Return whether the sides moved rows or columns differently, or deleted a moved one.
+
+    A row that a side has replaced beyond recognition may be such a deleted one.
+    """
     if matching.loses_a_column_move and not rules.has_virtual_base:
         return True
     if rules.has_virtual_base or rules.rule_for(()).unordered:
         return False
+    base, ours, theirs = matching.tables
+    for replaced, other in zip(matching.replaced, (theirs, ours), strict=False):
+        if replaced and replaced & moved_items([[*base], [*other], [*base]]):
+            return True
     deleted = moved_and_deleted(matching.tables)
     return has_three_orders(matching.tables) or not all(any(matching.merged(n)) for n in deleted)
 

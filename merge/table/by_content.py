@@ -120,6 +120,7 @@ class RowsByContent(MatchedRows):
             is_contested = self.has_new_columns or not kept_by_other.issuperset(old or ())
             if old and (is_contested or self._may_be_edits(side, old, new)):
                 replaced.append((old, new))
+        self.replaced.append({name for old, _ in replaced for name in old})
         origins = origins | {n: o for old, new in replaced for n, o in zip(new, old, strict=False)}
         contents = dict(self._contents(side, origins))
         names = [origins[n] if n in origins else contents[n] for n in range(len(side))]

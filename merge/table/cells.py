@@ -14,14 +14,14 @@ from codecs import BOM_UTF8
 from collections.abc import Hashable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property
-from itertools import permutations
+from itertools import permutations, product
 from typing import Any
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.sequence.merge_order import has_three_orders, moved_and_deleted
 from pyvcs.merge.table.cell_text import cell_text
-from pyvcs.merge.table.columns import merge_columns
+from pyvcs.merge.table.columns import merge_columns, names_all_columns
 from pyvcs.merge.table.dialect import (
     drops_final_zeros,
     is_respelled,
@@ -167,12 +167,14 @@ class RowsAndColumns(MatchedRows):
 
     def _yielding_numbers(self, rows: Versions[bytes]) -> Iterator[Assumption]:
         """Yield an assumption for each cell of a merged row in which 3.1 counts as 3.10."""
-        base, ours, theirs = map(KeyedTable.cells, self.sources, rows)
-        for column in self.columns:
-            for own, rival in permutations((ours.get(column, b""), theirs.get(column, b""))):
-                old = base.get(column, b"")
-                is_replaced = _DIGIT.search(rival) and not is_respelled(old, rival)
-                if is_replaced and drops_final_zeros(old or rival, own):
+        base, *heads = map(KeyedTable.cells, self.sources, rows)
+        has_title = not names_all_columns(self.sources.base)
+        for column, (side, other) in product(self.columns, permutations(heads)):
+            old, own, rival = (cells.get(column, b"") for cells in (base, side, other))
+            if drops_final_zeros(old or rival, own) and not is_respelled(old, rival):
+                # Below a title, the other side may have moved its number to another column.
+                written = {*other.values()} - {*base.values()} if has_title else {rival}
+                if any(map(_DIGIT.search, written)):
                     yield Assumption("respelled-number", column=_name_of(column))
 
     def key_text(self, row: bytes, /) -> str:

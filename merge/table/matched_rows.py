@@ -27,6 +27,8 @@ class MatchedRows:
         self.cells = cache(dialect.cells)
         self.doubtful: set[Hashable] = set()
         """The rows that are in conflict even if only one side has changed them."""
+        self.replaced: list[set[Hashable]] = []
+        """For each side, the old rows that it seems to have edited only by their position."""
         self.in_assumed_order: set[Hashable] = set()
         """The rows that both sides added at one position, once their order has been merged."""
 
@@ -59,17 +61,25 @@ class MatchedRows:
         """Yield the new rows below a title that touch a row which only the other side changed.
 
         That may be all we see if the other side has moved columns. The first line counts as a
-        title if it lacks a name for a cell of these rows. An index needs none.
+        title if it lacks a name for a cell of these rows. An index needs none. So it does if the
+        other side has rearranged the second line.
         """
         base, named = self.tables.base, len({*self.cells(self.header)[1:]} - {b""}) + 1
         for side, other in permutations(self.tables.heads):
             new = side.keys() - base.keys() - other.keys()
+            has_title = self._rearranges_the_top_row(other)
             for pair in pairwise(side if new else ()):
                 for name, beside in (pair, pair[::-1]):
                     if name in new and side[beside] == base.get(beside) != other.get(beside):
                         rows = side[name], other.get(beside, b"")
-                        if any(len(self.cells(row)) > named for row in rows):
+                        if has_title or any(len(self.cells(row)) > named for row in rows):
                             yield name
+
+    def _rearranges_the_top_row(self, side: NamedRows) -> bool:
+        """Return whether a side changed the number of its cells, or only their order."""
+        name, row = next(iter(self.tables.base.items()), (None, b""))
+        old, new = self.cells(row), self.cells(side.get(name, row))
+        return len(old) != len(new) or (old != new and sorted(old) == sorted(new))
 
     def written(self, side: NamedRows) -> NamedRows:
         """Return the rows that a side has added or edited."""

@@ -74,7 +74,7 @@ class RowsByValues(RowsAndColumns):
         self._shared = shared = _match_rows_and_columns(tables, known)
         check_guessed_renames(tables)
         super().__init__(tables)
-        self.doubtful = shared.doubtful
+        self.doubtful, self.replaced = shared.doubtful, shared.replaced
         base, has_row_numbers = ColumnIndex(shared, shared.tables.base), not tables.base.names[0]
         self._sides = [
             SideOfTable(shared, base=base, side=side, has_row_numbers=has_row_numbers)

@@ -199,6 +199,22 @@ EXAMPLES = {
         }.items()
         for name, rules in {"no key": None, "key": BY_ID}.items()
     },
+    "a new row below a title that looks like a header": Example(
+        "a.csv",
+        ("Staff,May|first,last", "Staff,May|last,first", "Staff,May|first,last|Cy,Orr"),
+        Assumption("independent-neighbours", row=3),
+    ),
+    "a moved row is replaced": Example(
+        "a.csv",
+        (BILLS + "|p3,7,bob", "id,sum,by|p3,7,bob|p1,10,ann|p2,25,bob", BILLS + "|p4,9,bob"),
+        Assumption("moved-items"),
+    ),
+    "a record moves past two that the other side moves": Example(
+        "a.json",
+        values(*([{"id": name} for name in names] for names in ("abcdef", "afdecb", "bcadef"))),
+        Assumption("moved-items", ""),
+        (FREE,),
+    ),
     "a moved record is deleted": Example(
         "a.json",
         values([LOG, DENY, ALLOW], [DENY, ALLOW, LOG], [DENY, ALLOW]),

@@ -97,6 +97,12 @@ def test_the_first_row_may_be_data() -> None:
     assert [(each.kind, each.row) for each in merged.assumed] == [("respelled-number", 1)]
 
 
+def test_below_a_title_the_other_number_may_be_in_another_column() -> None:
+    base = "Apps,,|id,v,by|ash,3.10,ann"
+    merged = merge(base, base.replace("3.10", "3.1"), "Apps,,|id,by,v|ash,ann,4", rule={})
+    assert [(each.kind, each.row) for each in merged.assumed] == [("respelled-number", 3)]
+
+
 @each_rule
 def test_a_saved_price_list_takes_new_prices_with_one_line(rule: dict[str, Any]) -> None:
     def prices(*cents: str) -> str:
