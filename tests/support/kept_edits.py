@@ -1,0 +1,138 @@
+"""Find the edits that the merge of a table or document lacks. This imports nothing of pyvcs.
+
+A file is read as the value at each place, and the order of each list. Nothing is guessed: the `id`
+of a row or record names it, a string in a list names itself, and a column keeps its name, except
+for upper and lower case. A number is the text that spells it, so 3.10 is not 3.1.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import tomllib
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from itertools import combinations, pairwise, zip_longest
+from typing import TypeAlias
+
+import yaml
+
+Place: TypeAlias = tuple[str, ...]
+
+_NUMBER = re.compile(r"\d+(\.\d+)?")
+
+
+@dataclass
+class _Version:
+    """The values of a file, and the names in each of its lists. An empty cell has no value."""
+
+    values: dict[Place, str] = field(default_factory=dict)
+    orders: dict[Place, list[str]] = field(default_factory=dict)
+
+    def add(self, place: Place, value: object) -> None:
+        """Record a value with all that it holds."""
+        if isinstance(value, list):
+            names = [item.get("id", "") if isinstance(item, dict) else item for item in value]
+            self.orders[place] = [name.lower() for name in names]
+            value = dict(zip(self.orders[place], value, strict=True))
+        if isinstance(value, dict):
+            for name, member in value.items():
+                self.add((*place, name), member)
+        elif value != "":
+            self.values[place] = str(value)
+
+    def below(self, place: Place) -> dict[Place, str]:
+        """Return the values at a place, and inside it."""
+        return {at: value for at, value in self.values.items() if at[: len(place)] == place}
+
+
+def lost_edits(name: str, texts: Sequence[str], *, has_free_order: bool = False) -> list[str]:
+    r"""Describe each edit that the last of four `texts` lacks: base, ours, theirs and the result.
+
+    With `has_free_order`, the order of rows and items doesn't count. That of columns still does.
+
+    >>> lost_edits("a.csv", [f"id,v\na,{cell}\n" for cell in ("3.10", "3.1", "3.11", "3.11")])
+    ['rows/a/v is 3.11 instead of 3.1']
+    """
+    base, ours, theirs, result = (_read(name, text) for text in texts)
+    found = list(_wrong_values(base, (ours, theirs), result, is_table=name.endswith(".csv")))
+    for place in base.orders:
+        if place == ("columns",) or not has_free_order:
+            for side, other in ((ours, theirs), (theirs, ours)):
+                faults = _wrong_order(place, base=base, side=side, other=other, result=result)
+                found += (f"{'/'.join(place)}: {fault}" for fault in faults)
+    return found
+
+
+def _read(name: str, text: str) -> _Version:
+    version = _Version()
+    if name.endswith(".csv"):
+        version.add((), _table(text))
+    elif name.endswith(".json"):
+        version.add((), json.loads(text, parse_float=str))
+    elif name.endswith(".toml"):
+        version.add((), tomllib.loads(text, parse_float=str))
+    else:
+        version.add((), yaml.load(text, yaml.BaseLoader))
+    return version
+
+
+def _table(text: str) -> dict[str, object]:
+    """Read a table without quotes. Its header is the line with `id`, which a title may precede."""
+    lines = [line.split(",") for line in text.splitlines()]
+    top = next(index for index, cells in enumerate(lines) if "id" in cells)
+    names = [name.lower() for name in lines[top]]
+    rows = [dict(zip_longest(names, cells, fillvalue="")) for cells in lines[top + 1 :]]
+    return {"title": lines[0][0] if top else "", "columns": lines[top], "rows": rows}
+
+
+def _wrong_values(
+    base: _Version, sides: Sequence[_Version], result: _Version, *, is_table: bool
+) -> Iterator[str]:
+    """Yield each place that lacks what a side did to it, or has changed although no side did."""
+    for place in sorted({place for each in (base, *sides, result) for place in each.values}):
+        old, merged = base.values.get(place), result.values.get(place)
+        written = [side.values.get(place) for side in sides]
+        for wanted in [new for new in written if new != old] or [old]:
+            if merged != wanted and not _may_yield(old, wanted, merged, is_table=is_table):
+                yield f"{'/'.join(place)} is {merged} instead of {wanted}"
+
+
+def _may_yield(old: str | None, new: str | None, merged: str | None, *, is_table: bool) -> bool:
+    """Return whether `new` only respells a number, in a way that is outside the law."""
+    before, after = _number(old), _number(new)
+    if before is None or before != after or old == new:
+        return False
+    return not is_table or before.is_integer() or _number(merged) in (None, before)
+
+
+def _number(text: str | None) -> float | None:
+    return float(text) if text and _NUMBER.fullmatch(text) else None
+
+
+def _wrong_order(
+    place: Place, *, base: _Version, side: _Version, other: _Version, result: _Version
+) -> Iterator[str]:
+    """Yield the moves of a `side` that a list lacks, and its new items in another position."""
+    old, own, others, merged = (v.orders.get(place, []) for v in (base, side, other, result))
+    if len(set(merged)) < len(merged):
+        yield "an item is there twice"
+    for name in old:  # A renamed column counts as new.
+        if len({v.values.get((*place, name)) for v in (base, side, other)} - {None}) > 1:
+            own = [each for each in own if each != name]
+    swapped = _pairs(own) & _pairs(old[::-1])
+    if _pairs(others) & _pairs(old[::-1]):  # The other's moves can carry an item past distant ones.
+        wanted = swapped.intersection(pairwise(n for n in own if n in old and n in merged))
+    else:  # An item that the other edited may sort elsewhere.
+        edited = {n for n in old if base.below((*place, n)) != other.below((*place, n))}
+        wanted = swapped | {pair for pair in _pairs(own) - _pairs(old) if edited.isdisjoint(pair)}
+    for first, second in sorted(wanted & _pairs(merged[::-1])):
+        yield f"{first} is not before {second}"
+    for name in own:  # If it passed only one item, that may have moved instead.
+        if name not in merged and len(swapped) > 1 and all(name in pair for pair in swapped):
+            yield f"{name} has moved, but is gone"
+
+
+def _pairs(names: list[str]) -> set[tuple[str, str]]:
+    """Return each name with each one that follows it."""
+    return set(combinations(names, 2))
