@@ -62,6 +62,15 @@ def test_values_vanish_with_or_without_a_line(example: list[str], has_key: bool)
     assert bool(assumed_line(merged.assumed)) == (has_line == "yes")
 
 
+def test_a_comment_at_the_top_misleads_silently_unless_ordered() -> None:
+    [example] = examples("Comments")
+    base, ours, theirs, result = map(as_file, example)
+    merged = merge_file("a.yml", base=base, ours=ours, theirs=theirs)
+    assert (merged.value, merged.assumed) == (result, ())
+    ordered = {"": {"ordered": True}}
+    assert merge_file("a.yml", base=base, ours=ours, theirs=theirs, rules=ordered).conflicts
+
+
 @pytest.mark.slow
 @pytest.mark.posix
 def test_the_hook_holds_back_a_wrong_merge_that_strict_accepts(tmp_path: Path) -> None:
