@@ -18,6 +18,7 @@ from pyvcs.merge.sequence.merge_order import (
     moved_and_deleted,
     moved_items,
     rival_replacements,
+    undoes_a_move,
 )
 from pyvcs.merge.table.matched_rows import MatchedRows
 
@@ -29,7 +30,7 @@ def numbered_assumptions(
     assumes_order = not _has_declared_order(rules) and not is_cautious(rules)
     unordered = matching.in_assumed_order if assumes_order else ()
     yield from matching.assumed_about_header()
-    if loses_a_move(matching, rules):
+    if _loses_a_move(matching, order, rules):
         yield Assumption("moved-items")
     beside_changes = set(matching.new_rows_beside_changes())
     row, above = 1, None
@@ -48,7 +49,7 @@ def numbered_assumptions(
             above = name
 
 
-def loses_a_move(matching: MatchedRows, rules: FileRules) -> bool:
+def _loses_a_move(matching: MatchedRows, order: Sequence[Hashable], rules: FileRules) -> bool:
     """Return whether the sides moved rows or columns differently, or deleted a moved one.
 
     A row that a side has replaced beyond recognition may be such a deleted one.
@@ -61,6 +62,8 @@ def loses_a_move(matching: MatchedRows, rules: FileRules) -> bool:
     for replaced, other in zip(matching.replaced, (theirs, ours), strict=False):
         if replaced and replaced & moved_items([[*base], [*other], [*base]]):
             return True
+    if undoes_a_move([name for name in order if name in ours and name in theirs], matching.tables):
+        return True
     deleted = moved_and_deleted(matching.tables)
     return has_three_orders(matching.tables) or not all(any(matching.merged(n)) for n in deleted)
 
@@ -75,14 +78,14 @@ def may_merge_neighbours(rules: FileRules) -> bool:
     return not is_cautious(rules) or _has_declared_order(rules)
 
 
-def rival_rows(matching: MatchedRows, rules: FileRules) -> set[Hashable]:
-    """Return the rows that the rules don't let a merge simply keep. Merge their order first.
+def rival_rows(matching: MatchedRows, order: Sequence[Hashable], rules: FileRules) -> set[Hashable]:
+    """Return the rows that the rules don't let a merge simply keep in this `order`.
 
     Raises InvalidDocument if the rules ask about the order of old rows, which only lines can show.
     """
     if not is_cautious(rules):
         return set()
-    if loses_a_move(matching, rules):
+    if _loses_a_move(matching, order, rules):
         raise InvalidDocument("a move of rows or columns would be lost")
     if not _has_declared_order(rules):
         return matching.in_assumed_order

@@ -19,7 +19,7 @@ from typing import Any
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.assumptions import Assumption
-from pyvcs.merge.sequence.merge_order import has_three_orders, moved_and_deleted
+from pyvcs.merge.sequence.merge_order import has_three_orders, moved_and_deleted, undoes_a_move
 from pyvcs.merge.table.cell_text import cell_text
 from pyvcs.merge.table.columns import merge_columns, names_all_columns
 from pyvcs.merge.table.dialect import (
@@ -50,7 +50,11 @@ class RowsAndColumns(MatchedRows):
         super().__init__(tables.base.dialect)
         self.columns = merge_columns(tables)
         names = tables.map(lambda table: table.columns)
-        self.loses_a_column_move = has_three_orders(names) or bool(moved_and_deleted(names))
+        self.loses_a_column_move = bool(
+            has_three_orders(names)
+            or moved_and_deleted(names)
+            or undoes_a_move(self.columns, names)
+        )
         self.header = self._merge_header()
         self._as_written: Versions[Mapping[Any, bytes]] = tables.map(lambda table: table.rows)
         self.tables = tables.map(self._with_merged_columns)

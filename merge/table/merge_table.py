@@ -53,7 +53,7 @@ def merge_table(
 ) -> _Chunks:
     """Merge matched rows, and add to `assumed`. Raises InvalidDocument if a check objects."""
     order = order_and_check(matching)
-    rivals = rival_rows(matching, rules)
+    rivals = rival_rows(matching, order, rules)
     if assumed is not None:
         assumed += dict.fromkeys(numbered_assumptions(matching, order, rules))
     return _as_lines(_chunks(matching, order, rivals), texts)
@@ -84,7 +84,7 @@ def check_assumptions(matching: MatchedRows, rules: FileRules) -> None:
     if is_cautious(rules):
         order = merge_row_order(matching)
         assumed = numbered_assumptions(matching, order, rules)
-        if (rules.has_strict_rule and any(assumed)) or rival_rows(matching, rules):
+        if (rules.has_strict_rule and any(assumed)) or rival_rows(matching, order, rules):
             raise InvalidDocument("the rules forbid an assumption")
 
 

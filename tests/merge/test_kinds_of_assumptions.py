@@ -195,6 +195,7 @@ EXAMPLES = {
         for subject, texts in {
             "a moved row is deleted": ("id,n|a,1|b,2|c,3", "id,n|b,2|c,3|a,1", "id,n|b,2|c,4"),
             "a moved column is deleted": ("id,n,v,w|a,1,x,p", "id,v,w,n|a,x,p,1", "id,v,w|a,x,p"),
+            "rows move twice": ("id,n|a,10|b,20|c,30", "id,n|b,20|a,10|c,30", "id,n|c,30|b,20"),
             "columns move twice": ("id,n,v,w|a,1,x,p", "id,v,n,w|a,x,1,p", "id,n,w,v|a,1,p,x"),
         }.items()
         for name, rules in {"no key": None, "key": BY_ID}.items()

@@ -18,6 +18,7 @@ _TABLES = (
     ("id,v a,1", "id,v a,1 b,2.1", "id,v a,1 b,2.10"),
     ("id,v a,3.10 b,1", "id,v a,3.1 b,1", "id,v b,1"),
     ("id,v,n a,3.10,x b,1,y", "id,v,n a,3.1,x b,1,y", "id,n a,x b,y"),
+    ("a,3.10 b,1 c,2", "a,3.1 b,1 c,2", "a,3.9 b,1 c,2"),
     # A new column meets a new row, and an edit.
     ("id,n a,1 b,2", "id,n,bin a,1,x b,2,y", "id,n a,1 b,2 c,3"),
     ("id,n a,1 b,2", "id,n,bin a,1,x b,2,y", "id,n a,1 b,5"),
@@ -25,16 +26,23 @@ _TABLES = (
     ("id,n a,1 b,2 c,3", "id,n b,2 c,3 a,1", "id,n b,2 c,3 d,4"),
     ("id,n,v,w a,1,x,p", "id,v,w,n a,x,p,1", "id,v,w a,x,p"),
     ("id,n,v,w a,1,x,p", "id,v,n,w a,x,1,p", "id,n,w,v a,1,p,x"),
+    ("id,n a,1 b,2 c,3", "id,n b,2 a,1 c,3", "id,n c,3 b,2"),
+    ("id,n,v,w a,1,x,p", "id,v,n,w a,x,1,p", "id,w,v a,p,x"),
+    # A moved row is replaced.
+    ("id,n,v aa,1,x bb,2,y cc,3,y", "id,n,v cc,3,y aa,1,x bb,2,y", "id,n,v aa,1,x bb,2,y dd,4,y"),
     # Most words of a column change, columns move below a title, or one row changes there.
     ("id,n a,no b,no", "id,n a,off b,off", "id,n a,no b,no c,no"),
     ("Staff, id,last Ann,Lee", "Staff, last,id Lee,Ann", "Staff, id,last Ann,Lee Cy,Orr"),
+    ("Staff,May id,last", "Staff,May last,id", "Staff,May id,last Cy,Orr"),
+    ("T,, id,v,n aa,3.10,x", "T,, id,v,n aa,3.1,x", "T,, id,n,v aa,x,4"),
     ("Staff, id,n a,1 b,2", "Staff, id,n a,1 b,5", "Staff, id,n a,1 b,2 c,3"),
 )
 _DOCUMENTS = (
     # A new entry lacks a new field, or has a removed one.
     ("a:|  n: 1|b:|  n: 2", "a: {n: 1, v: 0}|b: {n: 2, v: 0}", "a:|  n: 1|b:|  n: 2|c:|  n: 3"),
     ("- {id: a, v: 0}|- {id: b, v: 0}", "- {id: a}|- {id: b}", "- {id: c, v: 0}|{base}"),
-    # A moved record is deleted.
+    # A moved record is deleted, or its move loses against others.
+    tuple("|".join(f"- id: {name}" for name in names) for names in ("abcdef", "afdecb", "bcadef")),
     ("- id: a|- id: b|- id: c", "- id: b|- id: c|- id: a", "- id: b|- id: c"),
     # A new comment at the top meets another first entry, or the deletion of its own.
     ("tea: 1", "# draft|pie: 2|tea: 1", "jam: 3|tea: 1"),
