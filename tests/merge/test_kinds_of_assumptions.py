@@ -216,6 +216,11 @@ EXAMPLES = {
         Assumption("moved-items", ""),
         (FREE,),
     ),
+    "a record moves twice, and the sides agree on an open order": Example(
+        "a.json",
+        values(*([{"id": name} for name in names] for names in ("abcdef", "badefc", "adfcbe"))),
+        Assumption("moved-items", ""),
+    ),
     "a moved record is deleted": Example(
         "a.json",
         values([LOG, DENY, ALLOW], [DENY, ALLOW, LOG], [DENY, ALLOW]),

@@ -99,11 +99,12 @@ def _wrong_values(
 
 
 def _may_yield(old: str | None, new: str | None, merged: str | None, *, is_table: bool) -> bool:
-    """Return whether `new` only respells a number, in a way that is outside the law."""
-    before, after = _number(old), _number(new)
-    if before is None or before != after or old == new:
-        return False
-    return not is_table or before.is_integer() or _number(merged) in (None, before)
+    """Return whether `merged` lacks only the spelling of a number, which is outside the law."""
+    before, after, now = map(_number, (old, new, merged))
+    if after is None or after == now:
+        return after is not None
+    is_respelled = before == after and old != new
+    return is_respelled and not (is_table and now is not None and not after.is_integer())
 
 
 def _number(text: str | None) -> float | None:

@@ -330,6 +330,16 @@ def report_orders(
     left_out: Collection[Hashable] = (),
 ) -> None:
     """Add those conflicts whose sides order the merged items differently, except the `left_out`."""
+    for base, ours, theirs in order_conflicts(merged, conflicts, left_out):
+        merge.add_conflict(ConflictKind.ORDER, path, base, ours, theirs)
+
+
+def order_conflicts(
+    merged: Iterable[Hashable],
+    conflicts: Sequence[OrderConflict[Hashable]],
+    left_out: Collection[Hashable] = (),
+) -> Iterator[tuple[list[int], list[int], list[int]]]:
+    """Yield the `merged` indexes of base, ours and theirs for each conflict that has a choice."""
     index_of = {name: index for index, name in enumerate(merged) if name not in left_out}
     for conflict in conflicts:
         base_order, our_order, their_order = (
@@ -337,7 +347,7 @@ def report_orders(
             for run in (conflict.base, conflict.ours, conflict.theirs)
         )
         if orders_differ(our_order, their_order):
-            merge.add_conflict(ConflictKind.ORDER, path, base_order, our_order, their_order)
+            yield base_order, our_order, their_order
 
 
 def report_review(

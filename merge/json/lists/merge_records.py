@@ -21,6 +21,7 @@ from pyvcs.merge.json.lists.matching import (
     changed_items,
     match_records,
     merge_items,
+    order_conflicts,
     report_disputed,
     report_orders,
     sides_of_ambiguity,
@@ -62,7 +63,7 @@ def _loses_a_move(merge: ValueMerge, matching: Matching, rule: ValueRule) -> boo
     order = matching.order
     if not moved_and_deleted(matching.versions).issubset(order.items):
         return True
-    is_told = order.conflicts or matching.assumed_moves
+    is_told = matching.assumed_moves or any(order_conflicts(order.items, order.conflicts))
     return not is_told and undoes_a_move(order.items, matching.versions)
 
 

@@ -28,6 +28,7 @@ _TABLES = (
     ("id,n,v,w a,1,x,p", "id,v,n,w a,x,1,p", "id,n,w,v a,1,p,x"),
     ("id,n a,1 b,2 c,3", "id,n b,2 a,1 c,3", "id,n c,3 b,2"),
     ("id,n,v,w a,1,x,p", "id,v,n,w a,x,1,p", "id,w,v a,p,x"),
+    ("id,n,v,w a,1,x,p", "id,v,n,w a,x,1,p", "id,v,w,n a,x,p,1"),
     # A moved row is replaced.
     ("id,n,v aa,1,x bb,2,y cc,3,y", "id,n,v cc,3,y aa,1,x bb,2,y", "id,n,v aa,1,x bb,2,y dd,4,y"),
     # Most words of a column change, columns move below a title, or one row changes there.
@@ -42,7 +43,10 @@ _DOCUMENTS = (
     ("a:|  n: 1|b:|  n: 2", "a: {n: 1, v: 0}|b: {n: 2, v: 0}", "a:|  n: 1|b:|  n: 2|c:|  n: 3"),
     ("- {id: a, v: 0}|- {id: b, v: 0}", "- {id: a}|- {id: b}", "- {id: c, v: 0}|{base}"),
     # A moved record is deleted, or its move loses against others.
-    tuple("|".join(f"- id: {name}" for name in names) for names in ("abcdef", "afdecb", "bcadef")),
+    *(
+        tuple("|".join(f"- id: {name}" for name in names) for names in versions)
+        for versions in (("abcdef", "afdecb", "bcadef"), ("abcdef", "badefc", "adfcbe"))
+    ),
     ("- id: a|- id: b|- id: c", "- id: b|- id: c|- id: a", "- id: b|- id: c"),
     # A new comment at the top meets another first entry, or the deletion of its own.
     ("tea: 1", "# draft|pie: 2|tea: 1", "jam: 3|tea: 1"),
