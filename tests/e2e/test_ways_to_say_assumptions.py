@@ -207,6 +207,19 @@ def check_says_once(done: Done, case: Case) -> None:
     assert case.place in line
 
 
+@pytest.mark.parametrize("command", ["rebase origin/main", "cherry-pick old~1 old"])
+def test_it_is_said_of_a_commit_that_becomes_empty(tmp_path: Path, command: str) -> None:
+    case = KINDS["respelled-number"]
+    team = Team.at_work(tmp_path, case)
+    team.type(COMMIT)
+    team.bob.commit("other", {"other.txt": "tea\n"})
+    team.type("fetch")
+    if command.startswith("cherry-pick"):
+        team.type("branch old")
+        team.type("switch -c new origin/main")
+    check_says_once(team.type(command), case)
+
+
 def test_the_table_has_every_kind() -> None:
     assert KINDS.keys() == set(get_args(AssumptionKind))
 
