@@ -147,12 +147,15 @@ def _table(name: str, key: Record, random: Random) -> FileCase:
     changes = [old, old, old, old, [*old, "note"], old[:3], ["tree", "size", "site", "owner"]]
     headers = [old, random.choice(changes), random.choice(changes)]
 
-    def text(columns: list[str], records: list[Record]) -> str:
+    def text(columns: list[str], records: list[Record], fraction: str) -> str:
+        records = [each | {"size": f"{each['size']}{fraction}"} for each in records]
         rows = [[str(each.get(column, "checked")) for column in columns] for each in records]
         return "".join(delimiter.join(row) + "\n" for row in [columns, *rows])
 
     order = random.choice([{}, {}, {"order": "appended"}, {"order": "free"}])
-    return FileCase(name, list(map(text, headers, _versions(random))), "", key | order)
+    versions = _versions(random)
+    fractions = random.choice([("", "", ""), (".50", ".5", ".50")])  # A spreadsheet saved ours.
+    return FileCase(name, list(map(text, headers, versions, fractions)), "", key | order)
 
 
 DOCUMENTS: dict[str, Callable[[Random], FileCase]] = {
