@@ -9,11 +9,12 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
-from typing import NamedTuple
+from typing import NamedTuple, TypeAlias
 
 from pyvcs.errors import InvalidDocument
+from pyvcs.merge.display.like_changes import pattern_of_saving, patterns_of_editing
 from pyvcs.merge.sequence.myers import common_prefix, common_suffix
-from pyvcs.merge.table.dialect import Cells, is_respelled
+from pyvcs.merge.table.dialect import Cells
 from pyvcs.merge.table.guess_key import key_for_diff
 from pyvcs.merge.table.keyed_table import Column, KeyedTable, RowName, match_rows
 
@@ -35,6 +36,10 @@ class CellChange(NamedTuple):
     title: bytes
     before: bytes
     after: bytes
+
+
+_KeyedCell: TypeAlias = tuple[Cells, CellChange]
+"""A changed cell, after the key of its row."""
 
 
 class RowChange(NamedTuple):
@@ -100,7 +105,7 @@ def compare_tables(before: bytes, after: bytes, key: Sequence[str] = ()) -> Tabl
     columns = [name for name in names if name.before != name.after]
     moved = ["rows"] if _is_reordered(old.rows, new.rows) else []
     moved += ["columns"] if _is_reordered(old_names, new_names) else []
-    rows = _edits_first(_row_changes(old, new), columns)
+    rows = _edits_first(_row_changes(old, new), _added_titles(columns))
     shared_rows = row_count - len(new.rows.keys() - old.rows.keys())
     if not (columns or rows or moved):
         return None
@@ -110,32 +115,47 @@ def compare_tables(before: bytes, after: bytes, key: Sequence[str] = ()) -> Tabl
 def fold_bulk_changes(diff: TableDiff) -> TableDiff:
     """Move many like changes of a column from `rows` into one of `bulk`.
 
-    A spreadsheet that saves `008` as `8` would otherwise bury the edits. Cells are alike if they
-    are respelled, lose the same value, or fill a new column. Others fold if most rows have one.
+    A spreadsheet that saves `008` as `8` would otherwise bury the edits. A cell that has changed
+    in another way stays in `rows`. If most rows have such a cell in one column, the rows with no
+    other change come last.
     """
-
-    def group_of(cell: CellChange) -> tuple[Column, Hashable]:
-        if cell.column not in diff.old.columns or is_respelled(cell.before, cell.after):
-            return cell.column, True
-        return cell.column, not cell.after and cell.before
-
-    changes = defaultdict(list)
+    by_column: defaultdict[Column, list[_KeyedCell]] = defaultdict(list)
     for row in diff.rows:
         if row.sign == "~":
             for cell in row.cells:
-                changes[group_of(cell)].append((row.key, cell))
-    bulk = {
-        (column, alike): BulkChange(len(cells), *cells[0])
-        for (column, alike), cells in changes.items()
-        if len(cells) >= MIN_BULK_ROWS and (alike or 2 * len(cells) > diff.shared_rows)
-    }
+                by_column[cell.column].append((row.key, cell))
+    bulk = []
+    folded: set[CellChange] = set()
+    crowded = _added_titles(diff.columns)
+    for column, cells in by_column.items():
+        is_new = column not in diff.old.columns
+        groups = [cells] if is_new else _like_changes(cells, diff.shared_rows)
+        groups = [group for group in groups if len(group) >= MIN_BULK_ROWS]
+        bulk += [BulkChange(len(group), *group[0]) for group in groups]
+        folded.update(cell for group in groups for _, cell in group)
+        listed = [cell for _, cell in cells if cell not in folded]
+        if len(listed) >= MIN_BULK_ROWS and 2 * len(listed) > diff.shared_rows:
+            crowded.add(listed[0].title)
     rows = []
     for row in diff.rows:
         if row.sign != "~":
             rows.append(row)
-        elif others := tuple(cell for cell in row.cells if group_of(cell) not in bulk):
+        elif others := tuple(cell for cell in row.cells if cell not in folded):
             rows.append(row._replace(cells=others))
-    return diff._replace(rows=_edits_first(rows, diff.columns), bulk=list(bulk.values()))
+    return diff._replace(rows=_edits_first(rows, crowded), bulk=bulk)
+
+
+def _like_changes(cells: Iterable[_KeyedCell], row_count: int) -> list[list[_KeyedCell]]:
+    """Group the cells of a column that were saved alike, and those edited alike in most rows."""
+    saved, edited = defaultdict(list), defaultdict(list)
+    for key, cell in cells:
+        if pattern := pattern_of_saving(cell.before, cell.after):
+            saved[pattern].append((key, cell))
+        else:
+            for pattern in patterns_of_editing(cell.before, cell.after):
+                edited[pattern].append((key, cell))
+    largest = max(edited.values(), key=len, default=[])
+    return [*saved.values(), largest] if 2 * len(largest) > row_count else [*saved.values()]
 
 
 def splits_differently(old: KeyedTable, new: KeyedTable) -> bool:
@@ -172,14 +192,17 @@ def _row_changes(old: KeyedTable, new: KeyedTable) -> Iterator[RowChange]:
             yield RowChange(sign, name.key, cells, before, after)
 
 
-def _edits_first(rows: Iterable[RowChange], columns: Iterable[ColumnChange]) -> list[RowChange]:
-    """Put last the rows that only fill a new column, since they would bury the other changes."""
-    added = {column.after for column in columns if column.before is None}
+def _added_titles(columns: Iterable[ColumnChange]) -> set[bytes | None]:
+    return {column.after for column in columns if column.before is None}
 
-    def only_fills(row: RowChange) -> bool:
-        return row.sign == "~" and all(cell.title in added for cell in row.cells)
 
-    return sorted(rows, key=only_fills)
+def _edits_first(rows: Iterable[RowChange], crowded: Collection[bytes | None]) -> list[RowChange]:
+    """Put last the rows that change only `crowded` columns, since they would bury the others."""
+
+    def is_one_of_many(row: RowChange) -> bool:
+        return row.sign == "~" and all(cell.title in crowded for cell in row.cells)
+
+    return sorted(rows, key=is_one_of_many)
 
 
 def _in_order(old: KeyedTable, new: KeyedTable) -> list[RowName]:

@@ -106,9 +106,56 @@ def test_edits_fold_only_in_most_rows(
     assert len(changes(edited(tmp_path, table(0), table(count)), "diff")) == lines
 
 
-def test_respelled_cells_bury_no_edit_of_their_own_column(tmp_path: Path) -> None:
-    terminal = edited(tmp_path, codes(12), codes(12, stripped=12).replace("r7,7,", "r7,70,"))
-    assert changes(terminal, "diff")[1:] == ["~ r7 code: 007 -> 70"]
+LIKE_CHANGES = {
+    "leading zeros": [(f"00{n}", f"{n}") for n in range(30)],
+    "floats": [(f"{n}", f"{n}.0") for n in range(30)],
+    "integers": [(f"{n}.0", f"{n}") for n in range(30)],
+    "cleared": [("NA", "")] * 30,
+    "capitals": [("true", "TRUE"), ("false", "FALSE")] * 15,
+    "trimmed": [(f"a{n} ", f"a{n}") for n in range(30)],
+    "dates": [(f"2024-03-{n:02}", f"3/{n}/24") for n in range(1, 31)],
+    "replaced": [("no", "yes")] * 30,
+    "raised": [(f"{n}.5", f"{n + 2}.5") for n in range(30)],
+    "doubled": [(f"{n}", f"{2 * n}") for n in range(1, 31)],
+    "prefixed": [(f"{n}", f"K-{n}") for n in range(30)],
+}
+ODD_CHANGES = [
+    ("008", "999"),
+    ("7", ""),
+    ("", "7"),
+    ("3.10", "3.1"),
+    ("3.1", "3.10"),
+    ("maybe", "yes"),
+    ("true", "FALSE"),
+    ("2024-03-05", "3/6/24"),
+]
+
+
+def versions(cells: list[tuple[str, str]]) -> list[str]:
+    """Return a table before and after some changes of its column `v`."""
+    return [
+        "id,v,n\n" + "".join(f"r{n},{cell},1\n" for n, cell in enumerate(column))
+        for column in zip(*cells, strict=True)
+    ]
+
+
+@pytest.mark.parametrize("name", LIKE_CHANGES)
+def test_like_changes_take_one_line_and_hide_no_edit_of_their_column(
+    tmp_path: Path, name: str
+) -> None:
+    terminal = edited(tmp_path, *versions(LIKE_CHANGES[name] + ODD_CHANGES))
+    summary, *listed = changes(terminal, "diff")
+    assert summary.startswith("~ column v changed in 30 of 38 rows")
+    assert [line.replace('""', "") for line in listed] == [
+        f"~ r{n} v: {old} -> {new}" for n, (old, new) in enumerate(ODD_CHANGES, start=30)
+    ]
+
+
+def test_unlike_changes_of_most_rows_are_listed_below_the_other_edits(tmp_path: Path) -> None:
+    old, new = versions([(f"{n}", f"{n * n}") for n in range(2, 32)])
+    lines = changes(edited(tmp_path, old, new.replace("r20,484,1", "r20,484,5")), "diff")
+    assert lines[:2] == ["~ r20 v: 22 -> 484", "~ r20 n: 1 -> 5"]
+    assert len(lines) == 31
 
 
 def test_a_sparse_new_column_takes_one_line(tmp_path: Path) -> None:
