@@ -15,9 +15,10 @@ import click
 
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.conflict import choice_lines
-from pyvcs.cli.format.conflict_hints import hint_for_markers, resolution_hints
+from pyvcs.cli.format.conflict_hints import dropped_cells_hint, hint_for_markers, resolution_hints
 from pyvcs.cli.format.json import JsonObject, conflict_shape, path_shape
 from pyvcs.cli.format.suggestion import accepted_line, location_text, suggestion_shape, taken_line
+from pyvcs.cli.format.table_changes import dropped_lines
 from pyvcs.cli.format.text import counted, refresh_hints
 from pyvcs.cli.output import info, info_data, write_data, write_json
 from pyvcs.cli.parser.parameters import number
@@ -32,7 +33,7 @@ from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.result import ConflictKind, SideName
 from pyvcs.operations.resolve.by_identity import resolve_by_identity
 from pyvcs.operations.resolve.by_suggestion import Acceptance, accept_suggestions
-from pyvcs.operations.resolve.in_worktree import Resolved, edit_conflicts, resolve
+from pyvcs.operations.resolve.in_worktree import DroppedEdits, Resolved, edit_conflicts, resolve
 from pyvcs.operations.resolve.with_tool import resolve_with_tool
 from pyvcs.path_text import key_text, path_text, printable, show_paths_from
 from pyvcs.paths import base_name
@@ -177,6 +178,7 @@ def resolve_command(session: Session, /, paths: tuple[str, ...], **typed: Any) -
     if options.takes_one_side:
         orders = [each for each in resolved.done if each.kind is ConflictKind.ORDER]
         _mention_kept_items(map(conflict_location, orders))
+    _mention_dropped_cells(session.replica, resolved.dropped)
     _print_still_open(session.replica, resolved.left, resolved.missing_sides)
     return CONFLICTS if resolved.left else DONE
 
@@ -240,6 +242,14 @@ def _mention_kept_items(orders: Iterable[str]) -> None:
             f"note: in {location}, taking a side only chooses the order, and keeps the items of"
             " both sides; edit the file to remove one"
         )
+
+
+def _mention_dropped_cells(replica: Replica, tables: Iterable[DroppedEdits]) -> None:
+    """Name the edits that were lost with the rest of their rows, although nobody disputed them."""
+    for path, rows, key in tables:
+        info(f"note: in {path_text(path)}, a side is a whole row, so it also drops these changes:")
+        info_data("\n".join(f"  {line}" for line in dropped_lines(rows)))
+        info(dropped_cells_hint(replica, path, key))
 
 
 def _in_rebase(options: _ResolveOptions) -> _ResolveOptions:

@@ -10,6 +10,7 @@ from pyvcs.merge.table.cell_text import cell_text
 from pyvcs.path_text import printable
 
 if TYPE_CHECKING:
+    from pyvcs.merge.display.dropped_cells import DroppedCells
     from pyvcs.merge.display.table_diff import TableDiff
 
 
@@ -41,6 +42,14 @@ def table_lines(diff: TableDiff, paint: Paint) -> Iterator[str]:
         else:
             values = (f" {name}: {change(old or None, new or None)}" for name, old, new in cells)
             yield start + ",".join(values)
+
+
+def dropped_lines(rows: Iterable[DroppedCells]) -> Iterator[str]:
+    """Yield a line for each cell that a side drops, as in `K-17 price: 12 -> 14`."""
+    for key, cells in rows:
+        for cell in cells:
+            change = f"{_text(cell.before)} -> {_text(cell.after)}"
+            yield f"{','.join(map(_text, key))} {_text(cell.title)}: {change}"
 
 
 def _text(cell: bytes) -> str:

@@ -122,6 +122,28 @@ def test_you_resolve_values_lines_and_a_row_with_your_own(
     assert ada.run("status", "--short").out == ""
 
 
+def test_a_side_names_the_cells_that_it_drops_and_your_own_row_keeps_them(
+    browser: Any, tmp_path: Path
+) -> None:
+    def table(row: bytes) -> dict[str, bytes]:
+        return {"a.csv": b"code,area,capital,people\nAD,468,Vella,77\nBO,%s\n" % row}
+
+    ada = diverged(tmp_path, [*map(table, (b"1,Sucre,11", b"2,La Paz,11", b"1,Oruro,12"))])
+    ada.run("pull", check=False)
+    with owners_page(browser, ada) as page:
+        page.locator("#waiting a").click()
+        card = page.locator(".conflict")
+        advice = ". To keep that, first click “Merge again”"
+        expect(card.locator(".drops")).to_contain_text([": people" + advice, ": area" + advice])
+        expect(page.get_by_role("button", name="Merge again")).to_be_visible()
+        type_into(card)
+        expect(card.get_by_label("capital")).to_be_focused()
+        type_into(card, capital="Tarija")
+        submit(card)
+        expect(card).to_have_count(0)
+    assert table(b"2,Tarija,12").items() <= files_in(ada.folder).items()
+
+
 def test_a_reader_sees_the_sides_but_cannot_resolve(browser: Any, tmp_path: Path) -> None:
     ada = diverged(tmp_path, SHOPS)
     ada.run("watch", "--once", check=False)

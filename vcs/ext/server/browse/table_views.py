@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from pyvcs.ext.server.browse.tables import MAX_BYTES, Row, read_table
+from pyvcs.merge.display.dropped_cells import DroppedCells
 from pyvcs.merge.display.table_diff import BulkChange, RowChange, TableDiff
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.table.guess_key import guess_key
@@ -56,6 +59,17 @@ def diff_json(diff: TableDiff) -> Json:
         "moved": list(diff.moved),
         "cut": len(rows) < len(diff.rows),
     }
+
+
+def dropped_json(rows: Iterable[DroppedCells]) -> Json:
+    """Return the `key` of each row in which a side drops cells, and the names of their `columns`."""
+    return [
+        {
+            "key": [_text(cell) for cell in key],
+            "columns": [_text(title) for title in dict.fromkeys(cell.title for cell in cells)],
+        }
+        for key, cells in rows
+    ]
 
 
 def _bulk_json(change: BulkChange, shared_rows: int) -> Json:

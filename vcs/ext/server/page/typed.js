@@ -32,13 +32,13 @@ export function typedForm(conflict, send) {
   return element('details', {className: 'typed', ontoggle}, summary, form);
 }
 
-// An editor has a `name`, `fields` that start with the first side, and a function to `read` them.
-function editorFor({pointer, sides, columns}) {
+// An editor has a `name`, `fields` that start with a side, and a function to `read` them.
+function editorFor({pointer, sides, base, columns}) {
   if (pointer !== null)
     return valueEditor(sides.filter(side => 'value' in side).map(side => side.value));
   const {text, rows} = sides.find(side => side.text) ?? sides[0];
   if (rows?.[0]?.length && sides.every(side => side.rows.length <= 1))
-    return rowEditor(columns, rows[0], text, sides);
+    return rowEditor(columns, rows[0], text, newValues(rows[0], sides, base));
   const {label, read} = field('The lines as they should be', text, 'textarea');
   return {name: 'Edit the lines', fields: [label], read};
 }
@@ -57,10 +57,20 @@ function valueEditor(values) {
   };
 }
 
-function rowEditor(columns, cells, text, sides) {
-  const isDisputed = n => sides.some(({rows: [row = cells]}) => row[n] !== cells[n]);
-  const name = n => (isDisputed(n) ? element('mark', {}, columns[n]) : columns[n]);
-  const fields = cells.map((cell, n) => field(name(n), cell));
+// Return for each cell of a row the different values to which the sides have changed it.
+function newValues(cells, sides, base) {
+  const rows = sides.flatMap(side => side.rows);
+  const old = base?.rows?.length === 1 ? base.rows[0] : [];
+  return cells.map((_, n) => [...new Set(rows.map(row => row[n]))].filter(cell => cell !== old[n]));
+}
+
+// The fields start with the edits of all sides. Those that are disputed have a mark. If none is,
+// all edits have one, because they may not fit together.
+function rowEditor(columns, cells, text, changes) {
+  const hasDispute = changes.some(values => values.length > 1);
+  const isMarked = n => changes[n].length > (hasDispute ? 1 : 0);
+  const name = n => (isMarked(n) ? element('mark', {}, columns[n]) : columns[n]);
+  const fields = cells.map((cell, n) => field(name(n), changes[n][0] ?? cell));
   const typedCells = () => fields.map(({read}) => read());
   return {
     name: 'Edit the row',

@@ -1,0 +1,90 @@
+"""Without a key, a side is a whole row. `resolve` names the undisputed cells that it drops."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+
+from pyvcs.merge.display.dropped_cells import dropped_cells
+from support.terminals.terminal import Terminal
+
+BASE = "the code,capital,area,people\nAD,Vella,468,77\nBO,Sucre,1098,11\nCL,Santiago,756,19\n"
+OURS = BASE.replace("Sucre,1098", "La Paz,1099")
+THEIRS = BASE.replace("Sucre,1098,11", "Oruro,1098,12")
+RULES = 'version = 1\n[[file]]\npath = "*.csv"\n%s\n'
+KEY = RULES % '[[file.place]]\npointer = ""\nidentity = "the code"'
+
+
+def in_conflict(folder: Path, command: str = "pull", ours: str = OURS, rules: str = "") -> Terminal:
+    ben, ada = Terminal.init(folder / "ben"), Terminal(folder / "ada")
+    ben.commit("Start", {"a b.csv": BASE} | ({".pyvcs.toml": rules} if rules else {}))
+    ada.run("clone", "../ben", ".")
+    ben.commit("His change", {"a b.csv": THEIRS})
+    ada.commit("Her change", {"a b.csv": ours})
+    ada.run(*command.split(), check=False)
+    return ada
+
+
+def listed(message: str) -> list[str]:
+    return re.findall("^  (.*)", message, re.MULTILINE)
+
+
+@pytest.mark.parametrize("command", ["pull", "watch --once"])
+@pytest.mark.parametrize(
+    ("side", "dropped", "capital"),
+    [("--theirs", "BO area: 1098 -> 1099", "Oruro"), ("--ours", "BO people: 11 -> 12", "La Paz")],
+)
+def test_resolve_names_the_dropped_cells_and_its_hint_keeps_them(
+    tmp_path: Path, command: str, side: str, dropped: str, capital: str
+) -> None:
+    ada = in_conflict(tmp_path, command)
+    message = ada.run("resolve", "a b.csv", side).err
+    assert listed(message) == [dropped]
+    for step in re.findall("`(.*?)`", message.partition("to keep")[2]):
+        ada.type_line(step)
+    assert listed(ada.run("resolve", "a b.csv", side).err) == []
+    assert ada.read("a b.csv") == BASE.replace("Sucre,1098,11", f"{capital},1099,12")
+
+
+def test_no_key_is_proposed_if_it_would_be_refused(tmp_path: Path) -> None:
+    ada = in_conflict(tmp_path, ours=OURS + "AD,Vella,468,77\n")
+    message = ada.run("resolve", "a b.csv", "--theirs").err
+    assert listed(message) == ["BO area: 1098 -> 1099"]
+    assert "--identity" not in message
+
+
+@pytest.mark.parametrize(
+    ("ours", "rules", "option"),
+    [
+        (OURS, KEY, "--theirs"),
+        (OURS, "", "--base"),
+        (BASE.replace("Sucre", "La Paz"), "", "--theirs"),
+        (BASE.replace("BO,Sucre,1098,11\n", ""), "", "--ours"),
+        (BASE.replace("BO,Sucre,1098,11\n", ""), "", "--theirs"),
+    ],
+    ids=["a key", "the base", "only the disputed cell", "a deletion", "against a deletion"],
+)
+def test_resolve_is_silent_if_you_lose_only_what_you_reject(
+    tmp_path: Path, ours: str, rules: str, option: str
+) -> None:
+    ada = in_conflict(tmp_path, ours=ours, rules=rules)
+    assert "drops" not in ada.run("resolve", "a b.csv", option).err
+
+
+def test_a_row_that_you_have_resolved_in_an_editor_drops_nothing(tmp_path: Path) -> None:
+    ada = in_conflict(tmp_path)
+    ada.write("a b.csv", BASE.replace("Sucre,1098,11", "Oruro,1099,12"))
+    assert "drops" not in ada.run("resolve", "a b.csv", "--theirs", check=False).err
+
+
+def test_rows_and_columns_are_matched_in_any_order_and_for_each_side() -> None:
+    dropped = dropped_cells(
+        base=b"id,m,n\na,1,1\nb,1,1\n",
+        taken=b"id,m,n\na,2,1\nb,1,1\n",
+        others=[b"id,n,m\nb,1,7\na,1,3\n", b"id,n\na,5\n"],
+        key=["id"],
+    )
+    found = [(*row, cell.title, cell.after) for row, cells in dropped for cell in cells]
+    assert found == [(b"a", b"n", b"5"), (b"b", b"m", b"7")]
