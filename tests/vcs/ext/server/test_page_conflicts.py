@@ -113,13 +113,14 @@ def test_you_resolve_values_lines_and_a_row_with_your_own(
             submit(card)
             expect(card).to_have_count(0)
         expect(page.locator(".said")).to_contain_text("Your choice is committed")
-        expect(page.locator(".said")).to_contain_text("Nothing was sent yet")
+        expect(page.locator(".said")).to_contain_text("not sent yet: pyvcs push sends it")
         expect(page.locator("#waiting")).to_be_empty()
         page.get_by_role("link", name="plan.txt", exact=True).click()
         expect(page.get_by_role("link", name="Edit")).to_be_visible()
     expected = shop(LARGE, r"The \"Pier\"", "Sunday\nat noon", '3;7;"hot; ""new"""')
     assert expected.items() <= files_in(ada.folder).items()
     assert ada.run("status", "--short").out == ""
+    ada.run("push")
 
 
 def test_a_side_names_the_cells_that_it_drops_and_your_own_row_keeps_them(
@@ -142,6 +143,25 @@ def test_a_side_names_the_cells_that_it_drops_and_your_own_row_keeps_them(
         submit(card)
         expect(card).to_have_count(0)
     assert table(b"2,Tarija,12").items() <= files_in(ada.folder).items()
+
+
+@pytest.mark.parametrize(
+    "setting",
+    ["", "remote remove origin", "config sync.push false"],
+    ids=lambda each: each or "served",
+)
+def test_nobody_is_told_to_push_who_cannot(browser: Any, tmp_path: Path, setting: str) -> None:
+    ada = diverged(tmp_path, SHOPS)
+    ada.run("watch", "--once", check=False)
+    if setting:
+        ada.run(*setting.split())
+    with Replica.open(ada.folder) as replica, serving(replica, owner_token="secret") as url:
+        person = Person(browser, url, "secret" if setting else new_token(replica))
+        person.go("#/conflicts")
+        person.page.get_by_text("Keep this").first.click()
+        expect(person.page.locator(".said")).to_contain_text("Your choice is committed")
+        expect(person.page.locator(".said")).not_to_contain_text("not sent")
+        person.context.close()
 
 
 def test_a_reader_sees_the_sides_but_cannot_resolve(browser: Any, tmp_path: Path) -> None:
@@ -405,6 +425,7 @@ def test_a_running_watcher_shares_the_key_that_you_declare(browser: Any, tmp_pat
                 page.locator("#waiting a").click()
                 keep_both(page, "a.csv", key="sku")
                 expect(page.locator(".said")).to_contain_text("Your choice is committed")
+                expect(page.locator(".said")).not_to_contain_text("not sent")
             wait_until(lambda: has_reached_ben(".pyvcs.toml"), "the rule arrives")
         finally:
             ask_to_stop(watcher)
