@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from pyvcs.ext.server.browse.tables import MAX_BYTES, Row, read_table
 from pyvcs.merge.display.dropped_cells import DroppedCells
@@ -16,14 +16,15 @@ MAX_CELLS = 30_000
 """The most cells to show. A browser takes seconds to lay out a larger table."""
 
 
-def whole_table(path: bytes, content: bytes) -> Json:
-    """Return the `columns`, guessed `key` and `rows` of a file, or None if it is no table."""
+def whole_table(path: bytes, content: bytes, declared_key: Sequence[str] = ()) -> Json:
+    """Return the `columns`, the declared or guessed `key`, and the `rows`; None for other files."""
     if not (table := _rows_if_small(path, content)):
         return None
     header, *rows = table
+    has_declared_key = declared_key and set(declared_key) <= set(header.cells)
     return {
         "columns": list(header.cells),
-        "key": list(guess_key(content)),
+        "key": list(declared_key if has_declared_key else guess_key(content)),
         "rows": [{"line": row.line, "cells": list(row.cells)} for row in rows],
     }
 

@@ -5,11 +5,13 @@ import {element} from './form.js';
 
 const NUMBER = /^[-+]?\d[\d.,]*%?$/;
 const MAX_UNBROKEN = 10; // characters of a cell that stays on one line, such as K-12 or a date
+const MAX_STAYING = 2 / 3; // of the width of a table's box
 const SIGNS = {added: '+', removed: '−', changed: '~'};
 
-// Return a table. A column is {heading, kind, folds}, and a row is {label, cells, kind}.
+// Return a table. A column is {heading, kind, folds, stays}, and a row is {label, cells, kind}.
 // Headings, labels and cells are texts or nodes. The optional `kind` becomes a class, such as
 // 'added' or 'removed'. A column that `folds` is hidden at first if the table is too wide.
+// One that `stays` remains on the screen when you scroll sideways, as do the labels.
 export function table(columns, rows) {
   const classes = columns.map(({kind, folds}, n) =>
     [kind, folds && 'folds', ...classesOfTexts(rows, n)].filter(Boolean).join(' '),
@@ -34,7 +36,25 @@ export function table(columns, rows) {
   );
   const foldable = columns.filter(column => column.folds).length;
   if (foldable) foldIfTooWide(box, foldable);
+  keepOnScreen(box, [0, ...columns.flatMap(({stays}, n) => (stays ? [n + 1] : []))]);
   return box;
+}
+
+// Let some columns stick side by side at the left edge, as long as they leave room for the others.
+function keepOnScreen(box, indices) {
+  const {rows} = box.querySelector('table');
+  const observer = new ResizeObserver(() => {
+    const widths = indices.map(n => rows[0].cells[n].getBoundingClientRect().width);
+    const room = box.clientWidth * MAX_STAYING;
+    let left = 0;
+    for (const [position, n] of indices.entries()) {
+      const fits = left + widths[position] <= room;
+      for (const {cells} of rows) cells[n].style.left = fits ? `${left}px` : 'auto';
+      if (fits) left += widths[position];
+    }
+  });
+  for (const n of indices) for (const {cells} of rows) cells[n].classList.add('stays');
+  for (const each of [box, ...indices.map(n => rows[0].cells[n])]) observer.observe(each);
 }
 
 // Hide `count` columns as soon as the table overflows its box, and add a button that shows them.
@@ -54,15 +74,16 @@ function foldIfTooWide(box, count) {
   observer.observe(box);
 }
 
-// Return a file as the server sends it. Rows are labelled with their line numbers, which
-// stay on the screen, as does the key.
+// Return a file as the server sends it. Rows are labelled with their line numbers.
 export function numberedTable({columns, key, rows}) {
-  const stays = Math.max(0, columns.indexOf(key[0]));
   return table(
-    columns.map((heading, n) => ({heading, kind: n === stays && 'key'})),
+    columns.map((heading, n) => ({heading, stays: namesRows(columns, key, n)})),
     rows.map(({line, cells}) => ({label: line, cells})),
   );
 }
+
+// Return whether the nth column is part of the key. Without a key, the first column stands in.
+export const namesRows = (columns, key, n) => (key.length ? key.includes(columns[n]) : n === 0);
 
 // Return the changes of a table, given a TableChanges of openapi.json.
 export function tableChanges({columns, rows, bulk, moved, cut}) {
@@ -76,6 +97,7 @@ export function tableChanges({columns, rows, bulk, moved, cut}) {
     heading: columnHeading(column),
     kind: kindOf(column),
     folds: mayFold && !isChanged[n] && !column.key,
+    stays: column.key,
   }));
   const note = (...parts) => element('p', {className: 'soft rest'}, ...parts);
   const shownRows = rows.map(row => changedRow(columns, row));
