@@ -48,11 +48,11 @@ def test_resolve_names_the_dropped_cells_and_its_hint_keeps_them(
     assert ada.read("a b.csv") == BASE.replace("Sucre,1098,11", f"{capital},1099,12")
 
 
-def test_no_key_is_proposed_if_it_would_be_refused(tmp_path: Path) -> None:
+def test_no_column_is_proposed_that_would_be_refused(tmp_path: Path) -> None:
     ada = in_conflict(tmp_path, ours=OURS + "AD,Vella,468,77\n")
     message = ada.run("resolve", "a b.csv", "--theirs").err
     assert listed(message) == ["BO area: 1098 -> 1099"]
-    assert "--identity" not in message
+    assert "--identity COLUMN` if a column" in message
 
 
 @pytest.mark.parametrize(

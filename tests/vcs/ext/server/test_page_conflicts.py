@@ -134,8 +134,8 @@ def test_a_side_names_the_cells_that_it_drops_and_your_own_row_keeps_them(
     with owners_page(browser, ada) as page:
         page.locator("#waiting a").click()
         card = page.locator(".conflict")
-        advice = ". To keep that, first click “Merge again”"
-        expect(card.locator(".drops")).to_contain_text([": people" + advice, ": area" + advice])
+        advice = ". To keep it, first click “Merge again”"
+        expect(card.locator(".drops")).to_contain_text(["people" + advice, "area" + advice])
         expect(page.get_by_role("button", name="Merge again")).to_be_visible()
         type_into(card)
         expect(card.get_by_label("capital")).to_be_focused()
@@ -155,13 +155,11 @@ def test_nobody_is_told_to_push_who_cannot(browser: Any, tmp_path: Path, setting
     ada.run("watch", "--once", check=False)
     if setting:
         ada.run(*setting.split())
-    with Replica.open(ada.folder) as replica, serving(replica, owner_token="secret") as url:
-        person = Person(browser, url, "secret" if setting else new_token(replica))
-        person.go("#/conflicts")
-        person.page.get_by_text("Keep this").first.click()
-        expect(person.page.locator(".said")).to_contain_text("Your choice is committed")
-        expect(person.page.locator(".said")).not_to_contain_text("not sent")
-        person.context.close()
+    with (owners_page if setting else visitors_page)(browser, ada) as page:
+        page.evaluate("location.hash = '#/conflicts'")
+        page.get_by_text("Keep this").first.click()
+        expect(page.locator(".said")).to_contain_text("Your choice is committed")
+        expect(page.locator(".said")).not_to_contain_text("not sent")
 
 
 def test_a_reader_sees_the_sides_but_cannot_resolve(browser: Any, tmp_path: Path) -> None:
