@@ -47,6 +47,7 @@ def diff_json(diff: TableDiff) -> Json:
     new_names = dict(zip(new.columns, new.names, strict=True))
     columns = list(new_names | old_names)
     rows = _first_rows(diff.rows, width=len(columns))
+    listed = {cell.column for row in rows if row.sign == "~" for cell in row.cells}
     return {
         "columns": [
             {"before": old_names.get(each), "after": new_names.get(each), "key": each in new.key}
@@ -56,14 +57,14 @@ def diff_json(diff: TableDiff) -> Json:
             {"before": _cells(old, row.before, columns), "after": _cells(new, row.after, columns)}
             for row in rows
         ],
-        "bulk": [_bulk_json(change, diff.shared_rows) for change in diff.bulk],
+        "bulk": [_bulk_json(change, diff.shared_rows, listed) for change in diff.bulk],
         "moved": list(diff.moved),
         "cut": len(rows) < len(diff.rows),
     }
 
 
 def dropped_json(rows: Iterable[DroppedCells]) -> Json:
-    """Return the `key` of each row in which a side drops cells, and the names of their `columns`."""
+    """Return the `key` of each row in which a side drops cells, and those cells' `columns`."""
     return [
         {
             "key": [_text(cell) for cell in key],
@@ -73,11 +74,12 @@ def dropped_json(rows: Iterable[DroppedCells]) -> Json:
     ]
 
 
-def _bulk_json(change: BulkChange, shared_rows: int) -> Json:
+def _bulk_json(change: BulkChange, shared_rows: int, listed: set[Column]) -> Json:
     return {
         "column": _text(change.example.title),
         "changed": change.row_count,
         "of": shared_rows,
+        "has_others": change.example.column in listed,
         "key": [_text(cell) for cell in change.key],
         "before": _text(change.example.before),
         "after": _text(change.example.after),

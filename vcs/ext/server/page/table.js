@@ -88,8 +88,12 @@ export const namesRows = (columns, key, n) => (key.length ? key.includes(columns
 // Return the changes of a table, given a TableChanges of openapi.json.
 export function tableChanges({columns, rows, bulk, moved, cut}) {
   const edited = rows.filter(row => row.before && row.after);
+  // Such a column would push the real edits off the screen.
+  const isSummedUp = name => bulk.some(change => change.column === name && !change.has_others);
   const isChanged = columns.map(
-    ({before, after}, n) => before !== after || edited.some(row => row.before[n] !== row.after[n]),
+    ({before, after}, n) =>
+      before !== after ||
+      (!isSummedUp(after) && edited.some(row => row.before[n] !== row.after[n])),
   );
   // If rows were only added or removed, no column matters more than another.
   const mayFold = isChanged.includes(true);
