@@ -1,57 +1,114 @@
 """Look for the disputed cells of a row in earlier commits, to find who wrote them.
 
-Idea.        Columns can be added, moved and renamed, so a cell is known only by its value. Its row
-             is known by the value that the side has kept, and that is the rarest in the merge base.
-Cost.        For each side, a pass over each version in which somebody changed the rest of its row.
-Not handled. A row of several lines, and another cell of the row with the very same value.
+Idea.        People add and move columns, and edit other cells, so the line of a row changes more
+             often than its disputed cells. We find a column by its name, and the row by as many of
+             its unchanged cells as tell it from the other rows of the merge base.
+Cost.        A version is only split into cells if somebody has changed the rest of such a row.
+Not handled. A conflict about several rows, or about the header. Its writers are found by lines.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
-from functools import cache
+from collections import Counter
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from functools import cache, cached_property
+from itertools import zip_longest
+from typing import TypeAlias
 
-from pyvcs.merge.conflicts.origins import Look
-from pyvcs.merge.table.dialect import Dialect, plain
-from pyvcs.merge.tree.file_history import FileHistory
+from pyvcs.merge.conflicts.origins import DisputedRow, Look
+from pyvcs.merge.table.dialect import Cells, Dialect, dialect_of, plain
 from pyvcs.objects.oid import Oid
+
+_Row: TypeAlias = Mapping[int, bytes]
+"""Some values of a row, by the index of their column in the merged table."""
+
+
+class TableVersion:
+    """A table in an earlier commit, whose columns can differ from those below `header`."""
+
+    def __init__(self, text: bytes, header: bytes) -> None:
+        self._dialect = dialect = dialect_of([text])
+        rows = dialect.rows(text)
+        self.rows = frozenset(rows)
+        self.columns = _match_columns(Dialect(header).values(header), dialect.values(rows[0]))
+        self._counts: dict[tuple[int, ...], Counter[Cells]] = {}
+
+    def count(self, values: _Row) -> int:
+        """Return how many different rows have these values. Missing columns don't count."""
+        columns = tuple(column for column in values if column in self.columns)
+        if columns not in self._counts:
+            indexes = [self.columns[column] for column in columns]
+            self._counts[columns] = Counter(
+                tuple(plain(row[index]) if index < len(row) else b"" for index in indexes)
+                for row in self._cells
+            )
+        return self._counts[columns][tuple(values[column] for column in columns)]
+
+    @cached_property
+    def _cells(self) -> list[Cells]:
+        return list(map(self._dialect.values, self.rows))
 
 
 def look_at_cells(
-    file: FileHistory,
-    bases: Iterable[Oid],
-    lines_of: Callable[[Oid | None], Collection[bytes]],
-    rows: Sequence[bytes],
-) -> Iterator[Look]:
-    """Yield a look for the cells in which a base, a side and its rival all differ, if any do."""
-    old = lines_of(min(filter(None, map(file.blob, bases)), default=None))
-    dialect = Dialect(next(iter(old), b""))
+    row: DisputedRow, merge_base: TableVersion, table_in: Callable[[Oid], TableVersion]
+) -> Look | None:
+    """Return a look at the disputed values of a side, or at the row that it has deleted.
 
-    def values(row: bytes) -> list[bytes]:
-        return list(map(plain, dialect.values(row)))
-
-    def rows_with(value: bytes, lines: Iterable[bytes]) -> list[bytes]:
-        return [line for line in lines if value in line and value in values(line)]
-
-    if any(len(row.splitlines()) != 1 or len(values(row)) != len(values(rows[0])) for row in rows):
-        return
-    cells = list(zip(*map(values, rows), strict=True))
-    disputed = {new or base for base, new, rival in cells if len({base, new, rival}) == 3}
+    Returns None if the conflict isn't about one row, or if this side hasn't changed that row.
+    """
+    dialect = Dialect(row.header)
+    if any(len(dialect.rows(text)) > 1 for text in row):
+        return None
+    base, side, rival = (
+        dict(enumerate(map(plain, dialect.values(text)))) if text else {} for text in row[1:]
+    )
+    disputed = _disputed(base, side, rival, old_columns=merge_base.columns)
+    if side and not disputed:
+        return None
 
     @cache
-    def key() -> bytes:
-        counts: dict[bytes, int] = {}
-        for base, new, _ in cells:
-            if base and base == new and 1 not in counts.values():
-                counts[base] = len(rows_with(base, old))
-        return min(filter(counts.get, counts), key=counts.__getitem__, default=b"")
+    def key() -> _Row:
+        unchanged = (base or rival).items() & (side or rival).items()
+        old_first = sorted(unchanged, key=lambda cell: (cell[0] not in merge_base.columns, cell))
+        return _key(old_first, merge_base, copies=1 if base else 0)
 
-    @cache
-    def found(blob: Oid | None) -> set[bytes]:
-        lines = lines_of(blob)
-        unchanged = [line for row in rows[:2] for line in row.splitlines() if line in lines]
-        here = unchanged or (rows_with(key(), lines) if key() else [])
-        return disputed & {value for row in here for value in values(row)}
+    def look(commit: Oid) -> object:
+        table = table_in(commit)
+        if not side:
+            return row.base in table.rows or table.count(key()) > 0
+        if row.side in table.rows or row.base in table.rows:
+            return disputed if row.side in table.rows else []
+        here = (column for column in disputed if column in table.columns)
+        return [column for column in here if table.count({**key(), column: side[column]})]
 
-    if disputed:
-        yield lambda commit: found(file.blob(commit))
+    return look
+
+
+def _disputed(base: _Row, side: _Row, rival: _Row, *, old_columns: Iterable[int]) -> list[int]:
+    """Return the columns whose values in `side` are the most likely cause of the conflict."""
+    changed = {column for column, _ in side.items() - base.items() - rival.items()}
+    by_both = {column for column in changed if rival and rival.get(column) != base.get(column)}
+    disputed = by_both or changed
+    # Whoever adds a column gives each row a cell, and disputes nothing by that.
+    return sorted(disputed.intersection(old_columns) or disputed)
+
+
+def _key(values: Iterable[tuple[int, bytes]], table: TableVersion, *, copies: int) -> _Row:
+    """Return the first few values, so that exactly `copies` rows have them, or else all."""
+    key = {}
+    for column, value in values:
+        key[column] = value
+        if table.count(key) == copies:
+            break
+    return key
+
+
+def _match_columns(names: Sequence[bytes], old_names: Sequence[bytes]) -> dict[int, int]:
+    """Map the index of each column to its old one. An unknown name in its place was renamed."""
+    columns = {}
+    for index, (name, in_its_place) in enumerate(zip_longest(names, old_names)):
+        if name != in_its_place and name in old_names:
+            columns[index] = old_names.index(name)
+        elif name == in_its_place or (name and in_its_place and in_its_place not in names):
+            columns[index] = index
+    return columns

@@ -35,11 +35,9 @@ class SideCommits:
         return list(filter(self._may_read, commits_of_side(self._replica, side)))
 
     def holders(self, side: ConflictSide) -> list[Oid]:
-        """Return commits that have a side. A value from before the merge base has no writer."""
-        if writers := self.writers(side):
-            return writers
+        """Return commits that may have a side. No writer has a value that a merge has blended."""
         holder = stored_commit(self._replica.store, side.commit)
-        return [holder] if holder and self._may_read(holder) else []
+        return self.writers(side) + ([holder] if holder and self._may_read(holder) else [])
 
     def _is_readable(self, named: Oid) -> bool:
         return not self._replica.history.missing(wants=[named], haves=self._tips)

@@ -20,6 +20,7 @@ from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.conflicts.conflict import ConflictHunk, ConflictSide, Origin
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.names import short_id
+from pyvcs.merge.conflicts.origins import DisputedRow
 from pyvcs.merge.conflicts.row_hunks import (
     file_of_rows,
     find_rows,
@@ -235,8 +236,10 @@ class _OpenRows(Generic[_Matching]):
         match [(source, row) for source, row, now in heads if own <= cells(now)]:
             case [(source, row)]:
                 history = conflicts.history_of(self._merge.path)
-                alike = self._matching.row(name).base, side, min(set(sides) - {side})
-                return conflicts.writers.of_lines(source, history, base=base, side=row, rows=alike)
+                old_row, rival = self._matching.row(name).base, max(set(sides) - {side})
+                disputed = DisputedRow(self._matching.header, old_row, side, rival)
+                writers = conflicts.writers
+                return writers.of_lines(source, history, base=base, side=row, row=disputed)
         return ()
 
 
