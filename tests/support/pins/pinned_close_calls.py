@@ -5,9 +5,12 @@ Drawn merges rarely reach these, and most of them change their result only under
 
 from __future__ import annotations
 
+import json
 from itertools import product
 
+from pyvcs.merge.server_merge import server_merge
 from support.generators.pasts import Past
+from support.generators.stories import Story
 from support.pins.dice import Dice
 from support.pins.pinned_files import Family, merged_as_written, rule_for
 from support.pins.pinned_histories import described
@@ -54,6 +57,7 @@ _DOCUMENTS = (
     ("# MIT||- a", "# MIT||# draft|- p|- a", "# MIT||# new|- c|- a"),
     ("# May|a: 1|b: 2|c: 3", "# June|b: 2|c: 3", "# May|a: 1|c: 3"),
 )
+_LIVE = 'version = 1\nlive = ["/a.json"]\n'
 _RULES = [
     rule_for("", "\n".join(settings)) if any(settings) else ""
     for settings in product(
@@ -89,8 +93,41 @@ def _histories(_dice: Dice) -> str:
     return " ".join(results)
 
 
+def _writers(_dice: Dice) -> str:
+    """Dispute a row that got a new cell since, and values that a server or a person has blended."""
+    past = Past()
+    files = {"a.csv": "id,n,v\na,1,5\nb,2,6\n", "a.json": '{"text": "a b c d e f"}'}
+    root = past.commit({**files, ".pyvcs.toml": _LIVE})
+    cell = past.go_on(root, {"a.csv": "id,n,v\na,5,5\nb,2,6\n"})
+    column = past.go_on(cell, {"a.csv": "id,n,v,w\na,5,5,x\nb,2,6,y\n"})
+    rival = past.go_on(root, {"a.csv": "id,n,v\nb,2,6\n", "a.json": '{"text": 0}'})
+    typed = [
+        past.go_on(root, {"a.json": f'{{"text": "{v}"}}'}) for v in ("A b c d e f", "a b c d e F")
+    ]
+    by_server = server_merge(past.objects, past.history, typed)
+    assert by_server
+    by_hand = past.commit(past.files(by_server), *typed)
+    heads = column, by_server, by_hand
+    return " ".join(described(past, past.merge(head, rival)) for head in heads)
+
+
+def _typing(_dice: Dice) -> str:
+    """Let two people go on with the shown word of a conflict, in a live document and another."""
+    results = []
+    for rules in ("version = 1\n", _LIVE):
+        story = Story("a.json", '{"v": %s}')
+        tip = story.commit({".pyvcs.toml": rules, story.path: '{"v": "x"}'})
+        for _ in range(2):
+            shown = json.loads(story.files(tip)[story.path])["v"]
+            tip = story.merge(*(story.write_as(name, f'"{shown}{name}"', tip) for name in "AB"))
+        results.append(described(story, tip))
+    return " ".join(results)
+
+
 FAMILIES: dict[str, tuple[Family, int]] = {
     "close calls": (_files, 1),
     "close calls in histories": (_histories, 1),
+    "writers of sides": (_writers, 1),
+    "typing in a word": (_typing, 1),
 }
 """Each family, with its number of merges."""
