@@ -8,30 +8,35 @@ from __future__ import annotations
 import re
 from collections.abc import Hashable, Iterator
 from fractions import Fraction
+from itertools import permutations
 
 from pyvcs.merge.table.dialect import plain
 
 _NUMBER = re.compile(rb"(-?\d{1,40})(?:\.(\d{1,40}))?")
-_DATE = re.compile(rb"(\d{1,4})([-/.])(\d\d?)\2(\d{1,4})")
+_DIGITS = re.compile(rb"\d{1,40}")
 
 
-def pattern_of_saving(before: bytes, after: bytes) -> Hashable:
-    """Return how a program may have rewritten a cell when it saved the table, or else None.
+def patterns_of_saving(before: bytes, after: bytes) -> list[Hashable]:
+    """Return each way in which a program may have rewritten a cell when it saved the table.
 
-    >>> pattern_of_saving(b"008", b"8") == pattern_of_saving(b"042", b"42")
+    >>> patterns_of_saving(b"008", b"8") == patterns_of_saving(b"042", b"42")
     True
-    >>> pattern_of_saving(b"008", b"8") == pattern_of_saving(b"3.10", b"3.1")
+    >>> patterns_of_saving(b"008", b"8") == patterns_of_saving(b"3.10", b"3.1")
     False
-    >>> pattern_of_saving(b"008", b"999") is None
-    True
+    >>> patterns_of_saving(b"008", b"999")
+    []
+    >>> len(patterns_of_saving(b"2024-03-03", b"3/3/24"))  # The day may come first, or the month.
+    2
     """
     if not after:
-        return "cleared", before  # pandas clears each `NA`.
+        return [("cleared", before)]  # pandas clears each `NA`.
     if before.strip() == after.strip():
-        return "spaces"
+        return ["spaces"]
     if before.lower() == after.lower():
-        return "case", after.isupper(), after.islower()
-    return _pattern_of_zeros(before, after) or _pattern_of_date(before, after)
+        return [("case", after.isupper(), after.islower())]
+    if zeros := _pattern_of_zeros(before, after):
+        return [zeros]
+    return list(_patterns_of_layout(before, after))
 
 
 def patterns_of_editing(before: bytes, after: bytes) -> Iterator[Hashable]:
@@ -62,12 +67,24 @@ def _pattern_of_zeros(before: bytes, after: bytes) -> Hashable:
     return "zeros", len(new_whole) > len(old_whole)
 
 
-def _pattern_of_date(before: bytes, after: bytes) -> Hashable:
-    """Return the two separators of a date that has kept its numbers, except for the century."""
-    old, new = _DATE.fullmatch(before), _DATE.fullmatch(after)
-    if not (old and new) or old[2] == new[2]:
-        return None
-    old_numbers, new_numbers = (
-        sorted(int(number) % 100 for number in date.group(1, 3, 4)) for date in (old, new)
-    )
-    return ("date", old[2], new[2]) if old_numbers == new_numbers else None
+def _patterns_of_layout(before: bytes, after: bytes) -> Iterator[Hashable]:
+    """Yield how the numbers of a cell got other separators or, in a date, another order."""
+    old, new = _DIGITS.findall(before), _DIGITS.findall(after)
+    separators = tuple(_DIGITS.split(before)), tuple(_DIGITS.split(after))
+    if len(old) < 3 or len(old) != len(new):
+        if len(old) == 2 and old == new:  # In a fraction, a leading zero counts.
+            yield "separators", separators
+        return
+    for order in permutations(range(3)):
+        moved = [old[index] for index in order] + old[3:]
+        centuries = tuple(map(_century, moved, new))
+        if None not in centuries:
+            yield "date", separators, order, centuries
+
+
+def _century(old: bytes, new: bytes) -> bytes | None:
+    """Return the century that only one of two years has, b"" for equal numbers, or else None."""
+    if int(old) == int(new):
+        return b""
+    short, long = sorted((old, new), key=len)
+    return long[:2] if len(long) == 4 and long[2:] == short else None

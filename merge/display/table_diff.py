@@ -7,12 +7,12 @@ Not handled. A new key counts as a removed and an added row. Moves are noted, bu
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
 from typing import NamedTuple, TypeAlias
 
 from pyvcs.errors import InvalidDocument
-from pyvcs.merge.display.like_changes import pattern_of_saving, patterns_of_editing
+from pyvcs.merge.display.like_changes import patterns_of_editing, patterns_of_saving
 from pyvcs.merge.sequence.myers import common_prefix, common_suffix
 from pyvcs.merge.table.dialect import Cells
 from pyvcs.merge.table.guess_key import key_for_diff
@@ -145,12 +145,14 @@ def fold_bulk_changes(diff: TableDiff) -> TableDiff:
     return diff._replace(rows=_edits_first(rows, crowded), bulk=bulk)
 
 
-def _like_changes(cells: Iterable[_KeyedCell], row_count: int) -> list[list[_KeyedCell]]:
+def _like_changes(cells: Sequence[_KeyedCell], row_count: int) -> list[list[_KeyedCell]]:
     """Group the cells of a column that were saved alike, and those edited alike in most rows."""
     saved, edited = defaultdict(list), defaultdict(list)
-    for key, cell in cells:
-        if pattern := pattern_of_saving(cell.before, cell.after):
-            saved[pattern].append((key, cell))
+    readings = [patterns_of_saving(cell.before, cell.after) for _, cell in cells]
+    counts = Counter(pattern for patterns in readings for pattern in patterns)
+    for (key, cell), patterns in zip(cells, readings, strict=True):
+        if patterns:
+            saved[max(patterns, key=counts.__getitem__)].append((key, cell))
         else:
             for pattern in patterns_of_editing(cell.before, cell.after):
                 edited[pattern].append((key, cell))

@@ -114,6 +114,9 @@ LIKE_CHANGES = {
     "capitals": [("true", "TRUE"), ("false", "FALSE")] * 15,
     "trimmed": [(f"a{n} ", f"a{n}") for n in range(30)],
     "dates": [(f"2024-03-{n:02}", f"3/{n}/24") for n in range(1, 31)],
+    "short dates": [(f"03/{n:02}/2024", f"3/{n}/2024") for n in range(1, 31)],
+    "times": [(f"2024-03-05T10:{n:02}", f"2024-03-05 10:{n:02}") for n in range(30)],
+    "decimal commas": [(f"{n}.5", f'"{n},5"') for n in range(30)],
     "replaced": [("no", "yes")] * 30,
     "raised": [(f"{n}.5", f"{n + 2}.5") for n in range(30)],
     "doubled": [(f"{n}", f"{2 * n}") for n in range(1, 31)],
@@ -128,6 +131,10 @@ ODD_CHANGES = [
     ("maybe", "yes"),
     ("true", "FALSE"),
     ("2024-03-05", "3/6/24"),
+    ("2024-03-05", "5/3/24"),
+    ("2024-03-25", "3/24/25"),
+    ("03/05/2024", "3/5/1924"),
+    ("1.05", '"1,5"'),
 ]
 
 
@@ -145,7 +152,7 @@ def test_like_changes_take_one_line_and_hide_no_edit_of_their_column(
 ) -> None:
     terminal = edited(tmp_path, *versions(LIKE_CHANGES[name] + ODD_CHANGES))
     summary, *listed = changes(terminal, "diff")
-    assert summary.startswith("~ column v changed in 30 of 38 rows")
+    assert summary.startswith("~ column v changed in 30 of 42 rows")
     assert [line.replace('""', "") for line in listed] == [
         f"~ r{n} v: {old} -> {new}" for n, (old, new) in enumerate(ODD_CHANGES, start=30)
     ]
