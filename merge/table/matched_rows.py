@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterator
 from functools import cache
-from itertools import pairwise, permutations
+from itertools import pairwise, permutations, zip_longest
 from typing import TypeAlias
 
 from pyvcs.merge.assumptions import Assumption
@@ -61,25 +61,32 @@ class MatchedRows:
         """Yield the new rows below a title that touch a row which only the other side changed.
 
         That may be all we see if the other side has moved columns. The first line counts as a
-        title if it lacks a name for a cell of these rows. An index needs none. So it does if the
-        other side has rearranged the second line.
+        title if it lacks a name for a value of these rows, or if the other side has rearranged the
+        second line.
         """
-        base, named = self.tables.base, len({*self.cells(self.header)[1:]} - {b""}) + 1
+        base = self.tables.base
         for side, other in permutations(self.tables.heads):
             new = side.keys() - base.keys() - other.keys()
             has_title = self._rearranges_the_top_row(other)
             for pair in pairwise(side if new else ()):
                 for name, beside in (pair, pair[::-1]):
                     if name in new and side[beside] == base.get(beside) != other.get(beside):
-                        rows = side[name], other.get(beside, b"")
-                        if has_title or any(len(self.cells(row)) > named for row in rows):
+                        rows = side[name], side[beside], other.get(beside, b"")
+                        if has_title or any(map(self._has_unnamed_value, rows)):
                             yield name
+
+    def _has_unnamed_value(self, row: bytes) -> bool:
+        """Return whether a value is in a column without a name of its own. An index needs none."""
+        columns = zip_longest(self.cells(self.header)[1:], self.cells(row)[1:], fillvalue=b"")
+        names = [name for name, value in columns if value]
+        return len(set(names) - {b""}) < len(names)
 
     def _rearranges_the_top_row(self, side: NamedRows) -> bool:
         """Return whether a side changed the number of its cells, or only their order."""
         name, row = next(iter(self.tables.base.items()), (None, b""))
         old, new = self.cells(row), self.cells(side.get(name, row))
-        return len(old) != len(new) or (old != new and sorted(old) == sorted(new))
+        is_only_padded = new == old + (b"",) * (len(new) - len(old))
+        return not is_only_padded and (len(old) != len(new) or sorted(old) == sorted(new))
 
     def written(self, side: NamedRows) -> NamedRows:
         """Return the rows that a side has added or edited."""

@@ -29,6 +29,20 @@ def test_a_new_row_beside_an_edit_gets_a_line_only_below_a_title(
     assert [each.kind for each in merged.assumed] == kinds
 
 
+@pytest.mark.parametrize("header", ["id,n,", "id,n,,", "id,,n"])
+def test_empty_columns_make_no_title_of_a_header(header: str) -> None:
+    row = header.replace("id", "{}").replace("n", "{}").format
+    base = f"{header} {row('ash', 1)} {row('elm', 2)}"
+    merged = merge(base, base.replace("2", "5"), f"{base} {row('oak', 3)}")
+    assert (merged.is_clean, merged.assumed) == (True, ())
+
+
+def test_a_save_that_pads_short_rows_makes_no_title_of_a_header() -> None:
+    base = "id,n,note ash,1 elm,2"
+    merged = merge(base, "id,n,note ash,1, elm,2,", f"{base} oak,3")
+    assert (merged.is_clean, merged.assumed) == (True, ())
+
+
 def test_new_words_in_all_rows_merge_with_a_new_row() -> None:
     base = "task,late,done mow,no,no paint,no,no shop,no,no"
     merged = merge(base, base.replace("no,no", "no,yes"), f"{base} cook,no,no")

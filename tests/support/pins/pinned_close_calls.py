@@ -40,6 +40,9 @@ _TABLES = (
     ("Staff,May id,last", "Staff,May last,id", "Staff,May id,last Cy,Orr"),
     ("T,, id,v,n aa,3.10,x", "T,, id,v,n aa,3.1,x", "T,, id,n,v aa,x,4"),
     ("Staff, id,n a,1 b,2", "Staff, id,n a,1 b,5", "Staff, id,n a,1 b,2 c,3"),
+    # A header has an empty column, or a save pads short rows. Neither shows a title.
+    ("id,n, a,1, b,2,", "id,n, a,1, b,5,", "id,n, a,1, b,2, c,3,"),
+    ("id,n,v a,1 b,2", "id,n,v a,1, b,2,", "id,n,v a,1 b,2 c,3"),
 )
 _DOCUMENTS = (
     # A new entry lacks a new field, or has a removed one.
