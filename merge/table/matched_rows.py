@@ -62,17 +62,19 @@ class MatchedRows:
 
         That may be all we see if the other side has moved columns. The first line counts as a
         title if it lacks a name for a value of these rows, or if the other side has rearranged the
-        second line.
+        second line or that very row.
         """
         base = self.tables.base
         for side, other in permutations(self.tables.heads):
             new = side.keys() - base.keys() - other.keys()
-            has_title = self._rearranges_the_top_row(other)
+            top = next(iter(base), None)
+            has_title = self._rearranges(other, top)
             for pair in pairwise(side if new else ()):
                 for name, beside in (pair, pair[::-1]):
                     if name in new and side[beside] == base.get(beside) != other.get(beside):
                         rows = side[name], side[beside], other.get(beside, b"")
-                        if has_title or any(map(self._has_unnamed_value, rows)):
+                        has_moved_cells = has_title or self._rearranges(other, beside)
+                        if has_moved_cells or any(map(self._has_unnamed_value, rows)):
                             yield name
 
     def _has_unnamed_value(self, row: bytes) -> bool:
@@ -81,9 +83,9 @@ class MatchedRows:
         names = [name for name, value in columns if value]
         return len(set(names) - {b""}) < len(names)
 
-    def _rearranges_the_top_row(self, side: NamedRows) -> bool:
-        """Return whether a side changed the number of its cells, or only their order."""
-        name, row = next(iter(self.tables.base.items()), (None, b""))
+    def _rearranges(self, side: NamedRows, name: Hashable) -> bool:
+        """Return whether a side changed the number of a row's cells, or only their order."""
+        row = self.tables.base.get(name, b"")
         old, new = self.cells(row), self.cells(side.get(name, row))
         is_only_padded = new == old + (b"",) * (len(new) - len(old))
         return not is_only_padded and (len(old) != len(new) or sorted(old) == sorted(new))

@@ -29,6 +29,13 @@ def test_a_new_row_beside_an_edit_gets_a_line_only_below_a_title(
     assert [each.kind for each in merged.assumed] == kinds
 
 
+def test_a_new_row_gets_a_line_if_the_title_is_as_long_as_the_table() -> None:
+    title = "Staff,2026 Source,HR"
+    base = f"{title} first,last Ann,Lee"
+    merged = merge(base, f"{title} last,first Lee,Ann", f"{base} Cy,Orr")
+    assert [each.kind for each in merged.assumed] == ["independent-neighbours"]
+
+
 @pytest.mark.parametrize("header", ["id,n,", "id,n,,", "id,,n"])
 def test_empty_columns_make_no_title_of_a_header(header: str) -> None:
     row = header.replace("id", "{}").replace("n", "{}").format

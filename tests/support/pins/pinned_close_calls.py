@@ -40,6 +40,8 @@ _TABLES = (
     ("Staff,May id,last", "Staff,May last,id", "Staff,May id,last Cy,Orr"),
     ("T,, id,v,n aa,3.10,x", "T,, id,v,n aa,3.1,x", "T,, id,n,v aa,x,4"),
     ("Staff, id,n a,1 b,2", "Staff, id,n a,1 b,5", "Staff, id,n a,1 b,2 c,3"),
+    # Columns move below a title of two full lines.
+    ("T,1 U,2 id,n a,1", "T,1 U,2 n,id 1,a", "T,1 U,2 id,n a,1 b,2"),
     # A header has an empty column, or a save pads short rows. Neither shows a title.
     ("id,n, a,1, b,2,", "id,n, a,1, b,5,", "id,n, a,1, b,2, c,3,"),
     ("id,n,v a,1 b,2", "id,n,v a,1, b,2,", "id,n,v a,1 b,2 c,3"),
