@@ -62,18 +62,17 @@ class MatchedRows:
 
         That may be all we see if the other side has moved columns. The first line counts as a
         title if it lacks a name for a value of these rows, or if the other side has rearranged the
-        second line or that very row.
+        second line, or has only reordered the cells of the row next to the new one.
         """
         base = self.tables.base
         for side, other in permutations(self.tables.heads):
             new = side.keys() - base.keys() - other.keys()
-            top = next(iter(base), None)
-            has_title = self._rearranges(other, top)
+            has_title = self._rearranges_the_top_row(other)
             for pair in pairwise(side if new else ()):
                 for name, beside in (pair, pair[::-1]):
                     if name in new and side[beside] == base.get(beside) != other.get(beside):
                         rows = side[name], side[beside], other.get(beside, b"")
-                        has_moved_cells = has_title or self._rearranges(other, beside)
+                        has_moved_cells = has_title or self._is_reordered(*rows[1:])
                         if has_moved_cells or any(map(self._has_unnamed_value, rows)):
                             yield name
 
@@ -83,9 +82,13 @@ class MatchedRows:
         names = [name for name, value in columns if value]
         return len(set(names) - {b""}) < len(names)
 
-    def _rearranges(self, side: NamedRows, name: Hashable) -> bool:
-        """Return whether a side changed the number of a row's cells, or only their order."""
-        row = self.tables.base.get(name, b"")
+    def _is_reordered(self, old_row: bytes, new_row: bytes) -> bool:
+        old, new = self.cells(old_row), self.cells(new_row)
+        return old != new and sorted(old) == sorted(new)
+
+    def _rearranges_the_top_row(self, side: NamedRows) -> bool:
+        """Return whether a side changed the number of its cells, or only their order."""
+        name, row = next(iter(self.tables.base.items()), (None, b""))
         old, new = self.cells(row), self.cells(side.get(name, row))
         is_only_padded = new == old + (b"",) * (len(new) - len(old))
         return not is_only_padded and (len(old) != len(new) or sorted(old) == sorted(new))

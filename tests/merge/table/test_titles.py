@@ -50,6 +50,12 @@ def test_a_save_that_pads_short_rows_makes_no_title_of_a_header() -> None:
     assert (merged.is_clean, merged.assumed) == (True, ())
 
 
+def test_a_cell_that_a_short_row_gains_makes_no_title_of_a_header() -> None:
+    base = "id,n,note ash,1 elm,2"
+    merged = merge(base, "id,n,note ash,1 elm,2,old", f"{base} oak,3")
+    assert (merged.is_clean, merged.assumed) == (True, ())
+
+
 def test_new_words_in_all_rows_merge_with_a_new_row() -> None:
     base = "task,late,done mow,no,no paint,no,no shop,no,no"
     merged = merge(base, base.replace("no,no", "no,yes"), f"{base} cook,no,no")
