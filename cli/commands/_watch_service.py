@@ -25,10 +25,10 @@ from pyvcs.paths import shell_word
 from pyvcs.queries.remotes import remotes
 from pyvcs.replica import Replica
 from pyvcs.state.watcher import WATCHER
+from pyvcs.sync.guards.receivers import watched_remotes
 from pyvcs.sync.peer.allowed_peers import allowed_addresses
 from pyvcs.sync.peer.failures import is_refusal
 from pyvcs.sync.peer.peers import list_peers
-from pyvcs.sync.receivers import watched_remotes
 
 
 def start_service(replica: Replica, arguments: Sequence[str], *, has_synced: bool) -> int:

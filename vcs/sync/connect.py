@@ -12,9 +12,9 @@ from pyvcs.replica import Replica
 from pyvcs.state.address_secrets import check_no_secret
 from pyvcs.state.remote import Git, Http, LocalPath, Remote
 from pyvcs.sync.connection import Connection, ConnectOptions
-from pyvcs.sync.filter_mismatch import explain_mismatch
-from pyvcs.sync.integrate import store_objects
 from pyvcs.sync.keys import check_may_be_unencrypted
+from pyvcs.sync.results.filter_mismatch import explain_mismatch
+from pyvcs.sync.steps.integrate import store_objects
 
 
 @contextmanager

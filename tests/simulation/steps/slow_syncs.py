@@ -10,7 +10,7 @@ from pathlib import Path
 
 from pyvcs.objects.store.pack_list import PARTIAL_PREFIX
 from pyvcs.replica import Replica
-from pyvcs.sync.receivers import watched_remotes
+from pyvcs.sync.guards.receivers import watched_remotes
 from simulation.checks.command import check_outcome, checked, run
 from simulation.checks.filters import check_secrets_are_gone
 from simulation.checks.history import check_new_commits

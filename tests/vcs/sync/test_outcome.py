@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import BranchUpdate
-from pyvcs.sync.outcome import StepResult, Unmerged, branch_outcomes
+from pyvcs.sync.results.outcome import StepResult, Unmerged, branch_outcomes
 
 ONE, TWO, THREE = (Oid(digit * 32) for digit in (b"1", b"2", b"3"))
 

@@ -29,11 +29,11 @@ from pyvcs.replica import DEFAULT_BRANCH, Replica
 from pyvcs.state.remote import Remote
 from pyvcs.state.remote_state import RemoteState
 from pyvcs.sync.connection import Connection, ConnectOptions, Incoming, Sent
-from pyvcs.sync.dropped import DroppedCommits
 from pyvcs.sync.git.attributes import renamed_file, unconverted_file
 from pyvcs.sync.git.host_merge import next_tip
 from pyvcs.sync.git.mirror import Mirror, open_mirror
-from pyvcs.sync.outcome import (
+from pyvcs.sync.guards.dropped import DroppedCommits
+from pyvcs.sync.results.outcome import (
     LeftOut,
     NotSent,
     NotSentReason,
@@ -43,10 +43,10 @@ from pyvcs.sync.outcome import (
     lost_outcomes,
     tag_outcomes,
 )
+from pyvcs.sync.results.wording import why_not_sent
 from pyvcs.sync.transfer.merge_refs import are_related, heads_of, unrelated, without_tag_heads
 from pyvcs.sync.transfer.reachable_objects import leaving_out_lost
 from pyvcs.sync.transfer.send import begin_sending
-from pyvcs.sync.wording import why_not_sent
 from pyvcs.transaction import transaction
 
 _Updates = Mapping[str, Oid | None]

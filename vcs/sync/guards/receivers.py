@@ -1,4 +1,4 @@
-"""Decide who receives your commits if you name no remote. outgoing.py decides what they get.
+"""Decide who receives your commits if you name no remote.
 
 Idea.        A second remote may be your backup, or a public template that you only pull from. We
              can't tell which, so watchers skip it with a warning until you set remote.NAME.watch.

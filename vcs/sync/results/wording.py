@@ -18,7 +18,7 @@ from pyvcs.operations.remotes.tracking import lost_there
 from pyvcs.path_text import some_of
 from pyvcs.refs.ref import BranchUpdate, Refs
 from pyvcs.state.config import PUSH_KEY
-from pyvcs.sync.outcome import (
+from pyvcs.sync.results.outcome import (
     DamagedHere,
     Disputed,
     ForcedOut,

@@ -17,7 +17,7 @@ from pyvcs.refs.ref import Position, Refs, branch_updates
 from pyvcs.replica import Replica
 from pyvcs.state.config import ConflictPolicy
 from pyvcs.sync.connection import Incoming
-from pyvcs.sync.outcome import (
+from pyvcs.sync.results.outcome import (
     Disputed,
     StepResult,
     Unmerged,

@@ -19,7 +19,7 @@ from pyvcs.refs.ref import TAG_PREFIX, Refs
 from pyvcs.replica import Replica
 from pyvcs.state.remote import Git, Remote
 from pyvcs.state.remote_state import RemoteState
-from pyvcs.sync.outcome import NotSent, NotSentReason
+from pyvcs.sync.results.outcome import NotSent, NotSentReason
 from pyvcs.sync.transfer.merge_refs import wants_of
 
 

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator
 from pyvcs.merge.engine import ENGINE
 from pyvcs.refs.ref import BranchUpdate
 from pyvcs.replica import Replica
-from pyvcs.sync.outcome import NewerMerge
+from pyvcs.sync.results.outcome import NewerMerge
 
 
 def doubtful_tips(replica: Replica, moved: Iterable[BranchUpdate]) -> Iterator[NewerMerge]:

@@ -54,12 +54,12 @@ from pyvcs.refs.ref import NO_REFS, TAG_PREFIX, Ref, Refs
 from pyvcs.replica import Replica
 from pyvcs.state.config import ConflictPolicy
 from pyvcs.state.remote import Git, Remote
-from pyvcs.sync import wording
 from pyvcs.sync.connection import Connection, Sent
-from pyvcs.sync.dropped import DroppedCommits
+from pyvcs.sync.guards.dropped import DroppedCommits
+from pyvcs.sync.guards.pre_push import PrePush, hook_input
 from pyvcs.sync.keys import check_key_not_forgotten
-from pyvcs.sync.outcome import NotSent, NotSentReason, StepResult
-from pyvcs.sync.pre_push import PrePush, hook_input
+from pyvcs.sync.results import wording
+from pyvcs.sync.results.outcome import NotSent, NotSentReason, StepResult
 from pyvcs.sync.transfer.merge_refs import (
     offered_refs,
     rebased_branches,

@@ -14,8 +14,8 @@ from pyvcs.objects.store.tree_files import commit_differences
 from pyvcs.operations.update_files.update_worktree import UP_TO_DATE, UpdateResult, update_worktree
 from pyvcs.replica import Replica
 from pyvcs.state.config import ConflictPolicy
-from pyvcs.sync import wording
-from pyvcs.sync.outcome import Refusal, StepResult, Unmerged
+from pyvcs.sync.results import wording
+from pyvcs.sync.results.outcome import Refusal, StepResult, Unmerged
 
 
 class FileUpdate(NamedTuple):

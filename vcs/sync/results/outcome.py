@@ -41,7 +41,7 @@ class Unmerged(NamedTuple):
 class NotSentReason(Enum):
     """Why pyvcs decided not to send a branch to the remote.
 
-    outgoing.py explains each reason. The values appear in `--json` output.
+    ../steps/outgoing.py explains each reason. The values appear in `--json` output.
     """
 
     PULL_ONLY = "pull-only"

@@ -1,0 +1,7 @@
+"""Checks of what leaves this machine, which a sync or a push applies before it sends.
+
+receivers.py   who receives if you name no remote
+dropped.py     the check for commits that a forced push has removed
+lease.py       the safety check of `push --force-with-lease`
+pre_push.py    the standard input of the pre-push hook
+"""
