@@ -7,8 +7,12 @@ from functools import partial
 from typing import Any
 
 import pytest
+from hypothesis import given
+from hypothesis import strategies as st
 
 from pyvcs.merge import merge_file, merge_json
+from pyvcs.merge.json.equality import ValueKeys
+from pyvcs.merge.json.lists.unique_strings import UniqueStrings, strings_of
 from support.counted_work import counted_calls
 
 KETTLE, PAN = (
@@ -109,3 +113,28 @@ def test_only_edited_records_have_their_strings_listed() -> None:
         merged = merge_json(**edited(KETTLE, *others, ours={"price": 1}, theirs={"shelf": "A"}))
     assert merged.is_clean
     assert 0 < calls["strings_of"] < len(others)
+
+
+def test_a_question_about_one_field_counts_no_other() -> None:
+    items: Any = [{"sku": f"P-{number}", "tags": ["new", f"t{number}"]} for number in range(100)]
+    strings = UniqueStrings(items, ValueKeys())
+    with counted_calls() as calls:
+        assert strings.has_passed({(("sku",), "P-7")}, later=strings)
+    assert calls["_strings_in"] == 0
+
+
+FIELDS = st.sampled_from(["name", "pk", "part"])
+MEMBERS = st.recursive(
+    st.sampled_from(["", "ash", "elm", 1, 2, True, None]),
+    lambda members: st.lists(members, max_size=2) | st.dictionaries(FIELDS, members),
+    max_leaves=5,
+)
+
+
+@given(st.lists(st.dictionaries(FIELDS, MEMBERS) | MEMBERS, max_size=4))
+def test_a_string_is_unique_if_no_other_item_has_it_in_that_field(items: Any) -> None:
+    keys = ValueKeys()
+    unique = UniqueStrings(items, keys)
+    for index, item in enumerate(items):
+        others = (strings_of(other, keys) for other in items[:index] + items[index + 1 :])
+        assert unique.of(index) == strings_of(item, keys).difference(*others)
