@@ -9,6 +9,7 @@ from string import ascii_lowercase
 import pytest
 
 from pyvcs.merge.tree.renames import of_side, similarity
+from support.counted_work import counted_calls
 from support.followed_edits import follow_edit
 
 
@@ -112,3 +113,18 @@ def test_a_copy_is_recognized_among_the_most_files() -> None:
 def test_a_copy_is_recognized_among_more_files() -> None:
     others = of_side.MAX_COMPARED
     assert follow_edit_beside_a_copy(files_before_the_original=others) == "conflict"
+
+
+def test_a_file_that_is_too_short_to_be_the_original_is_not_split() -> None:
+    short = {name: lines(name, range(9)) for name in names(20)}
+    ours = short | {"new": page_with(percent_kept=90)}
+    with counted_calls() as calls:
+        assert follow_edit(short | {"old": PAGE}, ours, "old") == "new"
+    assert 0 < calls["spans_of"] < len(short)
+
+
+@pytest.mark.parametrize(("rival_lines", "expected"), [(90, "conflict"), (89, "new")])
+def test_a_shorter_file_may_be_the_original(rival_lines: int, expected: str) -> None:
+    copy = page_with(percent_kept=90)
+    rival = {"rival": "".join(copy.splitlines(keepends=True)[:rival_lines])}
+    assert follow_edit(rival | {"old": PAGE}, rival | {"new": copy}, "old") == expected
