@@ -192,8 +192,7 @@ class RowsAndColumns(MatchedRows):
         base = self.sources.base
         if base.key:
             return base.key
-        texts = [table.header + b"".join(table.body) for table in self.sources]
-        return [base.columns[base.names.index(name)] for name in key_for_diff(*texts)]
+        return [base.columns[base.names.index(name)] for name in key_for_diff(*self.sources)]
 
     def assumed_about_header(self) -> Iterator[Assumption]:
         """Yield what the cells of the first row assume, because it may be a row of data."""

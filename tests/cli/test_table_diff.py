@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from pyvcs.merge.display.table_diff import compare_tables
+from support.counted_work import counted_calls
 from support.generators.git_histories import GitHistory
 from support.terminals.terminal import Terminal
 
@@ -228,3 +229,9 @@ def test_git_diff_uses_the_declared_key(tmp_path: Path) -> None:
     terminal.run("git", "install-driver", "--diff")
     terminal.write("t.csv", OLD.replace("1", "4"))
     assert "~ ash price: 1 -> 4" in terminal.type_line("git diff").out
+
+
+def test_each_version_is_split_into_rows_once() -> None:
+    with counted_calls() as calls:
+        assert compare_tables(b"id,n\na,1\nb,2\n", b"id,n\na,1\nb,3\n")
+    assert calls["rows"] == 2

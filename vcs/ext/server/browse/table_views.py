@@ -24,7 +24,7 @@ def whole_table(path: bytes, content: bytes, declared_key: Sequence[str] = ()) -
     has_declared_key = declared_key and set(declared_key) <= set(header.cells)
     return {
         "columns": list(header.cells),
-        "key": list(declared_key if has_declared_key else guess_key(content)),
+        "key": list(declared_key if has_declared_key else guess_key(KeyedTable(content))),
         "rows": [{"line": row.line, "cells": list(row.cells)} for row in rows],
     }
 
