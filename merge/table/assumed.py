@@ -20,22 +20,21 @@ from pyvcs.merge.sequence.merge_order import (
     rival_replacements,
     undoes_a_move,
 )
-from pyvcs.merge.table.matched_rows import MatchedRows
+from pyvcs.merge.table.matched_rows import MatchedRows, MergedRows
 
 
 def numbered_assumptions(
-    matching: MatchedRows, order: Sequence[Hashable], rules: FileRules
+    matching: MatchedRows, rows: MergedRows, rules: FileRules
 ) -> Iterator[Assumption]:
     """Yield the assumptions with their rows in the result. A stretch of new rows counts once."""
     assumes_order = not _has_declared_order(rules) and not is_cautious(rules)
     unordered = matching.in_assumed_order if assumes_order else ()
     yield from matching.assumed_about_header()
-    if _loses_a_move(matching, order, rules):
+    if _loses_a_move(matching, list(rows), rules):
         yield Assumption("moved-items")
     beside_changes = set(matching.new_rows_beside_changes())
     row, above = 1, None
-    for name in order:
-        ours, theirs = matching.merged(name)
+    for name, (ours, theirs) in rows.items():
         row += bool(ours or theirs)
         for assumption in matching.assumed_about(name):
             key = matching.key_text(ours or max(matching.row(name)))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterator
+from collections.abc import Hashable, Iterator, Mapping
 from functools import cache
 from itertools import pairwise, permutations, zip_longest
 from typing import TypeAlias
@@ -13,6 +13,9 @@ from pyvcs.merge.versions import Versions
 
 NamedRows: TypeAlias = dict[Hashable, bytes]
 """The rows below the header of a version, in order. A row has the same name in each version."""
+
+MergedRows: TypeAlias = Mapping[Hashable, tuple[bytes, bytes]]
+"""What `MatchedRows.merged` returns for each name, in the order of the result."""
 
 
 class MatchedRows:

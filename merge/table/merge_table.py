@@ -14,6 +14,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
 from contextlib import suppress
+from functools import cache
 from itertools import groupby
 from typing import TypeAlias
 
@@ -32,7 +33,7 @@ from pyvcs.merge.table.balance import breaks_a_balance
 from pyvcs.merge.table.by_content import RowsByContent
 from pyvcs.merge.table.by_key import RowsByKey
 from pyvcs.merge.table.dialect import dialect_of, read_rows
-from pyvcs.merge.table.matched_rows import MatchedRows
+from pyvcs.merge.table.matched_rows import MatchedRows, MergedRows
 from pyvcs.merge.table.moved_rows import spread_conflicts
 from pyvcs.merge.table.row_checks import shifts_a_grid
 from pyvcs.merge.table.row_order import merge_row_order
@@ -54,9 +55,10 @@ def merge_table(
     """Merge matched rows, and add to `assumed`. Raises InvalidDocument if a check objects."""
     order = order_and_check(matching)
     rivals = rival_rows(matching, order, rules)
+    rows = _merged_rows(matching, order)
     if assumed is not None:
-        assumed += dict.fromkeys(numbered_assumptions(matching, order, rules))
-    return _as_lines(_chunks(matching, order, rivals), texts)
+        assumed += dict.fromkeys(numbered_assumptions(matching, rows, rules))
+    return _as_lines(_chunks(matching, rows, rivals), texts)
 
 
 def match_by_key(texts: Versions[bytes], key: Sequence[str], rules: FileRules) -> RowsByKey:
@@ -83,7 +85,7 @@ def check_assumptions(matching: MatchedRows, rules: FileRules) -> None:
     """Raise InvalidDocument if the rules forbid what a merge of single rows would assume."""
     if is_cautious(rules):
         order = merge_row_order(matching)
-        assumed = numbered_assumptions(matching, order, rules)
+        assumed = numbered_assumptions(matching, _merged_rows(matching, order), rules)
         if (rules.has_strict_rule and any(assumed)) or rival_rows(matching, order, rules):
             raise InvalidDocument("the rules forbid an assumption")
 
@@ -134,7 +136,8 @@ def _recounted(by_lines: _Chunks, matching: MatchedRows, texts: Versions[bytes])
     """
     if shifts_a_grid(matching):
         return by_lines
-    by_rows = _as_lines(_chunks(matching, merge_row_order(matching)), texts)
+    rows = _merged_rows(matching, merge_row_order(matching))
+    by_rows = _as_lines(_chunks(matching, rows), texts)
     if any(chunk.is_conflict for chunk in by_rows) or _counted(by_rows) != _counted(by_lines):
         return by_rows
     return by_lines
@@ -148,14 +151,17 @@ def order_and_check(matching: MatchedRows) -> list[Hashable]:
     return order
 
 
+def _merged_rows(matching: MatchedRows, order: list[Hashable]) -> MergedRows:
+    return {name: matching.merged(name) for name in order}
+
+
 def _chunks(
-    matching: MatchedRows, order: list[Hashable], rivals: Collection[Hashable] = ()
+    matching: MatchedRows, merged: MergedRows, rivals: Collection[Hashable] = ()
 ) -> Iterator[Chunk[bytes]]:
     """Yield a chunk for each conflict, and one for the merged rows between them."""
-    runs = _runs_of_rivals(matching, order, rivals) if rivals else {}
+    runs = _runs_of_rivals(matching, merged, rivals) if rivals else {}
     settled = [matching.header]
-    for name in order:
-        ours, theirs = matching.merged(name)
+    for name, (ours, theirs) in merged.items():
         if name in runs:
             conflict = runs[name]
         elif name in rivals:
@@ -174,7 +180,7 @@ def _chunks(
 
 
 def _runs_of_rivals(
-    matching: MatchedRows, order: list[Hashable], rivals: Collection[Hashable]
+    matching: MatchedRows, order: Iterable[Hashable], rivals: Collection[Hashable]
 ) -> dict[Hashable, Versions[list[bytes]]]:
     """Return each run of adjacent rivals as the versions have it, by its first name.
 
@@ -223,10 +229,11 @@ def _as_lines(chunks: Iterable[Chunk[bytes]], texts: Versions[bytes]) -> _Chunks
 
 
 def _split_chunk(chunk: Chunk[bytes], has_newline: Sequence[bool]) -> Chunk[bytes]:
+    lines_of = cache(split_lines)  # Outside a conflict, both sides have the same text.
     versions = []
     for rows, is_ended in zip((chunk.base, chunk.ours, chunk.theirs), has_newline, strict=True):
         text = b"".join(rows)
         if not is_ended:
             text = text.removesuffix(LF).removesuffix(b"\r")
-        versions.append(tuple(split_lines(text)))
+        versions.append(tuple(lines_of(text)))
     return Chunk(chunk.kind, *versions)

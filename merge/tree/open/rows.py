@@ -132,7 +132,7 @@ class _OpenRows(Generic[_Matching]):
         """Yield what the merge has assumed, except about rows that merge as sides of a conflict."""
         in_result = (name for name, row in self._rows.items() if any(row))
         open_rows = {row for row, name in enumerate(in_result, start=2) if name in self._hunks}
-        assumed = numbered_assumptions(self._matching, list(self._rows), self._merge.rules)
+        assumed = numbered_assumptions(self._matching, self._rows, self._merge.rules)
         return (each for each in dict.fromkeys(assumed) if each.row not in open_rows)
 
     def _named_hunks(
