@@ -1,8 +1,16 @@
-"""Find what the merge of a table assumes, and where `strict` and `ordered` ask instead.
+r"""List the assumptions that the merge of a table makes, or turn them into conflicts.
 
-Idea.        These rules don't select another algorithm. The rows match and merge as always, and
-             what would have been an assumption is then a conflict.
-Invariant.   A table with one of these rules has a conflict wherever it has one without the rule.
+If both sides append a row, the merge keeps both, and assumes that their order doesn't matter. It
+reports that as an `Assumption` (merge/assumptions.py has all kinds). The rule `ordered` makes a
+conflict of each assumption about order, and `strict` also of those about cells. These rules only
+add conflicts. Rows are numbered from 1, including the header.
+
+>>> from pyvcs.merge import merge_file
+>>> texts = dict(base=b"tree\nash\n", ours=b"tree\nash\nelm\n", theirs=b"tree\nash\noak\n")
+>>> [(each.kind, each.row) for each in merge_file("t.csv", **texts).assumed]
+[('order-of-new-rows', 3)]
+>>> merge_file("t.csv", **texts, rules={"": {"ordered": True}}).is_clean
+False
 """
 
 from __future__ import annotations
@@ -73,14 +81,14 @@ def is_cautious(rules: FileRules) -> bool:
 
 
 def may_merge_neighbours(rules: FileRules) -> bool:
-    """Return whether a table without a key may merge by rows where its lines conflict."""
+    """Return whether the rules let a table without a key merge by rows if its lines conflict."""
     return not is_cautious(rules) or _has_declared_order(rules)
 
 
 def rival_rows(matching: MatchedRows, order: Sequence[Hashable], rules: FileRules) -> set[Hashable]:
-    """Return the rows that the rules don't let a merge simply keep in this `order`.
+    """Return the rows that are in conflict because `strict` or `ordered` forbids an assumption.
 
-    Raises InvalidDocument if the rules ask about the order of old rows, which only lines can show.
+    Raises InvalidDocument if they forbid losing a move, so that the table merges by lines instead.
     """
     if not is_cautious(rules):
         return set()
