@@ -27,7 +27,7 @@ HEADINGS = (b"#", b"[")
 
 MOST = 0.75
 NEARLY_ALL = 0.95
-"""Fractions of the rows. Real tables have exceptions to any rule."""
+"""Like MOST, a fraction of the rows. Real tables have exceptions to any rule."""
 
 ENOUGH_ROWS = 20
 """In fewer rows, the values of a column often differ by chance."""
@@ -36,14 +36,14 @@ DATE_OR_TIME = re.compile(rb"\d{4}-\d\d\b|\d\d?[-/:]\d\d?\b|\d{4}/\d|\d\d?\.\d\d
 
 
 class RowsByContent(MatchedRows):
-    """Matches the rows below the first one. The name of a row of the base is its index there.
+    """Gives each row below the header a *name*: its index in the base, or a tuple if new.
 
     A *twin* is a new or edited row that both sides have. It may be one thing or two.
 
     Args:
-        lines_conflict: Whether git would stop. If not, it keeps both copies of a twin that is in
-            two positions, so we never drop one without asking. Nor do we then take a far row
-            for an edit just because it has the name of a deleted one.
+        lines_conflict: Whether a merge by lines conflicts. If not, we guess less: twins at two
+            positions never count as one row, and one unique text in a later cell isn't enough to
+            match a new row with a deleted one.
         known: The sides of earlier conflicts. It is no accident if both heads have such a row.
         has_new_columns: Whether a side gave the rows further cells, which aren't shown here. A row
             that was rewritten beyond recognition must then not pass for a deleted one.

@@ -61,11 +61,11 @@ class MatchedRows:
         return ""
 
     def new_rows_beside_changes(self) -> Iterator[Hashable]:
-        """Yield the new rows below a title that touch a row which only the other side changed.
+        """Yield the new rows that may have the old order of columns, so that the merge can warn.
 
-        That may be all we see if the other side has moved columns. The first line counts as a
-        title if it lacks a name for a value of these rows, or if the other side has rearranged the
-        second line, or has only reordered the cells of the row next to the new one.
+        If the first line is a title, like "Stock 2026", and not the header, moved columns look like
+        edited rows. So we yield each new row next to one that only the other side changed, if there
+        is a sign of a title: a value without a column name, or a rearranged top or adjacent row.
         """
         base = self.tables.base
         for side, other in permutations(self.tables.heads):

@@ -1,4 +1,4 @@
-"""Find rules that both sides of a table without a key keep, and that their merge would break.
+"""Detect when merging a table without a key would break an invariant, such as unique ids.
 
 Each check stands alone, and looks only at values, never at the names of columns. They run only if
 the lines conflict. docs/reference/wrong-merges.md lists what they miss.
@@ -111,9 +111,9 @@ def rows_depend_on_each_other(matching: RowsByContent) -> bool:
 
 
 def _converts_a_column(matching: MatchedRows, side: NamedRows, other: NamedRows) -> bool:
-    """New numbers in most rows may be a new unit or format, which the other's new rows lack.
+    """Return whether `side` changed a column in most rows, while `other` added rows.
 
-    So may cells that went to another column. Below a title, that is all we see of new columns.
+    Those may have the old unit or layout. Only changed numbers and moved cells count.
     """
     base = matching.tables.base
     if not set(other).difference(base, side):
@@ -131,14 +131,14 @@ def _converts_a_column(matching: MatchedRows, side: NamedRows, other: NamedRows)
 
 
 def _is_another_number(old: bytes, new: bytes) -> bool:
-    """A number that was only rounded keeps its unit."""
+    """Return whether a number has changed by more than rounding."""
     with suppress(ValueError):
         return abs(float(old) - float(new)) > 0.501 * 0.1 ** len(new.partition(b".")[2])
     return old != new and bool(_NUMBER.match(old))
 
 
 def _renumbers_rows(matching: RowsByContent, side: NamedRows, other: NamedRows) -> bool:
-    """The other side's rows may refer to the old numbers, and its edits would stay with these."""
+    """Return whether `side` renumbered rows, so that edits by `other` may hit the wrong ones."""
     base = matching.tables.base
     gone, added = (
         [row for row in map(matching.cells, rows) if bytes.isdigit(row[0])]
@@ -158,8 +158,8 @@ def _renumbers_rows(matching: RowsByContent, side: NamedRows, other: NamedRows) 
 def _moves_to_another_number(matching: RowsByContent, gone: Table, added: Table) -> bool:
     """Return whether a row, known by all its other cells, took the number of another old row.
 
-    A single cell, or cells that several rows had, can pass from row to row by chance. They count
-    only beside a new column, whose cells would stay with the numbers without any conflict.
+    To rule out chance, these must be several cells, which no other row had. If a side added a
+    column, any match counts, because its values would silently end up in the wrong rows.
     """
     counts = Counter(matching.cells(row)[1:] for row in matching.tables.base.values())
     old_numbers = {row[0] for row in gone}
@@ -182,7 +182,7 @@ def is_renumbered(base: Table, side: Table) -> bool:
 
 
 def _removes_a_heading(matching: MatchedRows, side: NamedRows, other: NamedRows) -> bool:
-    """The rows that the other side added to its group would end up in the group above."""
+    """Return whether `side` removed the heading of a group to which `other` added rows."""
     base = matching.tables.base
     above: list[Cells] = []  # the rows right above that `side` has removed or edited
     for name, row in other.items():
@@ -208,7 +208,10 @@ def _label_of_group(row: Cells, above: Table) -> Cells:
 
 
 def _agree_on_a_total(matching: MatchedRows) -> bool:
-    """If each side adds 5 to a different row, they seem to agree on the total in the last one."""
+    """Return whether both sides wrote the same new total in the last row.
+
+    If each side adds 5 to a different row, they agree on a total that is 5 too low.
+    """
     old, ours, theirs = (next(reversed(table.values()), b"") for table in matching.tables)
     if (
         ours != theirs

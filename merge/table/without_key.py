@@ -1,7 +1,7 @@
 """Merge the columns and cells of a table that has no declared key. No key is guessed, either.
 
 Idea.        Columns match by name. Rows match by content, but only by the values in the columns
-             that all versions have, so neither a new column nor another program makes a row new.
+             that all versions have, so a row still matches after a new column, or new quotes.
              Two edits of a row merge cell by cell if same_row.py finds no sign of a replacement.
 Invariant.   A conflict stays a whole row, which is found by its content.
 Cost.        That of by_content.py, and twice that if a column was replaced.
@@ -53,7 +53,7 @@ def match_without_key(
 ) -> MatchedRows:
     """Match the rows of three tables. Raises InvalidDocument if they have to merge by lines.
 
-    Rows stay whole if the file's `rules` say how its values merge, which we must not overrule.
+    Cells aren't merged if the file's `rules` declare how values merge, since we can't apply those.
     `known` has the sides of earlier conflicts, as in `RowsByContent`.
     """
     rows = read_rows(texts, dialect)
@@ -100,7 +100,7 @@ class RowsByValues(RowsAndColumns):
         return by_cells if eq(*by_cells) else whole
 
     def _level(self, name: Hashable) -> None:
-        """Take the changes that are no edits out of an old row, so that they can't conflict."""
+        """Copy new columns and spellings to all versions of an old row, so they can't conflict."""
         if not any(self.row(name).heads) and not self._is_sure(name):
             raise InvalidDocument("a deleted row may live on as another one")
         rows = self.levelled(name, is_sure=bool(self.new_columns) and self._is_sure(name))

@@ -26,7 +26,7 @@ def rules_of_file(
 
 
 def is_table(path: bytes, rules: FileRules) -> bool:
-    """Return whether a file has rows, by its name or by its rules, however these merge it."""
+    """Return whether a file is a table by its name or its rules, even if it merges as text."""
     return "table" in (format_of(path), rules.driver)
 
 

@@ -35,7 +35,7 @@ class SideCommits:
         return list(filter(self._may_read, commits_of_side(self._replica, side)))
 
     def holders(self, side: ConflictSide) -> list[Oid]:
-        """Return commits that may have a side. No writer has a value that a merge has blended."""
+        """Return the `writers`, and the commit that has the side's value, which may be a merge."""
         holder = stored_commit(self._replica.store, side.commit)
         return self.writers(side) + ([holder] if holder and self._may_read(holder) else [])
 

@@ -2,10 +2,10 @@
 
 Idea.        Say Ann changes the `street` of an address without an id, and Bob changes its `floor`.
              She may mean another house, to which his edit doesn't apply. We take it for the same
-             record if more unique strings stay, such as a `sku`, than any side has changed, and
-             none passed between records. Otherwise, any string or number may be what identifies
-             it, so we report it unless both sides kept the same ones. Adding a member, flipping a
-             boolean or editing a nested list of records doesn't count.
+             record if it keeps more unique strings (which no other record has, like a `sku`) than
+             either side changed, and none passed between records. Otherwise, any string or number
+             may identify it, so we report it unless both sides changed the same ones. Adding a
+             member, flipping a boolean or editing a nested list of records doesn't count.
 Invariant.   A reported record only leads to a conflict. It never changes how items are matched.
 Cost.        Linear in the size of the lists.
 Not handled. A replacement that keeps most unique strings, like a payment with a new payee but

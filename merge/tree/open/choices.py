@@ -1,8 +1,8 @@
 """Recognize the side that someone chose in a conflict, even after later merges have changed it.
 
 Idea.        Ann chooses the list ["tea", "jam"] over ["soup", "jam"]. If she then merges Cid's edit
-             of "tea", her head no longer holds that list, but only the side "tea" of a smaller
-             conflict. A clean merge can even change a part of a line or a string. So we look for
+             of that list, her head no longer holds it as she chose it, although "tea" may still be
+             there. A clean merge can even change a part of a line or a string. So we look for
              the *parts* of a side: its scalars, lines and words. Only the *disputed* parts count,
              which some side lacks. Nobody has decided about "jam", so anyone may still edit it.
 Cost.        Linear in the size of the file.

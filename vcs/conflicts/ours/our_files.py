@@ -1,4 +1,7 @@
-"""Compare the conflicts that an update brings with the files that we had before it."""
+"""Find our side of each conflict that an update brings, by comparing it with our earlier files.
+
+A stored conflict is the same for everyone, so it doesn't label its sides as ours and theirs.
+"""
 
 from __future__ import annotations
 
@@ -72,7 +75,7 @@ class OurFiles:
     def sides_we_had(self, conflict_path: bytes) -> dict[str, list[Match]]:
         """Check which sides in a new conflict file match what we had before the update.
 
-        Returns a mapping from conflict id to a list with one `Match` for each side.
+        Returns a mapping from conflict id to a list with YES, MAYBE or NO for each side.
         """
         file = self.new_conflict_files[conflict_path]
         path = subject_of(conflict_path)
@@ -89,7 +92,7 @@ class OurFiles:
     def _rows_we_had(
         self, file: ConflictFile, path: bytes, content: bytes
     ) -> dict[str, list[Match]]:
-        """Compare only the disputed cells of a keyed table: each side has the other's edits."""
+        """Compare only the conflicting cells of a keyed table, as the others are merged already."""
         if self.commit is None or file.form is not ConflictForm.LINES:
             return {}
         rules = rules_in(self._store, self._store.commit(self.commit).tree)
