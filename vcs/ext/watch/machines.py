@@ -100,11 +100,11 @@ def _check_one_history(replica: Replica, found: list[Ssh], options: ConnectOptio
 
 def add_machines(replica: Replica, machines: Sequence[Ssh], notes: list[str]) -> None:
     """Make the other `machines` peers."""
-    removed, known = PeerStore(replica.backend).removed_addresses(), peer_addresses(replica)
+    peers, known = PeerStore(replica.backend), peer_addresses(replica)
     for each in machines:
         if is_this_folder(replica, each) or each.address in known:
             continue
-        if each.address in removed:  # An old start script must not bring it back.
+        if peers.is_removed(each.address):  # An old start script must not bring it back.
             notes.append(f"Left out {each}, which was removed; `pyvcs peers add` brings it back")
         else:
             add_peer(replica, each.address)

@@ -96,7 +96,7 @@ class PeerStore:
         return {peer.address for peer in self.read().live()}
 
     def removed_addresses(self) -> set[str]:
-        """Return the addresses of the peers that were removed."""
+        """Return the addresses of removed peers, as listed. Check a typed one with `is_removed`."""
         return {address for address, peer in self.read().entries.items() if peer.is_removed}
 
     def is_removed(self, address: str) -> bool:

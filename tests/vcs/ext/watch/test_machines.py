@@ -91,13 +91,16 @@ def test_our_own_address_under_another_name_is_no_other_machine(tmp_path: Path) 
     assert "alias" not in laptop.run("status").out
 
 
-def test_an_old_copy_is_updated_and_a_retired_machine_stays_removed(tmp_path: Path) -> None:
+@pytest.mark.parametrize("retired", ["nas:notes", "nas:notes/"])
+def test_an_old_copy_is_updated_and_a_retired_machine_stays_removed(
+    tmp_path: Path, retired: str
+) -> None:
     desktop, laptop = machine(tmp_path, "desktop"), machine(tmp_path, "laptop")
     once(desktop, *LIST)
     desktop.commit("edit", {"desktop.md": "newer\n"})
     desktop.run("peers", "remove", "nas:notes")
     laptop.write("desktop.md", "mine\n")
-    assert "Left out nas:notes" in once(laptop, *LIST)
+    assert f"Left out {retired}" in once(laptop, "desktop:notes", "laptop:notes", retired)
     assert laptop.read("desktop.md") == "newer\n"
 
 
