@@ -16,6 +16,7 @@ from collections.abc import Container, Hashable, Iterable, Iterator, Mapping
 from functools import cached_property
 from itertools import count
 
+from pyvcs.merge.file_format import DELIMITERS
 from pyvcs.merge.sequence.matching import matched_runs_despite_moves
 from pyvcs.merge.table.dialect import Dialect, Rows
 from pyvcs.merge.table.edited_rows import EditedRows, are_alike, without_one_cell
@@ -166,7 +167,7 @@ class RowsByContent(MatchedRows):
         copies: Counter[Hashable] = Counter()
         heading = leader = b""
         for index, row in enumerate(side):
-            if not row.startswith((b",", b";", b"\t", b'""')):
+            if not row.startswith((*DELIMITERS, b'""')):
                 leader = row
             old = self._base[origins[index]] if index in origins else b""
             if old.startswith(HEADINGS):

@@ -46,6 +46,7 @@ def drawn(table: Any) -> str:
     [
         (b"a.CSV", b'\xef\xbb\xbfa,b\r\n"1,""x""","2\n3"', ['1,"x"', "2\n3"]),
         (b"a.csv", b"a;b\n1,5;\n", ["1,5", ""]),
+        (b"a.tsv", b"a,b\n1,2\n", ["1", "2"]),  # As in a merge, the header shows the delimiter.
         (b"a.tsv", b'a\tb\n1,2\t5" nail\n', ["1,2", '5" nail']),
     ],
 )

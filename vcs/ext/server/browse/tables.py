@@ -6,6 +6,7 @@ import csv
 import io
 from dataclasses import dataclass
 
+from pyvcs.merge.file_format import format_of
 from pyvcs.merge.table.dialect import guess_delimiter
 
 MAX_BYTES = 1024 * 1024
@@ -30,11 +31,10 @@ def read_table(path: bytes, content: bytes) -> list[Row] | None:
     >>> [row.cells for row in read_table(b"menu.csv", b'name;price\n"Tea; hot";2,50\n')]
     [('name', 'price'), ('Tea; hot', '2,50')]
     """
-    if not path.lower().endswith((b".csv", b".tsv")) or len(content) > MAX_BYTES:
+    if format_of(path) != "table" or len(content) > MAX_BYTES:
         return None
-    delimiter = b"\t" if path.lower().endswith(b".tsv") else guess_delimiter(content)
     try:
-        rows = _rows(content.decode("utf-8-sig"), delimiter.decode())
+        rows = _rows(content.decode("utf-8-sig"), guess_delimiter(content).decode())
     except (UnicodeDecodeError, csv.Error):
         return None
     widths = {len(row.cells) for row in rows if row.cells}
