@@ -11,12 +11,12 @@ from shlex import quote
 from pyvcs.arguments import FilePath, path_bytes
 from pyvcs.errors import Corrupt, NotARepository, NotFound, Refused, Usage
 from pyvcs.objects.backends.folder import ForeignFolder
-from pyvcs.queries.remotes import remote_urls, remotes, upstream, upstream_or_default
+from pyvcs.queries.remotes import remotes, upstream, upstream_or_default
 from pyvcs.refs.ref import check_ref_name
 from pyvcs.replica import ForeignReplica, Replica
 from pyvcs.state.address_secrets import check_no_secret
 from pyvcs.state.location import RepositoryLocation, is_git_folder
-from pyvcs.state.remote import Bucket, Git, LocalPath, Remote, Ssh, parse_remote
+from pyvcs.state.remote import Bucket, Git, LocalPath, Remote, Ssh, parse_remote, remote_urls
 from pyvcs.state.remote_state import RemoteState, forget_remote
 from pyvcs.state.trust import peer_folder
 
@@ -181,7 +181,7 @@ def open_remote(replica: Replica, remote: LocalPath) -> Replica:
                 f"the remote {remote.name!r} is at {path}, where there is no repository now",
                 hint="if it is on a drive, connect it; `pyvcs remote` lists all remotes",
             ) from None
-        known = ", ".join(remote_urls(replica)) or "none yet"
+        known = ", ".join(remote_urls(replica.config)) or "none yet"
         raise NotARepository(
             f"{path!r} is neither a remote (known: {known}) nor the folder of a repository",
             hint=url_hint(path)

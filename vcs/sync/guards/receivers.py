@@ -15,10 +15,10 @@ from shlex import quote
 
 from pyvcs.errors import NoRemote
 from pyvcs.operations.remotes.settings import find_remote, remote_called
-from pyvcs.queries.remotes import DEFAULT_REMOTE, remote_urls, remotes, upstream
+from pyvcs.queries.remotes import DEFAULT_REMOTE, remotes, upstream
 from pyvcs.replica import Replica
 from pyvcs.state.location import is_same_location
-from pyvcs.state.remote import Remote
+from pyvcs.state.remote import Remote, remote_urls
 
 
 def default_remote(
@@ -41,7 +41,7 @@ def default_remote(
 
 def naming_hint(replica: Replica, command: str) -> str:
     """Return a hint on how to run `command` with the name of a remote."""
-    if names := remote_urls(replica):
+    if names := remote_urls(replica.config):
         return "run " + " or ".join(f"`pyvcs {command} {quote(name)}`" for name in names)
     return f"name one, or run `pyvcs remote add {DEFAULT_REMOTE} PATH`"
 
@@ -103,7 +103,7 @@ def _is_removed_peer(replica: Replica, remote: Remote) -> bool:
 
 def _reason_to_skip(replica: Replica, remote: Remote, branches: Collection[str] = ()) -> str | None:
     """Return why `remote` must not get the shared branches and `branches` unasked, or None."""
-    if remote.name != DEFAULT_REMOTE and len(remote_urls(replica)) > 1:
+    if remote.name != DEFAULT_REMOTE and len(remote_urls(replica.config)) > 1:
         from pyvcs.sync.peer.allowed_peers import peer_addresses  # Most commands needn't load it.
 
         return None if remote.address in peer_addresses(replica) else "you haven't chosen it"
