@@ -13,4 +13,5 @@ clock.py orders the events of replicas.
 Why isn't it enough that received bytes can be decoded? If a tree had two encodings, it would have
 two oids, and replicas with the same files would disagree. So only canonical bytes are accepted.
 That also lets partial_decode.py search stored trees and commits without decoding them.
+Tests: tests/objects/.
 """

@@ -16,4 +16,5 @@ To add a field to `conflicts --json`:
 
 The library and HTTP don't get the field by themselves. The library builds its conflicts in
 vcs/api/conflicts.py, and vcs/ext/server/__init__.py says where the server does.
+Tests: tests/cli/format/.
 """

@@ -20,4 +20,5 @@ surroundings, so the result is parsed again and compared with the merged value.
 Why not merge by lines alone? Edits of neighbouring keys would conflict, and a key that both sides
 add on different lines would be there twice. A merge by lines is used if its value passes a check,
 but it never settles a conflict in JSON.
+Tests: tests/merge/documents/, tests/laws/.
 """

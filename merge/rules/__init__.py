@@ -21,4 +21,5 @@ To add another kind of rule:
 Describe each new rule in docs/reference/rules.md. It changes the results of merges, so raise ENGINE
 in merge/engine.py, and run `make pin`. What is only likely to be right, such as the higher of two
 versions, belongs in merge/suggestions/.
+Tests: tests/merge/rules/.
 """

@@ -12,4 +12,5 @@ conflict. matching.py follows git's choice, so a change there changes the result
 
 Why are there two merges? For diff3, a move is a deletion and an insertion. If the sides move one
 item to different positions, it may end up at both. `merge_order` knows that it is one item.
+Tests: tests/merge/sequence/, tests/laws/.
 """

@@ -17,4 +17,5 @@ merges by lines, and moved_rows.py makes sure that choosing a side neither drops
 
 While conflicts are open, merge/conflicts/row_hunks.py finds their rows, and merge/tree/open/rows.py
 runs the same steps, but merges those rows with all their sides.
+Tests: tests/merge/table/, tests/laws/.
 """

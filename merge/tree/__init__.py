@@ -19,4 +19,5 @@ and the values or cells in those versions through value_history.py and cell_hist
 
 Why not always show our side? Ann's "ours" is Bob's "theirs", and both must compute the same tree.
 Ties are therefore broken by comparing contents, oids or paths; see merge/shown_head.py.
+Tests: tests/merge/tree/, tests/laws/.
 """

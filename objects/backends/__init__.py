@@ -11,4 +11,5 @@
 Why not simply overwrite a file? A crash would leave half of it, and one process could undo the
 update of another. So a new file gets its name only when it is complete, and `swap` replaces a value
 only if it is still the one that the caller has read.
+Tests: tests/objects/backends/, tests/faults/.
 """

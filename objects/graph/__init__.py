@@ -7,4 +7,5 @@
 Why not walk the commits themselves, by date? Each step would read an object, and a wrong clock can
 date a commit before its parent. With positions, a search for an ancestor can stop as soon as it is
 below it. Positions differ between replicas, so the result of a merge must not depend on them.
+Tests: tests/objects/graph/.
 """

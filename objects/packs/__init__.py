@@ -9,4 +9,5 @@ cuts out the object. A published pack never changes. objects/store/ decides what
 
 Why not compress each object by itself? Most objects are small, and much like another version of
 the same file. In a shared block, zstd finds these repetitions, so we need no format for deltas.
+Tests: tests/objects/packs/.
 """

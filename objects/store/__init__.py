@@ -13,4 +13,5 @@ Most callers take an ObjectReader or an ObjectWriter, so they also work on an ov
 Why not one file for each object? Each would need its own flush, and a crash could leave a commit
 without its trees. A pack appears completely or not at all. The price is many small packs, which
 repack.py has to merge.
+Tests: tests/objects/store/, tests/faults/.
 """

@@ -3,4 +3,5 @@
 recompute_merge.py rebuilds an automatic merge that a client names, but the cache lacks.
 shared_pulls.py lets the reads at a server share a pull. For a bucket that is only a remote, see
 sync/storage/.
+Tests: tests/vcs/bucket/.
 """

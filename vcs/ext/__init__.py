@@ -1,1 +1,4 @@
-"""Applications built on the core: the merge driver for `git`, `live`, `server` and `watch`."""
+"""Applications built on the core: the merge driver for `git`, `live`, `server` and `watch`.
+
+Tests: tests/vcs/ext/.
+"""

@@ -13,4 +13,5 @@ work. Here, a filtered commit depends only on the old commit and on the filters.
 filters what it has, whenever its owner likes, and then they sync as before.
 
 The rest of pyvcs knows only how to refuse a replica that hasn't followed: vcs/history/notices.py.
+Tests: tests/vcs/filter/.
 """

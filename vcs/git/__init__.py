@@ -12,4 +12,5 @@ docs/formats/git.md specifies the conversion, and sync/git/ uses it for git remo
 Why not convert just the files, authors and messages? One lost byte, such as an unusual file mode,
 changes the git hash of every later commit. So a converted commit carries whatever the other
 format can't express, and any replica can convert it back.
+Tests: tests/vcs/git/, tests/vcs/sync/git/.
 """

@@ -17,4 +17,5 @@ Why doesn't a branch point to one commit, as in git? If Ann and Bob both commit,
 would have to be rejected. Here, both commits become heads of the branch, and its *tip*, the commit
 that users see, is their automatic merge. Deleting a branch leaves a record, called a *tombstone*.
 Without it, the next sync with a replica that still has the branch would bring it back.
+Tests: tests/vcs/refs/.
 """

@@ -18,4 +18,5 @@ queries/taken_changes.py then decides which of the changes a commit takes. It as
     skipped.py            a `SkipReason` for each path that stays out, and what to tell a person
 
 Markers, or an edit of a held file, are not skipped: operations/commit.py refuses the whole commit.
+Tests: tests/vcs/worktree/.
 """

@@ -6,4 +6,5 @@ uncommitted edits (uncommitted_side.py). worktree/conflict_notes.py stores it, a
 Why doesn't a conflict file say which side is ours? Every replica must compute the same merge
 commit, and "ours" differs between them. The file on the disk can't tell either, because after the
 merge it may show the other side.
+Tests: tests/vcs/conflicts/ours/.
 """

@@ -13,4 +13,5 @@
     retry.py               repeats an operation if a file changed while it was being read
 
 Start with heads.py, which every operation that changes a branch uses.
+Tests: tests/vcs/operations/, tests/cli/.
 """

@@ -5,4 +5,5 @@
     set_rules.py     commits merge rules to `.pyvcs.toml`
 
 Start with save.py.
+Tests: tests/vcs/api/.
 """

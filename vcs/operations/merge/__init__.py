@@ -5,4 +5,5 @@
     outcome.py     the final steps of both: write conflict markers, run checks
 
 Start with branches.py. The algorithms themselves are in the top-level package merge/.
+Tests: tests/vcs/operations/merge/, tests/cli/commands/.
 """

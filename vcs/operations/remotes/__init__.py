@@ -6,4 +6,5 @@
     git_hosts.py         notices commits that a forced push has removed from a git host
 
 Nothing here uses the network: the package sync/ does that, and calls these modules.
+Tests: tests/vcs/operations/remotes/, tests/cli/commands/.
 """

@@ -8,4 +8,5 @@ There are three outcomes:
 
 A held file stays at its old version for now, for example because a program has it open. Only
 `pyvcs watch` starts holding files. worktree/held_files.py explains how other commands treat them.
+Tests: tests/vcs/operations/update_files/.
 """

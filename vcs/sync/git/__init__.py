@@ -8,4 +8,5 @@
     export_target.py              refuses to push to a folder that commits can change
 
 `pyvcs.git` converts the objects.
+Tests: tests/vcs/sync/git/.
 """

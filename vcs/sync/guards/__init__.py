@@ -4,4 +4,5 @@ receivers.py   who receives if you name no remote
 dropped.py     the check for commits that a forced push has removed
 lease.py       the safety check of `push --force-with-lease`
 pre_push.py    the standard input of the pre-push hook
+Tests: tests/vcs/sync/, tests/vcs/ext/watch/.
 """

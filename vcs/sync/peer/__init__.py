@@ -11,4 +11,5 @@
     failures.py       explains why a call to one has failed
 
 A repository on this disk gets the same requests as a distant one, so both pass the same checks.
+Tests: tests/vcs/sync/, tests/vcs/ext/server/.
 """

@@ -11,4 +11,5 @@
 Why not just send what has changed since the last sync? The other side may have been restored from
 a backup since then. Digests compare what both sides have now. Each request is also complete in
 itself, so the server keeps no state, and the same messages work over a pipe and over HTTP.
+Tests: tests/vcs/sync/protocol/.
 """

@@ -5,4 +5,5 @@ wording.py           formats these outcomes for the user
 doubtful_merges.py   finds the merges that we can't verify, for a warning
 unshared.py          the messages for a current branch that doesn't sync
 filter_mismatch.py   the advice if only one side has filtered its history
+Tests: tests/vcs/sync/.
 """

@@ -3,4 +3,5 @@
 integrate.py     merges the remote's refs into ours
 outgoing.py      decides what to send, and lists every reason for holding a branch back
 update_files.py  brings the working tree to the new tip
+Tests: tests/vcs/sync/.
 """

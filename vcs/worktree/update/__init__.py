@@ -16,4 +16,5 @@ permissions.py keeps the permissions of each old file.
 Why not just write the files of the new commit? An editor may save one of them meanwhile, and that
 edit would be lost. After a crash halfway, the new files would look like your own edits. And a
 commit may have names that this disk can't tell apart, such as `a.txt` and `A.txt`: see ../disk.py.
+Tests: tests/vcs/worktree/update/, tests/faults/.
 """

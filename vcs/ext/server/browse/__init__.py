@@ -4,4 +4,5 @@ Start with routes.py, which calls files.py, history.py and conflicts.py, and the
 tables.py parses CSV and TSV files, and table_views.py shows them and their changes.
 render.py turns Markdown and code into safe HTML. It also runs as a process, because a thread that
 is stuck in a regular expression can't be stopped. typed.py checks a resolution that you type.
+Tests: tests/vcs/ext/server/.
 """
