@@ -17,9 +17,8 @@ import pytest
 
 from pyvcs.cli import exit_codes
 from support.replication.ports import reserved_ports
-from support.replication.sshd import Sshd, running_sshd
+from support.replication.sshd import SSH_HOST, Sshd, notes_in, running_sshd
 from support.replication.stalling_link import StallingLink
-from support.terminals.terminal import Terminal
 from support.waiting import PATIENCE_SECONDS, wait_until
 
 pytestmark = [
@@ -29,17 +28,6 @@ pytestmark = [
 ]
 
 NAMES = ("desktop", "laptop", "nas")
-
-SSH_HOST = """\
-Host {name}
-    HostName 127.0.0.1
-    Port {link.port}
-    HostKeyAlias [127.0.0.1]:{sshd.port}
-    UserKnownHostsFile {sshd.folder}/known
-    IdentityFile {sshd.folder}/user
-    IdentitiesOnly yes
-    BatchMode yes
-"""
 
 
 class Machine:
@@ -54,18 +42,13 @@ class Machine:
         self.written: dict[str, str] = {}
         """The files that were saved here, and that nobody else changes."""
         self._ssh_config = home / "ssh_config"
-        self.person = Terminal(home / "notes")
-        self.person.environ |= {
-            "HOME": str(home),
-            "XDG_CONFIG_HOME": str(home / ".config"),
-            "PYVCS_SSH": f"ssh -F {self._ssh_config}",
-        }
-        self.person.run("config", "--global", "user.machine", self.name)
+        self.person = notes_in(home, self._ssh_config)
 
     def connect(self, other: Machine, link: StallingLink) -> None:
         self.links[other.name] = link
         with self._ssh_config.open("a") as file:
-            file.write(SSH_HOST.format(name=other.name, link=link, sshd=other.sshd))
+            port, folder = other.sshd.port, other.sshd.folder
+            file.write(SSH_HOST.format(name=other.name, via=link.port, port=port, folder=folder))
 
     def start_watcher(self) -> None:
         """Start it in a process group of its own, as a shell does."""

@@ -13,6 +13,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
+from support.terminals.terminal import Terminal
 from support.waiting import wait_until
 
 SSHD = shutil.which("sshd", path=f"{os.environ.get('PATH', '')}{os.pathsep}/usr/sbin")
@@ -29,6 +30,18 @@ KbdInteractiveAuthentication no
 PermitRootLogin prohibit-password
 SetEnv PATH={folder}/bin:/usr/bin:/bin
 """
+
+SSH_HOST = """\
+Host {name}
+    HostName 127.0.0.1
+    Port {via}
+    HostKeyAlias [127.0.0.1]:{port}
+    UserKnownHostsFile {folder}/known
+    IdentityFile {folder}/user
+    IdentitiesOnly yes
+    BatchMode yes
+"""
+"""Settings of ssh that name the server with this `port` and `folder`. It is called `via` a port."""
 
 
 @dataclass(frozen=True)
@@ -96,3 +109,15 @@ def running_sshd(folder: Path, port: int, home: Path | None = None) -> Iterator[
             yield Sshd(port, folder, server.pid)
         finally:
             server.terminate()
+
+
+def notes_in(home: Path, ssh_config: Path) -> Terminal:
+    """Return a terminal in `~/notes` of a machine, which is named after its home folder."""
+    notes = Terminal(home / "notes")
+    notes.environ |= {
+        "HOME": str(home),
+        "XDG_CONFIG_HOME": str(home / ".config"),
+        "PYVCS_SSH": f"ssh -F {ssh_config}",
+    }
+    notes.run("config", "--global", "user.machine", home.name)
+    return notes
