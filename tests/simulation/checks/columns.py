@@ -2,9 +2,14 @@
 
 from __future__ import annotations
 
+from itertools import product
+from typing import TypeAlias
+
 from simulation.contents import Row, Tokens, column_of, header_in, tokens
 from simulation.row_merges import RowMerge
 from simulation.world import World
+
+_Cells: TypeAlias = frozenset[tuple[str, str]]
 
 
 def check_columns(world: World, where: str, merge: RowMerge, disputed: Tokens) -> None:
@@ -28,15 +33,36 @@ def cells_without_a_place(merge: RowMerge) -> Tokens:
     A deleted row takes along its cell of a new column, and a dropped column that of a new row.
     """
     ours, theirs, *_ = merge.inputs
+    copies = _deleted_copies(merge)
     return tokens(
         *(
             cell
             for row in ours + theirs
             for column, cell in row.items()
             if (row["id"] in merge.deleted_ids and column in merge.new_columns)
+            or (_old_cells(merge, row) in copies and column in merge.new_columns)
             or (row["id"] in merge.new_ids and column in merge.dropped_columns)
         )
     )
+
+
+def _deleted_copies(merge: RowMerge) -> set[_Cells]:
+    """Return the rows that a side has deleted, while it left the others with that id unchanged."""
+    deleted: set[_Cells] = set()
+    for row_id in merge.ids - merge.unique_ids:
+        ours, theirs, *bases = (
+            {_old_cells(merge, row) for row in rows if row["id"] == row_id} for rows in merge.inputs
+        )
+        for side, base in product((ours, theirs), bases):
+            if side < base:
+                deleted |= base - side
+    return deleted
+
+
+def _old_cells(merge: RowMerge, row: Row) -> _Cells:
+    """Return the cells of a row in the columns that no side has added or removed."""
+    changed = merge.new_columns | merge.dropped_columns
+    return frozenset((column, cell) for column, cell in row.items() if column not in changed)
 
 
 def _has_order_of_sides(found: list[str], merge: RowMerge) -> bool:
