@@ -350,6 +350,14 @@ def test_a_row_is_named_as_in_a_diff(header: str, rows: str, label: str) -> None
     assert assumption.label == label
 
 
+def test_a_row_is_named_in_a_table_with_two_byte_order_marks() -> None:
+    """A script adds the second one if it reads a spreadsheet's file as UTF-8, and writes a mark."""
+    base = "\ufeff\ufeffid,n,m|a,1,5|b,2,6"
+    texts = base, base.replace("b,2", "b,3"), base.replace("2,6", "2,7")
+    [assumption] = Example("a.csv", texts, Assumption("independent-cells")).merge().assumed
+    assert assumption.label == "b n, m"
+
+
 @pytest.mark.parametrize("rules", [{}, {"": {"identity": "sku"}}], ids=["guessed", "declared"])
 @pytest.mark.parametrize(
     ("theirs", "words"),
