@@ -1,9 +1,18 @@
-"""Find the assumptions that remain in a list whose order is `appended`, `free` or `sorted`.
+"""Report what a merge still has to assume in a list that is `appended`, `free` or `sorted`.
 
-Idea.        Such a rule says that the additions of both sides may all stay. It doesn't say that two
-             replacements of one item may, nor which of two moves of an item wins. The merge records
-             these as assumptions, and under `strict`, it asks.
-Cost.        Linear in the size of the list.
+With such an `order` rule, the new items of both sides all stay. But if both sides also removed the
+same item, their new items may be two replacements for it, of which only one is wanted. The merge
+keeps both and reports an `Assumption`; under `strict`, that is a conflict. An `appended` list is
+more careful: two edits of one string or number conflict, and two moves of one item need an
+assumption, too.
+
+>>> from pyvcs.merge import merge_json
+>>> lists = dict(base=["a", "b"], ours=["a", "x"], theirs=["a", "y"])
+>>> merged = merge_json(**lists, rules={"": {"order": "free"}})
+>>> merged.value, merged.assumed[0].kind
+(['a', 'x', 'y'], 'independent-replacements')
+>>> merge_json(**lists, rules={"": {"order": "appended"}}).is_clean
+False
 """
 
 from __future__ import annotations
@@ -22,7 +31,7 @@ from pyvcs.merge.sequence.merge_order import MergedOrder, has_three_orders, riva
 def settle_appended(
     order: MergedOrder[Hashable], rule: ValueRule, naming: ItemNames
 ) -> SettledOrder:
-    """Settle the order of an `appended` list, and note what the rule doesn't cover."""
+    """Accept the merged order of an `appended` list, with the assumptions that it needs."""
     index_of = {name: index for index, name in enumerate(order.items)} if order.conflicts else {}
     conflicts = []
     added: set[Hashable] = set()
@@ -45,7 +54,7 @@ def settle_appended(
 
 
 def with_replacements_checked(merge: ValueMerge, path: Path, naming: ItemNames) -> ItemNames:
-    """Record it if new items may replace one that both sides removed. Under `strict`, ask."""
+    """Note an assumption, or under `strict` a conflict, if both sides may have replaced an item."""
     rule = merge.rule_at(path)
     if rule.has_positions and not rule.appended:
         return naming
