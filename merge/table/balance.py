@@ -19,7 +19,7 @@ _REACH = 16
 _PAIR_REACH = 4
 """How many columns away from a balance its amounts may be. This limits the work in wide tables."""
 _STEPS_PER_SLIP = 5
-"""People miscalculate. For so many different steps of a balance, one row may be wrong."""
+"""People miscalculate, so a running total may have one wrong row per this many distinct amounts."""
 _DECIMALS = 8
 """Amounts are rounded to so many places, because programs write 0.3 as 0.30000000000000004."""
 

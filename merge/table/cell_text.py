@@ -11,8 +11,8 @@ _NEEDS_QUOTES = re.compile(r'^$|^ | $|[",\\]|: |->')
 def cell_text(cell: bytes) -> str:
     """Return the text of a cell, in quotes if its start or end would otherwise be unclear.
 
-    >>> print(cell_text(b"K-18"), cell_text(b"Lee, Ann"), cell_text(b""))
-    K-18 "Lee, Ann" ""
+    >>> print(cell_text(b"New York"), cell_text(b"Lee, Ann"), cell_text(b""))
+    New York "Lee, Ann" ""
     """
     text = cell.decode(errors="backslashreplace")
     is_plain = text.isprintable() and not _NEEDS_QUOTES.search(text)

@@ -43,7 +43,7 @@ _DIGIT = re.compile(rb"[0-9]")
 
 
 class RowsAndColumns(MatchedRows):
-    """Merges the columns of the `sources`, whose rows have names. Raises InvalidDocument."""
+    """Merges the columns and cells of tables whose rows are matched. Raises InvalidDocument."""
 
     def __init__(self, tables: Versions[KeyedTable]) -> None:
         self.sources = tables
@@ -71,7 +71,7 @@ class RowsAndColumns(MatchedRows):
         return Versions(base.get(name, b""), ours.get(name, b""), theirs.get(name, b""))
 
     def levelled(self, name: Hashable, *, is_sure: bool) -> Versions[bytes]:
-        """Give all versions of an old row its new spellings and columns, which are no edits of it.
+        """Copy new quotes and new columns to all versions of a row, so that only edits differ.
 
         The row only gets new cells if the matching `is_sure` that all versions are this very row.
         """
@@ -91,9 +91,9 @@ class RowsAndColumns(MatchedRows):
     def _columns_that_are_no_edit(self, row: Versions[bytes]) -> set[Column]:
         """Return the new columns whose cells don't count as an edit of an old row.
 
-        These are all, unless a side lacks the row, and a cell would vanish with it. If that side
-        has new rows, one may be this row, rewritten. If not, the row is deleted, and only a remark
-        in a mostly empty column is worth a conflict, or a cell of a column that replaced another.
+        If both sides have the row, these are all new columns. Otherwise, an edit conflicts with the
+        deletion. So we only ignore a column that is filled in nearly every row and replaces no old
+        one. We ignore none if the deleting side has new rows, as one may be this row, rewritten.
         """
         if all(row):
             return self.new_columns
@@ -141,7 +141,7 @@ class RowsAndColumns(MatchedRows):
                 yield name
 
     def assumed_about(self, name: Hashable, /) -> Iterator[Assumption]:
-        """Yield an assumption for each new value that the row loses, and if it mixes sides."""
+        """Yield an assumption for each new value that the row loses, and for combined edits."""
         if name not in self._may_need_an_assumption:
             return
         merged, disputed = self.merged(name)
@@ -170,7 +170,7 @@ class RowsAndColumns(MatchedRows):
             yield Assumption("independent-cells", label=", ".join(edited))
 
     def _yielding_numbers(self, rows: Versions[bytes]) -> Iterator[Assumption]:
-        """Yield an assumption for each cell of a merged row in which 3.1 counts as 3.10."""
+        """Yield an assumption where a change from 3.10 to 3.1 loses against another number."""
         base, *heads = map(KeyedTable.cells, self.sources, rows)
         has_title = not names_all_columns(self.sources.base)
         for column, (side, other) in product(self.columns, permutations(heads)):

@@ -26,7 +26,7 @@ from pyvcs.merge.versions import Versions
 
 
 def merge_columns(tables: Versions[KeyedTable]) -> list[Column]:
-    """Return the columns of the result. Raises InvalidDocument if a cell could get lost or slip.
+    """Return the columns of the result. Raises InvalidDocument if cells may be lost or mixed up.
 
     The rows of the `tables` must have names.
     """
@@ -97,7 +97,7 @@ def _has_a_name_as_a_value(tables: Versions[KeyedTable]) -> bool:
 
 
 def names_all_columns(table: KeyedTable) -> bool:
-    """Return whether each column has its own name, unlike in `League,,`. An index needs none."""
+    """Return whether all names in the header differ, and none but the first is empty."""
     return len(set(table.names)) == len(table.names) and all(table.names[1:])
 
 

@@ -2,7 +2,7 @@
 
 Idea.        Three questions, each answered by itself. Which rows does the result have? Those that
              neither side removed, and those that one wrote, wherever they are. In which order? That
-             never conflicts. Does the result break a rule that both sides keep, such as a balance?
+             never conflicts. Does the result break a running total that both sides keep?
 Invariant.   A cell has the bytes that a side wrote. It doesn't matter who is ours.
 Cost.        O(n log n) in the rows. Without a key, a merge by lines comes first.
 Result.      Chunks of lines, so all that handles conflicts of lines handles these.
@@ -64,8 +64,8 @@ def merge_table(
 def match_by_key(texts: Versions[bytes], key: Sequence[str], rules: FileRules) -> RowsByKey:
     """Match rows by a declared key. The rules can put more rows in conflict.
 
-    With `whole` or `together`, these are the rows that both sides edited. Under `strict`, they are
-    those that need an assumption.
+    `whole` and `together` say that cells depend on each other, so a row that both sides edited is a
+    conflict. Under `strict`, so is each row that only merges with an `Assumption`.
     """
     matching = RowsByKey(texts, key)
     if rules.has_whole_rows:
@@ -96,7 +96,7 @@ def merge_without_key(
     style: Style = "diff3",
     assumed: list[Assumption] | None = None,
 ) -> _Chunks:
-    r"""Merge a table that has no declared key: by rows, or if that isn't safe, by lines.
+    r"""Merge a table without a declared key by lines, and if they conflict, by rows if safe.
 
     `style` is that of the markers, which decides how finely a conflict of lines can be split.
     Assumptions are added to `assumed`. If the rules forbid one, the lines stay in conflict.
@@ -144,7 +144,7 @@ def _recounted(by_lines: _Chunks, matching: MatchedRows, texts: Versions[bytes])
 
 
 def order_and_check(matching: MatchedRows) -> list[Hashable]:
-    """Return the names of all rows in order. Raises InvalidDocument if a balance breaks."""
+    """Return the names of all rows in order. Raises InvalidDocument for a wrong running total."""
     order = merge_row_order(matching)
     if breaks_a_balance(matching, order):
         raise InvalidDocument("a running total would be wrong")
@@ -182,7 +182,7 @@ def _chunks(
 def _runs_of_rivals(
     matching: MatchedRows, order: Iterable[Hashable], rivals: Collection[Hashable]
 ) -> dict[Hashable, Versions[list[bytes]]]:
-    """Return each run of adjacent rivals as the versions have it, by its first name.
+    """Return the three versions of each run of adjacent `rival_rows`, by its first row's name.
 
     A run is one conflict, as in git: each side has its own rows, in its own order.
     """

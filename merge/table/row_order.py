@@ -40,7 +40,10 @@ def merge_row_order(matching: MatchedRows) -> _Names:
 
 
 def depth_of(row: Cells) -> int:
-    """Return the number of empty cells that a row begins with, or -1 for a heading or blank row."""
+    """Return how far a row is indented by empty cells, as a subtask is below its task.
+
+    Return -1 for a heading, which starts with `#` or has no value after its first cell.
+    """
     if row[0].startswith(b"#") or not any(row[1:]):
         return -1
     return next(column for column, cell in enumerate(row) if cell)
@@ -49,7 +52,7 @@ def depth_of(row: Cells) -> int:
 def _new_runs(
     matching: MatchedRows, side: NamedRows, old: Sequence[Hashable]
 ) -> dict[Hashable, _Names]:
-    """Group a side's new rows by the old row that they follow, unless that moved away by itself."""
+    """Group a side's new rows by the old row above them, skipping any that was moved alone."""
     rank_of = {name: rank for rank, name in enumerate(old)}
     ranks = [rank_of[name] for name in side if name in rank_of]
     anchors = {old[ranks[index]] for index in longest_increasing(ranks)}
@@ -71,7 +74,7 @@ def _new_runs(
 
 
 def _joined(matching: MatchedRows, above: Hashable, ours: _Names, theirs: _Names) -> _Names:
-    """Order the rows that both sides put in one place. Those that continue a group come first."""
+    """Order the rows that both sides put in one place. Indented ones come first."""
     rows = {name: max(matching.row(name)) for name in (above, *ours, *theirs)}
     cells = {name: matching.cells(row) for name, row in rows.items()}
     depths: dict[Hashable, int] = {}

@@ -1,4 +1,4 @@
-"""Merge the stored conflicts of a file again, by the field that identifies its rows or records.
+"""Merge a file's conflicts again for `resolve --identity`, by the key of its rows or records.
 
 Idea.        Putting the base or a side at each conflict gives three versions of the file. They need
              no history, so this also works in a rebase. We merge them by the new rule, and then
@@ -181,10 +181,10 @@ class FileInConflict:
                 yield value
 
     def _sides(self, group: Sequence[OpenConflict]) -> list[_Sides]:
-        """Sort the sides into two versions.
+        """Decide for each conflict which side goes into ours, and which into theirs.
 
-        The shown sides are from one head, except where that head has no rows. A moved row has two
-        such conflicts, so there we go by who wrote a side.
+        Usually, all shown sides come from one head. But a merge never shows a deletion, so where a
+        side is empty, as for a moved row, we go by its author.
         """
         full = [conflict for conflict in group if all(conflict.hunk.contents)]
         partial = [conflict for conflict in group if not all(conflict.hunk.contents)]
@@ -238,7 +238,7 @@ class _Sides(NamedTuple):
     theirs: ConflictSide
 
     def narrowed(self, *, ours: bytes, theirs: bytes) -> list[ConflictSide]:
-        """Return the sides with new contents. Without a `writer`, no later side replaces them."""
+        """Return the sides with new contents, and no `writer` whose next edit would replace one."""
         return [
             replace(self.ours, content=ours, writer=""),
             replace(self.theirs, content=theirs, writer=""),

@@ -42,7 +42,7 @@ from pyvcs.queries.revision import commits_of_side
 from pyvcs.replica import Replica
 
 SideChoice: TypeAlias = Literal["base", "ours", "theirs", "both"]
-"""A side by its role. See choose_sides.py for numbers and the names of writers."""
+"""A side by its role. choose_sides.py selects one by its number or its author instead."""
 
 Resolutions: TypeAlias = Mapping[OpenConflict, bytes | None]
 """The content chosen for each conflict: lines, JSON text or a path. None keeps the file as is."""

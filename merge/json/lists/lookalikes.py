@@ -6,7 +6,7 @@ Idea.        Ann adds the host `heron` with port 81, and Bob with port 82. All o
              look alike if they have the same name before a value or a version, as `--level=1` and
              `--level=2` do. The case of ASCII letters doesn't count.
 Invariant.   It doesn't matter which side is ours.
-Cost.        Linear in the size of the list if the new items share a value, and else in their own.
+Cost.        Linear in the size of the new items, or of the whole list if they share a value.
 Not handled. Two forms of one thing that share no such value, like `-O2` and `-O3`. The caller only
              compares items that were added at one position.
 """

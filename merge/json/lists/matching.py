@@ -1,11 +1,12 @@
 """A matching of three lists, and the steps that every merge of lists takes with it.
 
 A `Matching` says which items of base, ours and theirs are the same one, by giving them the same
-name. From that follows which items are kept, and in which order.
+*name*: an internal label, not a field. From that follows which items are kept, and in which order.
 
 `merge_items` merges each of these items by itself, and `as_list` turns them into the result. The
 functions named `report_...` add a conflict about the list. Its sides differ only in the items or
-the order in question, so taking a side keeps all other changes.
+the order in question, so taking a side keeps all other changes. A *review* is a conflict that
+leaves the changes of both sides in the file, for a person to confirm.
 """
 
 from __future__ import annotations
@@ -42,7 +43,7 @@ _NONE_GIVEN: Mapping[Hashable, Json] = MappingProxyType({})
 class Matching:
     """One way to match the items of three lists, and the order that follows from it.
 
-    `lookalikes` are the names of the new items that may be one thing in two forms.
+    `lookalikes` are the names of new items that may be duplicates, like `flask` and `Flask>=2`.
     """
 
     def __init__(self, lists: Lists, naming: ItemNames, rule: ValueRule) -> None:
@@ -96,7 +97,7 @@ class Matching:
     def left_to_review(
         self, names: Iterable[Hashable], in_conflict: set[Hashable]
     ) -> set[Hashable]:
-        """Return those `names` that no conflict asks about; none if the sides agree on them all."""
+        """Return the `names` that aren't in a conflict yet, unless the sides agree on them all."""
         left = set(names) - in_conflict - self.in_open_order()
         sides_agree = all(equal_values(ours, theirs) for _, ours, theirs in map(self.item, left))
         return set() if sides_agree else left
@@ -160,8 +161,8 @@ class _RunRank:
 
     Runs sort by the old items around them, and then by their text. If Ann replaces the step `build`
     while Bob adds `deploy` after it, her step comes first, because it follows an earlier old item.
-    Between the same neighbours, a moved item sorts by its own old index, so it stays on the side of
-    a new item where the author of that item saw it.
+    If Ann adds an item where Bob moves one to, his item comes first if it came from above, and last
+    if it came from below. So the two are in the same order as in Ann's list.
     """
 
     def __init__(self, base: Items, side: Items, rule: ValueRule) -> None:
@@ -316,7 +317,7 @@ def sorted_names(
 
 
 def as_list(merge: ValueMerge, matching: Matching, items: Items) -> list[Json]:
-    """Return merged items as a list, and record its `Origins` for the writer."""
+    """Return merged items as a list. Record where each came from, to keep its formatting."""
     merged = list(items.values())
     merge.origins[id(merged)] = ListOrigins(merged, list(items), matching.naming.names)
     return merged
@@ -365,7 +366,7 @@ def report_review(
 def report_disputed(
     merge: ValueMerge, path: Path, matching: Matching, disputed: Collection[Hashable]
 ) -> list[Json]:
-    """Add a conflict whose sides differ only in the disputed items, and return the side to show."""
+    """Add a conflict about only the disputed items. Return the list that goes into the file."""
     settled: Items = {}
     for name in matching.order.items:
         value = trivial_merge(*matching.item(name))

@@ -1,12 +1,11 @@
 """Merge lists of plain values, such as strings and numbers.
 
-Idea.        diff3 matches the values (see plain_lists.py). If the lists may be vectors, a merge by
-             position has to give the same result, or else the whole list is in conflict. If the
-             result has a value twice, although no version repeats any, ask for a review.
-             Such a review covers whole runs of changed items, because neighbours may belong
-             together, like an option and its value.
-             Distinct strings match by value instead (see string_lists.py), unless one is an option.
-             If both sides insert some at one position, all stay. A review asks about look-alikes.
+Idea.        Most such lists have distinct strings, like tags. These match by value (see
+             string_lists.py), and the additions of both sides all stay. Other lists match by diff3
+             (see plain_lists.py), where changes of neighbours conflict. That includes commands with
+             an option such as `-v`, because the next item may be its value. If the lists may be
+             vectors, a merge by position must agree, or else the whole list is in conflict.
+             If the merge creates a duplicate or look-alikes, both stay, in a `review` conflict.
 """
 
 from __future__ import annotations
@@ -114,7 +113,7 @@ def _match_plain(
 
 
 def _name_plain(merge: ValueMerge, path: Path, lists: Lists) -> ItemNames | None:
-    """Name distinct strings by their values, unless a rule asks for care, and others by diff3."""
+    """Match distinct strings by value, unless `appended`, `ordered` or `strict`; else by diff3."""
     rule = merge.rule_at(path)
     is_strict = not merge.may_assume(path, lists)
     versions = comparable(lists, merge.keys)

@@ -3,7 +3,7 @@
 Idea.        Match the records by identity and similarity (see name_items.py). Usually, each record
              then merges by itself, and second_opinions.py checks the matching. In two cases,
              several records share one conflict instead: if a tool may have renumbered their ids,
-             and if they can't be traced from the base to a side, as after a migration.
+             and if they are *untraced*: too changed to match, as when all fields were renamed.
 Not handled. Taking a side may still drop or double a record. `merge_lists` checks that afterwards,
              with safe_sides.py.
 """
@@ -108,9 +108,9 @@ def _renumbered_records(matching: Matching, keys: ValueKeys) -> set[Hashable]:
 
 
 def _needs_one_conflict(matching: Matching, rule: ValueRule) -> bool:
-    """Return whether there are untraced records that a review can't ask about together.
+    """Return whether the untraced records need a conflict of values, as a review would miss some.
 
-    A review leaves out the records that have a conflict of their own, and needs positions.
+    A review skips records that have a conflict of their own, and all of a set or a sorted list.
     """
     untraced = matching.naming.untraced
     if not untraced:
@@ -168,7 +168,7 @@ def _layout(matching: Matching, version: Items, disputed: set[Hashable]) -> list
 
 
 def _records_with_two_sides(preview: ValueMerge, path: Path, matching: Matching) -> set[Hashable]:
-    """Return the records whose merge would hide one side. Markers can't be inside other markers."""
+    """Return the records with a conflict of values inside, since markers can't be nested."""
     merged, _ = merge_items(preview, path, matching)
     names = list(merged)
     hiding = [conflict for conflict in preview.conflicts if conflict.hides_sides]

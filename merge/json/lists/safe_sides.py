@@ -61,7 +61,7 @@ def _identifying_strings(
 
 
 def _count_strings(items: list[Json]) -> Counter[Hashable]:
-    """Count the top-level strings of some records, each with its field or column."""
+    """Count the top-level strings of some records, each with its key, or its index in a list."""
     return Counter(
         (key, member)
         for item in items

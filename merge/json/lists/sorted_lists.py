@@ -1,4 +1,8 @@
-"""Decide how the items of a sorted list or a set compare."""
+"""Find the sort order that a merge restores in a list whose `order` is `sorted` or `free`.
+
+`sorted` doesn't say how to compare, so we infer that from the versions: descending, for example, or
+ignoring case. A `free` list is only sorted if it has strings that are sorted in all versions.
+"""
 
 from __future__ import annotations
 
@@ -60,9 +64,9 @@ def _declared_key(lists: Sequence[list[Json]], field: str) -> _SortKey:
 
 
 def _order_of(base: list[Json], sides: Sequence[list[Json]]) -> _SortKey:
-    """Return the way in which the base is sorted, or both sides. Of several, the sides decide.
+    """Return an order that fits the base or both sides. Prefer the one that fits the most sides.
 
-    A side need not be sorted, because the rule lets people add items anywhere.
+    A side need not be sorted: people may just append an item, and leave the sorting to the merge.
     """
     versions = [base, *sides]
     if len(set(map(_text, base))) < _MIN_SORTED_VALUES:

@@ -86,8 +86,8 @@ def compare_resolutions(
     before the conflict.
 
     A conflict over list order has no earlier content to reset to, so it is reopened directly if the
-    heads order the items differently. So is one about look-alikes if a head has kept more of them
-    than the other, because the merge would take these for its additions.
+    heads order the items differently. So is one about look-alikes if Ann kept both items and Bob
+    only one. Compared with the reset base, her second item would look new, and silently stay.
     """
     if entries.base is None:
         return entries

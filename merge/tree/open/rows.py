@@ -1,7 +1,8 @@
 """Merge a table that has open conflicts from earlier merges.
 
-Idea.        Rows without a conflict merge as always, and the others by `merge_siblings`. With a
-             key, that merges each cell, and whether the row exists. They become whole rows again.
+Idea.        Rows without a conflict merge as always. For the others, `merge_siblings` merges the
+             sets of competing versions. With a key, it does so for each cell, and for whether the
+             row exists. Then we join the cells to rows again.
 Invariant.   A conflict stays one row. With a key, its sides differ only in disputed cells.
 Not handled. If different people dispute different cells of a row, not each combination is a side.
 """
@@ -322,7 +323,7 @@ class _OpenCells(_OpenRows[RowsByKey]):
         return Siblings(now, frozenset([shown, *others, *deletion]), shown)
 
     def _before_deletion(self, name: RowName) -> bytes:
-        """Return the row that the base has deleted, if both heads' conflicts agree on it."""
+        """Return the original of a row that the base lacks, if both heads' conflicts record it."""
         ours, theirs = self._hunks_of(name).heads
         bases = {hunk.base for hunk in ours + theirs}
         return bases.pop() if ours and theirs and len(bases) == 1 else b""
@@ -345,7 +346,10 @@ class _OpenCells(_OpenRows[RowsByKey]):
         saved: set[Content],
         saved_if_open: set[Content],
     ) -> Siblings[Content]:
-        """Merge a cell, or the existence of a row. Opposite choices don't cancel each other out."""
+        """Merge a cell, or the existence of a row. If the heads chose opposite sides, both stay.
+
+        So do the `saved` values, and those in `saved_if_open` if a version has a conflict here.
+        """
         base, ours, theirs = versions
         if base not in versions.heads and base.sides.isdisjoint(ours.contents & theirs.contents):
             saved = saved | base.sides
