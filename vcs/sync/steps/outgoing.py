@@ -5,6 +5,7 @@ remote. These are all the reasons why a branch may not be sent:
 
     Nothing is offered
       - You only asked to receive, with `--pull` or `--reset`.
+      - A watcher has chosen the remote, but you have removed or excluded it since.
       - The branch is not shared, or we have lost its objects: see `offered_refs`. Only a push that
         names it offers an unshared branch.
       - A sync offers a git host no tags and no deletions. Those need an explicit push.

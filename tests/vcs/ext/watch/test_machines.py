@@ -309,7 +309,7 @@ def test_real_ssh_tells_a_broken_login_from_a_machine_that_is_off(
         ssh = sshd.command()
 
         def attempt() -> SyncAttempt:  # as after a restart
-            def meet(replica: Replica, remote: Remote, _token: str | None) -> SyncReport:
+            def meet(replica: Replica, remote: Remote, *_: object) -> SyncReport:
                 replica.environ = {**os.environ, "PYVCS_SSH": ssh}
                 with closing(KeptPipes()) as pipes:
                     return sync(replica, remote, pipes=pipes)

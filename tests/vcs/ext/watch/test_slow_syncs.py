@@ -1,0 +1,86 @@
+"""A sync can wait for its remote for minutes, while you and other syncs change the repository."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator
+from functools import partial
+from pathlib import Path
+from random import Random
+
+import pytest
+
+from pyvcs.ext.watch.background import new_gossip
+from pyvcs.ext.watch.gossip import Gossip
+from pyvcs.replica import Replica
+from pyvcs.sync.peer.transports import open_url
+from support.replication.wires import Wire
+from support.terminals.terminal import Terminal
+
+pytestmark = pytest.mark.slow
+
+HUB = "attic:notes"
+
+
+class SlowWire(Wire):
+    """A wire on which `meanwhile` happens before the first response arrives."""
+
+    def __init__(self, there: Replica, meanwhile: Callable[[], object]) -> None:
+        super().__init__(there)
+        self._meanwhile = meanwhile
+
+    def exchange(self, turn: Iterable[bytes]) -> Iterator[bytes]:
+        response = list(super().exchange(turn))
+        if len(self.round_trips) == 1:
+            self._meanwhile()
+        yield from response
+
+
+@pytest.fixture
+def ann(tmp_path: Path) -> Terminal:
+    """A repository whose one commit is also in ../hub."""
+    ann = Terminal.init(tmp_path / "ann")
+    ann.commit("soup", {"soup": "leek\n"})
+    ann.run("init", "--bare", "../hub")
+    ann.run("sync", "../hub")
+    return ann
+
+
+def gossip_of_a_server(replica: Replica) -> Gossip:
+    return Gossip(partial(Replica.open, str(replica.root)), Random(0))
+
+
+@pytest.mark.parametrize("gossip_of", [new_gossip, gossip_of_a_server])
+@pytest.mark.parametrize(
+    ("setup", "change", "is_sent"),
+    [
+        (f"remote add origin {HUB}", "remote rename origin hub", True),
+        (f"remote add origin {HUB}", "remote remove origin", False),
+        (f"remote add origin {HUB}", "remote set-url origin attic:private", False),
+        (f"remote add origin {HUB}", "config remote.origin.watch false", False),
+        (f"remote add origin {HUB}", "config sync.push false", False),
+        (f"remote add origin {HUB}", "remote add mine ../mine; push -u mine main", False),
+        (f"peers add {HUB}", f"peers remove {HUB}", False),
+    ],
+)
+def test_a_remote_that_you_give_up_meanwhile_gets_no_later_commit(
+    ann: Terminal,
+    monkeypatch: pytest.MonkeyPatch,
+    gossip_of: Callable[[Replica], Gossip],
+    setup: str,
+    change: str,
+    is_sent: bool,
+) -> None:
+    ann.run("init", "--bare", "../mine")
+    ann.run(*setup.split())
+
+    def meanwhile() -> None:
+        for command in change.split("; "):
+            ann.run(*command.split())
+        ann.commit("private", {"diary": "dear diary\n"})
+
+    with Replica.open(ann.folder) as here, Replica.open(ann.folder.parent / "hub") as hub:
+        wire = SlowWire(hub, meanwhile)
+        monkeypatch.setattr(open_url, "open_transport", lambda *_, **__: wire)
+        [attempt] = gossip_of(here).step()
+    assert not attempt.error
+    assert ("private" in ann.run("-C", "../hub", "log", "main").out) == is_sent
