@@ -250,6 +250,19 @@ def test_a_folder_without_commits_joins_no_machine_that_answers_later(tmp_path: 
     assert "pyvcs sync --allow-unrelated-histories nas:notes" in said
 
 
+def test_the_first_machine_joins_no_other_project_that_you_add_as_a_remote(tmp_path: Path) -> None:
+    desktop, work = machine(tmp_path, "desktop"), machine(tmp_path, "work")
+    once(work, str(tmp_path / "team"))
+    with watching(desktop, *LIST):  # None of its own syncs works, as if it were only called.
+        wait_until(lambda: "desktop.md" in desktop.run("log", check=False).out, "a commit")
+        desktop.run("remote", "add", "origin", str(tmp_path / "team"))
+        wait_until(
+            lambda: "work" in notes(desktop) or "in common" in desktop.run("status").out, "a sync"
+        )
+    once(work)
+    assert notes(work) == {"work"}
+
+
 def test_a_new_folder_does_not_choose_between_two_histories(tmp_path: Path) -> None:
     desktop, nas = machine(tmp_path, "desktop"), machine(tmp_path, "nas")
     once(desktop, *LIST)
