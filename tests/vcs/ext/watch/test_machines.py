@@ -236,6 +236,15 @@ def test_a_mistyped_address_gets_no_files_and_no_peers(
     assert notes(laptop) == {"laptop"}
 
 
+def test_a_mistyped_address_gets_no_files_if_it_has_machines_of_its_own(tmp_path: Path) -> None:
+    nas, attic = machine(tmp_path, "nas"), machine(tmp_path, "attic")
+    for each in (nas, attic):  # another project, whose list of peers has nas:notes itself
+        once(each, "nas:notes", "attic:notes")
+    said = once(machine(tmp_path, "laptop"), *LIST)
+    assert "laptop.md" not in nas.run("log", "--stat", "main").out
+    assert "syncs with none of these machines" in said
+
+
 def test_a_folder_without_commits_joins_no_machine_that_answers_later(tmp_path: Path) -> None:
     laptop, nas = machine(tmp_path, "laptop"), machine(tmp_path, "nas", "off")
     once(nas, "nas:notes", "attic:notes")  # another project
