@@ -54,7 +54,10 @@ class SlowSync:
         self.is_cut_off = False
         """Whether its connection breaks when it goes on."""
         self.may_fail = False
-        """Whether it may leave its work to the next sync, because objects were taken from it."""
+        """Whether it may leave its work to the next sync, because objects were taken from it.
+
+        Both causes are known bugs, with an xfail in tests/vcs/ext/watch/test_slow_syncs.py.
+        """
         self._thread = thread
         self._its_turn = threading.Semaphore(0)
         self._our_turn = threading.Semaphore(0)

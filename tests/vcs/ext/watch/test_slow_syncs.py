@@ -9,11 +9,14 @@ from random import Random
 
 import pytest
 
+from pyvcs.errors import ConnectionLost, FilterMismatch, ObjectsLacking
 from pyvcs.ext.watch.background import new_gossip
 from pyvcs.ext.watch.gossip import Gossip
 from pyvcs.replica import Replica
 from pyvcs.sync.peer.transports import open_url
-from support.replication.wires import Wire
+from support.leaks import SECRET, leaking_team, run_filter
+from support.replication.exchanges import run_over
+from support.replication.wires import Wire, run_session
 from support.terminals.terminal import Terminal
 
 pytestmark = pytest.mark.slow
@@ -84,3 +87,40 @@ def test_a_remote_that_you_give_up_meanwhile_gets_no_later_commit(
         [attempt] = gossip_of(here).step()
     assert not attempt.error
     assert ("private" in ann.run("-C", "../hub", "log", "main").out) == is_sent
+
+
+# The simulation lets these two syncs fail: see `may_fail`.
+
+
+@pytest.mark.xfail(
+    raises=ObjectsLacking, strict=True, reason="the first to end takes the other's download away"
+)
+def test_two_syncs_resume_a_download_that_has_all_objects(ann: Terminal) -> None:
+    ann.run("clone", "../hub", "../bob")
+    ann.commit("more", {"soup": "leek\nsalt\n"})
+    open_bob = partial(Replica.open, ann.folder.parent / "bob")
+
+    class BreakingWire(Wire):
+        def exchange(self, turn: Iterable[bytes]) -> Iterator[bytes]:
+            *beginning, _end = super().exchange(turn)
+            yield from beginning
+
+    with Replica.open(ann.folder) as there, open_bob() as slow, open_bob() as fast:
+        with pytest.raises(ConnectionLost):
+            run_over(fast, BreakingWire(there))
+        run_over(slow, SlowWire(there, lambda: run_session(fast, there)))
+        assert slow.refs.tips == there.refs.tips
+
+
+@pytest.mark.xfail(
+    raises=ObjectsLacking, strict=True, reason="it blames damage, and advises `pyvcs fsck`"
+)
+def test_a_sync_that_spans_a_filter_names_the_filter(tmp_path: Path) -> None:
+    team = leaking_team(tmp_path)
+    team.ann.commit("more", {"soup": "leek\n"})
+    with (
+        Replica.open(team.ann.folder) as ann,
+        Replica.open(team.ben.folder) as ben,
+        pytest.raises(FilterMismatch),
+    ):
+        run_over(ben, SlowWire(ann, lambda: run_filter(team.ben, "--text", texts=SECRET)))
