@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ctypes
+import os
 import resource
 import socket
 import subprocess
@@ -10,7 +11,7 @@ import sys
 import tempfile
 import time
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -150,14 +151,46 @@ def size_in_kib(folder: Path) -> float:
 
 
 def cpu_ms_of_daemons(process_ids: Sequence[int]) -> float:
-    """Return the CPU time that running processes have used so far, without their children."""
-    seconds = 0.0
+    """Return the CPU time that running processes have used so far, with all their descendants."""
+    processes = _all_processes()
     for process_id in process_ids:
-        clock = ctypes.c_int()  # /proc only counts in steps of 10 ms
-        error = ctypes.CDLL(None).clock_getcpuclockid(process_id, ctypes.byref(clock))
-        check(error == 0, f"process {process_id} has ended")
-        seconds += time.clock_gettime(clock.value)
-    return 1000 * seconds
+        is_running = process_id in processes and not processes[process_id].has_ended
+        check(is_running, f"process {process_id} has ended")
+
+    def cpu_ms_of_tree(root: int) -> float:
+        children = [child for child, process in processes.items() if process.parent == root]
+        cpu_ms = _own_cpu_ms(root) + processes[root].cpu_ms_of_ended_children
+        return cpu_ms + sum(cpu_ms_of_tree(child) for child in children)
+
+    return sum(cpu_ms_of_tree(process_id) for process_id in process_ids)
+
+
+@dataclass(frozen=True)
+class _Process:
+    parent: int
+    has_ended: bool
+    cpu_ms_of_ended_children: float
+
+
+def _all_processes() -> dict[int, _Process]:
+    """Return the processes of this machine by their ids. `man 5 proc` describes the fields."""
+    processes = {}
+    for folder in Path("/proc").glob("[0-9]*"):
+        with suppress(OSError):  # It has just ended, or it is hidden from us.
+            state, parent, *fields = (folder / "stat").read_bytes().rpartition(b")")[2].split()
+            user_ticks, system_ticks = map(int, fields[11:13])
+            cpu_ms = 1000 * (user_ticks + system_ticks) / os.sysconf("SC_CLK_TCK")
+            processes[int(folder.name)] = _Process(
+                parent=int(parent), has_ended=state == b"Z", cpu_ms_of_ended_children=cpu_ms
+            )
+    return processes
+
+
+def _own_cpu_ms(process_id: int) -> float:
+    """Return the CPU time of a process without its children, or 0 if it has just ended."""
+    clock = ctypes.c_int()  # /proc only counts in steps of 10 ms
+    error = ctypes.CDLL(None).clock_getcpuclockid(process_id, ctypes.byref(clock))
+    return 0 if error else 1000 * time.clock_gettime(clock.value)
 
 
 def _cpu_ms_of_children() -> float:
