@@ -11,14 +11,14 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
 from measure import Row, Scale, check, daemon, run, wait_until
 from sample_data import Files, has_files, text_files, write_files
-from syncthing import syncthing_pair
+from syncthing import syncthings
 
 FIRST_FILE = {"hello.txt": b"The machines know each other.\n"}
 FIRST_EDIT = {"hello.txt": b"The machines know each other, and notice edits.\n"}
@@ -95,7 +95,7 @@ def watched_edit(folder: Path, scale: Scale) -> list[Row]:
     watchers = partial(_watcher_pair, command=["pyvcs", "watch", "../stick"])
     for program, pair in {
         "pyvcs": watchers(folder / "pyvcs"),
-        "Syncthing": syncthing_pair(folder / "Syncthing"),
+        "Syncthing": _syncthing_pair(folder / "Syncthing"),
     }.items():
         machines = folder / program
         write_files(machines / "laptop", files)
@@ -133,7 +133,7 @@ def with_daemons(folder: Path, files: Files, edits: list[Files]) -> list[Row]:
     as scanning the files that it wrote, counts for the next change.
     """
     first_sync, later_sync = _rows(files, suffix=", with `watch`")
-    for program, start_pair in {"pyvcs": _watcher_pair, "Syncthing": syncthing_pair}.items():
+    for program, start_pair in {"pyvcs": _watcher_pair, "Syncthing": _syncthing_pair}.items():
         machines = folder / program
         write_files(machines / "laptop", FIRST_FILE)
         with start_pair(machines) as daemons:
@@ -171,6 +171,10 @@ def _watcher_pair(folder: Path, command: list[str] = WATCH) -> Iterator[list[int
         daemon(folder / "desktop", *command) as desktop_process,
     ):
         yield [laptop_process, desktop_process]
+
+
+def _syncthing_pair(folder: Path) -> AbstractContextManager[list[int]]:
+    return syncthings([folder / "laptop", folder / "desktop"])
 
 
 def _change_and_wait(machines: Path, changes: Files) -> None:

@@ -1,9 +1,9 @@
-"""Run two Syncthings that share a folder. They use only loopback, and contact no one else."""
+"""Run Syncthings that share a folder. They use only loopback, and contact no one else."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from contextlib import contextmanager
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from xml.sax.saxutils import quoteattr
@@ -16,10 +16,9 @@ SERVE = ["env", "STMONITORED=yes", "syncthing", "serve", "--no-browser", "--no-u
 CONFIG = """\
 <configuration version="36">
   <folder id="shared" path={path} fsWatcherEnabled="true" fsWatcherDelayS="1">
-    <device id="{device.id}"/>
-    <device id="{peer.id}"/>
+    {members}
   </folder>
-  <device id="{peer.id}"><address>{peer.address}</address></device>
+  {peers}
   <gui enabled="false"/>
   <options>
     <listenAddress>{device.address}</listenAddress>
@@ -36,6 +35,8 @@ CONFIG = """\
   </options>
 </configuration>
 """
+MEMBER = '<device id="{0.id}"/>'
+PEER = '<device id="{0.id}"><address>{0.address}</address></device>'
 
 
 @dataclass(frozen=True)
@@ -49,27 +50,31 @@ class Device:
 
 
 @contextmanager
-def syncthing_pair(folder: Path) -> Iterator[list[int]]:
-    """Keep `laptop` and `desktop` in `folder` in sync, and yield the ids of both processes."""
-    laptop = _create_device(folder / "laptop")
-    desktop = _create_device(folder / "desktop")
-    _configure(laptop, peer=desktop)
-    _configure(desktop, peer=laptop)
-    with (
-        daemon(folder, *SERVE, "--home", laptop.home) as laptop_process,
-        daemon(folder, *SERVE, "--home", desktop.home) as desktop_process,
-    ):
-        yield [laptop_process, desktop_process]
+def syncthings(folders: Sequence[Path]) -> Iterator[list[int]]:
+    """Keep the folders in sync, each directly with all others, and yield the process ids."""
+    devices = [_create_device(folder) for folder in folders]
+    for device in devices:
+        _configure(device, devices)
+    with ExitStack() as running:
+        yield [
+            running.enter_context(daemon(device.home, *SERVE, "--home", device.home))
+            for device in devices
+        ]
 
 
 def _create_device(folder: Path) -> Device:
-    folder.mkdir(exist_ok=True)
+    folder.mkdir(parents=True, exist_ok=True)
     home = folder.with_suffix(".home")
     run(folder, "syncthing", "generate", "--skip-port-probing", "--home", home)
     device_id = run(folder, "syncthing", "serve", "--device-id", "--home", home).strip()
     return Device(id=device_id, address=f"tcp://127.0.0.1:{free_port()}", folder=folder, home=home)
 
 
-def _configure(device: Device, *, peer: Device) -> None:
-    config = CONFIG.format(path=quoteattr(str(device.folder)), device=device, peer=peer)
+def _configure(device: Device, devices: Sequence[Device]) -> None:
+    config = CONFIG.format(
+        path=quoteattr(str(device.folder)),
+        device=device,
+        members="".join(MEMBER.format(each) for each in devices),
+        peers="".join(PEER.format(each) for each in devices if each != device),
+    )
     (device.home / "config.xml").write_text(config)
