@@ -29,6 +29,7 @@ import many_writers
 import replication
 import report
 import servers
+import sync_conflict
 import wide_records
 from measure import BenchmarkFailed, Row, Scale, run
 
@@ -42,6 +43,7 @@ BENCHMARKS = {
     "large_documents": large_documents.benchmark,
     "large_table": large_table.benchmark,
     "lock_conflict": lock_conflict.benchmark,
+    "sync_conflict": sync_conflict.benchmark,
     "wide_records": wide_records.benchmark,
     "json_merges": json_merges.benchmark,
     "line_merges": line_merges.benchmark,
