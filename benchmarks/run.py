@@ -14,6 +14,7 @@ from pathlib import Path
 import chart
 import commands
 import document_store
+import fleet
 import git_driver
 import git_host
 import history
@@ -52,6 +53,7 @@ BENCHMARKS = {
     "servers": servers.benchmark,
     "many_writers": many_writers.benchmark,
     "watched_edit": replication.watched_edit,
+    "fleet": fleet.benchmark,
     "idle_watch": idle_watch.benchmark,
 }
 
@@ -99,7 +101,7 @@ def _require_optimised_python() -> None:
 
 
 def _require_programs() -> None:
-    needed = (*report.PROGRAMS, "time", "git-json-merge", "haproxy")
+    needed = (*report.PROGRAMS, "time", "git-json-merge", "haproxy", "ssh", "sshd")
     missing = [program for program in needed if not shutil.which(program)]
     if missing:
         sys.exit(

@@ -1,0 +1,99 @@
+"""Keep three machines in sync without a hub, beside three Syncthings that all know each other.
+
+Each machine is a home folder with `notes` in it. Those of pyvcs run `watch` with the list of all
+machines, as docs/guides/watch.md describes, and call each other through real ssh.
+"""
+
+from __future__ import annotations
+
+import shlex
+import time
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+
+from measure import Row, Scale, check, daemon, run, wait_until
+from replication import REST_MS
+from sample_data import Files, has_files, text_files, write_files
+from sshd import ssh_servers
+from syncthing import syncthings
+
+MACHINES = ("laptop", "desktop", "nas")
+MINUTE_MS = 60_000
+
+
+def benchmark(folder: Path, scale: Scale) -> list[Row]:
+    """Measure how long an edit takes to reach both other machines, and then the idle daemons."""
+    files = text_files(scale.size(500))
+    delay = Row("sync an edit among 3 machines, no hub: elapsed time")
+    idle = Row("sync 3 machines, no hub: an idle minute")
+    for program in ("pyvcs", "Syncthing"):
+        write_files(_notes(folder / program)[0], files)
+
+    with (
+        _watchers(folder / "pyvcs", files) as pyvcs_daemons,
+        syncthings(_notes(folder / "Syncthing")) as syncthing_daemons,
+    ):
+        daemons = {"pyvcs": pyvcs_daemons, "Syncthing": syncthing_daemons}
+        for program in daemons:
+            _warm_up(folder / program, files)
+
+        for number in scale.runs(2 * len(MACHINES)):
+            path = list(files)[number]
+            files[path] += b"one more line\n"
+            time.sleep(scale.size(REST_MS) / 1000)
+            for program in daemons:
+                writer = _notes(folder / program)[number % len(MACHINES)]
+                start = time.monotonic()
+                _change_and_wait(folder / program, writer, {path: files[path]})
+                delay.add(program, 1000 * (time.monotonic() - start))
+
+        time.sleep(scale.size(REST_MS) / 1000)
+        for _ in scale.runs(2):
+            with (
+                idle.cpu_time("pyvcs", daemons=pyvcs_daemons),
+                idle.cpu_time("Syncthing", daemons=syncthing_daemons),
+            ):
+                time.sleep(scale.size(MINUTE_MS) / 1000)
+        for program in daemons:
+            check(_all_have(folder / program, files), f"{program} lost an edit")
+    return [delay, idle]
+
+
+@contextmanager
+def _watchers(homes: Path, files: Files) -> Iterator[list[int]]:
+    """Start the machines one by one, and yield the ids of their watchers and ssh servers."""
+    addresses = [f"{name}:notes" for name in MACHINES]
+    for notes in _notes(homes):
+        notes.mkdir(parents=True, exist_ok=True)
+    with ssh_servers(homes, MACHINES) as servers, ExitStack() as running:
+        watchers: list[int] = []
+        for name, notes in zip(MACHINES, _notes(homes), strict=True):
+            ssh = shlex.join(servers.client)
+            pyvcs = ["env", f"HOME={notes.parent}", f"PYVCS_SSH={ssh}", "pyvcs"]
+            run(notes, *pyvcs, "config", "--global", "user.machine", name)  # for a host name
+            # Like `watch --install`, sync once first. The first machine reports that it is alone.
+            run(notes, *pyvcs, "watch", "--once", *addresses, exit_code=0 if watchers else 1)
+            check(has_files(notes, files), f"{name} did not join the other machines")
+            watchers.append(running.enter_context(daemon(notes, *pyvcs, "watch", *addresses)))
+        yield [*watchers, *servers.process_ids]
+
+
+def _warm_up(homes: Path, files: Files) -> None:
+    """Wait for the first sync, and send a file from each machine, so that all connect."""
+    wait_until(lambda: _all_have(homes, files), f"{homes.name} did not sync all files")
+    for notes in _notes(homes):
+        _change_and_wait(homes, notes, {f"{notes.parent.name}.txt": b"Hello.\n"})
+
+
+def _change_and_wait(homes: Path, writer: Path, changes: Files) -> None:
+    write_files(writer, changes)
+    wait_until(lambda: _all_have(homes, changes), f"{homes.name} did not sync an edit")
+
+
+def _all_have(homes: Path, files: Files) -> bool:
+    return all(has_files(notes, files) for notes in _notes(homes))
+
+
+def _notes(homes: Path) -> list[Path]:
+    return [homes / name / "notes" for name in MACHINES]
