@@ -61,9 +61,9 @@ def _loses_a_move(matching: MatchedRows, order: Sequence[Hashable], rules: FileR
 
     A row that a side has replaced beyond recognition may be such a deleted one.
     """
-    if matching.loses_a_column_move and not rules.has_virtual_base:
+    if matching.loses_a_column_move:
         return True
-    if rules.has_virtual_base or rules.rule_for(()).unordered:
+    if rules.ignores_moves(rules.rule_for(())):
         return False
     base, ours, theirs = matching.tables
     for replaced, other in zip(matching.replaced, (theirs, ours), strict=False):

@@ -2,17 +2,24 @@
 
 from __future__ import annotations
 
+import json
 import subprocess
 from collections.abc import Callable
+from dataclasses import replace
 from pathlib import Path
 from random import Random
+from unittest.mock import patch
 
 import pytest
 
 from pyvcs.merge import merge_file
 from pyvcs.merge.display.assumption_text import assumed_line
+from pyvcs.merge.rules.rules import BUILTIN
+from pyvcs.merge.virtual_bases import merge_commits
 from support.generators.everyday_edits import DrawnMerge, drawn_document, drawn_table
+from support.generators.pasts import Past
 from support.kept_edits import lost_edits
+from support.pins.pinned_files import rule_for
 from support.sample_sizes import sample_sizes
 from support.seeds import seed_range
 
@@ -40,14 +47,40 @@ def lost_in_silence(drawn: DrawnMerge, *, strict: bool) -> list[str]:
 @pytest.mark.git
 @sample_sizes("count", quick=40, full=1500)
 @pytest.mark.parametrize("draw", [drawn_table, drawn_document])
+@pytest.mark.parametrize("is_criss_cross", [False, True])
 def test_where_git_stops_no_edit_vanishes_without_a_word(
-    draw: Callable[[Random], DrawnMerge], count: int, tmp_path: Path
+    draw: Callable[[Random], DrawnMerge], count: int, is_criss_cross: bool, tmp_path: Path
 ) -> None:
-    for seed in seed_range(count):
-        drawn = draw(Random(seed))
-        for strict in (False, True):
-            lost = lost_in_silence(drawn, strict=strict)
-            assert not (lost and git_stops(drawn, tmp_path)), (seed, strict, lost, drawn)
+    with patch("pyvcs.merge.api.files.BUILTIN", replace(BUILTIN, has_virtual_base=is_criss_cross)):
+        for seed in seed_range(count):
+            drawn = draw(Random(seed))
+            for strict in (False, True):
+                lost = lost_in_silence(drawn, strict=strict)
+                assert not (lost and git_stops(drawn, tmp_path)), (seed, strict, lost, drawn)
+
+
+LISTS: dict[str, Callable[[str], str]] = {
+    "rows.csv": lambda ids: "id,n\n" + "".join(f"{each},1\n" for each in ids),
+    "columns.csv": lambda ids: f"id,{','.join(ids)}\n1,{','.join(ids.upper())}\n",
+    "records.json": lambda ids: json.dumps([{"id": each} for each in ids]),
+    "records.jsonl": lambda ids: "".join(json.dumps({"id": each}) + "\n" for each in ids),
+}
+
+
+@pytest.mark.parametrize("strict", ["false", "true"])
+@pytest.mark.parametrize("theirs", ["bcade", "bcde"], ids=["moved elsewhere", "deleted"])
+@pytest.mark.parametrize("name", LISTS)
+def test_a_move_is_not_lost_silently_after_a_criss_cross(
+    name: str, theirs: str, strict: str
+) -> None:
+    rule = rule_for("", f'identity = "id"\nstrict = {strict}')
+    past, text = Past(), LISTS[name]
+    merges = past.criss_cross({".pyvcs.toml": f"version = 1\n{rule}", name: text("abcde")})
+    heads = sorted(map(past.go_on, merges, [{name: text("bcdea")}, {name: text(theirs)}]))
+    if strict == "true":
+        assert past.conflicts(past.merge(*heads))
+    else:
+        assert assumed_line(merge_commits(past.objects, past.history, heads).assumed)
 
 
 @pytest.mark.parametrize(

@@ -58,7 +58,7 @@ def merge_records(merge: ValueMerge, path: Path, lists: Lists) -> list[Json] | N
 
 def _loses_a_move(merge: ValueMerge, matching: Matching, rule: ValueRule) -> bool:
     """Return whether the move of a record loses against its deletion, or against other moves."""
-    if not rule.has_positions or merge.rules.has_virtual_base:
+    if not rule.has_positions or merge.rules.ignores_moves(rule):
         return False
     order = matching.order
     if not moved_and_deleted(matching.versions).issubset(order.items):

@@ -98,6 +98,23 @@ def _histories(_dice: Dice) -> str:
     return " ".join(results)
 
 
+def _moves_after_a_criss_cross(_dice: Dice) -> str:
+    """Move a row or record that the other side moves elsewhere, or deletes."""
+
+    def files(ids: str) -> dict[str, str]:
+        table = "id,n\n" + "".join(f"{each},1\n" for each in ids)
+        return {"a.csv": table, "a.json": json.dumps([{"id": each} for each in ids])}
+
+    results = []
+    for order, theirs in product(("kept", "appended"), ("bcade", "bcde")):
+        rule = rule_for("", f'identity = "id"\nstrict = true\norder = "{order}"')
+        past = Past()
+        merges = past.criss_cross({".pyvcs.toml": f"version = 1\n{rule}", **files("abcde")})
+        heads = map(past.go_on, merges, map(files, ("bcdea", theirs)))
+        results.append(described(past, past.merge(*heads)))
+    return " ".join(results)
+
+
 def _writers(_dice: Dice) -> str:
     """Dispute a row that got a new cell since, and values that a server or a person has blended."""
     past = Past()
@@ -132,6 +149,7 @@ def _typing(_dice: Dice) -> str:
 FAMILIES: dict[str, tuple[Family, int]] = {
     "close calls": (_files, 1),
     "close calls in histories": (_histories, 1),
+    "moves after a criss-cross": (_moves_after_a_criss_cross, 1),
     "writers of sides": (_writers, 1),
     "typing in a word": (_typing, 1),
 }
