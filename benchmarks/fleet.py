@@ -19,14 +19,15 @@ from sshd import ssh_servers
 from syncthing import syncthings
 
 MACHINES = ("laptop", "desktop", "nas")
-MINUTE_MS = 60_000
+IDLE_MS = 300_000
+"""A watcher renews its connections this often, so a shorter time would miss that work."""
 
 
 def benchmark(folder: Path, scale: Scale) -> list[Row]:
     """Measure how long an edit takes to reach both other machines, and then the idle daemons."""
     files = text_files(scale.size(500))
     delay = Row("sync an edit among 3 machines, no hub: elapsed time")
-    idle = Row("sync 3 machines, no hub: an idle minute")
+    idle = Row("sync 3 machines, no hub: five idle minutes")
     for program in ("pyvcs", "Syncthing"):
         write_files(_notes(folder / program)[0], files)
 
@@ -49,12 +50,11 @@ def benchmark(folder: Path, scale: Scale) -> list[Row]:
                 delay.add(program, 1000 * (time.monotonic() - start))
 
         time.sleep(scale.size(REST_MS) / 1000)
-        for _ in scale.runs(2):
-            with (
-                idle.cpu_time("pyvcs", daemons=pyvcs_daemons),
-                idle.cpu_time("Syncthing", daemons=syncthing_daemons),
-            ):
-                time.sleep(scale.size(MINUTE_MS) / 1000)
+        with (
+            idle.cpu_time("pyvcs", daemons=pyvcs_daemons),
+            idle.cpu_time("Syncthing", daemons=syncthing_daemons),
+        ):
+            time.sleep(scale.size(IDLE_MS) / 1000)
         for program in daemons:
             check(_all_have(folder / program, files), f"{program} lost an edit")
     return [delay, idle]
