@@ -115,6 +115,16 @@ def _moves_after_a_criss_cross(_dice: Dice) -> str:
     return " ".join(results)
 
 
+def _moved_id(_dice: Dice) -> str:
+    """Move a plain id to another list, while a conflict elsewhere mentions it."""
+    texts = (
+        '{"lists": {"todo": [7], "done": []}, "log": {"last": null}}',
+        '{"lists": {"todo": [], "done": [7]}, "log": {"last": 7}}',
+        '{"lists": {"todo": [7], "done": []}}',
+    )
+    return merged_as_written("a.json", texts, rule_for("/lists/*", 'identity = ""\nmoves = true'))
+
+
 def _writers(_dice: Dice) -> str:
     """Dispute a row that got a new cell since, and values that a server or a person has blended."""
     past = Past()
@@ -150,6 +160,7 @@ FAMILIES: dict[str, tuple[Family, int]] = {
     "close calls": (_files, 1),
     "close calls in histories": (_histories, 1),
     "moves after a criss-cross": (_moves_after_a_criss_cross, 1),
+    "a moved id": (_moved_id, 1),
     "writers of sides": (_writers, 1),
     "typing in a word": (_typing, 1),
 }
