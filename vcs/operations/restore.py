@@ -9,6 +9,7 @@ from pyvcs.arguments import FilePath
 from pyvcs.conflicts.removed_markers import edited_conflicts
 from pyvcs.conflicts.stop import draft_conflicts
 from pyvcs.errors import PathUnknown
+from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File, commit_differences
@@ -65,8 +66,13 @@ def restore(
             # This import loads the merge engine.
             from pyvcs.conflicts.local_markers import write_markers
 
-            conflicts = tuple(each for each in conflicts if replica.worktree.look(each.file))
-            write_markers(replica, tx, [each for each in conflicts if each.path in file_paths])
+            def is_reopened(conflict: OpenConflict) -> bool:
+                # If you took the side that the file showed, only its conflict file has changed.
+                is_changed = conflict.path in file_paths or conflict.file in file_paths
+                is_selected = any(is_within(conflict.path, asked) for asked in selected)
+                return is_changed and is_selected and bool(replica.worktree.look(conflict.file))
+
+            write_markers(replica, tx, list(filter(is_reopened, conflicts)))
     return restored
 
 
