@@ -58,6 +58,8 @@ class SlowSync:
 
         Both causes are known bugs, with an xfail in tests/vcs/ext/watch/test_slow_syncs.py.
         """
+        self.began_before_stopping = False
+        """Whether it had read its settings before its replica began to stop at conflicts."""
         self._thread = thread
         self._its_turn = threading.Semaphore(0)
         self._our_turn = threading.Semaphore(0)

@@ -15,6 +15,7 @@ from simulation.checks.command import check_outcome, checked, run
 from simulation.checks.filters import check_secrets_are_gone
 from simulation.checks.history import check_new_commits
 from simulation.checks.sharing import exchanging, note_delivered, note_received
+from simulation.checks.stop import check_nothing_went_live
 from simulation.steps import files, filters, history, rewrite
 from simulation.threads import RunningWatcher, SlowSync, address_of
 from simulation.watcher import AS_WATCHER, RUNNING
@@ -135,6 +136,8 @@ def _go_on(world: World, name: str, sync: SlowSync) -> None:
     what = "break" if sync.is_cut_off else sync.waits_for
     with exchanging(world, name, peer, remote=peer):
         outcome = run(world, name, "sync", AS_WATCHER, RUNNING, peer, what, call=sync.go_on)
+        if name in world.stopping and not sync.began_before_stopping:
+            check_nothing_went_live(world, outcome.before, outcome.after)
         check_outcome(world, name, outcome)
         if peer != name:  # A replica that was restored from another's backup calls itself.
             note_delivered(world, name, peer, before=theirs, after=world.state(peer))
