@@ -177,6 +177,12 @@ def test_cells_merge_after_both_sides_have_added_the_same_column() -> None:
     assert (text_of(merged.shown), merged.conflicts) == (WIDE.replace("elm,5", "Elm,7"), ())
 
 
+@pytest.mark.xfail(raises=AssertionError, strict=True, reason="the new row seems to be an edit")
+def test_a_removed_column_merges_with_a_new_column_and_a_replaced_row() -> None:
+    merged = merge(BASE, "id,name|1,ash|2,elm|", WIDE.replace("2,elm,5", "3,oak,7"))
+    assert (text_of(merged.shown), merged.conflicts) == ("id,name,bin|1,ash,A|3,oak,B|", ())
+
+
 def test_a_side_is_a_whole_row_with_the_cell_of_a_new_column() -> None:
     merged = merge(BASE, WIDE.replace("elm,5", "Elm,6"), EDITED)
     assert text_of(merged.take("ours")) == WIDE.replace("elm,5", "Elm,6")
