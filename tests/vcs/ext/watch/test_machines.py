@@ -245,6 +245,17 @@ def test_a_mistyped_address_gets_no_files_if_it_has_machines_of_its_own(tmp_path
     assert "syncs with none of these machines" in said
 
 
+def test_one_of_two_machines_is_replaced_once_the_other_lists_the_new_one(tmp_path: Path) -> None:
+    desktop, laptop, nas = (machine(tmp_path, name) for name in ("desktop", "laptop", "nas"))
+    for each in (desktop, laptop):
+        once(each, "desktop:notes", "laptop:notes")
+    new_list = ("desktop:notes", "nas:notes")
+    assert "run this command there first" in once(nas, *new_list)  # It looks like a typo.
+    for each in (desktop, nas):
+        once(each, *new_list)
+    assert notes(nas) == {"desktop", "laptop", "nas"}
+
+
 def test_a_folder_without_commits_joins_no_machine_that_answers_later(tmp_path: Path) -> None:
     laptop, nas = machine(tmp_path, "laptop"), machine(tmp_path, "nas", "off")
     once(nas, "nas:notes", "attic:notes")  # another project
