@@ -22,12 +22,13 @@ from support.waiting import wait_until
 pytestmark = pytest.mark.posix
 
 COUNTING_WATCHER = """
-import gc, os, threading
+import gc, inspect, os, threading
 from pyvcs.cli.main import main
 from pyvcs.ext.watch import file_events, watcher
 from pyvcs.queries.worktree_scan import WorktreeScan
 
-LETTERS = {watcher.Watcher.run_round.__code__: b"r", WorktreeScan.__init__.__code__: b"s"}
+run_round = inspect.unwrap(watcher.Watcher.run_round)
+LETTERS = {run_round.__code__: b"r", WorktreeScan.__init__.__code__: b"s"}
 
 def count(frame, event, argument):
     if frame.f_code in LETTERS:
