@@ -16,7 +16,7 @@ from pyvcs.errors import ConnectionLost, NotARepository, PyvcsError, Refused
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.remotes.settings import find_remote
 from pyvcs.replica import Replica
-from pyvcs.state.remote import Remote, Ssh
+from pyvcs.state.remote import Remote, Ssh, parse_remote
 from pyvcs.state.remote_state import RemoteState
 from pyvcs.sync.connect import preview, probe
 from pyvcs.sync.connection import ConnectOptions
@@ -137,3 +137,8 @@ def is_own_address(error: Exception) -> bool:
 def is_machine(replica: Replica, remote: Remote) -> bool:
     """Return whether this is a peer over ssh. Unlike a hub or a backup, it may well be off."""
     return isinstance(remote, Ssh) and remote.address in peer_addresses(replica)
+
+
+def has_machines(replica: Replica) -> bool:
+    """Return whether any peer is such a machine."""
+    return any(is_machine(replica, parse_remote(each)) for each in peer_addresses(replica))
