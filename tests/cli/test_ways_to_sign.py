@@ -6,7 +6,6 @@ a git repository in which git verifies every commit.
 
 from __future__ import annotations
 
-import os
 import subprocess
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -56,16 +55,6 @@ def save_with_a_choice(repository: Repository) -> None:
     assert merge.resolved_paths == {b"menu.json"}
 
 
-def put_on_a_server(repository: Repository) -> None:
-    replica = Replica.open(str(repository.root))
-    headers = {"authorization": f"Bearer {new_token(replica, os.urandom(4).hex())}"}
-    with serving(replica) as url, httpx.Client(headers=headers, timeout=PATIENCE_SECONDS) as client:
-        body = {"id": "1", "rev": client.get(f"{url}api/status").json()["rev"], "value": "new\n"}
-        response = client.put(f"{url}api/documents/new.txt", json=body)
-    if not response.is_success:
-        raise CannotSign(response.text)
-
-
 RESOLVED = "resolve menu.json --ours"
 ON_TOP = "cherry-pick topic"
 WAYS = {
@@ -92,7 +81,6 @@ WAYS = {
     "library: save with a merge": Way(save_with_a_choice),
     "library: merge": Way(lambda repository: repository.merge("topic")),
     "library: rules": Way(lambda repository: repository.set_rules("*.json", {"/n": "max"})),
-    "server": Way(put_on_a_server),
 }
 
 
@@ -256,9 +244,7 @@ def test_a_host_that_requires_signatures_gets_them_after_the_hint(tmp_path: Path
     assert team.statuses_in_git() == "GGG"
 
 
-def test_a_server_that_signs_for_git_leaves_no_unsigned_merge_in_the_history(
-    tmp_path: Path,
-) -> None:
+def test_a_server_gives_your_signature_to_no_edit_of_a_client(tmp_path: Path) -> None:
     team = Team(tmp_path)
     with team.ada.inside(), serving(replica := Replica.open(team.ada.folder)) as url:
         headers = {"authorization": f"Bearer {new_token(replica)}"}
@@ -268,5 +254,6 @@ def test_a_server_that_signs_for_git_leaves_no_unsigned_merge_in_the_history(
                 body = {"id": name, "rev": rev, "value": "new\n"}
                 client.put(f"{url}api/documents/{name}.txt", json=body).raise_for_status()
     run(team.ada, "sync")
-    assert set(team.statuses_in_git()) == {"G"}
+    # It has made no unsigned merge either, which a host would refuse even among signed pushes.
+    assert sorted(team.statuses_in_git()) == list("GGNNN")
     assert team.git("ls-tree main", folder="hub").count(b".txt") == 3

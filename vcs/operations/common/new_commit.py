@@ -63,7 +63,7 @@ def new_commit(
     if the store lacks it.
     """
     commit = finish(_unsigned_commit(replica, info, tree))
-    if info.is_stash or not is_on(replica.config, SIGN_KEY):
+    if info.is_stash or not (replica.may_sign and is_on(replica.config, SIGN_KEY)):
         return commit
     from pyvcs.operations.common import signing  # Most commits aren't signed.
 
