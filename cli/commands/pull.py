@@ -39,7 +39,8 @@ from pyvcs.sync.pull import PullPlan, plan_pull, pull_by_merge, pull_by_rebase
 @unrelated_option("Pull")
 @quiet_option
 @click.option("--json", "as_json", is_flag=True, help="Print the changes as JSON.")
-@git_defaults("--autostash", "--ff", "--no-edit", "--prune", "--tags")
+@click.option("--autostash", is_flag=True, hidden=True)
+@git_defaults("--ff", "--no-edit", "--prune", "--tags")
 @click.pass_obj
 def pull_command(
     session: Session,
@@ -50,6 +51,7 @@ def pull_command(
     no_verify: bool,
     allow_unrelated: bool,
     as_json: bool,
+    autostash: bool,
 ) -> int:
     """Fetch, and merge origin/BRANCH into the current branch.
 
@@ -80,7 +82,7 @@ def pull_command(
         if plan.is_rebase:
             conflicts = _rebase(replica, hooks, plan, as_json=as_json)
         else:
-            conflicts = _merge(replica, plan, as_json=as_json)
+            conflicts = _merge(replica, plan, autostash=autostash, as_json=as_json)
     if as_json:
         merged = {
             "before": oid_shape(before.position.commit),
@@ -95,8 +97,10 @@ def pull_command(
     return CONFLICTS if conflicts or fetched.lost or fetched.skipped else DONE
 
 
-def _merge(replica: Replica, plan: PullPlan, *, as_json: bool) -> Sequence[OpenConflict]:
-    outcome = pull_by_merge(replica, plan)
+def _merge(
+    replica: Replica, plan: PullPlan, *, autostash: bool, as_json: bool
+) -> Sequence[OpenConflict]:
+    outcome = pull_by_merge(replica, plan, autostash=autostash)
     if not as_json:
         print_merge(replica, outcome, [plan.name])
     return outcome.conflicts

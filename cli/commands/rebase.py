@@ -51,8 +51,9 @@ def rebase_command(
     """Move the commits of the current branch on top of UPSTREAM.
 
     Commits keep their messages and authors; those that are there already or become empty are
-    dropped. Your uncommitted edits stay. At a conflict, it stops with exit code 1: resolve it and
-    use --continue, or use --abort. If you name a BRANCH, it switches there first.
+    dropped. Your uncommitted edits stay, but if it has to stop, you must stash them first. At a
+    conflict, it stops with exit code 1: resolve it and use --continue, or use --abort. If you name
+    a BRANCH, it switches there first.
 
     With -i, you edit the list of commits first. Both -i and --autosquash leave out merges.
 

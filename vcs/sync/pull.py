@@ -67,7 +67,7 @@ def plan_pull(
     )
 
 
-def pull_by_merge(replica: Replica, plan: PullPlan) -> MergeOutcome:
+def pull_by_merge(replica: Replica, plan: PullPlan, *, autostash: bool = False) -> MergeOutcome:
     """Merge the fetched branch, with markers for conflicts. Raises the errors of `merge`."""
     return merge(
         replica,
@@ -75,6 +75,7 @@ def pull_by_merge(replica: Replica, plan: PullPlan) -> MergeOutcome:
         message=f"Merge {plan.name} into {replica.refs.position.branch or 'HEAD'}",
         markers=True,
         fast_forward="only" if plan.ff_only else "if-possible",
+        autostash=autostash,
     )
 
 

@@ -102,6 +102,22 @@ def check_nothing_staged(replica: Replica, command: str) -> None:
         )
 
 
+def check_nothing_edited(replica: Replica) -> None:
+    """Raise WouldOverwrite if a rebase, or a pull with --autostash, would pause beside your edits.
+
+    git would have put them out of reach, so people run `add .` or `commit -a` there.
+    """
+    refs = replica.refs
+    if refs.merging is None and replica.has_worktree:  # Later edits were made for the rebase.
+        changes, _ = taken_changes(replica, WorktreeScan(replica, refs.position.commit))
+        if edited := sorted(change.path for change in changes if change.before):
+            raise WouldOverwrite(
+                "this has to stop halfway, where uncommitted changes could get into a commit:"
+                f" {some_in_quotes(edited)}",
+                hint="commit or stash them, and try again; `pyvcs stash pop` brings them back",
+            )
+
+
 def edited_paths(replica: Replica, scan: WorktreeScan) -> frozenset[bytes]:
     """Return the paths with uncommitted changes, so that a merge can omit them from its commit."""
     changes, skipped = taken_changes(replica, scan)

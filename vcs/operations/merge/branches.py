@@ -26,7 +26,7 @@ from pyvcs.merge.canonical import MAX_HEADS, flatten
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import warn_of_private_commits
 from pyvcs.operations.common.heads import publish_merge, with_heads
-from pyvcs.operations.common.merge_in_progress import begin
+from pyvcs.operations.common.merge_in_progress import begin, check_nothing_edited
 from pyvcs.operations.common.trial_merge import commit_merge, trial_merge
 from pyvcs.operations.merge.outcome import (
     MergeKind,
@@ -60,6 +60,7 @@ class _Request:
     author: Identity | None
     fast_forward: FastForward
     stops_at_conflict: bool
+    autostash: bool = False
 
     @property
     def command(self) -> str:
@@ -82,6 +83,7 @@ def merge(
     author: Identity | None = None,
     markers: bool = False,
     fast_forward: FastForward = None,
+    autostash: bool = False,
 ) -> MergeOutcome:
     """Merge branches or commits into the current branch or a detached HEAD.
 
@@ -90,7 +92,8 @@ def merge(
 
     By default, conflicts are recorded in the merge commit, for a later commit to resolve. Pass
     `markers` for interactive use: conflicted files then get conflict markers, and the merge pauses
-    as in git, unless `sync.conflicts` is `continue`. A fast-forward writes no markers.
+    as in git, unless `sync.conflicts` is `continue`. A fast-forward writes no markers. With
+    `autostash`, every uncommitted edit is in the way of a pause, as for a rebase.
 
     Returns the kind of the merge, the new tip, and its conflicts. Before anything changes, this
     raises RevisionUnknown for an unknown name, Refused if a merge is in progress, WouldOverwrite if
@@ -99,7 +102,7 @@ def merge(
     others = [revision_text("a revision", revision) for revision in (other, *more)]
     is_by_hand = markers and replica.has_worktree
     stops = is_by_hand and configured_policy(replica.config) is not ConflictPolicy.CONTINUE
-    request = _Request(others, message, author, fast_forward, stops_at_conflict=stops)
+    request = _Request(others, message, author, fast_forward, stops, autostash)
     with replica.ref_store.one_command():
         outcome = _merge(replica, request, OperationKind.MERGE)
         # After a fast-forward, all conflicts are other people's, and a job may read the files.
@@ -124,6 +127,8 @@ def _merge(replica: Replica, request: _Request, log_as: OperationKind) -> MergeO
         moved, tip = _advance(replica, refs, theirs if commit is None else [*theirs, commit])
 
         if commit is not None and request.stops_at_conflict and new_conflicts(replica, commit):
+            if request.autostash:
+                check_nothing_edited(replica)
             outcome = _begin(replica, tx, commit, request.command)
         else:
             here = refs.position
