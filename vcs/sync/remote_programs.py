@@ -25,6 +25,12 @@ def start_program(command: Sequence[str], **options: Any) -> Popen[bytes]:
     return process
 
 
+def leave_running(process: Popen[bytes]) -> None:
+    """Let a program that has done its work end by itself, even after this process."""
+    with _lock:
+        _started.discard(process)
+
+
 @atexit.register
 def end_programs() -> None:
     """End the programs that are still running. Call it only if this process is about to end."""
