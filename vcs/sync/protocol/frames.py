@@ -76,7 +76,10 @@ class FrameReader:
             if length > MAX_BODY:
                 raise RemoteProtocolError(
                     f"the other side sent a message of {length} bytes;"
-                    f" at most {MAX_BODY} are allowed"
+                    f" at most {MAX_BODY} are allowed. It begins with"
+                    f" {self._buffer[at : at + 16].decode('ascii', 'replace')!r}",
+                    hint="over ssh, the shell there must print nothing, as from .bashrc;"
+                    " otherwise check the address, and update pyvcs on both sides",
                 )
             end = at + HEAD.size + length
             if len(self._buffer) < end:

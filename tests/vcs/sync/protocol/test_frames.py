@@ -56,3 +56,9 @@ def packed(length: int, content: bytes) -> bytes:
 def test_a_compressed_message_that_lies_is_refused_before_room_is_made(data: bytes) -> None:
     with pytest.raises(RemoteProtocolError, match="the other side sent"):
         list(FrameReader().feed(data))
+
+
+def test_a_greeting_of_the_remote_shell_is_quoted() -> None:
+    with pytest.raises(RemoteProtocolError, match="'Welcome back") as raised:
+        list(FrameReader().feed(b"Welcome back, ann\n"))
+    assert ".bashrc" in raised.value.hint
