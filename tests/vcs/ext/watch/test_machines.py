@@ -83,6 +83,18 @@ def test_a_folder_that_is_not_listed_is_refused(tmp_path: Path) -> None:
     assert not (laptop.folder / ".pyvcs").exists()
 
 
+def test_a_machine_may_have_pyvcs_only_in_local_bin(tmp_path: Path) -> None:
+    desktop, laptop = machine(tmp_path, "desktop"), machine(tmp_path, "laptop")
+    once(desktop, *LIST)
+    (tmp_path / "ssh").write_text(SSH.replace("exec sh", "PATH=/usr/bin:/bin exec sh"))
+    program = desktop.folder.parent / ".local/bin/pyvcs"
+    program.parent.mkdir(parents=True)
+    program.write_text(f'#!/bin/sh\nexec {sys.executable} -m pyvcs "$@"\n')
+    program.chmod(0o755)
+    assert "Joined desktop:notes" in once(laptop, *LIST)
+    assert notes(laptop) == {"desktop", "laptop"}
+
+
 def test_our_own_address_under_another_name_is_no_other_machine(tmp_path: Path) -> None:
     laptop = machine(tmp_path, "laptop")
     (tmp_path / "alias").symlink_to("laptop")
