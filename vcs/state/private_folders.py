@@ -34,14 +34,14 @@ def is_open_to_all(path: bytes) -> bool:
     return sys.platform != "win32" and all(mode & stat.S_IXOTH for mode in modes)
 
 
-def create_closed(path: str, *, like: bytes) -> None:
-    """Create a folder only for you, if the working tree `like` is your home folder or has mode 700.
+def create_closed(path: str) -> None:
+    """Create a folder only for you, for a copy of a history.
 
-    That is for a copy of its history. A folder that exists stays as it is, and one inside the
-    folder of a group is left to the caller, so that the umask decides.
+    A folder that exists stays as it is, and one inside the folder of a group is left to the caller,
+    so that the umask decides.
     """
+    parent = os.path.dirname(os.path.abspath(path))
     with suppress(OSError):  # The caller reports that, when it creates the folder itself.
-        is_closed = not os.stat(like).st_mode & (stat.S_IRWXG | stat.S_IRWXO)
-        is_for_group = os.stat(os.path.dirname(os.path.abspath(path))).st_mode & stat.S_ISGID
-        if (is_closed or is_own_home(like)) and not is_for_group:
+        os.makedirs(parent, exist_ok=True)
+        if not os.stat(parent).st_mode & stat.S_ISGID:
             os.mkdir(path, stat.S_IRWXU)

@@ -20,12 +20,24 @@ def mode_of(path: Path) -> int:
     return stat.S_IMODE(path.stat().st_mode) & 0o777
 
 
-def test_only_a_store_beside_a_working_tree_is_private(tmp_path: Path) -> None:
+def test_a_new_store_is_private_but_no_working_tree(tmp_path: Path) -> None:
     here = Terminal.init(tmp_path / "here")
     here.run("clone", ".", "../clone")
     here.run("init", "--bare", "../bare")
     assert mode_of(tmp_path / "here/.pyvcs") == mode_of(tmp_path / "clone/.pyvcs") == 0o700
-    assert mode_of(tmp_path / "bare") == mode_of(tmp_path / "clone") == mode_of(here.folder)
+    assert mode_of(tmp_path / "bare") == 0o700
+    assert mode_of(tmp_path / "clone") == mode_of(here.folder)
+
+
+@pytest.mark.parametrize("words", ["init --bare", "init --folder", "clone --bare ."])
+@pytest.mark.parametrize("is_for_group", [False, True])
+def test_a_new_remote_is_closed_except_in_the_folder_of_a_group(
+    tmp_path: Path, words: str, *, is_for_group: bool
+) -> None:
+    here = Terminal.init(tmp_path / "here")
+    tmp_path.chmod(0o2775 if is_for_group else 0o755)
+    here.run(*words.split(), "../new/hub")
+    assert mode_of(tmp_path / "new/hub") == (mode_of(here.folder) if is_for_group else 0o700)
 
 
 @pytest.fixture

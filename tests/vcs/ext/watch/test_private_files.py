@@ -50,8 +50,9 @@ def first_watch(terminal: Terminal, remote: Path) -> tuple[int, bool]:
     ("notes", "disk", "remote", "is_told"),
     [
         (0o700, 0o755, 0o700, False),
-        (0o755, 0o755, 0o755, False),
-        (0o750, 0o755, 0o755, True),
+        (0o755, 0o755, 0o700, False),
+        (0o755, 0o2775, 0o755, False),
+        (0o750, 0o2775, 0o755, True),
         (0o700, 0o2770, 0o755, False),
         (0o700, 0o2775, 0o755, True),
     ],
@@ -72,6 +73,7 @@ def test_dotfiles_get_a_closed_remote_but_one_that_exists_stays_open(top: Path) 
     ann.environ["HOME"] = str(ann.folder)
     ann.write(".pyvcsignore", "/*\n!/.pyvcsignore\n")
     assert first_watch(ann, top / "first") == (0o700, False)
+    (top / "second").mkdir()
     ann.run("init", "--folder", str(top / "second"))
     assert first_watch(ann, top / "second") == (0o755, True)
 
@@ -83,6 +85,7 @@ def test_an_open_remote_that_you_add_yourself_gets_the_note_once(
 ) -> None:
     ann = Terminal.init(top / "notes")
     ann.folder.chmod(0o700)
+    (top / "hub").mkdir()
     ann.run("init", "--bare", "../hub")
     ann.run("remote", "add", "origin", "../hub")
     watch = "watch", "--once", "--every=0.01", *arguments
@@ -109,6 +112,7 @@ def test_an_open_remote_that_comes_later_gets_the_note_once(
     ann = Terminal(top / "notes")
     ann.folder.chmod(0o700)
     assert first_watch(ann, top / "closed") == (0o700, False)
+    (top / "open").mkdir()
     ann.run("init", "--bare", "../open")
     assert ann.type_line(setup).code == 0
     watch = "watch", "--once", "--every=0.01", *arguments
