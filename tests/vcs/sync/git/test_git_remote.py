@@ -114,6 +114,15 @@ def test_other_branches_and_tags_work_as_in_git(ann: Terminal, gil: Colleague) -
     assert "plum" not in gil.on_host()
 
 
+def test_the_greeting_of_a_host_is_no_problem_of_a_watcher(ann: Terminal, gil: Colleague) -> None:
+    gil.git("-C ../host.git update-ref -d refs/heads/main")
+    gil.hook("echo welcome")
+    notes = Terminal(ann.folder.parent / "notes")
+    notes.write("a.md", "tea\n")
+    assert "welcome" not in notes.run("watch", "--once", "--every", "0.1", gil.url).err
+    assert "tea" in gil.on_host()
+
+
 def test_a_watcher_sends_a_conflict_and_git_resolves_it(ann: Terminal, gil: Colleague) -> None:
     gil.publish("README.md", "onion\n")
     ann.commit("mine", {"README.md": "potato\n", "agenda": "1\n"})
