@@ -30,6 +30,7 @@ def test_the_advice_for_a_moved_card_gives_you_the_card_once(tmp_path: Path, sid
     about_new_position, _ = terminal.run("conflicts", check=False).out.split("/todo/0")
     assert "moved or added /done/0" in about_new_position
     assert "choose the same side in both" in about_new_position
+    assert "`moves`" in about_new_position
     assert "deleted" not in about_new_position
     for pointer in ("/done/0", "/todo/0"):
         terminal.run("resolve", "a.json", "--pointer", pointer, f"--{side}", check=False)
