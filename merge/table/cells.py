@@ -70,6 +70,15 @@ class RowsAndColumns(MatchedRows):
         base, ours, theirs = self._as_written
         return Versions(base.get(name, b""), ours.get(name, b""), theirs.get(name, b""))
 
+    def slips(self, name: Hashable, compared: Versions[bytes]) -> bool:
+        """Return whether an edit may have shifted cells, as a comma without quotes does."""
+        old, *edited = compared
+        old_width, *widths = (len(self.cells(row)) for row in self.as_written(name))
+        return any(
+            row not in (old, b"") and width not in (old_width, len(table.columns))
+            for row, width, table in zip(edited, widths, self.sources.heads, strict=True)
+        )
+
     def levelled(self, name: Hashable, *, is_sure: bool) -> Versions[bytes]:
         """Copy new quotes and new columns to all versions of a row, so that only edits differ.
 

@@ -134,16 +134,7 @@ class RowsByValues(RowsAndColumns):
         row = self._shared.row(name)
         if not row.base:
             return row.ours == row.theirs
-        return all(side.is_clear_about(name) for side in self._sides) and not self._slips(name)
-
-    def _slips(self, name: Hashable) -> bool:
-        """Return whether an edit may have shifted cells, as a comma without quotes does."""
-        old, *edited = self._shared.row(name)
-        old_width, *widths = (len(self.cells(row)) for row in self.as_written(name))
-        return any(
-            row not in (old, b"") and width not in (old_width, len(table.columns))
-            for row, width, table in zip(edited, widths, self.sources.heads, strict=True)
-        )
+        return all(side.is_clear_about(name) for side in self._sides) and not self.slips(name, row)
 
 
 def _match_rows_and_columns(tables: Versions[KeyedTable], known: Container[bytes]) -> RowsByContent:

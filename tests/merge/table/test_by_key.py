@@ -147,3 +147,11 @@ def test_a_value_in_a_new_column_disputes_a_renumbering() -> None:
     theirs = "id,name,note|1,ash,|2,elm,old|3,oak,|"
     merged = merge("id,name|1,ash|2,elm|3,oak|", "id,name|1,elm|2,oak|", theirs)
     assert text_of(merged.take("theirs")) == theirs
+
+
+@pytest.mark.parametrize("ours", ["a,ash, white,,40|", "a,,40|"])
+@pytest.mark.parametrize("theirs", ["a,ash,9,40|", "a,ash,,38|"])
+def test_a_row_whose_cells_have_slipped_stays_whole(ours: str, theirs: str) -> None:
+    base, ours, theirs = ("id,name,price,stock|" + row for row in ("a,ash,,40|", ours, theirs))
+    merged = merge(base, ours, theirs)
+    assert (text_of(merged.take("ours")), text_of(merged.take("theirs"))) == (ours, theirs)
