@@ -5,6 +5,7 @@ Each function returns a *pattern*: a value that is equal for like changes, and f
 
 from __future__ import annotations
 
+import math
 import re
 from collections.abc import Hashable, Iterator
 from fractions import Fraction
@@ -36,6 +37,8 @@ def patterns_of_saving(before: bytes, after: bytes) -> list[Hashable]:
         return [("case", after.isupper(), after.islower())]
     if zeros := _pattern_of_zeros(before, after):
         return [zeros]
+    if _differ_in_last_digits(before, after):
+        return ["last digits"]
     return list(_patterns_of_layout(before, after))
 
 
@@ -65,6 +68,17 @@ def _pattern_of_zeros(before: bytes, after: bytes) -> Hashable:
     if old_fraction != new_fraction and old_fraction.strip(b"0"):
         return "zeros of a fraction", len(new_fraction) > len(old_fraction)
     return "zeros", len(new_whole) > len(old_whole)
+
+
+def _differ_in_last_digits(before: bytes, after: bytes) -> bool:
+    """Return whether two fractions agree in the 15 digits that a spreadsheet keeps.
+
+    >>> _differ_in_last_digits(b"41.499320000000004", b"41.49932")
+    True
+    """
+    if b"." not in before or not (_NUMBER.fullmatch(before) and _NUMBER.fullmatch(after)):
+        return False  # A long whole number is an id, which has lost its end.
+    return math.isclose(float(before), float(after), rel_tol=1e-14)
 
 
 def _patterns_of_layout(before: bytes, after: bytes) -> Iterator[Hashable]:

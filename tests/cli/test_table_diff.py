@@ -111,6 +111,7 @@ LIKE_CHANGES = {
     "leading zeros": [(f"00{n}", f"{n}") for n in range(30)],
     "floats": [(f"{n}", f"{n}.0") for n in range(30)],
     "integers": [(f"{n}.0", f"{n}") for n in range(30)],
+    "last digits": [(f"{n}.30000000000000004", f"{n}.3") for n in range(30)],
     "cleared": [("NA", "")] * 30,
     "capitals": [("true", "TRUE"), ("false", "FALSE")] * 15,
     "trimmed": [(f"a{n} ", f"a{n}") for n in range(30)],
@@ -164,6 +165,15 @@ def test_unlike_changes_of_most_rows_are_listed_below_the_other_edits(tmp_path: 
     lines = changes(edited(tmp_path, old, new.replace("r20,484,1", "r20,484,5")), "diff")
     assert lines[:2] == ["~ r20 v: 22 -> 484", "~ r20 n: 1 -> 5"]
     assert len(lines) == 31
+
+
+def test_keys_that_lose_their_zeros_bury_no_edit(tmp_path: Path) -> None:
+    old = "zip,n\n" + "".join(f"{n:02},1\n" for n in range(40))
+    new = "zip,n\n" + "".join(f"{n},{2 if n == 7 else 1}\n" for n in range(40))
+    assert changes(edited(tmp_path, old, new), "diff") == [
+        "~ column zip changed in 10 of 40 rows, such as 00: 00 -> 0",
+        "~ 07 n: 1 -> 2",
+    ]
 
 
 def test_a_sparse_new_column_takes_one_line(tmp_path: Path) -> None:
