@@ -18,7 +18,7 @@ from pyvcs.cli.format.conflict import choice_lines
 from pyvcs.cli.format.conflict_hints import dropped_cells_hint, hint_for_markers, resolution_hints
 from pyvcs.cli.format.json import JsonObject, conflict_shape, path_shape
 from pyvcs.cli.format.suggestion import accepted_line, location_text, suggestion_shape, taken_line
-from pyvcs.cli.format.table_changes import dropped_lines
+from pyvcs.cli.format.table_changes import changes_in_conflicts, dropped_lines
 from pyvcs.cli.format.text import counted, refresh_hints
 from pyvcs.cli.output import info, info_data, write_data, write_json
 from pyvcs.cli.parser.parameters import number
@@ -30,6 +30,7 @@ from pyvcs.conflicts.open_conflicts import expand_conflicted, open_conflicts
 from pyvcs.conflicts.plan_resolutions import SideChoice
 from pyvcs.errors import Refused, Usage
 from pyvcs.merge.conflicts.conflict import OpenConflict
+from pyvcs.merge.file_format import format_of
 from pyvcs.merge.result import ConflictKind, SideName
 from pyvcs.operations.resolve.by_identity import resolve_by_identity
 from pyvcs.operations.resolve.by_suggestion import Acceptance, accept_suggestions
@@ -329,7 +330,7 @@ def _accept_suggested(
         outcome = replace(unescaped, why_open=printable(unescaped.why_open))
         reported.append(outcome)
         if not as_json:
-            write_data(_acceptance_line(outcome))
+            write_data(_dropped_cells_line(git_root, outcome, options) or _acceptance_line(outcome))
     if options.takes_one_side:
         orders = [each for each in reported if each.is_order]
         _mention_kept_items(location_text(each.path, each.pointer) for each in orders)
@@ -406,6 +407,15 @@ def _side_in_git(git_root: str, options: _ResolveOptions) -> SideName:
             hint="or edit the file, and `git add` it",
         )
     return "ours" if options.ours else "theirs"
+
+
+def _dropped_cells_line(git_root: str | None, outcome: Acceptance, options: _ResolveOptions) -> str:
+    """Name the changes of a table that a side drops in git. A wide row would hide them."""
+    if not (git_root and outcome.text and format_of(outcome.path) == "table") or options.suggested:
+        return ""
+    other = 1 if _side_in_git(git_root, options) == "ours" else 0
+    dropped = "".join(f"\n  {line}" for line in changes_in_conflicts(outcome.text, other))
+    return dropped and f"{path_text(outcome.path)}: took the rows of that side; dropped{dropped}"
 
 
 def _acceptance_line(outcome: Acceptance) -> str:

@@ -12,6 +12,7 @@ from pyvcs.path_text import printable
 if TYPE_CHECKING:
     from pyvcs.merge.display.dropped_cells import DroppedCells
     from pyvcs.merge.display.table_diff import TableDiff
+    from pyvcs.merge.text.conflict_markers import Text
 
 
 def table_lines(diff: TableDiff, paint: Paint) -> Iterator[str]:
@@ -50,6 +51,25 @@ def dropped_lines(rows: Iterable[DroppedCells]) -> Iterator[str]:
         for cell in cells:
             change = f"{_text(cell.before)} -> {_text(cell.after)}"
             yield f"{','.join(map(_text, key))} {_text(cell.title)}: {change}"
+
+
+def changes_in_conflicts(text: Text, side: int) -> list[str]:
+    """Return what a side changes in the conflicts of a table, apart from what both agree on."""
+    # Most conflicts are not in tables.
+    from pyvcs.merge.display.table_diff import compare_tables
+    from pyvcs.merge.table.guess_key import key_for_diff
+    from pyvcs.merge.table.keyed_table import KeyedTable
+
+    table = KeyedTable(b"".join(p if isinstance(p, bytes) else p.contents[0] for p in text))
+    key, lines = key_for_diff(table), []
+    for block in (part for part in text if not isinstance(part, bytes)):
+        base = table.header + b"".join(block.base.lines if block.base else ())
+        diffs = [compare_tables(base, table.header + rows, key) for rows in block.contents]
+        if not (key and diffs[0] and diffs[1]):
+            return []
+        changes = [list(table_lines(diff, Paint(is_on=False))) for diff in diffs if diff]
+        lines += [line for line in changes[side] if line not in changes[1 - side]]
+    return lines
 
 
 def _text(cell: bytes) -> str:

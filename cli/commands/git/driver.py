@@ -29,6 +29,7 @@ from pyvcs.ext.git.merge_driver import (
 )
 from pyvcs.merge.display.assumption_text import assumed_line
 from pyvcs.merge.display.times_of_saving import later_time_advice, patterns_of_times
+from pyvcs.merge.file_format import format_of
 from pyvcs.merge.json.lists.lookalikes import lookalike_sentence
 from pyvcs.merge.json.lists.renumbered_records import renumbering_note
 from pyvcs.merge.json.missed_migrations import new_entry_sentence
@@ -141,6 +142,15 @@ def _result_lines(path: str, result: MergedForGit) -> Iterator[str]:
         ]
         where = f" at {some_of(pointers, limit=3)}" if pointers else ""
         yield f"conflict in {path}{where}"
+    if conflicts and format_of(name) == "table":
+        # Most conflicts are not in tables.
+        from textwrap import shorten
+
+        from pyvcs.cli.format.table_changes import changes_in_conflicts
+
+        for index, side in enumerate(("ours", "theirs")):
+            if changes := changes_in_conflicts(result.merged.text, index):
+                yield f"  {side}: {some_of([shorten(line, 80) for line in changes], limit=5)}"
     for conflict in conflicts:
         location = location_text(name, conflict.pointer)
         if shared := conflict.shared_by_lookalikes:
