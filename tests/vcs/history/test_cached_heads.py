@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from pyvcs.errors import NotFound
+from pyvcs.errors import ObjectMissing
 from pyvcs.history import commit_history
 from pyvcs.history.commit_history import MIN_CACHED_SPAN
 from pyvcs.objects.oid import Oid
@@ -38,7 +38,7 @@ def test_the_next_request_does_not_walk_again(replica: Replica, commits: list[Oi
 def test_another_repository_learns_nothing_from_it(replica: Replica, commits: list[Oid]) -> None:
     ends = [commits[0], commits[-1]]
     replica.history.heads(ends)
-    with pytest.raises(NotFound):
+    with pytest.raises(ObjectMissing):
         Replica.in_memory().history.heads(ends)
 
 
