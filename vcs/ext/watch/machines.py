@@ -43,7 +43,7 @@ class _OwnAddressError(ConnectionLost):
 
 
 def check_listed(replica: Replica, machines: Sequence[Ssh]) -> None:
-    """Raise Refused if this folder is none of `machines`."""
+    """Raise Refused if this folder is none of `machines`, or looks like two of them."""
     for each in machines:
         check_address(each.address)
     here = [each for each in machines if is_this_host(replica, each)]
@@ -51,6 +51,12 @@ def check_listed(replica: Replica, machines: Sequence[Ssh]) -> None:
         raise Refused(
             f"{replica.root} is not in the list",
             hint="run this in one of the listed folders, or add this one to the list",
+        )
+    if len(own := sorted({each.address for each in here if is_this_path(replica, each)})) > 1:
+        raise Refused(
+            f"both {own[0]} and {own[1]} look like this folder",
+            hint="list it only once; if one is another folder, give this machine a name that"
+            " neither starts with: `pyvcs config --global user.machine NAME`",
         )
 
 

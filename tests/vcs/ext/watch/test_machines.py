@@ -83,6 +83,19 @@ def test_a_folder_that_is_not_listed_is_refused(tmp_path: Path) -> None:
     assert not (laptop.folder / ".pyvcs").exists()
 
 
+def test_namesakes_are_refused_until_each_has_its_own_name(tmp_path: Path) -> None:
+    hosts = ("pi.home", "pi.cabin")
+    listed = [f"{host}:notes" for host in hosts]
+    for host in hosts:
+        here = machine(tmp_path, host)
+        here.run("config", "--global", "user.machine", "pi")
+        assert "user.machine NAME" in here.run("watch", "--once", *listed, check=False).err
+        assert not (here.folder / ".pyvcs").exists()
+        here.run("config", "--global", "user.machine", host.removeprefix("pi."))
+        once(here, *listed)
+    assert notes(here) == set(hosts)
+
+
 def test_a_machine_may_have_pyvcs_only_in_local_bin(tmp_path: Path) -> None:
     desktop, laptop = machine(tmp_path, "desktop"), machine(tmp_path, "laptop")
     once(desktop, *LIST)
