@@ -25,6 +25,11 @@ def is_refusal(error: str) -> bool:
     return is_refused_login(error) or _OTHER_REFUSAL.search(error) is not None
 
 
+def is_out_of_reach(error: str) -> bool:
+    """Return whether ssh has found nobody to talk to, as with a laptop that takes no calls."""
+    return not is_refusal(error) and ("exited with 255" in error or "said nothing for" in error)
+
+
 def joining_hint(machine: Remote, error: str) -> str:
     """Return how to join a machine that has started apart, or "" for any other `error`."""
     if error != str(unrelated()):

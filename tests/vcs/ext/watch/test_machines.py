@@ -96,6 +96,17 @@ def test_namesakes_are_refused_until_each_has_its_own_name(tmp_path: Path) -> No
     assert notes(here) == set(hosts)
 
 
+def test_status_shows_no_error_for_a_laptop_that_calls(tmp_path: Path) -> None:
+    desktop, laptop = machine(tmp_path, "desktop"), machine(tmp_path, "laptop", "off")
+    with watching(desktop, *LIST[:2]):
+        wait_until(lambda: "255" in desktop.run("peers", check=False).out, "a call")
+        once(laptop, *LIST[:2])
+        once(laptop)
+        said = desktop.run("status", check=False).out
+    assert "fine if it calls" in said
+    assert "Never reached" not in said
+
+
 def test_a_machine_may_have_pyvcs_only_in_local_bin(tmp_path: Path) -> None:
     desktop, laptop = machine(tmp_path, "desktop"), machine(tmp_path, "laptop")
     once(desktop, *LIST)
