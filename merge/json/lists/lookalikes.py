@@ -2,9 +2,10 @@
 
 Idea.        Ann adds the host `heron` with port 81, and Bob with port 82. All other hosts of the
              list differ, so they probably mean the same machine. Two new records look alike if they
-             share a name, or a value in a field in which nearly all records differ. Two new strings
-             look alike if they have the same name before a value or a version, as `--level=1` and
-             `--level=2` do. The case of ASCII letters doesn't count.
+             share a name, or a value in a field in which nearly all records differ. If the list is
+             too short to show such a field, they do if one has all strings and numbers of the
+             other. Two new strings look alike if they have the same name before a value or a
+             version, as `--level=1` and `--level=2` do. The case of ASCII letters doesn't count.
 Invariant.   It doesn't matter which side is ours.
 Cost.        Linear in the size of the new items, or of the whole list if they share a value.
 Not handled. Two forms of one thing that share no such value, like `-O2` and `-O3`. The caller only
@@ -16,7 +17,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
-from itertools import combinations
+from itertools import combinations, product
 from string import ascii_lowercase, ascii_uppercase
 from typing import NamedTuple, TypeAlias
 
@@ -63,7 +64,13 @@ class Lookalikes:
         their_traits = {name: _traits(self._theirs[name]).keys() for name in theirs}
         shared = set().union(*our_traits.values()) & set().union(*their_traits.values())
         telling = {trait for trait in shared if self._identifies(trait.field)}
-        return {name for name, traits in (our_traits | their_traits).items() if traits & telling}
+        names = {name for name, traits in (our_traits | their_traits).items() if traits & telling}
+        if min(len(self._ours), len(self._theirs)) < MIN_RECORDS:
+            for one, other in product(ours, theirs):
+                fewer, more = sorted((our_traits[one], their_traits[other]), key=len)
+                if fewer and fewer <= more:
+                    names |= {one, other}
+        return names
 
     def has_identifying_value(self, item: Json) -> bool:
         """Return whether an item has a value that no other item of the list is expected to have."""

@@ -125,6 +125,18 @@ def _moved_id(_dice: Dice) -> str:
     return merged_as_written("a.json", texts, rule_for("/lists/*", 'identity = ""\nmoves = true'))
 
 
+def _short_lists(_dice: Dice) -> str:
+    """Add two records to lists of each length. One has all values of the other, or only some."""
+    old = [{"host": "crow", "port": 80}, {"host": "swan", "port": 80}]
+    ours = {"port": 80}
+    rivals = {"port": 80, "user": "ann"}, {"port": 80, "jobs": [{"id": 1}]}, {"port": 81}
+    lists = (
+        (old[:count], [*old[:count], ours], [*old[:count], theirs])
+        for count, theirs in product(range(3), rivals)
+    )
+    return " ".join(merged_as_written("a.json", [*map(json.dumps, each)]) for each in lists)
+
+
 def _writers(_dice: Dice) -> str:
     """Dispute a row that got a new cell since, and values that a server or a person has blended."""
     past = Past()
@@ -163,5 +175,6 @@ FAMILIES: dict[str, tuple[Family, int]] = {
     "a moved id": (_moved_id, 1),
     "writers of sides": (_writers, 1),
     "typing in a word": (_typing, 1),
+    "look-alikes in short lists": (_short_lists, 1),
 }
 """Each family, with its number of merges."""

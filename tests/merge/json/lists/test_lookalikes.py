@@ -23,6 +23,14 @@ LOOKALIKES = [
         'the seat/row "7"',
         id="nested number",
     ),
+    pytest.param(HOSTS[:1], HERON, HERON | {"user": "ann"}, 'the host "heron"', id="short list"),
+    pytest.param(
+        [],
+        {"repo": "lint", "hooks": [{"id": "all"}]},
+        {"repo": "lint", "hooks": [{"id": "all", "args": ["-v"]}]},
+        'the repo "lint"',
+        id="only nested records differ",
+    ),
     pytest.param(["serve"], "--level=1", "--level=2", 'the name "--level"', id="option"),
     pytest.param(["lamp"], "kettle", "Kettle>=2", 'the name "Kettle"', id="package"),
 ]
@@ -72,6 +80,8 @@ def test_a_side_has_its_own_string_beside_another_conflict(ours: str, theirs: st
     [
         pytest.param(HOSTS, HERON, HERON | {"host": "swan"}, id="a field that repeats"),
         pytest.param(HOSTS[:1], HERON, HERON | {"port": 82}, id="too few records"),
+        pytest.param(HOSTS, {"port": 80}, {"port": 80, "user": "ann"}, id="enough records"),
+        pytest.param([], {"done": True}, {"task": "tea"}, id="no string or number"),
         pytest.param([], {"id": 1, "name": "Tea"}, {"id": 2, "name": "Tea"}, id="different ids"),
     ],
 )
