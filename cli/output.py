@@ -66,6 +66,11 @@ def silence(is_quiet: bool) -> None:
     _is_quiet = is_quiet
 
 
+def is_silenced() -> bool:
+    """Return whether the command was given `--quiet`."""
+    return _is_quiet
+
+
 _translate_ids: Callable[[str], str] | None = None
 
 

@@ -113,6 +113,7 @@ KINDS: dict[AssumptionKind, Case] = {
     ),
 }
 WALL, BILLS = KINDS["order-of-new-items"], KINDS["independent-cells"]
+RIGHTS = KINDS["independent-neighbours"]  # It gets a warning, and these two get a note.
 
 
 @dataclass(frozen=True)
@@ -226,7 +227,7 @@ def test_the_table_has_every_kind() -> None:
 
 def test_a_merge_names_the_file_and_the_place(tmp_path: Path) -> None:
     assert WAYS["merge"](Team.at_work(tmp_path, WALL)).err == (
-        "warning: wall.json: both sides added items to /rules (at index 1);"
+        "note: wall.json: both sides added items to /rules (at index 1);"
         " assumed that you want each of them once, in any order\n"
     )
 
@@ -329,10 +330,33 @@ def test_a_third_side_may_rename_the_file(tmp_path: Path) -> None:
 FIVE_FILES = {f"{name}.json": WALL for name in "abcd"}
 
 
+@pytest.mark.parametrize(
+    "command",
+    [
+        f"{COMMIT}; sync",
+        f"{COMMIT}; pull --rebase",
+        f"{COMMIT}; fetch; merge origin/main",
+        f"{COMMIT}; fetch; rebase origin/main",
+        "stash; pull; stash pop",
+        "fetch; switch --merge --detach origin/main",
+    ],
+)
+def test_quiet_prints_only_the_warnings(tmp_path: Path, command: str) -> None:
+    team = Team.at_work(tmp_path, RIGHTS, {"a.json": WALL, "bills.csv": BILLS})
+    check_says_once(team.type(f"{command} -q"), RIGHTS)
+
+
+def test_notes_share_one_line_and_hide_no_warning(tmp_path: Path) -> None:
+    warning, note = lines_of(WAYS["merge"](Team.at_work(tmp_path, RIGHTS, FIVE_FILES)))
+    assert warning.startswith("warning: wall.json: one side removed")
+    assert note.startswith("note: the merge made assumptions in a.json, b.json, ")
+
+
 @pytest.mark.parametrize("way", ["merge", "sync", "sync over edits", "rebase", "watch"])
 @pytest.mark.slow
-def test_a_command_prints_three_lines_at_most(tmp_path: Path, way: str) -> None:
-    first, second, others = lines_of(WAYS[way](Team.at_work(tmp_path, WALL, FIVE_FILES)))
+def test_a_command_prints_three_warnings_at_most(tmp_path: Path, way: str) -> None:
+    team = Team.at_work(tmp_path, RIGHTS, dict.fromkeys(FIVE_FILES, RIGHTS))
+    first, second, others = lines_of(WAYS[way](team))
     assert "a.json: " in first
     assert "b.json: " in second
     assert "c.json, d.json, wall.json" in others
@@ -394,14 +418,15 @@ def test_show_omits_a_file_that_a_person_has_decided(tmp_path: Path) -> None:
 
 @pytest.mark.posix
 @pytest.mark.slow
-def test_a_running_watcher_logs_each_merge_and_notifies_of_none(tmp_path: Path) -> None:
-    team = Team.at_work(tmp_path, listed(["log"], ["deny", "log"], ["allow", "log"], None))
+def test_a_running_watcher_logs_each_warning_and_notifies_of_none(tmp_path: Path) -> None:
+    rights = listed(["w", "log"], ["log"], ["allow", "w", "log"], None)
+    team = Team.at_work(tmp_path, rights, {"a.json": WALL})
     team.type(COMMIT)
     team.bob.write(".pyvcs/hooks/notify", "#!/bin/sh\necho $@ >> ../notified\n")
     (team.bob.folder / ".pyvcs/hooks/notify").chmod(0o755)
     command = [sys.executable, "-m", "pyvcs", "watch", "--no-commit", "--every", "0.1", "origin"]
     log = tmp_path / "log"
-    line = "WARNING wall.json: both sides added items to /rules (at index 0);"
+    line = "WARNING wall.json: one side removed or replaced a list item"
     with log.open("w") as stderr:
         watcher = subprocess.Popen(
             command, cwd=team.bob.folder, env=team.bob.environ, stderr=stderr
@@ -409,11 +434,11 @@ def test_a_running_watcher_logs_each_merge_and_notifies_of_none(tmp_path: Path) 
     try:
         wait_until(lambda: line in log.read_text(), "the first line")
         wait_until(
-            lambda: "deny" in team.ann.run("-C", "../hub", "cat", "main:wall.json").out, "the push"
+            lambda: "deny" in team.ann.run("-C", "../hub", "cat", "main:a.json").out, "the push"
         )
         team.ann.run("sync")
         merged = team.ann.read("wall.json")
-        team.bob.commit("again", {"wall.json": merged.replace("[", '["drop", ')})
+        team.bob.commit("again", {"wall.json": merged.replace('"allow", ', "")})
         team.ann.commit("again", {"wall.json": merged.replace("[", '["pass", ')})
         team.ann.run("config", "sync.conflicts", "continue")
         team.ann.run("sync")
@@ -421,7 +446,7 @@ def test_a_running_watcher_logs_each_merge_and_notifies_of_none(tmp_path: Path) 
     finally:
         watcher.terminate()
         watcher.wait()
-    assert log.read_text().count(line) == 2
+    assert log.read_text().count("assum") == 2
     assert not (tmp_path / "notified").exists()
 
 

@@ -59,7 +59,7 @@ def test_values_vanish_with_or_without_a_line(example: list[str], has_key: bool)
     rules = {"": {"identity": "id"}} if has_key else {}
     merged = merge_file("stock.csv", base=base, ours=ours, theirs=theirs, rules=rules)
     assert merged.value == result
-    assert bool(assumed_line(merged.assumed)) == (has_line == "yes")
+    assert bool(assumed_line(merged.assumed, "warning")) == (has_line == "yes")
 
 
 def test_a_comment_at_the_top_misleads_silently_unless_ordered() -> None:

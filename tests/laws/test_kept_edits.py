@@ -1,4 +1,4 @@
-"""Where git stops, a clean merge keeps every edit in its place, or prints a line. `strict` asks."""
+"""Where git stops, a clean merge keeps every edit in its place, or warns. `strict` asks."""
 
 from __future__ import annotations
 
@@ -34,11 +34,11 @@ def git_stops(drawn: DrawnMerge, folder: Path) -> bool:
 
 
 def lost_in_silence(drawn: DrawnMerge, *, strict: bool) -> list[str]:
-    """Return what a clean merge loses without a line. Under `strict`, a line is not enough."""
+    """Return what a clean merge loses without a warning. Under `strict`, that is not enough."""
     base, ours, theirs = (text.encode() for text in drawn.texts)
     rules = {drawn.pointer: drawn.rule} if drawn.rule else None
     merged = merge_file(drawn.name, base=base, ours=ours, theirs=theirs, rules=rules, strict=strict)
-    if not merged.is_clean or (assumed_line(merged.assumed) and not strict):
+    if not merged.is_clean or (assumed_line(merged.assumed, "warning") and not strict):
         return []
     texts = *drawn.texts, merged.value.decode()
     return lost_edits(drawn.name, texts, has_free_order="order" in drawn.rule)
@@ -80,7 +80,7 @@ def test_a_move_is_not_lost_silently_after_a_criss_cross(
     if strict == "true":
         assert past.conflicts(past.merge(*heads))
     else:
-        assert assumed_line(merge_commits(past.objects, past.history, heads).assumed)
+        assert assumed_line(merge_commits(past.objects, past.history, heads).assumed, "warning")
 
 
 @pytest.mark.parametrize(

@@ -11,7 +11,7 @@ import pytest
 from pyvcs.cli.commands.help import topic_text
 from pyvcs.merge import Merged, merge_file
 from pyvcs.merge.assumptions import AssumptionKind
-from pyvcs.merge.display.assumption_text import assumed_line
+from pyvcs.merge.display.assumption_text import LEVELS, assumed_line
 from support.project_files import ROOT
 
 PAGE = (ROOT / "docs/reference/merging.md").read_text(encoding="utf-8")
@@ -97,7 +97,7 @@ def test_each_kind_has_one_row() -> None:
 def test_the_help_has_the_same_table() -> None:
     """There, a row takes two lines, so only the kinds that commands print have room."""
     rows = re.findall(r"^  (\S.*)\n {6}(.*)", topic_text("merging") or "", re.MULTILINE)
-    printed = [row for row in ROWS if not row[0].endswith("*")]
+    printed = [row for row in ROWS if not row[0].endswith("**")]
     assert [[first, *re.split(" {2,}", others)] for first, others in rows] == [HEADER, *printed]
 
 
@@ -109,7 +109,8 @@ def test_the_rules_of_a_row_confirm_its_assumption_and_ask_about_it(kind: str) -
     by_default = example.merged()
     assert by_default.is_clean
     assert {each.kind for each in by_default.assumed} == {kind}
-    assert bool(assumed_line(by_default.assumed)) != assumption.endswith("*")
+    levels = [level for level in LEVELS if assumed_line(by_default.assumed, level)]
+    assert levels == [["warning"], ["note"], []][assumption.count("*")]
 
     assert example.merged(asking).conflicts
     assert example.merged("strict").conflicts

@@ -5,9 +5,9 @@ An assumption reaches the user in three steps:
     1. The code that makes a merge calls `Replica.note_assumed`.
     2. The `Transaction` passes the notes to `Replica.on_assumed`, once the merge has taken
        effect. So a merge that is only tried, or whose command fails, says nothing.
-    3. By default, that logs the `assumption_lines`. The command line collects the notes instead,
-       because a command can have several transactions, and prints the lines at its end,
-       before the hint.
+    3. By default, that logs those `assumption_lines` that are warnings. The command line collects
+       the notes instead, because a command can have several transactions, and prints the lines of
+       both levels at its end, before the hint.
 """
 
 from __future__ import annotations
@@ -16,11 +16,11 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from pyvcs.merge.assumptions import Assumption
-from pyvcs.merge.display.assumption_text import assumed_line, worth_saying
+from pyvcs.merge.display.assumption_text import Level, assumed_line, worth_saying
 from pyvcs.objects.oid import Oid
 from pyvcs.path_text import path_text, some_of
 
-MAX_LINES = 3
+_MAX_LINES: dict[Level, int] = {"warning": 3, "note": 1}
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,20 +36,20 @@ class MergeNote:
     other_branch: str | None = None
 
 
-def assumption_lines(notes: Iterable[MergeNote]) -> list[str]:
+def assumption_lines(notes: Iterable[MergeNote], level: Level) -> list[str]:
     """Return a line for each file. If these are too many, the last line names the other files."""
     by_file: dict[str, list[Assumption]] = {}
     merges = set()
     for note in notes:
         where = "" if note.other_branch is None else f" (on {note.other_branch})"
-        for each in worth_saying(note.assumed):
+        for each in worth_saying(note.assumed, level):
             by_file.setdefault(_file_name(each) + where, []).append(each)
             merges.add(note.merge)
-    files = sorted(by_file)
-    if len(files) <= MAX_LINES:
+    files, limit = sorted(by_file), _MAX_LINES[level]
+    if len(files) <= limit:
         return [f"{file}: {assumed_line(by_file[file])}" for file in files]
-    named, others = files[: MAX_LINES - 1], files[MAX_LINES - 1 :]
-    last_line = f"the merge also made assumptions in {some_of(others)}"
+    named, others = files[: limit - 1], files[limit - 1 :]
+    last_line = f"the merge {'also made' if named else 'made'} assumptions in {some_of(others)}"
     if commits := sorted(merge for merge in merges if merge):
         last_line += "; see " + some_of([f"`pyvcs show -s {oid.short()}`" for oid in commits])
     return [*(f"{file}: {assumed_line(by_file[file])}" for file in named), last_line]
