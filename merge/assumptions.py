@@ -78,10 +78,10 @@ SENTENCES: dict[AssumptionKind, str] = {
         " assumed that the other side's changes fit the new order"
     ),
     "order-of-new-items": (
-        "both sides added items to {place}; assumed that you want each of them once, in any order"
+        "both sides added items to {place}; assumed that you want all of them, in any order"
     ),
     "order-of-new-rows": (
-        "both sides added rows at {place}; assumed that you want each of them once, in any order"
+        "both sides added rows at {place}; assumed that you want all of them, in any order"
     ),
     "same-record-by-id": _SAME_RECORD,
     "same-record-by-lines": _SAME_RECORD,

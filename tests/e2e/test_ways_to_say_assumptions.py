@@ -228,7 +228,7 @@ def test_the_table_has_every_kind() -> None:
 def test_a_merge_names_the_file_and_the_place(tmp_path: Path) -> None:
     assert WAYS["merge"](Team.at_work(tmp_path, WALL)).err == (
         "note: wall.json: both sides added items to /rules (at index 1);"
-        " assumed that you want each of them once, in any order\n"
+        " assumed that you want all of them, in any order\n"
     )
 
 
