@@ -1,15 +1,17 @@
-"""The examples of docs/reference/wrong-merges.md that are no doctests, run as they stand."""
+"""The wrong merges that docs/reference/wrong-merges.md describes, and their remedies."""
 
 from __future__ import annotations
 
 import json
-import re
 from pathlib import Path
+from typing import Any
 
 import pytest
 
 from pyvcs.merge import merge_file, merge_json
 from pyvcs.merge.display.assumption_text import assumed_line
+from pyvcs.merge.json.value_rules import FileRules
+from support import file_merges
 from support.project_files import ROOT
 from support.terminals.terminal import Terminal
 from support.terminals.transcripts import check
@@ -31,44 +33,138 @@ def section(title: str) -> str:
     return PAGE.split(f"# {title}\n")[1].partition("\n##")[0]
 
 
-def examples(title: str) -> list[list[str]]:
-    """Return the cells of each example in the table of a section, from its base on."""
-    _header, *rows = re.findall(r"^\| (.*) \|$", section(title), re.MULTILINE)
-    assert rows
-    return [row.replace("`", "").split(" | ")[1:] for row in rows]
-
-
 def as_file(text: str) -> bytes:
-    return f"{text}⏎".replace("⏎", "\n").encode()
+    return f"{text}|".replace("|", "\n").encode()
 
 
-@pytest.mark.parametrize("example", examples("Strings"), ids=lambda example: example[0])
-def test_strings_mix_with_a_line_unless_the_list_is_ordered(example: list[str]) -> None:
+PLANS = {"solo": {"price": 5}, "duo": {"price": 8}}
+TAXED = {name: plan | {"tax": 1} for name, plan in PLANS.items()}
+TEAM = {"team": {"price": 9}}
+RATE_19, RATE_20, RATE_21 = (
+    {"year": year, "rate": rate} for year, rate in ((2026, 19), (2027, 20), (2027, 21))
+)
+DOCS, ADMIN, ALL = {"allow": "/docs"}, {"deny": "/admin"}, {"allow": "*"}
+
+# Base, ours, theirs, the wrong result, and a rule that makes it a conflict.
+MISTAKES: dict[str, tuple[Any, Any, Any, Any, dict[str, Any]]] = {
+    "missed change": (PLANS, TAXED, PLANS | TEAM, TAXED | TEAM, {"strict": True}),
+    "added twice": (
+        [RATE_19],
+        [RATE_19, RATE_20],
+        [RATE_19, RATE_21],
+        [RATE_19, RATE_20, RATE_21],
+        {"identity": "year"},
+    ),
+    "order": ([DOCS], [DOCS, ADMIN], [DOCS, ALL], [DOCS, ALL, ADMIN], {"ordered": True}),
+    "don't fit": (
+        {"amount": 120, "approved": False},
+        {"amount": 1200, "approved": False},
+        {"amount": 120, "approved": True},
+        {"amount": 1200, "approved": True},
+        {"whole": True},
+    ),
+}
+
+
+@pytest.mark.parametrize("mistake", MISTAKES)
+def test_a_common_mistake_is_a_conflict_under_its_rule(mistake: str) -> None:
+    base, ours, theirs, wrong, rule = MISTAKES[mistake]
+    assert merge_json(base=base, ours=ours, theirs=theirs).value == wrong
+    assert merge_json(base=base, ours=ours, theirs=theirs, rules={"": rule}).conflicts
+
+
+def test_a_short_list_stays_sorted_only_under_its_rule() -> None:
+    base, ours, theirs = ["ann"], ["ann", "cy"], ["ann", "bob", "dee"]
+    assert merge_json(base=base, ours=ours, theirs=theirs).value == ["ann", "bob", "dee", "cy"]
+    merged = merge_json(base=base, ours=ours, theirs=theirs, rules={"": {"order": "sorted"}})
+    assert merged.value == ["ann", "bob", "cy", "dee"]
+
+
+def test_a_deleted_record_comes_back_unless_it_has_an_id() -> None:
+    old, new = {"price": 5}, {"price": 6}
+    assert "starter" in merge_json(base={"basic": old}, ours={}, theirs={"starter": new}).value
+    basic, starter = old | {"id": 1, "name": "basic"}, new | {"id": 1, "name": "starter"}
+    assert merge_json(base=[basic], ours=[], theirs=[starter]).conflicts
+
+
+def test_the_rule_for_invoices_keeps_an_approval_from_another_amount(tmp_path: Path) -> None:
+    terminal = Terminal(tmp_path)
+    terminal.write("rules.toml", PAGE.partition("```toml\n")[2].partition("```")[0])
+    for name, row in (("invoices", "120,yes"), ("base", "120,no"), ("theirs", "1200,no")):
+        terminal.write(f"{name}.csv", f"invoice,amount,approved\nr1,90,no\nr2,{row}\n")
+    files = ("invoices.csv", "base.csv", "theirs.csv")
+    assert "r2,1200,yes" in terminal.run("merge-file", *files).out
+    assert terminal.run("merge-file", "--rules", "rules.toml", *files, check=False).code == 1
+
+
+@pytest.mark.parametrize(
+    "example",
+    [
+        ("npm run dev", "npm start", "npm run dev fast", "npm start fast"),
+        ("read write", "read", "read write admin", "read admin"),
+        ("ann bob cy", "bob cy ann", "bob cy", "bob cy"),
+    ],
+    ids=lambda example: example[0],
+)
+def test_strings_mix_with_a_warning_unless_a_rule_forbids_it(example: tuple[str, ...]) -> None:
     base, ours, theirs, result = map(str.split, example)
     merged = merge_json(base=base, ours=ours, theirs=theirs)
     assert merged.value == result
-    assert assumed_line(merged.assumed)
-    assert merge_json(base=base, ours=ours, theirs=theirs, rules={"": {"ordered": True}}).conflicts
+    assert assumed_line(merged.assumed, "warning")
+    for rule in ("ordered", "whole"):
+        assert merge_json(base=base, ours=ours, theirs=theirs, rules={"": {rule: True}}).conflicts
+
+
+# Base, ours, theirs and the result. `|` ends a line.
+VANISH_WITH_A_WARNING = [
+    "id,n|a,1|b,2  id,n|a,1  id,n,bin|a,1,x|b,2,y  id,n,bin|a,1,x",
+    "id,n,bin|a,1,x|b,2,y  id,n|a,1|b,2  id,n,bin|a,1,x|b,2,y|c,3,z  id,n|a,1|b,2|c,3",
+    "id,v|a,3.10  id,v|a,3.1  id,v|a,3.9  id,v|a,3.9",
+    "id,v|a,1.50  id,v|a,1.5|b,2.1  id,v|a,1.50|b,2.10  id,v|a,1.5|b,2.10",
+]
+VANISH_SILENTLY = [
+    "id,zip,n|a,007,1  id,zip,n|a,7,1  id,zip,n|a,007,2  id,zip,n|a,7,2",
+    "id,v|a,010  id,v|a,10  id,v|a,11  id,v|a,11",
+]
 
 
 @pytest.mark.parametrize("has_key", [False, True])
-@pytest.mark.parametrize("example", examples("Values that vanish"), ids=lambda example: example[0])
-def test_values_vanish_with_or_without_a_line(example: list[str], has_key: bool) -> None:
-    *texts, has_line = example
-    base, ours, theirs, result = map(as_file, texts)
+@pytest.mark.parametrize("example", VANISH_WITH_A_WARNING + VANISH_SILENTLY)
+def test_values_vanish_with_or_without_a_warning(example: str, has_key: bool) -> None:
+    base, ours, theirs, result = map(as_file, example.split())
     rules = {"": {"identity": "id"}} if has_key else {}
     merged = merge_file("stock.csv", base=base, ours=ours, theirs=theirs, rules=rules)
     assert merged.value == result
-    assert bool(assumed_line(merged.assumed, "warning")) == (has_line == "yes")
+    assert bool(assumed_line(merged.assumed, "warning")) == (example in VANISH_WITH_A_WARNING)
 
 
 def test_a_comment_at_the_top_misleads_silently_unless_ordered() -> None:
-    [example] = examples("Comments")
-    base, ours, theirs, result = map(as_file, example)
+    base, ours, theirs = map(as_file, ("tea: 1", "# draft|pie: 2|tea: 1", "jam: 3|tea: 1"))
     merged = merge_file("a.yml", base=base, ours=ours, theirs=theirs)
-    assert (merged.value, merged.assumed) == (result, ())
+    assert (merged.value, merged.assumed) == (as_file("# draft|jam: 3|pie: 2|tea: 1"), ())
     ordered = {"": {"ordered": True}}
     assert merge_file("a.yml", base=base, ours=ours, theirs=theirs, rules=ordered).conflicts
+
+
+def test_a_key_that_both_sides_rename_and_edit_stays_under_both_names() -> None:
+    merged = merge_json(base={"stop": 1}, ours={"cancel": 2}, theirs={"abort": 3})
+    assert merged.value == {"abort": 3, "cancel": 2}
+
+
+@pytest.mark.parametrize(
+    "example",
+    [
+        ("Ask Ann. She knows.", "Ask Eve. She knows.", "Ask Ann. She pays.", "Ask Eve. She pays."),
+        ("Trip", "Trip|Go by bus", "Trip|Go by car", "Trip|Go by bus|Go by car"),
+    ],
+    ids=lambda example: example[0],
+)
+def test_sentences_merge_where_lines_conflict(example: tuple[str, ...]) -> None:
+    base, ours, theirs, result = map(as_file, example)
+    rules = FileRules(driver="sentences")
+    merged = file_merges.merge_file("notes.md", base=base, ours=ours, theirs=theirs, rules=rules)
+    assert (merged.is_clean, merged.content) == (True, result)
+    assert merge_file("notes.md", base=base, ours=ours, theirs=theirs).conflicts
 
 
 @pytest.mark.slow

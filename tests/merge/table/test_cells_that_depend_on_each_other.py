@@ -2,16 +2,11 @@
 
 from __future__ import annotations
 
-import re
-
 import pytest
 
 from pyvcs.merge import merge_file
 from pyvcs.merge.display.assumption_text import assumed_line
-from support.project_files import ROOT
 
-PAGE = (ROOT / "docs/reference/wrong-merges.md").read_text(encoding="utf-8")
-SECTION = PAGE.partition("### Cells that depend on each other")[2].partition("\n## ")[0]
 RULES = {"/*": {"whole": True}}
 
 # By the row that results: the first rows of the table, and then the rest in base, ours and theirs.
@@ -51,9 +46,3 @@ def test_each_example_merges_unless_the_table_has_the_rule(row: str) -> None:
     assert assumed_line(merged.assumed)
     assert row.encode() in merged.shown.splitlines()
     assert merge_file("invoices.csv", base=base, ours=ours, theirs=theirs, rules=RULES).conflicts
-
-
-def test_each_example_of_the_page_is_among_these() -> None:
-    results = re.findall(r"`([^`]*)` \|$", SECTION, re.MULTILINE)
-    assert results
-    assert set(results) <= EXAMPLES.keys()
