@@ -1,4 +1,4 @@
-"""Check a clean merge of a file. docs/reference/merging.md lists the checks."""
+"""Check a clean merge of a file. See "Lock files" in docs/reference/merging.md."""
 
 from __future__ import annotations
 
