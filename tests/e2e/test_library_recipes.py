@@ -52,7 +52,7 @@ def test_strict_and_whole_protect_a_payment_and_an_owner() -> None:
 
 def test_the_rules_for_money_keep_an_approval_from_another_payee() -> None:
     guide = (ROOT / "docs/guides/library.md").read_text(encoding="utf-8")
-    recipe = guide.partition("### Protect money and permissions")[2]
+    recipe = guide.partition("## Protect money and permissions")[2]
     source = recipe.partition(">>> rules = ")[2].partition(">>>")[0]
     rules = ast.literal_eval(source.replace("\n...", "\n"))
     old = {"id": "p9", "payee": "Ann", "amount": 100, "approved": False}
