@@ -297,3 +297,18 @@ def test_words_follow_an_item_that_was_reworded_beside_a_new_one() -> None:
 def test_words_keep_a_new_heading_apart_from_the_one_that_both_sides_extended() -> None:
     notes = "# A/## b/", "# A now/# C/## b now/## d/", "# A now/# E/## f/## b now/"
     assert merge_note(*notes, driver="words") is None
+
+
+@pytest.mark.parametrize(
+    ("notes", "result"),
+    [
+        (("# Shop/tea", "# Shop/tea/eggs", "# Shop/tea/# Work"), "# Shop/tea/eggs/# Work"),
+        (("# Shop/tea", "# Shop/tea/eggs", "# Market/tea"), "# Market/tea/eggs"),
+        (("# Shop/tea", "# Shop/eggs/tea", "tea"), None),
+        (("- tea/- milk", "- tea/- milk/  - low fat", "- tea"), None),
+    ],
+)
+def test_a_new_line_keeps_its_heading_or_item_or_conflicts(
+    notes: tuple[str, str, str], result: str | None
+) -> None:
+    assert merge_note(*notes) == result
