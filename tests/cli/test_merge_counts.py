@@ -87,3 +87,18 @@ def test_a_conflict_is_merged_once_from_the_sync_to_the_commit(tmp_path: Path, n
     for command in ("status", "diff", f"resolve --theirs {name}", "commit -m merged"):
         assert work_of(bob, name, command)["merge_versions"] == 0
     assert {name: bob.read(name)} == version(name, {300: "theirs"})
+
+
+def test_the_hint_of_a_sync_tries_markers_in_one_file(tmp_path: Path) -> None:
+    ann = Terminal.init(tmp_path / "ann")
+    ann.run("init", "--bare", "../hub")
+    ann.run("remote", "add", "origin", "../hub")
+    ann.commit("base", dict.fromkeys("abc", "base\n"))
+    ann.run("sync")
+    ann.run("clone", "../hub", "../bob")
+    ann.commit("theirs", dict.fromkeys("abc", "theirs\n"))
+    ann.run("sync")
+    bob = ann.at(tmp_path / "bob")
+    bob.commit("ours", dict.fromkeys("abc", "ours\n"))
+    bob.run("sync", "--no-stop-on-conflict", check=False)
+    assert work_of(bob, "a", "sync")["_with_markers"] == 1
