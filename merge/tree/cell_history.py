@@ -24,29 +24,40 @@ _Row: TypeAlias = Mapping[int, bytes]
 
 
 class TableVersion:
-    """A table in an earlier commit, whose columns can differ from those below `header`."""
+    """A table in an earlier commit, whose columns can differ from those below `header`.
 
-    def __init__(self, text: bytes, header: bytes) -> None:
+    To save memory, it only keeps how it differs from the version `like`, if the columns are equal.
+    """
+
+    def __init__(self, text: bytes, header: bytes, like: TableVersion | None = None) -> None:
         self._dialect = dialect = dialect_of([text])
         rows = dialect.rows(text)
-        self.rows = frozenset(rows)
         self.columns = _match_columns(Dialect(header).values(header), dialect.values(rows[0]))
+        self._layout = dialect.delimiter, self.columns
+        self._like = like if like and like._layout == self._layout else None
+        new, old = set(rows), self._like._rows if self._like else set()
+        self._rows: set[bytes] = (new - old) | (old - new)  # The result of `^` would stay large.
         self._counts: dict[tuple[int, ...], Counter[Cells]] = {}
+
+    def has(self, row: bytes) -> bool:
+        """Return whether this version has a row."""
+        return (row in self._rows) != bool(self._like and self._like.has(row))
 
     def count(self, values: _Row) -> int:
         """Return how many different rows have these values. Missing columns don't count."""
         columns = tuple(column for column in values if column in self.columns)
         if columns not in self._counts:
             indexes = [self.columns[column] for column in columns]
-            self._counts[columns] = Counter(
-                tuple(plain(row[index]) if index < len(row) else b"" for index in indexes)
-                for row in self._cells
-            )
-        return self._counts[columns][tuple(values[column] for column in columns)]
+            counts = self._counts[columns] = Counter()
+            for row, cells in zip(self._rows, self._cells, strict=True):
+                key = tuple(plain(cells[index]) if index < len(cells) else b"" for index in indexes)
+                counts[key] += 1 if self.has(row) else -1
+        shared = self._like.count(values) if self._like else 0
+        return shared + self._counts[columns][tuple(values[column] for column in columns)]
 
     @cached_property
     def _cells(self) -> list[Cells]:
-        return list(map(self._dialect.values, self.rows))
+        return list(map(self._dialect.values, self._rows))
 
 
 def look_at_cells(
@@ -75,9 +86,9 @@ def look_at_cells(
     def look(commit: Oid) -> object:
         table = table_in(commit)
         if not side:
-            return row.base in table.rows or table.count(key()) > 0
-        if row.side in table.rows or row.base in table.rows:
-            return disputed if row.side in table.rows else []
+            return table.has(row.base) or table.count(key()) > 0
+        if table.has(row.side) or table.has(row.base):
+            return disputed if table.has(row.side) else []
         here = (column for column in disputed if column in table.columns)
         return [column for column in here if table.count({**key(), column: side[column]})]
 
