@@ -1,0 +1,47 @@
+"""How much memory a merge of a large file takes, as a multiple of the file's size."""
+
+from __future__ import annotations
+
+import gc
+import tracemalloc
+
+import pytest
+
+from support.generators.pasts import Past
+
+TABLE = "id,name,city,sum\n" + "".join(f"{n},user{n},city{n % 50},{7 * n}\n" for n in range(2000))
+
+
+def traced_merge(name: str, later_commits: int) -> tuple[float, float]:
+    """Merge two edits of a cell. Return the memory that stays taken, and the peak."""
+    past = Past()
+    base, heads = past.commit({name: TABLE}), []
+    for side in ("Ann", "Bob"):
+        head, text = base, TABLE.replace(",7000\n", f",{side}\n")
+        for step in range(1 + later_commits):
+            head = past.commit(
+                {name: text.replace("user7,", f"{side}{step},") if step else text}, head
+            )
+        heads.append(head)
+    past.merge(*(past.commit({name: TABLE + row}, base) for row in ("1,a,b,2\n", "1,a,c,3\n")))
+    gc.disable()  # Now all modules are loaded. A command hardly ever collects cycles.
+    tracemalloc.start()
+    try:
+        past.merge(*heads)
+        left, peak = tracemalloc.get_traced_memory()
+    finally:
+        tracemalloc.stop()
+        gc.enable()
+    return left / len(TABLE), peak / len(TABLE)
+
+
+def test_a_table_without_a_key_takes_little_and_frees_it() -> None:
+    left, peak = traced_merge("t.csv", later_commits=0)
+    assert left < 40
+    assert peak < 90
+
+
+@pytest.mark.parametrize("name", ["t.txt", "t.csv"])
+def test_the_search_for_writers_keeps_no_copy_of_each_version(name: str) -> None:
+    (_, short), (_, long) = (traced_merge(name, later_commits) for later_commits in (1, 15))
+    assert long < 1.5 * short
