@@ -37,7 +37,7 @@ from pyvcs.sync.storage.base import FileInfo, check_size
 try:
     import obstore
     from obstore import exceptions
-    from obstore.store import from_url
+    from obstore.store import S3Store, from_url
 except ModuleNotFoundError:
     raise Refused("object storage needs the library obstore", hint=INSTALL.format("s3")) from None
 
@@ -97,7 +97,7 @@ _FROM_PROFILE = {
     "aws_secret_access_key": ("AWS_ACCESS_KEY_ID",),
     "aws_session_token": ("AWS_ACCESS_KEY_ID",),
     "region": ("AWS_REGION", "AWS_DEFAULT_REGION"),
-    "endpoint_url": ("AWS_ENDPOINT_URL", "AWS_ENDPOINT_URL_S3"),
+    "endpoint_url": ("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"),
 }
 """Maps each setting that we read from `~/.aws` to the environment variables that override it."""
 
@@ -280,19 +280,19 @@ def _connect_through(
 ) -> ObjectStore:
     """Create a client for a bucket. An empty `endpoint` selects the configured or default one."""
     config: dict[str, Any] = _aws_profile(os.environ) if address.startswith("s3:") else {}
-    endpoint = endpoint or config.pop("endpoint_url", "")
+    configured = config.pop("endpoint_url", "")
+    if address.startswith("s3:"):
+        variables = (os.environ.get(name) for name in _FROM_PROFILE["endpoint_url"])
+        endpoint = endpoint or next(filter(None, variables), configured)
     if endpoint:
-        option = "base_url" if address.startswith("gs:") else "endpoint"
-        config[option] = endpoint
-    # obstore reads this variable itself. We only need it to check it, and to allow plain HTTP.
-    service_url = endpoint or os.environ.get("AWS_ENDPOINT_URL", "")
-    if not _ENDPOINT.fullmatch(service_url):
+        config["base_url" if address.startswith("gs:") else "endpoint"] = endpoint
+    if not _ENDPOINT.fullmatch(endpoint):
         raise Usage(
             f"the endpoint of {address} is not the address of a service",
             hint="use https://HOST; set credentials in the environment, not in the address",
         )
     client: ClientConfig = {
-        "allow_http": service_url.startswith("http://"),
+        "allow_http": endpoint.startswith("http://"),
         "read_timeout": timedelta(seconds=idle_seconds),
         "timeout": timedelta(seconds=policy.request_seconds),
     }
@@ -302,7 +302,15 @@ def _connect_through(
         "backoff": {"max_backoff": timedelta(seconds=policy.backoff_seconds), "base": 3},
     }
     try:
-        return from_url(address, client_options=client, retry_config=retry, **config)
+        store = from_url(address, client_options=client, retry_config=retry, **config)
+        if (
+            isinstance(store, S3Store)
+            and os.environ.get("AWS_ENDPOINT_URL_S3", endpoint) != endpoint
+        ):
+            # obstore prefers that variable to `endpoint`. Only this constructor can override it.
+            config = {**store.config, "aws_endpoint_url_s3": endpoint}
+            return S3Store(prefix=store.prefix, client_options=client, retry_config=retry, **config)
+        return store
     except (exceptions.BaseError, ValueError) as error:
         why = _without_prefix(str(error).partition("\n")[0])
         raise InvalidConfig(

@@ -248,3 +248,15 @@ def test_neighbours_share_a_client_but_no_files(bucket: MotoBucket) -> None:
         assert (ada.get(name, limit=1), adam.get(name, limit=1)) == (None, b"1")
     assert (ada.list(""), ada.list("segments")) == ({}, {})
     assert [*adam.list(""), *adam.list("segments")] == ["format", "segments/1"]
+
+
+def test_the_endpoint_in_an_address_comes_before_the_variables(
+    bucket: MotoBucket, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("AWS_ENDPOINT_URL_S3", f"{bucket.endpoint}/elsewhere")
+    BucketStorage(bucket.address("first/named")).put("format", b"1")
+    monkeypatch.setenv("AWS_ENDPOINT_URL_S3", bucket.endpoint)
+    monkeypatch.setenv("AWS_ENDPOINT_URL", f"{bucket.endpoint}/elsewhere")
+    BucketStorage("s3://notes/second/unnamed").put("format", b"1")
+    paths = [path for _, path in bucket.requests]
+    assert paths == ["/notes/first/named/format", "/notes/second/unnamed/format"]
