@@ -239,11 +239,22 @@ class BucketStorage:
     @contextmanager
     def _request(self) -> Iterator[None]:
         """Guard a request with the circuit breaker, and convert obstore's errors to PyvcsError."""
+        if _first_process() != os.getpid():  # The request would hang, and then the parent's, too.
+            raise Refused(
+                f"can't use {self.name}: this process was forked from one that had used a bucket",
+                hint="use buckets only after the fork, or start workers with `spawn`",
+            )
         with self._connection.breaker.attempt():
             try:
                 yield
             except (exceptions.BaseError, FileNotFoundError) as error:
                 raise _explained(self.name, error) from None
+
+
+@cache
+def _first_process() -> int:
+    """Return the process of the first request. It has obstore's threads, and a fork copies none."""
+    return os.getpid()
 
 
 @lru_cache(maxsize=1_000)  # a server opens its repository for each request

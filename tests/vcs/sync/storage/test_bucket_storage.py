@@ -6,6 +6,7 @@ test_storages.py has the contract of all storages.
 from __future__ import annotations
 
 import os
+import signal
 import socket
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
@@ -260,3 +261,20 @@ def test_the_endpoint_in_an_address_comes_before_the_variables(
     BucketStorage("s3://notes/second/unnamed").put("format", b"1")
     paths = [path for _, path in bucket.requests]
     assert paths == ["/notes/first/named/format", "/notes/second/unnamed/format"]
+
+
+@pytest.mark.posix
+@pytest.mark.filterwarnings("ignore:This process:DeprecationWarning")
+def test_a_forked_process_is_refused_and_its_parent_goes_on(bucket: MotoBucket) -> None:
+    storage = BucketStorage(bucket.address())
+    storage.put("format", b"1")
+    if (child := os.fork()) == 0:
+        signal.alarm(30)
+        try:
+            storage.list("")
+        except Refused:
+            os._exit(0)
+        finally:
+            os._exit(1)
+    assert os.waitpid(child, 0)[1] == 0
+    assert storage.get("format", limit=1) == b"1"
