@@ -92,6 +92,8 @@ _ADDRESS = re.compile(r"(s3|gs|az)://[^/@:#\s]+(/[^/#]+)*/?")
 _PLAIN_LAST_FOLDER = re.compile(r"(\w+://.+)/([\w-]+)", re.ASCII)
 _ENDPOINT = re.compile(r"(https?://[^/?#@\s]+(/[^?#@\s]*)?)?")
 
+_Profile = tuple[tuple[str, str], ...]
+
 _FROM_PROFILE = {
     "aws_access_key_id": ("AWS_ACCESS_KEY_ID",),
     "aws_secret_access_key": ("AWS_ACCESS_KEY_ID",),
@@ -105,6 +107,7 @@ _BUCKET_MISSING = re.compile(r"NoSuchBucket|ContainerNotFound|bucket does not ex
 # Without credentials, obstore asks the metadata service of a cloud machine.
 _NO_CREDENTIALS = re.compile(r"//169\.254\.169\.254/|//metadata\.google")
 _BUSY = re.compile(r"status code: (429|503)|SlowDown")
+_EXPIRED = re.compile(r"ExpiredToken|TokenRefreshRequired")
 _CLOCK = re.compile(r"RequestTimeTooSkewed")
 _NOT_IMPLEMENTED = re.compile(r"status code: 501|NotImplemented")
 _SLOW = re.compile(r"TimedOut")
@@ -257,13 +260,19 @@ def _first_process() -> int:
     return os.getpid()
 
 
-@lru_cache(maxsize=1_000)  # a server opens its repository for each request
 def connect(url: str, policy: RetryPolicy = PATIENT) -> tuple[Connection, ...]:
     """Return the connections for a bucket URL, one for each endpoint of the service.
 
     To choose an endpoint, append `?endpoint=https://HOST` to the URL. The parameter may be repeated
     if the service has several addresses. Raises Usage for an invalid URL.
     """
+    # Read it each time, because temporary keys are replaced while a watcher or a server runs.
+    profile = _aws_profile(os.environ) if url.startswith("s3:") else {}
+    return _connect(url, policy, tuple(profile.items()))
+
+
+@lru_cache(maxsize=1_000)  # a server opens its repository for each request
+def _connect(url: str, policy: RetryPolicy, profile: _Profile) -> tuple[Connection, ...]:
     address, _, query = url.partition("?")
     options = parse_qs(query)
     endpoints: list[str] = options.pop("endpoint", [])
@@ -276,8 +285,8 @@ def connect(url: str, policy: RetryPolicy = PATIENT) -> tuple[Connection, ...]:
         address, folder = match[1], f"{match[2]}/"
     return tuple(
         Connection(
-            store=_connect_through(address, endpoint, policy, policy.idle_seconds),
-            upload_store=_connect_through(address, endpoint, policy, PATIENT.idle_seconds),
+            store=_connect_through(address, endpoint, profile, policy, policy.idle_seconds),
+            upload_store=_connect_through(address, endpoint, profile, policy, PATIENT.idle_seconds),
             breaker=CircuitBreaker(policy.pause_seconds),
             folder=folder,
         )
@@ -287,10 +296,10 @@ def connect(url: str, policy: RetryPolicy = PATIENT) -> tuple[Connection, ...]:
 
 @cache  # equal clients share their connections
 def _connect_through(
-    address: str, endpoint: str, policy: RetryPolicy, idle_seconds: float
+    address: str, endpoint: str, profile: _Profile, policy: RetryPolicy, idle_seconds: float
 ) -> ObjectStore:
     """Create a client for a bucket. An empty `endpoint` selects the configured or default one."""
-    config: dict[str, Any] = _aws_profile(os.environ) if address.startswith("s3:") else {}
+    config: dict[str, Any] = dict(profile)
     configured = config.pop("endpoint_url", "")
     if address.startswith("s3:"):
         variables = (os.environ.get(name) for name in _FROM_PROFILE["endpoint_url"])
@@ -378,6 +387,8 @@ def _explained(name: str, error: Exception) -> PyvcsError:
             f"{name} rejects requests from this machine, because its clock is wrong",
             hint="set the clock, and try again",
         )
+    if _EXPIRED.search(text):
+        return Refused(f"the credentials for {name} have expired", hint="renew them")
     if _NO_CREDENTIALS.search(text):
         return Refused(f"there are no credentials for {name}", hint=_credentials_hint(name))
     if isinstance(error, _DENIED) or _FORBIDDEN.search(text):

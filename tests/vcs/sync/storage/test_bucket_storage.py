@@ -36,6 +36,7 @@ def bucket() -> MotoBucket:
     [
         (403, "AccessDenied", Refused, "s3://notes/it denies access with these credentials"),
         (403, "RequestTimeTooSkewed", Refused, "because its clock is wrong"),
+        (400, "ExpiredToken", Refused, "the credentials for s3://notes/it have expired"),
         (403, "QuotaExceeded", Refused, "s3://notes/it is full: nothing was changed"),
         (404, "NoSuchBucket", NotFound, "the bucket of s3://notes/it does not exist"),
         (
@@ -278,3 +279,17 @@ def test_a_forked_process_is_refused_and_its_parent_goes_on(bucket: MotoBucket) 
             os._exit(1)
     assert os.waitpid(child, 0)[1] == 0
     assert storage.get("format", limit=1) == b"1"
+
+
+def test_new_keys_in_the_files_of_the_aws_tools_get_a_new_client(
+    bucket: MotoBucket, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for name in KEYS:
+        monkeypatch.delenv(name)
+    monkeypatch.setenv("AWS_SHARED_CREDENTIALS_FILE", os.fspath(tmp_path / "keys"))
+    address, stores = bucket.address(), []
+    for key in ("old", "old", "new"):
+        keys = f"aws_access_key_id = {key}\naws_secret_access_key = b\n"
+        (tmp_path / "keys").write_text(f"[default]\n{keys}")
+        stores.append(BucketStorage(address)._connection.store)
+    assert stores[0] is stores[1] is not stores[2]
