@@ -103,6 +103,9 @@ _FROM_PROFILE = {
 }
 """Maps each setting that we read from `~/.aws` to the environment variables that override it."""
 
+_OTHER_LOGINS = ("credential_process", "role_arn", "sso_session", "sso_start_url")
+"""The settings with which the AWS tools get keys that are in no file."""
+
 _BUCKET_MISSING = re.compile(r"NoSuchBucket|ContainerNotFound|bucket does not exist")
 # Without credentials, obstore asks the metadata service of a cloud machine.
 _NO_CREDENTIALS = re.compile(r"//169\.254\.169\.254/|//metadata\.google")
@@ -344,8 +347,9 @@ def _aws_profile(environ: Mapping[str, str]) -> dict[str, str]:
     `AWS_PROFILE` selects the profile. Settings that an environment variable overrides are left out.
     """
     home = Path(environ.get("HOME", "~")).expanduser() / ".aws"
-    profile = environ.get("AWS_PROFILE", "default")
+    profile = environ.get("AWS_PROFILE") or "default"
     settings: dict[str, str] = {}
+    is_found = False
     for variable, name, section in (
         ("AWS_CONFIG_FILE", "config", profile if profile == "default" else f"profile {profile}"),
         ("AWS_SHARED_CREDENTIALS_FILE", "credentials", profile),
@@ -357,11 +361,25 @@ def _aws_profile(environ: Mapping[str, str]) -> dict[str, str]:
         except (InvalidFile, UnicodeDecodeError):
             raise InvalidConfig(f"{path} can't be read", hint="`aws configure` writes it") from None
         if parser.has_section(section):
+            is_found = True
             settings.update(parser.items(section))
+        services = parser.get(f"services {settings.get('services')}", "s3", fallback="")
+        if endpoint := re.search(r"^endpoint_url *= *(\S+)", services, re.MULTILINE):
+            settings["endpoint_url"] = endpoint[1]
+    # Without keys, obstore would go on to the role of the machine, which is somebody else.
+    if not environ.get("AWS_ACCESS_KEY_ID"):
+        if not is_found and profile != "default":
+            raise InvalidConfig(f"there is no AWS profile {profile!r}", hint="check AWS_PROFILE")
+        logins = [name for name in _OTHER_LOGINS if name in settings]
+        if logins and "aws_access_key_id" not in settings:
+            raise InvalidConfig(
+                f"the AWS profile {profile!r} uses {logins[0]}, which pyvcs doesn't support",
+                hint='run `eval "$(aws configure export-credentials --format env)"` first',
+            )
     return {
         key: settings[key]
         for key, variables in _FROM_PROFILE.items()
-        if key in settings and not any(variable in environ for variable in variables)
+        if key in settings and not any(map(environ.get, variables))
     }
 
 

@@ -17,8 +17,14 @@ from threading import Event, Thread
 import httpx
 import pytest
 
-from pyvcs.errors import ConnectionLost, NotFound, PyvcsError, Refused, Usage
-from pyvcs.sync.storage.bucket import MAX_SMALL_UPLOAD, BucketStorage, CircuitBreaker, RetryPolicy
+from pyvcs.errors import ConnectionLost, InvalidConfig, NotFound, PyvcsError, Refused, Usage
+from pyvcs.sync.storage.bucket import (
+    MAX_SMALL_UPLOAD,
+    BucketStorage,
+    CircuitBreaker,
+    RetryPolicy,
+    _aws_profile,
+)
 from support.replication.moto_service import MotoBucket, moto_bucket
 from support.replication.ports import reserved_ports
 from support.replication.storage_services import KEYS
@@ -293,3 +299,18 @@ def test_new_keys_in_the_files_of_the_aws_tools_get_a_new_client(
         (tmp_path / "keys").write_text(f"[default]\n{keys}")
         stores.append(BucketStorage(address)._connection.store)
     assert stores[0] is stores[1] is not stores[2]
+
+
+def test_no_part_of_a_profile_that_chooses_a_service_or_a_login_is_ignored(tmp_path: Path) -> None:
+    (tmp_path / ".aws").mkdir()
+    (tmp_path / ".aws" / "config").write_text(
+        "[profile own]\nservices = attic\n[profile work]\nsso_session = work\n"
+        "[services attic]\ns3 =\n  endpoint_url = https://attic.example.org\n"
+    )
+    home = {"HOME": os.fspath(tmp_path)}
+    assert _aws_profile(home) == {}
+    own = _aws_profile({**home, "AWS_PROFILE": "own"})
+    assert own == {"endpoint_url": "https://attic.example.org"}
+    for profile, message in (("work", "uses sso_session"), ("wrok", "there is no AWS profile")):
+        with pytest.raises(InvalidConfig, match=message):
+            _aws_profile({**home, "AWS_PROFILE": profile})
