@@ -116,7 +116,8 @@ _NOT_IMPLEMENTED = re.compile(r"status code: 501|NotImplemented")
 _SLOW = re.compile(r"TimedOut")
 _FULL = re.compile(r"QuotaExceeded|status code: 507|InsufficientStorage|TooManyRecords")
 _DENIED = (exceptions.PermissionDeniedError, exceptions.UnauthenticatedError)
-_FORBIDDEN = re.compile(r"status code: (401|403)")
+_FORBIDDEN = re.compile(r"status code: (401|403)|\(code: AccessDenied\)")
+_OTHER_REGION = re.compile(r"redirect without LOCATION")
 _PREFIX = re.compile(r"^Generic \w+ error: |^HTTP error: ")
 _STATUS = re.compile(r"status code: (\d+ [A-Za-z ]+)")
 
@@ -214,6 +215,8 @@ class BucketStorage:
         return {
             file["path"][start:]: FileInfo(file["size"], file["last_modified"].timestamp())
             for file in files
+            # A web console makes a folder as an empty object, which its own listing includes.
+            if file["path"] != prefix.removesuffix("/")
         }
 
     def folders(self) -> Sequence[str]:
@@ -411,6 +414,8 @@ def _explained(name: str, error: Exception) -> PyvcsError:
         return Refused(f"there are no credentials for {name}", hint=_credentials_hint(name))
     if isinstance(error, _DENIED) or _FORBIDDEN.search(text):
         return Refused(f"{name} denies access with these credentials", hint=_credentials_hint(name))
+    if _OTHER_REGION.search(text):
+        return Refused(f"{name} is in another region", hint="set AWS_REGION to that of the bucket")
     if _BUSY.search(text):
         return ConnectionLost(f"{name} is overloaded", hint="try again later; nothing was lost")
     if _SLOW.search(text):

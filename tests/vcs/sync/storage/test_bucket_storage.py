@@ -42,6 +42,7 @@ def bucket() -> MotoBucket:
     [
         (403, "AccessDenied", Refused, "s3://notes/it denies access with these credentials"),
         (403, "RequestTimeTooSkewed", Refused, "because its clock is wrong"),
+        (301, "PermanentRedirect", Refused, "s3://notes/it is in another region"),
         (400, "ExpiredToken", Refused, "the credentials for s3://notes/it have expired"),
         (403, "QuotaExceeded", Refused, "s3://notes/it is full: nothing was changed"),
         (404, "NoSuchBucket", NotFound, "the bucket of s3://notes/it does not exist"),
@@ -314,3 +315,11 @@ def test_no_part_of_a_profile_that_chooses_a_service_or_a_login_is_ignored(tmp_p
     for profile, message in (("work", "uses sso_session"), ("wrok", "there is no AWS profile")):
         with pytest.raises(InvalidConfig, match=message):
             _aws_profile({**home, "AWS_PROFILE": profile})
+
+
+@pytest.mark.parametrize("prefix", ["made", "made.by/hand.1"])
+def test_a_folder_from_a_web_console_is_empty(bucket: MotoBucket, prefix: str) -> None:
+    for folder in (prefix, f"{prefix}/segments"):
+        httpx.put(f"{bucket.endpoint}/notes/{folder}/", trust_env=False).raise_for_status()
+    storage = BucketStorage(bucket.address(prefix))
+    assert (storage.list(""), storage.list("segments")) == ({}, {})
