@@ -55,6 +55,9 @@ _Updates = Mapping[str, Oid | None]
 _ABOUT_SIGNATURES = re.compile(r"(?<![\w/-])(unverified|(un)?signed|signatures?)(?![\w/-])")
 """Words with which hosts refuse unsigned commits, but not in a name like `fix/signed-urls`."""
 
+_ABOUT_SIZE = re.compile(r"\bGH001\b|file size limit")
+"""Words with which GitHub refuses a file above 100 MB."""
+
 
 @contextmanager
 def open_connection(
@@ -253,6 +256,11 @@ class GitConnection(Connection):
                 "set commit.gpgSign and user.signingKey with `pyvcs config`, and sign the last"
                 " commit with `pyvcs commit --amend --no-edit`; for several, do that after `edit`"
                 " of the oldest in `pyvcs rebase -i`"
+            )
+        elif _ABOUT_SIZE.search(" ".join(said)):
+            hint = (
+                "deleting a large file in a new commit is not enough:"
+                " take it out of the commit that added it, with `edit` in `pyvcs rebase -i`"
             )
         elif any(updates[name] for name in self._shared.intersection(names)):
             push = f"pyvcs push -u {quote(remote)} NAME"

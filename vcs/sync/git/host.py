@@ -13,7 +13,7 @@ from urllib.parse import unquote
 
 from pyvcs.errors import ConnectionLost, NotARepository, Refused
 from pyvcs.git.git_objects import Sha
-from pyvcs.git.run_git import GitRepository, GitResult, git_environment
+from pyvcs.git.run_git import OLD_GIT_HINT, GitRepository, GitResult, git_environment
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.refs.names import HEADS, TAGS
 from pyvcs.state.location import is_git_folder
@@ -153,6 +153,8 @@ class Host:
             reason = "; ".join(self._said(result)[:2])
             if os.strerror(errno.ENOSPC) in reason:
                 hint = "free some space, and try again"
+            elif reason.startswith("error: unknown option"):
+                hint = OLD_GIT_HINT
             raise ConnectionLost(f"git can't read {self._url}: {reason}", hint=hint)
         return result.output
 

@@ -51,7 +51,8 @@ def open_mirror(replica: Replica, address: str, token: str | None) -> Iterator[M
 
 def _repository_at(folder: Path) -> GitRepository:
     git = GitRepository(str(folder), is_named=True)
-    for stale in [*folder.glob("*.lock"), *folder.glob("refs/*/*.lock")]:
+    locks = ("*.lock", "refs/*/*.lock", "reftable/*.lock")
+    for stale in [path for pattern in locks for path in folder.glob(pattern)]:
         stale.unlink()  # of a git that was killed, since we hold the lock
     head = folder / "HEAD"
     is_whole = all((folder / name).exists() for name in ("objects/info", "refs", "HEAD"))
