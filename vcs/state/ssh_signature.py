@@ -135,6 +135,10 @@ class AllowedSigners:
 
     def _verdict(self, content: bytes, options: list[str]) -> Verdict:
         found = _ssh_keygen("find-principals", "-f", self._path, *options)
+        if found.returncode and b"usage:" in found.stderr:
+            raise InvalidConfig(
+                "this ssh-keygen can't check signatures", hint="install OpenSSH 8.2 or later"
+            )
         signers = os.fsdecode(found.stdout).splitlines()
         for signer in signers:
             done = _ssh_keygen("verify", "-f", self._path, "-I", signer, *options, content=content)
