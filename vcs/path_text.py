@@ -6,7 +6,7 @@ import os
 import posixpath
 from collections.abc import Iterable, Sequence
 
-from pyvcs.paths import file_argument
+from pyvcs.paths import file_argument, has_wildcards, shell_word
 
 _LETTERS = {7: "a", 8: "b", 9: "t", 10: "n", 11: "v", 12: "f", 13: "r", 34: '"', 92: "\\"}
 
@@ -59,6 +59,18 @@ def path_text(path: bytes) -> str:
 def path_argument(path: bytes) -> str:
     """Return a path as you would type it after a command in the current folder."""
     return file_argument(os.fsdecode(from_here(path)))
+
+
+def git_argument(path: bytes) -> str:
+    """Return a path as you would type it after a command of git, which must match no other file.
+
+    >>> print(git_argument(b"report[1].json"), git_argument(b"report1.json"))
+    ':(literal)report[1].json' report1.json
+    """
+    name = from_here(path)
+    if has_wildcards(name) or b"\\" in name:
+        return shell_word(f":(literal){os.fsdecode(name)}")
+    return path_argument(path)
 
 
 def in_quotes(path: bytes) -> str:

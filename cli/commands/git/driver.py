@@ -34,7 +34,7 @@ from pyvcs.merge.json.lists.lookalikes import lookalike_sentence
 from pyvcs.merge.json.lists.renumbered_records import renumbering_note
 from pyvcs.merge.json.missed_migrations import new_entry_sentence
 from pyvcs.merge.text.conflict_markers import STYLES, Style
-from pyvcs.path_text import path_argument, printable, some_of
+from pyvcs.path_text import git_argument, printable, some_of
 from pyvcs.state.atomic_write import replace_file
 
 
@@ -178,12 +178,12 @@ def _result_lines(path: str, result: MergedForGit) -> Iterator[str]:
 def _conflict_hint(path: bytes, result: MergedForGit) -> str:
     """Return the one hint for a file in conflict. Git tells the driver nothing of other files."""
     if result.content is None:
-        step = f"take a side with `git checkout --ours {path_argument(path)}` or `--theirs`"
+        step = f"take a side with `git checkout --ours {git_argument(path)}` or `--theirs`"
     else:
         step = "edit the file until it has what you want of each side"
     return stop_hint(
         [path],
         suggestions=[conflict.suggestion for conflict in result.merged.conflicts],
-        take_side=lambda lock_file: f"git checkout HEAD -- {path_argument(lock_file)}",
-        by_hand=f"{step}, then run `git add {path_argument(path)}`",
+        take_side=lambda lock_file: f"git checkout HEAD -- {git_argument(lock_file)}",
+        by_hand=f"{step}, then run `git add {git_argument(path)}`",
     )
