@@ -150,3 +150,10 @@ def test_a_patched_value_shares_what_did_not_change() -> None:
     assert (before, added) == (copy, {"x": [6]})
     assert after["c"] is before["c"]
     assert after["f"] == {"x": [6, 8]}
+
+
+@pytest.mark.parametrize("item", ["x" * 100_000, {"x" * 100_000: 1}], ids=["string", "key"])
+def test_copies_of_a_long_text_are_refused_before_they_outgrow_a_document(item: Json) -> None:
+    for apply in (patch_json, patched):
+        with pytest.raises(PatchError, match="copies more than 67,108,864 characters"):
+            apply([item], [PatchOperation("copy", "/-", source="")] * 11)
