@@ -73,14 +73,21 @@ def breaks_a_balance(matching: MatchedRows, order: Sequence[Hashable]) -> bool:
 
 def _pairs(tables: Iterable[Table], column: int) -> set[_Pair]:
     """Return the neighbours among the rows that fill a column, unlike headings and blank rows."""
-    filled = ([row for row in table if any(row[column : column + 1])] for table in tables)
-    return {pair for table in filled for pair in pairwise(table)}
+    return set(_neighbours(tables, column))
+
+
+def _neighbours(tables: Iterable[Table], column: int) -> Iterator[_Pair]:
+    for table in tables:
+        yield from pairwise(row for row in table if any(row[column : column + 1]))
 
 
 def _balances(tables: Sequence[Table]) -> Iterator[_Balance]:
     width = max((len(row) for table in tables for row in table), default=0)
+    # Equal rows become one object. Hashing them for each column would be quadratic in the width.
+    known: dict[Cells, Cells] = {}
+    tables = [[known.setdefault(row, row) for row in table] for table in tables]
     for column, point in product(range(width), _POINTS):
-        pairs = _pairs(tables, column)
+        pairs = {(id(pair[0]), id(pair[1])): pair for pair in _neighbours(tables, column)}.values()
         steps = {abs(_Balance(column, (), False, point).step(pair)) for pair in pairs} - {0}
         # Equal steps are those of a serial number. Single digits often add up by chance.
         if len(steps) < 2 or all(len(row[column]) < 2 for pair in pairs for row in pair):

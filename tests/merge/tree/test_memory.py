@@ -45,3 +45,27 @@ def test_a_table_without_a_key_takes_little_and_frees_it() -> None:
 def test_the_search_for_writers_keeps_no_copy_of_each_version(name: str) -> None:
     (_, short), (_, long) = (traced_merge(name, later_commits) for later_commits in (1, 15))
     assert long < 1.5 * short
+
+
+def test_a_wide_table_takes_no_more_for_each_byte_than_a_narrow_one() -> None:
+    def peak(width: int) -> float:
+        def table(first: str, second: str) -> str:
+            rows = [["site", "day", *(f"q{n}" for n in range(width))]]
+            for row in range(40):
+                answers = [f"{row * n % 89}" for n in range(width)]
+                answers[1:4] = first, first, second if row == 7 else "0"
+                rows.append([f"site{row % 5}", f"day{row // 5}", *answers])
+            return "".join(",".join(row) + "\n" for row in rows)
+
+        past = Past()
+        base = past.commit({"t.csv": table("no", "0")})
+        heads = [past.commit({"t.csv": table(*side)}, base) for side in (("yes", "0"), ("no", "1"))]
+        tracemalloc.start()
+        try:
+            past.merge(*heads)
+            return tracemalloc.get_traced_memory()[1] / len(table("no", "0"))
+        finally:
+            tracemalloc.stop()
+
+    peak(10)  # loads the modules
+    assert peak(500) < 1.5 * peak(50)
