@@ -70,6 +70,22 @@ def parse_value(content: bytes) -> Json:
     """
     text = decode_json(content)
     check_nesting(content)
+    value = _decode(text, content)
+    if len(content) > MAX_KEYS_LENGTH:
+        check_depth(value)
+    return value
+
+
+def parse_wrapped(content: bytes, *, levels: int) -> Json:
+    """Parse JSON that holds values of documents, up to `levels` deep. It may have any size.
+
+    The limits of a document apply to each of these values, and the caller has to check them.
+    """
+    check_brackets(b"]" * levels + _outside_strings(content))
+    return _decode(content.decode(), content)
+
+
+def _decode(text: str, content: bytes) -> Json:
     try:
         value: Json = _DECODER.decode(text.removeprefix("\ufeff"))
     except InvalidDocument:
@@ -78,8 +94,6 @@ def parse_value(content: bytes) -> Json:
         raise OverLimit(str(error)) from None
     except ValueError as error:
         raise InvalidDocument(f"not JSON: {error}") from None
-    if len(content) > MAX_KEYS_LENGTH:
-        check_depth(value)
     if _has_lone_surrogate(content):
         _check_strings(value)
     return value
