@@ -74,7 +74,8 @@ def print_commit(
     committed = () if before is None else conflicts_without_pointers(replica, before)
     remaining = conflicts_without_pointers(replica, oid)
     resolved = _closed_conflicts(earlier=[*committed, *edited], remaining=remaining)
-    print_resolved_by_edit(replica, [conflict for conflict in edited if conflict in resolved])
+    closed = set(resolved)
+    print_resolved_by_edit(replica, [conflict for conflict in edited if conflict in closed])
     warn_of_unfit_rules(replica, oid)
     for warning in invalid_rules_warnings(replica):
         info(f"warning: {warning}")
