@@ -23,6 +23,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader, ObjectStore
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import File, content_at, entry_at, files_of
+from pyvcs.objects.tree import is_too_deep
 from pyvcs.operations.common.heads import with_heads
 from pyvcs.operations.common.new_commit import CommitInfo, put_commit
 from pyvcs.paths import display, folder_of
@@ -268,7 +269,8 @@ def _check_paths(
             )
         if entry is None and b"\\" in path:
             raise Usage(f"{display(path)} has a backslash", hint="write '/' between folders")
-        if parent is not None:
+        # A path that is too deep is refused later. Looking at all its folders would take long.
+        if parent is not None and not is_too_deep(folder_of(path)):
             _check_replaced(store, parent.tree, path, changed)
 
 
