@@ -270,7 +270,7 @@ class _Judge:
         """Identify our side of a conflict by who wrote each side. Return its index, or None.
 
         Exactly one side must come from us while all others can come from the merged commits. After
-        a sync, those commits are unknown, so only our own uncommitted edit can be recognized.
+        a sync, those commits are unknown, so we only recognize what was written on this replica.
         """
         lists_one_value = hunk.kind is ConflictKind.REVIEW and len(set(hunk.contents)) == 1
         if lists_one_value:  # Its sides only differ in who wrote them, so a guess loses nothing.
@@ -278,7 +278,8 @@ class _Judge:
             if index is not None:
                 return index
         if not self._theirs:
-            return _only_true(map(self._is_our_edit, hunk.sides))
+            index = _only_true(map(self._is_our_edit, hunk.sides))
+            return _only_true(map(self._is_written_here, hunk.sides)) if index is None else index
         is_made_now = self._their_keys.isdisjoint(keys)
         if is_made_now and lists_one_value:
             return 0
