@@ -17,7 +17,6 @@ AssumptionKind: TypeAlias = Literal[
     "same-record-by-values",
     "independent-column",
     "value-in-deleted-column",
-    "value-in-deleted-row",
     "respelled-number",
     "same-record-by-id",
     "same-record-by-lines",
@@ -44,10 +43,6 @@ SENTENCES: dict[AssumptionKind, str] = {
     ),
     "value-in-deleted-column": (
         "one side wrote a value in column {column} of {place}, and the other deleted that column;"
-        " assumed that the value is not needed"
-    ),
-    "value-in-deleted-row": (
-        "one side deleted {place}, to which the other gave a value in column {column};"
         " assumed that the value is not needed"
     ),
     "independent-cells": (
@@ -139,8 +134,7 @@ class Assumption:
       key. The changes fit together.
     - "independent-column": one side added a column to a table, and the other changed a row. Its
       value in the new column still fits.
-    - "value-in-deleted-row", "value-in-deleted-column": one side wrote a value, and the other
-      deleted its row, or its column. The value is not needed.
+    - "value-in-deleted-column": one side wrote a value, and the other deleted its column.
     - "respelled-number": one side wrote 3.1 for 3.10 in a cell, and the other changed that number,
       or added the same row with 3.10. The zeros mean nothing, so only one number stays.
     - "merged-by-lines": the changes conflict as values, but are in different lines, and fit
@@ -189,8 +183,6 @@ def sentence(alike: Sequence[Assumption]) -> str:
 def _place(assumption: Assumption) -> str:
     """Return a place such as `/rules/1` or `row 3`, on one line."""
     place = f"row {assumption.row}" if assumption.row else assumption.pointer or "the top level"
-    if assumption.kind == "value-in-deleted-row":  # It has no number, and stands for all such rows.
-        place = "at least one row"
     if assumption.label:
         place += f" ({assumption.label})"
     if assumption.kind == "order-of-new-items":  # The rule that ends this line is for the list.

@@ -60,9 +60,9 @@ class RowsAndColumns(MatchedRows):
         self.tables = tables.map(self._with_merged_columns)
         base, ours, theirs = tables.map(lambda table: set(table.columns))
         self.new_columns = (ours ^ theirs) - base
-        self._filled = {c for c in self.new_columns if any(t.fills(c) for t in tables.heads)}
+        self._fillers = {c for c in self.new_columns if any(t.is_filler(c) for t in tables.heads)}
         for side in tables.heads:  # In the place of an old column, it may be that one, with edits.
-            self._filled -= {side.columns[n] for n, _ in replaced_columns(tables.base, side)}
+            self._fillers -= {side.columns[n] for n, _ in replaced_columns(tables.base, side)}
         self._adds_rows = [not side.rows.keys() <= tables.base.rows.keys() for side in tables.heads]
 
     def as_written(self, name: Hashable) -> Versions[bytes]:
@@ -101,14 +101,14 @@ class RowsAndColumns(MatchedRows):
         """Return the new columns whose cells don't count as an edit of an old row.
 
         If both sides have the row, these are all new columns. Otherwise, an edit conflicts with the
-        deletion. So we only ignore a column that is filled in nearly every row and replaces no old
+        deletion. So we only ignore a column that says nothing about this row, and replaces no old
         one. We ignore none if the deleting side has new rows, as one may be this row, rewritten.
         """
         if all(row):
             return self.new_columns
         sides = zip(row.heads, self._adds_rows, strict=True)
         may_be_rewritten = any(adds_rows and not own for own, adds_rows in sides)
-        return set() if may_be_rewritten else self._filled
+        return set() if may_be_rewritten else self._fillers
 
     @cached_property
     def _may_need_an_assumption(self) -> set[Hashable]:
@@ -161,9 +161,7 @@ class RowsAndColumns(MatchedRows):
         ours, theirs = self._edits(name)
         written = (c for c in sorted(ours.keys() | theirs.keys()) if ours.get(c) or theirs.get(c))
         for column in written:
-            if not merged:
-                yield Assumption("value-in-deleted-row", column=_name_of(column))
-            elif column not in self.columns:
+            if merged and column not in self.columns:
                 yield Assumption("value-in-deleted-column", column=_name_of(column))
         if bool(ours) != bool(theirs) and not self.row(name).base:
             lacking = [column for column in self._given_to_all if column not in ours | theirs]
