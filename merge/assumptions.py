@@ -135,8 +135,8 @@ class Assumption:
     - "independent-column": one side added a column to a table, and the other changed a row. Its
       value in the new column still fits.
     - "value-in-deleted-column": one side wrote a value, and the other deleted its column.
-    - "respelled-number": one side wrote 3.1 for 3.10 in a cell, and the other changed that number,
-      or added the same row with 3.10. The zeros mean nothing, so only one number stays.
+    - "respelled-number": one side saved a column without zeros, as 7.5 for 7.50, and the other
+      changed such a number, or added the same row. The zeros mean nothing, so one number stays.
     - "merged-by-lines": the changes conflict as values, but are in different lines, and fit
       together.
 

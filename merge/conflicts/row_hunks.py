@@ -217,7 +217,8 @@ def _respelling(old: Rows, new: Rows, dialect: Dialect) -> Callable[[bytes], byt
             row = without_ending(row) + ending
         values = dialect.values(row)
         saved = spellings.get((*map(plain, values),), row)
-        return saved if all(map(is_respelled, values, dialect.values(saved))) else row
+        cells = zip(values, dialect.values(saved), strict=False)
+        return saved if all(is_respelled(*each, is_saved=True) for each in cells) else row
 
     return respell
 

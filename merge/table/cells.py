@@ -9,21 +9,18 @@ Not handled. Cells that depend on each other, like a length and a unit.
 
 from __future__ import annotations
 
-import re
 from codecs import BOM_UTF8
 from collections.abc import Hashable, Iterator, Mapping, Sequence
-from dataclasses import replace
 from functools import cached_property
-from itertools import permutations, product
+from itertools import permutations
 from typing import Any
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.sequence.merge_order import has_three_orders, moved_and_deleted, undoes_a_move
 from pyvcs.merge.table.cell_text import cell_text
-from pyvcs.merge.table.columns import merge_columns, names_all_columns
+from pyvcs.merge.table.columns import merge_columns, saved_columns
 from pyvcs.merge.table.dialect import (
-    drops_final_zeros,
     is_respelled,
     row_ending,
     unquoted,
@@ -38,8 +35,6 @@ from pyvcs.merge.table.keyed_table import (
 from pyvcs.merge.table.matched_rows import MatchedRows, NamedRows
 from pyvcs.merge.text.lines import merge_setting
 from pyvcs.merge.versions import Versions
-
-_DIGIT = re.compile(rb"[0-9]")
 
 
 class RowsAndColumns(MatchedRows):
@@ -65,6 +60,14 @@ class RowsAndColumns(MatchedRows):
             self._fillers -= {side.columns[n] for n, _ in replaced_columns(tables.base, side)}
         self._adds_rows = [not side.rows.keys() <= tables.base.rows.keys() for side in tables.heads]
 
+    @cached_property
+    def _saved(self) -> list[set[Column]]:
+        """The columns that ours has merely saved without their zeros, and those that theirs has."""
+        return [saved_columns(self.sources.base, side) for side in self.sources.heads]
+
+    def _are_saved(self, column: Column) -> list[bool]:
+        return [column in saved for saved in self._saved]
+
     def as_written(self, name: Hashable) -> Versions[bytes]:
         """Return a row with the columns of each version, or b"" where it is missing."""
         base, ours, theirs = self._as_written
@@ -89,7 +92,9 @@ class RowsAndColumns(MatchedRows):
         written = list(map(KeyedTable.cells, self.sources, self.as_written(name)))
         old = [Versions(*(cells.get(column, b"") for cells in written)) for column in self.columns]
         new = [
-            [max(cells)] * 3 if column in given else with_newest_spelling(cells)
+            [max(cells)] * 3
+            if column in given
+            else with_newest_spelling(cells, self._are_saved(column))
             for column, cells in zip(self.columns, old, strict=True)
         ]
         if new == old:
@@ -137,8 +142,12 @@ class RowsAndColumns(MatchedRows):
         rows = self.as_written(name)
         old, *heads = map(KeyedTable.cells, self.sources, rows)
         ours, theirs = (
-            {c: unquoted(new[c]) for c in new if row and not is_respelled(old.get(c, b""), new[c])}
-            for row, new in zip(rows.heads, heads, strict=True)
+            {
+                c: unquoted(new[c])
+                for c in new
+                if row and not is_respelled(old.get(c, b""), new[c], is_saved=c in saved)
+            }
+            for row, new, saved in zip(rows.heads, heads, self._saved, strict=True)
         )
         return ours, theirs
 
@@ -177,15 +186,14 @@ class RowsAndColumns(MatchedRows):
             yield Assumption("independent-cells", label=", ".join(edited))
 
     def _yielding_numbers(self, rows: Versions[bytes]) -> Iterator[Assumption]:
-        """Yield an assumption where a change from 3.10 to 3.1 loses against another number."""
+        """Yield an assumption where 7.5, which a side has saved for 7.50, loses to the other's."""
         base, *heads = map(KeyedTable.cells, self.sources, rows)
-        has_title = not names_all_columns(self.sources.base)
-        for column, (side, other) in product(self.columns, permutations(heads)):
-            old, own, rival = (cells.get(column, b"") for cells in (base, side, other))
-            if drops_final_zeros(old or rival, own) and not is_respelled(old, rival):
-                # Below a title, the other side may have moved its number to another column.
-                written = {*other.values()} - {*base.values()} if has_title else {rival}
-                if any(map(_DIGIT.search, written)):
+        for saved, (side, other) in zip(self._saved, permutations(heads), strict=True):
+            for column in sorted(saved.intersection(other)):
+                own, rival = side[column], other[column]
+                old = base[column] if rows.base else rival
+                is_dropped = is_respelled(old, own, is_saved=True) and not is_respelled(old, own)
+                if is_dropped and not (rows.base and is_respelled(old, rival, is_saved=True)):
                     yield Assumption("respelled-number", column=_name_of(column))
 
     def key_text(self, row: bytes, /) -> str:
@@ -203,8 +211,6 @@ class RowsAndColumns(MatchedRows):
 
     def assumed_about_header(self) -> Iterator[Assumption]:
         """Yield what the cells of the first row assume, because it may be a row of data."""
-        headers = self.sources.map(lambda table: table.header)
-        yield from (replace(each, row=1) for each in self._yielding_numbers(headers))
         old, *heads = (table.cells(table.header) for table in self.sources)
         ours, theirs = (
             {c for c in old.keys() & new.keys() if not is_respelled(old[c], new[c])}
@@ -235,9 +241,11 @@ class RowsAndColumns(MatchedRows):
             if cells.ours == cells.theirs:
                 pairs.append(cells.heads)
                 continue
-            if not rows.base and any(is_respelled(*pair) for pair in permutations(cells.heads)):
+            are_saved = self._are_saved(column)
+            spellings = zip(permutations(cells.heads), are_saved, strict=True)
+            if not rows.base and any(is_respelled(b, a, is_saved=s) for (a, b), s in spellings):
                 cells = Versions(b"", *[max(cells.heads)] * 2)  # Two programs wrote one new row.
-            cells = with_newest_spelling(cells)
+            cells = with_newest_spelling(cells, are_saved)
             values: Versions[object] = cells.map(unquoted)
             if not rows.base and column in ours and column in theirs:
                 values = values._replace(base=None)  # Two new rows may be about different things.

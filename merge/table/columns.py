@@ -9,12 +9,13 @@ Not handled. A new row loses its cell of a dropped column, unless that column se
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable
 from itertools import permutations
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.sequence.merge_order import merge_order
-from pyvcs.merge.table.dialect import Cells, is_respelled, plain
+from pyvcs.merge.table.dialect import Cells, bare, has_spare_zeros, is_respelled, plain
 from pyvcs.merge.table.keyed_table import (
     Column,
     KeyedTable,
@@ -44,6 +45,28 @@ def merge_columns(tables: Versions[KeyedTable]) -> list[Column]:
     if any(table.columns != columns and table.has_surplus_cells() for table in tables.heads):
         raise InvalidDocument("the columns changed, and a row has more cells than the header")
     return columns
+
+
+def saved_columns(base: KeyedTable, side: KeyedTable) -> set[Column]:
+    """Return the columns whose zeros a side has dropped by merely saving the table.
+
+    None of their cells has kept such zeros, and in one of them, at least two have lost them. So a
+    lone change from 3.10 to 3.1 is an edit.
+    """
+    columns = set(base.columns) & set(side.columns)
+    dropped: Counter[Column] = Counter()
+    for name, row in side.rows.items():
+        if base.rows.get(name, row) != row:
+            old, new = base.cells(base.rows[name]), side.cells(row)
+            changed = (c for c in columns if old[c] != new[c] and has_spare_zeros(old[c]))
+            dropped.update(c for c in changed if is_respelled(old[c], new[c], is_saved=True))
+    several = {column for column, count in dropped.items() if count > 1}
+    for name, row in side.rows.items() if several else ():
+        if name in base.rows:
+            old, new = base.cells(base.rows[name]), side.cells(row)
+            kept = (c for c in columns if bare(old[c]) == bare(new[c]))
+            columns -= {c for c in kept if has_spare_zeros(old[c])}
+    return columns if several & columns else set()
 
 
 def check_guessed_header(tables: Versions[KeyedTable]) -> None:
@@ -156,10 +179,12 @@ def _has_written(
     columns: set[Column], *, base: KeyedTable, side: KeyedTable, names: Iterable[RowName]
 ) -> bool:
     """Return whether a side has a new value in some columns, in one of the rows with `names`."""
-    rows = ((base.rows.get(name, b""), side.rows[name]) for name in names)
+    saved = saved_columns(base, side)
+    rows = ((base.cells(base.rows.get(name, b"")), side.cells(side.rows[name])) for name in names)
     return not all(
-        all(map(is_respelled, base.values(old, columns), side.values(new, columns)))
+        is_respelled(old.get(column, b""), new[column], is_saved=column in saved)
         for old, new in rows
+        for column in columns
     )
 
 
