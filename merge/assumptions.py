@@ -16,7 +16,6 @@ AssumptionKind: TypeAlias = Literal[
     "independent-cells",
     "same-record-by-values",
     "independent-column",
-    "value-in-deleted-column",
     "respelled-number",
     "same-record-by-id",
     "same-record-by-lines",
@@ -40,10 +39,6 @@ SENTENCES: dict[AssumptionKind, str] = {
     "entry-with-removed-field": (
         "one side added {place} with {column}, which no entry of the other side has any more;"
         " assumed that it is still wanted there"
-    ),
-    "value-in-deleted-column": (
-        "one side wrote a value in column {column} of {place}, and the other deleted that column;"
-        " assumed that the value is not needed"
     ),
     "independent-cells": (
         "the two sides changed different cells of {place}; assumed that the changes fit together"
@@ -134,7 +129,6 @@ class Assumption:
       key. The changes fit together.
     - "independent-column": one side added a column to a table, and the other changed a row. Its
       value in the new column still fits.
-    - "value-in-deleted-column": one side wrote a value, and the other deleted its column.
     - "respelled-number": one side saved a column without zeros, as 7.5 for 7.50, and the other
       changed such a number, or added the same row. The zeros mean nothing, so one number stays.
     - "merged-by-lines": the changes conflict as values, but are in different lines, and fit

@@ -6,7 +6,7 @@
                                each column, and cells.py with each cell
     4. Order  row_order.py     orders the names, which never conflicts
     5. Check  balance.py       objects to a wrong running total; without a key, also row_checks.py
-    6. Write  merge_table.py   returns chunks of lines, in which a conflict is one row
+    6. Write  merge_table.py   returns chunks of lines. A conflict is one row, or from disputes.py
 
 Without a key, rows match by their values in the columns that all versions have: by_content.py finds
 the equal ones, and edited_rows.py the edited ones. Before cells merge, same_row.py makes sure that

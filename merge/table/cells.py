@@ -17,9 +17,10 @@ from typing import Any
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.assumptions import Assumption
+from pyvcs.merge.json.value_conflict import with_disputed
 from pyvcs.merge.sequence.merge_order import has_three_orders, moved_and_deleted, undoes_a_move
 from pyvcs.merge.table.cell_text import cell_text
-from pyvcs.merge.table.columns import merge_columns, saved_columns
+from pyvcs.merge.table.columns import dropped_with_new_values, merge_columns, saved_columns
 from pyvcs.merge.table.dialect import (
     is_respelled,
     row_ending,
@@ -50,6 +51,7 @@ class RowsAndColumns(MatchedRows):
             or moved_and_deleted(names)
             or undoes_a_move(self.columns, names)
         )
+        self.disputed_columns: set[Column] = dropped_with_new_values(tables, self.columns)
         self.header = self._merge_header()
         self._as_written: Versions[Mapping[Any, bytes]] = tables.map(lambda table: table.rows)
         self.tables = tables.map(self._with_merged_columns)
@@ -72,6 +74,23 @@ class RowsAndColumns(MatchedRows):
         """Return a row with the columns of each version, or b"" where it is missing."""
         base, ours, theirs = self._as_written
         return Versions(base.get(name, b""), ours.get(name, b""), theirs.get(name, b""))
+
+    def with_own_columns(self, version: int, rows: NamedRows, /) -> list[bytes]:
+        """Return the header and some merged rows, with the disputed columns of one version."""
+        table = self.sources[version]
+        merged, own = dict.fromkeys(self.columns), dict.fromkeys(table.columns)
+        columns = list(with_disputed(merged, own, self.disputed_columns))
+
+        def rewritten(row: bytes, own_row: bytes) -> bytes:
+            if columns == self.columns or not bytes.strip(row):
+                return row
+            cells = table.cells(own_row)
+            cells.update(zip(self.columns, self.dialect.spelled_cells(row), strict=False))
+            return self.dialect.delimiter.join(cells.get(c, b"") for c in columns) + row_ending(row)
+
+        bom = BOM_UTF8 * self.header.startswith(BOM_UTF8)
+        body = (rewritten(row, self.as_written(name)[version]) for name, row in rows.items() if row)
+        return [bom + rewritten(self.header.removeprefix(bom), table.header), *body]
 
     def slips(self, name: Hashable, compared: Versions[bytes]) -> bool:
         """Return whether an edit may have shifted cells, as a comma without quotes does."""
@@ -159,7 +178,7 @@ class RowsAndColumns(MatchedRows):
                 yield name
 
     def assumed_about(self, name: Hashable, /) -> Iterator[Assumption]:
-        """Yield an assumption for each new value that the row loses, and for combined edits."""
+        """Yield an assumption for combined edits, and for a new row that lacks a new column."""
         if name not in self._may_need_an_assumption:
             return
         merged, disputed = self.merged(name)
@@ -168,10 +187,6 @@ class RowsAndColumns(MatchedRows):
         if merged:
             yield from self._yielding_numbers(self.as_written(name))
         ours, theirs = self._edits(name)
-        written = (c for c in sorted(ours.keys() | theirs.keys()) if ours.get(c) or theirs.get(c))
-        for column in written:
-            if merged and column not in self.columns:
-                yield Assumption("value-in-deleted-column", column=_name_of(column))
         if bool(ours) != bool(theirs) and not self.row(name).base:
             lacking = [column for column in self._given_to_all if column not in ours | theirs]
             yield from (Assumption("entry-without-new-field", column=_name_of(c)) for c in lacking)

@@ -4,7 +4,6 @@ Idea.        The result has the columns that no side dropped. Two things can go 
              its checks: a name may mean another column in each version, and a dropped column may
              take a value along that someone still needs.
 Cost.        Nothing if the headers are equal, and otherwise a few passes over the rows.
-Not handled. A new row loses its cell of a dropped column, unless that column seems to live on.
 """
 
 from __future__ import annotations
@@ -35,10 +34,10 @@ def merge_columns(tables: Versions[KeyedTable]) -> list[Column]:
     dropped = set(base) - (set(ours) & set(theirs))
     if dropped.difference(ours, theirs) and (set(ours) ^ set(theirs)).difference(base):
         raise InvalidDocument("both sides removed or replaced a column")
-    for side, other in permutations(tables.heads):
+    for side in tables.heads:
         _check_names(tables.base, side)
         if lost := dropped.intersection(side.columns):
-            _check_dropped_columns(lost, base=tables.base, side=side, dropper=other)
+            _check_dropped_columns(lost, base=tables.base, side=side)
     kept = {*ours, *theirs} - dropped
     order = merge_order(base=base, ours=ours, theirs=theirs, kept=kept, ranks=(list, list))
     columns = list(order.items)
@@ -67,6 +66,20 @@ def saved_columns(base: KeyedTable, side: KeyedTable) -> set[Column]:
             kept = (c for c in columns if bare(old[c]) == bare(new[c]))
             columns -= {c for c in kept if has_spare_zeros(old[c])}
     return columns if several & columns else set()
+
+
+def dropped_with_new_values(tables: Versions[KeyedTable], columns: list[Column]) -> set[Column]:
+    """Return the columns that the result lacks, although a side has written values in them.
+
+    A new row may repeat the value that all rows had, or continue the index of pandas.
+    """
+    base, disputed = tables.base, set()
+    for side, other in permutations(tables.heads):
+        if lost := set(side.columns).difference(columns):
+            written = _written(lost, base=base, side=side, names=side.rows)
+            fillers = {c for c in written if base.is_filler(c) and side.is_filler(c)}
+            disputed |= written if fillers and _may_live_on(base, other) else written - fillers
+    return disputed
 
 
 def check_guessed_header(tables: Versions[KeyedTable]) -> None:
@@ -136,7 +149,7 @@ def check_guessed_renames(tables: Versions[KeyedTable]) -> None:
             old, new = values_by_column(base, renamed, side), values_by_column(side, renamed, base)
             doubtful = {c for c in renamed if old[c] != new[c] or len(set(new[c])) == 1}
             doubtful.intersection_update(other.columns)
-            if doubtful and _has_written(doubtful, base=base, side=other, names=other.rows):
+            if doubtful and _written(doubtful, base=base, side=other, names=other.rows):
                 raise InvalidDocument("a side wrote in a column that the other may have replaced")
 
 
@@ -156,36 +169,29 @@ def _check_names(old: KeyedTable, new: KeyedTable) -> None:
             raise InvalidDocument("a side gave the name of one column to another")
 
 
-def _check_dropped_columns(
-    lost: set[Column], *, base: KeyedTable, side: KeyedTable, dropper: KeyedTable
-) -> None:
-    """Raise InvalidDocument if `side` wrote in columns that only the `dropper` has removed.
+def _check_dropped_columns(lost: set[Column], *, base: KeyedTable, side: KeyedTable) -> None:
+    """Raise InvalidDocument if `side` edited old rows in columns that the other has removed.
 
-    Its new rows don't count if those columns are simply no longer wanted. But if it seems to have
-    deleted most old rows, it has probably rewritten them, and the new ones are edits.
+    If it seems to have deleted most old rows, it has probably rewritten them: new rows count.
     """
     kept = side.rows.keys() & base.rows
-    new_rows_count = (
-        2 * len(kept) < len(base.rows)
-        or _may_live_on(base, dropper)
-        or _is_no_longer_constant(lost, base, side)
-    )
-    names = side.rows if new_rows_count else kept
-    if _has_written(lost, base=base, side=side, names=names) or _renamed(side) & lost:
+    names = side.rows if 2 * len(kept) < len(base.rows) else kept
+    if _written(lost, base=base, side=side, names=names) or _renamed(side) & lost:
         raise InvalidDocument("a side wrote in a column that the other removed")
 
 
-def _has_written(
+def _written(
     columns: set[Column], *, base: KeyedTable, side: KeyedTable, names: Iterable[RowName]
-) -> bool:
-    """Return whether a side has a new value in some columns, in one of the rows with `names`."""
+) -> set[Column]:
+    """Return those `columns` in which a side has a new value, in one of the rows with `names`."""
     saved = saved_columns(base, side)
     rows = ((base.cells(base.rows.get(name, b"")), side.cells(side.rows[name])) for name in names)
-    return not all(
-        is_respelled(old.get(column, b""), new[column], is_saved=column in saved)
+    return {
+        column
         for old, new in rows
         for column in columns
-    )
+        if not is_respelled(old.get(column, b""), new[column], is_saved=column in saved)
+    }
 
 
 def _renamed(side: KeyedTable) -> set[Column]:
@@ -203,14 +209,6 @@ def _may_live_on(base: KeyedTable, dropper: KeyedTable) -> bool:
         return True
     old, new = (_distinct_values(table, dropper.columns) for table in (base, dropper))
     return min(len(old - new), len(new - old)) > len(old & new)
-
-
-def _is_no_longer_constant(columns: set[Column], base: KeyedTable, side: KeyedTable) -> bool:
-    """Return whether a column always said `EUR`, which is why it went, and now also says `JPY`."""
-    return any(
-        len(_distinct_values(base, [column])) == 1 < len(_distinct_values(side, [column]))
-        for column in columns
-    )
 
 
 def _distinct_values(table: KeyedTable, columns: Iterable[Column]) -> set[Cells]:

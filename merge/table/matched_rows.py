@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterator, Mapping
+from collections.abc import Collection, Hashable, Iterator, Mapping
 from functools import cache
 from itertools import pairwise, permutations, zip_longest
 from typing import TypeAlias
@@ -24,6 +24,7 @@ class MatchedRows:
     header: bytes
     tables: Versions[NamedRows]
     loses_a_column_move = False
+    disputed_columns: Collection[Hashable] = ()
 
     def __init__(self, dialect: Dialect) -> None:
         self.dialect = dialect
@@ -47,6 +48,10 @@ class MatchedRows:
             return ours, theirs
         base = self.tables.base.get(name, b"")
         return theirs if ours == base else ours, ours if theirs == base else theirs
+
+    def with_own_columns(self, _version: int, rows: NamedRows, /) -> list[bytes]:
+        """Return the header and some merged rows, with the disputed columns of one version."""
+        return [self.header, *filter(None, rows.values())]
 
     def assumed_about(self, _name: Hashable, /) -> Iterator[Assumption]:
         """Yield the assumptions on which the merged cells of a row rely. Whole rows need none."""

@@ -33,6 +33,7 @@ from pyvcs.merge.table.balance import breaks_a_balance
 from pyvcs.merge.table.by_content import RowsByContent
 from pyvcs.merge.table.by_key import RowsByKey
 from pyvcs.merge.table.dialect import dialect_of, read_rows
+from pyvcs.merge.table.disputes import dispute
 from pyvcs.merge.table.matched_rows import MatchedRows, MergedRows
 from pyvcs.merge.table.moved_rows import spread_conflicts
 from pyvcs.merge.table.row_checks import shifts_a_grid
@@ -56,6 +57,8 @@ def merge_table(
     order = order_and_check(matching)
     rivals = rival_rows(matching, order, rules)
     rows = _merged_rows(matching, order)
+    if disputed := dispute(matching, rows):
+        return _as_lines(disputed, texts)
     if assumed is not None:
         assumed += dict.fromkeys(numbered_assumptions(matching, rows, rules))
     return _as_lines(_chunks(matching, rows, rivals), texts)
@@ -72,12 +75,7 @@ def match_by_key(texts: Versions[bytes], key: Sequence[str], rules: FileRules) -
         matching.doubt(matching.edited_differently())
     if rules.has_strict_rule:
         order = merge_row_order(matching)
-        assumed = {(name, each.kind) for name in order for each in matching.assumed_about(name)}
-        of_new_rows = {kind for name, kind in assumed if name not in matching.tables.base}
-        if of_new_rows - {"entry-without-new-field", "respelled-number"}:
-            # A conflict of rows would lack that cell.
-            raise InvalidDocument("a side wrote in a column that the other removed")
-        matching.doubt(name for name, _ in assumed)
+        matching.doubt([name for name in order if any(matching.assumed_about(name))])
     return matching
 
 

@@ -45,6 +45,7 @@ from pyvcs.merge.table.dialect import (
     unquoted,
     without_ending,
 )
+from pyvcs.merge.table.disputes import dispute
 from pyvcs.merge.table.keyed_table import KeyedTable, RowName
 from pyvcs.merge.table.matched_rows import MatchedRows
 from pyvcs.merge.table.merge_table import check_assumptions, match_by_key, order_and_check
@@ -111,6 +112,8 @@ class _OpenRows(Generic[_Matching]):
         self._merge, self._matching, self._contested = merge, matching, contested
         self._result = KeyedTable(matching.header)
         self._rows = {n: HeadContents(*matching.merged(n)) for n in order_and_check(matching)}
+        if dispute(matching, self._rows):
+            raise InvalidDocument("the new conflict is about more than one row")
         self._head = choose_head(row for row in self._rows.values() if not eq(*row))
         self._hunks: dict[Hashable, Versions[list[ConflictHunk]]] = {}
         for version, own in enumerate(files):
