@@ -7,7 +7,7 @@ Not handled. Names of months and days, and the alphabets of other languages.
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Hashable, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import groupby, pairwise
 from operator import ge, itemgetter, le
@@ -84,6 +84,23 @@ def find_order(base: _Rows, sides: Sequence[_Rows]) -> RowOrder:
             old_ties, new_ties = _split_by(column, old_ties), _split_by(column, new_ties)
     # The base may be too short to show an order, as when it has only a header.
     return RowOrder(columns or {0: _ranks(0, _having(0, [base, *sides]))})
+
+
+def newly_sorted(base: Mapping[Hashable, Row], *sides: Mapping[Hashable, Row]) -> set[Hashable]:
+    """Return the names of the old rows of each side that has sorted them by another column.
+
+    >>> base, side = ({name: (name.encode(),) for name in names} for names in ("bca", "abc"))
+    >>> len(newly_sorted(base, side)), len(newly_sorted(side, base))
+    (3, 0)
+    """
+    names: set[Hashable] = set()
+    for side in sides:
+        old, new = ([side[n] for n in order if n in base and n in side] for order in (base, side))
+        for column in range(max(map(len, new), default=0)):
+            was_sorted, is_sorted = (_ranks(column, _having(column, [rows])) for rows in (old, new))
+            if is_sorted and not was_sorted:
+                names |= base.keys() & side.keys()
+    return names
 
 
 def _having(column: int, runs: Sequence[_Rows]) -> list[_Rows]:

@@ -18,7 +18,13 @@ from typing import Any
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.json.value_conflict import with_disputed
-from pyvcs.merge.sequence.merge_order import has_three_orders, moved_and_deleted, undoes_a_move
+from pyvcs.merge.sequence.merge_order import (
+    deleted_after_a_move,
+    has_three_orders,
+    moved_and_deleted,
+    moved_items,
+    undoes_a_move,
+)
 from pyvcs.merge.table.cell_text import cell_text
 from pyvcs.merge.table.columns import dropped_with_new_values, merge_columns, saved_columns
 from pyvcs.merge.table.dialect import (
@@ -52,6 +58,9 @@ class RowsAndColumns(MatchedRows):
             or undoes_a_move(self.columns, names)
         )
         self.disputed_columns: set[Column] = dropped_with_new_values(tables, self.columns)
+        self.disputed_columns |= deleted_after_a_move(names)
+        if undoes_a_move(self.columns, names):
+            self.disputed_columns |= moved_items(names)
         self.header = self._merge_header()
         self._as_written: Versions[Mapping[Any, bytes]] = tables.map(lambda table: table.rows)
         self.tables = tables.map(self._with_merged_columns)

@@ -57,7 +57,7 @@ def merge_table(
     order = order_and_check(matching)
     rivals = rival_rows(matching, order, rules)
     rows = _merged_rows(matching, order)
-    if disputed := dispute(matching, rows):
+    if disputed := dispute(matching, rows, rules):
         return _as_lines(disputed, texts)
     if assumed is not None:
         assumed += dict.fromkeys(numbered_assumptions(matching, rows, rules))
@@ -119,7 +119,7 @@ def merge_without_key(
         return split_conflicts(spread_conflicts(by_lines.chunks, dialect), style)
     if by_lines.is_clean:
         matching = RowsByContent(rows, dialect, lines_conflict=False)
-        return _recounted(by_lines.chunks, matching, texts)
+        return _recounted(by_lines.chunks, matching, texts, rules)
     # A check has objected. We prefer conflicts of whole rows, as a row can have several lines.
     by_rows = diff3_despite_moves(base=rows.base, ours=rows.ours, theirs=rows.theirs)
     if by_rows.is_clean:
@@ -127,7 +127,9 @@ def merge_without_key(
     return split_conflicts(_as_lines(spread_conflicts(by_rows.chunks, dialect), texts), style)
 
 
-def _recounted(by_lines: _Chunks, matching: MatchedRows, texts: Versions[bytes]) -> _Chunks:
+def _recounted(
+    by_lines: _Chunks, matching: MatchedRows, texts: Versions[bytes], rules: FileRules
+) -> _Chunks:
     """Keep a clean merge by lines, unless it doubles a row or brings back a deleted one.
 
     Git would accept this merge, so we don't look for ids or for rows that depend on each other.
@@ -135,7 +137,7 @@ def _recounted(by_lines: _Chunks, matching: MatchedRows, texts: Versions[bytes])
     if shifts_a_grid(matching):
         return by_lines
     rows = _merged_rows(matching, merge_row_order(matching))
-    by_rows = _as_lines(_chunks(matching, rows), texts)
+    by_rows = _as_lines(dispute(matching, rows, rules) or _chunks(matching, rows), texts)
     if any(chunk.is_conflict for chunk in by_rows) or _counted(by_rows) != _counted(by_lines):
         return by_rows
     return by_lines

@@ -205,7 +205,7 @@ def _sort_like_neighbours(
     near_items = [{name: items[name] for name in near if name in items} for items in versions]
     if any(is_option(item) for items in near_items for item in items.values()):
         return
-    base, *sides = _as_tables(near_items)
+    base, *sides = as_tables(near_items)
     order = find_order(list(base.values()), [list(side.values()) for side in sides])
 
     def shows_an_order(side: Mapping[Hashable, Row]) -> bool:
@@ -228,7 +228,7 @@ def is_option(item: Json) -> bool:
     return isinstance(item, str) and item.startswith("-")
 
 
-def _as_tables(versions: Sequence[_Items]) -> list[dict[Hashable, Row]]:
+def as_tables(versions: Sequence[_Items]) -> list[dict[Hashable, Row]]:
     """Return the items of each version as rows, with a column for each field that most have."""
     tables = [{name: dict(field_texts(item)) for name, item in each.items()} for each in versions]
     records = [record for table in tables for record in table.values()]

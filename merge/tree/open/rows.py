@@ -45,7 +45,6 @@ from pyvcs.merge.table.dialect import (
     unquoted,
     without_ending,
 )
-from pyvcs.merge.table.disputes import dispute
 from pyvcs.merge.table.keyed_table import KeyedTable, RowName
 from pyvcs.merge.table.matched_rows import MatchedRows
 from pyvcs.merge.table.merge_table import check_assumptions, match_by_key, order_and_check
@@ -69,7 +68,9 @@ def merge_open_table(
     dialect = dialect_of(texts)
     with suppress(InvalidDocument):
         if key := declared_key(merge.path, merge.rules):
-            if is_cautious(merge.rules) and _has_rival_rows(files, key):
+            if _has_rival_orders(files, texts, key) or (
+                is_cautious(merge.rules) and _has_rival_rows(files, key)
+            ):
                 return None
             split = Versions(*map(partial(split_by_key, key=key), texts, files))
             by_key = match_by_key(split.map(lambda table: table.text), key, merge.rules)
@@ -93,6 +94,18 @@ def _lines_merge(texts: Versions[bytes]) -> bool:
     return diff3_of_lines(texts, diff3_despite_moves).is_clean
 
 
+def _has_rival_orders(files: _Files, texts: Versions[bytes], key: Sequence[str]) -> bool:
+    """Return whether a conflict is only about the order of rows. A split by key would drop it."""
+    for text, version in zip(texts, files, strict=True):
+        for hunk in (hunk for file in version for hunk in file.hunks):
+            if len({(*sorted(side.splitlines()),) for side in hunk.contents}) == 1:
+                table = KeyedTable(text, key)
+                keys = set(map(table.key_of, table.dialect.rows(hunk.shown)))
+                if len(keys.intersection(map(table.key_of, table.body))) > 1:
+                    return True
+    return False
+
+
 def _has_rival_rows(files: _Files, key: Sequence[str]) -> bool:
     """Return whether a conflict is about several rows. A split by key would make it several."""
     return any(
@@ -112,7 +125,7 @@ class _OpenRows(Generic[_Matching]):
         self._merge, self._matching, self._contested = merge, matching, contested
         self._result = KeyedTable(matching.header)
         self._rows = {n: HeadContents(*matching.merged(n)) for n in order_and_check(matching)}
-        if dispute(matching, self._rows):
+        if matching.disputed_columns:
             raise InvalidDocument("the new conflict is about more than one row")
         self._head = choose_head(row for row in self._rows.values() if not eq(*row))
         self._hunks: dict[Hashable, Versions[list[ConflictHunk]]] = {}
