@@ -85,10 +85,6 @@ _IN_TABLES: dict[AssumptionKind, str] = {
         "one side added {place}, and the other added column {column} and filled it in every row;"
         " assumed that the new row needs no value there"
     ),
-    "independent-neighbours": (
-        "one side added {place} below a title, and the other changed the row next to it;"
-        " assumed that the new row has the right columns"
-    ),
     "moved-items": (
         "both sides moved rows or columns, or one deleted what the other moved;"
         " assumed that their order doesn't matter"
@@ -119,8 +115,7 @@ class Assumption:
       show that it is still the same record.
     - "same-record-by-lines": the same, but a merge by lines, as in git, gives the very same file.
     - "independent-neighbours": one side removed or replaced a string in a list, and the other made
-      a change next to it. Both changes are wanted. In a table with a title, one side changed a
-      row, and the other added one next to it, whose columns still fit.
+      a change next to it. Both changes are wanted.
     - "independent-replacements": both sides removed the same item from a list that keeps all
       additions, and each added a new one. Both new items are wanted.
     - "moved-items": one side moved items of a list, although its change can be read in another way.

@@ -40,7 +40,6 @@ def numbered_assumptions(
     yield from matching.assumed_about_header()
     if _loses_a_move(matching, list(rows), rules):
         yield Assumption("moved-items")
-    beside_changes = set(matching.new_rows_beside_changes())
     row, above = 1, None
     for name, (ours, theirs) in rows.items():
         row += bool(ours or theirs)
@@ -51,8 +50,6 @@ def numbered_assumptions(
         if ours == theirs and name not in matching.doubtful:
             if name in unordered and above not in unordered:
                 yield Assumption("order-of-new-rows", row=row)
-            if name in beside_changes:
-                yield Assumption("independent-neighbours", row=row)
             above = name
 
 

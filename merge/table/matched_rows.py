@@ -66,22 +66,24 @@ class MatchedRows:
         return ""
 
     def new_rows_beside_changes(self) -> Iterator[Hashable]:
-        """Yield the new rows that may have the old order of columns, so that the merge can warn.
+        """Yield the new rows that may have the old order of columns, so that the merge can ask.
 
         If the first line is a title, like "Stock 2026", and not the header, moved columns look like
-        edited rows. So we yield each new row next to one that only the other side changed, if there
-        is a sign of a title: a value without a column name, or a rearranged top or adjacent row.
+        edited rows. So we yield each new row next to one that only the other side changed, if that
+        side has rearranged its rows, or changed the width of the top row or of one below a title.
         """
         base = self.tables.base
         for side, other in permutations(self.tables.heads):
             new = side.keys() - base.keys() - other.keys()
-            has_title = self._rearranges_the_top_row(other)
+            has_moved_cells = new and (self._rearranges_the_top_row(other) or self._permutes(other))
             for pair in pairwise(side if new else ()):
                 for name, beside in (pair, pair[::-1]):
                     if name in new and side[beside] == base.get(beside) != other.get(beside):
-                        rows = side[name], side[beside], other.get(beside, b"")
-                        has_moved_cells = has_title or self._is_reordered(*rows[1:])
-                        if has_moved_cells or any(map(self._has_unnamed_value, rows)):
+                        rows = side[beside], other.get(beside, side[beside])
+                        has_two_widths = len({len(self.cells(row)) for row in rows}) > 1
+                        if has_moved_cells or (
+                            has_two_widths and any(map(self._has_unnamed_value, rows))
+                        ):
                             yield name
 
     def _has_unnamed_value(self, row: bytes) -> bool:
@@ -90,14 +92,23 @@ class MatchedRows:
         names = [name for name, value in columns if value]
         return len(set(names) - {b""}) < len(names)
 
-    def _is_reordered(self, old_row: bytes, new_row: bytes) -> bool:
-        old, new = self.cells(old_row), self.cells(new_row)
-        return old != new and sorted(old) == sorted(new)
+    def _permutes(self, side: NamedRows) -> bool:
+        """Return whether a side has the cells of several rows in another order, as below a title.
+
+        From the first of them on, they must outnumber the rows that stayed as they were.
+        """
+        old, new = ([*map(self.cells, table.values())] for table in (self.tables.base, side))
+        stayed = set(old) & set(new)
+        written = {(*sorted(row),) for row in new if row not in stayed}
+        permuted = [n for n, r in enumerate(old) if r not in stayed and (*sorted(r),) in written]
+        return len(permuted) > 1 and len(permuted) > sum(r in stayed for r in old[permuted[0] :])
 
     def _rearranges_the_top_row(self, side: NamedRows) -> bool:
-        """Return whether a side changed the number of its cells, or only their order."""
+        """Return whether it may be a header, and a side changed its width or only its order."""
         name, row = next(iter(self.tables.base.items()), (None, b""))
         old, new = self.cells(row), self.cells(side.get(name, row))
+        if any(cell.replace(b".", b"").isdigit() for cell in old):
+            return False
         is_only_padded = new == old + (b"",) * (len(new) - len(old))
         return not is_only_padded and (len(old) != len(new) or sorted(old) == sorted(new))
 

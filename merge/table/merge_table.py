@@ -80,7 +80,9 @@ def match_by_key(texts: Versions[bytes], key: Sequence[str], rules: FileRules) -
 
 
 def check_assumptions(matching: MatchedRows, rules: FileRules) -> None:
-    """Raise InvalidDocument if the rules forbid what a merge of single rows would assume."""
+    """Raise InvalidDocument if a merge of single rows would assume what it must not."""
+    if list(matching.new_rows_beside_changes()):
+        raise InvalidDocument("a new row may have the old order of columns")
     if is_cautious(rules):
         order = merge_row_order(matching)
         assumed = numbered_assumptions(matching, _merged_rows(matching, order), rules)
