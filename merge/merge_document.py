@@ -24,6 +24,7 @@ from pyvcs.merge.file_format import JSON_FORMATS
 from pyvcs.merge.json.check_line_merge import has_both_edits
 from pyvcs.merge.json.equality import equal_values
 from pyvcs.merge.json.merge_json import MergedValue, merge_values
+from pyvcs.merge.json.missed_migrations import is_review_of_new_entry
 from pyvcs.merge.json.pointer import join_pointer
 from pyvcs.merge.json.pointer_map import PointerMap
 from pyvcs.merge.json.toml_keys import TomlKeys
@@ -259,6 +260,8 @@ def _assumed_by_lines(merged: MergedValue, result: Json) -> tuple[Assumption, ..
 def _may_lines_settle(merged: MergedValue, rules: FileRules) -> bool:
     """Return whether a merge by lines may settle conflicts. It knows neither rules nor moves."""
     if rules.has_declared_rules or merged.settled or merged.has_rival_moves:
+        return False
+    if any(is_review_of_new_entry(each.kind, each.base, each.sides) for each in merged.conflicts):
         return False
     return not any(_comes_from_rule(conflict, rules) for conflict in merged.conflicts)
 

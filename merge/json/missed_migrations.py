@@ -2,7 +2,8 @@
 
 Idea.        A *migration* gives a field to several entries, so that all have it, or takes a field
              from several, so that none has it. A rename does both. If the other side has meanwhile
-             added an entry in the old form, the merge says so, and under `strict`, it asks.
+             added an entry in the old form, the merge asks for a review. A new field that is empty
+             in all entries says no more than a missing one, so it needs none.
 Cost.        Linear in the entries, and only where a side has added an object.
 Not handled. A migration with exceptions, a new type or unit of a field, and entries in other lists.
 """
@@ -22,7 +23,8 @@ from pyvcs.merge.result import ConflictKind
 
 _Field: TypeAlias = tuple[str, ...]
 """The keys that lead to a member of an entry, or of an object inside it."""
-_Miss: TypeAlias = tuple[AssumptionKind, _Field]
+_Miss: TypeAlias = tuple[AssumptionKind, _Field, bool]
+"""What is wrong with an entry, in which field, and whether that is new and empty everywhere."""
 
 
 def missed_migrations(*versions: Mapping[Any, Json]) -> dict[Hashable, _Miss]:
@@ -30,19 +32,22 @@ def missed_migrations(*versions: Mapping[Any, Json]) -> dict[Hashable, _Miss]:
 
     >>> old, new = {"a": {}, "b": {}}, {"a": {"tax": 0}, "b": {"tax": 1}}
     >>> missed_migrations(old, new, old | {"c": {}})
-    {'c': ('entry-without-new-field', ('tax',))}
+    {'c': ('entry-without-new-field', ('tax',), False)}
     """
     base, *sides = versions
     missed: dict[Hashable, _Miss] = {}
     for side, other in permutations(sides):
         added = [n for n in other.keys() - base.keys() - side.keys() if isinstance(other[n], dict)]
         given, taken = _migration(base, side, other) if added else (set(), set())
+        filled = {field for field in given if any(_has_value(e, field) for e in side.values())}
         for name in added if given or taken else ():
             fields = set(_fields(other[name]))
-            if lacking := given - fields:
-                missed[name] = "entry-without-new-field", min(lacking)
+            if lacking := filled - fields:
+                missed[name] = "entry-without-new-field", min(lacking), False
             elif left := taken & fields:
-                missed[name] = "entry-with-removed-field", min(left)
+                missed[name] = "entry-with-removed-field", min(left), False
+            elif empty := given - fields:
+                missed[name] = "entry-without-new-field", min(empty), True
     return missed
 
 
@@ -60,11 +65,15 @@ def missed_in_objects(
 
 
 def report_missed(merge: ValueMerge, path: Path, entry: Json, miss: _Miss) -> None:
-    """Record the assumption about an entry. `strict` asks for a review whose sides both keep it."""
-    kind, field = miss
-    if merge.rules.has_strict_items(path, length=0):
+    """Ask for a review whose sides both keep the entry. A live document only assumes it fits.
+
+    A conflict can't name the field, so the assumption does.
+    """
+    kind, field, is_empty = miss
+    is_strict = merge.rules.has_strict_items(path, length=0)
+    if is_strict or not (is_empty or merge.rules.is_live):
         merge.add_conflict(ConflictKind.REVIEW, path, ABSENT, entry, entry)
-    else:
+    if not is_strict:
         merge.record_assumed(kind, path, "/".join(field))
 
 
@@ -101,6 +110,12 @@ def _migration(
             given &= fields
             taken -= fields
     return given, taken
+
+
+def _has_value(entry: Json, field: _Field) -> bool:
+    for key in field:
+        entry = entry.get(key) if isinstance(entry, dict) else None
+    return entry not in (None, "", [], {})
 
 
 def _fields(value: Json, above: _Field = ()) -> Iterator[_Field]:

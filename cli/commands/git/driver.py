@@ -179,6 +179,8 @@ def _conflict_hint(path: bytes, result: MergedForGit) -> str:
     """Return the one hint for a file in conflict. Git tells the driver nothing of other files."""
     if result.content is None:
         step = f"take a side with `git checkout --ours {git_argument(path)}` or `--theirs`"
+    elif all(conflict.is_review_of_new_entry for conflict in result.merged.conflicts):
+        step = "the file has all edits and no markers; check the new entries"
     else:
         step = "edit the file until it has what you want of each side"
     return stop_hint(
