@@ -61,7 +61,7 @@ def print_next_step(
     `lock_files` were merged, so they need their package manager even without a conflict.
     """
     session: Session = click.get_current_context().obj
-    session.warn_of_assumptions()  # At the end of the command, they would follow the hint.
+    session.note_assumptions()  # At the end of the command, they would follow the hint.
     merged_cleanly = sorted(set(lock_files) - {conflict.path for conflict in conflicts})
     for line in refresh_hints(merged_cleanly, label="note" if conflicts else "hint"):
         info(line)

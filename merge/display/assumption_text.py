@@ -1,37 +1,24 @@
 """Tell a person in one line what a merge has assumed in one file.
 
-People skip warnings unless they are rare. So a merge *warns* only if it may have lost an edit, or a
-new entry is in an old form. If it has kept all edits and only combined them, you get a *note*.
+A merge that would lose an edit has a conflict instead. So these lines are only notes.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Literal, TypeAlias
 
 from pyvcs.merge.assumptions import SENTENCES, Assumption, sentence
 
-Level: TypeAlias = Literal["warning", "note"]
-LEVELS: tuple[Level, ...] = ("warning", "note")
-
-_NOTED = (
-    "independent-cells",
-    "independent-column",
-    "merged-by-lines",
-    "order-of-new-items",
-    "same-record-by-values",
-)
 _TOO_COMMON = ("order-of-new-rows", "same-record-by-id", "same-record-by-lines")
 _MAX_PLACES = 2
 
 
-def worth_saying(assumed: Iterable[Assumption], level: Level | None = None) -> list[Assumption]:
-    """Return the assumptions that a person is told at one level, or at any, each once."""
-    said = (each for each in dict.fromkeys(assumed) if each.kind not in _TOO_COMMON)
-    return [each for each in said if level in (None, "note" if each.kind in _NOTED else "warning")]
+def worth_saying(assumed: Iterable[Assumption]) -> list[Assumption]:
+    """Return the assumptions that a person is told, each once."""
+    return [each for each in dict.fromkeys(assumed) if each.kind not in _TOO_COMMON]
 
 
-def assumed_line(assumed: Iterable[Assumption], level: Level | None = None) -> str:
+def assumed_line(assumed: Iterable[Assumption]) -> str:
     """Summarize the assumptions in one file by the riskiest. Return "" if none is worth saying.
 
     >>> line = assumed_line(Assumption("independent-cells", row=row) for row in (2, 5, 9))
@@ -39,7 +26,7 @@ def assumed_line(assumed: Iterable[Assumption], level: Level | None = None) -> s
     the two sides changed different cells of row 2 and row 5;
     assumed that the changes fit together (and 1 more assumption in this file)
     """
-    said = worth_saying(assumed, level)
+    said = worth_saying(assumed)
     if not said:
         return ""
     first = min(said, key=lambda each: list(SENTENCES).index(each.kind))

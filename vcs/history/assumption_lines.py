@@ -1,13 +1,12 @@
-"""Tell a person what the merges of a command have assumed, in a few lines.
+"""Tell a person what the merges of a command have assumed, in one line.
 
 An assumption reaches the user in three steps:
 
     1. The code that makes a merge calls `Replica.note_assumed`.
     2. The `Transaction` passes the notes to `Replica.on_assumed`, once the merge has taken
        effect. So a merge that is only tried, or whose command fails, says nothing.
-    3. By default, that logs those `assumption_lines` that are warnings. The command line collects
-       the notes instead, because a command can have several transactions, and prints the lines of
-       both levels at its end, before the hint.
+    3. By default, that does nothing. The command line collects the notes, because a command can
+       have several transactions, and prints one line at its end, before the hint.
 """
 
 from __future__ import annotations
@@ -16,11 +15,9 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from pyvcs.merge.assumptions import Assumption
-from pyvcs.merge.display.assumption_text import Level, assumed_line, worth_saying
+from pyvcs.merge.display.assumption_text import assumed_line, worth_saying
 from pyvcs.objects.oid import Oid
 from pyvcs.path_text import path_text, some_of
-
-_MAX_LINES: dict[Level, int] = {"warning": 3, "note": 1}
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,23 +33,21 @@ class MergeNote:
     other_branch: str | None = None
 
 
-def assumption_lines(notes: Iterable[MergeNote], level: Level) -> list[str]:
-    """Return a line for each file. If these are too many, the last line names the other files."""
+def assumption_lines(notes: Iterable[MergeNote]) -> list[str]:
+    """Return at most one line. It describes one file, or else only names the files."""
     by_file: dict[str, list[Assumption]] = {}
     merges = set()
     for note in notes:
         where = "" if note.other_branch is None else f" (on {note.other_branch})"
-        for each in worth_saying(note.assumed, level):
+        for each in worth_saying(note.assumed):
             by_file.setdefault(_file_name(each) + where, []).append(each)
             merges.add(note.merge)
-    files, limit = sorted(by_file), _MAX_LINES[level]
-    if len(files) <= limit:
-        return [f"{file}: {assumed_line(by_file[file])}" for file in files]
-    named, others = files[: limit - 1], files[limit - 1 :]
-    last_line = f"the merge {'also made' if named else 'made'} assumptions in {some_of(others)}"
+    if len(by_file) <= 1:
+        return [f"{file}: {assumed_line(assumed)}" for file, assumed in by_file.items()]
+    line = f"the merge made assumptions in {some_of(sorted(by_file))}"
     if commits := sorted(merge for merge in merges if merge):
-        last_line += "; see " + some_of([f"`pyvcs show -s {oid.short()}`" for oid in commits])
-    return [*(f"{file}: {assumed_line(by_file[file])}" for file in named), last_line]
+        line += "; see " + some_of([f"`pyvcs show -s {oid.short()}`" for oid in commits])
+    return [line]
 
 
 def all_assumption_lines(assumed: Iterable[Assumption]) -> list[str]:

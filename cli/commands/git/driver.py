@@ -27,7 +27,7 @@ from pyvcs.ext.git.merge_driver import (
     merge_for_git,
     new_hints,
 )
-from pyvcs.merge.display.assumption_text import LEVELS, assumed_line
+from pyvcs.merge.display.assumption_text import assumed_line
 from pyvcs.merge.display.times_of_saving import later_time_advice, patterns_of_times
 from pyvcs.merge.file_format import format_of
 from pyvcs.merge.json.lists.lookalikes import lookalike_sentence
@@ -130,9 +130,8 @@ def _result_lines(path: str, result: MergedForGit) -> Iterator[str]:
         rules = " and ".join(sorted({settled.rule for settled in result.merged.settled}))
         pointers = [settled.pointer or "the top" for settled in result.merged.settled]
         yield f"resolved {path} by {rules} at {some_of(pointers, limit=3)}"
-    for level in LEVELS:
-        if line := assumed_line(result.merged.assumed, level):
-            yield f"{level}: {path}: {line}"
+    if line := assumed_line(result.merged.assumed):
+        yield f"note: {path}: {line}"
     if result.merged.note:
         yield f"{path}: {result.merged.note}"
     if result.content is None:
