@@ -21,7 +21,7 @@ from pyvcs.merge.json.lists.lookalikes import MIN_RECORDS, Lookalikes, field_tex
 from pyvcs.merge.json.lists.match_items import PERMANENT_IDS, field_ids, qualified_name
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.json.value_conflict import orders_differ
-from pyvcs.merge.json.value_rules import ValueRule
+from pyvcs.merge.json.value_rules import Path, ValueRule
 from pyvcs.merge.sequence.merge_order import MergedOrder, OrderConflict, has_three_orders
 from pyvcs.merge.sequence.sort_order import CONTEXT, Row, find_order
 
@@ -30,6 +30,9 @@ _Items: TypeAlias = Mapping[Hashable, Json]
 
 _Run: TypeAlias = OrderConflict[Hashable]
 """A stretch of the merged list whose order is open."""
+
+
+_COMMANDS = frozenset({"args", "argv", "cmd", "command", "entrypoint"})
 
 
 class SettledOrder(NamedTuple):
@@ -53,6 +56,20 @@ def has_free_order(versions: Sequence[list[Json]], rule: ValueRule, keys: ValueK
     if all(isinstance(item, dict) for items in versions for item in items):
         return True
     return all(have_ids(items, rule, keys) for items in versions)
+
+
+def is_a_sequence(path: Path) -> bool:
+    """Return whether the key of a list says that its items run in order."""
+    return is_a_command(path) or _last_key(path) == "steps"
+
+
+def is_a_command(path: Path) -> bool:
+    """Return whether the key of a list says that its items are words that depend on each other."""
+    return _last_key(path) in _COMMANDS
+
+
+def _last_key(path: Path) -> str:
+    return str(path[-1]).rpartition(".")[2].lower() if path else ""  # In TOML, a key has dots.
 
 
 def have_ids(records: Sequence[Json], rule: ValueRule, keys: ValueKeys) -> bool:

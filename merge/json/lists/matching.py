@@ -21,7 +21,7 @@ from typing import TypeAlias
 from pyvcs.merge.assumptions import AssumptionKind
 from pyvcs.merge.json.equality import ValueKeys, all_differ, canonical_text, equal_values
 from pyvcs.merge.json.lists.declared_order import settle_appended, with_replacements_checked
-from pyvcs.merge.json.lists.free_order import SettledOrder, settle_order
+from pyvcs.merge.json.lists.free_order import SettledOrder, is_a_sequence, settle_order
 from pyvcs.merge.json.lists.match_items import identity_of
 from pyvcs.merge.json.lists.name_items import ItemNames, name_items
 from pyvcs.merge.json.lists.sorted_lists import sort_key
@@ -121,6 +121,8 @@ def match_records(
     naming = name_items(lists, rule, merge.keys, doubts=doubts)
     if not merge.may_assume(path, lists):
         naming = naming.without_guesses()
+    if is_a_sequence(path):
+        naming = replace(naming, has_free_order=False)
     naming = with_replacements_checked(merge, path, naming)
     return Matching(lists, replace(naming, has_free_moves=merge.rules.has_virtual_base), rule)
 

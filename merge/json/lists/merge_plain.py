@@ -17,7 +17,7 @@ from typing import TypeAlias
 
 from pyvcs.merge.json.equality import ValueKeys, all_differ, equal_values
 from pyvcs.merge.json.lists.declared_order import with_replacements_checked
-from pyvcs.merge.json.lists.free_order import is_option
+from pyvcs.merge.json.lists.free_order import is_a_command, is_a_sequence, is_option
 from pyvcs.merge.json.lists.matching import (
     Lists,
     Matching,
@@ -49,7 +49,8 @@ def merge_plain(merge: ValueMerge, path: Path, lists: Lists) -> list[Json] | Non
     if matching is None:
         return None
     in_conflict = matching.naming.ambiguous
-    if naming and naming.has_free_order and not in_conflict:
+    are_steps = is_a_sequence(path) and not merge.rule_at(path).appended
+    if naming and (naming.has_free_order or are_steps) and not in_conflict:
         _record_assumption(merge, path, matching)
     if _is_source_of_a_cell(merge, path) and (last_lines := _rival_last_lines(matching)):
         return report_disputed(merge, path, matching, in_conflict | last_lines)
@@ -122,7 +123,7 @@ def _name_plain(merge: ValueMerge, path: Path, lists: Lists) -> ItemNames | None
         if naming and is_strict:
             naming = naming.without_guesses()
         return naming and with_replacements_checked(merge, path, naming)
-    if rule.ordered or not are_distinct_strings(lists):
+    if rule.ordered or is_a_command(path) or not are_distinct_strings(lists):
         return name_values(versions, item_by_item=False)
     is_command = any(is_option(item) for items in lists for item in items)
     has_free_moves = merge.rules.has_virtual_base
@@ -134,7 +135,8 @@ def _name_plain(merge: ValueMerge, path: Path, lists: Lists) -> ItemNames | None
         by_diff3 = name_values(versions, item_by_item=False)
         is_sure = by_diff3 is not None and not by_diff3.ambiguous
         return naming if is_sure and naming and naming.ambiguous else by_diff3
-    return naming and replace(naming, has_free_order=True, has_free_moves=has_free_moves)
+    is_free = not is_a_sequence(path)
+    return naming and replace(naming, has_free_order=is_free, has_free_moves=has_free_moves)
 
 
 def _record_assumption(merge: ValueMerge, path: Path, matching: Matching) -> None:
