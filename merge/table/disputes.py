@@ -21,6 +21,8 @@ from pyvcs.merge.versions import Versions
 
 def dispute(matching: MatchedRows, rows: MergedRows, rules: FileRules) -> list[Chunk[bytes]]:
     """Return the merged rows with that conflict, or nothing if the table needs none."""
+    if rules.is_resolution:  # A person has just chosen the columns.
+        return []
     kept = [name for name, row in rows.items() if any(row)]
     keeps_moves = rules.keeps_moves(rules.rule_for(()))
     deleted = deleted_after_a_move(matching.tables).difference(kept) if keeps_moves else set()

@@ -47,7 +47,13 @@ from pyvcs.merge.table.dialect import (
 )
 from pyvcs.merge.table.keyed_table import KeyedTable, RowName
 from pyvcs.merge.table.matched_rows import MatchedRows
-from pyvcs.merge.table.merge_table import check_assumptions, match_by_key, order_and_check
+from pyvcs.merge.table.merge_table import (
+    check_assumptions,
+    match_by_key,
+    merge_table,
+    merge_without_key,
+    order_and_check,
+)
 from pyvcs.merge.table.without_key import match_without_key
 from pyvcs.merge.text.lines import LF, merge_setting
 from pyvcs.merge.text.merge_text import diff3_of_lines
@@ -66,6 +72,8 @@ def merge_open_table(
     """Return the merged table and the conflicts that remain, or None if it must merge by lines."""
     is_ended = merge_setting(*(text.endswith(LF) for text in texts))
     dialect = dialect_of(texts)
+    if not contested.lines and (beside := _merge_beside_a_dispute(merge, texts, files)):
+        return beside
     with suppress(InvalidDocument):
         if key := declared_key(merge.path, merge.rules):
             if _has_rival_orders(files, texts, key) or (
@@ -88,6 +96,42 @@ def merge_open_table(
         check_assumptions(matching, merge.rules)
         return _OpenRows(merge, matching, files, contested).merge(is_ended=is_ended)
     return None
+
+
+def _merge_beside_a_dispute(
+    merge: EntryMerge, texts: Versions[bytes], files: _Files
+) -> tuple[bytes, ConflictFile] | None:
+    """Merge later edits as usual, if the only conflict is about columns or moves and stays open.
+
+    It covers many rows, but disputes none of their cells. So an edit there is no further side.
+    """
+    found = [file for version in files for file in version if file.hunks]
+    hunks = {hunk for file in found for hunk in file.hunks}
+    is_resolved = files.base and not all(files.heads)
+    if len(hunks) != 1 or is_resolved or not _is_dispute(found[0]):
+        return None
+    assumed: list[Assumption] = []
+    with suppress(InvalidDocument):
+        if key := declared_key(merge.path, merge.rules):
+            chunks = merge_table(match_by_key(texts, key, merge.rules), texts, merge.rules, assumed)
+        else:
+            chunks = merge_without_key(texts, merge.rules, assumed=assumed)
+        if not any(chunk.is_conflict for chunk in chunks):
+            merge.record_assumed(assumed)
+            merged = b"".join(line for chunk in chunks for line in chunk.result)
+            return merged, min(found, key=ConflictFile.encode)
+    return None
+
+
+def _is_dispute(file: ConflictFile) -> bool:
+    """Return whether the sides only move or delete several rows, or have different columns."""
+    hunk, dialect = file.hunks[0], dialect_of([file.text_with({})])
+    base, *sides = (dialect.rows(text) if text else [] for text in (hunk.base, *hunk.contents))
+    if len(base) < 2 or not all(sides):
+        return False
+    if file.parts[0] == hunk and len({dialect.cells(side[0]) for side in sides}) > 1:
+        return True
+    return all(set(side) <= set(base) for side in sides)
 
 
 def _lines_merge(texts: Versions[bytes]) -> bool:
