@@ -3,7 +3,7 @@
 Idea.        Columns match by name. Rows match by content, but only by the values in the columns
              that all versions have, so a row still matches after a new column, or new quotes.
              Two edits of a row merge cell by cell if same_row.py finds no sign of a replacement.
-Invariant.   A conflict stays a whole row, which is found by its content.
+Invariant.   A side of a conflict is a whole row, which is found by its content.
 Cost.        That of by_content.py, and twice that if a column was replaced.
 Not handled. Cells that depend on each other, like a length and a unit.
 """
@@ -90,14 +90,13 @@ class RowsByValues(RowsAndColumns):
             self._level(name)
 
     def merged(self, name: Hashable) -> tuple[bytes, bytes]:
-        """Return the row with our side, and with theirs. In a conflict, each is a whole row."""
+        """Return the row with our side, and with theirs. If it is sure, only disputes differ."""
         whole = super().merged(name)
         if eq(*whole) or not all(whole) or name in self.doubtful or not self._is_sure(name):
             return whole
         if not self._has_names:  # Below a title, a column can take the place of another unseen.
             return whole
-        by_cells = self.merge_cells(self.as_written(name))
-        return by_cells if eq(*by_cells) else whole
+        return self.merge_cells(self.as_written(name))
 
     def _level(self, name: Hashable) -> None:
         """Copy new columns and spellings to all versions of an old row, so they can't conflict."""

@@ -1,4 +1,4 @@
-"""Without a key, a side is a whole row. `resolve` names the undisputed cells that it drops."""
+"""A side keeps the undisputed cells of its row. If it can't, `resolve` names them."""
 
 from __future__ import annotations
 
@@ -13,6 +13,8 @@ from support.terminals.terminal import Terminal
 BASE = "the code,capital,area,people\nAD,Vella,468,77\nBO,Sucre,1098,11\nCL,Santiago,756,19\n"
 OURS = BASE.replace("Sucre,1098", "La Paz,1099")
 THEIRS = BASE.replace("Sucre,1098,11", "Oruro,1098,12")
+DOUBTFUL = OURS.replace("Vella", "Encamp").replace("La Paz", "Vella")
+"""A capital has passed from one row to another, so that may be a different row now."""
 RULES = 'version = 1\n[[file]]\npath = "*.csv"\n%s\n'
 KEY = RULES % '[[file.place]]\npointer = ""\nidentity = "the code"'
 
@@ -32,24 +34,30 @@ def listed(message: str) -> list[str]:
 
 
 @pytest.mark.parametrize("command", ["pull", "watch --once"])
-@pytest.mark.parametrize(
-    ("side", "dropped", "capital"),
-    [("--theirs", "BO area: 1098 -> 1099", "Oruro"), ("--ours", "BO people: 11 -> 12", "La Paz")],
-)
-def test_resolve_names_the_dropped_cells_and_its_hint_keeps_them(
-    tmp_path: Path, command: str, side: str, dropped: str, capital: str
+@pytest.mark.parametrize(("side", "capital"), [("--theirs", "Oruro"), ("--ours", "La Paz")])
+def test_a_side_keeps_the_undisputed_cells(
+    tmp_path: Path, command: str, side: str, capital: str
 ) -> None:
     ada = in_conflict(tmp_path, command)
-    message = ada.run("resolve", "a b.csv", side).err
-    assert listed(message) == [dropped]
-    for step in re.findall("`(.*?)`", message.partition("to keep")[2]):
-        ada.type_line(step)
     assert listed(ada.run("resolve", "a b.csv", side).err) == []
     assert ada.read("a b.csv") == BASE.replace("Sucre,1098,11", f"{capital},1099,12")
 
 
+@pytest.mark.parametrize("command", ["pull", "watch --once"])
+def test_resolve_names_the_dropped_cells_and_its_hint_keeps_them(
+    tmp_path: Path, command: str
+) -> None:
+    ada = in_conflict(tmp_path, command, ours=DOUBTFUL)
+    message = ada.run("resolve", "a b.csv", "--theirs").err
+    assert listed(message) == ["BO area: 1098 -> 1099"]
+    for step in re.findall("`(.*?)`", message.partition("to keep")[2]):
+        ada.type_line(step)
+    assert listed(ada.run("resolve", "a b.csv", "--theirs").err) == []
+    assert "BO,Oruro,1099,12" in ada.read("a b.csv")
+
+
 def test_no_column_is_proposed_that_would_be_refused(tmp_path: Path) -> None:
-    ada = in_conflict(tmp_path, ours=OURS + "AD,Vella,468,77\n")
+    ada = in_conflict(tmp_path, ours=DOUBTFUL + "AD,Encamp,468,77\n")
     message = ada.run("resolve", "a b.csv", "--theirs").err
     assert listed(message) == ["BO area: 1098 -> 1099"]
     assert "--identity COLUMN` if a column" in message

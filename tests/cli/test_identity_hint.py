@@ -135,4 +135,4 @@ def test_a_conflict_that_only_the_branch_still_has_gets_no_hint(tmp_path: Path) 
     done = ann.run("sync", "--pull", "../bob", check=False)
     assert done.code in (0, 1), done
     assert "--identity" not in ann.run("conflicts", check=False).err
-    assert ann.read("t.csv") == table(4, 2, 7)
+    assert ann.read("t.csv") == table(4, 3, 7)

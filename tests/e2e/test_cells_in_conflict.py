@@ -193,7 +193,7 @@ def test_conflicts_names_the_cell(tmp_path: Path, rules: str) -> None:
     _, bob = in_conflict(tmp_path, anns=anns, bobs=bobs, rules=rules)
     listed = bob.run("conflicts", check=False).out
     assert "~ a price: 1 -> 7" in listed
-    assert ("~ a name: ash -> Ash" in listed) == (rules != RULES)  # With a key, both sides have it.
+    assert "~ a name: ash -> Ash" not in listed  # Both sides have it.
 
 
 def test_a_side_never_goes_into_a_new_column_at_the_position_of_its_own(tmp_path: Path) -> None:

@@ -212,11 +212,8 @@ def test_without_a_key_only_two_edits_of_one_cell_conflict(
     )
     disputed = {key for key, _ in ours & theirs}
     assert len(merged.conflicts) == len(disputed)
-    undisputed = {cell: value for cell, value in their_cells.items() if cell[0] not in disputed}
-    assert rows_by_id(merged.take("ours")) == [*with_cells(our_cells | undisputed).values()]
-    undisputed = {cell: value for cell, value in our_cells.items() if cell[0] not in disputed}
-    expected = with_cells(their_cells | undisputed | new_column)
-    assert rows_by_id(merged.take("theirs")) == [*expected.values()]
+    assert rows_by_id(merged.take("ours")) == [*with_cells(their_cells | our_cells).values()]
+    assert rows_by_id(merged.take("theirs")) == [*with_cells(our_cells | their_cells).values()]
 
 
 @given(st.permutations(["red", "blue", "teal", "grey"]), st.integers(0, 3))

@@ -183,10 +183,10 @@ def test_a_removed_column_merges_with_a_new_column_and_a_replaced_row() -> None:
     assert (text_of(merged.shown), merged.conflicts) == ("id,name,bin|1,ash,A|3,oak,B|", ())
 
 
-def test_a_side_is_a_whole_row_with_the_cell_of_a_new_column() -> None:
+def test_a_side_has_the_undisputed_edits_and_the_cell_of_a_new_column() -> None:
     merged = merge(BASE, WIDE.replace("elm,5", "Elm,6"), EDITED)
     assert text_of(merged.take("ours")) == WIDE.replace("elm,5", "Elm,6")
-    assert text_of(merged.take("theirs")) == WIDE.replace("elm,5", "elm,7")
+    assert text_of(merged.take("theirs")) == WIDE.replace("elm,5", "Elm,7")
 
 
 def test_a_disputed_cell_leaves_the_other_rows_and_the_new_column_merged() -> None:

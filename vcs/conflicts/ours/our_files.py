@@ -14,6 +14,7 @@ from pyvcs.merge.conflicts.find_files import find_conflict_files
 from pyvcs.merge.conflicts.names import parse_conflict_name, path_before_aside, subject_of
 from pyvcs.merge.conflicts.row_hunks import FollowedRows
 from pyvcs.merge.display.side_in_file import Match, sides_in_file
+from pyvcs.merge.file_format import format_of
 from pyvcs.merge.rules.rules import declared_key, rules_for_path
 from pyvcs.merge.tree.directory_cache import is_folder
 from pyvcs.merge.tree.renames.detect import detect_renames
@@ -87,7 +88,16 @@ class OurFiles:
         content = None if blob is None else self._store.blob_up_to(blob, MAX_BYTES)
         if content is None:
             return {}
-        return self._rows_we_had(file, path, content) or sides_in_file(file, path, content)
+        if by_key := self._rows_we_had(file, path, content):
+            return by_key
+        matches = sides_in_file(file, path, content)
+        if file.form is ConflictForm.LINES and format_of(path) == "table":
+            # Each side has the undisputed cells of the other, so our own row may equal neither.
+            for hunk in file.hunks:
+                is_about_cells = hunk.base and all(hunk.contents)
+                if is_about_cells and set(matches.get(hunk.id, ())) <= {Match.NO}:
+                    matches[hunk.id] = [Match.MAYBE] * len(hunk.sides)
+        return matches
 
     def _rows_we_had(
         self, file: ConflictFile, path: bytes, content: bytes

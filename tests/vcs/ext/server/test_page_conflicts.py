@@ -126,10 +126,11 @@ def test_you_resolve_values_lines_and_a_row_with_your_own(
 def test_a_side_names_the_cells_that_it_drops_and_your_own_row_keeps_them(
     browser: Any, tmp_path: Path
 ) -> None:
-    def table(row: bytes) -> dict[str, bytes]:
-        return {"a.csv": b"code,area,capital,people\nAD,468,Vella,77\nBO,%s\n" % row}
+    def table(row: bytes, capital: bytes = b"Vella") -> dict[str, bytes]:
+        return {"a.csv": b"code,area,capital,people\nAD,468,%s,77\nBO,%s\n" % (capital, row)}
 
-    ada = diverged(tmp_path, [*map(table, (b"1,Sucre,11", b"2,La Paz,11", b"1,Oruro,12"))])
+    doubtful = table(b"2,Vella,11", b"Encamp")  # A capital has passed to another row.
+    ada = diverged(tmp_path, [table(b"1,Sucre,11"), doubtful, table(b"1,Oruro,12")])
     ada.run("pull", check=False)
     with owners_page(browser, ada) as page:
         page.locator("#waiting a").click()
@@ -142,7 +143,7 @@ def test_a_side_names_the_cells_that_it_drops_and_your_own_row_keeps_them(
         type_into(card, capital="Tarija")
         submit(card)
         expect(card).to_have_count(0)
-    assert table(b"2,Tarija,12").items() <= files_in(ada.folder).items()
+    assert table(b"2,Tarija,12", b"Encamp").items() <= files_in(ada.folder).items()
 
 
 @pytest.mark.parametrize(
