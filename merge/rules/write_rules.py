@@ -34,7 +34,7 @@ def with_rules(
         raise InvalidRules(
             f"cannot add rules to .pyvcs.toml: {error.message}", hint="save a corrected file first"
         ) from None
-    text = content.decode().replace("\r\n", "\n").rstrip("\n")
+    text = content.decode("utf-8-sig").replace("\r\n", "\n").rstrip("\n")
     document: Any = tomlkit.parse(text + "\n\n")  # tomlkit adds no line break before a new table.
     before = document.unwrap()
     files = [file for file in document.get("file", []) if file["path"] == pattern]
