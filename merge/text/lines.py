@@ -6,6 +6,7 @@ line endings of its versions. If one side changed any of these, it gets the new 
 
 from __future__ import annotations
 
+import re
 from codecs import BOM_UTF8
 from collections.abc import Sequence
 from io import BytesIO
@@ -16,6 +17,8 @@ from pyvcs.merge.sequence.matching import matched_runs
 LF = b"\n"
 CRLF = b"\r\n"
 MIXED = b""
+
+_NOT_ASCII = re.compile(rb"[\x80-\xff]+")
 
 T = TypeVar("T")
 
@@ -76,27 +79,26 @@ def with_line_ending(content: bytes, ending: bytes) -> bytes:
 def decode_text(content: bytes) -> str:
     r"""Return a text without its byte order mark, with LF as line ending.
 
-    A text without any UTF-8 counts as Latin-1. Raises UnicodeDecodeError if it has both, because a
-    merge would encode one of them twice.
+    Raises UnicodeDecodeError unless it is in UTF-8.
 
-    >>> decode_text(b"caf\xe9\r\n"), decode_text("café\n".encode())
-    ('café\n', 'café\n')
+    >>> decode_text("café\r\n".encode("utf-8-sig"))
+    'café\n'
     """
-    return content.decode(_codec(content)).replace("\r\n", "\n")
+    return content.decode("utf-8-sig").replace("\r\n", "\n")
 
 
 def encode_merged(text: str, *, base: bytes, ours: bytes, theirs: bytes) -> bytes:
     r"""Return a merged text, encoded like its versions.
 
-    If a version has mixed line endings, each line keeps its own. Raises UnicodeEncodeError if the
-    encoding lacks a character.
+    If a version has mixed line endings, each line keeps its own.
 
     >>> old = b"a\r\nb\n"
     >>> encode_merged("A\nB\n", base=old, ours=b"A\r\nb\n", theirs=b"a\r\nB\n")
     b'A\r\nB\n'
     """
     versions = base, ours, theirs
-    content = text.removeprefix("\ufeff").encode(merge_setting(*map(_codec, versions)))
+    has_bom = merge_setting(*(version.startswith(BOM_UTF8) for version in versions))
+    content = text.removeprefix("\ufeff").encode("utf-8-sig" if has_bom else "utf-8")
     newline = merge_line_endings(base=base, ours=ours, theirs=theirs)
     if newline != MIXED:
         return with_line_ending(content, newline)
@@ -110,14 +112,18 @@ def encode_merged(text: str, *, base: bytes, ours: bytes, theirs: bytes) -> byte
     return b"".join(merged)
 
 
-def _codec(content: bytes) -> str:
-    try:
-        content.decode()
-    except UnicodeDecodeError:
-        if not content.decode(errors="ignore").isascii():
-            raise
-        return "latin-1"
-    return "utf-8-sig" if content.startswith(BOM_UTF8) else "utf-8"
+def mixes_encodings(merged: bytes, ours: bytes, theirs: bytes) -> bool:
+    """Return whether a merged text is not UTF-8, but has letters that only a side in UTF-8 has."""
+    if is_utf8(merged):
+        return False
+    kept, in_ours, in_theirs = (set(_NOT_ASCII.findall(text)) for text in (merged, ours, theirs))
+    sides = (ours, in_ours - in_theirs), (theirs, in_theirs - in_ours)
+    return any(kept & own and is_utf8(side) for side, own in sides)
+
+
+def is_utf8(content: bytes) -> bool:
+    """Return whether a text is valid UTF-8."""
+    return content.isascii() or content.decode(errors="ignore").encode() == content
 
 
 def merge_setting(base: T, ours: T, theirs: T) -> T:
