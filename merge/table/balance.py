@@ -14,6 +14,8 @@ from pyvcs.merge.table.matched_rows import MatchedRows
 _Pair: TypeAlias = tuple[Cells, Cells]
 
 _AMOUNT = re.compile(rb"\D{0,4}?([.,]?\d[\d.,' ]{0,30}+)\D{0,4}")
+_NOT_ASCII = bytes(range(0x80, 0x100))
+"""In any encoding, these bytes spell currencies, no-break spaces and curly apostrophes."""
 _POINTS = (b".", b",")
 _REACH = 16
 _PAIR_REACH = 4
@@ -106,7 +108,7 @@ def _balances(tables: Sequence[Table]) -> Iterator[_Balance]:
 def _amount(row: Cells, column: int, point: bytes) -> int:
     """Return `-1.200,5 €` or `($1,200.50)` in units of the last of `_DECIMALS`; 0 for text."""
     cell = row[column] if column < len(row) else b""
-    match = _AMOUNT.fullmatch(cell)
+    match = _AMOUNT.fullmatch(cell.translate(None, _NOT_ASCII))
     if match is None or match[1].count(point) > 1:
         return 0
     separators = b".,' ".replace(point, b"")
