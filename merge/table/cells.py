@@ -10,23 +10,27 @@ Not handled. Cells that depend on each other, like a length and a unit.
 from __future__ import annotations
 
 from codecs import BOM_UTF8
-from collections.abc import Hashable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Hashable, Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import permutations
 from typing import Any
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.assumptions import Assumption
-from pyvcs.merge.json.value_conflict import with_disputed
 from pyvcs.merge.sequence.merge_order import (
     deleted_after_a_move,
     has_three_orders,
     moved_and_deleted,
-    moved_items,
+    ordered_like,
     undoes_a_move,
 )
 from pyvcs.merge.table.cell_text import cell_text
-from pyvcs.merge.table.columns import dropped_with_new_values, merge_columns, saved_columns
+from pyvcs.merge.table.columns import (
+    in_merged_order,
+    merge_columns,
+    new_values_in_dropped_columns,
+    saved_columns,
+)
 from pyvcs.merge.table.dialect import (
     is_respelled,
     row_ending,
@@ -57,10 +61,10 @@ class RowsAndColumns(MatchedRows):
             or moved_and_deleted(names)
             or undoes_a_move(self.columns, names)
         )
-        self.disputed_columns: set[Column] = dropped_with_new_values(tables, self.columns)
-        self.disputed_columns |= deleted_after_a_move(names)
-        if undoes_a_move(self.columns, names):
-            self.disputed_columns |= moved_items(names)
+        self.at_stake = new_values_in_dropped_columns(tables, self.columns)
+        """For each dropped column that a side has written in, the names of these rows."""
+        self._disputed_columns = {*self.at_stake, *deleted_after_a_move(names)}
+        self._has_rival_columns = undoes_a_move(self.columns, names)
         self.header = self._merge_header()
         self._as_written: Versions[Mapping[Any, bytes]] = tables.map(lambda table: table.rows)
         self.tables = tables.map(self._with_merged_columns)
@@ -69,6 +73,9 @@ class RowsAndColumns(MatchedRows):
         self._fillers = {c for c in self.new_columns if any(t.is_filler(c) for t in tables.heads)}
         for side in tables.heads:  # In the place of an old column, it may be that one, with edits.
             self._fillers -= {side.columns[n] for n, _ in replaced_columns(tables.base, side)}
+        for name in set().union(*self.at_stake.values()) & tables.base.rows.keys():
+            if not all(self.row(name)):  # The side that dropped the column has deleted the row.
+                self.doubtful.add(name)
         self._adds_rows = [not side.rows.keys() <= tables.base.rows.keys() for side in tables.heads]
 
     @cached_property
@@ -84,22 +91,51 @@ class RowsAndColumns(MatchedRows):
         base, ours, theirs = self._as_written
         return Versions(base.get(name, b""), ours.get(name, b""), theirs.get(name, b""))
 
-    def with_own_columns(self, version: int, rows: NamedRows, /) -> list[bytes]:
-        """Return the header and some merged rows, with the disputed columns of one version."""
-        table = self.sources[version]
-        merged, own = dict.fromkeys(self.columns), dict.fromkeys(table.columns)
-        columns = list(with_disputed(merged, own, self.disputed_columns))
+    def reopen_columns(self, names: Collection[bytes], *, order: bool) -> None:
+        """Dispute the columns with these names, or their `order`, if the heads differ in them."""
+        ours, theirs = (set(table.columns) for table in self.sources.heads)
+        self._disputed_columns |= {column for column in ours ^ theirs if column[0] in names}
+        self._has_rival_columns |= order
 
-        def rewritten(row: bytes, own_row: bytes) -> bytes:
-            if columns == self.columns or not bytes.strip(row):
-                return row
-            cells = table.cells(own_row)
-            cells.update(zip(self.columns, self.dialect.spelled_cells(row), strict=False))
-            return self.dialect.delimiter.join(cells.get(c, b"") for c in columns) + row_ending(row)
+    def column_orders(self) -> Versions[list[Column]]:
+        """Return the merged and the disputed columns, in the order that each version asks for."""
+        if not (self._disputed_columns or self._has_rival_columns):
+            return Versions(self.columns, self.columns, self.columns)
+        if any(table.has_surplus_cells() for table in self.sources.heads):
+            raise InvalidDocument("the columns changed, and a row has more cells than the header")
+        merged = in_merged_order(self.sources, {*self.columns, *self._disputed_columns})
+        own = self.sources.map(lambda table: ordered_like(merged, table.columns))
+        return own if self._has_rival_columns else Versions(own.base, merged, merged)
 
-        bom = BOM_UTF8 * self.header.startswith(BOM_UTF8)
-        body = (rewritten(row, self.as_written(name)[version]) for name, row in rows.items() if row)
-        return [bom + rewritten(self.header.removeprefix(bom), table.header), *body]
+    def dropped_columns(self) -> Versions[set[Column]]:
+        """Return the disputed columns that each version lacks."""
+        return self.sources.map(lambda table: self._disputed_columns.difference(table.columns))
+
+    def header_with(self, columns: Sequence[Column], /) -> bytes:
+        """Return the header for some of the `column_orders`."""
+        bom = BOM_UTF8 if self.header.startswith(BOM_UTF8) else b""
+        written = self.sources.map(lambda table: table.header)
+        return bom + self._with_columns(self.header.removeprefix(bom), columns, written)
+
+    def with_columns(
+        self, name: Hashable, row: bytes, columns: Sequence[Column], /, *, is_old: bool = False
+    ) -> bytes:
+        """Return a merged row for that header. If it `is_old`, disputed cells are the base's."""
+        written = self.as_written(name)
+        return self._with_columns(row, columns, written[:1] if is_old else written)
+
+    def _with_columns(
+        self, row: bytes, columns: Sequence[Column], written: Sequence[bytes]
+    ) -> bytes:
+        """Take the cells that a merged row lacks from the last version that has `written` them."""
+        if columns == self.columns or not bytes.strip(row):
+            return row
+        cells: dict[Column, bytes] = {}
+        for table, own in zip(self.sources, written, strict=False):
+            cells |= table.cells(own) if own else {}
+        cells |= dict.fromkeys(self.columns, b"")
+        cells.update(zip(self.columns, self.dialect.spelled_cells(row), strict=False))
+        return self.dialect.delimiter.join(cells.get(c, b"") for c in columns) + row_ending(row)
 
     def slips(self, name: Hashable, compared: Versions[bytes]) -> bool:
         """Return whether an edit may have shifted cells, as a comma without quotes does."""

@@ -1,15 +1,15 @@
 """Merge the columns of a table. They match by name, or by their values if a side renamed them.
 
-Idea.        The result has the columns that no side dropped. Two things can go wrong, and each has
-             its checks: a name may mean another column in each version, and a dropped column may
-             take a value along that someone still needs.
+Idea.        The result has the columns that no side dropped. Two things can go wrong. A name may
+             mean another column in each version, which the checks here object to. And a dropped
+             column may take a new value along, which disputes.py asks about.
 Cost.        Nothing if the headers are equal, and otherwise a few passes over the rows.
 """
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Iterable
+from collections import Counter, defaultdict
+from collections.abc import Collection, Iterable
 from itertools import permutations
 
 from pyvcs.errors import InvalidDocument
@@ -36,50 +36,68 @@ def merge_columns(tables: Versions[KeyedTable]) -> list[Column]:
         raise InvalidDocument("both sides removed or replaced a column")
     for side in tables.heads:
         _check_names(tables.base, side)
-        if lost := dropped.intersection(side.columns):
-            _check_dropped_columns(lost, base=tables.base, side=side)
-    kept = {*ours, *theirs} - dropped
-    order = merge_order(base=base, ours=ours, theirs=theirs, kept=kept, ranks=(list, list))
-    columns = list(order.items)
+    columns = in_merged_order(tables, {*ours, *theirs} - dropped)
     if any(table.columns != columns and table.has_surplus_cells() for table in tables.heads):
         raise InvalidDocument("the columns changed, and a row has more cells than the header")
     return columns
 
 
+def in_merged_order(tables: Versions[KeyedTable], kept: Collection[Column]) -> list[Column]:
+    """Return some columns of the sides in the order that their moves give them."""
+    base, ours, theirs = tables.map(lambda table: table.columns)
+    return list(
+        merge_order(base=base, ours=ours, theirs=theirs, kept=kept, ranks=(list, list)).items
+    )
+
+
 def saved_columns(base: KeyedTable, side: KeyedTable) -> set[Column]:
     """Return the columns whose zeros a side has dropped by merely saving the table.
 
-    None of their cells has kept such zeros, and in one of them, at least two have lost them. So a
-    lone change from 3.10 to 3.1 is an edit.
+    None of their cells has kept such zeros, and there is a sign of a program: two cells of one
+    column have lost them, another cell has only got other quotes or a `.0`, or the table has got
+    the index of pandas. So a lone change from 3.10 to 3.1 is an edit.
     """
     columns = set(base.columns) & set(side.columns)
     dropped: Counter[Column] = Counter()
+    has_respelled = side.has_index() and not base.has_index()
     for name, row in side.rows.items():
         if base.rows.get(name, row) != row:
             old, new = base.cells(base.rows[name]), side.cells(row)
-            changed = (c for c in columns if old[c] != new[c] and has_spare_zeros(old[c]))
-            dropped.update(c for c in changed if is_respelled(old[c], new[c], is_saved=True))
-    several = {column for column, count in dropped.items() if count > 1}
-    for name, row in side.rows.items() if several else ():
+            for column in (c for c in columns if old[c] != new[c]):
+                has_respelled |= is_respelled(old[column], new[column])
+                is_same_number = is_respelled(old[column], new[column], is_saved=True)
+                if is_same_number and has_spare_zeros(old[column]):
+                    dropped[column] += 1
+    if not dropped:
+        return set()
+    for name, row in side.rows.items():
         if name in base.rows:
             old, new = base.cells(base.rows[name]), side.cells(row)
             kept = (c for c in columns if bare(old[c]) == bare(new[c]))
             columns -= {c for c in kept if has_spare_zeros(old[c])}
-    return columns if several & columns else set()
+    is_saved = has_respelled or any(dropped[column] > 1 for column in columns)
+    return columns if is_saved else set()
 
 
-def dropped_with_new_values(tables: Versions[KeyedTable], columns: list[Column]) -> set[Column]:
-    """Return the columns that the result lacks, although a side has written values in them.
+def new_values_in_dropped_columns(
+    tables: Versions[KeyedTable], columns: list[Column]
+) -> dict[Column, set[RowName]]:
+    """Return the columns that the result lacks, although a side has written in or renamed them.
 
-    A new row may repeat the value that all rows had, or continue the index of pandas.
+    Each comes with the rows of its new values. New rows may repeat the value that all rows had, or
+    continue the index of pandas.
     """
-    base, disputed = tables.base, set()
+    base, at_stake = tables.base, {}
     for side, other in permutations(tables.heads):
         if lost := set(side.columns).difference(columns):
-            written = _written(lost, base=base, side=side, names=side.rows)
-            fillers = {c for c in written if base.is_filler(c) and side.is_filler(c)}
-            disputed |= written if fillers and _may_live_on(base, other) else written - fillers
-    return disputed
+            written = _written(lost, base=base, side=side)
+            kept = side.rows.keys() & base.rows
+            for column, names in written.items():
+                is_filled_in = kept and kept.isdisjoint(names) and base.is_filler(column)
+                if not (is_filled_in and side.is_filler(column)) or _may_live_on(base, other):
+                    at_stake[column] = names
+            at_stake |= {column: written[column] for column in _renamed(side) & lost}
+    return at_stake
 
 
 def check_guessed_header(tables: Versions[KeyedTable]) -> None:
@@ -149,7 +167,7 @@ def check_guessed_renames(tables: Versions[KeyedTable]) -> None:
             old, new = values_by_column(base, renamed, side), values_by_column(side, renamed, base)
             doubtful = {c for c in renamed if old[c] != new[c] or len(set(new[c])) == 1}
             doubtful.intersection_update(other.columns)
-            if doubtful and _written(doubtful, base=base, side=other, names=other.rows):
+            if doubtful and _written(doubtful, base=base, side=other):
                 raise InvalidDocument("a side wrote in a column that the other may have replaced")
 
 
@@ -169,29 +187,18 @@ def _check_names(old: KeyedTable, new: KeyedTable) -> None:
             raise InvalidDocument("a side gave the name of one column to another")
 
 
-def _check_dropped_columns(lost: set[Column], *, base: KeyedTable, side: KeyedTable) -> None:
-    """Raise InvalidDocument if `side` edited old rows in columns that the other has removed.
-
-    If it seems to have deleted most old rows, it has probably rewritten them: new rows count.
-    """
-    kept = side.rows.keys() & base.rows
-    names = side.rows if 2 * len(kept) < len(base.rows) else kept
-    if _written(lost, base=base, side=side, names=names) or _renamed(side) & lost:
-        raise InvalidDocument("a side wrote in a column that the other removed")
-
-
 def _written(
-    columns: set[Column], *, base: KeyedTable, side: KeyedTable, names: Iterable[RowName]
-) -> set[Column]:
-    """Return those `columns` in which a side has a new value, in one of the rows with `names`."""
+    columns: set[Column], *, base: KeyedTable, side: KeyedTable
+) -> defaultdict[Column, set[RowName]]:
+    """Return those `columns` in which a side has new values, each with the names of these rows."""
     saved = saved_columns(base, side)
-    rows = ((base.cells(base.rows.get(name, b"")), side.cells(side.rows[name])) for name in names)
-    return {
-        column
-        for old, new in rows
-        for column in columns
-        if not is_respelled(old.get(column, b""), new[column], is_saved=column in saved)
-    }
+    written = defaultdict(set)
+    for name, row in side.rows.items():
+        old, new = base.cells(base.rows.get(name, b"")), side.cells(row)
+        for column in columns:
+            if not is_respelled(old.get(column, b""), new[column], is_saved=column in saved):
+                written[column].add(name)
+    return written
 
 
 def _renamed(side: KeyedTable) -> set[Column]:

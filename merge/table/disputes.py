@@ -1,51 +1,120 @@
-"""Ask about a change that no conflict of one row can show, such as a dropped column or a move.
+"""Ask about the *layout* of a table: which columns it has, and the order of its columns and rows.
 
-Idea.        Write the merged table once for each version, with the disputed columns and moves as
-             that version has them. The rows in which these tables differ are one conflict.
+No conflict of one row can show that a side has dropped a column in which the other has written.
+
+Idea.        Merge all rows as usual, and write them once with the layout of each side. The stretch
+             in which these tables differ is one conflict.
 Invariant.   Both sides of that conflict have all other edits of ours and theirs.
 Cost.        Linear in the rows.
 """
 
 from __future__ import annotations
 
+from collections.abc import Callable, Hashable, Iterator, Sequence
 from itertools import takewhile
+from typing import NamedTuple
 
-from pyvcs.merge.json.value_conflict import with_disputed
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.result import Chunk, ChunkKind
 from pyvcs.merge.sequence.merge_order import deleted_after_a_move, ordered_like, undoes_a_move
 from pyvcs.merge.sequence.sort_order import newly_sorted
+from pyvcs.merge.table.keyed_table import Column
 from pyvcs.merge.table.matched_rows import MatchedRows, MergedRows
 from pyvcs.merge.versions import Versions
 
 
-def dispute(matching: MatchedRows, rows: MergedRows, rules: FileRules) -> list[Chunk[bytes]]:
-    """Return the merged rows with that conflict, or nothing if the table needs none."""
-    if rules.is_resolution:  # A person has just chosen the columns.
-        return []
-    kept = [name for name, row in rows.items() if any(row)]
-    keeps_moves = rules.keeps_moves(rules.rule_for(()))
-    deleted = deleted_after_a_move(matching.tables).difference(kept) if keeps_moves else set()
-    if deleted:
+class Layout(NamedTuple):
+    """The columns of a table, and the names of its rows, in order.
+
+    A layout `is_old` if it is that of the base. Its disputed columns then have their old cells.
+    """
+
+    columns: Sequence[Column]
+    names: Sequence[Hashable]
+    is_old: bool = False
+
+
+def doubt_deleted_moves(matching: MatchedRows, rules: FileRules) -> None:
+    """Put each row in conflict that one side has moved, and the other has deleted."""
+    if _keeps_moves(rules) and (deleted := deleted_after_a_move(matching.tables)):
         cells = ({name: matching.cells(row) for name, row in t.items()} for t in matching.tables)
         deleted -= newly_sorted(*cells)
-    has_rival_orders = keeps_moves and undoes_a_move(kept, matching.tables)
-    if not (matching.disputed_columns or deleted or has_rival_orders):
-        return []
-
-    def table_of(version: int) -> list[bytes]:
-        table = matching.tables[version]
-        names = dict.fromkeys(ordered_like(kept, table) if has_rival_orders else kept)
-        own = {}
-        for name in with_disputed(names, dict.fromkeys(table), deleted):
-            ours, theirs = matching.row(name).heads if name in deleted else rows[name]
-            own[name] = ours if ours == theirs else (matching.row(name).base, ours, theirs)[version]
-        return matching.with_own_columns(version, own)
-
-    return _as_one_conflict(Versions(*map(table_of, range(3))))
+        matching.doubt([name for name in deleted if not any(matching.merged(name))])
 
 
-def _as_one_conflict(tables: Versions[list[bytes]]) -> list[Chunk[bytes]]:
+def _keeps_moves(rules: FileRules) -> bool:
+    return rules.keeps_moves(rules.rule_for(())) and not rules.is_resolution
+
+
+class Dispute:
+    """The layouts that the versions would give to the merged `rows`. It is false if they agree.
+
+    If both heads `have_chosen_orders` in an earlier conflict, even the old order is a choice.
+
+    Attributes:
+        shown: The layout for a file without markers. It has each disputed column, so that no value
+            is missing, and it doesn't depend on who is ours.
+    """
+
+    def __init__(
+        self,
+        matching: MatchedRows,
+        rows: MergedRows,
+        rules: FileRules,
+        *,
+        have_chosen_orders: bool = False,
+    ) -> None:
+        self._matching, self._rows = matching, rows
+        kept = [name for name, row in rows.items() if any(row)]
+        self._orders = Versions(kept, kept, kept)
+        if have_chosen_orders or (_keeps_moves(rules) and undoes_a_move(kept, matching.tables)):
+            self._orders = matching.tables.map(lambda table: ordered_like(kept, table))
+        self._columns, self._dropped = matching.column_orders(), matching.dropped_columns()
+        names = max(self._orders.heads, key=lambda order: [max(rows[name]) for name in order])
+        self.shown = Layout(max(self._columns.heads), names)
+
+    def __bool__(self) -> bool:
+        return any(self.questions())
+
+    def questions(self) -> Iterator[Versions[Layout]]:
+        """Yield each disagreement by itself. In all other respects, its layouts are `shown`."""
+        shown = self.shown
+        old = Layout(self._columns.base, shown.names, is_old=True)
+        for dropped in sorted(filter(None, self._dropped.heads), key=sorted):
+            narrow = shown._replace(columns=[c for c in shown.columns if c not in dropped])
+            heads = (narrow if own == dropped else shown for own in self._dropped.heads)
+            yield Versions(old, *heads)
+        if self._columns.ours != self._columns.theirs:
+            yield self._columns.map(lambda columns: shown._replace(columns=columns))
+        if self._orders.ours != self._orders.theirs:
+            yield self._orders.map(lambda names: shown._replace(names=names))
+
+    def as_one_conflict(self) -> list[Chunk[bytes]]:
+        """Return the table for a text with markers, or nothing if the sides agree.
+
+        Markers can't nest, so this conflict also has the rows that are disputed for other reasons.
+        """
+
+        def table_of(version: int) -> list[bytes]:
+            def row_of(name: Hashable) -> bytes:
+                ours, theirs = self._rows[name]
+                old = ours if ours == theirs else self._matching.row(name).base
+                return (old, ours, theirs)[version]
+
+            columns = [c for c in self._columns[version] if c not in self._dropped[version]]
+            return self.written(Layout(columns, self._orders[version], version == 0), row_of)
+
+        return one_conflict(Versions(*map(table_of, range(3)))) if self else []
+
+    def written(self, layout: Layout, row_of: Callable[[Hashable], bytes]) -> list[bytes]:
+        """Return the header and the rows in a layout. `row_of` gives the merged row of a name."""
+        matching, (columns, names, is_old) = self._matching, layout
+        rows = (matching.with_columns(n, row_of(n), columns, is_old=is_old) for n in names)
+        return [matching.header_with(columns), *filter(None, rows)]
+
+
+def one_conflict(tables: Versions[list[bytes]]) -> list[Chunk[bytes]]:
+    """Return the rows above a conflict, the conflict, and those below; nothing if there is none."""
     if tables.ours == tables.theirs:
         return []
     above = _equal_start(tables)

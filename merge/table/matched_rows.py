@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Hashable, Iterator, Mapping
+from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from itertools import pairwise, permutations, zip_longest
 from typing import TypeAlias
 
 from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.table.dialect import Dialect
+from pyvcs.merge.table.keyed_table import Column
 from pyvcs.merge.versions import Versions
 
 NamedRows: TypeAlias = dict[Hashable, bytes]
@@ -24,7 +25,6 @@ class MatchedRows:
     header: bytes
     tables: Versions[NamedRows]
     loses_a_column_move = False
-    disputed_columns: Collection[Hashable] = ()
 
     def __init__(self, dialect: Dialect) -> None:
         self.dialect = dialect
@@ -49,9 +49,28 @@ class MatchedRows:
         base = self.tables.base.get(name, b"")
         return theirs if ours == base else ours, ours if theirs == base else theirs
 
-    def with_own_columns(self, _version: int, rows: NamedRows, /) -> list[bytes]:
-        """Return the header and some merged rows, with the disputed columns of one version."""
-        return [self.header, *filter(None, rows.values())]
+    def doubt(self, names: Iterable[Hashable]) -> None:
+        """Put some more rows in conflict."""
+        self.doubtful.update(names)
+
+    def column_orders(self) -> Versions[list[Column]]:
+        """Return the merged and the disputed columns, in the order that each version asks for."""
+        return Versions([], [], [])
+
+    def dropped_columns(self) -> Versions[set[Column]]:
+        """Return the disputed columns that each version lacks."""
+        return Versions(set(), set(), set())
+
+    def header_with(self, _columns: Sequence[Column], /) -> bytes:
+        """Return the header for some of the `column_orders`."""
+        return self.header
+
+    def with_columns(
+        self, _name: Hashable, row: bytes, _columns: Sequence[Column], /, *, is_old: bool = False
+    ) -> bytes:
+        """Return a merged row for that header. If it `is_old`, disputed cells are the base's."""
+        del is_old  # Whole rows have no columns to dispute.
+        return row
 
     def assumed_about(self, _name: Hashable, /) -> Iterator[Assumption]:
         """Yield the assumptions on which the merged cells of a row rely. Whole rows need none."""

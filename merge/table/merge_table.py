@@ -33,7 +33,7 @@ from pyvcs.merge.table.balance import breaks_a_balance
 from pyvcs.merge.table.by_content import RowsByContent
 from pyvcs.merge.table.by_key import RowsByKey
 from pyvcs.merge.table.dialect import dialect_of, read_rows
-from pyvcs.merge.table.disputes import dispute
+from pyvcs.merge.table.disputes import Dispute, doubt_deleted_moves
 from pyvcs.merge.table.matched_rows import MatchedRows, MergedRows
 from pyvcs.merge.table.moved_rows import spread_conflicts
 from pyvcs.merge.table.row_checks import shifts_a_grid
@@ -56,8 +56,9 @@ def merge_table(
     """Merge matched rows, and add to `assumed`. Raises InvalidDocument if a check objects."""
     order = order_and_check(matching)
     rivals = rival_rows(matching, order, rules)
+    doubt_deleted_moves(matching, rules)
     rows = _merged_rows(matching, order)
-    if disputed := dispute(matching, rows, rules):
+    if not rules.is_resolution and (disputed := Dispute(matching, rows, rules).as_one_conflict()):
         return _as_lines(disputed, texts)
     if assumed is not None:
         assumed += dict.fromkeys(numbered_assumptions(matching, rows, rules))
@@ -138,8 +139,11 @@ def _recounted(
     """
     if shifts_a_grid(matching):
         return by_lines
-    rows = _merged_rows(matching, merge_row_order(matching))
-    by_rows = _as_lines(dispute(matching, rows, rules) or _chunks(matching, rows), texts)
+    order = merge_row_order(matching)
+    doubt_deleted_moves(matching, rules)
+    rows = _merged_rows(matching, order)
+    disputed = Dispute(matching, rows, rules).as_one_conflict()
+    by_rows = _as_lines(disputed or _chunks(matching, rows), texts)
     if any(chunk.is_conflict for chunk in by_rows) or _counted(by_rows) != _counted(by_lines):
         return by_rows
     return by_lines

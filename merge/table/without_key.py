@@ -74,7 +74,8 @@ class RowsByValues(RowsAndColumns):
         self._shared = shared = _match_rows_and_columns(tables, known)
         check_guessed_renames(tables)
         super().__init__(tables)
-        self.doubtful, self.replaced = shared.doubtful, shared.replaced
+        self.doubtful |= shared.doubtful
+        self.replaced = shared.replaced
         base, has_row_numbers = ColumnIndex(shared, shared.tables.base), not tables.base.names[0]
         self._sides = [
             SideOfTable(shared, base=base, side=side, has_row_numbers=has_row_numbers)
@@ -86,6 +87,9 @@ class RowsByValues(RowsAndColumns):
         changed = {
             name for name, row in old.items() if not row == ours.get(name) == theirs.get(name)
         }
+        # A value in a dropped column mustn't pass to a row that has taken the place of its own.
+        disputed = changed.intersection(set().union(*self.at_stake.values()))
+        self.doubtful.update(name for name in disputed if not self._is_sure(name))
         for name in changed - self.doubtful:
             self._level(name)
 

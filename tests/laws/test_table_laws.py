@@ -93,10 +93,14 @@ def test_the_order_of_the_versions_does_not_decide_which_rows_stay(
     """Each row is in some of `b`ase, `o`urs and `t`heirs."""
     rows = {b"row %d,tree" % number: letters for number, letters in enumerate(holders)}
     tables = ([row for row in rows if letter in rows[row]] for letter in "bot")
-    merged = merge(Versions(*(table_of(data.draw(st.permutations(table))) for table in tables)))
-    assert merged.is_clean
-    expected = [row for row in rows if rows[row] not in ("bo", "bt")]
-    assert sorted(merged.shown.splitlines()[1:]) == sorted(expected)
+    base, *sides = (data.draw(st.permutations(table)) for table in tables)
+    merged = merge(Versions(base, *sides).map(table_of))
+    assert merged.is_clean or any(has_moved_lines(base, side) for side in sides)
+    undisputed = [row for row in rows if rows[row] not in ("bo", "bt")]
+    ours, theirs = (Counter(merged.take(side).splitlines()[1:]) for side in ("ours", "theirs"))
+    assert ours & theirs == Counter(undisputed)
+    assert ours - theirs <= Counter(sides[0])  # A side keeps a deleted row that it has moved.
+    assert theirs - ours <= Counter(sides[1])
 
 
 @given(untidy_tables())
@@ -137,6 +141,7 @@ def test_new_rows_of_a_sorted_table_merge_in_order(
 @given(st.data())
 def test_with_a_key_a_side_has_each_row_once_and_all_undisputed_cells(data: st.DataObject) -> None:
     """Each side edits cells and adds a row. It saves rows and columns in any order and style."""
+    rules = {"": {"identity": "id"}}
     base = {(key, column): f"{key}, {column}" for key in "abc" for column in "xyz"}
 
     def edits(name: str) -> dict[tuple[str, str], str]:
@@ -156,15 +161,17 @@ def test_with_a_key_a_side_has_each_row_once_and_all_undisputed_cells(data: st.D
         rows = csv.DictReader(io.StringIO(text.decode(), newline=""))
         return sorted(((row["id"], column), row[column]) for row in rows for column in "xyz")
 
+    def order_of(text: bytes) -> tuple[str, ...]:
+        rows = csv.DictReader(io.StringIO(text.decode(), newline=""))
+        return *(row["id"] for row in rows if row["id"] in "abc"), *(rows.fieldnames or ())
+
     ours, theirs = edits("Ann"), edits("Bob")
-    merged = merge_file(
-        "a.csv",
-        base=saved(base),
-        ours=saved(base | ours),
-        theirs=saved(base | theirs),
-        rules={"": {"identity": "id"}},
-    )
-    assert merged.is_clean == ours.keys().isdisjoint(theirs)
+    texts = Versions(saved(base), saved(base | ours), saved(base | theirs))
+    merged = merge_file("a.csv", **texts._asdict(), rules=rules)
+    has_rival_orders = not merged.is_clean and ours.keys().isdisjoint(theirs)
+    if has_rival_orders:
+        assert len(set(texts.map(order_of))) == len(texts)
+    assert ours.keys().isdisjoint(theirs) or not merged.is_clean
     assert cells_of(merged.take("ours")) == sorted((base | theirs | ours).items())
     assert cells_of(merged.take("theirs")) == sorted((base | ours | theirs).items())
 
@@ -185,10 +192,9 @@ def with_cells(cells: dict[tuple[str, str], str]) -> Sheet:
     return sheet
 
 
-def shuffled_text(sheet: Sheet, data: st.DataObject) -> bytes:
-    """Return a sheet with its rows in any order."""
+def text_in_order(sheet: Sheet, keys: list[str]) -> bytes:
     columns = list(sheet["ash"])
-    rows = ([sheet[key][name] for name in columns] for key in data.draw(st.permutations([*sheet])))
+    rows = ([sheet[key][name] for name in columns] for key in keys)
     return "".join(",".join(row) + "\n" for row in [columns, *rows]).encode()
 
 
@@ -200,14 +206,16 @@ def rows_by_id(text: bytes) -> list[dict[str, str]]:
 def test_without_a_key_only_two_edits_of_one_cell_conflict(
     ours: set[tuple[str, str]], theirs: set[tuple[str, str]], is_widened: bool, data: st.DataObject
 ) -> None:
-    """Both sides edit cells, and sort the rows. Ours may add a column."""
+    """Both sides edit cells, and one sorts the rows. Ours may add a column."""
+    old, new = (data.draw(st.permutations([*SHEET])) for _ in range(2))
+    our_order, their_order = data.draw(st.permutations([old, new]))
     new_column = {(key, "w"): f"new {key}" for key in SHEET} if is_widened else {}
     our_cells, their_cells = dict.fromkeys(ours, "1") | new_column, dict.fromkeys(theirs, "2")
     merged = merge(
         Versions(
-            base=shuffled_text(SHEET, data),
-            ours=shuffled_text(with_cells(our_cells), data),
-            theirs=shuffled_text(with_cells(their_cells), data),
+            base=text_in_order(SHEET, old),
+            ours=text_in_order(with_cells(our_cells), our_order),
+            theirs=text_in_order(with_cells(their_cells), their_order),
         )
     )
     disputed = {key for key, _ in ours & theirs}

@@ -187,24 +187,17 @@ EXAMPLES = {
     },
     "a respelled number": Example(
         "a.csv",
-        ("id,v|a,3.10", "id,v|a,3.1", "id,v|a,3.11"),
+        ("id,v|a,3.10|b,1.50", "id,v|a,3.1|b,1.5", "id,v|a,3.11|b,1.50"),
         Assumption("respelled-number", row=2, column="v"),
     ),
     **{
         f"{subject}, {name}": Example("a.csv", texts, Assumption("moved-items"), rules=rules)
         for subject, texts in {
-            "a moved row is deleted": ("id,n|a,1|b,2|c,3", "id,n|b,2|c,3|a,1", "id,n|b,2|c,4"),
-            "a moved column is deleted": ("id,n,v,w|a,1,x,p", "id,v,w,n|a,x,p,1", "id,v,w|a,x,p"),
-            "rows move twice": ("id,n|a,10|b,20|c,30", "id,n|b,20|a,10|c,30", "id,n|c,30|b,20"),
-            "columns move twice": ("id,n,v,w|a,1,x,p", "id,v,n,w|a,x,1,p", "id,n,w,v|a,1,p,x"),
+            "a sorted row is deleted": ("id,n|c,1|a,2|b,3", "id,n|a,2|b,3|c,1", "id,n|a,2|b,4"),
+            "columns move twice": ("id,n,v,w|a,1,x,p", "n,id,v,w|1,a,x,p", "id,n,w,v|a,1,p,x"),
         }.items()
         for name, rules in {"no key": None, "key": BY_ID}.items()
     },
-    "a new row below a title that looks like a header": Example(
-        "a.csv",
-        ("Staff,May|first,last", "Staff,May|last,first", "Staff,May|first,last|Cy,Orr"),
-        Assumption("independent-neighbours", row=3),
-    ),
     "a moved row is replaced": Example(
         "a.csv",
         (BILLS + "|p3,7,bob", "id,sum,by|p3,7,bob|p1,10,ann|p2,25,bob", BILLS + "|p4,9,bob"),
@@ -237,24 +230,6 @@ EXAMPLES = {
         Assumption("independent-cells", row=1),
         asked_by=(WHOLE_ITEMS,),
     ),
-    **{
-        f"a cell of a removed column, {name}": Example(
-            "a.csv",
-            (BILLS, BILLS + "|p3,40,cy", "id,sum|p1,10|p2,25"),
-            Assumption("value-in-deleted-column", row=4, column="by"),
-            rules=rules,
-        )
-        for name, rules in {"no key": None, "key": BY_ID}.items()
-    },
-    **{
-        f"a cell of a removed row, {name}": Example(
-            "a.csv",
-            (BILLS, "id,sum,by|p1,10,ann", "id,sum,by,tax|p1,10,ann,1|p2,25,bob,3"),
-            Assumption("value-in-deleted-row", column="tax"),
-            rules=rules,
-        )
-        for name, rules in {"no key": None, "key": BY_ID}.items()
-    },
 }
 each_example = pytest.mark.parametrize("example", EXAMPLES.values(), ids=EXAMPLES)
 
@@ -364,9 +339,8 @@ def test_a_row_is_named_in_a_table_with_two_byte_order_marks() -> None:
     [
         (b"sku,n\nK-1,1\nK-2,5\n", "column 'bin', and the other changed row 3 (K-2);"),
         (b"sku,n\nK-1,1\nK-2,2\nK-3,3\n", "added row 4 (K-3), and the other added column 'bin'"),
-        (b"sku,n\nK-1,1\n", "one row (K-2), to which the other gave a value in column 'bin';"),
     ],
-    ids=["edited", "added", "deleted"],
+    ids=["edited", "added"],
 )
 def test_a_line_about_a_new_column_names_the_row(theirs: bytes, words: str, rules: Any) -> None:
     base, ours = b"sku,n\nK-1,1\nK-2,2\n", b"sku,n,bin\nK-1,1,x\nK-2,2,y\n"

@@ -169,7 +169,7 @@ class _OpenRows(Generic[_Matching]):
         self._merge, self._matching, self._contested = merge, matching, contested
         self._result = KeyedTable(matching.header)
         self._rows = {n: HeadContents(*matching.merged(n)) for n in order_and_check(matching)}
-        if matching.disputed_columns:
+        if any(matching.dropped_columns()):
             raise InvalidDocument("the new conflict is about more than one row")
         self._head = choose_head(row for row in self._rows.values() if not eq(*row))
         self._hunks: dict[Hashable, Versions[list[ConflictHunk]]] = {}

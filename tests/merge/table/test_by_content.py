@@ -278,7 +278,7 @@ def test_small_numbers_that_add_up_by_chance_are_no_running_total() -> None:
 
 
 COUNTED = {
-    "moved and deleted": ("x,1|y,2|z,3|", "y,2|z,3|x,1|", "y,2|z,3|", "y,2|z,3|"),
+    "sorted and deleted": ("z,1|x,2|y,3|", "x,2|y,3|z,1|", "x,2|y,3|", "x,2|y,3|"),
     "sorted": ("z,1|x,2|y,3|", "x,2|y,3|z,1|", "z,7|x,2|y,3|a,4|", "x,2|y,3|z,7|a,4|"),
     "one new row on both sides": (*appended(MANY, "y,2|", "y,2|z,9|"), MANY + "y,2|z,9|"),
     "two rows edited alike": ("x,0|y,2|z,1|", "x,1|y,2|z,1|", "x,0|y,2|x,1|", "x,1|y,2|x,1|"),

@@ -27,6 +27,15 @@ from support.seeds import SEED
 
 PAIRS = list(combinations_with_replacement(OPERATIONS, 2))
 
+LOSSY = [
+    {"append_a_row", "drop_a_column"},
+    {"insert_a_row", "drop_a_column"},
+    {"delete_rows", "add_a_computed_column"},
+    {"sort_rows"},
+    {"reorder_columns"},
+]
+"""Pairs whose clean merge would lack a new value, or one side's order."""
+
 
 def has_rows_of(text: str, outcomes: list[Table]) -> bool:
     """Return whether a text has the columns and rows of the outcomes, in any order.
@@ -60,7 +69,7 @@ def verdict(shape: str, pair: tuple[str, str]) -> str:
     if mine.disputes(yours) or yours.disputes(mine):
         return "wrong" if merged.is_clean else "dispute"
     if not merged.is_clean:
-        return "needless conflict"
+        return "protects an edit" if set(pair) in LOSSY else "needless conflict"
     outcomes = [after(workshop.base, order) for order in ([mine, yours], [yours, mine])]
     return "right" if has_rows_of(merged.value.decode(), outcomes) else "wrong"
 

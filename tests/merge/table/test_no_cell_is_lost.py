@@ -39,7 +39,7 @@ class Example(NamedTuple):
 BIRDS = "bird,wood|wren,oak|rook,elm|kite,ash|"
 RINGED = "bird,wood,ring|wren,oak,R1|rook,elm,R2|kite,ash,R3|"
 LOANS = "no,reader,days,back|41,Ida,14,no|42,Max,7,no|43,Zoe,21,no|"
-SEEDS = "genus,species,bed|Vicia,faba,A|Beta,alba,B|"
+SEEDS = "genus,species,bed|Vicia,alba,A|Beta,alba,B|"
 FEES = "club,fee,unit|chess,5,CHF|choir,8,CHF|"
 FLAGS = "who,mail|" + "".join(f"user{n},{int(n == 3)}|" for n in range(10))
 TALLY = "id,vote|1,yes|2,yes|3,no|"
@@ -49,8 +49,8 @@ EXAMPLES = {
         BIRDS,
         ours=RINGED,
         risky="bird,wood|wren,oak|ROOK,ELM|kite,ash|",
-        harmless="bird,wood|wren,oak|kite,ash|",
-        merged="bird,wood,ring|wren,oak,R1|kite,ash,R3|",
+        harmless="bird,wood|wren,oak|rook,yew|kite,ash|",
+        merged="bird,wood,ring|wren,oak,R1|rook,yew,R2|kite,ash,R3|",
     ),
     "a rewritten and moved row against a new column": Example(
         BIRDS,
@@ -63,7 +63,7 @@ EXAMPLES = {
         RINGED,
         ours=BIRDS,
         risky="bird,wood,ring|WREN,OAK,r1|ROOK,ELM,r2|KITE,ASH,r3|",
-        harmless="bird,wood,ring|rook,elm,R2|kite,ash,R3|swift,yew,R4|",
+        harmless="bird,wood,ring|rook,elm,R2|kite,ash,R3|swift,yew,|",
         merged="bird,wood|rook,elm|kite,ash|swift,yew|",
     ),
     "the next loan looks like a closed one": Example(
@@ -75,8 +75,8 @@ EXAMPLES = {
     ),
     "a dropped column was joined with another": Example(
         SEEDS,
-        ours=SEEDS + "Zea,mays,C|",
-        risky="genus,bed|Vicia faba,A|Beta alba,B|",
+        ours=SEEDS + "Zea,alba,C|",
+        risky="genus,bed|Vicia alba,A|Beta alba,B|",
         harmless="genus,bed|Vicia,A|Beta,B|",
         merged="genus,bed|Vicia,A|Beta,B|Zea,C|",
     ),
@@ -96,7 +96,7 @@ EXAMPLES = {
     ),
     "only a dropped column told two rows apart": Example(
         TALLY,
-        ours="vote,by|yes,x|yes,y|no,z|",
+        ours="vote,by|yes,x|yes,y|no,|",
         risky="id,vote|2,yes|3,no|",
         harmless="id,vote|1,yes|2,yes|",
         merged="vote,by|yes,x|yes,y|",
@@ -117,7 +117,7 @@ EXAMPLES = {
     ),
     "renumbered rows have only one other cell": Example(
         "no,who|1,Ida|2,Max|3,Ida|4,Max|",
-        ours="no,who,for|1,Ida,ink|2,Max,tea|3,Ida,gum|4,Max,oil|",
+        ours="no,who,for|1,Ida,|2,Max,tea|3,Ida,gum|4,Max,oil|",
         risky="no,who|1,Max|2,Ida|3,Max|",
         harmless="no,who|2,Max|3,Ida|4,Max|",
         merged="no,who,for|2,Max,tea|3,Ida,gum|4,Max,oil|",

@@ -1,4 +1,4 @@
-"""A respelled number yields to an edit. You are told only if it may have been an edit itself."""
+"""A number that a program has merely saved gives way to an edit. A lone 3.10 -> 3.1 is an edit."""
 
 from __future__ import annotations
 
@@ -33,6 +33,55 @@ def with_cells(*cells: str) -> list[str]:
     return [f"id,v|ash,{cell}|elm,5" for cell in cells]
 
 
+def after_a_save(*cells: str) -> list[str]:
+    """Like `with_cells`, but ours has also dropped the zero of another number in that column."""
+    others = "5.50", "5.5", "5.50"
+    return [f"id,v|ash,{cell}|elm,{other}" for cell, other in zip(cells, others, strict=True)]
+
+
+@each_rule
+@pytest.mark.parametrize(
+    "texts",
+    [
+        with_cells("3.10", "3.1", "3.9"),
+        with_cells("3.10", '"3.1"', "3.9"),
+        with_cells("010", "10", "11"),
+        with_cells("3.10", "3.1", ""),
+        [*with_cells("3.10", "3.1"), "id,v|elm,5"],
+        ["id,v,n|ash,3.10,x|elm,5,y", "id,v,n|ash,3.1,x|elm,5,y", "id,n|ash,x|elm,y"],
+        ["id,v|ash,1", "id,v|ash,1|elm,2.1", "id,v|ash,1|elm,2.10"],
+        [f"id,v|ash,{a}|elm,{b}|oak,1.20" for a, b in ((3.1, 5.5), ("3.10", "5.50"), (3.9, 5.5))],
+        [
+            f"id,v|ash,{a}|elm,{b}|oak,1.20"
+            for a, b in (("3.10", "5.50"), (3.1, 5.5), (3.9, "5.50"))
+        ],
+    ],
+)
+def test_zeros_are_an_edit_unless_a_program_has_dropped_them_all(
+    texts: list[str], rule: dict[str, Any]
+) -> None:
+    merged = merge(*texts, rule=rule)
+    assert len(merged.conflicts) == 1
+    assert merged.take("ours") == as_file(texts[1])
+
+
+@each_rule
+@pytest.mark.parametrize(
+    "saved",
+    [
+        '"id","v","n"|"ash",3.1,1|"elm",5,2',
+        "id,v,n|ash,3.1,1.0|elm,5,2.0",
+        ",id,v,n|0,ash,3.1,1|1,elm,5,2",
+    ],
+    ids=["quotes", "floats", "index"],
+)
+def test_a_lone_zero_is_no_edit_if_the_table_has_other_signs_of_a_save(
+    saved: str, rule: dict[str, Any]
+) -> None:
+    merged = merge("id,v,n|ash,3.10,1|elm,5,2", saved, "id,v,n|ash,3.9,1|elm,5,2", rule=rule)
+    assert merged.value == as_file(saved.replace("3.1", "3.9"))
+
+
 @each_rule
 @pytest.mark.parametrize(
     "cells",
@@ -42,12 +91,13 @@ def with_cells(*cells: str) -> list[str]:
         ("-0.500", "-0.5", "4"),
         ('"3.10"', "3.1", '"3.9"'),
         ("3.10", '"3.1"', "3.9"),
+        ("010", "10", "11"),
     ],
 )
-def test_dropped_zeros_yield_with_a_line(cells: tuple[str, ...], rule: dict[str, Any]) -> None:
-    texts = with_cells(*cells)
+def test_saved_zeros_give_way_with_a_note(cells: tuple[str, ...], rule: dict[str, Any]) -> None:
+    texts = after_a_save(*cells)
     merged = merge(*texts, rule=rule)
-    assert merged.value == as_file(texts[2])
+    assert merged.value == as_file(texts[2].replace("5.50", "5.5"))
     assert [(a.kind, a.row, a.column) for a in merged.assumed] == [("respelled-number", 2, "v")]
     assert merge(*texts, rule=rule, strict=True).conflicts
 
@@ -59,15 +109,16 @@ def test_dropped_zeros_yield_with_a_line(cells: tuple[str, ...], rule: dict[str,
         with_cells("10", "10.0", "11"),
         with_cells("10.0", "10", "11"),
         with_cells("10.00", "10.0", "11"),
-        with_cells("010", "10", "11"),
-        with_cells("03.1", "3.1", "3.2"),
         with_cells("3.10", '"3.10"', "3.11"),
         with_cells("3.10", "3.1", '"3.1"'),
         with_cells("3.10", "3.1", '"3.10"'),
-        with_cells("3.10", "3.1", ""),
-        [*with_cells("3.10", "3.1"), "id,v|elm,5"],
-        ["id,v,n|ash,3.10,x|elm,5,y", "id,v,n|ash,3.1,x|elm,5,y", "id,n|ash,x|elm,y"],
-        ["id,v,n|ash,3.10,x|elm,5,y", "id,v,n|ash,3.1,x|elm,5,y", "id,v,n|ash,3.10,z|elm,5,y"],
+        [*after_a_save("3.10", "3.1", "")[:2], "id,v|elm,5.50"],
+        ["id,v,n|ash,3.10,x|elm,5.50,y", "id,v,n|ash,3.1,x|elm,5.5,y", "id,n|ash,x|elm,y"],
+        [
+            "id,v,n|ash,3.10,x|elm,5.50,y",
+            "id,v,n|ash,3.1,x|elm,5.5,y",
+            "id,v,n|ash,3.10,z|elm,5.50,y",
+        ],
     ],
 )
 def test_other_respellings_are_silent(texts: list[str], rule: dict[str, Any]) -> None:
@@ -77,11 +128,12 @@ def test_other_respellings_are_silent(texts: list[str], rule: dict[str, Any]) ->
 
 
 @each_rule
-def test_two_new_rows_become_one_with_a_line(rule: dict[str, Any]) -> None:
-    texts = "id,v|ash,1.50", "id,v|ash,1.5|elm,2.1", "id,v|ash,1.50|elm,2.10"
+def test_two_new_rows_become_one_with_a_note(rule: dict[str, Any]) -> None:
+    old = "id,v|ash,1.50|box,1.70"
+    texts = old, "id,v|ash,1.5|box,1.7|elm,2.1", f"{old}|elm,2.10"
     merged = merge(*texts, rule=rule)
-    assert merged.value == as_file("id,v|ash,1.5|elm,2.10")
-    assert [(each.kind, each.row) for each in merged.assumed] == [("respelled-number", 3)]
+    assert merged.value == as_file("id,v|ash,1.5|box,1.7|elm,2.10")
+    assert [(each.kind, each.row) for each in merged.assumed] == [("respelled-number", 4)]
     assert merge(*texts, rule=rule, strict=True).conflicts
 
 
@@ -94,13 +146,14 @@ def test_with_a_key_strict_asks_only_about_the_two_new_rows() -> None:
 def test_the_first_row_may_be_data() -> None:
     rest = "|elm,5|fir,6|oak,7"
     merged = merge(*(f"ash,{cell}{rest}" for cell in ("3.10", "3.1", "3.11")), rule={})
-    assert [(each.kind, each.row) for each in merged.assumed] == [("respelled-number", 1)]
+    assert merged.take("ours") == as_file(f"ash,3.1{rest}")
+    assert merged.take("theirs") == as_file(f"ash,3.11{rest}")
 
 
 def test_below_a_title_the_other_number_may_be_in_another_column() -> None:
     base = "Apps,,|id,v,by|ash,3.10,ann"
     merged = merge(base, base.replace("3.10", "3.1"), "Apps,,|id,by,v|ash,ann,4", rule={})
-    assert [(each.kind, each.row) for each in merged.assumed] == [("respelled-number", 3)]
+    assert merged.conflicts
 
 
 @each_rule

@@ -19,21 +19,18 @@ def test_a_new_row_conflicts_with_other_columns(title: str, moved: str) -> None:
     assert merge(base, f"{title} {moved}", f"{base} Cy,Orr").conflicts
 
 
-@pytest.mark.parametrize(("title", "kinds"), [("", []), ("Stock, ", ["independent-neighbours"])])
-def test_a_new_row_beside_an_edit_gets_a_line_only_below_a_title(
-    title: str, kinds: list[str]
-) -> None:
+@pytest.mark.parametrize("title", ["", "Stock, "])
+def test_a_new_row_merges_with_an_edit_beside_it(title: str) -> None:
     base = f"{title}id,n ash,1 elm,2"
     merged = merge(base, base.replace("2", "5"), f"{base} oak,3")
-    assert merged.is_clean
-    assert [each.kind for each in merged.assumed] == kinds
+    assert (merged.value.split()[-2:], merged.assumed) == ([b"elm,5", b"oak,3"], ())
 
 
-def test_a_new_row_gets_a_line_if_the_title_is_as_long_as_the_table() -> None:
+def test_a_new_row_never_keeps_the_old_columns_if_the_title_is_as_wide_as_the_table() -> None:
     title = "Staff,2026 Source,HR"
     base = f"{title} first,last Ann,Lee"
     merged = merge(base, f"{title} last,first Lee,Ann", f"{base} Cy,Orr")
-    assert [each.kind for each in merged.assumed] == ["independent-neighbours"]
+    assert merged.conflicts or merged.value.endswith(b"Orr,Cy\n")
 
 
 @pytest.mark.parametrize("header", ["id,n,", "id,n,,", "id,,n"])
