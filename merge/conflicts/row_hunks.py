@@ -9,11 +9,13 @@ Not handled. Conflicts of several rows, or of a column that was removed since.
 
 from __future__ import annotations
 
+from codecs import BOM_UTF8
 from collections import Counter, defaultdict
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
+from itertools import takewhile
 from typing import NamedTuple
 
 from pyvcs.errors import InvalidDocument
@@ -35,6 +37,7 @@ from pyvcs.merge.table.dialect import (
     without_ending,
 )
 from pyvcs.merge.table.keyed_table import KeyedTable, RowName, match_rows
+from pyvcs.merge.table.preamble import first_header, split_preamble
 from pyvcs.merge.text.lines import LF
 from pyvcs.merge.versions import Versions
 
@@ -244,7 +247,7 @@ def _shown_rows(
 def sides_share_a_key(file: ConflictFile, hunk: ConflictHunk, key: Sequence[str]) -> bool:
     """Return whether a side of a conflict has the key of another side, in any conflict."""
     try:
-        table = KeyedTable(header_of(file), key)
+        table = KeyedTable(header_of(file, key), key)
     except InvalidDocument:
         return False
 
@@ -256,19 +259,42 @@ def sides_share_a_key(file: ConflictFile, hunk: ConflictHunk, key: Sequence[str]
     return any(counts[each] > 1 for each in keys(hunk))
 
 
-def sides_may_share_rows(file: ConflictFile, hunk: ConflictHunk) -> bool:
+def sides_may_share_rows(hunk: ConflictHunk, *, has_header: bool) -> bool:
     """Return whether the sides of a conflict may be versions of the same rows, or of the header.
 
     Only sides that have nothing but new rows of an old table can stand one below the other.
     """
-    has_header = hunk in file.parts[:1]
     return bool(hunk.base) or hunk.kind is ConflictKind.ADD_ADD or has_header
 
 
-def header_of(file: ConflictFile) -> bytes:
-    """Return the first row that the merge wrote, which has the names of the columns."""
-    texts = (part if isinstance(part, bytes) else part.shown for part in file.parts)
-    return KeyedTable(next(filter(None, texts), b"")).header
+def header_of(file: ConflictFile, key: Sequence[str] = ()) -> bytes:
+    """Return the row with the names of the columns, as the merge wrote it."""
+    return first_header(file.text_with({}).removeprefix(BOM_UTF8), key)
+
+
+def hunks_at_the_top(file: ConflictFile, key: Sequence[str] = ()) -> list[ConflictHunk]:
+    """Return the conflicts that have the header, or lines above it."""
+    preamble, _ = split_preamble(file.text_with({}), key)
+    hunks, start = [], 0
+    for part in file.parts:
+        if start > len(preamble):
+            break
+        hunks += [part] if isinstance(part, ConflictHunk) else []
+        start += len(part.shown if isinstance(part, ConflictHunk) else part)
+    return hunks
+
+
+def without_preamble(file: ConflictFile, key: Sequence[str] = ()) -> ConflictFile:
+    """Return a conflict file from its header on. Raises InvalidDocument for a conflict above it."""
+    preamble, _ = split_preamble(file.text_with({}), key)
+    if not preamble:
+        return file
+    start = [*takewhile(lambda part: isinstance(part, bytes), file.parts)]
+    merged = ConflictFile(file.form, tuple(start)).text_with({})
+    if not merged.startswith(preamble):
+        raise InvalidDocument("a line above the header is in conflict")
+    parts = (merged.removeprefix(preamble), *file.parts[len(start) :])
+    return ConflictFile(file.form, tuple(filter(None, parts)))
 
 
 class FollowedRows:
@@ -281,13 +307,16 @@ class FollowedRows:
     def __init__(
         self, file: ConflictFile, path: bytes, content: bytes, key: Sequence[str] = ()
     ) -> None:
-        self.file = self._stored = file
+        self.file = file
         self.now: dict[str, bytes] = {}
         self.rows: dict[str, RowHunk] = {}
         if file.form is ConflictForm.LINES and file.hunks and (key or format_of(path) == "table"):
             with suppress(InvalidDocument):
-                parts = self._by_key(content, key) if key else self._by_content(content)
-                self.file = file_of_rows(parts, is_ended=content.endswith(LF))
+                self._stored = without_preamble(file, key)
+                preamble, table = split_preamble(content, key)
+                parts = self._by_key(table, key) if key else self._by_content(table)
+                above = [preamble] if preamble else []
+                self.file = file_of_rows([*above, *parts], is_ended=content.endswith(LF))
 
     def _by_key(self, content: bytes, key: Sequence[str]) -> list[bytes | ConflictHunk]:
         match_rows(table := KeyedTable(content, key))
@@ -297,7 +326,7 @@ class FollowedRows:
         self.rows = {row.hunk.id: row for row in rows}
         self.now = {hunk_id: row.now for hunk_id, row in self.rows.items()}
         parts = table.rows | {row.name: row.hunk for row in self.rows.values()}
-        return [table.bom + table.header, *parts.values()]
+        return [table.bom + table.preamble + table.header, *parts.values()]
 
     def _by_content(self, content: bytes) -> list[bytes | ConflictHunk]:
         self._dialect = dialect = dialect_of([content])

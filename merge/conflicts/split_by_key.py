@@ -47,7 +47,7 @@ def split_by_key(text: bytes, files: Sequence[ConflictFile], key: Sequence[str])
     """
     result = []
     for file in files:
-        header = KeyedTable(header_of(file), key)
+        header = KeyedTable(header_of(file, key), key)
         if all(is_about_one_row(hunk, header) for hunk in file.hunks):
             result.append(file)
         else:
@@ -87,7 +87,7 @@ class _Split:
             for row in row_hunks(self.file, table)
             if not row.now and row.name.key not in self._shown_keys
         }
-        return b"".join([table.bom, table.header, *table.body, *hidden.values()])
+        return b"".join([table.bom, table.preamble, table.header, *table.body, *hidden.values()])
 
     def _part(self, name: RowName) -> bytes | ConflictHunk:
         """Return the conflict about a row, or its text if there is none."""

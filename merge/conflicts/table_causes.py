@@ -13,7 +13,9 @@ from pyvcs.merge.conflicts.conflict import ConflictHunk, TableCause
 from pyvcs.merge.table.balance import breaks_a_balance
 from pyvcs.merge.table.by_content import RowsByContent
 from pyvcs.merge.table.dialect import Cells, Table, changed_columns, dialect_of, read_rows
+from pyvcs.merge.table.preamble import first_header
 from pyvcs.merge.table.row_order import merge_row_order
+from pyvcs.merge.table.take_apart import without_preambles
 from pyvcs.merge.versions import Versions
 
 
@@ -24,7 +26,7 @@ class TableCauses:
         self, hunks: Sequence[ConflictHunk], text_with: Callable[[Mapping[str, bytes]], bytes]
     ) -> None:
         self._hunks, self._text_with = hunks, text_with
-        self._dialect = dialect_of([text_with({})])
+        self._dialect = dialect_of([first_header(text_with({}))])
         self._counts = cache(self._count_values)
 
     def of(self, hunk: ConflictHunk) -> TableCause:
@@ -72,6 +74,10 @@ class TableCauses:
 
     @cached_property
     def _texts(self) -> Versions[bytes]:
+        return without_preambles(self._whole_texts).tables
+
+    @cached_property
+    def _whole_texts(self) -> Versions[bytes]:
         return Versions(
             base={hunk.id: hunk.base for hunk in self._hunks},
             ours={hunk.id: hunk.contents[0] for hunk in self._hunks},

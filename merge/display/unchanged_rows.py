@@ -17,7 +17,8 @@ from pyvcs.merge.display.changed_parts import Part, changed_parts, count_lines
 from pyvcs.merge.display.table_diff import splits_differently
 from pyvcs.merge.table.dialect import Rows
 from pyvcs.merge.table.keyed_table import KeyedTable, match_rows
-from pyvcs.merge.text.lines import LF
+from pyvcs.merge.table.preamble import split_preamble
+from pyvcs.merge.text.lines import LF, split_lines
 
 
 def old_line_numbers(before: bytes, after: bytes) -> list[int | None]:
@@ -52,8 +53,11 @@ def _changed_rows(before: bytes, after: bytes) -> list[Part]:
 
     All rows count if the header has changed, or if a part may begin or end within a quoted cell.
     """
-    header = before[: before.find(LF) + 1]
+    preamble, _ = split_preamble(before)
+    header = before[: before.find(LF, len(preamble)) + 1]
     parts = list(changed_parts(before, after))
+    if parts and preamble and parts[0].old_bytes.start < len(header):
+        return [Part.at(before, after)]
     if not parts or parts[0].old_lines.start > 0:
         parts.insert(0, Part.at(header, header))
     cuts = [cut for part in parts for cut in (part.old_bytes.start, part.old_bytes.stop)]
@@ -68,7 +72,7 @@ def _lines_of_unchanged_rows(before: bytes, after: bytes) -> dict[int, int]:
     if not before:
         return {}
     old, new = KeyedTable(before), KeyedTable(after)
-    old_rows, new_rows = [old.header, *old.body], [new.header, *new.body]
+    old_rows, new_rows = ([*split_lines(t.preamble), t.header, *t.body] for t in (old, new))
     old_text = _old_text_of_rewritten_rows(old, new)
     old_index = _old_indexes(old_rows, [old_text.get(row, row) for row in new_rows])
     old_lines = _line_indexes(old_rows)

@@ -23,7 +23,7 @@ from pyvcs.merge.json.value_rules import FileRules, PointerPattern, ValueRule, t
 from pyvcs.merge.merged_file import MergedFile
 from pyvcs.merge.rules.rules import declared_key, merge_format
 from pyvcs.merge.rules.write_rules import with_rules
-from pyvcs.merge.table.dialect import Cells, changed_columns, dialect_of
+from pyvcs.merge.table.dialect import Cells, changed_columns
 from pyvcs.merge.table.keyed_table import KeyedTable
 from pyvcs.merge.versions import Versions
 
@@ -147,7 +147,7 @@ def settles_cells(table: bytes, *, before: Iterable[_Sides], after: Iterable[_Si
     >>> settles_cells(b"name,n\n", before=[edits], after=[deletion])
     False
     """
-    dialect = dialect_of([table])
+    dialect = KeyedTable(table).dialect
 
     def cells(side: bytes) -> Cells:
         return tuple(cell for row in dialect.rows(side) for cell in dialect.cells(row))

@@ -1,6 +1,7 @@
 """Three-way merge of CSV and TSV files. Start with merge_table.py, which runs these steps.
 
-    1. Read   dialect.py       finds rows and cells, and keyed_table.py their keys and columns
+    1. Read   take_apart.py    sets aside the lines above the header, and evens out separators;
+                               dialect.py finds rows and cells, and keyed_table.py keys and columns
     2. Match  by_key.py        gives a row one name in all versions; without_key.py needs no key
     3. Merge  matched_rows.py  takes each row from the side that changed it; so do columns.py with
                                each column, and cells.py with each cell

@@ -151,8 +151,18 @@ def _has_a_name_as_a_value(tables: Versions[KeyedTable]) -> bool:
 
 
 def names_all_columns(table: KeyedTable) -> bool:
-    """Return whether all names in the header differ, and none but the first is empty."""
-    return len(set(table.names)) == len(table.names) and all(table.names[1:])
+    """Return whether all names in the header differ, and none but the first is empty.
+
+    Trailing separators don't count, as long as no row has a value after them.
+    """
+    names = list(table.names)
+    while names and not names[-1]:
+        names.pop()
+    if len(names) < len(table.names) and any(
+        any(table.dialect.cells(row)[len(names) :]) for row in table.body
+    ):
+        return False
+    return len(set(names)) == len(names) and all(names[1:])
 
 
 def check_guessed_renames(tables: Versions[KeyedTable]) -> None:

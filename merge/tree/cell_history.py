@@ -17,6 +17,7 @@ from typing import TypeAlias
 
 from pyvcs.merge.conflicts.origins import DisputedRow, Look
 from pyvcs.merge.table.dialect import Cells, Dialect, dialect_of, plain
+from pyvcs.merge.table.preamble import split_preamble
 from pyvcs.objects.oid import Oid
 
 _Row: TypeAlias = Mapping[int, bytes]
@@ -30,8 +31,9 @@ class TableVersion:
     """
 
     def __init__(self, text: bytes, header: bytes, like: TableVersion | None = None) -> None:
-        self._dialect = dialect = dialect_of([text])
-        rows = dialect.rows(text)
+        _, table = split_preamble(text)
+        self._dialect = dialect = dialect_of([table])
+        rows = dialect.rows(table)
         self.columns = _match_columns(Dialect(header).values(header), dialect.values(rows[0]))
         self._layout = dialect.delimiter, self.columns
         self._like = like if like and like._layout == self._layout else None

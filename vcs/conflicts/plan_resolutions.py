@@ -20,7 +20,11 @@ from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
 from pyvcs.merge.conflicts.conflict_file import ConflictFile, parse_conflict_file
 from pyvcs.merge.conflicts.names import ConflictName, aside_path, parse_conflict_name
 from pyvcs.merge.conflicts.origins import last_change
-from pyvcs.merge.conflicts.row_hunks import sides_may_share_rows, sides_share_a_key
+from pyvcs.merge.conflicts.row_hunks import (
+    hunks_at_the_top,
+    sides_may_share_rows,
+    sides_share_a_key,
+)
 from pyvcs.merge.conflicts.take_sides import take_sides
 from pyvcs.merge.conflicts.value_hunks import (
     are_namesakes,
@@ -110,7 +114,7 @@ def _check_that_both_repeats_no_row(files: PlannedFiles, conflict: OpenConflict)
             f"keeping both would repeat a key in {in_quotes(path)}",
             hint="take one side, or edit the file and give one of the rows another key",
         )
-    if sides_may_share_rows(file, hunk):
+    if sides_may_share_rows(hunk, has_header=hunk in hunks_at_the_top(file, key)):
         raise Refused(
             f"keeping both could repeat rows in {in_quotes(path)}, since each side has its own "
             "version of them",

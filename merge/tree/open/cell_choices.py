@@ -63,8 +63,8 @@ class _DecisionReader:
     """Reads some resolutions of one table, whose columns may have changed between them."""
 
     def __init__(self, resolutions: Sequence[ResolvedTable], key: Sequence[str]) -> None:
-        texts = (text for r in resolutions for text in (header_of(r.closed), r.before, r.after))
-        headers = [set(KeyedTable(text).columns) for text in texts if text]
+        texts = (text for r in resolutions for text in (r.closed.text_with({}), r.before, r.after))
+        headers = [set(KeyedTable(text, header_with=key).columns) for text in texts if text]
         self._changed_columns = disputed(headers) if headers else set()
         self._key = key
 
@@ -80,7 +80,7 @@ class _DecisionReader:
 
     def _by_row(self, resolved: ResolvedTable) -> Iterator[_Decision]:
         closed = resolved.closed
-        stored = KeyedTable(header_of(closed), self._key)
+        stored = KeyedTable(header_of(closed, self._key), self._key)
         in_conflict: set[bytes] = set()
         deleted_by_a_side: set[Cells] = set()
         for hunk in closed.hunks:  # One that is older than the key can have several rows.

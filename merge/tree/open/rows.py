@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from functools import cached_property, partial
 from operator import eq, itemgetter
 from typing import Any, Generic, TypeAlias, TypeVar
@@ -28,6 +29,7 @@ from pyvcs.merge.conflicts.row_hunks import (
     header_of,
     is_about_one_row,
     row_hunks,
+    without_preamble,
 )
 from pyvcs.merge.conflicts.siblings import Content, Siblings, merge_siblings
 from pyvcs.merge.conflicts.split_by_key import split_by_key
@@ -54,6 +56,7 @@ from pyvcs.merge.table.merge_table import (
     merge_without_key,
     order_and_check,
 )
+from pyvcs.merge.table.take_apart import without_preambles
 from pyvcs.merge.table.without_key import match_without_key
 from pyvcs.merge.text.lines import LF, merge_setting
 from pyvcs.merge.text.merge_text import diff3_of_lines
@@ -70,9 +73,35 @@ def merge_open_table(
     merge: EntryMerge, texts: Versions[bytes], files: _Files, contested: Sides
 ) -> tuple[bytes, ConflictFile] | None:
     """Return the merged table and the conflicts that remain, or None if it must merge by lines."""
+    key = declared_key(merge.path, merge.rules)
+    apart = without_preambles(texts, key)
+    if any(chunk.is_conflict for chunk in apart.above):
+        return None
+    try:
+        if apart.tables != texts:
+            files = files.map(lambda own: [without_preamble(file, key) for file in own])
+    except InvalidDocument:
+        return None
+    assumed: list[Assumption] = []
+    merged = _merge_from_the_header_on(merge, apart.tables, files, contested, assumed)
+    if merged is None:
+        return None
+    merge.record_assumed(apart.renumbered(assumed))
+    table, file = merged
+    preamble = b"".join(line for chunk in apart.above for line in chunk.result)
+    return preamble + table, replace(file, parts=(preamble, *file.parts)) if preamble else file
+
+
+def _merge_from_the_header_on(
+    merge: EntryMerge,
+    texts: Versions[bytes],
+    files: _Files,
+    contested: Sides,
+    assumed: list[Assumption],
+) -> tuple[bytes, ConflictFile] | None:
     is_ended = merge_setting(*(text.endswith(LF) for text in texts))
     dialect = dialect_of(texts)
-    if not contested.lines and (beside := _merge_beside_a_dispute(merge, texts, files)):
+    if not contested.lines and (beside := _merge_beside_a_dispute(merge, texts, files, assumed)):
         return beside
     with suppress(InvalidDocument):
         if key := declared_key(merge.path, merge.rules):
@@ -85,7 +114,7 @@ def merge_open_table(
             check_assumptions(by_key, merge.rules)
             files = split.map(lambda table: table.files)
             open_rows = _OpenRows if merge.rules.has_whole_rows else _OpenCells
-            return open_rows(merge, by_key, files, contested).merge(is_ended=is_ended)
+            return open_rows(merge, by_key, files, contested).merge(assumed, is_ended=is_ended)
         if not (may_merge_neighbours(merge.rules) or _lines_merge(texts)):
             return None
         if contested.lines and not read_rows(texts, dialect):
@@ -94,12 +123,12 @@ def merge_open_table(
         known = {row for side in sides | contested.lines for row in dialect.rows(side)}
         matching = match_without_key(texts, dialect, merge.rules, known)
         check_assumptions(matching, merge.rules)
-        return _OpenRows(merge, matching, files, contested).merge(is_ended=is_ended)
+        return _OpenRows(merge, matching, files, contested).merge(assumed, is_ended=is_ended)
     return None
 
 
 def _merge_beside_a_dispute(
-    merge: EntryMerge, texts: Versions[bytes], files: _Files
+    merge: EntryMerge, texts: Versions[bytes], files: _Files, assumed: list[Assumption]
 ) -> tuple[bytes, ConflictFile] | None:
     """Merge later edits as usual, if the only conflict is about columns or moves and stays open.
 
@@ -110,14 +139,14 @@ def _merge_beside_a_dispute(
     is_resolved = files.base and not all(files.heads)
     if len(hunks) != 1 or is_resolved or not _is_dispute(found[0]):
         return None
-    assumed: list[Assumption] = []
+    own: list[Assumption] = []
     with suppress(InvalidDocument):
         if key := declared_key(merge.path, merge.rules):
-            chunks = merge_table(match_by_key(texts, key, merge.rules), texts, merge.rules, assumed)
+            chunks = merge_table(match_by_key(texts, key, merge.rules), texts, merge.rules, own)
         else:
-            chunks = merge_without_key(texts, merge.rules, assumed=assumed)
+            chunks = merge_without_key(texts, merge.rules, assumed=own)
         if not any(chunk.is_conflict for chunk in chunks):
-            merge.record_assumed(assumed)
+            assumed += own
             merged = b"".join(line for chunk in chunks for line in chunk.result)
             return merged, min(found, key=ConflictFile.encode)
     return None
@@ -153,9 +182,10 @@ def _has_rival_orders(files: _Files, texts: Versions[bytes], key: Sequence[str])
 def _has_rival_rows(files: _Files, key: Sequence[str]) -> bool:
     """Return whether a conflict is about several rows. A split by key would make it several."""
     return any(
-        not is_about_one_row(hunk, KeyedTable(header_of(file), key))
+        not is_about_one_row(hunk, header)
         for version in files
         for file in version
+        if file.hunks and (header := KeyedTable(header_of(file, key), key))
         for hunk in file.hunks
     )
 
@@ -178,7 +208,7 @@ class _OpenRows(Generic[_Matching]):
                 self._hunks.setdefault(name, Versions([], [], []))[version].append(hunk)
         self._occurrences: Counter[frozenset[bytes]] = Counter()
 
-    def merge(self, *, is_ended: bool) -> tuple[bytes, ConflictFile]:
+    def merge(self, assumed: list[Assumption], *, is_ended: bool) -> tuple[bytes, ConflictFile]:
         """Return the table and its conflicts. `is_ended` says whether it gets a final newline."""
         deleted = sorted(self._hunks.keys() - self._rows.keys(), key=ascii)  # but still open
         merged = {name: self._merge_row(name) for name in (*self._rows, *deleted)}
@@ -186,7 +216,7 @@ class _OpenRows(Generic[_Matching]):
         text = header + b"".join(row.now for row in merged.values())
         parts = filter(None, map(self._part, merged, merged.values()))
         file = file_of_rows([header, *parts], is_ended=is_ended)
-        self._merge.record_assumed(self._assumed())
+        assumed += self._assumed()
         return text if is_ended else without_ending(text), file
 
     def _assumed(self) -> Iterator[Assumption]:

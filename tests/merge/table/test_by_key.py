@@ -80,7 +80,7 @@ DISPUTED = {
     ),
     "renumbered last row": (BASE, BASE.replace("b,", "b,hi,|c,"), BASE.replace("no,", "no,nein")),
     "renumbered amounts": ("id,n|1,50|2,70|", "id,n|1,70|", "id,n,paid|1,50,yes|2,70,|"),
-    "delimiter": (BASE, BASE.replace(",", ";"), BASE + "c,hi,|"),
+    "two new delimiters": (BASE, BASE.replace(",", ";"), BASE.replace(",", "\t")),
     "a name that the other side takes": (BASE, BASE.replace("en", "fr"), "id,en,de,fr|a,yes,,|"),
 }
 
@@ -113,9 +113,9 @@ def test_a_key_can_have_several_columns() -> None:
 
 
 def test_a_misspelled_key_needs_a_review() -> None:
-    merged = merge(BASE, BASE + "c,x,|", BASE + "d,y,|", key="ID")
+    merged = merge(BASE, BASE + "c,x,|", BASE + "d,y,|", key="idd")
     assert merged.conflicts
-    assert "no column 'ID'" in merged.warnings[-1]
+    assert "no column 'idd'" in merged.warnings[-1]
 
 
 def test_the_rows_of_a_repeated_key_merge_as_whole_rows() -> None:

@@ -180,7 +180,10 @@ def test_columns_below_a_title_do_not_match_by_position(
     narrow += "|team,won,lost|owls,3,3|bees,4,4|"
     wide += "|team,tied,won,lost|owls,3,3,3|bees,4,4,4|"
     base, ours = (narrow, wide) if grows else (wide, narrow)
-    assert not merge(base, ours, base.replace("bees,4", "bees,9")).is_clean
+    merged = merge(base, ours, base.replace("bees,4", "bees,9"))
+    won = ours.replace("bees,4,4,4", "bees,4,9,4")
+    # If the table shrinks, the edit is in the column that goes.
+    assert merged.conflicts or (grows and text_of(merged.value) == won)
 
 
 def test_the_index_of_pandas_needs_no_name() -> None:
@@ -237,7 +240,8 @@ def test_a_status_does_not_outweigh_an_id_in_a_table_of_two_columns() -> None:
 def test_a_column_below_a_title_takes_no_edit_of_the_one_that_was_in_its_place() -> None:
     base = "Cup,,,|team,won,lost,|owls,3,0,|bees,4,4,|"
     ours = "Cup,,,|team,won,tied,lost|owls,3,0,0|bees,4,1,4|"
-    assert not merge(base, ours, base.replace("owls,3,0", "owls,3,1")).is_clean
+    merged = merge(base, ours, base.replace("owls,3,0", "owls,3,1"))
+    assert text_of(merged.value) == ours.replace("owls,3,0,0", "owls,3,0,1")
 
 
 @pytest.mark.parametrize(

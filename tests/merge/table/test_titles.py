@@ -12,25 +12,30 @@ def merge(*texts: str) -> Merged[bytes]:
     return merge_file("a.csv", base=base, ours=ours, theirs=theirs)
 
 
-@pytest.mark.parametrize("title", ["Staff,", "Staff,2026", "sep=,"])
-@pytest.mark.parametrize("moved", ["last,first Lee,Ann", "first,mid,last Ann,B,Lee"])
-def test_a_new_row_conflicts_with_other_columns(title: str, moved: str) -> None:
+MOVED = {"last,first Lee,Ann": "Orr,Cy", "first,mid,last Ann,B,Lee": "Cy,,Orr"}
+
+
+@pytest.mark.parametrize("title", ["Staff,", "sep=,"])
+@pytest.mark.parametrize("moved", MOVED)
+def test_a_new_row_gets_the_new_columns(title: str, moved: str) -> None:
+    base = f"{title} first,last Ann,Lee"
+    merged = merge(base, f"{title} {moved}", f"{base} Cy,Orr")
+    assert merged.value.decode().split() == [title, *moved.split(), MOVED[moved]]
+
+
+@pytest.mark.parametrize("title", ["Staff,2026", "Staff,2026 Source,HR"])
+@pytest.mark.parametrize("moved", MOVED)
+def test_below_a_title_as_wide_as_the_table_a_new_row_conflicts(title: str, moved: str) -> None:
     base = f"{title} first,last Ann,Lee"
     assert merge(base, f"{title} {moved}", f"{base} Cy,Orr").conflicts
 
 
 @pytest.mark.parametrize("title", ["", "Stock, "])
-def test_a_new_row_merges_with_an_edit_beside_it(title: str) -> None:
+def test_a_new_row_beside_an_edit_assumes_nothing(title: str) -> None:
     base = f"{title}id,n ash,1 elm,2"
     merged = merge(base, base.replace("2", "5"), f"{base} oak,3")
-    assert (merged.value.split()[-2:], merged.assumed) == ([b"elm,5", b"oak,3"], ())
-
-
-def test_a_new_row_never_keeps_the_old_columns_if_the_title_is_as_wide_as_the_table() -> None:
-    title = "Staff,2026 Source,HR"
-    base = f"{title} first,last Ann,Lee"
-    merged = merge(base, f"{title} last,first Lee,Ann", f"{base} Cy,Orr")
-    assert merged.conflicts or merged.value.endswith(b"Orr,Cy\n")
+    assert merged.is_clean
+    assert not merged.assumed
 
 
 @pytest.mark.parametrize("header", ["id,n,", "id,n,,", "id,,n"])

@@ -10,6 +10,7 @@ from pyvcs.merge.display.table_diff import BulkChange, RowChange, TableDiff
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.table.guess_key import guess_key
 from pyvcs.merge.table.keyed_table import Column, KeyedTable
+from pyvcs.merge.table.preamble import index_of_name
 from pyvcs.queries.diff import FileDiff
 
 MAX_CELLS = 30_000
@@ -17,14 +18,22 @@ MAX_CELLS = 30_000
 
 
 def whole_table(path: bytes, content: bytes, declared_key: Sequence[str] = ()) -> Json:
-    """Return the `columns`, the declared or guessed `key`, and the `rows`; None for other files."""
-    if not (table := _rows_if_small(path, content)):
+    """Return the `columns`, the declared or guessed `key`, and the `rows`; None for other files.
+
+    A title or comments are the text `above` them.
+    """
+    if not (table := _rows_if_small(path, content, declared_key)):
         return None
     header, *rows = table
-    has_declared_key = declared_key and set(declared_key) <= set(header.cells)
+    keyed = KeyedTable(content, header_with=declared_key)
+    found = [index_of_name(keyed.names, name) for name in declared_key]
+    key = [index for index in found if index is not None]
+    if not key or None in found:
+        key = list(map(keyed.names.index, guess_key(keyed)))
     return {
+        **({"above": keyed.preamble.decode()} if keyed.preamble else {}),
         "columns": list(header.cells),
-        "key": list(declared_key if has_declared_key else guess_key(KeyedTable(content))),
+        "key": [header.cells[index] for index in key],
         "rows": [{"line": row.line, "cells": list(row.cells)} for row in rows],
     }
 
@@ -111,6 +120,8 @@ def _added_or_deleted(file: FileDiff) -> Json:
     if not (mode.is_file and (table := _rows_if_small(file.path, file.old() or file.new()))):
         return None
     header, *rows = table
+    if header.line > 1:  # Only lines show what is above the header.
+        return None
     present, missing = ("after", "before") if file.after else ("before", "after")
     return {
         "columns": [{"before": name, "after": name, "key": False} for name in header.cells],
@@ -121,9 +132,9 @@ def _added_or_deleted(file: FileDiff) -> Json:
     }
 
 
-def _rows_if_small(path: bytes, content: bytes) -> list[Row] | None:
+def _rows_if_small(path: bytes, content: bytes, key: Sequence[str] = ()) -> list[Row] | None:
     """Return the header and the rows of a table, unless it has no rows or too many cells."""
-    table = read_table(path, content)
+    table = read_table(path, content, key)
     if table is None:
         return None
     header, *rows = table

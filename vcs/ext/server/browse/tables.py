@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-import csv
-import io
+from codecs import BOM_UTF8
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from pyvcs.merge.file_format import format_of
-from pyvcs.merge.table.dialect import guess_delimiter
+from pyvcs.merge.table.dialect import dialect_of, unquoted, without_ending
+from pyvcs.merge.table.preamble import split_preamble
+from pyvcs.merge.text.lines import LF, is_utf8
 
 MAX_BYTES = 1024 * 1024
 """The largest file that is read as a table."""
@@ -22,8 +24,8 @@ class Row:
     cells: tuple[str, ...]
 
 
-def read_table(path: bytes, content: bytes) -> list[Row] | None:
-    r"""Return the rows of a CSV or TSV file. The first one has the names of the columns.
+def read_table(path: bytes, content: bytes, key: Sequence[str] = ()) -> list[Row] | None:
+    r"""Return the rows of a CSV or TSV file, from the one with the names of the columns on.
 
     Returns None for any other file, and for one that is too large, isn't UTF-8, has a misplaced
     quote, or has rows of different lengths. An empty line is a row without cells.
@@ -33,20 +35,23 @@ def read_table(path: bytes, content: bytes) -> list[Row] | None:
     """
     if format_of(path) != "table" or len(content) > MAX_BYTES:
         return None
-    try:
-        rows = _rows(content.decode("utf-8-sig"), guess_delimiter(content).decode())
-    except (UnicodeDecodeError, csv.Error):
+    preamble, table = split_preamble(content, key)
+    if not (table and is_utf8(content)):
         return None
+    dialect = dialect_of([table])
+    rows = []
+    line = preamble.count(LF) + 1
+    for row in dialect.rows(table.removeprefix(BOM_UTF8)):
+        spelled = dialect.spelled_cells(row)
+        if any(map(_is_malformed, spelled)):
+            return None
+        cells = [unquoted(cell).decode() for cell in spelled] if without_ending(row) else []
+        rows.append(Row(line, row.decode(), tuple(cells)))
+        line += row.count(LF)
     widths = {len(row.cells) for row in rows if row.cells}
     return rows if len(widths) == 1 and rows[0].cells else None
 
 
-def _rows(text: str, delimiter: str) -> list[Row]:
-    lines = io.StringIO(text, newline="\n").readlines()
-    reader = csv.reader(lines, delimiter=delimiter, strict=True)
-    rows = []
-    start = 0
-    for cells in reader:
-        rows.append(Row(start + 1, "".join(lines[start : reader.line_num]), tuple(cells)))
-        start = reader.line_num
-    return rows
+def _is_malformed(cell: bytes) -> bool:
+    """Return whether a cell has a quote that doesn't enclose it, or a lone carriage return."""
+    return unquoted(cell) == cell and (cell.startswith(b'"') or b"\r" in cell)

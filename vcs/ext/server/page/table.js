@@ -75,11 +75,13 @@ function foldIfTooWide(box, count) {
 }
 
 // Return a file as the server sends it. Rows are labelled with their line numbers.
-export function numberedTable({columns, key, rows}) {
-  return table(
+export function numberedTable({above, columns, key, rows}) {
+  const box = table(
     columns.map((heading, n) => ({heading, stays: namesRows(columns, key, n)})),
     rows.map(({line, cells}) => ({label: line, cells})),
   );
+  if (above?.trim()) box.querySelector('table').createCaption().append(above.trim());
+  return box;
 }
 
 // Return whether the nth column is part of the key. Without a key, the first column stands in.

@@ -1,0 +1,187 @@
+"""If a side has saved a table in another form, write the other versions in that form, too.
+
+Idea.        A spreadsheet in Germany saves `tea,2.50` as `tea;2,50`. That is no edit of the row.
+             The form is the separator, the case of the names, and each column's decimal mark.
+Invariant.   No value changes. A cell that isn't clearly a number in the old form keeps its text.
+Cost.        A look at the first rows. Only if they have changed their form, linear in the rows.
+Not handled. Other formats of dates, and separators of thousands that come or go.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Container, Iterable, Mapping
+from itertools import islice
+from typing import NamedTuple
+
+from pyvcs.merge.table.dialect import dialect_of, plain, row_ending, unquoted, without_ending
+from pyvcs.merge.text.lines import LF
+from pyvcs.merge.versions import Versions
+
+SAMPLE_LINES = 30
+"""How many lines must show a new form. If only later ones have it, they count as edited."""
+
+_LINE = re.compile(rb"[^\n]*+\n?")
+_SWAP_MARKS = bytes.maketrans(b".,", b",.")
+_AMOUNT = rb"[^\w.,]{0,5}+(\d++(?>%b\d{3})*+(?:%b\d++)?)[^\w.,]{0,5}+"
+_AMOUNTS = {
+    b".": re.compile(_AMOUNT % (b",", rb"\.")),
+    b",": re.compile(_AMOUNT % (rb"\.", b",")),
+}
+"""A number with its sign or currency, by its decimal mark."""
+
+
+class _Form(NamedTuple):
+    """What to change in a version. `names` and the `old_marks` of columns go by lower case."""
+
+    separator: bytes
+    names: Mapping[bytes, bytes]
+    old_marks: Mapping[bytes, bytes]
+
+
+class _Sheet:
+    """One version of a table. Its `separator` is the delimiter, and any space that follows it."""
+
+    def __init__(self, text: bytes) -> None:
+        self._text = text
+        self.dialect = dialect = dialect_of([text])
+        self._rows = dialect.rows(text)
+        self._cells = list(map(dialect.spelled_cells, self._rows))
+        self.names = [name.strip() for name in dialect.values(self._rows[0])]
+        self.columns = [name.lower() for name in self.names]
+        counts = Counter(self.columns)
+        self._indexes = {name: n for n, name in enumerate(self.columns) if counts[name] == 1}
+        self.separator = dialect.delimiter + (b" " if _is_spaced(self._cells[0]) else b"")
+
+    def follows_its_header(self) -> bool:
+        """Return whether most rows have the separator of the header."""
+        is_spaced = self.separator != self.dialect.delimiter
+        rows = [cells for cells in self._cells[1:] if any(cells)]
+        alike = [cells for cells in rows if len(cells) > 1 and _is_spaced(cells) == is_spaced]
+        return len(self.columns) > 1 and 2 * len(alike) >= len(rows)
+
+    def values(self, column: bytes) -> set[bytes]:
+        """Return the values of a column, or none if several have its name."""
+        if (index := self._indexes.get(column)) is None:
+            return set()
+        return {unquoted(row[index]) for row in self._cells[1:] if index < len(row)}
+
+    def written_in(self, form: _Form) -> bytes:
+        """Return the text in another form."""
+        if form == _Form(self.separator, {}, {}):
+            return self._text
+        marks = {n: form.old_marks[c] for n, c in enumerate(self.columns) if c in form.old_marks}
+        header = [
+            cell.replace(name, form.names.get(name.lower(), name))
+            for cell, name in zip(self._cells[0], self.names, strict=True)
+        ]
+        rows = [self._row(header, form.separator, {})]
+        rows += (self._row(cells, form.separator, marks) for cells in self._cells[1:])
+        text = b"".join(new + row_ending(old) for new, old in zip(rows, self._rows, strict=True))
+        return text if self._text.endswith(LF) else without_ending(text)
+
+    def _row(self, cells: list[bytes], separator: bytes, old_marks: Mapping[int, bytes]) -> bytes:
+        old, new = self.dialect.delimiter, separator[:1]
+        space = self.separator.removeprefix(old)
+        cells = cells[:1] + [cell.removeprefix(space) for cell in cells[1:]]
+        return separator.join(
+            _rewritten(cell, old, new, old_marks.get(n)) for n, cell in enumerate(cells)
+        )
+
+
+def _rewritten(cell: bytes, old: bytes, new: bytes, old_mark: bytes | None) -> bytes:
+    """Return a cell for the `new` delimiter. It loses quotes that only the `old` one needed."""
+    is_quoted, has_old_delimiter = unquoted(cell) != cell, old in cell
+    if old_mark and _AMOUNTS[old_mark].fullmatch(unquoted(cell)):
+        cell = cell.translate(_SWAP_MARKS)
+    if not is_quoted:
+        return b'"%b"' % cell.replace(b'"', b'""') if new in cell else cell
+    value = unquoted(cell)
+    return value if has_old_delimiter and not re.search(rb'["\r\n%b]' % new, value) else cell
+
+
+def in_one_form(texts: Versions[bytes]) -> Versions[bytes]:
+    r"""Return three tables in the form to which a side has changed. They have no preambles.
+
+    >>> old = b"item,price\ntea,2.50\n"
+    >>> in_one_form(Versions(old, b"item;price\ntea;2,50\n", old + b"oil; cold,7.25\n")).theirs
+    b'item;price\ntea;2,50\n"oil; cold";7,25\n'
+    """
+    if not all(texts):
+        return texts
+    samples = texts.map(lambda text: _Sheet(_first_lines(text)))
+    if not any(_has_new_form(samples.base, s) for s in samples.heads):
+        return texts
+    sheets = texts.map(_Sheet)
+    base = sheets.base
+    separators = {side.separator for side in sheets.heads} - {base.separator}
+    if len(separators) > 1 or not all(map(_Sheet.follows_its_header, sheets)):
+        return texts
+    if not all(share_most_names(base.columns, side.columns) for side in sheets.heads):
+        return texts
+    separator = max(separators, default=base.separator)
+    names = [_recased(base, side) for side in sheets.heads]
+    marks = [_replaced_marks(base, side) for side in sheets.heads]
+    if any(ours | theirs != theirs | ours for ours, theirs in (names, marks)):
+        return texts  # The sides disagree about a column.
+    all_names, all_marks = names[0] | names[1], marks[0] | marks[1]
+
+    def rewritten(sheet: _Sheet, done: Container[bytes]) -> bytes:
+        old_marks = {column: mark for column, mark in all_marks.items() if column not in done}
+        return sheet.written_in(_Form(separator, all_names, old_marks))
+
+    return Versions(*map(rewritten, sheets, [(), *marks]))
+
+
+def share_most_names(old: Iterable[bytes], new: Iterable[bytes]) -> bool:
+    """Return whether two rows can be versions of one header."""
+    before, after = ({name.strip().lower() for name in names} - {b""} for names in (old, new))
+    return 2 * len(before & after) >= min(len(before), len(after)) > 0
+
+
+def _first_lines(text: bytes) -> bytes:
+    return b"".join(line[0] for line in islice(_LINE.finditer(text), SAMPLE_LINES))
+
+
+def _is_spaced(cells: list[bytes]) -> bool:
+    filled = [cell for cell in cells[1:] if cell]
+    return bool(filled) and all(cell.startswith(b" ") for cell in filled)
+
+
+def _has_new_form(base: _Sheet, side: _Sheet) -> bool:
+    return base.separator != side.separator or bool(
+        _recased(base, side) or _replaced_marks(base, side)
+    )
+
+
+def _recased(base: _Sheet, side: _Sheet) -> dict[bytes, bytes]:
+    """Return the names that a side writes in another case. `t` and `T` may be different things."""
+    old, new = (dict(zip(sheet.columns, sheet.names, strict=True)) for sheet in (base, side))
+    if len(old) < len(base.columns) or len(new) < len(side.columns):
+        return {}
+    return {c: name for c, name in new.items() if old.get(c, name) != name and len(name) > 1}
+
+
+def _replaced_marks(base: _Sheet, side: _Sheet) -> dict[bytes, bytes]:
+    """Return the old decimal mark of each column in which a side has replaced it everywhere.
+
+    A lone change from 1.200 to 1,200 is an edit, unless the delimiter has changed, too.
+    """
+    needed = 2 if base.dialect.delimiter == side.dialect.delimiter else 1
+    replaced = {}
+    for column in base.columns:
+        old, new = base.values(column), side.values(column)
+        for mark, other in ((b".", b","), (b",", b".")) if old != new else ():
+            before, after = _fractions(old, mark), _fractions(new, other, with_whole=True)
+            is_everywhere = _fractions(new, other) and not _fractions(old & new, mark)
+            if is_everywhere and len(before & after) >= max(needed, len(before) / 2):
+                replaced[column] = mark
+    return replaced
+
+
+def _fractions(cells: Iterable[bytes], mark: bytes, *, with_whole: bool = False) -> set[bytes]:
+    """Return the numbers among some cells that have this decimal mark, all in one spelling."""
+    found = (_AMOUNTS[mark].fullmatch(cell) for cell in cells if with_whole or mark in cell)
+    thousands = mark.translate(_SWAP_MARKS)
+    return {plain(each[1].replace(thousands, b"").replace(mark, b".")) for each in found if each}

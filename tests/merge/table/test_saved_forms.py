@@ -1,0 +1,219 @@
+"""A table as people save or type it merges like a clean one. In these tables, `|` ends a line."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+import pytest
+
+from pyvcs.merge import Merged, merge_file
+from pyvcs.merge.display.table_diff import compare_tables
+from pyvcs.merge.display.unchanged_rows import old_line_numbers
+from pyvcs.merge.table.preamble import MAX_TITLE_ROWS, split_preamble
+from pyvcs.merge.table.saved_form import SAMPLE_LINES
+
+STOCK = "id,item,price,shelf|1,tea,2.50,A|2,salt,1.25,B|3,oil,7.75,C|"
+
+each_key = pytest.mark.parametrize("key", [None, "id"])
+
+
+def as_file(text: str) -> bytes:
+    return text.replace("|", "\n").encode()
+
+
+def merge(*versions: str, key: str | None = None) -> Merged[bytes]:
+    base, ours, theirs = map(as_file, versions)
+    rules = {"": {"identity": key}} if key else None
+    merged = merge_file("a.csv", base=base, ours=ours, theirs=theirs, rules=rules)
+    mirrored = merge_file("a.csv", base=base, ours=theirs, theirs=ours, rules=rules)
+    assert merged.take("ours") == mirrored.take("theirs")
+    return merged
+
+
+def above(lines: str) -> Callable[[str], str]:
+    return lambda table: lines + table
+
+
+def in_german(table: str) -> str:
+    return table.replace(",", ";").replace(".", ",")
+
+
+FORMS: dict[str, Callable[[str], str]] = {
+    "comment": above("# exported on Monday|"),
+    "comments with commas": above("# Monday, by Ann, in Ayr, at noon|#v2|"),
+    "empty line": above("|"),
+    "title": above("Stock|"),
+    "title with a comma": above("Stock, May|"),
+    "padded title": above("Stock,,,|,,,|"),
+    "facts and an empty line": above("Shop,Ayr,Scotland|Month,May||"),
+    "groups of columns": above("Goods,,Sales,|"),
+    "byte order mark and title": above("\ufeffStock|"),
+    "sep": lambda table: "sep=;|" + table.replace(",", ";"),
+    "title and CRLF": lambda table: f"Stock|{table}".replace("|", "\r|"),
+    "trailing separator": lambda table: table.replace("|", ",|"),
+    "capitals": lambda table: table.replace("id,item,price,shelf", "ID,Item,Price,Shelf"),
+    "spaces": lambda table: table.replace(",", ", "),
+    "semicolons": lambda table: table.replace(",", ";"),
+    "tabs": lambda table: table.replace(",", "\t"),
+    "decimal commas": in_german,
+}
+each_form = pytest.mark.parametrize("form", FORMS.values(), ids=list(FORMS))
+
+
+@each_key
+@each_form
+def test_cells_and_rows_merge(form: Callable[[str], str], key: str | None) -> None:
+    ours = STOCK.replace("1.25", "1.35") + "4,ink,3.05,D|"
+    theirs = STOCK.replace(",B", ",F").replace("1,tea,2.50,A|", "")
+    wanted = merge(STOCK, ours, theirs, key=key).value.decode().replace("\n", "|")
+    assert "2,salt,1.35,F|" in wanted
+    assert merge(*map(form, (STOCK, ours, theirs)), key=key).value == as_file(form(wanted))
+
+
+@each_key
+@each_form
+def test_saving_in_another_form_is_no_edit(form: Callable[[str], str], key: str | None) -> None:
+    edited = STOCK.replace("2.50", "2.95").replace("salt", "corn")
+    assert merge(STOCK, form(STOCK), edited, key=key).value == as_file(form(edited))
+    assert merge(form(STOCK), STOCK, form(edited), key=key).value == as_file(edited)
+
+
+@each_key
+@each_form
+def test_two_edits_of_a_cell_conflict(form: Callable[[str], str], key: str | None) -> None:
+    ours, theirs = form(STOCK.replace("2.50", "2.95")), STOCK.replace("2.50", "2.15")
+    merged = merge(STOCK, ours, theirs, key=key)
+    assert len(merged.conflicts) == 1
+    assert merged.take("ours") == as_file(ours)
+    assert merged.take("theirs") == as_file(form(theirs))
+
+
+@each_form
+def test_a_diff_and_blame_see_cells(form: Callable[[str], str]) -> None:
+    before, after = as_file(form(STOCK)), as_file(form(STOCK.replace("salt", "corn")))
+    diff = compare_tables(before, after)
+    assert diff is not None
+    assert [(row.key, row.cells[0].title.lower()) for row in diff.rows] == [((b"2",), b"item")]
+    last = after.count(b"\n")
+    assert old_line_numbers(before, after) == [None, *range(1, last - 1), None, last]
+
+
+def test_a_diff_does_not_hide_a_new_title() -> None:
+    assert compare_tables(as_file(f"May|{STOCK}"), as_file(f"June|{STOCK}4,ink,3,D|")) is None
+
+
+@each_key
+def test_two_edits_of_a_comment_conflict_by_themselves(key: str | None) -> None:
+    ours, theirs = STOCK.replace("tea", "TEA"), STOCK.replace("salt", "SALT")
+    merged = merge(f"# May|{STOCK}", f"# June|{ours}", f"# July|{theirs}", key=key)
+    assert merged.take("theirs") == as_file("# July|" + ours.replace("salt", "SALT"))
+
+
+def test_a_key_finds_the_header_below_any_title() -> None:
+    base = "Staff,2026,HR|id,first,last|1,Ann,Lee|"
+    merged = merge(base, base.replace("Ann", "Anne"), base.replace("Lee", "Lea"), key="id")
+    assert merged.value == as_file(base.replace("Ann,Lee", "Anne,Lea"))
+
+
+def test_notes_count_the_rows_from_the_top_of_the_file() -> None:
+    base = f"Stock||{STOCK}"
+    merged = merge(base, base.replace("1.25", "1.35"), base.replace(",B", ",F"))
+    assert [(each.kind, each.row) for each in merged.assumed] == [("independent-cells", 5)]
+
+
+@pytest.mark.parametrize(
+    "table",
+    [
+        "#,name,kind|1,Ida,cat|",
+        "#id,name|1,Ida|",
+        "# x, y|1, 2|",
+        "#fff,white|#000,black|",
+        "#fff,white|#000,black|none,clear|",
+        "name|Lee, Ann|Cole, Ben|",
+        "price|3,10|4,20|",
+        "word|well,then|yes|",
+        ",colour|ash,grey|",
+        "first,last|r1,Ann,Lee|",
+        "item,,,|1,tea,2.50,A|",
+        '"two|lines",b,c|x,y,z|',
+    ],
+)
+def test_these_tables_begin_in_their_first_line(table: str) -> None:
+    assert split_preamble(as_file(table)) == (b"", as_file(table))
+
+
+def test_the_longest_title() -> None:
+    title = "Stock|" * MAX_TITLE_ROWS
+    assert split_preamble(as_file(title + STOCK))[0] == as_file(title)
+    assert split_preamble(as_file(f"Stock|{title}{STOCK}"))[0] == b""
+
+
+def test_rows_below_the_heading_of_a_group_are_no_header() -> None:
+    base = "Fruit,,|pear,green,soft|plum,blue,firm|"
+    ours, theirs = base.replace("pear,green,soft|", ""), base.replace("firm", "ripe")
+    assert merge(base, ours, theirs).value == as_file("Fruit,,|plum,blue,ripe|")
+
+
+@each_key
+@pytest.mark.parametrize("space", [", ", ",  ", " , "])
+def test_a_quoted_cell_after_a_space_is_one_cell(space: str, key: str | None) -> None:
+    table = space.join(["id", "sum", "to|1", '"{}"', "{}|2", "5", "Bob|"]).format
+    base = table("1,200", "Ann")
+    assert merge(base, table("2,200", "Ann"), table("1,250", "Ann"), key=key).conflicts
+    merged = merge(base, table("2,200", "Ann"), table("1,200", "Ida"), key=key)
+    assert merged.value == as_file(table("2,200", "Ida"))
+
+
+def test_case_tells_two_columns_apart() -> None:
+    base = "ID,id,n|a,1,5|a,2,6|"
+    merged = merge(base, base.replace("a,1", "b,1"), base.replace("5", "7"), key="id")
+    assert merged.value == as_file("ID,id,n|b,1,7|a,2,6|")
+
+
+@each_key
+def test_a_new_separator_changes_no_value(key: str | None) -> None:
+    base = 'id,note,version,price|1,"hot, dry",3.10,"1,200.50"|2,old,2.4,7.25|'
+    saved = "id;note;version;price|1;hot, dry;3.10;1.200,50|2;old;2.4;7,25|"
+    merged = merge(base, saved, base + '3,a; b,4.20,"2,000"|4,"x, y",1.1,ca. 2.5|', key=key)
+    assert merged.value == as_file(saved + '3;"a; b";4.20;2.000|4;x, y;1.1;ca. 2.5|')
+
+
+@each_key
+def test_decimal_commas_in_quotes_are_no_edit(key: str | None) -> None:
+    saved = 'id,item,price,shelf|1,tea,"2,5",A|2,salt,"1,25",B|3,oil,"7,75",C|'
+    merged = merge(STOCK, saved, STOCK.replace("7.75", "8.15"), key=key)
+    assert merged.value == as_file(saved.replace("7,75", "8,15"))
+
+
+@each_key
+@pytest.mark.parametrize("row", ["{};{}|", '{},"{}"|'])
+def test_zeros_that_a_save_drops_after_a_comma_are_no_edit(row: str, key: str | None) -> None:
+    def prices(*cells: str) -> str:
+        return row.format("id", "price") + "".join(map(row.format, "abc", cells))
+
+    base, saved = prices("3,10", "4,50", "6,20"), prices("3,1", "4,5", "6,2")
+    merged = merge(base, saved, prices("3,95", "4,50", "6,20"), key=key)
+    assert merged.value == as_file(prices("3,95", "4,5", "6,2"))
+
+
+@each_key
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [("1.200|b;5", "1,200|b;5"), ("1,000|b;2,000", "1|b;2"), ("3,10|b;5", "3,1|b;5")],
+)
+def test_these_changes_of_a_number_are_edits(old: str, new: str, key: str | None) -> None:
+    table = "id;n|a;{}|".format
+    theirs = "9|" + old.partition("|")[2]
+    assert merge(table(old), table(new), table(theirs), key=key).conflicts
+
+
+def test_a_header_alone_gives_no_row_another_separator() -> None:
+    ours = STOCK.replace("id,item,price,shelf", "id;item;price;shelf")
+    assert merge(STOCK, ours, STOCK + "4,ink,3,D|").value == as_file(ours + "4,ink,3,D|")
+
+
+@pytest.mark.parametrize(("blank", "is_clean"), [(SAMPLE_LINES - 3, True), (SAMPLE_LINES, False)])
+def test_only_the_first_rows_can_show_a_new_decimal_mark(blank: int, is_clean: bool) -> None:
+    table = ("id;n|" + "".join(f"r{n};|" for n in range(blank)) + "a;{}|b;{}|").format
+    merged = merge(table("1.5", "2.5"), table("1,5", "2,5"), table("1.5", "2.7"))
+    assert merged.is_clean == is_clean
