@@ -1,6 +1,6 @@
 """Tell a person in one line what a merge has assumed in one file.
 
-A merge that would lose an edit has a conflict instead. So these lines are only notes.
+These lines are notes: a merge that would lose an edit reports a conflict instead.
 """
 
 from __future__ import annotations

@@ -49,15 +49,9 @@ def record(**changes: object) -> list[object]:
 KINDS: dict[AssumptionKind, Case] = {
     "entry-without-new-field": listed(
         [{"id": "a"}, {"id": "b"}],
-        [{"id": "a", "on": True}, {"id": "b", "on": True}],
+        [{"id": "a", "on": None}, {"id": "b", "on": None}],
         [{"id": "a"}, {"id": "b"}, {"id": "c"}],
         "/rules/2 without 'on'",
-    ),
-    "entry-with-removed-field": listed(
-        [{"id": "a", "on": True}, {"id": "b", "on": True}],
-        [{"id": "a"}, {"id": "b"}],
-        [{"id": "a", "on": True}, {"id": "b", "on": True}, {"id": "c", "on": True}],
-        "/rules/2 with 'on'",
     ),
     "order-of-new-items": listed(["log"], ["log", "deny"], ["log", "allow"], "/rules (at index 1)"),
     "independent-neighbours": listed(["r", "w"], ["r"], ["r", "w", "admin"], "/rules/1"),
@@ -94,26 +88,16 @@ KINDS: dict[AssumptionKind, Case] = {
         "id,sum,tax\np1,10,1\np2,25,3\n",
         "column 'tax', and the other changed row 3 (p2)",
     ),
-    "value-in-deleted-row": Case(
-        "bills.csv",
-        "id,sum\np1,10\np2,25\n",
-        "id,sum\np1,10\n",
-        "id,sum,tax\np1,10,1\np2,25,3\n",
-        "column 'tax'",
-    ),
     "respelled-number": Case(
-        "apps.csv", "id,v\nash,3.10\n", "id,v\nash,3.1\n", "id,v\nash,3.11\n", "column 'v' of row 2"
-    ),
-    "value-in-deleted-column": Case(
-        "bills.csv",
-        "id,sum,by\np1,10,ann\np2,25,bob\n",
-        "id,sum,by\np1,10,ann\np2,25,bob\np3,40,cy\n",
-        "id,sum\np1,10\np2,25\n",
-        "column 'by' of row 4",
+        "apps.csv",
+        "id,v\nash,3.10\nelm,2.50\n",
+        "id,v\nash,3.1\nelm,2.5\n",
+        "id,v\nash,3.11\nelm,2.5\n",
+        "column 'v' of row 2",
     ),
 }
 WALL, BILLS = KINDS["order-of-new-items"], KINDS["independent-cells"]
-RIGHTS = KINDS["independent-neighbours"]  # It gets a warning, and these two get a note.
+RIGHTS = KINDS["independent-neighbours"]
 
 
 @dataclass(frozen=True)
@@ -203,6 +187,7 @@ def lines_of(done: Done) -> list[str]:
 
 def check_says_once(done: Done, case: Case) -> None:
     [line] = lines_of(done)
+    assert "note: " in line
     assert case.name in line
     assert case.place is not None
     assert case.place in line
@@ -222,7 +207,8 @@ def test_it_is_said_of_a_commit_that_becomes_empty(tmp_path: Path, command: str)
 
 
 def test_the_table_has_every_kind() -> None:
-    assert KINDS.keys() == set(get_args(AssumptionKind))
+    """Only a live document assumes the last one."""
+    assert {*KINDS, "entry-with-removed-field"} == set(get_args(AssumptionKind))
 
 
 def test_a_merge_names_the_file_and_the_place(tmp_path: Path) -> None:
@@ -341,25 +327,18 @@ FIVE_FILES = {f"{name}.json": WALL for name in "abcd"}
         "fetch; switch --merge --detach origin/main",
     ],
 )
-def test_quiet_prints_only_the_warnings(tmp_path: Path, command: str) -> None:
+def test_a_quiet_merge_says_nothing(tmp_path: Path, command: str) -> None:
     team = Team.at_work(tmp_path, RIGHTS, {"a.json": WALL, "bills.csv": BILLS})
-    check_says_once(team.type(f"{command} -q"), RIGHTS)
-
-
-def test_notes_share_one_line_and_hide_no_warning(tmp_path: Path) -> None:
-    warning, note = lines_of(WAYS["merge"](Team.at_work(tmp_path, RIGHTS, FIVE_FILES)))
-    assert warning.startswith("warning: wall.json: one side removed")
-    assert note.startswith("note: the merge made assumptions in a.json, b.json, ")
+    done = team.type(f"{command} -q")
+    assert (done.code, lines_of(done)) == (0, [])
+    assert json.loads(team.bob.read("wall.json"))["rules"] == ["r", "admin"]
 
 
 @pytest.mark.parametrize("way", ["merge", "sync", "sync over edits", "rebase", "watch"])
 @pytest.mark.slow
-def test_a_command_prints_three_warnings_at_most(tmp_path: Path, way: str) -> None:
-    team = Team.at_work(tmp_path, RIGHTS, dict.fromkeys(FIVE_FILES, RIGHTS))
-    first, second, others = lines_of(WAYS[way](team))
-    assert "a.json: " in first
-    assert "b.json: " in second
-    assert "c.json, d.json, wall.json" in others
+def test_a_command_prints_one_note_at_most(tmp_path: Path, way: str) -> None:
+    [note] = lines_of(WAYS[way](Team.at_work(tmp_path, RIGHTS, FIVE_FILES)))
+    assert note.startswith("note: the merge made assumptions in a.json, b.json, ")
 
 
 def test_the_last_line_names_a_command_that_lists_all(tmp_path: Path) -> None:
@@ -418,35 +397,25 @@ def test_show_omits_a_file_that_a_person_has_decided(tmp_path: Path) -> None:
 
 @pytest.mark.posix
 @pytest.mark.slow
-def test_a_running_watcher_logs_each_warning_and_notifies_of_none(tmp_path: Path) -> None:
-    rights = listed(["w", "log"], ["log"], ["allow", "w", "log"], None)
-    team = Team.at_work(tmp_path, rights, {"a.json": WALL})
+def test_a_running_watcher_neither_logs_nor_notifies(tmp_path: Path) -> None:
+    team = Team.at_work(tmp_path, RIGHTS, {"a.json": WALL})
     team.type(COMMIT)
     team.bob.write(".pyvcs/hooks/notify", "#!/bin/sh\necho $@ >> ../notified\n")
     (team.bob.folder / ".pyvcs/hooks/notify").chmod(0o755)
     command = [sys.executable, "-m", "pyvcs", "watch", "--no-commit", "--every", "0.1", "origin"]
     log = tmp_path / "log"
-    line = "WARNING wall.json: one side removed or replaced a list item"
     with log.open("w") as stderr:
         watcher = subprocess.Popen(
             command, cwd=team.bob.folder, env=team.bob.environ, stderr=stderr
         )
     try:
-        wait_until(lambda: line in log.read_text(), "the first line")
         wait_until(
             lambda: "deny" in team.ann.run("-C", "../hub", "cat", "main:a.json").out, "the push"
         )
-        team.ann.run("sync")
-        merged = team.ann.read("wall.json")
-        team.bob.commit("again", {"wall.json": merged.replace('"allow", ', "")})
-        team.ann.commit("again", {"wall.json": merged.replace("[", '["pass", ')})
-        team.ann.run("config", "sync.conflicts", "continue")
-        team.ann.run("sync")
-        wait_until(lambda: log.read_text().count(line) == 2, "the same line again")
     finally:
         watcher.terminate()
         watcher.wait()
-    assert log.read_text().count("assum") == 2
+    assert "assum" not in log.read_text()
     assert not (tmp_path / "notified").exists()
 
 

@@ -5,8 +5,8 @@ An assumption reaches the user in three steps:
     1. The code that makes a merge calls `Replica.note_assumed`.
     2. The `Transaction` passes the notes to `Replica.on_assumed`, once the merge has taken
        effect. So a merge that is only tried, or whose command fails, says nothing.
-    3. By default, that does nothing. The command line collects the notes, because a command can
-       have several transactions, and prints one line at its end, before the hint.
+    3. The command line collects the notes there, because a command can have several transactions,
+       and prints one line at its end, before the hint.
 """
 
 from __future__ import annotations
