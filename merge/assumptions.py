@@ -107,8 +107,9 @@ class Assumption:
     - "order-of-new-rows": the same, for the rows of a table.
     - "entry-without-new-field": one side gave a field to several entries of a list, map or table,
       so that all have it, and the other added an entry without it. That entry doesn't need it.
-    - "entry-with-removed-field": one side removed a field from several entries of a list or map,
-      so that none has it, and the other added an entry with it. That entry may keep it.
+      In a document, that is a conflict, unless the field is always empty, or the document is live.
+    - "entry-with-removed-field": one side removed a field from all entries in a live document, and
+      the other added an entry with it. That entry may keep it.
     - "same-record-by-id": both sides changed a record, and a field such as `id` or `name`
       identifies it, although no rule says so. Or it is the only document of a YAML file.
     - "same-record-by-values": both sides changed a record that has no such field. Its other values
@@ -119,7 +120,7 @@ class Assumption:
     - "independent-replacements": both sides removed the same item from a list that keeps all
       additions, and each added a new one. Both new items are wanted.
     - "moved-items": one side moved items of a list, although its change can be read in another way.
-      Or it moved a record, row or column that the other deleted or moved, and that move is lost.
+      Or it sorted or swapped items, of which the other side deleted one.
     - "independent-cells": the sides changed different cells of a row, in a table without a declared
       key. The changes fit together.
     - "independent-column": one side added a column to a table, and the other changed a row. Its

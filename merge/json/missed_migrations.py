@@ -11,49 +11,79 @@ Not handled. A migration with exceptions, a new type or unit of a field, and ent
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Hashable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Hashable, Iterator, Mapping, Sequence
+from functools import cache
 from itertools import permutations
-from typing import Any, TypeAlias
+from typing import Any, NamedTuple, TypeAlias
 
-from pyvcs.merge.assumptions import AssumptionKind
-from pyvcs.merge.json.value import ABSENT, Json, SideValue
+from pyvcs.merge.json.pointer import join_pointer, resolve_pointer
+from pyvcs.merge.json.value import ABSENT, Json, SideValue, members_of
+from pyvcs.merge.json.value_conflict import ValueConflict, below
 from pyvcs.merge.json.value_merge import ValueMerge
 from pyvcs.merge.json.value_rules import Path
 from pyvcs.merge.result import ConflictKind
 
 _Field: TypeAlias = tuple[str, ...]
 """The keys that lead to a member of an entry, or of an object inside it."""
-_Miss: TypeAlias = tuple[AssumptionKind, _Field, bool]
-"""What is wrong with an entry, in which field, and whether that is new and empty everywhere."""
+_MAX_NAMED_FIELDS = 5
 
 
-def missed_migrations(*versions: Mapping[Any, Json]) -> dict[Hashable, _Miss]:
-    """Return the new entries in the old form by name, each with the first field that shows it.
+class Miss(NamedTuple):
+    """The fields that a new entry is `lacking`, and those that are `left` only in it.
+
+    It also lacks the `empty` fields, which have no value in any entry.
+    """
+
+    lacking: Collection[_Field]
+    left: Collection[_Field]
+    empty: Collection[_Field] = ()
+
+    @property
+    def phrase(self) -> str:
+        """The fields that need a review, as the end of "one side added /team ..."; or else ""."""
+        phrases = []
+        if lacking := self.lacking or (() if self.left else self.empty):
+            phrases.append(f"without {_named(lacking, 'or')}, which the other entries now have")
+        if self.left:
+            phrases.append(
+                f"with {_named(self.left, 'and')}, which the other entries no longer have"
+            )
+        return ", and ".join(phrases)
+
+
+def _named(fields: Collection[_Field], conjunction: str) -> str:
+    """List the outermost of some fields, on one line."""
+    outermost = sorted((len(each), each) for each in fields if each[:-1] not in fields)
+    names = [repr("/".join(field)) for _, field in outermost[:_MAX_NAMED_FIELDS]]
+    if len(outermost) > len(names):
+        names.append(f"{len(outermost) - len(names)} more")
+    return f" {conjunction} ".join(filter(None, (", ".join(names[:-1]), names[-1])))
+
+
+def missed_migrations(*versions: Mapping[Any, Json]) -> dict[Hashable, Miss]:
+    """Return the new entries in the old form by name.
 
     >>> old, new = {"a": {}, "b": {}}, {"a": {"tax": 0}, "b": {"tax": 1}}
-    >>> missed_migrations(old, new, old | {"c": {}})
-    {'c': ('entry-without-new-field', ('tax',), False)}
+    >>> missed_migrations(old, new, old | {"c": {}})["c"].phrase
+    "without 'tax', which the other entries now have"
     """
     base, *sides = versions
-    missed: dict[Hashable, _Miss] = {}
+    missed: dict[Hashable, Miss] = {}
     for side, other in permutations(sides):
         added = [n for n in other.keys() - base.keys() - side.keys() if isinstance(other[n], dict)]
         given, taken = _migration(base, side, other) if added else (set(), set())
         filled = {field for field in given if any(_has_value(e, field) for e in side.values())}
         for name in added if given or taken else ():
             fields = set(_fields(other[name]))
-            if lacking := filled - fields:
-                missed[name] = "entry-without-new-field", min(lacking), False
-            elif left := taken & fields:
-                missed[name] = "entry-with-removed-field", min(left), False
-            elif empty := given - fields:
-                missed[name] = "entry-without-new-field", min(empty), True
+            miss = Miss(lacking=filled - fields, left=taken & fields, empty=given - filled - fields)
+            if any(miss):
+                missed[name] = miss
     return missed
 
 
 def missed_in_objects(
     merge: ValueMerge, path: Path, *versions: Mapping[str, Json]
-) -> dict[Hashable, _Miss]:
+) -> dict[Hashable, Miss]:
     """Do the same for members. In TOML, `[plans.a]` is a sibling of `[plans.b]`, not of `[tax]`."""
     if merge.rules.toml_keys is None:
         return missed_migrations(*versions)
@@ -64,17 +94,17 @@ def missed_in_objects(
     return dict(each for table in tables.values() for each in missed_migrations(*table).items())
 
 
-def report_missed(merge: ValueMerge, path: Path, entry: Json, miss: _Miss) -> None:
-    """Ask for a review whose sides both keep the entry. A live document only assumes it fits.
-
-    A conflict can't name the field, so the assumption does.
-    """
-    kind, field, is_empty = miss
-    is_strict = merge.rules.has_strict_items(path, length=0)
-    if is_strict or not (is_empty or merge.rules.is_live):
-        merge.add_conflict(ConflictKind.REVIEW, path, ABSENT, entry, entry)
-    if not is_strict:
-        merge.record_assumed(kind, path, "/".join(field))
+def report_missed(merge: ValueMerge, path: Path, entry: Json, miss: Miss) -> None:
+    """Ask for a review whose sides both keep the entry. A live document only assumes it fits."""
+    needs_review = (miss.lacking or miss.left) and not merge.rules.is_live
+    if needs_review or merge.rules.has_strict_items(path, length=0):
+        review = ValueConflict((), ConflictKind.REVIEW, ABSENT, (entry, entry))
+        merge.conflicts += below(path, [review._replace(missed_fields=miss.phrase)])
+    elif miss.left and not miss.lacking:
+        merge.record_assumed("entry-with-removed-field", path, "/".join(min(miss.left)))
+    else:
+        field = min(miss.lacking or miss.empty)
+        merge.record_assumed("entry-without-new-field", path, "/".join(field))
 
 
 def is_review_of_new_entry(kind: ConflictKind, base: SideValue, sides: Sequence[SideValue]) -> bool:
@@ -84,12 +114,34 @@ def is_review_of_new_entry(kind: ConflictKind, base: SideValue, sides: Sequence[
     return kind is ConflictKind.REVIEW and is_new_entry and all(side == first for side in sides)
 
 
-def new_entry_sentence(*, who: str, location: str) -> str:
-    """Explain the review of an entry that has missed a migration."""
-    return (
-        f"{who} added {location}, while the other changed which fields the entries have;"
-        " check the fields of the new entry"
-    )
+def misses_in(document: SideValue, entries: Mapping[str, Json]) -> dict[str, Miss]:
+    """Work out what some new entries have missed, since a conflict file doesn't store that.
+
+    They are given by their pointers, and compared with the other entries around them.
+
+    >>> plans = {"a": {"cost": 1}, "b": {"cost": 2}, "c": {"price": 3}}
+    >>> misses_in(plans, {"/c": plans["c"]})
+    {'/c': Miss(lacking={('cost',)}, left={('price',)}, empty=())}
+    """
+
+    @cache
+    def fields_of_others(parent: str, prefix: str) -> tuple[set[_Field], set[_Field]] | None:
+        """Return the fields that all other entries have, and those that any of them has."""
+        members = members_of(resolve_pointer(document, parent))
+        others = {parent + join_pointer([step]): member for step, member in members}
+        others = {at: v for at, v in others.items() if isinstance(v, dict) and at not in entries}
+        # In TOML, `[plans.a]` is a sibling of `[plans.b]`, not of `[tax]`.
+        siblings = [entry for at, entry in others.items() if at.rpartition(".")[0] == prefix]
+        fields = [set(_fields(e)) for e in (siblings if len(siblings) > 1 else others.values())]
+        return (set.intersection(*fields), set.union(*fields)) if fields else None
+
+    misses = {}
+    for pointer, entry in entries.items():
+        parent, prefix = pointer.rpartition("/")[0], pointer.rpartition(".")[0]
+        if pointer and (others := fields_of_others(parent, prefix)):
+            (in_all, in_any), fields = others, set(_fields(entry))
+            misses[pointer] = Miss(lacking=in_all - fields, left=fields - in_any)
+    return misses
 
 
 def _migration(

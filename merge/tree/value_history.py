@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
+from itertools import takewhile
 from typing import NamedTuple, TypeAlias
 
 from pyvcs.merge.conflicts.conflict import ConflictSide, Origin
@@ -107,6 +108,24 @@ class ValueHistory:
             rough_looks=[file.blob],
             is_doubtful=file.may_be_renamed_in,
         )
+
+    def movers(self, question: NewHunk, source: Source, *, since: Oid) -> tuple[Origin, ...]:
+        """Return who has moved an unchanged item within its list, `since` a merge base."""
+        address = _list_around(question.address)
+        if address is None:
+            return ()
+        holders = [head for head in source.commits if self.file.blob(head)]
+        item = canonical_text(decode_value(question.base))
+        # Whoever adds, edits or deletes another item has not moved this one.
+        lasting = set(self._items(since, address))
+        lasting.intersection_update(*(self._items(head, address) for head in holders))
+
+        def items_above(commit: Oid) -> set[str]:
+            above = takewhile(lambda each: each != item, self._items(commit, address))
+            return lasting.intersection(above)
+
+        is_doubtful = self.file.may_be_renamed_in
+        return find_origins(self.objects, source, holders, items_above, is_doubtful=is_doubtful)
 
     def listed_side(self, commit: Oid, address: bytes, content: bytes) -> ConflictSide | None:
         """Look for the value `content` among the sides of a commit's conflict at `address`.

@@ -1,4 +1,4 @@
-"""Under `strict`, you understand the conflict about a missed migration, and resolve it for all."""
+"""You understand the conflict about a missed migration, and resolve it for all."""
 
 from __future__ import annotations
 
@@ -7,18 +7,16 @@ from pathlib import Path
 
 import pytest
 
-from support.terminals.terminal import Terminal
+import pyvcs
+from support.terminals.terminal import Done, Terminal
 
 RULES = """version = 1
-[[file]]
-path = "plans.json"
-place = [{pointer = "", strict = true}]
 [[file]]
 path = "plans.csv"
 place = [{pointer = "", strict = true, identity = "id"}]
 """
 OLD, NEW = {"price": 1}, {"price": 1, "tax": 2}
-SENTENCE = "added /c in plans.json, while the other changed which fields the entries have"
+SENTENCE = "added /c in plans.json without 'tax', which the other entries now have"
 
 
 def plans(*entries: object) -> str:
@@ -26,6 +24,10 @@ def plans(*entries: object) -> str:
 
 
 PLANS = plans(OLD, OLD), plans(NEW, NEW), plans(OLD, OLD, OLD)
+
+
+def said(done: Done) -> str:
+    return done.out + done.err
 
 
 def diverged(folder: Path, name: str, texts: tuple[str, str, str]) -> tuple[Terminal, Terminal]:
@@ -50,7 +52,7 @@ def test_a_resolution_keeps_the_entry_and_reaches_the_colleague(
 ) -> None:
     ann, bob = diverged(tmp_path, "plans.json", PLANS)
     bob.run("config", "sync.conflicts", "continue")
-    bob.run(*command, check=False)
+    assert SENTENCE in said(bob.run(*command, check=False))
     assert SENTENCE in bob.run("conflicts", check=False).out
     bob.run("resolve", "plans.json", *how)
     bob.run("commit", "-am", "resolve")
@@ -66,9 +68,37 @@ def test_a_merge_of_three_files_explains_it_too(tmp_path: Path) -> None:
     ann, _ = diverged(tmp_path, "plans.json", PLANS)
     ann.write("base.json", PLANS[0])
     files = "plans.json", "base.json", "../bob/plans.json"
-    assert SENTENCE in ann.run("merge-file", "--strict", "-o", "-", *files, check=False).err
+    assert SENTENCE in ann.run("merge-file", "-o", "-", *files, check=False).err
     driver = "git", "driver", files[1], files[0], files[2], "--path", files[0]
-    assert "added an entry to plans.json at /c, while" in ann.run(*driver, check=False).err
+    assert SENTENCE in ann.run(*driver, check=False).err
+    assert json.loads(ann.read("plans.json")) == {"a": NEW, "b": NEW, "c": OLD}
+
+
+def test_you_get_no_choice_of_equal_sides_but_a_command_that_keeps_your_edit(
+    tmp_path: Path,
+) -> None:
+    base, migrated, _ = PLANS
+    longer = json.dumps({"a": OLD, "b": OLD, "c": OLD, "d": OLD})
+    _, bob = diverged(tmp_path, "plans.json", (base, migrated, longer))
+    assert "/c was added without 'tax'" in said(bob.run("sync", check=False))
+    first, entry, _, to_do = bob.run("conflicts", check=False).out.splitlines()[:4]
+    assert (SENTENCE in first, entry) == (True, '  entry:  {"price":1}')
+    bob.write("plans.json", json.dumps({"a": NEW, "b": NEW, "c": NEW, "d": OLD}))
+    assert bob.type_line(to_do.split("`")[1]).code in (0, 1)
+    assert json.loads(bob.read("plans.json"))["c"] == NEW
+    listed = json.loads(bob.run("conflicts", "--json", check=False).out)
+    assert [each["pointer"] for each in listed] == ["/d"]
+
+
+def test_the_library_names_the_field_of_a_stored_conflict(tmp_path: Path) -> None:
+    base, migrated, longer = ({"plans.json": text.encode()} for text in PLANS)
+    author = pyvcs.Identity("Ann", "ann@example.org")
+    with pyvcs.Repository.init(tmp_path, bare=True) as repository:
+        start = repository.save(base, "base", author=author).merged
+        repository.save(migrated, "migrate", onto=start, author=author)
+        repository.save(longer, "add", onto=start, author=author)
+        [conflict] = repository.conflicts()
+    assert "added /c without 'tax'" in conflict.explanation
 
 
 def test_in_a_table_with_a_key_only_the_new_row_is_in_conflict(tmp_path: Path) -> None:

@@ -1,21 +1,13 @@
-"""Where git stops, a clean merge keeps every edit in its place, or warns. `strict` asks."""
+"""A clean merge keeps every edit in its place. If it can't, there is a conflict."""
 
 from __future__ import annotations
 
 import json
-import subprocess
 from collections.abc import Callable
-from dataclasses import replace
-from pathlib import Path
 from random import Random
-from unittest.mock import patch
 
 import pytest
 
-from pyvcs.merge import merge_file
-from pyvcs.merge.display.assumption_text import assumed_line
-from pyvcs.merge.rules.rules import BUILTIN
-from pyvcs.merge.virtual_bases import merge_commits
 from support.generators.everyday_edits import DrawnMerge, drawn_document, drawn_table
 from support.generators.pasts import Past
 from support.kept_edits import lost_edits
@@ -24,39 +16,32 @@ from support.sample_sizes import sample_sizes
 from support.seeds import seed_range
 
 
-def git_stops(drawn: DrawnMerge, folder: Path) -> bool:
-    for name, text in zip(("base", "ours", "theirs"), drawn.texts, strict=True):
-        (folder / name).write_bytes(text.encode())
-    command = ["git", "merge-file", "-p", "ours", "base", "theirs"]
-    return (
-        b"<<<<<<<" in subprocess.run(command, cwd=folder, capture_output=True, check=False).stdout
-    )
+def merged_with_history(drawn: DrawnMerge, *, strict: bool, is_criss_cross: bool) -> str | None:
+    """Merge two commits, whose merge base may be virtual. Return None if they conflict."""
+    rule = "".join(f'{key} = "{value}"\n' for key, value in drawn.rule.items())
+    rules = rule_for(drawn.pointer, rule) if rule else ""
+    rules += rule_for("", "strict = true") if strict else ""
+    past, (base, *sides) = Past(), drawn.texts
+    files = {".pyvcs.toml": f"version = 1\n{rules}", drawn.name: base}
+    parents = past.criss_cross(files) if is_criss_cross else [past.commit(files)] * 2
+    merge = past.merge(*map(past.go_on, parents, ({drawn.name: side} for side in sides)))
+    return None if past.conflicts(merge) else past.files(merge)[drawn.name]
 
 
-def lost_in_silence(drawn: DrawnMerge, *, strict: bool) -> list[str]:
-    """Return what a clean merge loses without a warning. Under `strict`, that is not enough."""
-    base, ours, theirs = (text.encode() for text in drawn.texts)
-    rules = {drawn.pointer: drawn.rule} if drawn.rule else None
-    merged = merge_file(drawn.name, base=base, ours=ours, theirs=theirs, rules=rules, strict=strict)
-    if not merged.is_clean or (assumed_line(merged.assumed, "warning") and not strict):
-        return []
-    texts = *drawn.texts, merged.value.decode()
-    return lost_edits(drawn.name, texts, has_free_order="order" in drawn.rule)
-
-
-@pytest.mark.git
-@sample_sizes("count", quick=40, full=1500)
+@sample_sizes("count", quick=15, full=1500)
 @pytest.mark.parametrize("draw", [drawn_table, drawn_document])
 @pytest.mark.parametrize("is_criss_cross", [False, True])
-def test_where_git_stops_no_edit_vanishes_without_a_word(
-    draw: Callable[[Random], DrawnMerge], count: int, is_criss_cross: bool, tmp_path: Path
+def test_a_clean_merge_keeps_every_edit(
+    draw: Callable[[Random], DrawnMerge], count: int, is_criss_cross: bool
 ) -> None:
-    with patch("pyvcs.merge.api.files.BUILTIN", replace(BUILTIN, has_virtual_base=is_criss_cross)):
-        for seed in seed_range(count):
-            drawn = draw(Random(seed))
-            for strict in (False, True):
-                lost = lost_in_silence(drawn, strict=strict)
-                assert not (lost and git_stops(drawn, tmp_path)), (seed, strict, lost, drawn)
+    for seed in seed_range(count):
+        drawn = draw(Random(seed))
+        for strict in (False, True):
+            merged = merged_with_history(drawn, strict=strict, is_criss_cross=is_criss_cross)
+            if merged is not None:
+                texts, is_free = [*drawn.texts, merged], "order" in drawn.rule
+                lost = lost_edits(drawn.name, texts, has_free_order=is_free)
+                assert not lost, (seed, strict, drawn)
 
 
 LISTS: dict[str, Callable[[str], str]] = {
@@ -70,17 +55,12 @@ LISTS: dict[str, Callable[[str], str]] = {
 @pytest.mark.parametrize("strict", ["false", "true"])
 @pytest.mark.parametrize("theirs", ["bcade", "bcde"], ids=["moved elsewhere", "deleted"])
 @pytest.mark.parametrize("name", LISTS)
-def test_a_move_is_not_lost_silently_after_a_criss_cross(
-    name: str, theirs: str, strict: str
-) -> None:
+def test_a_move_is_not_lost_after_a_criss_cross(name: str, theirs: str, strict: str) -> None:
     rule = rule_for("", f'identity = "id"\nstrict = {strict}')
     past, text = Past(), LISTS[name]
     merges = past.criss_cross({".pyvcs.toml": f"version = 1\n{rule}", name: text("abcde")})
     heads = sorted(map(past.go_on, merges, [{name: text("bcdea")}, {name: text(theirs)}]))
-    if strict == "true":
-        assert past.conflicts(past.merge(*heads))
-    else:
-        assert assumed_line(merge_commits(past.objects, past.history, heads).assumed, "warning")
+    assert past.conflicts(past.merge(*heads))
 
 
 @pytest.mark.parametrize(

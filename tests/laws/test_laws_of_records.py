@@ -313,5 +313,6 @@ def test_without_ids_a_move_against_a_deletion_can_need_a_review(
     """This is why a format without ids may have reviews. Stories only rarely lead to one."""
     base, ours, theirs = ([{field: key} for key in keys] for keys in ("abcd", "adbc", "abcxy"))
     merged = merge_json(base=base, ours=ours, theirs=theirs)
-    assert [conflict.kind for conflict in merged.conflicts] == kinds
-    assert merged.shown == theirs
+    assert [conflict.kind for conflict in merged.conflicts] == ["value/delete", *kinds]
+    assert merged.shown == [*ours, *theirs[3:]]
+    assert merged.take("theirs") == theirs

@@ -3,6 +3,10 @@
 A file is read as the value at each place, and the order of each list. Nothing is guessed: the `id`
 of a row or record names it, a string in a list names itself, and a column keeps its name, except
 for upper and lower case. A number is the text that spells it, so 3.10 is not 3.1.
+
+Three things are no loss. A side that has dropped the zeros of several cells has only saved its
+table. A side that has sorted a list has moved no item in particular. And a string that one side has
+replaced lives on in its replacement, which follows the other side's move.
 """
 
 from __future__ import annotations
@@ -90,21 +94,28 @@ def _wrong_values(
     base: _Version, sides: Sequence[_Version], result: _Version, *, is_table: bool
 ) -> Iterator[str]:
     """Yield each place that lacks what a side did to it, or has changed although no side did."""
+    keeps_zeros = [is_table and not _is_saved(base, side) for side in sides]
     for place in sorted({place for each in (base, *sides, result) for place in each.values}):
         old, merged = base.values.get(place), result.values.get(place)
-        written = [side.values.get(place) for side in sides]
-        for wanted in [new for new in written if new != old] or [old]:
-            if merged != wanted and not _may_yield(old, wanted, merged, is_table=is_table):
+        written = [(side.values.get(place), z) for side, z in zip(sides, keeps_zeros, strict=True)]
+        for wanted, has_zeros in [each for each in written if each[0] != old] or [(old, False)]:
+            if merged != wanted and not _may_yield(old, wanted, merged, keeps_zeros=has_zeros):
                 yield f"{'/'.join(place)} is {merged} instead of {wanted}"
 
 
-def _may_yield(old: str | None, new: str | None, merged: str | None, *, is_table: bool) -> bool:
+def _is_saved(base: _Version, side: _Version) -> bool:
+    """Return whether a side has written several numbers in another way."""
+    pairs = ((old, side.values.get(place)) for place, old in base.values.items())
+    return sum(old != new and _number(old) == _number(new) is not None for old, new in pairs) > 1
+
+
+def _may_yield(old: str | None, new: str | None, merged: str | None, *, keeps_zeros: bool) -> bool:
     """Return whether `merged` lacks only the spelling of a number, which is outside the law."""
     before, after, now = map(_number, (old, new, merged))
     if after is None or after == now:
         return after is not None
     is_respelled = before == after and old != new
-    return is_respelled and not (is_table and now is not None and not after.is_integer())
+    return is_respelled and not (keeps_zeros and now is not None and not after.is_integer())
 
 
 def _number(text: str | None) -> float | None:
@@ -130,8 +141,30 @@ def _wrong_order(
     for first, second in sorted(wanted & _pairs(merged[::-1])):
         yield f"{first} is not before {second}"
     for name in own:  # If it passed only one item, that may have moved instead.
-        if name not in merged and len(swapped) > 1 and all(name in pair for pair in swapped):
+        has_moved = len(swapped) > 1 and all(name in pair for pair in swapped)
+        is_replaced = (*place, name) in base.values and _is_replaced(name, old, others)
+        if has_moved and name not in merged and not (is_replaced or _has_sorted(place, old, side)):
             yield f"{name} has moved, but is gone"
+
+
+def _is_replaced(name: str, old: list[str], names: list[str]) -> bool:
+    """Return whether a list has a new name right where an old one was."""
+    if name not in old:
+        return False
+    above = [each for each in old[: old.index(name)] if each in names]
+    index = names.index(above[-1]) + 1 if above else 0
+    return index < len(names) and names[index] not in old
+
+
+def _has_sorted(place: Place, old: list[str], side: _Version) -> bool:
+    """Return whether a side has put the old items of a list in the order of some field."""
+    own = [name for name in side.orders[place] if name in old]
+    for field_ in {at[len(place) + 1 :] for at in side.below(place)}:
+        texts = [side.values.get((*place, name, *field_), "") for name in own]
+        for keys in (texts, [_number(text) or 0 for text in texts]):
+            if len(set(keys)) > 1 and sorted(keys) in (keys, keys[::-1]):
+                return True
+    return False
 
 
 def _pairs(names: list[str]) -> set[tuple[str, str]]:

@@ -160,7 +160,7 @@ def _review_around(
 
 
 def _moved_and_edited(merge: ValueMerge, changed: _ByName) -> _ByName:
-    """Return the records of base that one side edited, and the other put into another list."""
+    """Return the items of base that one side edited or moved, and the other put in another list."""
     moved: _ByName = {}
     for old in merge.changes.deleted_in_conflict:
         name = _name_of(old.path, old.value, merge.keys)
@@ -178,10 +178,10 @@ def _is_copy(old: Json, new: Json, keys: ValueKeys) -> bool:
     So most other values must have stayed. Half will do if they include a string, as when a card
     keeps its title and gets a new status.
     """
-    if not isinstance(old, dict) or not isinstance(new, dict):
-        return False
     if keys.of(old) == keys.of(new):
         return True
+    if not isinstance(old, dict) or not isinstance(new, dict):
+        return False
     ids = permanent_ids(old, keys)
     if not ids:
         return False

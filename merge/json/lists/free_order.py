@@ -11,6 +11,7 @@ Not handled. Lists in which the first match wins: they need the rule `ordered`.
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Collection, Hashable, Mapping, Sequence
 from itertools import pairwise
@@ -31,8 +32,8 @@ _Items: TypeAlias = Mapping[Hashable, Json]
 _Run: TypeAlias = OrderConflict[Hashable]
 """A stretch of the merged list whose order is open."""
 
-
-_COMMANDS = frozenset({"args", "argv", "cmd", "command", "entrypoint"})
+_COMMAND = re.compile("args|argv|cmd|command|entrypoint", re.ASCII | re.IGNORECASE)
+_STEPS = re.compile("steps", re.ASCII | re.IGNORECASE)
 
 
 class SettledOrder(NamedTuple):
@@ -60,16 +61,16 @@ def has_free_order(versions: Sequence[list[Json]], rule: ValueRule, keys: ValueK
 
 def is_a_sequence(path: Path) -> bool:
     """Return whether the key of a list says that its items run in order."""
-    return is_a_command(path) or _last_key(path) == "steps"
+    return is_a_command(path) or bool(_STEPS.fullmatch(_last_key(path)))
 
 
 def is_a_command(path: Path) -> bool:
     """Return whether the key of a list says that its items are words that depend on each other."""
-    return _last_key(path) in _COMMANDS
+    return bool(_COMMAND.fullmatch(_last_key(path)))
 
 
 def _last_key(path: Path) -> str:
-    return str(path[-1]).rpartition(".")[2].lower() if path else ""  # In TOML, a key has dots.
+    return str(path[-1]).rpartition(".")[2] if path else ""  # In TOML, a key has dots.
 
 
 def have_ids(records: Sequence[Json], rule: ValueRule, keys: ValueKeys) -> bool:

@@ -173,8 +173,3 @@ def _traits_of_additions(base: list[Json], one: list[Json], other: list[Json]) -
 
     in_first, in_second = own_traits(first, second), own_traits(second, first)
     return {trait: min(in_first[trait], in_second[trait]) for trait in in_first.keys() & in_second}
-
-
-def lookalike_sentence(*, who: str, location: str, shared: str) -> str:
-    """Return the sentence for a conflict about look-alikes. `shared` comes from `shared_value`."""
-    return f"{who} added items to {location} that look alike: they share {shared}"

@@ -22,6 +22,7 @@ from pyvcs.merge.assumptions import AssumptionKind
 from pyvcs.merge.json.equality import ValueKeys, all_differ, canonical_text, equal_values
 from pyvcs.merge.json.lists.declared_order import settle_appended, with_replacements_checked
 from pyvcs.merge.json.lists.free_order import SettledOrder, is_a_sequence, settle_order
+from pyvcs.merge.json.lists.lost_moves import with_moves
 from pyvcs.merge.json.lists.match_items import identity_of
 from pyvcs.merge.json.lists.name_items import ItemNames, name_items
 from pyvcs.merge.json.lists.sorted_lists import sort_key
@@ -124,7 +125,7 @@ def match_records(
     if is_a_sequence(path):
         naming = replace(naming, has_free_order=False)
     naming = with_replacements_checked(merge, path, naming)
-    return Matching(lists, replace(naming, has_free_moves=merge.rules.has_virtual_base), rule)
+    return Matching(lists, with_moves(merge, path, lists, naming), rule)
 
 
 def match_by_position(lists: Lists, rule: ValueRule) -> Matching:
@@ -140,7 +141,8 @@ def _order(versions: Sequence[Items], rule: ValueRule, naming: ItemNames) -> Set
     kept.update(
         name
         for name in ours.keys() ^ theirs.keys()
-        if _is_kept(base.get(name, ABSENT), ours.get(name, ABSENT), theirs.get(name, ABSENT))
+        if name in naming.moved_and_deleted
+        or _is_kept(base.get(name, ABSENT), ours.get(name, ABSENT), theirs.get(name, ABSENT))
     )
     order = merge_order(
         base=list(base),
@@ -265,7 +267,11 @@ def merge_items(
         conflicts_before = len(merge.conflicts)
         item_path = (*path, len(merged))
         is_indivisible = name in matching.naming.indivisible
-        value = merge.merge_value(item_path, *matching.item(name), is_indivisible=is_indivisible)
+        versions = matching.item(name)
+        if name in matching.naming.moved_and_deleted:
+            value = merge.report_deletion(item_path, *versions)
+        else:
+            value = merge.merge_value(item_path, *versions, is_indivisible=is_indivisible)
         if value is not ABSENT:
             merged[name] = value
         if len(merge.conflicts) > conflicts_before:
@@ -369,6 +375,7 @@ def report_disputed(
     merge: ValueMerge, path: Path, matching: Matching, disputed: Collection[Hashable]
 ) -> list[Json]:
     """Add a conflict about only the disputed items. Return the list that goes into the file."""
+    disputed = {*disputed, *matching.naming.moved_and_deleted}
     settled: Items = {}
     for name in matching.order.items:
         value = trivial_merge(*matching.item(name))

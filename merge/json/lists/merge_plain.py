@@ -18,6 +18,7 @@ from typing import TypeAlias
 from pyvcs.merge.json.equality import ValueKeys, all_differ, equal_values
 from pyvcs.merge.json.lists.declared_order import with_replacements_checked
 from pyvcs.merge.json.lists.free_order import is_a_command, is_a_sequence, is_option
+from pyvcs.merge.json.lists.lost_moves import with_moves
 from pyvcs.merge.json.lists.matching import (
     Lists,
     Matching,
@@ -36,7 +37,7 @@ from pyvcs.merge.json.lists.string_lists import are_distinct_strings, name_strin
 from pyvcs.merge.json.value import ABSENT, Json
 from pyvcs.merge.json.value_merge import ValueMerge
 from pyvcs.merge.json.value_rules import NO_RULE, Path, ValueRule
-from pyvcs.merge.sequence.merge_order import has_three_orders, moved_items
+from pyvcs.merge.sequence.merge_order import moved_items
 
 _Chunk: TypeAlias = list[tuple[Hashable, Hashable]]
 """The names and comparable values that the three versions have between two unchanged items."""
@@ -49,8 +50,9 @@ def merge_plain(merge: ValueMerge, path: Path, lists: Lists) -> list[Json] | Non
     if matching is None:
         return None
     in_conflict = matching.naming.ambiguous
-    are_steps = is_a_sequence(path) and not merge.rule_at(path).appended
-    if naming and (naming.has_free_order or are_steps) and not in_conflict:
+    are_steps = is_a_sequence(path) and not (is_a_command(path) or merge.rule_at(path).appended)
+    is_asked_about = in_conflict or matching.naming.moved_and_deleted or matching.order.conflicts
+    if naming and (naming.has_free_order or are_steps) and not is_asked_about:
         _record_assumption(merge, path, matching)
     if _is_source_of_a_cell(merge, path) and (last_lines := _rival_last_lines(matching)):
         return report_disputed(merge, path, matching, in_conflict | last_lines)
@@ -126,17 +128,13 @@ def _name_plain(merge: ValueMerge, path: Path, lists: Lists) -> ItemNames | None
     if rule.ordered or is_a_command(path) or not are_distinct_strings(lists):
         return name_values(versions, item_by_item=False)
     is_command = any(is_option(item) for items in lists for item in items)
-    has_free_moves = merge.rules.has_virtual_base
-    if is_command or (has_three_orders(versions) and not has_free_moves):
-        naming = name_values(versions, item_by_item=False)
-    else:
-        naming = name_strings(lists)
+    naming = name_values(versions, item_by_item=False) if is_command else name_strings(lists)
     if is_strict:  # Ask if either way of naming has doubts.
         by_diff3 = name_values(versions, item_by_item=False)
         is_sure = by_diff3 is not None and not by_diff3.ambiguous
         return naming if is_sure and naming and naming.ambiguous else by_diff3
     is_free = not is_a_sequence(path)
-    return naming and replace(naming, has_free_order=is_free, has_free_moves=has_free_moves)
+    return naming and with_moves(merge, path, lists, replace(naming, has_free_order=is_free))
 
 
 def _record_assumption(merge: ValueMerge, path: Path, matching: Matching) -> None:

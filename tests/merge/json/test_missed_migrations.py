@@ -1,13 +1,16 @@
-"""A merge names a new entry that has missed what the other side did to all the others."""
+"""A new entry that has missed what the other side did to all the others needs a review."""
 
 from __future__ import annotations
 
+import json
 from typing import Any
 
 import pytest
 
+from pyvcs.errors import Unresolved
 from pyvcs.merge import Assumption, merge_file, merge_json
-from pyvcs.merge.display.assumption_text import assumed_line
+from pyvcs.merge.virtual_bases import merge_commits
+from support.generators.pasts import Past
 
 OLD, NEW = {"price": 1}, {"price": 1, "tax": 2}
 
@@ -16,45 +19,85 @@ def plans(*entries: Any) -> dict[str, Any]:
     return dict(zip("abcde", entries, strict=False))
 
 
-def assumed(base: Any, ours: Any, theirs: Any) -> tuple[Assumption, ...]:
+def missed(base: Any, ours: Any, theirs: Any) -> list[str]:
+    """Return how each review is explained. A stored one has to name the same fields."""
     merged, swapped = (
         merge_json(base=base, ours=one, theirs=other)
         for one, other in ((ours, theirs), (theirs, ours))
     )
-    assert merged.is_clean
-    assert merged.assumed == swapped.assumed
-    return merged.assumed
+    explanations = [each.explanation for each in merged.conflicts]
+    assert explanations == [each.explanation for each in swapped.conflicts]
+    assert not merged.assumed
+    stored = stored_fields("a.json", *map(json.dumps, (base, ours, theirs)))
+    assert all(f" {fields};" in text for fields, text in zip(stored, explanations, strict=True))
+    return explanations
 
 
-def test_the_line_names_the_entry_and_the_field() -> None:
-    assert assumed_line(assumed(plans(OLD, OLD), plans(NEW, NEW), plans(OLD, OLD, OLD))) == (
-        "one side added /c without 'tax', which all entries of the other side now have;"
-        " assumed that it is not needed there"
+def stored_fields(name: str, base: str, *sides: str) -> list[str]:
+    past = Past()
+    root = past.commit({name: base})
+    merge = past.merge(*(past.go_on(root, {name: side}) for side in sides))
+    return [each.missed_fields for each in past.conflicts(merge)]
+
+
+def test_the_conflict_names_the_entry_and_the_field() -> None:
+    base, ours, theirs = plans(OLD, OLD), plans(NEW, NEW), plans(OLD, OLD, OLD)
+    [text] = missed(base, ours, theirs)
+    assert text == (
+        "one side added /c without 'tax', which the other entries now have;"
+        " update the new entry, or keep it as it is"
     )
+    with pytest.raises(Unresolved, match="/c without 'tax'"):
+        _ = merge_json(base=base, ours=ours, theirs=theirs).value
 
 
-def test_a_renamed_field_is_one_assumption() -> None:
+def test_a_renamed_field_is_one_conflict() -> None:
     renamed = {"cost": 1}
-    assert assumed(plans(OLD, OLD), plans(renamed, renamed), plans(OLD, OLD, OLD)) == (
-        Assumption("entry-without-new-field", "/c", column="cost"),
-    )
+    [text] = missed(plans(OLD, OLD), plans(renamed, renamed), plans(OLD, OLD, OLD))
+    assert "without 'cost', which the other entries now have, and with 'price', which" in text
 
 
 def test_a_field_can_be_inside_another() -> None:
     old, new = {"terms": NEW}, {"terms": OLD}
-    assert assumed(plans(old, old), plans(new, new), plans(old, old, old)) == (
-        Assumption("entry-with-removed-field", "/c", column="terms/tax"),
-    )
+    [text] = missed(plans(old, old), plans(new, new), plans(old, old, old))
+    assert "/c with 'terms/tax', which the other entries no longer have;" in text
+
+
+def test_each_new_entry_names_all_the_outermost_fields() -> None:
+    new = OLD | {"tax": {"rate": 2}, "unit": "kg", "zone": 1}
+    texts = missed(plans(OLD, OLD), plans(new, new), plans(OLD, OLD, OLD, OLD))
+    assert [" without 'tax', 'unit' or 'zone', " in text for text in texts] == [True, True]
 
 
 def test_a_migration_can_complete_what_some_entries_had() -> None:
-    """The line must not claim that a side has changed all entries."""
     base = plans(NEW, OLD, OLD)
-    (lacking,) = assumed(base, plans(NEW, NEW, NEW), base | {"d": OLD})
-    assert "/d without 'tax', which all entries of the other side now have;" in str(lacking)
+    [lacking] = missed(base, plans(NEW, NEW, NEW), base | {"d": OLD})
+    assert "/d without 'tax'" in lacking
     base = plans(OLD, NEW, NEW)
-    (left,) = assumed(base, plans(OLD, OLD, OLD), base | {"d": NEW})
-    assert "/d with 'tax', which no entry of the other side has any more;" in str(left)
+    [left] = missed(base, plans(OLD, OLD, OLD), base | {"d": NEW})
+    assert "/d with 'tax'" in left
+
+
+@pytest.mark.parametrize("empty", [None, "", [], {}])
+def test_a_field_that_is_empty_everywhere_only_gets_a_note(empty: Any) -> None:
+    new = OLD | {"tax": empty}
+    merged = merge_json(base=plans(OLD, OLD), ours=plans(new, new), theirs=plans(OLD, OLD, OLD))
+    assert merged.value == plans(new, new, OLD)
+    assert merged.assumed == (Assumption("entry-without-new-field", "/c", column="tax"),)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "kind"),
+    [(OLD, NEW, "entry-without-new-field"), (NEW, OLD, "entry-with-removed-field")],
+)
+def test_a_live_document_only_gets_a_note(old: Any, new: Any, kind: str) -> None:
+    past, rules = Past(), 'version = 1\nlive = ["/a.json"]\n'
+    root = past.commit({"a.json": json.dumps(plans(old, old)), ".pyvcs.toml": rules})
+    sides = plans(new, new), plans(old, old, old)
+    heads = sorted(past.go_on(root, {"a.json": json.dumps(side)}) for side in sides)
+    merged = merge_commits(past.objects, past.history, heads)
+    assert not merged.new_conflict_files
+    assert [(each.kind, each.column) for each in merged.assumed] == [(kind, "tax")]
 
 
 NO_MISS = {
@@ -67,13 +110,14 @@ NO_MISS = {
 
 
 @pytest.mark.parametrize("versions", NO_MISS.values(), ids=NO_MISS)
-def test_nothing_is_assumed_without_a_missed_migration(versions: tuple[Any, Any, Any]) -> None:
-    assert not assumed(*versions)
+def test_other_new_entries_need_no_review(versions: tuple[Any, Any, Any]) -> None:
+    assert not missed(*versions)
 
 
-def test_under_strict_either_side_keeps_the_entry_and_the_migration() -> None:
+@pytest.mark.parametrize("strict", [False, True])
+def test_either_side_keeps_the_entry_and_the_migration(strict: bool) -> None:
     ours, theirs = plans(NEW, NEW), plans(OLD, OLD, OLD)
-    merged = merge_json(base=plans(OLD, OLD), ours=ours, theirs=theirs, strict=True)
+    merged = merge_json(base=plans(OLD, OLD), ours=ours, theirs=theirs, strict=strict)
     assert [(each.kind, each.pointer) for each in merged.conflicts] == [("review", "/c")]
     assert merged.take("ours") == merged.take("theirs") == plans(NEW, NEW, OLD)
 
@@ -94,7 +138,12 @@ def test_each_format_has_entries(name: str, start: str, entry: str, tax: str, pl
         return (start + "".join(entry.format(each, more) for each in names)).encode()
 
     merged = merge_file(name, base=text("ab"), ours=text("ab", tax), theirs=text("abc"))
-    assert merged.assumed == (Assumption("entry-without-new-field", place, column="tax"),)
+    [conflict] = merged.conflicts
+    assert f"{place} without 'tax'," in conflict.explanation
+    texts = text("ab"), text("ab", tax), text("abc")
+    assert stored_fields(name, *map(bytes.decode, texts)) == [
+        "without 'tax', which the other entries now have"
+    ]
 
 
 def test_a_column_with_an_empty_cell_is_no_migration() -> None:

@@ -124,7 +124,7 @@ def test_the_lines_of_a_text_are_ordered() -> None:
     ("versions", "result"),
     [
         ("mxy myxp mxyq", "myxpq"),  # Another order of merges looks like a move.
-        ("mxyz myzx myz", "myz"),
+        ("mxyz myzx myz", None),
         ("mxy mx mxyq", "mxq"),
         ("mxy myx mxq", "mqx"),
         ("mxyz xmyz myzx", None),

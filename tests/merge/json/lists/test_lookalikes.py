@@ -48,7 +48,7 @@ def test_a_side_has_its_own_item_and_the_result_shows_both(
     assert merged.take("ours") == [*base, ours]
     assert merged.take("theirs") == [*base, theirs]
     assert merged.take(lambda conflict: conflict.shown) == merged.shown
-    with pytest.raises(Unresolved, match=f"two new items share {shared}") as raised:
+    with pytest.raises(Unresolved, match=f"look alike: they share {shared}") as raised:
         _ = merged.value
     assert "identity" not in str(raised.value)
 

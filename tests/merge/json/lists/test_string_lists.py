@@ -15,7 +15,8 @@ from support.mirrored import merged_both_ways
         pytest.param("a=1 b=1", "a=2 b=1", "a=1 b=2", "a=2 b=2", id="neighbours are replaced"),
         pytest.param("a b", "a x b", "A B", "A x B", id="an addition between replacements"),
         pytest.param("a b c", "b a c", "a x c", "x a c", id="a replacement follows a move"),
-        pytest.param("a b c", "c a b", "a b", "a b", id="a deletion beats a move"),
+        pytest.param("c a b", "a b c", "a b", "a b", id="a deletion merges with a sort"),
+        pytest.param("a b c d e f", "b c a d e f", "a b c f d e", "b c a f d e", id="two moves"),
         pytest.param("a b", "x b", "a b x", "x b", id="both add one string"),
         pytest.param("a b", "x b", "x", "x", id="both make one replacement"),
     ],
@@ -32,6 +33,7 @@ def test_changes_of_different_strings_merge(
     [
         pytest.param("a b", "x b", "y b", id="two replacements"),
         pytest.param("a b", "x b", "b", id="a replacement against a deletion"),
+        pytest.param("a b c", "c a b", "a b", id="a move against a deletion"),
         pytest.param("tea==1 b c", "b c tea==2", "b c", id="a replacement elsewhere"),
         pytest.param("a", "a tea==1", "a tea==2", id="look-alikes"),
         pytest.param("a", "a s x", "a s y", id="partly equal additions"),

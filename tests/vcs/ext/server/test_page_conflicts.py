@@ -461,3 +461,24 @@ def test_lookalikes_are_shown_without_their_list_and_a_choice_keeps_that_list(
         card.locator(".sides > div", has_text=choice).get_by_role("button").click()
         expect(card).to_have_count(0)
     assert json.loads(ada.read("a.json")) == CLUBS[1:] + kept
+
+
+def test_a_new_entry_in_an_old_form_is_shown_once_and_can_be_completed(
+    browser: Any, tmp_path: Path
+) -> None:
+    old, new = {"price": 1}, {"price": 1, "tax": 2}
+    plans = [{"a": old, "b": old}, {"a": new, "b": new}, {"a": old, "b": old, "c": old}]
+    ada = diverged(tmp_path, [{"plans.json": json.dumps(each).encode()} for each in plans])
+    ada.run("pull", "--no-rebase", check=False)
+    with owners_page(browser, ada) as page:
+        page.get_by_role("link", name="Conflicts").first.click()
+        card = page.get_by_role("region", name="Conflict")
+        expect(card).to_contain_text("added /c in plans.json without 'tax'")
+        expect(card.locator("pre.disputed")).to_have_count(1)
+        expect(card.get_by_role("button", name="Keep this")).to_have_count(0)
+        expect(card.get_by_role("button", name="Resolve as it is now")).to_be_visible()
+        card.locator("summary").click()
+        card.get_by_role("textbox").fill(json.dumps(new))
+        submit(card)
+        expect(page.get_by_role("status").filter(has_text="Your choice")).to_be_visible()
+    assert json.loads(ada.read("plans.json")) == {"a": new, "b": new, "c": new}

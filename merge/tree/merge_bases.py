@@ -1,0 +1,59 @@
+"""Tell the moves that people have made from those that a criss-cross merge only seems to have.
+
+Idea.        Say Ann and Bob have each merged the same commits, but in another order. The items that
+             those commits added may then be in one order for her, in another for him, and in a
+             third in the virtual base. That looks like moves. But no merge reorders the items that
+             all merge bases have, so a move among those is somebody's edit.
+Cost.        A parse of the file in each merge base, and only if a move would be lost.
+Not handled. The moves of items that a merge base has added or edited. They get a note.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from functools import cached_property
+
+from pyvcs.merge.file_format import MAX_MERGE_BYTES
+from pyvcs.merge.json.equality import canonical_text
+from pyvcs.merge.json.value import Json, all_values
+from pyvcs.merge.json.value_rules import FileRules
+from pyvcs.merge.tree.file_history import FileHistory
+from pyvcs.merge.tree.side import MergeStore
+from pyvcs.objects.oid import Oid
+
+
+def with_merge_bases(
+    rules: FileRules, objects: MergeStore, path: bytes, *, base: Oid, commits: Sequence[Oid]
+) -> FileRules:
+    """Return the rules for a file whose `base` blob is that of a merge of several `commits`."""
+    blobs = set(map(FileHistory(objects, [path]).blob, commits))
+    if base in blobs:  # Both sides have seen this very version.
+        return replace(rules, has_virtual_base=False)
+    return replace(rules, merge_bases=_StoredBases(objects, path, blobs))
+
+
+class _StoredBases:
+    """Reads the versions of a file that the merge bases have, once they are needed."""
+
+    def __init__(self, objects: MergeStore, path: bytes, blobs: set[Oid | None]) -> None:
+        self._objects = objects
+        self._path = path
+        self._blobs = blobs
+
+    def all_have(self, item: Json) -> bool:
+        """Return whether each version has an item in some list."""
+        return canonical_text(item) in self._shared_items
+
+    @cached_property
+    def _shared_items(self) -> set[str]:
+        return set.intersection(*map(self._items_in, self._blobs))
+
+    def _items_in(self, blob: Oid | None) -> set[str]:
+        # A `sync` that merges no contents needs no readers of documents.
+        from pyvcs.merge.documents.read_document import parse_if_valid
+
+        content = None if blob is None else self._objects.blob_up_to(blob, MAX_MERGE_BYTES)
+        document = parse_if_valid(self._path, content)
+        values = () if document is None else all_values(document.value)
+        return {canonical_text(item) for each in values if isinstance(each, list) for item in each}
