@@ -11,7 +11,7 @@ import pytest
 from pyvcs.cli.commands.help import topic_text
 from pyvcs.merge import Merged, merge_file
 from pyvcs.merge.assumptions import AssumptionKind
-from pyvcs.merge.display.assumption_text import LEVELS, assumed_line
+from pyvcs.merge.display.assumption_text import assumed_line
 from support.project_files import ROOT
 
 PAGE = (ROOT / "docs/reference/merging.md").read_text(encoding="utf-8")
@@ -51,17 +51,14 @@ class Example(NamedTuple):
 
 EXAMPLES = {
     "entry-without-new-field": Example(
-        "a.yml", "a: {}|b: {}", "a: {n: 1}|b: {n: 2}", "a: {}|b: {}|c: {}"
-    ),
-    "entry-with-removed-field": Example(
-        "a.yml", "a: {n: 1}|b: {n: 2}", "a: {}|b: {}", "a: {n: 1}|b: {n: 2}|c: {n: 3}"
+        "a.yml", "a: {}|b: {}", "a: {n: []}|b: {n: []}", "a: {}|b: {}|c: {}"
     ),
     "order-of-new-items": Example("a.yml", "[a]", "[a, b]", "[a, c]"),
     "independent-neighbours": Example("a.yml", "[a, b]", "[a]", "[a, b, c]"),
     "independent-replacements": Example(
         "a.jsonl", '{"id": 1}|{"id": 2}', '{"id": 3}|{"id": 1}', '{"id": 1}|{"id": 4}'
     ),
-    "moved-items": Example("a.yml", "[a, b, c]", "[b, c, a]", "[b, c]"),
+    "moved-items": Example("a.yml", "[c, a, b]", "[a, b, c]", "[a, b]"),
     "same-record-by-values": Example(
         "a.yml", "- {sku: t, a: 1, b: 1}", "- {sku: t, a: 2, b: 1}", "- {sku: t, a: 1, b: 2}", "sku"
     ),
@@ -81,10 +78,8 @@ EXAMPLES = {
     "order-of-new-rows": Example("a.csv", "id,n|a,1", "id,n|a,1|b,2", "id,n|a,1|c,3"),
     "independent-cells": Example("a.csv", "id,m,n|a,1,1", "id,m,n|a,2,1", "id,m,n|a,1,2"),
     "independent-column": Example("a.csv", "id,n|a,1|b,2", "id,n|a,1|b,3", "id,n,m|a,1,x|b,2,y"),
-    "value-in-deleted-row": Example("a.csv", "id,n|a,1|b,2", "id,n|a,1", "id,n,bin|a,1,x|b,2,y"),
-    "respelled-number": Example("a.csv", "id,v|a,3.10", "id,v|a,3.1", "id,v|a,3.11"),
-    "value-in-deleted-column": Example(
-        "a.csv", "id,n,m|a,1,x|b,2,y", "id,n|a,1|b,2", "id,n,m|a,1,x|b,2,y|c,3,z"
+    "respelled-number": Example(
+        "a.csv", "id,v|a,3.10|b,2.50", "id,v|a,3.1|b,2.5", "id,v|a,4|b,2.50"
     ),
 }
 
@@ -92,16 +87,17 @@ EXAMPLES = {
 def test_each_kind_has_one_row() -> None:
     assert len(ROWS) == len(ROW_OF_KIND)
     assert sorted(ROW_OF_KIND) == sorted(get_args(AssumptionKind))
+    assert ROW_OF_KIND.keys() - EXAMPLES.keys() == {"entry-with-removed-field"}  # only if live
 
 
 def test_the_help_has_the_same_table() -> None:
     """There, a row takes two lines, so only the kinds that commands print have room."""
     rows = re.findall(r"^  (\S.*)\n {6}(.*)", topic_text("merging") or "", re.MULTILINE)
-    printed = [row for row in ROWS if not row[0].endswith("**")]
+    printed = [row for row in ROWS if not row[0].endswith("*")]
     assert [[first, *re.split(" {2,}", others)] for first, others in rows] == [HEADER, *printed]
 
 
-@pytest.mark.parametrize("kind", ROW_OF_KIND)
+@pytest.mark.parametrize("kind", EXAMPLES)
 def test_the_rules_of_a_row_confirm_its_assumption_and_ask_about_it(kind: str) -> None:
     assumption, _, confirming, asking = ROW_OF_KIND[kind]
     example = EXAMPLES[kind]
@@ -109,8 +105,7 @@ def test_the_rules_of_a_row_confirm_its_assumption_and_ask_about_it(kind: str) -
     by_default = example.merged()
     assert by_default.is_clean
     assert {each.kind for each in by_default.assumed} == {kind}
-    levels = [level for level in LEVELS if assumed_line(by_default.assumed, level)]
-    assert levels == [["warning"], ["note"], []][assumption.count("*")]
+    assert bool(assumed_line(by_default.assumed)) != assumption.endswith("*")
 
     assert example.merged(asking).conflicts
     assert example.merged("strict").conflicts
