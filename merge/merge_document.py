@@ -20,9 +20,11 @@ from pyvcs.merge.documents.duplicate_keys import duplicate_keys, new_duplicate_k
 from pyvcs.merge.documents.json_text import JSON
 from pyvcs.merge.documents.read_document import first_valid, formats_of
 from pyvcs.merge.documents.read_toml import PACKAGES, TOML_SYNTAX, dotted_members
+from pyvcs.merge.documents.yaml_aliases import reviews_of_aliases
 from pyvcs.merge.file_format import JSON_FORMATS
 from pyvcs.merge.json.check_line_merge import has_both_edits
 from pyvcs.merge.json.equality import equal_values
+from pyvcs.merge.json.lists.moved_items import is_inside_any
 from pyvcs.merge.json.merge_json import MergedValue, merge_values
 from pyvcs.merge.json.missed_migrations import is_review_of_new_entry
 from pyvcs.merge.json.pointer import join_pointer
@@ -66,6 +68,7 @@ def merge_by_value(
     versions = first_valid(formats_of(name, lenient=True), lambda form: _read(form, *contents))
     try:
         content, merged = _merge(versions, merge_lines, rules, shown_head)
+        merged = _with_reviews_of_aliases(merged, content, versions)
     except CannotWrite:
         if not versions.ours.format.is_escaping:
             raise
@@ -95,6 +98,24 @@ def merge_by_value(
         value_conflicts=merged.conflicts,
         parsed=tuple(filter(None, versions)),
     )
+
+
+def _with_reviews_of_aliases(
+    merged: MergedValue, content: bytes, versions: _Documents
+) -> MergedValue:
+    """Add the reviews of changed aliases, except inside a value that is in conflict anyway."""
+    base, ours, theirs = versions
+    if base is None:
+        return merged
+    disputed = {conflict.path for conflict in merged.conflicts if not conflict.is_order}
+    reviews = [
+        review
+        for review in reviews_of_aliases(content, base=base, ours=ours, theirs=theirs)
+        if review.path not in disputed and not is_inside_any(review.path, disputed)
+    ]
+    if reviews and not _has_pointers(ours, merged.value):
+        raise CannotWrite("one side has changed aliases, and the other has edited their anchors")
+    return replace(merged, conflicts=(*merged.conflicts, *reviews))
 
 
 def _is_the_only_document(pointer: str, versions: _Documents) -> bool:

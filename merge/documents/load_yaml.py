@@ -1,0 +1,67 @@
+"""Load YAML as a program does: an alias is the value of its anchor, and `<<` adds members."""
+
+from __future__ import annotations
+
+import yaml  # noqa: TID253 - only a command that reads YAML loads this module
+
+from pyvcs.errors import OverLimit
+from pyvcs.merge.documents.node import Node
+from pyvcs.merge.documents.read_yaml import Event, Reader
+from pyvcs.merge.documents.yaml_aliases import MERGE_KEY
+from pyvcs.merge.json.value import Json, check_depth
+
+MAX_ALIASED_VALUES = 1_000_000
+"""How many values the aliases of a file may stand for. Thirty lines can stand for a billion."""
+
+
+def load_yaml(text: str) -> Json:
+    """Return the data of a valid text. Raises OverLimit if its aliases stand for too much.
+
+    >>> load_yaml("a: &a {x: 1, y: 1}\\nb: {<<: *a, y: 2}")["b"] == load_yaml("{x: 1, y: 2}")
+    True
+    """
+    data = _Loader(text).document().value
+    check_depth(data)
+    return data
+
+
+class _Loader(Reader):
+    """Reads scalars as the merge does, so that the two kinds of values can be compared."""
+
+    def __init__(self, text: str) -> None:
+        super().__init__(text)
+        self._anchored: dict[str, tuple[Json, int]] = {}
+        """The value of each anchor, and how many values it consists of."""
+        self._written = 0
+        self._aliased = 0
+
+    def _value(self, event: Event, depth: int) -> Node:
+        before = self._written + self._aliased
+        node = super()._value(event, depth)
+        self._written += 1
+        value = node.value
+        if isinstance(event, yaml.AliasEvent):
+            # An alias inside its own anchor stays a word.
+            value, size = self._anchored.get(event.anchor, (value, 1))
+            self._aliased += size
+            if self._aliased > MAX_ALIASED_VALUES:
+                raise OverLimit(f"they stand for more than {MAX_ALIASED_VALUES:,} values")
+        else:
+            value = _with_inherited(value)
+            if event.anchor:
+                self._anchored[event.anchor] = value, self._written + self._aliased - before
+        return node._replace(value=value)
+
+
+def _with_inherited(value: Json) -> Json:
+    """Replace `<<` by the members that it adds. Earlier mappings override later ones."""
+    if not isinstance(value, dict) or MERGE_KEY not in value:
+        return value
+    own = dict(value)
+    parents = own.pop(MERGE_KEY)
+    inherited: dict[str, Json] = {}
+    for parent in parents if isinstance(parents, list) else [parents]:
+        if not isinstance(parent, dict):
+            return value
+        inherited |= {key: member for key, member in parent.items() if key not in inherited}
+    return inherited | own

@@ -1,0 +1,146 @@
+"""Find the edits of YAML anchors that miss a value, or reach a new one, because aliases changed.
+
+Idea.        The merge takes an alias for a word. That is right while both sides use it at the same
+             positions. But Ann's formatter may write out `<<: *errors`, while Bob edits `&errors`.
+             So wherever a side has changed the aliases of a value, we look at the data that a
+             program would load, and check that it has the other side's edits.
+Invariant.   This only adds reviews, because Ann may have meant to keep the old value.
+Cost.        Nothing without aliases. If a side has changed some, each version is parsed once more.
+Not handled. A side moves an anchor to another value, and leaves its aliases as they are.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import TypeAlias
+
+from pyvcs.errors import CannotWrite, OverLimit
+from pyvcs.merge.documents.document import Document
+from pyvcs.merge.json.equality import ValueKeys, equal_values
+from pyvcs.merge.json.merge_json import merge_values
+from pyvcs.merge.json.pointer import join_pointer, resolve_pointer
+from pyvcs.merge.json.value import ABSENT, Json, SideValue, all_values
+from pyvcs.merge.json.value_conflict import ValueConflict, ValueConflicts, take
+from pyvcs.merge.result import ConflictKind
+
+ALIAS = "\0*"
+"""How the value of an alias begins. No YAML text can contain a NUL."""
+
+MERGE_KEY = "<<"
+
+_Path: TypeAlias = tuple[str, ...]
+
+
+def reviews_of_aliases(
+    content: bytes, *, base: Document, ours: Document, theirs: Document
+) -> ValueConflicts:
+    """Return a review for each value of the merged `content` that doesn't load as it should.
+
+    Raises CannotWrite if the aliases stand for too much data to check that.
+    """
+    if base.format.name != "yaml" or not any("*" in each.text for each in (base, ours, theirs)):
+        return ()
+    by_us, by_them = (set(_with_other_aliases((), base.value, s.value)) for s in (ours, theirs))
+    if not (by_us or by_them):
+        return ()
+    result = ours.read_like(content, parsed=[theirs])
+    loaded = [_load(version) for version in (base, ours, theirs, result)]
+    reviews = []
+    for path in sorted(by_us | by_them):
+        pointer = join_pointer(path)
+        old, our_data, their_data, data = (resolve_pointer(each, pointer) for each in loaded)
+        if old is ABSENT or our_data is ABSENT or their_data is ABSENT or data is ABSENT:
+            continue
+        our_side = their_side = shown = resolve_pointer(result.value, pointer)
+        if shown is ABSENT:
+            continue
+        if path in by_them:
+            wanted = _with_edits(data, base=old, editor=our_data, other=their_data)
+            our_side = _as_written(wanted, loaded=data, written=shown)
+        if path in by_us:
+            wanted = _with_edits(data, base=old, editor=their_data, other=our_data)
+            their_side = _as_written(wanted, loaded=data, written=shown)
+        if not equal_values(our_side, their_side):
+            in_base = resolve_pointer(base.value, pointer)
+            sides = our_side, their_side
+            reviews.append(ValueConflict(path, ConflictKind.REVIEW, in_base, sides))
+    return tuple(reviews)
+
+
+def is_review_of_aliases(kind: ConflictKind, base: SideValue, sides: Sequence[SideValue]) -> bool:
+    """Return whether a conflict comes from `reviews_of_aliases`. Conflicts store no reason."""
+    if kind is not ConflictKind.REVIEW or base is ABSENT:
+        return False
+    in_base = _aliases_in(base)
+    is_override = isinstance(base, dict) and MERGE_KEY in base
+    return is_override or any(_aliases_in(side) != in_base for side in sides)
+
+
+def _with_other_aliases(path: _Path, old: Json, new: Json) -> Iterator[_Path]:
+    """Yield where `new` has other aliases than `old`. A list counts as one value."""
+    if equal_values(old, new):
+        return
+    if not (isinstance(old, dict) and isinstance(new, dict)):
+        if _aliases_in(old) != _aliases_in(new):
+            yield path
+    elif _inheritance(old) != _inheritance(new):
+        yield path
+    else:
+        for key in old.keys() & new.keys():
+            yield from _with_other_aliases((*path, key), old[key], new[key])
+
+
+def _aliases_in(value: SideValue) -> list[str]:
+    return [part for part in all_values(value) if isinstance(part, str) and part.startswith(ALIAS)]
+
+
+def _inheritance(members: dict[str, Json]) -> tuple[list[str], set[str]] | None:
+    """Return the aliases under `<<`, and the keys that may override their members."""
+    return (_aliases_in(members[MERGE_KEY]), set(members)) if MERGE_KEY in members else None
+
+
+def _load(document: Document) -> Json:
+    from pyvcs.merge.documents.load_yaml import load_yaml  # Other formats don't load PyYAML.
+
+    try:
+        data = load_yaml(document.text)
+    except OverLimit as error:
+        raise CannotWrite(f"a side has changed aliases, and {error}") from None
+    return [data] if document.is_stream_of_one else data
+
+
+def _with_edits(result: Json, *, base: Json, editor: Json, other: Json) -> SideValue:
+    """Return the loaded `result` with the edits of one side, if the `other` has changed aliases.
+
+    Ann has written out `{a: 1, b: 1}`, and overrides b. Bob edits both values of the anchor:
+
+    >>> ann = {"a": 1, "b": 5}
+    >>> _with_edits(ann, base={"a": 1, "b": 1}, editor={"a": 2, "b": 2}, other=ann)
+    {'a': 2, 'b': 5}
+    """
+    if equal_values(base, other):
+        return editor
+    merged = merge_values(base=base, ours=editor, theirs=result)
+    return take(merged.value, [(conflict, conflict.sides[1]) for conflict in merged.conflicts])
+
+
+def _as_written(wanted: SideValue, *, loaded: Json, written: Json) -> SideValue:
+    """Return the `wanted` data with the aliases of `written` wherever it equals what they load."""
+    if equal_values(wanted, loaded):
+        return written
+    if isinstance(wanted, list) and isinstance(loaded, list) and isinstance(written, list):
+        keys = ValueKeys()
+        texts = dict(zip(map(keys.of, loaded), written, strict=True))
+        return [texts.get(keys.of(item), item) for item in wanted]
+    if not (isinstance(wanted, dict) and isinstance(loaded, dict) and isinstance(written, dict)):
+        return wanted
+    inherited = loaded.keys() - written.keys()
+    keeps_merge_key = MERGE_KEY in written and inherited.issubset(wanted)
+    members = {MERGE_KEY: written[MERGE_KEY]} if keeps_merge_key else {}
+    for key, value in wanted.items():
+        if key in written:
+            member = _as_written(value, loaded=loaded[key], written=written[key])
+            members[key] = value if member is ABSENT else member
+        elif not (keeps_merge_key and equal_values(value, loaded.get(key, ABSENT))):
+            members[key] = value
+    return members

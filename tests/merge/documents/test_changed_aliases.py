@@ -1,0 +1,93 @@
+"""If one side changes the aliases of YAML, the other's edits load as they should, or get a review."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+import yaml
+
+from pyvcs.merge import merge_file
+
+LIMITS = "limits: &limits\n  cpu: 1\n  disk: 10\n"
+RAISED = LIMITS.replace("cpu: 1", "cpu: 4")
+WRITTEN_OUT = "web:\n  cpu: 1\n  disk: 10\n"
+
+
+def merge(base: str, ours: str, theirs: str) -> Any:
+    texts = {"base": base.encode(), "ours": ours.encode(), "theirs": theirs.encode()}
+    merged = merge_file("app.yml", **texts)
+    swapped = merge_file("app.yml", base=texts["base"], ours=texts["theirs"], theirs=texts["ours"])
+    assert (swapped.shown, swapped.take("ours")) == (merged.shown, merged.take("theirs"))
+    return merged
+
+
+@pytest.mark.parametrize(
+    ("aliased", "plain"),
+    [
+        ("web: *limits\n", WRITTEN_OUT),
+        ("web:\n  <<: *limits\n  port: 80\n", WRITTEN_OUT + "  port: 80\n"),
+        ("web:\n  <<: [*limits]\n", "web:\n  <<: [*limits]\n  cpu: 1\n"),
+        ("web:\n- *limits\n- cpu: 2\n", "web:\n- cpu: 1\n  disk: 10\n- cpu: 2\n"),
+        ("web: *limits\n---\nkind: other\n", WRITTEN_OUT + "---\nkind: other\n"),
+    ],
+)
+@pytest.mark.parametrize("is_written_out", [True, False])
+@pytest.mark.parametrize(
+    "edited", [RAISED, LIMITS + "  memory: 8\n", "limits: &limits\n  cpu: 1\n"]
+)
+def test_a_side_that_changes_no_value_cannot_change_the_other_sides_data(
+    aliased: str, plain: str, is_written_out: bool, edited: str
+) -> None:
+    old, new = (aliased, plain) if is_written_out else (plain, aliased)
+    merged = merge(LIMITS + old, LIMITS + new, edited + old)
+    wanted = list(yaml.safe_load_all(edited + old))
+    assert list(yaml.safe_load_all(merged.take("theirs"))) == wanted
+    if merged.is_clean:
+        assert list(yaml.safe_load_all(merged.shown)) == wanted
+
+
+def test_an_aliased_scalar_is_checked_too() -> None:
+    base = "image: &image app:1\nweb: *image\n"
+    merged = merge(base, base.replace("*image", "app:1"), base.replace("app:1", "app:2"))
+    assert [(each.kind, each.pointer) for each in merged.conflicts] == [("review", "/web")]
+    assert yaml.safe_load(merged.take("theirs")) == {"image": "app:2", "web": "app:2"}
+
+
+def test_either_side_keeps_the_other_edits_of_both() -> None:
+    base = LIMITS + "web: *limits\nname: a\n"
+    ours = LIMITS + WRITTEN_OUT.replace("10", "99") + "name: a\n"
+    merged = merge(base, ours, RAISED + "web: *limits\nname: b\n")
+    for side, cpu in (("ours", 1), ("theirs", 4)):
+        assert yaml.safe_load(merged.take(side)) == {
+            "limits": {"cpu": 4, "disk": 10},
+            "web": {"cpu": cpu, "disk": 99},
+            "name": "b",
+        }
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        ("web: *limits\n", "web: *limits\ndb: *limits\n"),
+        ("web:\n  port: 80\n", "web:\n  <<: *limits\n  port: 80\n"),
+        ("web:\n  <<: *limits\n", "web:\n  <<: *limits\n  port: 80\n"),
+        ("web:\n  <<: *limits\n", "web:\n  <<: *limits\n  cpu: 16\n"),
+        ("web:\n- *limits\n", "web:\n- *limits\n- name: db\n  limits: *limits\n"),
+        ("web: *limits\ndb: *limits\n", "web: *limits\n"),
+    ],
+    ids=["new key", "new parent", "new member", "override", "new item", "deleted"],
+)
+def test_ordinary_edits_merge_with_an_edit_of_the_anchor(old: str, new: str) -> None:
+    merged = merge(LIMITS + old, LIMITS + new, RAISED + old)
+    assert (merged.is_clean, merged.shown.decode()) == (True, RAISED + new)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("levels", "is_clean"), [(4, True), (9, False)])
+def test_aliases_that_stand_for_too_much_are_left_to_a_person(levels: int, is_clean: bool) -> None:
+    lists = [f"l{n}: &l{n} [{', '.join([f'*l{n - 1}'] * 10)}]\n" for n in range(1, levels + 1)]
+    base = "name: a\nl0: &l0 x\n" + "".join(lists) + "last: *l0\n"
+    texts = (base, base.replace("last: *l0", "last: x"), base.replace("name: a", "name: b"))
+    old, ours, theirs = (text.encode() for text in texts)
+    assert merge_file("a.yml", base=old, ours=ours, theirs=theirs).is_clean == is_clean
