@@ -16,14 +16,16 @@ from typing import NamedTuple, TypeAlias
 from pyvcs.merge.conflicts.conflict import ConflictSide, Origin
 from pyvcs.merge.conflicts.conflict_file import load_conflict_file
 from pyvcs.merge.conflicts.names import ConflictName
-from pyvcs.merge.conflicts.origins import Source, find_origins
+from pyvcs.merge.conflicts.origins import Look, Source, find_origins
 from pyvcs.merge.conflicts.value_hunks import decode_value, encode_value
 from pyvcs.merge.documents.document import Document
 from pyvcs.merge.documents.read_document import parse_if_valid
+from pyvcs.merge.documents.yaml_aliases import is_review_of_aliases
 from pyvcs.merge.file_format import MAX_MERGE_BYTES
 from pyvcs.merge.json.address import Addresses, IndexedList
 from pyvcs.merge.json.equality import canonical_text, equal_values
-from pyvcs.merge.json.value import ABSENT, SideValue
+from pyvcs.merge.json.renamed_keys import is_edit_of_renamed_key
+from pyvcs.merge.json.value import ABSENT, SideValue, all_values
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.tree.file_history import FileHistory
 from pyvcs.objects.oid import Oid
@@ -73,6 +75,7 @@ class ValueHistory:
         self._parsed = parsed
         self._last_parsed: Document | None = None
         self._items_by_list: dict[tuple[Oid | None, bytes], Counter[str]] = {}
+        self._scalars_by_blob: dict[Oid | None, Counter[str]] = {None: Counter()}
         self._sides_by_commit: dict[Oid, dict[bytes, Sequence[ConflictSide]]] = {}
         self._resolved_by_commit: dict[Oid, _AddressIndex] = {}
 
@@ -105,9 +108,30 @@ class ValueHistory:
             holders,
             look,
             look_in_list,
+            *self._looks_elsewhere(question),
             rough_looks=[file.blob],
             is_doubtful=file.may_be_renamed_in,
         )
+
+    def _looks_elsewhere(self, question: NewHunk) -> list[Look]:
+        """Return a look for an edit with another address: that of a renamed key, or of an anchor.
+
+        Like `git log -S`, it counts the disputed values in the whole document.
+        """
+        base, *sides = map(decode_value, (question.base, question.ours, question.theirs))
+        kind = question.kind
+        if not (
+            is_edit_of_renamed_key(kind, base, sides) or is_review_of_aliases(kind, base, sides)
+        ):
+            return []
+        ours, theirs = map(_count_scalars, sides)
+        disputed = {scalar for scalar, _ in ours.items() ^ theirs.items()}
+
+        def look(commit: Oid) -> dict[str, int]:
+            counts = self._scalars_in(self.file.blob(commit))
+            return {scalar: counts[scalar] for scalar in disputed if counts[scalar]}
+
+        return [look]
 
     def movers(self, question: NewHunk, source: Source, *, since: Oid) -> tuple[Origin, ...]:
         """Return who has moved an unchanged item within its list, `since` a merge base."""
@@ -201,6 +225,11 @@ class ValueHistory:
             self._items_by_list[key] = Counter(map(canonical_text, items))
         return self._items_by_list[key]
 
+    def _scalars_in(self, blob: Oid | None) -> Counter[str]:
+        if blob and blob not in self._scalars_by_blob:
+            self._scalars_by_blob[blob] = _count_scalars(self._parse(blob))
+        return self._scalars_by_blob[blob]
+
     def value(self, commit: Oid, address: bytes) -> SideValue:
         """Return the value at `address` in a commit's version of the file, or ABSENT."""
         blob = self.file.blob(commit)
@@ -246,6 +275,11 @@ class _AddressIndex:
         yield from self._below[keys]
         for depth in range(len(keys) + 1):
             yield from self._at[keys[:depth]]
+
+
+def _count_scalars(value: SideValue) -> Counter[str]:
+    scalars = (part for part in all_values(value) if not isinstance(part, (dict, list)))
+    return Counter(canonical_text(scalar) for scalar in scalars if scalar is not ABSENT)
 
 
 def _keys_of(address: bytes) -> _Keys:
