@@ -9,11 +9,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
+from pyvcs.merge.documents.yaml_aliases import is_review_of_aliases
 from pyvcs.merge.json.equality import equal_values
 from pyvcs.merge.json.lists.free_order import is_a_command, is_a_sequence
 from pyvcs.merge.json.lists.lookalikes import shared_value
+from pyvcs.merge.json.lists.renumbered_records import are_renumbered
 from pyvcs.merge.json.missed_migrations import is_review_of_new_entry
 from pyvcs.merge.json.pointer import split_pointer
+from pyvcs.merge.json.renamed_keys import is_edit_of_renamed_key
 from pyvcs.merge.json.value import ABSENT
 from pyvcs.merge.result import ConflictKind
 
@@ -59,6 +62,21 @@ def explain_conflict(
         return f"{authors.one} added {location} {fault}; update the new entry, or keep it as it is"
     if kind is ConflictKind.REVIEW and (shared := shared_value(base, sides)):
         return f"{authors.all} added items to {location} that look alike: they share {shared}"
+    if is_review_of_aliases(kind, base, sides):
+        return (
+            f"one side changed the aliases of {location}, while the other edited an anchor;"
+            " choose whether that edit applies here"
+        )
+    if kind is ConflictKind.VALUE and are_renumbered([base, *sides]):
+        return (
+            f"{authors.all} changed {location}; a side may have renumbered its records"
+            " (the rule `identity` declares which field identifies them)"
+        )
+    if is_edit_of_renamed_key(kind, base, sides):
+        return (
+            f"one side renamed a key to {location}, while the other edited its value;"
+            " choose the value for the new key"
+        )
     return ""
 
 

@@ -15,6 +15,7 @@ from typing import Any
 
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.lists.match_items import field_ids, item_ids
+from pyvcs.merge.json.lists.renumbered_records import are_renumbered
 from pyvcs.merge.json.merge_json import merge_values
 from pyvcs.merge.json.pointer import join_pointer, resolve_pointer, split_pointer
 from pyvcs.merge.json.value import Json
@@ -104,14 +105,15 @@ def _may_resolve(field: str, conflict: FileConflict) -> bool:
 def _best_field(lists: Sequence[list[Json]]) -> str | None:
     """Return the unique field that traces the most records, if that is over half of them."""
     keys = ValueKeys()
-    if all(None not in ids for ids in item_ids(lists, keys)):
+    found = item_ids(lists, keys)
+    if all(None not in ids for ids in found) and not are_renumbered(lists):
         return None  # The merge has found ids by itself.
     best, most_traced = None, min(map(len, lists)) // 2
     for field in islice(_candidates(lists[0][0]), MAX_FIELDS):
         columns = [field_ids(items, field, keys) for items in lists]
         is_unique = all(len(set(ids) - {None}) == len(ids) for ids in columns)
         traced = len(set(columns[0]).intersection(*columns))
-        if is_unique and traced > most_traced:
+        if is_unique and traced > most_traced and columns != found:
             best, most_traced = field, traced
     return best
 

@@ -30,7 +30,6 @@ from pyvcs.ext.git.merge_driver import (
 from pyvcs.merge.display.assumption_text import assumed_line
 from pyvcs.merge.display.times_of_saving import later_time_advice, patterns_of_times
 from pyvcs.merge.file_format import format_of
-from pyvcs.merge.json.lists.renumbered_records import renumbering_note
 from pyvcs.merge.text.conflict_markers import STYLES, Style
 from pyvcs.path_text import git_argument, printable, some_of
 from pyvcs.state.atomic_write import replace_file
@@ -150,12 +149,9 @@ def _result_lines(path: str, result: MergedForGit) -> Iterator[str]:
             if changes := changes_in_conflicts(result.merged.text, index):
                 yield f"  {side}: {some_of([shorten(line, 80) for line in changes], limit=5)}"
     for conflict in conflicts:
-        location = location_text(name, conflict.pointer)
         value = f"{conflict.pointer} in {path}" if conflict.pointer else path
         if explanation := conflict.explanation(value):
             yield printable(explanation)
-        elif note := renumbering_note((conflict.base, conflict.ours, conflict.theirs)):
-            yield f"both sides changed {location}{note}"
     times = patterns_of_times((each.pointer, (each.ours, each.theirs)) for each in conflicts)
     yield from map(later_time_advice, times)
     for line in check_lines(name, [*result.accepted, *conflicts]):

@@ -13,6 +13,7 @@ from __future__ import annotations
 from collections.abc import Hashable
 
 from pyvcs.merge.json.equality import ValueKeys, all_differ
+from pyvcs.merge.json.lists.match_items import item_ids
 from pyvcs.merge.json.lists.matching import (
     Items,
     Lists,
@@ -22,12 +23,11 @@ from pyvcs.merge.json.lists.matching import (
     match_records,
     merge_items,
     order_conflicts,
-    report_disputed,
     report_orders,
     sides_of_ambiguity,
     sorted_names,
 )
-from pyvcs.merge.json.lists.renumbered_records import doubtful_ids, has_serial_id, suspected_sides
+from pyvcs.merge.json.lists.renumbered_records import doubtful_ids, shifted_ids
 from pyvcs.merge.json.lists.second_opinions import all_doubts, report_uncertainty, shifted_in_doubt
 from pyvcs.merge.json.value import ABSENT, Json
 from pyvcs.merge.json.value_conflict import with_disputed
@@ -43,8 +43,9 @@ def merge_records(merge: ValueMerge, path: Path, lists: Lists) -> list[Json] | N
     is_identity_guessed = rule.identity is None and not rule.content
     doubts = doubtful_ids(lists, merge.keys) if is_identity_guessed else set()
     matching = match_records(merge, path, lists, doubts)
-    if has_serial_id(doubts):
-        return report_disputed(merge, path, matching, _renumbered_records(matching, merge.keys))
+    if renumbered := shifted_ids(lists, doubts, merge.keys):
+        disputed = _renumbered_records(matching, renumbered, merge.keys)
+        return _merge_beside_disputed(merge, path, matching, disputed)
     if _loses_a_move(merge, matching, rule):
         if not merge.may_assume(path, lists):
             return None
@@ -52,7 +53,8 @@ def merge_records(merge: ValueMerge, path: Path, lists: Lists) -> list[Json] | N
     if shifted := shifted_in_doubt(matching, rule, merge.keys):
         matching = Matching(lists, matching.naming.with_untraced(shifted), rule)
     if shifted or _needs_one_conflict(matching, rule):
-        return _merge_beside_untraced(merge, path, matching)
+        untraced = all_doubts(matching, rule, merge.keys)
+        return None if untraced is None else _merge_beside_disputed(merge, path, matching, untraced)
     return _merge_traced(merge, path, matching)
 
 
@@ -89,22 +91,23 @@ def _merge_traced(merge: ValueMerge, path: Path, matching: Matching) -> list[Jso
     return as_list(merge, matching, items)
 
 
-def _renumbered_records(matching: Matching, keys: ValueKeys) -> set[Hashable]:
-    """Return the names of the records that are in conflict if a side may have renumbered the list.
+def _renumbered_records(matching: Matching, ids: set[Hashable], keys: ValueKeys) -> set[Hashable]:
+    """Return the names of the records that are in conflict if a side may have shifted these ids.
 
     If a tool inserts a record and renumbers the rest, id 2 names what was id 1. The other side's
-    edit of id 2 would go to the wrong record, and half of the shift would double a record. So all
-    changes of such a side form one conflict, which also has the records that both sides changed.
+    edit of id 2 would go to the wrong record, and half of the shift would double a record. So the
+    shifted records form one conflict. Changed records without an id may belong to them.
     """
     base, ours, theirs = matching.versions
-    our_changes, their_changes = changed_items(base, ours), changed_items(base, theirs)
-    suspected = suspected_sides(matching.lists, keys)
-    disputed = our_changes & their_changes
-    if suspected.ours:
-        disputed |= our_changes
-    if suspected.theirs:
-        disputed |= their_changes
-    return disputed
+    changed = changed_items(base, ours) | changed_items(base, theirs)
+    return {
+        name
+        for version, ids_of_version in zip(
+            matching.versions, item_ids(matching.lists, keys), strict=True
+        )
+        for name, record_id in zip(version, ids_of_version, strict=True)
+        if record_id in ids or (record_id is None and name in changed)
+    }
 
 
 def _needs_one_conflict(matching: Matching, rule: ValueRule) -> bool:
@@ -120,10 +123,12 @@ def _needs_one_conflict(matching: Matching, rule: ValueRule) -> bool:
     return any(all_differ(*matching.item(name)) for name in untraced)
 
 
-def _merge_beside_untraced(merge: ValueMerge, path: Path, matching: Matching) -> list[Json] | None:
-    """Add one conflict for the untraced records and those in conflict. Merge the rest as usual.
+def _merge_beside_disputed(
+    merge: ValueMerge, path: Path, matching: Matching, disputed: set[Hashable]
+) -> list[Json]:
+    """Add one conflict for the `disputed` records and those in conflict. Merge the rest as usual.
 
-    Returns the side to show, or None if only the whole lists are safe resolutions.
+    Returns the side to show.
 
     Ann renames the field of all records and adds one, while Bob edits b. A conflict about b alone
     would offer his old b beside her new one:
@@ -134,11 +139,8 @@ def _merge_beside_untraced(merge: ValueMerge, path: Path, matching: Matching) ->
     >>> merge_json(base=[a, b], ours=renamed, theirs=[a, b | {"read": True}]).take("theirs")
     [{'isbn': 'a'}, {'isbn': 'b', 'read': True}]
     """
-    disputed = all_doubts(matching, merge.rule_at(path), merge.keys)
-    if disputed is None:
-        return None
     if not merge.is_preview:  # A preview in a preview would double the work at each level.
-        disputed |= _records_with_two_sides(merge.preview(), path, matching)
+        disputed = disputed | _records_with_two_sides(merge.preview(), path, matching)
 
     # The other records report their conflicts by index, so the side to show is chosen first.
     _, our_list, their_list = matching.lists

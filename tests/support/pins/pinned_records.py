@@ -212,6 +212,31 @@ def _positions(dice: Dice) -> str:
     return _merged(dice, _versions(dice, base, edit))
 
 
+def _aliases(dice: Dice) -> str:
+    """Each side edits an anchor, or changes how its users refer to it."""
+
+    def text() -> bytes:
+        forms = ("*a", "{<<: *a}", "{<<: *a, cpu: 1}", "{cpu: 1}", "[*a]", "[{cpu: 1}]")
+        users = [old if dice.one_in(2) else dice.pick(forms) for old in usual]
+        return f"a: &a {{cpu: {1 + dice.below(2)}}}\nweb: {users[0]}\ndb: {users[1]}\n".encode()
+
+    usual = ("*a", "{<<: *a}")
+    return merged(dice, "a.yml", [text() for _ in range(3)])
+
+
+def _copied_records(dice: Dice) -> str:
+    def edit(records: list[Any]) -> None:
+        record = dice.pick(records)
+        if dice.one_in(2):
+            records.append(record | {"id": 5 + dice.below(9)})
+            record["title"] = f"new {dice.pick(WORDS)}"
+        else:
+            record["width"] = dice.below(9)
+
+    base = [{"id": number, "title": word, "width": 4} for number, word in enumerate(WORDS[:4])]
+    return _merged(dice, _versions(dice, base, edit))
+
+
 FAMILIES: dict[str, tuple[Family, int]] = {
     "kubernetes": (_kubernetes, 150),
     "open conflicts in kubernetes": (_open_conflicts, 20),
@@ -223,5 +248,7 @@ FAMILIES: dict[str, tuple[Family, int]] = {
     "similar records": (_similar_records, 300),
     "equal edits": (_equal_edits, 50),
     "positions": (_positions, 120),
+    "changed aliases": (_aliases, 80),
+    "copied records": (_copied_records, 80),
 }
 """Each family, with its number of merges."""

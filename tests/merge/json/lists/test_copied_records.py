@@ -1,0 +1,84 @@
+"""A copied or renumbered record puts no other record in conflict."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from pyvcs.merge import merge_json
+from support.terminals.terminal import Terminal
+
+
+def task(number: int, name: str, **more: Any) -> dict[str, Any]:
+    return {"id": number, "title": name, "run": f"make {name}", "minutes": 5} | more
+
+
+def numbered(*names: str) -> list[dict[str, Any]]:
+    return [task(number, name) for number, name in enumerate(names, 1)]
+
+
+@pytest.mark.parametrize("copied", [0, 1, 2])
+def test_only_the_original_of_a_copy_is_in_conflict(copied: int) -> None:
+    base = numbered("lint", "test", "ship")
+    other = (copied + 1) % 3
+    ours = [*base, base[copied] | {"id": 4}, task(5, "docs")]
+    ours[copied], ours[other] = task(copied + 1, "audit"), base[other] | {"minutes": 9}
+    theirs = [*base, task(8, "clean")]
+    theirs[copied] = base[copied] | {"minutes": 60}
+    merged = merge_json(base=base, ours=ours, theirs=theirs)
+    assert [conflict.pointer for conflict in merged.conflicts] == [f"/{copied}"]
+    for side, version in (("ours", ours), ("theirs", theirs)):
+        wanted = [*ours, theirs[-1]]
+        wanted[copied] = version[copied]
+        assert sorted(merged.take(side), key=lambda each: each["id"]) == wanted
+
+
+def test_a_renumbering_leaves_the_records_out_that_it_has_not_shifted() -> None:
+    base = numbered("lint", "test", "ship", "tell")
+    ours = [*numbered("lint", "test", "sign", "ship", "tell"), task(9, "docs")]
+    ours[0] |= {"minutes": 1}
+    theirs = [base[0] | {"owner": "ben"}, base[1], base[2] | {"minutes": 60}, base[3]]
+    merged = merge_json(base=base, ours=ours, theirs=theirs)
+    first = ours[0] | {"owner": "ben"}
+    assert merged.take("ours") == [first, *ours[1:]]
+    assert merged.take("theirs") == [first, *theirs[1:], ours[-1]]
+
+
+def in_conflict(folder: Path, *versions: Any) -> Terminal:
+    base, ours, theirs = ({"tasks.json": json.dumps(each, indent=1)} for each in versions)
+    ann = Terminal.init(folder)
+    ann.commit("base", base)
+    ann.run("switch", "-c", "topic")
+    ann.commit("theirs", theirs)
+    ann.run("switch", "main")
+    ann.commit("ours", ours)
+    assert ann.run("merge", "topic", check=False).code == 1
+    return ann
+
+
+@pytest.mark.parametrize("side", ["--ours", "--theirs"])
+def test_a_side_of_renumbered_records_is_refused_if_a_key_keeps_both(
+    tmp_path: Path, side: str
+) -> None:
+    base, ours = numbered("lint", "test", "ship"), numbered("sign", "lint", "test", "ship")
+    ann = in_conflict(tmp_path, base, ours, [base[0], base[1] | {"minutes": 60}, base[2]])
+    before = ann.read("tasks.json")
+    refusal = ann.run("resolve", side, "tasks.json", check=False)
+    assert (refusal.code, ann.read("tasks.json")) == (5, before)
+    assert "`pyvcs resolve tasks.json --identity title`" in refusal.err
+    ann.run("resolve", "tasks.json", "--identity", "title")
+    ours[2] |= {"minutes": 60}
+    assert json.loads(ann.read("tasks.json")) == ours
+
+
+def test_a_side_is_taken_if_no_key_could_help(tmp_path: Path) -> None:
+    def rooms(*sizes: int) -> list[dict[str, int]]:
+        return [{"id": number, "size": size} for number, size in enumerate(sizes)]
+
+    theirs = [*rooms(10), {"id": 1, "size": 20, "beds": 2}]
+    ann = in_conflict(tmp_path, rooms(10, 20), rooms(5, 10, 20), theirs)
+    ann.run("resolve", "--theirs", "tasks.json")
+    assert json.loads(ann.read("tasks.json")) == theirs
