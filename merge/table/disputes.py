@@ -10,9 +10,10 @@ Cost.        Linear in the rows.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
+from functools import partial
 from itertools import takewhile
-from typing import NamedTuple
+from typing import NamedTuple, TypeAlias
 
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.result import Chunk, ChunkKind
@@ -21,6 +22,8 @@ from pyvcs.merge.sequence.sort_order import newly_sorted
 from pyvcs.merge.table.keyed_table import Column
 from pyvcs.merge.table.matched_rows import MatchedRows, MergedRows
 from pyvcs.merge.versions import Versions
+
+_Tables: TypeAlias = Sequence[Mapping[Hashable, bytes]]
 
 
 class Layout(NamedTuple):
@@ -36,14 +39,18 @@ class Layout(NamedTuple):
 
 def doubt_deleted_moves(matching: MatchedRows, rules: FileRules) -> None:
     """Put each row in conflict that one side has moved, and the other has deleted."""
-    if _keeps_moves(rules) and (deleted := deleted_after_a_move(matching.tables)):
-        cells = ({name: matching.cells(row) for name, row in t.items()} for t in matching.tables)
-        deleted -= newly_sorted(*cells)
+    if tables := _with_lost_moves(matching, rules, deleted_after_a_move):
+        cells = ({name: matching.cells(row) for name, row in table.items()} for table in tables)
+        deleted = deleted_after_a_move(tables) - newly_sorted(*cells)
         matching.doubt([name for name in deleted if not any(matching.merged(name))])
 
 
-def _keeps_moves(rules: FileRules) -> bool:
-    return rules.keeps_moves(rules.rule_for(())) and not rules.is_resolution
+def _with_lost_moves(
+    matching: MatchedRows, rules: FileRules, loses_a_move: Callable[[_Tables], object]
+) -> _Tables:
+    if rules.is_resolution:
+        return ()
+    return rules.with_lost_moves(rules.rule_for(()), matching.tables, loses_a_move)
 
 
 class Dispute:
@@ -67,7 +74,7 @@ class Dispute:
         self._matching, self._rows = matching, rows
         kept = [name for name, row in rows.items() if any(row)]
         self._orders = Versions(kept, kept, kept)
-        if have_chosen_orders or (_keeps_moves(rules) and undoes_a_move(kept, matching.tables)):
+        if have_chosen_orders or _with_lost_moves(matching, rules, partial(undoes_a_move, kept)):
             self._orders = matching.tables.map(lambda table: ordered_like(kept, table))
         self._columns, self._dropped = matching.column_orders(), matching.dropped_columns()
         names = max(self._orders.heads, key=lambda order: [max(rows[name]) for name in order])

@@ -10,7 +10,7 @@ Not handled. The moves of items that a merge base has added or edited. They get 
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import cached_property
 
@@ -41,19 +41,28 @@ class _StoredBases:
         self._path = path
         self._blobs = blobs
 
-    def all_have(self, item: Json) -> bool:
-        """Return whether each version has an item in some list."""
+    def all_have(self, item: Json | bytes) -> bool:
+        """Return whether each version has a value in some list, or a row in its table."""
+        if isinstance(item, bytes):
+            return self._shared_lines.issuperset(item.splitlines())
         return canonical_text(item) in self._shared_items
 
     @cached_property
-    def _shared_items(self) -> set[str]:
-        return set.intersection(*map(self._items_in, self._blobs))
+    def _shared_lines(self) -> set[bytes]:
+        return set.intersection(*(set(content.splitlines()) for content in self._contents()))
 
-    def _items_in(self, blob: Oid | None) -> set[str]:
+    @cached_property
+    def _shared_items(self) -> set[str]:
+        return set.intersection(*map(self._items_in, self._contents()))
+
+    def _contents(self) -> Iterator[bytes]:
+        for blob in self._blobs:
+            yield (blob and self._objects.blob_up_to(blob, MAX_MERGE_BYTES)) or b""
+
+    def _items_in(self, content: bytes) -> set[str]:
         # A `sync` that merges no contents needs no readers of documents.
         from pyvcs.merge.documents.read_document import parse_if_valid
 
-        content = None if blob is None else self._objects.blob_up_to(blob, MAX_MERGE_BYTES)
         document = parse_if_valid(self._path, content)
         values = () if document is None else all_values(document.value)
         return {canonical_text(item) for each in values if isinstance(each, list) for item in each}

@@ -36,6 +36,12 @@ EXAMPLES = [
         ("a.yml", "[tea]|", "[tea, pie]|", "[tea, jam]|"),
         ("a.csv", MENU, MENU + "jam,3,7|", MENU + "bun,2,30|"),
     ],
+    [
+        ("a.yml", "[tea, pie, jam]|", "[pie, jam, tea]|", "[pie, jam]|"),
+        ("a.yml", "[a, b, c, d, e]|", "[b, c, a, d, e]|", "[b, c, d, e, a]|"),
+        ("a.csv", "id|elm|ash|oak|fir|", "id|ash|oak|elm|fir|", "id|ash|oak|fir|"),
+    ],
+    [("a.yml", TEA + PIE, (TEA + PIE).replace("}", ", tax: 7}"), TEA + PIE + "- {id: jam}|")],
     [("a.yml", "a: 1|", "a: 1|b: 2|", "a: 1|b: 3|")],
     [("a.yml", "[1, 2, 3]|", "[9, 2, 3]|", "[1, 8, 3]|")],
 ]
@@ -48,4 +54,4 @@ def test_each_row_predicts_whether_you_get_a_conflict(
     for name, *versions in examples:
         base, ours, theirs = (text.replace("|", "\n").encode() for text in versions)
         merged = merge_file(name, base=base, ours=ours, theirs=theirs)
-        assert bool(merged.conflicts) == row.endswith("**Conflict**"), versions
+        assert bool(merged.conflicts) == ("Conflict" in row), versions

@@ -45,7 +45,7 @@ def test_a_clean_merge_keeps_every_edit(
 
 
 LISTS: dict[str, Callable[[str], str]] = {
-    "rows.csv": lambda ids: "id,n\n" + "".join(f"{each},1\n" for each in ids),
+    "rows.csv": lambda ids: "id,n\n" + "".join(f"{each},{each}@example.org\n" for each in ids),
     "columns.csv": lambda ids: f"id,{','.join(ids)}\n1,{','.join(ids.upper())}\n",
     "records.json": lambda ids: json.dumps([{"id": each} for each in ids]),
     "records.jsonl": lambda ids: "".join(json.dumps({"id": each}) + "\n" for each in ids),
@@ -61,6 +61,21 @@ def test_a_move_is_not_lost_after_a_criss_cross(name: str, theirs: str, strict: 
     merges = past.criss_cross({".pyvcs.toml": f"version = 1\n{rule}", name: text("abcde")})
     heads = sorted(map(past.go_on, merges, [{name: text("bcdea")}, {name: text(theirs)}]))
     assert past.conflicts(past.merge(*heads))
+
+
+@pytest.mark.parametrize("theirs", ["dpkmtxyz", "dpmtxyz"], ids=["moved elsewhere", "deleted"])
+@pytest.mark.parametrize("name", ["rows.csv", "records.json", "records.jsonl"])
+def test_of_the_items_that_merge_bases_added_no_move_counts(name: str, theirs: str) -> None:
+    past, text = Past(), LISTS[name]
+    root = past.commit({name: text("kdpmt")})
+    bases = [past.commit({name: text("kdpmt" + new)}, root) for new in ("x", "yz")]
+
+    def has_conflicts(*heads: str) -> bool:
+        merge = past.merge(*(past.commit({name: text(ids)}, *bases) for ids in heads))
+        return bool(past.conflicts(merge))
+
+    assert has_conflicts("dpmtkxyz", theirs)
+    assert not has_conflicts("kdpmtyzx", "kdpmtyz")  # The first has only merged in another order.
 
 
 @pytest.mark.parametrize(

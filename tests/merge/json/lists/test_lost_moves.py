@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable
 from random import Random
 from typing import Any
@@ -11,7 +10,6 @@ import pytest
 
 from pyvcs.errors import Unresolved
 from pyvcs.merge import merge_file, merge_json
-from support.generators.pasts import Past
 from support.sample_sizes import sample_sizes
 from support.seeds import seed_range
 
@@ -110,18 +108,14 @@ def test_either_answer_keeps_all_additions_and_undisputed_deletions(shape: str, 
         assert sorted(merged.take("theirs"), key=str) == SHAPES[shape]("".join(kept)), seed
 
 
-@pytest.mark.parametrize("theirs", ["dpkmtxy", "dpmtxy"], ids=["moved elsewhere", "deleted"])
-def test_after_a_criss_cross_only_the_moves_of_older_items_count(theirs: str) -> None:
-    def file(names: str) -> dict[str, str]:
-        return {"a.json": json.dumps(SHAPES["records"](names))}
+def test_on_a_board_a_move_conflicts_with_a_deletion_but_not_with_another_list() -> None:
+    def merged(todo: str, done: str) -> Any:
+        base, ours, theirs = (
+            {"todo": SHAPES["records"](left), "done": SHAPES["records"](right)}
+            for left, right in (("kdpm", "t"), ("dpmk", "t"), (todo, done))
+        )
+        rules = {"/*": {"identity": "id", "moves": True}}
+        return merge_json(base=base, ours=ours, theirs=theirs, rules=rules)
 
-    past = Past()
-    root = past.commit(file("kdpmt"))
-    bases = [past.commit(file("kdpmt" + new), root) for new in ("x", "yz")]
-
-    def conflicts(*heads: str) -> list[str]:
-        merge = past.merge(*(past.commit(file(names), *bases) for names in heads))
-        return [each.kind for each in past.conflicts(merge)]
-
-    assert conflicts("dpmtkxyz", theirs + "z")
-    assert not conflicts("kdpmtyzx", "kdpmtyz")  # The first has only merged in another order.
+    assert [each.pointer for each in merged("dpm", "t").conflicts] == ["/todo/3"]
+    assert merged("dpm", "tk").value["done"] == SHAPES["records"]("tk")
