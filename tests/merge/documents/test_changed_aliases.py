@@ -1,4 +1,4 @@
-"""If one side changes the aliases of YAML, the other's edits load as they should, or get a review."""
+"""If one side changes the aliases of YAML, the other's edits load as they should, or conflict."""
 
 from __future__ import annotations
 
