@@ -1,7 +1,7 @@
 """Find out how people have sorted some rows, so that a merge can keep them sorted.
 
 Idea.        Try each column, and each usual way to sort it, until one fits all three versions.
-Not handled. Names of months and days, and the alphabets of other languages.
+Not handled. Names of days, and the months and alphabets of other languages.
 """
 
 from __future__ import annotations
@@ -27,6 +27,15 @@ _Ranks: TypeAlias = Mapping[bytes, int]
 _DECIMAL = re.compile(rb"((?:^-)?\d+(?:\.\d+)?)")
 _INTEGER = re.compile(rb"(\d+)")
 _DATE = re.compile(rb"^(\d\d?)[./-](\d\d?)[./-](\d+)")
+_MONTHS = b"jan feb mar apr may jun jul aug sep oct nov dec".split()
+_DATE_WITH_NAME = re.compile(
+    rb"(?i)^(?:(\d\d?)\W{1,2})?(%b)[a-z]*+\W{1,2}(?:(\d\d?),? )?(\d+)" % b"|".join(_MONTHS)
+)
+
+
+def _year_first(date: re.Match[bytes]) -> bytes:
+    day, month, day_after_month, year = date.groups(b"")
+    return b"%b-%d-%b" % (year, _MONTHS.index(month.lower()), day + day_after_month)
 
 
 def natural_key(cell: bytes, number: re.Pattern[bytes] = _INTEGER) -> _Key:
@@ -44,6 +53,7 @@ COLLATIONS: tuple[Callable[[bytes], _Key], ...] = (
     natural_key,  # 1.9 < 1.10
     lambda cell: natural_key(_DATE.sub(rb"\3-\2-\1", cell)),  # 31.01.2026 < 01.02.2026
     lambda cell: natural_key(_DATE.sub(rb"\3-\1-\2", cell)),  # 12/31/2025 < 1/1/2026
+    lambda cell: natural_key(_DATE_WITH_NAME.sub(_year_first, cell)),  # 19 Mar 2026 < Apr 5, 2026
     lambda cell: (bytes.lower(cell),),  # 19 < 1a
     lambda cell: (cell,),  # Z < a
 )

@@ -13,7 +13,11 @@ from pyvcs.merge.table.matched_rows import MatchedRows
 
 _Pair: TypeAlias = tuple[Cells, Cells]
 
-_AMOUNT = re.compile(rb"\D{0,4}?([.,]?\d[\d.,' ]{0,30}+)\D{0,4}")
+_AMOUNT = re.compile(
+    rb"[-+( ]*+\D{0,4}?[-+( ]*+(?P<digits>[.,]?\d[\d.,' ]{0,30}+)"
+    rb"(?:[eE](?P<exponent>[-+]?\d\d?))?\D{0,4}[-) ]*+"
+)
+_MINUS = re.compile(rb"(?<!\d[eE])-|\(|\xe2\x88\x92")
 _NOT_ASCII = bytes(range(0x80, 0x100))
 """In any encoding, these bytes spell currencies, no-break spaces and curly apostrophes."""
 _POINTS = (b".", b",")
@@ -53,12 +57,16 @@ def breaks_a_balance(matching: MatchedRows, order: Sequence[Hashable]) -> bool:
     def table(rows: Iterable[bytes]) -> Table:
         return [matching.cells(row) for row in rows]
 
-    near = []
+    near, above_the_last = [], []
     for side in matching.tables.heads:
         written = matching.written(side)
         last = [*side].index([*written][-1]) if written else len(side)
-        near.append(table([*side.values()][max(0, last - CONTEXT) : last + CONTEXT]))
+        start, end = max(0, last - CONTEXT), last + CONTEXT
+        near.append(table([*side.values()][start:end]))
+        above_the_last.append(near[-1][:-1] if end >= len(side) else near[-1])
     balances = {balance.column: balance for balance in _balances(near)}
+    if not balances and above_the_last != near and _may_end_with_totals(matching):
+        balances = {balance.column: balance for balance in _balances(above_the_last)}
     if not balances:
         return False
     sides = [table(side.values()) for side in matching.tables.heads]
@@ -71,6 +79,12 @@ def breaks_a_balance(matching: MatchedRows, order: Sequence[Hashable]) -> bool:
             if (row, step) not in steps and ((row, -step) in steps or not balance.holds_in(pair)):
                 return True
     return False
+
+
+def _may_end_with_totals(matching: MatchedRows) -> bool:
+    """Return whether the last row begins alike in all versions, as a row of totals does."""
+    last_rows = (next(reversed(table.values()), b"") for table in matching.tables)
+    return len({matching.cells(row)[0] for row in last_rows}) == 1
 
 
 def _pairs(tables: Iterable[Table], column: int) -> set[_Pair]:
@@ -109,10 +123,11 @@ def _amount(row: Cells, column: int, point: bytes) -> int:
     """Return `-1.200,5 €` or `($1,200.50)` in units of the last of `_DECIMALS`; 0 for text."""
     cell = row[column] if column < len(row) else b""
     match = _AMOUNT.fullmatch(cell.translate(None, _NOT_ASCII))
-    if match is None or match[1].count(point) > 1:
+    if match is None or match["digits"].count(point) > 1:
         return 0
     separators = b".,' ".replace(point, b"")
-    whole, _, fraction = match[1].translate(None, separators).partition(point)
-    with_one_more_digit = int(whole + fraction.ljust(_DECIMALS + 1, b"0")[: _DECIMALS + 1])
+    whole, _, fraction = match["digits"].translate(None, separators).partition(point)
+    places = max(0, _DECIMALS + 1 + int(match["exponent"] or 0))
+    with_one_more_digit = int(b"0" + whole + fraction.ljust(places, b"0")[:places])
     rounded = (with_one_more_digit + 5) // 10
-    return -rounded if b"-" in cell or b"(" in cell else rounded
+    return -rounded if _MINUS.search(cell) else rounded

@@ -217,3 +217,39 @@ def test_only_the_first_rows_can_show_a_new_decimal_mark(blank: int, is_clean: b
     table = ("id;n|" + "".join(f"r{n};|" for n in range(blank)) + "a;{}|b;{}|").format
     merged = merge(table("1.5", "2.5"), table("1,5", "2,5"), table("1.5", "2.7"))
     assert merged.is_clean == is_clean
+
+
+AMOUNTS: dict[str, Callable[[float], str]] = {
+    "plain": "{:.2f}".format,
+    "exponent": "{:.5E}".format,
+    "no-break spaces": lambda n: f"{n:,.2f}".replace(",", "\xa0").replace(".", ","),
+    "euros": lambda n: f"{'-' * (n < 0)}€ {abs(n):.2f}".replace(".", ","),
+    "francs": lambda n: f"{'-' * (n < 0)}CHF {abs(n):,.2f}".replace(",", "\u2019"),
+    "accounting": lambda n: f" $    ({-n:,.2f})" if n < 0 else f" $    {n:,.2f} ",
+    "minus sign": lambda n: f"{n:.2f}".replace("-", "\u2212"),
+}
+
+
+@pytest.mark.parametrize("totals", ["", "Total;0;9999|"])
+@pytest.mark.parametrize("written", AMOUNTS.values(), ids=list(AMOUNTS))
+def test_a_running_total_is_seen_in_any_format(
+    written: Callable[[float], str], totals: str
+) -> None:
+    def ledger(*last: tuple[str, float]) -> str:
+        text, balance = "item;amount;balance|", 0.0
+        for item, amount in (("Gift", 1020.5), ("Rent", -1100.25), ("Fee", 130.1), *last):
+            balance += amount
+            text += f"{item};{written(amount)};{written(balance)}|"
+        return text + totals
+
+    assert merge(ledger(), ledger(("Taxi", -55.15)), ledger(("Ink", -20.45))).conflicts
+    renamed = merge(ledger(), ledger(("Taxi", -55.15)), ledger().replace("Fee", "Pay"))
+    assert renamed.value == as_file(ledger(("Taxi", -55.15)).replace("Fee", "Pay"))
+
+
+@pytest.mark.parametrize("date", ["{0} {1} 2026", "{0}-{1}-26", '"{1} {0}, 2026"'])
+def test_new_rows_are_sorted_by_dates_with_names_of_months(date: str) -> None:
+    days = (28, "Jan", "Oslo"), (3, "Feb", "Cork"), (17, "Feb", "Graz"), (2, "Mar", "Bath")
+    old = "day,town|" + "".join(f"{date.format(*day)},{day[2]}|" for day in days)
+    march, april = f"{date.format(19, 'Mar')},Turin|", f"{date.format(5, 'Apr')},Ghent|"
+    assert merge(old, old + april, old + march).value == as_file(old + march + april)
