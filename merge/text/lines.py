@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from codecs import BOM_UTF8
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from io import BytesIO
 from typing import TypeVar
 
@@ -121,9 +121,17 @@ def mixes_encodings(merged: bytes, ours: bytes, theirs: bytes) -> bool:
     return any(kept & own and is_utf8(side) for side, own in sides)
 
 
+def differ_in_encoding(texts: Iterable[bytes]) -> bool:
+    """Return whether one text is in UTF-8 and another is not. ASCII fits both."""
+    return len({is_utf8(text) for text in texts if not text.isascii()}) > 1
+
+
 def is_utf8(content: bytes) -> bool:
     """Return whether a text is valid UTF-8."""
-    return content.isascii() or content.decode(errors="ignore").encode() == content
+    try:
+        return content.isascii() or bool(content.decode())
+    except UnicodeDecodeError:
+        return False
 
 
 def merge_setting(base: T, ours: T, theirs: T) -> T:

@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterable
 from enum import Enum
 
+from pyvcs.merge.text.lines import is_utf8
 from pyvcs.objects.kind import Mode
 from pyvcs.path_text import path_text
 from pyvcs.paths import folders_above, join
 from pyvcs.worktree.files import Worktree
-from pyvcs.worktree.ignore_rules import IGNORE_FILES
+from pyvcs.worktree.ignore_rules import IGNORE_FILES, local_excludes
 
 
 class IgnoreProblem(Enum):
@@ -47,5 +48,16 @@ def problem_of(worktree: Worktree, path: bytes) -> IgnoreProblem | None:
         content = worktree.content(entry)
     except PermissionError:
         return IgnoreProblem.UNREADABLE
+    return IgnoreProblem.ENCODING if _has_rules_in_another_encoding(content) else None
+
+
+def has_excludes_in_another_encoding(worktree: Worktree) -> bool:
+    """Return whether one of this machine's own ignore files has rules that are not in UTF-8."""
+    return any(map(_has_rules_in_another_encoding, local_excludes(worktree).values()))
+
+
+def _has_rules_in_another_encoding(content: bytes) -> bool:
+    """Return whether a rule can't match the name that it spells. A comment does no harm."""
     # A byte order mark wouldn't tell: Windows PowerShell's `>>` appends UTF-16 to a file in UTF-8.
-    return IgnoreProblem.ENCODING if b"\0" in content else None
+    rules = (line for line in content.split(b"\n") if not line.startswith(b"#"))
+    return b"\0" in content or not (is_utf8(content) or all(map(is_utf8, rules)))

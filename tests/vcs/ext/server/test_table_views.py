@@ -118,3 +118,18 @@ def test_a_long_diff_says_that_it_is_cut(surplus: int) -> None:
     rows = b"".join(b"%d%snew\n" % (n, b"," * 99) for n in range(most + surplus))
     table = change(header, header + rows)["table"]
     assert (len(table["rows"]), table["cut"]) == (most, surplus > 0)
+
+
+def test_a_title_stands_above_the_table_and_a_key_ignores_case() -> None:
+    table: Any = whole_table(b"a.csv", b'Guests\n\nname, ID\nAnn, "1,5"\n', ["id"])
+    assert table == {
+        "above": "Guests\n\n",
+        "columns": ["name", " ID"],
+        "key": [" ID"],
+        "rows": [{"line": 4, "cells": ["Ann", " 1,5"]}],
+    }
+
+
+def test_the_changes_of_a_table_in_utf16_name_its_encoding() -> None:
+    old, new = (f"dish,price\ntea,{price}\n".encode("utf-16") for price in (2, 3))
+    assert "it is in UTF-16" in change(old, new)["note"]

@@ -79,6 +79,7 @@ export async function treeView(path, query) {
   return [
     head(fileTabs('View', path, rev, {hasText: isText(found)})),
     ...(canRestore ? restoreOffer(path, found.rev) : []),
+    ...(found.note ? [element('p', {className: 'soft'}, found.note)] : []),
     fileCard(found, path, rev),
   ];
 }

@@ -1,0 +1,86 @@
+"""Say why a file can't be merged or compared as finely as usual. This never changes a merge."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+
+from pyvcs.errors import InvalidDocument
+from pyvcs.merge.file_format import BY_VALUE, format_of, is_binary
+from pyvcs.merge.text.lines import differ_in_encoding, is_utf8
+
+_SAMPLE_ROWS = 20
+_DELIMITER_NAMES = {b",": "commas", b";": "semicolons", b"\t": "tabs"}
+
+
+def encoding_obstacle(versions: Sequence[bytes]) -> str:
+    """Return what is wrong with the encoding of some texts. It is empty for images and the like.
+
+    >>> encoding_obstacle(["tea".encode("utf-16")] * 2)
+    'it is in UTF-16; save it in UTF-8'
+    >>> encoding_obstacle(["thé".encode("cp1252"), "thé".encode()])
+    'one version is not in UTF-8; save it in that encoding'
+    """
+    in_utf16 = [json.detect_encoding(version) == "utf-16" for version in versions]
+    if any(in_utf16):
+        return f"{_subject(in_utf16)} is in UTF-16; save it in UTF-8"
+    in_another = [not is_utf8(version) for version in versions]
+    with_nul = list(map(is_binary, versions))
+    if any(with_nul):
+        remedy = "if it is a text, save it in UTF-8 without them"
+        return "" if any(in_another) else f"{_subject(with_nul)} has NUL bytes; {remedy}"
+    if any(in_another):
+        return f"{_subject(in_another)} is not in UTF-8; save it in that encoding"
+    return ""
+
+
+def _subject(are_affected: Sequence[bool]) -> str:
+    return "it" if all(are_affected) else "one version"
+
+
+def obstacle_to_values(path: bytes, base: bytes, sides: Sequence[bytes]) -> str:
+    """Return why a table or document merges only by lines, or "" if nothing is wrong with it."""
+    versions = [version for version in (*sides, base) if version]
+    file_format = format_of(path)
+    if file_format == "table":
+        return obstacle_to_cells(sides)
+    if file_format not in BY_VALUE:
+        return ""
+    from pyvcs.merge.documents.read_document import parse_document  # The parsers are slow to load.
+
+    try:
+        for version in versions:
+            parse_document(path, version)
+    except InvalidDocument as error:
+        return encoding_obstacle(versions) or str(error)
+    return ""
+
+
+def obstacle_to_cells(sides: Sequence[bytes]) -> str:
+    """Return why the cells of a table can't merge, or "" if nothing is wrong with its form."""
+    from pyvcs.merge.table.keyed_table import KeyedTable  # Most conflicts are not in tables.
+
+    if differ_in_encoding(sides):
+        return encoding_obstacle(sides)
+    tables = [KeyedTable(side) for side in sides if side]
+    try:
+        for table in tables:
+            table.check_line_endings()
+    except InvalidDocument as error:
+        return f"{error}; save it with LF or CRLF"
+    delimiters = {table.dialect.delimiter for table in tables if len(table.columns) > 1}
+    if len(delimiters) > 1:
+        names = " and ".join(sorted(_DELIMITER_NAMES[each] for each in delimiters))
+        return f"its versions have {names} as separators; save them all with the same one"
+    if any(_has_few_names(table.names, table.body[:_SAMPLE_ROWS]) for table in tables):
+        return "its header is unclear; begin it with a line that names all columns"
+    return ""
+
+
+def _has_few_names(names: Sequence[str], rows: Sequence[bytes]) -> bool:
+    """Return whether most rows have twice as many values. A title doesn't show the delimiter."""
+    from pyvcs.merge.table.dialect import dialect_of  # as in `obstacle_to_cells`
+
+    wide = 2 * max(1, sum(map(bool, names)))
+    counts = [sum(map(bool, dialect_of([row]).cells(row))) for row in rows]
+    return 2 * sum(count >= wide for count in counts) > len(counts)
