@@ -112,6 +112,15 @@ def test_it_does_not_matter_who_is_ours(texts: Versions[bytes]) -> None:
     assert merged.take("theirs") == mirrored.take("ours")
 
 
+@given(untidy_tables(), st.sampled_from([b"# May", b"", b"sep=,"]))
+def test_lines_above_the_header_change_no_result(texts: Versions[bytes], line: bytes) -> None:
+    assume(all(b"\n" in text for text in texts))
+    above = line + (b"\r\n" if texts.base.startswith(HEADER + b"\r") else b"\n")
+    plain, titled = merge(texts), merge(texts.map(lambda text: above + text))
+    assert len(titled.conflicts) == len(plain.conflicts)
+    assert titled.take("ours") == above + plain.take("ours")
+
+
 @given(edited_rows(ROWS))
 def test_each_row_has_the_bytes_of_a_side_and_no_new_row_is_lost(
     rows: Versions[list[bytes]],

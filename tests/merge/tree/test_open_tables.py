@@ -495,3 +495,17 @@ def test_an_id_in_the_last_column_stays_single_if_three_edit_its_row(rules: str)
         bob = past.edit(f"tea,1,x,K1 bun,{other},,K3", renamed)
         cid = past.edit("bun,4,hot,K3 tea,1,x,K1", renamed)
         assert sorted(row[-2:] for row in past.rows(past.merge(ann, bob, cid))) == ["K1", "K3"]
+
+
+@with_and_without_key
+@pytest.mark.parametrize("title", ["#May", "Menu,,", "sep=,"])
+def test_below_a_title_cells_go_on_merging_beside_a_conflict(rules: str, title: str) -> None:
+    past = Tables(rules, f"{title} id,dish,size")
+    start = past.in_conflict(
+        base="a,egg,S c,old,S", ours="a,egg,S c,tea,S", theirs="a,egg,S c,soup,S"
+    )
+    shown = past.rows(start)[-1]
+    ann, bob = past.edit(f"{shown} a,ham,S", start), past.edit(f"a,egg,L {shown}", start)
+    merged = past.merge(ann, bob)
+    assert past.files(merged)["t.csv"].split() == [title, "id,dish,size", shown, "a,ham,L"]
+    assert past.sides(merged) == [{"c,tea,S", "c,soup,S"}]

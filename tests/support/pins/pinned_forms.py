@@ -1,0 +1,88 @@
+"""Families of files as people save them: with titles, other separators, and other encodings."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from itertools import product
+
+from support.generators.pasts import Past
+from support.pins.dice import Dice
+from support.pins.pinned_files import Family, merged_as_written, result_of, rule_for
+from support.pins.pinned_histories import described
+
+_BASE = "id,dish,price\na,egg,2.50\nb,jam,1.20\nc,tea,7.75\n"
+_OURS = _BASE.replace("jam", "ham") + "d,pie,3.05\n"
+_THEIRS = _BASE.replace("1.20", "1.35") + "e,bun,4.10\n"
+_RULES = "", rule_for("", 'identity = "id"')
+_TITLES = "# May\n", "\n", "Menu\n", "Menu,,\n,,\n", "sep=,\n", "Menu,May,2026\n"
+_FORMS: tuple[Callable[[str], str], ...] = (
+    *((title + "{}").format for title in _TITLES),
+    lambda table: table.replace("\n", ",\n"),
+    lambda table: table.replace("id,dish", "ID,Dish"),
+    lambda table: table.replace(",", ", ").replace("jam", '"jam, red"'),
+    lambda table: table.replace(",", "\t"),
+    lambda table: table.replace(",", ";").replace(".", ","),
+    lambda table: table.replace(",", ";").replace(".", ",").replace("0\n", "\n"),
+)
+
+
+def _tables(_dice: Dice) -> str:
+    """Give each form to all versions, and to only one side."""
+    return " ".join(
+        merged_as_written("a.csv", texts, rules)
+        for form, rules in product(_FORMS, _RULES)
+        for texts in ([form(_BASE), form(_OURS), form(_THEIRS)], [_BASE, form(_OURS), _THEIRS])
+    )
+
+
+def _open_conflict_below_a_title(_dice: Dice) -> str:
+    results = []
+    for title, rule in product(_TITLES, _RULES):
+        past, base = Past(), title + _BASE
+        root = past.commit({".pyvcs.toml": f"version = 1\n{rule}", "a.csv": base})
+        sides = (past.go_on(root, {"a.csv": base.replace("tea", dish)}) for dish in ("oil", "rum"))
+        start = past.go_on(past.merge(*sides))
+        shown = past.files(start)["a.csv"]
+        edits = shown.replace("jam", "ham"), shown.replace("1.20", "1.35")
+        heads = (past.go_on(start, {"a.csv": text}) for text in edits)
+        results.append(described(past, past.merge(*heads)))
+    return " ".join(results)
+
+
+def _amounts_and_dates(_dice: Dice) -> str:
+    """Add two payments to a ledger, and two rows to a table that is sorted by names of months."""
+    results = []
+    for amount, totals in product(("€ {:.2f}", "CHF  {:.2f}", "{:.5E}"), ("", "Sum;0;77\n")):
+        row = f"{{}};{amount};{amount}\n".format
+        old = "to;sum;left\n" + row("a", 90.5, 90.5) + row("b", -20, 70.5) + row("c", -7.25, 63.25)
+        texts = old, old + row("d", -3, 60.25), old + row("e", -13, 50.25)
+        results.append(merged_as_written("a.csv", [text + totals for text in texts]))
+    old = "day,town\n28 Jan 2026,Oslo\n3 Feb 2026,Cork\n2 Mar 2026,Bath\n"
+    days = old, old + "5 Apr 2026,Ghent\n", old + "19 Mar 2026,Turin\n"
+    return " ".join([*results, merged_as_written("a.csv", days)])
+
+
+def _encodings(_dice: Dice) -> str:
+    """Let one side, or all versions, have another encoding. JSON Lines also gets blank lines."""
+    files = {
+        "a.csv": "id,town\n1,{}\n2,{}\n",
+        "a.yaml": "a: {}\nb: {}\n",
+        "a.ini": "a = {}\n\nb = {}\n",
+        "a.jsonl": '\n{{"id": 1, "town": "{}"}}\n{{"id": 2, "town": "{}"}}\n\n',
+    }
+    towns = ("Föhr", "Ayr"), ("Rømø", "Ayr"), ("Föhr", "Læsø")
+    encodings = ["utf-8"] * 3, ["utf-8", "cp1252", "utf-8"], ["cp1252"] * 3
+    results = []
+    for (path, text), names in product(files.items(), encodings):
+        base, ours, theirs = map(str.encode, (text.format(*pair) for pair in towns), names)
+        results.append(result_of(path, "", base=base, ours=ours, theirs=theirs))
+    return " ".join(results)
+
+
+FAMILIES: dict[str, tuple[Family, int]] = {
+    "saved forms of tables": (_tables, 1),
+    "open conflicts below a title": (_open_conflict_below_a_title, 1),
+    "formatted amounts and dates": (_amounts_and_dates, 1),
+    "encodings and blank lines": (_encodings, 1),
+}
+"""Each family, with its number of merges."""
