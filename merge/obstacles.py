@@ -28,10 +28,16 @@ def encoding_obstacle(versions: Sequence[bytes]) -> str:
     with_nul = list(map(is_binary, versions))
     if any(with_nul):
         remedy = "if it is a text, save it in UTF-8 without them"
-        return "" if any(in_another) else f"{_subject(with_nul)} has NUL bytes; {remedy}"
+        are_texts = not any(in_another) and all(map(_has_lines_but_no_padding, versions))
+        return f"{_subject(with_nul)} has NUL bytes; {remedy}" if are_texts else ""
     if any(in_another):
         return f"{_subject(in_another)} is not in UTF-8; save it in that encoding"
     return ""
+
+
+def _has_lines_but_no_padding(content: bytes) -> bool:
+    """Return False for an archive of texts, and for other binary files that are valid UTF-8."""
+    return b"\n" in content and b"\0\0" not in content
 
 
 def _subject(are_affected: Sequence[bool]) -> str:

@@ -27,7 +27,7 @@ _Ranks: TypeAlias = Mapping[bytes, int]
 _DECIMAL = re.compile(rb"((?:^-)?\d+(?:\.\d+)?)")
 _INTEGER = re.compile(rb"(\d+)")
 _DATE = re.compile(rb"^(\d\d?)[./-](\d\d?)[./-](\d+)")
-_MONTHS = b"jan feb mar apr may jun jul aug sep oct nov dec".split()
+_MONTHS = b"jan feb mar apr may jun jul aug sep oct nov dec".split(b" ")
 _DATE_WITH_NAME = re.compile(
     rb"(?i)^(?:(\d\d?)\W{1,2})?(%b)[a-z]*+\W{1,2}(?:(\d\d?),? )?(\d+)" % b"|".join(_MONTHS)
 )
@@ -35,7 +35,7 @@ _DATE_WITH_NAME = re.compile(
 
 def _year_first(date: re.Match[bytes]) -> bytes:
     day, month, day_after_month, year = date.groups(b"")
-    return b"%b-%d-%b" % (year, _MONTHS.index(month.lower()), day + day_after_month)
+    return b"%b-%d-%b" % (year, _MONTHS.index(bytes.lower(month)), day + day_after_month)
 
 
 def natural_key(cell: bytes, number: re.Pattern[bytes] = _INTEGER) -> _Key:

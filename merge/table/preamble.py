@@ -64,7 +64,7 @@ def index_of_name(names: Sequence[str], name: str) -> int | None:
 
 def _folded(name: str) -> bytes:
     """Lower only ASCII letters, because the Unicode tables differ between versions of Python."""
-    return name.encode(errors="replace").lower()
+    return bytes.lower(name.encode(errors="replace"))
 
 
 def _header_with_hash(skipped: bytes, below: bytes) -> bytes:

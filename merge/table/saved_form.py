@@ -48,8 +48,8 @@ class _Sheet:
         self.dialect = dialect = dialect_of([text])
         self._rows = dialect.rows(text)
         self._cells = list(map(dialect.spelled_cells, self._rows))
-        self.names = [name.strip() for name in dialect.values(self._rows[0])]
-        self.columns = [name.lower() for name in self.names]
+        self.names = [bytes.strip(name) for name in dialect.values(self._rows[0])]
+        self.columns = [bytes.lower(name) for name in self.names]
         counts = Counter(self.columns)
         self._indexes = {name: n for n, name in enumerate(self.columns) if counts[name] == 1}
         self.separator = dialect.delimiter + (b" " if _is_spaced(self._cells[0]) else b"")
@@ -73,7 +73,7 @@ class _Sheet:
             return self._text
         marks = {n: form.old_marks[c] for n, c in enumerate(self.columns) if c in form.old_marks}
         header = [
-            cell.replace(name, form.names.get(name.lower(), name))
+            cell.replace(name, form.names.get(bytes.lower(name), name))
             for cell, name in zip(self._cells[0], self.names, strict=True)
         ]
         rows = [self._row(header, form.separator, {})]
@@ -136,7 +136,9 @@ def in_one_form(texts: Versions[bytes]) -> Versions[bytes]:
 
 def share_most_names(old: Iterable[bytes], new: Iterable[bytes]) -> bool:
     """Return whether two rows can be versions of one header."""
-    before, after = ({name.strip().lower() for name in names} - {b""} for names in (old, new))
+    before, after = (
+        {bytes.lower(bytes.strip(name)) for name in names} - {b""} for names in (old, new)
+    )
     return 2 * len(before & after) >= min(len(before), len(after)) > 0
 
 

@@ -44,7 +44,7 @@ def edits(text: str, encoding: str) -> list[bytes]:
     [
         ("a.csv", edits(TABLE, "utf-16"), "it is in UTF-16; save it in UTF-8"),
         ("a.md", edits(YAML, "utf-16"), "it is in UTF-16; save it in UTF-8"),
-        ("a.txt", edits("{} {}", "utf-16-le"), "it has NUL bytes"),
+        ("a.txt", edits("{} {}\n", "utf-16-le"), "it has NUL bytes"),
         ("a.yaml", edits(YAML, "cp1252"), "it is not in UTF-8"),
         ("a.csv", [*edits(TABLE, "utf-8")[:2], edits(TABLE, "cp1252")[2]], "not in UTF-8"),
         ("a.csv", edits(TABLE.replace("\n", "\r"), "utf-8"), "a carriage return alone"),
@@ -68,6 +68,7 @@ def test_a_conflict_names_its_cause(
     ("name", "versions"),
     [
         ("a.png", edits(PICTURE, "latin-1")),
+        ("a.tar", edits("towns\0\0\0\0{} {}\n", "ascii")),
         ("a.txt", edits(YAML, "cp1252")),
         ("a.csv", [TABLE.format(town, "Rye").encode("cp1252") for town in ("Ayr", "Ely", "Looe")]),
     ],

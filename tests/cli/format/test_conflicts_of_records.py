@@ -54,7 +54,7 @@ def test_a_conflict_names_its_record(tmp_path: Path, record: dict[str, object], 
 
 
 @pytest.mark.parametrize(
-    ("ours", "is_advised"), [("id,dish\n1,tea\n2,fig\n", True), ("id;dish\n1;tea\n", False)]
+    ("ours", "is_advised"), [("id,dish\n1,tea\n2,fig\n", True), ("nr;food\n1;tea\n", False)]
 )
 def test_both_is_advised_for_a_table_only_if_it_repeats_no_old_row(
     tmp_path: Path, ours: str, is_advised: bool
