@@ -114,7 +114,7 @@ def is_review_of_new_entry(kind: ConflictKind, base: SideValue, sides: Sequence[
     return kind is ConflictKind.REVIEW and is_new_entry and all(side == first for side in sides)
 
 
-def misses_in(document: SideValue, entries: Mapping[str, Json]) -> dict[str, Miss]:
+def misses_in(document: Json, entries: Mapping[str, Json]) -> dict[str, Miss]:
     """Work out what some new entries have missed, since a conflict file doesn't store that.
 
     They are given by their pointers, and compared with the other entries around them.
@@ -127,7 +127,8 @@ def misses_in(document: SideValue, entries: Mapping[str, Json]) -> dict[str, Mis
     @cache
     def fields_of_others(parent: str, prefix: str) -> tuple[set[_Field], set[_Field]] | None:
         """Return the fields that all other entries have, and those that any of them has."""
-        members = members_of(resolve_pointer(document, parent))
+        container: Any = resolve_pointer(document, parent)
+        members = members_of(container)
         others = {parent + join_pointer([step]): member for step, member in members}
         others = {at: v for at, v in others.items() if isinstance(v, dict) and at not in entries}
         # In TOML, `[plans.a]` is a sibling of `[plans.b]`, not of `[tax]`.

@@ -30,7 +30,7 @@ from pyvcs.merge.sequence.merge_order import (
 )
 from pyvcs.merge.sequence.sort_order import newly_sorted
 
-_Lists: TypeAlias = Sequence[list[Json]]
+_Lists: TypeAlias = Sequence[Sequence[Json]]
 
 
 def with_moves(merge: ValueMerge, path: Path, lists: _Lists, naming: ItemNames) -> ItemNames:

@@ -102,8 +102,8 @@ def test_either_answer_keeps_all_additions_and_undisputed_deletions(shape: str, 
             sides.append(side if random.random() < 0.5 else [*side, new])
         ours, theirs = sides
         theirs.remove(deleted := random.choice(base[1:-1] if "y" not in theirs else theirs[:4]))
-        versions = (SHAPES[shape]("".join(each)) for each in (base, ours, theirs))
-        merged = merge_json(**dict(zip(("base", "ours", "theirs"), versions, strict=True)))
+        old, one, other = (SHAPES[shape]("".join(each)) for each in (base, ours, theirs))
+        merged = merge_json(base=old, ours=one, theirs=other)
         kept = sorted({*ours, *theirs} - {deleted})
         assert sorted(merged.take("theirs"), key=str) == SHAPES[shape]("".join(kept)), seed
 
