@@ -12,6 +12,7 @@ Start with changes.py, which reports each difference from the commit as a `Chang
 queries/taken_changes.py then decides which of the changes a commit takes. It asks these:
 
     ignore_rules.py       which new files are ignored; git_excludes.py adds git's own lists
+    birth.py              when a file was created, to recognize it after a rename
     formerly_ignored.py   what commits have left out: it stays out when an update removes its rule
     unwanted_files.py     new files that are secrets, or too large for the watcher
     local_deletions.py    deletions that only this machine ignores

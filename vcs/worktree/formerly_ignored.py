@@ -11,6 +11,9 @@ Idea.        Before an update, we record all ignored paths as formerly ignored. 
              the nearest folder. If the same name and inode turn up at another path, the folder was
              moved. We can't use a file's own inode, because editors replace files when they save.
              The name alone is ambiguous: `.venv` has a `lib`, too.
+             A watcher also notes the inode and birth of each path that a rule names in full, to
+             recognize it under another name. Wildcards and temporary names don't count:
+             `a.part` is to become `a.pdf`.
 Invariant.   A formerly ignored path stays in the record until you commit it by name, or a rule
              ignores it again. That holds even while its file is missing, or if the disk changes its
              inodes.
@@ -21,16 +24,19 @@ Cost.        An ignored folder takes one entry, and one `lstat`. A scan only wri
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Callable, Collection, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property
-from typing import Any
+from typing import Any, TypeVar
 
 from pyvcs.arguments import path_str
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.paths import base_name, folder_of, folders_above, is_within, path_prefixes
 from pyvcs.state.state_file import StateFile
+from pyvcs.worktree.birth import birth_ns
 from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.ignore_rules import Ignore, worktree_ignore
 from pyvcs.worktree.stat_scan import scan
@@ -41,6 +47,13 @@ _MAX_OUTDATED = 10_000
 _NO_INODE = 0
 """Some disks report this for every folder."""
 
+_Value = TypeVar("_Value")
+
+_WILDCARD = re.compile(rb"[*?\[]")
+
+_TEMPORARY = re.compile(rb"(?i)(^|[._-])(te?mp|partial|staging)([._-]|$)|\.(new|part)$")
+"""A name under which a program prepares what it then publishes with a rename."""
+
 
 @dataclass(frozen=True, slots=True)
 class Record:
@@ -50,6 +63,8 @@ class Record:
     """The files and folders that stay out, although no rule may ignore them."""
     inodes: Mapping[bytes, int] = field(default_factory=dict)
     """For each path that is or was ignored, the inode of that folder, or of the file's folder."""
+    births: Mapping[bytes, tuple[int, int]] = field(default_factory=dict)
+    """For those of them that a watcher follows through a rename, their own inode and birth."""
     deletions: frozenset[bytes] = frozenset()
     """The files that were ignored here when they were found to be deleted."""
     large: frozenset[bytes] = frozenset()
@@ -64,6 +79,7 @@ def _to_json(record: Record) -> dict[str, Any]:
     return {
         "paths": sorted(map(path_str, record.formerly_ignored)),
         "inodes": {path_str(path): inode for path, inode in record.inodes.items()},
+        "births": {path_str(path): birth for path, birth in record.births.items()},
         "deletions": sorted(map(path_str, record.deletions)),
         "large": sorted(map(path_str, record.large)),
         "ignored_outside": sorted(map(path_str, record.ignored_outside)),
@@ -73,10 +89,11 @@ def _to_json(record: Record) -> dict[str, Any]:
 
 def _from_json(document: dict[str, Any]) -> Record:
     """Parse the record. Older versions write only some of its fields."""
-    inodes = dict(document.get("inodes", {}))
+    inodes, births = dict(document.get("inodes", {})), dict(document.get("births", {}))
     return Record(
         formerly_ignored=frozenset(map(_path_of, document["paths"])),
         inodes={_path_of(path): int(inode) for path, inode in inodes.items()},
+        births={_path_of(path): (int(inode), int(ns)) for path, (inode, ns) in births.items()},
         deletions=frozenset(map(_path_of, document.get("deletions", ()))),
         large=frozenset(map(_path_of, document.get("large", ()))),
         ignored_outside=frozenset(map(_path_of, document.get("ignored_outside", ()))),
@@ -123,6 +140,7 @@ class SkipTracker:
         self._formerly_ignored: set[bytes] = set()
         self._released: set[bytes] = set()
         self._inodes: dict[bytes, int] = {}
+        self._births: dict[bytes, tuple[int, int]] = {}
         self._folder_inodes: dict[bytes, int] = {}
 
     # -- during a scan ---------------------------------------------------------------------------
@@ -165,7 +183,24 @@ class SkipTracker:
             return True
         inode = self._nearest_inode(path, is_dir=is_dir)
         known_paths = self._paths_by_inode_and_name.get((inode, base_name(path)))
-        return known_paths is not None and path not in known_paths  # Then it has moved.
+        has_moved = known_paths is not None and path not in known_paths
+        return has_moved or self._was_renamed(path)
+
+    def _was_renamed(self, path: bytes) -> bool:
+        if not self.record.births:
+            return False
+        absolute = self._worktree.absolute(path)
+        with suppress(OSError):
+            known = self._births_by_inode.get(os.lstat(absolute).st_ino, {})
+            return bool(known) and path not in known and birth_ns(absolute) in known.values()
+        return False
+
+    @cached_property
+    def _births_by_inode(self) -> dict[int, dict[bytes, int]]:
+        births: dict[int, dict[bytes, int]] = {}
+        for path, (inode, ns) in self.record.births.items():
+            births.setdefault(inode, {})[path] = ns
+        return births
 
     @cached_property
     def _paths_by_inode_and_name(self) -> dict[tuple[int, bytes], set[bytes]]:
@@ -191,6 +226,21 @@ class SkipTracker:
         """The topmost paths that the scan has found to be ignored or formerly ignored."""
         return set(self._inodes)
 
+    def note_births(self) -> None:
+        """Note how to recognize the `noted` paths after a rename, unless it may publish them."""
+        ignore = worktree_ignore(self._worktree)
+        for path in self._inodes:
+            if _TEMPORARY.search(base_name(path)):
+                continue
+            rule = ignore.rule_for(path, is_dir=self._worktree.is_folder(path))
+            if rule and _WILDCARD.search(base_name(rule.text.rstrip(b"/\r "))):
+                continue
+            absolute = self._worktree.absolute(path)
+            with suppress(OSError):
+                inode, ns = os.lstat(absolute).st_ino, birth_ns(absolute)
+                if inode != _NO_INODE and ns:  # Without a birth, a new file could pass for it.
+                    self._births[path] = inode, ns
+
     def save(self) -> None:
         """Add what the scan has learned to the record, and drop the deletions that were undone.
 
@@ -204,6 +254,7 @@ class SkipTracker:
             return Record(
                 formerly_ignored=record.formerly_ignored | self._formerly_ignored,
                 inodes={**_without(record.inodes, forgotten), **self._inodes},
+                births={**_without(record.births, forgotten), **self._births},
                 deletions=(record.deletions - restored) | self.deletions,
                 large=record.large | self.large,
                 ignored_outside=record.ignored_outside | self.ignored_outside,
@@ -244,6 +295,7 @@ class SkipTracker:
             return Record(
                 formerly_ignored=formerly_ignored,
                 inodes=_without(record.inodes, outdated - formerly_ignored),
+                births=_without(record.births, outdated - formerly_ignored),
                 deletions=record.deletions - ended_deletions,
                 large=record.large - (self.record.large - self.large),
                 ignored_outside=record.ignored_outside - decided,
@@ -292,7 +344,7 @@ def has_unignored_file(worktree: Worktree, ignore: Ignore, path: bytes) -> bool:
     return any(not ignore.is_ignored(file.path, is_dir=False) for file in files)
 
 
-def _without(inodes: Mapping[bytes, int], paths: Collection[bytes]) -> Mapping[bytes, int]:
+def _without(inodes: Mapping[bytes, _Value], paths: Collection[bytes]) -> Mapping[bytes, _Value]:
     if not paths:
         return inodes
     return {path: inode for path, inode in inodes.items() if path not in paths}

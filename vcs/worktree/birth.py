@@ -1,0 +1,41 @@
+"""Recognize a file or folder after a rename, by its inode and the time of its creation.
+
+The inode isn't enough: ext4 gives that of a deleted file to the very next new one.
+"""
+
+from __future__ import annotations
+
+import os
+import struct
+import sys
+from contextlib import suppress
+from functools import cache
+from typing import Any
+
+_AT_FDCWD = -100
+_AT_SYMLINK_NOFOLLOW = 0x100
+_STATX_BTIME = 0x800
+_STATX_BYTES = 256
+_BTIME_OFFSET = 80
+
+
+def birth_ns(path: bytes) -> int:
+    """Return when a file or folder was created, or 0 if it is gone, or the system doesn't say."""
+    with suppress(OSError, AttributeError, ImportError):
+        if sys.platform != "linux":
+            return int(os.lstat(path).st_birthtime * 1e9)
+        from ctypes import create_string_buffer
+
+        result = create_string_buffer(_STATX_BYTES)
+        failed = _statx()(_AT_FDCWD, path, _AT_SYMLINK_NOFOLLOW, _STATX_BTIME, result)
+        if not failed and struct.unpack_from("I", result)[0] & _STATX_BTIME:
+            seconds, nanoseconds = struct.unpack_from("qI", result, _BTIME_OFFSET)
+            return int(seconds * 10**9 + nanoseconds)
+    return 0
+
+
+@cache
+def _statx() -> Any:
+    from ctypes import CDLL  # slow to load, and Python's own `stat` lacks this time on Linux
+
+    return CDLL(None).statx
