@@ -83,6 +83,7 @@ class WorktreeUpdater:
         if plan.checkout is not None:
             plan.checkout.check_not_blocked(self._worktree)
             plan.checkout.save_merged_edits(self._store)
+            self._worktree.arriving = plan.checkout.commit
         skips = self._record_ignored(plan)
         writer = FileWriter(self._store, self._worktree)
         try:

@@ -151,3 +151,23 @@ def test_the_hint_for_untracking_a_dotfile_names_it_too(dotfiles: Terminal) -> N
     dotfiles.write(".pyvcsignore", dotfiles.read(".pyvcsignore") + "/.bashrc\n")
     dotfiles.run("commit", "-m", "ignore it", ".pyvcsignore")
     dotfiles.run("rm", "--cached", ".bashrc")
+
+
+@pytest.mark.posix
+@pytest.mark.parametrize("command", ["pull", "sync", "watch --once --every=0.01"])
+@pytest.mark.parametrize(("umask", "arrives"), [(0o022, 0o600), (0o077, 0o644)])
+def test_a_file_arrives_private_unless_the_umask_has_closed_it(
+    top: Path, command: str, umask: int, arrives: int
+) -> None:
+    watch = "watch", "--once", "--every=0.01", "../hub"
+    ann, bob = Terminal(top / "ann"), Terminal(top / "bob")
+    os.umask(umask)
+    ann.write("menu.md", "soup\n")
+    ann.run(*watch)
+    os.umask(0o022)
+    bob.run(*watch)
+    ann.write("bank.txt", "PIN\n")
+    (ann.folder / "bank.txt").chmod(0o600)
+    ann.run(*watch)
+    bob.run(*command.split())
+    assert (bob.folder / "bank.txt").stat().st_mode & 0o777 == arrives

@@ -1,0 +1,33 @@
+"""Find the files and folders that you have closed to other accounts."""
+
+from __future__ import annotations
+
+import os
+import stat
+import sys
+from collections.abc import Iterable
+
+from pyvcs.paths import path_prefixes
+from pyvcs.state.location import FORMAT_KEY
+from pyvcs.worktree.files import Worktree
+
+
+def private_among(worktree: Worktree, paths: Iterable[bytes]) -> list[bytes]:
+    """Return those of the paths and of their folders that only their owner may use.
+
+    A umask that closes every file says nothing about one of them, so the result is then empty.
+    The other machine's umask decides, and a web server there can still read its pages.
+    """
+    # This file shows the umask of whoever created the repository. A service may have another one.
+    sample = os.path.join(worktree.repository_folder, os.fsencode(FORMAT_KEY))
+    if sys.platform == "win32" or _is_closed(sample):
+        return []
+    prefixes = {prefix for path in paths for prefix in path_prefixes(path)}
+    return [path for path in prefixes if _is_closed(worktree.absolute(path))]
+
+
+def _is_closed(path: bytes) -> bool:
+    try:
+        return not os.lstat(path).st_mode & (stat.S_IRWXG | stat.S_IRWXO)
+    except OSError:
+        return False
