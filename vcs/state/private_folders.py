@@ -37,11 +37,34 @@ def is_open_to_all(path: bytes) -> bool:
 def create_closed(path: str) -> None:
     """Create a folder only for you, for a copy of a history.
 
-    A folder that exists stays as it is, and one inside the folder of a group is left to the caller,
-    so that the umask decides.
+    One inside the folder of a group is left to the caller, so that the umask decides. An empty
+    folder of yours is closed, too, unless you have evidently opened it for others.
     """
     parent = os.path.dirname(os.path.abspath(path))
     with suppress(OSError):  # The caller reports that, when it creates the folder itself.
         os.makedirs(parent, exist_ok=True)
         if not os.stat(parent).st_mode & stat.S_ISGID:
             os.mkdir(path, stat.S_IRWXU)
+    with suppress(OSError):  # Some disks have no permissions.
+        if _is_as_mkdir_left_it(path):
+            os.chmod(path, stat.S_IRWXU)
+
+
+def _is_as_mkdir_left_it(path: str) -> bool:
+    """Return whether a folder is empty and yours, and has just the rights that `mkdir` gives."""
+    if sys.platform == "win32":
+        return False
+    status = os.stat(path)
+    is_yours = (status.st_uid, status.st_gid) == (os.geteuid(), os.getegid())
+    if not is_yours or not status.st_mode & (stat.S_IRWXG | stat.S_IRWXO) or os.listdir(path):
+        return False
+    if sys.platform == "linux":
+        with suppress(OSError):  # The disk may have no access lists.
+            if any(name.startswith("system.posix_acl") for name in os.listxattr(path)):
+                return False
+    # Reading the umask would change it for other threads. A new folder shows it, too.
+    probe = os.path.join(path, f"tmp-{os.urandom(8).hex()}")
+    os.mkdir(probe)
+    usual = os.stat(probe).st_mode
+    os.rmdir(probe)
+    return status.st_mode == usual and not usual & stat.S_ISGID

@@ -68,13 +68,15 @@ def test_a_closed_folder_gets_a_closed_remote_or_a_note(
 
 
 @pytest.mark.posix
-def test_dotfiles_get_a_closed_remote_but_one_that_exists_stays_open(top: Path) -> None:
+def test_dotfiles_get_a_closed_remote_but_one_that_you_open_stays_open(top: Path) -> None:
     ann = Terminal(top / "home")
     ann.environ["HOME"] = str(ann.folder)
     ann.write(".pyvcsignore", "/*\n!/.pyvcsignore\n")
     assert first_watch(ann, top / "first") == (0o700, False)
     (top / "second").mkdir()
     ann.run("init", "--folder", str(top / "second"))
+    assert (top / "second").stat().st_mode & 0o777 == 0o700
+    (top / "second").chmod(0o755)
     assert first_watch(ann, top / "second") == (0o755, True)
 
 
@@ -85,8 +87,8 @@ def test_an_open_remote_that_you_add_yourself_gets_the_note_once(
 ) -> None:
     ann = Terminal.init(top / "notes")
     ann.folder.chmod(0o700)
-    (top / "hub").mkdir()
     ann.run("init", "--bare", "../hub")
+    (top / "hub").chmod(0o755)
     ann.run("remote", "add", "origin", "../hub")
     watch = "watch", "--once", "--every=0.01", *arguments
     [command] = re.findall("`(chmod .*?)`", ann.run(*watch).err)
@@ -112,8 +114,8 @@ def test_an_open_remote_that_comes_later_gets_the_note_once(
     ann = Terminal(top / "notes")
     ann.folder.chmod(0o700)
     assert first_watch(ann, top / "closed") == (0o700, False)
-    (top / "open").mkdir()
     ann.run("init", "--bare", "../open")
+    (top / "open").chmod(0o755)
     assert ann.type_line(setup).code == 0
     watch = "watch", "--once", "--every=0.01", *arguments
     assert len(re.findall("`chmod 700 .*open`", ann.run(*watch).err)) == 1
@@ -171,3 +173,12 @@ def test_a_file_arrives_private_unless_the_umask_has_closed_it(
     ann.run(*watch)
     bob.run(*command.split())
     assert (bob.folder / "bank.txt").stat().st_mode & 0o777 == arrives
+
+
+@pytest.mark.posix
+@pytest.mark.parametrize("mode", [0o750, 0o770, 0o775, 0o2755])
+def test_an_empty_folder_whose_mode_you_have_set_keeps_it(top: Path, mode: int) -> None:
+    (top / "hub").mkdir()
+    (top / "hub").chmod(mode)
+    Terminal(top / "ann").run("init", "--bare", "../hub")
+    assert (top / "hub").stat().st_mode & 0o7777 == mode
