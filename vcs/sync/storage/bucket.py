@@ -11,14 +11,11 @@ import os
 import random
 import re
 import time
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from configparser import ConfigParser
-from configparser import Error as InvalidFile
+from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass, replace
+from dataclasses import asdict, dataclass, replace
 from datetime import timedelta
 from functools import cache, lru_cache
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from urllib.parse import parse_qs
 
@@ -32,6 +29,7 @@ from pyvcs.errors import (
     Usage,
 )
 from pyvcs.objects.backends.base import check_key
+from pyvcs.sync.storage.aws_settings import AwsSettings, read_aws_settings
 from pyvcs.sync.storage.base import FileInfo, check_size
 
 try:
@@ -92,23 +90,9 @@ _ADDRESS = re.compile(r"(s3|gs|az)://[^/@:#\s]+(/[^/#]+)*/?")
 _PLAIN_LAST_FOLDER = re.compile(r"(\w+://.+)/([\w-]+)", re.ASCII)
 _ENDPOINT = re.compile(r"(https?://[^/?#@\s]+(/[^?#@\s]*)?)?")
 
-_Profile = tuple[tuple[str, str], ...]
-
-_FROM_PROFILE = {
-    "aws_access_key_id": ("AWS_ACCESS_KEY_ID",),
-    "aws_secret_access_key": ("AWS_ACCESS_KEY_ID",),
-    "aws_session_token": ("AWS_ACCESS_KEY_ID",),
-    "region": ("AWS_REGION", "AWS_DEFAULT_REGION"),
-    "endpoint_url": ("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"),
-}
-"""Maps each setting that we read from `~/.aws` to the environment variables that override it."""
-
-_OTHER_LOGINS = ("credential_process", "role_arn", "sso_session", "sso_start_url")
-"""The settings with which the AWS tools get keys that are in no file."""
-
 _BUCKET_MISSING = re.compile(r"NoSuchBucket|ContainerNotFound|bucket does not exist")
 # Without credentials, obstore asks the metadata service of a cloud machine.
-_NO_CREDENTIALS = re.compile(r"//169\.254\.169\.254/|//metadata\.google")
+_NO_CREDENTIALS = re.compile(r"/latest/api/token|//169\.254\.169\.254/|//metadata\.google")
 _BUSY = re.compile(r"status code: (429|503)|SlowDown")
 _EXPIRED = re.compile(r"ExpiredToken|TokenRefreshRequired")
 _CLOCK = re.compile(r"RequestTimeTooSkewed")
@@ -129,35 +113,43 @@ _CREDENTIALS = {
 
 
 @dataclass(frozen=True, slots=True)
-class Connection:
-    """The HTTP clients for one endpoint of a bucket. All threads of a process share them."""
+class _Service:
+    """A bucket with a prefix, and how to reach it. Equal ones share their clients."""
 
-    store: ObjectStore
-    upload_store: ObjectStore
-    """A client with a long read timeout, since obstore counts upload time against that timeout."""
-    breaker: CircuitBreaker
-    folder: str
-    """The end of the prefix, which the clients don't add by themselves."""
+    address: str
+    endpoint: str
+    """Empty for the default one of the cloud."""
+    aws: AwsSettings | None
+    policy: RetryPolicy
 
 
 class BucketStorage:
     """A `Storage` that keeps its files under a prefix in a cloud bucket.
 
     `url` is `s3://BUCKET/PREFIX`, `gs://BUCKET/PREFIX` or `az://CONTAINER/PREFIX`; an invalid one
-    raises Usage. Reading or writing a file takes one request. Listing or deleting takes one for
-    every 1,000 files.
+    raises Usage. To choose an endpoint, append `?endpoint=https://HOST`, and repeat that if the
+    service has several addresses. Reading or writing a file takes one request. Listing or deleting
+    takes one for every 1,000 files. Threads may share one instance.
     """
 
     def __init__(self, url: str, policy: RetryPolicy = PATIENT) -> None:
         self.name = url.partition("?")[0]
         self.delete_delay = 0.0
-        self._connection = random.choice(connect(url, policy))  # to spread the load
+        service = _service_of(url, policy)
+        self._breaker = _breaker_for(self.name, service.endpoint, policy)
+        self._folder = ""
+        """The end of the prefix, which the clients don't add by themselves."""
+        if match := _PLAIN_LAST_FOLDER.fullmatch(self.name):
+            # Neighbours share their clients, which are costly.
+            service, self._folder = replace(service, address=match[1]), f"{match[2]}/"
+        self._service = service
+        _client(service, policy.idle_seconds)  # Report invalid settings now.
 
     def get(self, name: str, *, limit: int) -> bytes | None:
         """Download a file, or return None if it is missing. Raises Corrupt above `limit` bytes."""
-        with self._request():
+        with self._request() as store:
             try:
-                response = obstore.get(self._connection.store, self._key(name))
+                response = obstore.get(store, self._key(name))
             except FileNotFoundError as error:
                 if _is_missing_key(error):
                     return None
@@ -167,9 +159,7 @@ class BucketStorage:
 
     def put(self, name: str, content: bytes) -> None:
         """Upload a file atomically: the service discards an incomplete upload."""
-        is_large = len(content) > MAX_SMALL_UPLOAD
-        store = self._connection.upload_store if is_large else self._connection.store
-        with self._request():
+        with self._request(is_large_upload=len(content) > MAX_SMALL_UPLOAD) as store:
             obstore.put(store, self._key(name), content, use_multipart=False)
 
     def put_if_absent(self, name: str, content: bytes) -> bool:
@@ -178,9 +168,9 @@ class BucketStorage:
         Of several simultaneous calls, only one returns True. That needs a service with conditional
         writes; on any other, this is the same as `put`. If a response is lost, none may get True.
         """
-        with self._request():
+        with self._request() as store:
             try:
-                self._create(name, content)
+                self._create(store, name, content)
             except exceptions.AlreadyExistsError:
                 return False
             except exceptions.BaseError as error:
@@ -189,14 +179,14 @@ class BucketStorage:
                 self.put(name, content)
         return True
 
-    def _create(self, name: str, content: bytes) -> None:
+    def _create(self, store: ObjectStore, name: str, content: bytes) -> None:
         """Make a conditional write, and repeat it if it gets no response. obstore doesn't do that.
 
         MinIO closes a connection after it has refused such a write, so the next one may fail.
         """
         for attempt in range(1, MAX_CREATE_ATTEMPTS + 1):
             try:
-                obstore.put(self._connection.store, self._key(name), content, mode="create")
+                obstore.put(store, self._key(name), content, mode="create")
             except exceptions.GenericError as error:
                 if attempt == MAX_CREATE_ATTEMPTS or _STATUS.search(str(error)):
                     raise
@@ -209,9 +199,9 @@ class BucketStorage:
 
     def list(self, folder: str) -> dict[str, FileInfo]:
         """Return the files in a folder."""
-        prefix, start = self._connection.folder + folder, len(self._connection.folder)
-        with self._request():
-            files = obstore.list_with_delimiter(self._connection.store, prefix or None)["objects"]
+        prefix, start = self._folder + folder, len(self._folder)
+        with self._request() as store:
+            files = obstore.list_with_delimiter(store, prefix or None)["objects"]
         return {
             file["path"][start:]: FileInfo(file["size"], file["last_modified"].timestamp())
             for file in files
@@ -221,10 +211,8 @@ class BucketStorage:
 
     def folders(self) -> Sequence[str]:
         """Return the names of the folders directly below the prefix."""
-        with self._request():
-            listing = obstore.list_with_delimiter(
-                self._connection.store, self._connection.folder or None
-            )
+        with self._request() as store:
+            listing = obstore.list_with_delimiter(store, self._folder or None)
         return [path.rpartition("/")[2] for path in listing["common_prefixes"]]
 
     def sweep(self, folder: str) -> None:
@@ -232,9 +220,9 @@ class BucketStorage:
 
     def delete(self, names: Collection[str]) -> None:
         """Delete the named files, ignoring those that don't exist."""
-        with self._request():
+        with self._request() as store:
             try:
-                obstore.delete(self._connection.store, [self._key(name) for name in names])
+                obstore.delete(store, [self._key(name) for name in names])
             except FileNotFoundError as error:  # Azure and Google stop at a missing file
                 if not _is_missing_key(error):
                     raise
@@ -243,19 +231,24 @@ class BucketStorage:
                         self.delete([name])
 
     def _key(self, name: str) -> str:
-        return self._connection.folder + check_key(name)
+        return self._folder + check_key(name)
 
     @contextmanager
-    def _request(self) -> Iterator[None]:
-        """Guard a request with the circuit breaker, and convert obstore's errors to PyvcsError."""
+    def _request(self, *, is_large_upload: bool = False) -> Iterator[ObjectStore]:
+        """Yield the client for a request, guard it with the breaker, and explain its errors."""
         if _first_process() != os.getpid():  # The request would hang, and then the parent's, too.
             raise Refused(
                 f"can't use {self.name}: this process was forked from one that had used a bucket",
-                hint="use buckets only after the fork, or start workers with `spawn`",
+                hint="open the repository only after the fork, or start workers with `spawn`",
             )
-        with self._connection.breaker.attempt():
+        service = self._service
+        if service.aws:  # Temporary keys are replaced while a program runs.
+            service = self._service = replace(service, aws=service.aws.with_renewed_keys())
+        # obstore counts the time of an upload against the read timeout.
+        store = _client(service, (PATIENT if is_large_upload else service.policy).idle_seconds)
+        with self._breaker.attempt():
             try:
-                yield
+                yield store
             except (exceptions.BaseError, FileNotFoundError) as error:
                 raise _explained(self.name, error) from None
 
@@ -266,57 +259,41 @@ def _first_process() -> int:
     return os.getpid()
 
 
-def connect(url: str, policy: RetryPolicy = PATIENT) -> tuple[Connection, ...]:
-    """Return the connections for a bucket URL, one for each endpoint of the service.
-
-    To choose an endpoint, append `?endpoint=https://HOST` to the URL. The parameter may be repeated
-    if the service has several addresses. Raises Usage for an invalid URL.
-    """
-    # Read it each time, because temporary keys are replaced while a watcher or a server runs.
-    profile = _aws_profile(os.environ) if url.startswith("s3:") else {}
-    return _connect(url, policy, tuple(profile.items()))
-
-
-@lru_cache(maxsize=1_000)  # a server opens its repository for each request
-def _connect(url: str, policy: RetryPolicy, profile: _Profile) -> tuple[Connection, ...]:
+def _service_of(url: str, policy: RetryPolicy) -> _Service:
+    """Parse the URL of a bucket, and choose one of its endpoints. Raises Usage if it is invalid."""
     address, _, query = url.partition("?")
     options = parse_qs(query)
-    endpoints: list[str] = options.pop("endpoint", [])
+    endpoints: list[str] = options.pop("endpoint", [""])
     if not _ADDRESS.fullmatch(address) or options:
         shown = address.rpartition("@")[2]  # without a password
         raise Usage(f"{shown} is not an address of object storage", hint=_ADDRESS_HINT)
-    folder = ""
-    if match := _PLAIN_LAST_FOLDER.fullmatch(address):
-        # Neighbours share their clients, which are costly and never freed.
-        address, folder = match[1], f"{match[2]}/"
-    return tuple(
-        Connection(
-            store=_connect_through(address, endpoint, profile, policy, policy.idle_seconds),
-            upload_store=_connect_through(address, endpoint, profile, policy, PATIENT.idle_seconds),
-            breaker=CircuitBreaker(policy.pause_seconds),
-            folder=folder,
-        )
-        for endpoint in endpoints or [""]
-    )
-
-
-@cache  # equal clients share their connections
-def _connect_through(
-    address: str, endpoint: str, profile: _Profile, policy: RetryPolicy, idle_seconds: float
-) -> ObjectStore:
-    """Create a client for a bucket. An empty `endpoint` selects the configured or default one."""
-    config: dict[str, Any] = dict(profile)
-    configured = config.pop("endpoint_url", "")
+    endpoint = random.choice(endpoints)  # to spread the load
+    aws = None
     if address.startswith("s3:"):
-        variables = (os.environ.get(name) for name in _FROM_PROFILE["endpoint_url"])
-        endpoint = endpoint or next(filter(None, variables), configured)
-    if endpoint:
-        config["base_url" if address.startswith("gs:") else "endpoint"] = endpoint
-    if not _ENDPOINT.fullmatch(endpoint):
+        aws = read_aws_settings(os.environ, endpoint)
+        endpoint = aws.endpoint
+    if not all(map(_ENDPOINT.fullmatch, [*endpoints, endpoint])):
         raise Usage(
             f"the endpoint of {address} is not the address of a service",
             hint="use https://HOST; set credentials in the environment, not in the address",
         )
+    return _Service(address, endpoint, aws, policy)
+
+
+@lru_cache(maxsize=1_000)  # A server opens its repository for each request.
+def _breaker_for(address: str, endpoint: str, policy: RetryPolicy) -> CircuitBreaker:  # noqa: ARG001
+    return CircuitBreaker(policy.pause_seconds)
+
+
+@lru_cache(maxsize=256)  # Each takes 200 KB, and renewed keys need a new one.
+def _client(service: _Service, idle_seconds: float) -> ObjectStore:
+    """Return a client for a bucket. All threads of a process share it, with its connections."""
+    address, endpoint, aws, policy = service.address, service.endpoint, service.aws, service.policy
+    config: dict[str, Any] = {"base_url" if address.startswith("gs:") else "endpoint": endpoint}
+    if aws:
+        config["region"] = aws.region
+        config |= asdict(aws.keys) if aws.keys else {}
+    config = {name: value for name, value in config.items() if value}
     client: ClientConfig = {
         "allow_http": endpoint.startswith("http://"),
         "read_timeout": timedelta(seconds=idle_seconds),
@@ -342,48 +319,6 @@ def _connect_through(
         raise InvalidConfig(
             f"can't open {address}: {why}", hint=_credentials_hint(address)
         ) from None
-
-
-def _aws_profile(environ: Mapping[str, str]) -> dict[str, str]:
-    """Read the credentials, region and endpoint from `~/.aws/config` and `~/.aws/credentials`.
-
-    `AWS_PROFILE` selects the profile. Settings that an environment variable overrides are left out.
-    """
-    home = Path(environ.get("HOME", "~")).expanduser() / ".aws"
-    profile = environ.get("AWS_PROFILE") or "default"
-    settings: dict[str, str] = {}
-    is_found = False
-    for variable, name, section in (
-        ("AWS_CONFIG_FILE", "config", profile if profile == "default" else f"profile {profile}"),
-        ("AWS_SHARED_CREDENTIALS_FILE", "credentials", profile),
-    ):
-        path = environ.get(variable) or home / name
-        parser = ConfigParser(interpolation=None)
-        try:
-            parser.read(path, encoding="utf-8")
-        except (InvalidFile, UnicodeDecodeError):
-            raise InvalidConfig(f"{path} can't be read", hint="`aws configure` writes it") from None
-        if parser.has_section(section):
-            is_found = True
-            settings.update(parser.items(section))
-        services = parser.get(f"services {settings.get('services')}", "s3", fallback="")
-        if endpoint := re.search(r"^endpoint_url *= *(\S+)", services, re.MULTILINE):
-            settings["endpoint_url"] = endpoint[1]
-    # Without keys, obstore would go on to the role of the machine, which is somebody else.
-    if not environ.get("AWS_ACCESS_KEY_ID"):
-        if not is_found and profile != "default":
-            raise InvalidConfig(f"there is no AWS profile {profile!r}", hint="check AWS_PROFILE")
-        logins = [name for name in _OTHER_LOGINS if name in settings]
-        if logins and "aws_access_key_id" not in settings:
-            raise InvalidConfig(
-                f"the AWS profile {profile!r} uses {logins[0]}, which pyvcs doesn't support",
-                hint='run `eval "$(aws configure export-credentials --format env)"` first',
-            )
-    return {
-        key: settings[key]
-        for key, variables in _FROM_PROFILE.items()
-        if key in settings and not any(map(environ.get, variables))
-    }
 
 
 def _credentials_hint(address: str) -> str:

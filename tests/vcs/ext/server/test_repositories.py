@@ -28,7 +28,7 @@ from pyvcs.ext.server.tokens import hash_of
 from pyvcs.replica import Replica
 from pyvcs.state.config import user_config
 from pyvcs.sync.peer.transports.base import MEDIA_TYPE
-from pyvcs.sync.storage.bucket import BucketStorage, _connect_through
+from pyvcs.sync.storage.bucket import BucketStorage, _client
 from pyvcs.sync.storage.files import new_key
 from pyvcs.sync.storage.open_storage import init_folder
 from support.people import ADA
@@ -122,13 +122,13 @@ def test_strangers_cannot_tell_open_closed_and_unknown_apart(site: Site) -> None
 
 def test_strangers_leave_nothing_behind(site: Site, tmp_path: Path) -> None:
     with site.serving():
-        clients = _connect_through.cache_info().currsize
+        clients = _client.cache_info().misses
         before = sorted(tmp_path.rglob("*"))
         for name in ("nobody", "bob"):
             assert site.ask(f"/{name}/", "ada", "POST").status == 401
             assert site.ask(f"/{name}/api/documents", "ada").status == 401
         assert sorted(tmp_path.rglob("*")) == before
-        assert _connect_through.cache_info().currsize == clients
+        assert _client.cache_info().misses == clients
 
 
 @pytest.mark.parametrize("file", ["tokens", "format"])

@@ -8,26 +8,28 @@ from __future__ import annotations
 import os
 import signal
 import socket
+import subprocess
+import sys
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from functools import partial
-from pathlib import Path
 from threading import Event, Thread
 
 import httpx
 import pytest
+from botocore.session import get_session  # type: ignore[import-untyped]
 
-from pyvcs.errors import ConnectionLost, InvalidConfig, NotFound, PyvcsError, Refused, Usage
+from pyvcs import Repository
+from pyvcs.errors import ConnectionLost, NotFound, PyvcsError, Refused, Usage
 from pyvcs.sync.storage.bucket import (
     MAX_SMALL_UPLOAD,
     BucketStorage,
     CircuitBreaker,
     RetryPolicy,
-    _aws_profile,
+    _client,
 )
-from support.replication.moto_service import MotoBucket, moto_bucket
+from support.replication.moto_service import SERVICES, MotoBucket, moto_bucket, new_s3_prefix
 from support.replication.ports import reserved_ports
-from support.replication.storage_services import KEYS
 from support.waiting import wait_until
 
 
@@ -184,32 +186,17 @@ def test_a_listing_leaves_out_the_storages_inside(bucket: MotoBucket) -> None:
     assert BucketStorage(bucket.address("outer")).list("packs") == {}
 
 
+@pytest.mark.usefixtures("bucket")
 @pytest.mark.parametrize("endpoint", ["host", "ftp://host", "https://key:secret@host", "https://"])
 def test_refuses_endpoints_that_are_no_service(
     endpoint: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    with pytest.raises(Usage, match="the endpoint of s3://b is not the address") as error:
+    with pytest.raises(Usage, match="the endpoint of s3://b/a is not the address") as error:
         BucketStorage(f"s3://b/a?endpoint={endpoint}")
     assert "secret" not in error.value.message
     monkeypatch.setenv("AWS_ENDPOINT_URL", endpoint)
-    with pytest.raises(Usage, match="the endpoint of s3://other is not the address"):
+    with pytest.raises(Usage, match="the endpoint of s3://other/c is not the address"):
         BucketStorage("s3://other/c")
-
-
-def test_credentials_and_endpoint_come_from_the_files_of_the_aws_tools(
-    bucket: MotoBucket, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    for name in KEYS:
-        monkeypatch.delenv(name)
-    monkeypatch.setenv("HOME", os.fspath(tmp_path))
-    monkeypatch.setenv("AWS_PROFILE", "work")
-    (tmp_path / ".aws").mkdir()
-    keys = "aws_access_key_id = a\naws_secret_access_key = b\n"
-    (tmp_path / ".aws" / "credentials").write_text(f"[work]\n{keys}")
-    config = f"[profile work]\nregion = eu-west-1\nendpoint_url = {bucket.endpoint}\n"
-    (tmp_path / ".aws" / "config").write_text(config)
-    BucketStorage("s3://notes/profile").put("format", b"1")
-    assert bucket.requests == [("PUT", "/notes/profile/format")]
 
 
 def test_silence_fails_all_requests_except_a_large_upload(bucket: MotoBucket) -> None:
@@ -249,8 +236,9 @@ def test_requests_that_fail_at_once_do_not_extend_the_pause() -> None:
 
 def test_neighbours_share_a_client_but_no_files(bucket: MotoBucket) -> None:
     prefix = os.urandom(8).hex()
+    clients = _client.cache_info().misses
     ada, adam = (BucketStorage(bucket.address(f"{prefix}/{name}")) for name in ("ada", "adam"))
-    assert ada._connection.store is adam._connection.store
+    assert _client.cache_info().misses == clients + 1
     for name in ("format", "segments/1"):
         adam.put(name, b"1")
         ada.delete([name])
@@ -259,22 +247,11 @@ def test_neighbours_share_a_client_but_no_files(bucket: MotoBucket) -> None:
     assert [*adam.list(""), *adam.list("segments")] == ["format", "segments/1"]
 
 
-def test_the_endpoint_in_an_address_comes_before_the_variables(
-    bucket: MotoBucket, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setenv("AWS_ENDPOINT_URL_S3", f"{bucket.endpoint}/elsewhere")
-    BucketStorage(bucket.address("first/named")).put("format", b"1")
-    monkeypatch.setenv("AWS_ENDPOINT_URL_S3", bucket.endpoint)
-    monkeypatch.setenv("AWS_ENDPOINT_URL", f"{bucket.endpoint}/elsewhere")
-    BucketStorage("s3://notes/second/unnamed").put("format", b"1")
-    paths = [path for _, path in bucket.requests]
-    assert paths == ["/notes/first/named/format", "/notes/second/unnamed/format"]
-
-
 @pytest.mark.posix
 @pytest.mark.filterwarnings("ignore:This process:DeprecationWarning")
-def test_a_forked_process_is_refused_and_its_parent_goes_on(bucket: MotoBucket) -> None:
-    storage = BucketStorage(bucket.address())
+@pytest.mark.parametrize("service", SERVICES)
+def test_a_forked_process_is_refused_and_its_parent_goes_on(service: str) -> None:
+    storage = BucketStorage(new_s3_prefix(service))
     storage.put("format", b"1")
     if (child := os.fork()) == 0:
         signal.alarm(30)
@@ -288,38 +265,43 @@ def test_a_forked_process_is_refused_and_its_parent_goes_on(bucket: MotoBucket) 
     assert storage.get("format", limit=1) == b"1"
 
 
-def test_new_keys_in_the_files_of_the_aws_tools_get_a_new_client(
-    bucket: MotoBucket, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    for name in KEYS:
-        monkeypatch.delenv(name)
-    monkeypatch.setenv("AWS_SHARED_CREDENTIALS_FILE", os.fspath(tmp_path / "keys"))
-    address, stores = bucket.address(), []
-    for key in ("old", "old", "new"):
-        keys = f"aws_access_key_id = {key}\naws_secret_access_key = b\n"
-        (tmp_path / "keys").write_text(f"[default]\n{keys}")
-        stores.append(BucketStorage(address)._connection.store)
-    assert stores[0] is stores[1] is not stores[2]
+@pytest.mark.slow
+@pytest.mark.posix
+@pytest.mark.parametrize("service", SERVICES)
+def test_workers_may_open_a_repository_after_the_fork(service: str) -> None:
+    """This is what the guide to the library recommends for `gunicorn --preload`."""
+    script = """if True:
+        import functools, multiprocessing, sys, pyvcs, pyvcs.sync.storage.bucket
+        store = functools.cache(lambda: pyvcs.Repository.open(sys.argv[1]))
+        for name in "ab":
+            work = lambda: store().save({name: b"1"}, "add")
+            worker = multiprocessing.get_context("fork").Process(target=work)
+            worker.start()
+            worker.join()
+    """
+    address = new_s3_prefix(service)
+    with Repository.init(address) as repository:
+        repository.save({"first": b"1"}, "begin")
+    subprocess.run([sys.executable, "-c", script, address], check=True, timeout=300)
+    with Repository.open(address) as repository:
+        assert repository.files() == ["a", "b", "first"]
 
 
-def test_no_part_of_a_profile_that_chooses_a_service_or_a_login_is_ignored(tmp_path: Path) -> None:
-    (tmp_path / ".aws").mkdir()
-    (tmp_path / ".aws" / "config").write_text(
-        "[profile own]\nservices = attic\n[profile work]\nsso_session = work\n"
-        "[services attic]\ns3 =\n  endpoint_url = https://attic.example.org\n"
-    )
-    home = {"HOME": os.fspath(tmp_path)}
-    assert _aws_profile(home) == {}
-    own = _aws_profile({**home, "AWS_PROFILE": "own"})
-    assert own == {"endpoint_url": "https://attic.example.org"}
-    for profile, message in (("work", "uses sso_session"), ("wrok", "there is no AWS profile")):
-        with pytest.raises(InvalidConfig, match=message):
-            _aws_profile({**home, "AWS_PROFILE": profile})
-
-
-@pytest.mark.parametrize("prefix", ["made", "made.by/hand.1"])
-def test_a_folder_from_a_web_console_is_empty(bucket: MotoBucket, prefix: str) -> None:
-    for folder in (prefix, f"{prefix}/segments"):
-        httpx.put(f"{bucket.endpoint}/notes/{folder}/", trust_env=False).raise_for_status()
-    storage = BucketStorage(bucket.address(prefix))
+@pytest.mark.slow
+@pytest.mark.parametrize("service", SERVICES)
+@pytest.mark.parametrize("name", ["made", "made.by/hand.1"])
+def test_a_folder_from_a_web_console_is_empty(service: str, name: str) -> None:
+    location, _, endpoint = new_s3_prefix(service).partition("?endpoint=")
+    bucket_name, _, prefix = location.removeprefix("s3://").partition("/")
+    # obstore drops the last slash of a key, so this needs another client.
+    client = get_session().create_client("s3", "us-east-1", endpoint_url=endpoint)
+    for folder in (name, f"{name}/segments"):
+        client.put_object(Bucket=bucket_name, Key=f"{prefix}/{folder}/")
+    storage = BucketStorage(f"{location}/{name}?endpoint={endpoint}")
     assert (storage.list(""), storage.list("segments")) == ({}, {})
+
+
+def test_a_deletion_that_is_denied_for_one_key_is_no_lost_connection(bucket: MotoBucket) -> None:
+    bucket.denies_deletions = True
+    with pytest.raises(Refused, match="denies access"):
+        BucketStorage(bucket.address()).delete(["tokens/1"])
