@@ -167,7 +167,7 @@ def _stage_contents(replica: Replica, scan: WorktreeScan, contents: Contents) ->
         if tx.refs.index != scan.cache.commit:
             raise Refused("another command has changed what is staged", hint="try again")
         check_not_held(tx.refs.held, contents)
-        check_no_markers_left(replica, changes, contents)
+        check_no_markers_left(replica, contents)
         moves = follow_renames(replica, scan, changes)
         files = store_files(replica, tx.refs.index, {**contents, **moves}, scan.worktree)
         update = replica.planner.plan_overwrite(tx.refs.position.commit, moves) if moves else None

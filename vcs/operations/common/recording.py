@@ -36,14 +36,11 @@ def warn_of_secrets(replica: Replica, scan: WorktreeScan, changes: list[ChangedF
         replica.warn(f"this may publish passwords or private keys: {names}")
 
 
-def check_no_markers_left(
-    replica: Replica, changes: Iterable[ChangedFile], contents: Contents
-) -> None:
+def check_no_markers_left(replica: Replica, contents: Contents) -> None:
     """Raise Refused if the content to record for a file still has its conflict markers."""
-    for change in changes:
-        content = contents[change.path]
+    for path, content in contents.items():
         if isinstance(content, bytes):
-            check_no_markers(replica, change.path, content)
+            check_no_markers(replica, path, content)
         elif content is not None:
             check_no_markers_on_disk(replica, content)
 
