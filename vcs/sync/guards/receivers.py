@@ -5,12 +5,14 @@ Idea.        A second remote may be your backup, or a public template that you o
 Invariant.   While you push a shared branch elsewhere, origin gets nothing unless you ask for it.
              Syncs don't go to that branch's upstream instead, because after `remote rename origin
              upstream`, that is the public repository.
+             If the first `watch` in a clone names other addresses, origin gets nothing unasked.
              Watchers skip a remote whose address was removed as a peer, whatever its settings say.
 """
 
 from __future__ import annotations
 
 from collections.abc import Collection
+from dataclasses import replace
 from shlex import quote
 
 from pyvcs.errors import NoRemote
@@ -19,6 +21,7 @@ from pyvcs.queries.remotes import DEFAULT_REMOTE, remotes, upstream
 from pyvcs.replica import Replica
 from pyvcs.state.location import is_same_location
 from pyvcs.state.remote import Remote, remote_urls
+from pyvcs.state.watcher import WATCHER
 
 
 def default_remote(
@@ -82,6 +85,41 @@ def keep_watching(replica: Replica, name: str) -> None:
         replica.config.set(_key(remote), True)
 
 
+def leave_clone_source(replica: Replica, chosen: Collection[Remote], *, commits: bool) -> list[str]:
+    """Stop watching the source of a clone, if its first watcher is for other, `chosen` addresses.
+
+    That source may be a public template. Returns a note for a person if anything has changed.
+    The first watcher that `commits` also counts, because earlier ones may have only pulled.
+    """
+    state = WATCHER.read(replica.backend)
+    is_first = not (state.has_committed if commits else state.has_run)
+    if not (chosen and is_first):
+        return []
+    unchosen = [
+        remote
+        for remote in watched_remotes(replica)
+        if replica.config.get(_key(remote)) is None
+        and not any(is_same_location(remote.address, each.address) for each in chosen)
+    ]
+    if not unchosen or _history_began_here(replica):
+        return []
+    for remote in unchosen:
+        replica.config.set(_key(remote), False)
+        if remote.name == DEFAULT_REMOTE:
+            WATCHER.update(replica.backend, lambda state: replace(state, has_left_origin=True))
+    return [
+        f"Not syncing with {remote.name} ({remote}), because you have named another address;"
+        f" `pyvcs config {quote(_key(remote))} true` includes it"
+        for remote in unchosen
+    ]
+
+
+def _history_began_here(replica: Replica) -> bool:
+    """Return whether this replica has made every first commit, so that it is no clone."""
+    roots = replica.notice_guard.stored()
+    return {replica.store.commit(root).replica for root in roots} == {replica.id}
+
+
 def _key(remote: Remote) -> str:
     return f"remote.{remote.name}.watch"
 
@@ -109,6 +147,9 @@ def _reason_to_skip(replica: Replica, remote: Remote, branches: Collection[str] 
         return None if remote.address in peer_addresses(replica) else "you haven't chosen it"
     if not replica.may_send:
         return None
+    if replica.config.get(_key(remote)) is False and WATCHER.read(replica.backend).has_left_origin:
+        way_back = f"pyvcs config {quote(_key(remote))} true"
+        return f"you watch this folder with another address (`{way_back}` changes that)"
     refs = replica.refs
     for branch in sorted((refs.tips.keys() - refs.unshared).union(branches)):
         other = upstream(replica, branch)

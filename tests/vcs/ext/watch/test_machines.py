@@ -83,6 +83,18 @@ def test_a_folder_that_is_not_listed_is_refused(tmp_path: Path) -> None:
     assert not (laptop.folder / ".pyvcs").exists()
 
 
+def test_a_list_of_machines_leaves_out_the_template_that_you_cloned(tmp_path: Path) -> None:
+    template = Terminal.init(tmp_path / "template")
+    template.commit("start", {"README": "Write here.\n"})
+    template.run("clone", ".", "../laptop/notes")
+    desktop, laptop = machine(tmp_path, "desktop"), machine(tmp_path, "laptop")
+    once(laptop, *LIST[:2])
+    once(desktop, *LIST[:2])
+    once(laptop)
+    assert notes(laptop) == {"desktop", "laptop"}
+    assert ".md" not in template.run("log", "--name-only", "main").out
+
+
 def test_namesakes_are_refused_until_each_has_its_own_name(tmp_path: Path) -> None:
     hosts = ("pi.home", "pi.cabin")
     listed = [f"{host}:notes" for host in hosts]

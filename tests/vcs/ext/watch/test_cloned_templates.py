@@ -1,0 +1,98 @@
+"""If the first `watch` in a clone names another address, its origin gets nothing unasked."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from support.terminals.terminal import Done, Terminal
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture
+def author(tmp_path: Path) -> Terminal:
+    author = Terminal.init(tmp_path / "author")
+    author.commit("start", {"README": "Write here.\n"})
+    author.run("init", "--bare", "../source")
+    author.run("init", "--bare", "../mine")
+    author.run("remote", "add", "origin", "../source")
+    author.run("sync")
+    return author
+
+
+@pytest.fixture
+def ann(author: Terminal) -> Terminal:
+    author.run("clone", "../source", "../ann")
+    return author.at(author.folder.parent / "ann")
+
+
+def watch(here: Terminal, *arguments: str) -> Done:
+    return here.run("watch", "--once", "--every", "0.01", *arguments)
+
+
+def receivers_of_a_new_note(here: Terminal) -> set[str]:
+    here.write("diary", "rain\n")
+    watch(here)
+    return {
+        name
+        for name in ("source", "mine")
+        if "diary" in here.run("-C", f"../{name}", "log", "--name-only", "main").out
+    }
+
+
+def test_later_watchers_sync_only_with_the_address_that_you_named(ann: Terminal) -> None:
+    assert "Not syncing with origin" in watch(ann, "../mine").err
+    assert receivers_of_a_new_note(ann) == {"mine"}
+    assert watch(ann).err == ""
+
+
+def test_a_watcher_that_only_pulled_has_chosen_no_receiver(ann: Terminal) -> None:
+    watch(ann, "--pull")
+    ann.run("config", "sync.push", "true")
+    watch(ann, "../mine")
+    assert receivers_of_a_new_note(ann) == {"mine"}
+
+
+def test_a_watcher_that_makes_no_commits_chooses_too(ann: Terminal) -> None:
+    ann.run("remote", "add", "mine", "../mine")
+    watch(ann, "--no-commit", "mine")
+    assert receivers_of_a_new_note(ann) == {"mine"}
+
+
+def test_a_plain_sync_refuses_but_you_still_get_updates(ann: Terminal, author: Terminal) -> None:
+    watch(ann, "../mine")
+    receivers_of_a_new_note(ann)
+    assert "nothing was sent to origin" in ann.run("sync", check=False).err
+    author.commit("more", {"README": "Write more.\n"})
+    author.run("sync")
+    ann.run("pull")
+    assert ann.read("README") == "Write more.\n"
+    assert "diary" not in author.run("log", "--name-only").out
+
+
+@pytest.mark.parametrize("wish", ["config remote.origin.watch true", "watch --once origin"])
+def test_you_can_ask_for_origin_again(ann: Terminal, wish: str) -> None:
+    watch(ann, "../mine")
+    ann.run(*wish.split())
+    assert receivers_of_a_new_note(ann) == {"source", "mine"}
+    ann.run("sync")
+
+
+@pytest.mark.parametrize("first", [[], ["origin"], ["../source"]])
+def test_a_backup_that_you_add_later_replaces_nothing(ann: Terminal, first: list[str]) -> None:
+    watch(ann, *first)
+    watch(ann, "../mine")
+    assert receivers_of_a_new_note(ann) == {"source", "mine"}
+
+
+def test_a_project_that_began_here_keeps_its_origin(author: Terminal) -> None:
+    watch(author, "../mine")
+    assert receivers_of_a_new_note(author) == {"source", "mine"}
+
+
+def test_a_setting_of_your_own_stops_no_sync_by_hand(ann: Terminal) -> None:
+    ann.run("config", "remote.origin.watch", "false")
+    watch(ann, "../mine")
+    ann.run("sync")
