@@ -33,7 +33,7 @@ from pyvcs.path_text import in_quotes, some_in_quotes
 from pyvcs.paths import is_selected, is_within
 from pyvcs.queries.commit_files import find_entry
 from pyvcs.queries.pathspec import parse_pathspec
-from pyvcs.queries.patterns import expand_to_record, expand_tracked
+from pyvcs.queries.patterns import expand_to_record, expand_tracked, expanded_by_shell
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
 from pyvcs.refs.operation_log import command_text
@@ -69,17 +69,18 @@ def add(
     if force:
         _check_no_pattern(replica, typed)
     paths = expand_to_record(replica, typed, new_files=new_files)
-    forced = unconfirmed_paths(replica, paths) if force else {}
-    scan = WorktreeScan(replica, replica.refs.index, paths, forced)
+    named = set(paths) - expanded_by_shell(replica, typed)
+    forced = unconfirmed_paths(replica, paths, named) if force else {}
+    scan = WorktreeScan(replica, replica.refs.index, named, forced)
     # A formatter adds each file of the commit by name, but has decided none of their conflicts.
-    named = () if replica.is_in_pre_commit else typed
-    in_conflict = _files_to_resolve(replica, scan, paths, named=named)
+    decided = () if replica.is_in_pre_commit else typed
+    in_conflict = _files_to_resolve(replica, scan, paths, named=decided)
     unseen = [path for path in paths if path not in in_conflict and not _is_seen(scan, path)]
     ignored = _ignored_files(scan, unseen, force=force)
     changes, skipped = changes_at(replica, scan, paths)
     check_no_new_conflict(changes, resolved=in_conflict)
     if new_files:
-        check_confirmed(replica, paths, skipped, staging=True)
+        check_confirmed(replica, paths, named, skipped, staging=True)
         for summary in skipped_summaries(skipped):
             replica.warn(f"not staged: {summary}")
     with replica.ref_store.one_command(command_text("add", typed)):
@@ -88,7 +89,7 @@ def add(
             from pyvcs.operations.resolve.in_worktree import resolve  # loads the merge engine
 
             resolved = resolve(replica, *sorted(in_conflict)).done
-            scan = WorktreeScan(replica, replica.refs.index, paths, forced)
+            scan = WorktreeScan(replica, replica.refs.index, named, forced)
             changes, _ = changes_at(replica, scan, paths)
         if not new_files:
             tracked = tracked_changes(scan)

@@ -1,21 +1,25 @@
 """Expand quoted patterns, such as `'*.csv'`, for the operations that take a list of paths.
 
 Naming a file can be consent, for example to commit a secret, or to delete an untracked file. So a
-pattern stands only for those files that the command would also take from a folder.
+pattern stands only for those files that the command would also take from a folder. So does a
+`*` that the shell has expanded, as far as we can recognize it.
 """
 
 from __future__ import annotations
 
+import os
 from collections.abc import Collection, Iterable, Iterator, Sequence
+from contextlib import suppress
 
 from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.objects.oid import Oid
-from pyvcs.paths import has_wildcards
+from pyvcs.paths import base_name, folder_of, has_wildcards
 from pyvcs.queries.commit_files import selected_files
 from pyvcs.queries.pathspec import parse_pathspec
 from pyvcs.queries.taken_changes import taken_changes
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
+from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.skipped import skipped_summaries
 
 
@@ -63,6 +67,38 @@ def expand_to_record(
     for summary in skipped_summaries({path: skipped[path] for path in sorted(left_out)}):
         replica.warn(f"left out: {summary}")
     return expand(replica, paths, files.difference(skipped))
+
+
+def expanded_by_shell(replica: Replica, typed: Collection[bytes]) -> set[bytes]:
+    """Return the new paths among `typed` that seem to come from a shell's `*`.
+
+    That is so if all visible entries of their folder were typed.
+    A single path never counts, or you couldn't name a file that is alone in its folder.
+    """
+    by_folder: dict[bytes, set[bytes]] = {}
+    for path in typed:
+        if path and _is_visible(base_name(path)):
+            by_folder.setdefault(folder_of(path), set()).add(path)
+    expanded: set[bytes] = set()
+    for folder, paths in by_folder.items():
+        if len(paths) > 1 and _are_all_visible_entries(replica.worktree, folder, paths):
+            expanded |= paths
+    if not expanded:
+        return expanded
+    tracked = replica.stat_cache(replica.refs.index)
+    return {path for path in expanded if not (tracked.get(path) or tracked.holds_folder(path))}
+
+
+def _are_all_visible_entries(worktree: Worktree, folder: bytes, paths: Iterable[bytes]) -> bool:
+    with suppress(OSError):  # The folder may be deleted.
+        listed = filter(_is_visible, os.listdir(worktree.absolute(folder)))
+        names = {worktree.spelling(base_name(path)) for path in paths}
+        return names == set(map(worktree.spelling, listed))
+    return False
+
+
+def _is_visible(name: bytes) -> bool:
+    return not name.startswith(b".")
 
 
 def _files_in(replica: Replica, commits: Iterable[Oid | None]) -> Iterator[bytes]:

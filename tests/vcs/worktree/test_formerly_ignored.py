@@ -51,6 +51,13 @@ def test_a_folder_stays_ignored_until_it_is_named_itself(here: Terminal) -> None
     assert new_files(here) == "?? app/cache/c\n"
 
 
+def test_the_star_of_a_shell_releases_nothing(here: Terminal) -> None:
+    receive(here, "rm", ".gitignore", "app/.gitignore")
+    here.write("app/main.py", "2\n")
+    here.run("commit", "-Am", "all", "app/cache", "app/local.json", "app/main.py")
+    assert here.run("ls-files").out == "app/main.py\n"
+
+
 def test_you_can_name_one_file_of_a_formerly_ignored_folder(here: Terminal) -> None:
     receive(here, "rm", ".gitignore")
     assert "1 file added" in here.run("commit", "-m", "one file", "app/cache/a").out

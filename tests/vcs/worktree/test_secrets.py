@@ -78,6 +78,40 @@ def test_other_files_are_no_secrets(ann: Terminal, name: str, content: str) -> N
     assert ann.commit("second", {name: content}).err == ""
 
 
+@pytest.mark.posix
+@pytest.mark.parametrize(
+    "line", ["commit -Am all *", "commit -m all *", "add *", "commit -Am all list keys/*"]
+)
+def test_the_star_of_a_shell_names_no_secret(ann: Terminal, line: str) -> None:
+    for name in ("id_rsa", "keys/id_rsa", "keys/id_rsa.pub"):
+        ann.write(name, "new\n")
+    refused = ann.type_line(f"sh -c 'pyvcs {line}'")
+    assert refused.code == 10
+    assert "id_rsa (may contain passwords" in refused.err
+    assert ann.run("ls-files").out == "list\n"
+
+
+@pytest.mark.parametrize("command", [["commit", "-Am", "all"], ["add"]], ids=["commit", "add"])
+@pytest.mark.parametrize(
+    ("typed", "wanted"),
+    [
+        ("alone/id_rsa", "alone/id_rsa"),
+        ("id_rsa list", "id_rsa"),
+        ("--force alone id_rsa list plan", "alone/id_rsa id_rsa plan"),
+        ("app/.env app/a app/b", "app/.env app/a app/b"),
+        ("app/a app/b", "app/a app/b"),
+    ],
+)
+def test_you_can_still_name_a_secret_and_a_star_takes_no_hidden_file(
+    ann: Terminal, command: list[str], typed: str, wanted: str
+) -> None:
+    has_app = "app" in typed
+    for name in ("app/.env", "app/a", "app/b") if has_app else ("alone/id_rsa", "id_rsa", "plan"):
+        ann.write(name, "new\n")
+    ann.run(*command, *typed.split())
+    assert set(ann.run("ls-files").out.split()) == {"list", *wanted.split()}
+
+
 def test_a_key_that_powershell_has_written_is_a_secret(ann: Terminal) -> None:
     (ann.folder / "deploy").write_text(KEY, encoding="utf-16")
     assert "deploy (may contain passwords" in ann.run("status").out

@@ -63,17 +63,19 @@ def select(
     resolves: Collection[OpenConflict],
     forced: Collection[bytes],
     matched: Collection[bytes] = (),
+    named: Collection[bytes] = (),
 ) -> Selected:
     """Scan the working tree, and return the changes to commit under `paths` (default: all).
 
-    The paths that only a pattern has `matched` count like the files of a folder, not as named.
+    The paths that only a pattern has `matched` count like the files of a folder, not as typed.
+    Only those that a person has `named` release what commits skip.
     Raises PathUnknown for an unknown path, and NothingToCommit if the paths are ignored or skipped.
     Raises Refused if the commit would leave out an unresolved local conflict, as after `stash pop`.
     """
     if take is Take.WORKTREE:
-        scan = WorktreeScan(replica, refs.position.commit, paths, forced)
+        scan = WorktreeScan(replica, refs.position.commit, named, forced)
         return Selected(scan, {}, *_taken_at(replica, scan, paths, staged=()))
-    scan = WorktreeScan(replica, refs.index, paths, forced)
+    scan = WorktreeScan(replica, refs.index, named, forced)
     if take is Take.NOTHING:
         return Selected(scan, {}, [], {})
     staged = {
@@ -91,12 +93,12 @@ def select(
     resolved = {*typed, *(conflict.path for conflict in resolves), *_resolved_paths(replica, scan)}
     check_no_new_conflict(changes, resolved=resolved)
     wanted |= resolved
-    named = wanted.union(*map(folders_above, paths))
+    relevant = wanted.union(*map(folders_above, paths))
     return Selected(
         scan,
         staged,
         [change for change in changes if wanted & {change.path, subject_of(change.path)}],
-        {path: reason for path, reason in skipped.items() if path in named},
+        {path: reason for path, reason in skipped.items() if path in relevant},
     )
 
 
@@ -153,14 +155,16 @@ def check_no_new_conflict(changes: Iterable[ChangedFile], *, resolved: Collectio
             )
 
 
-def unconfirmed_paths(replica: Replica, paths: Collection[bytes]) -> Skipped:
+def unconfirmed_paths(
+    replica: Replica, paths: Collection[bytes], named: Collection[bytes]
+) -> Skipped:
     """Return the new paths that the user must confirm before committing, each with the reason.
 
     Examples are private keys and very large folders. `--force` confirms them all.
     """
     found: dict[bytes, SkipReason] = {}
     while True:  # The next scan looks into a large folder or bare repository, which may have a key.
-        scan = WorktreeScan(replica, replica.refs.index, paths, forced=found)
+        scan = WorktreeScan(replica, replica.refs.index, named, forced=found)
         skipped = changes_at(replica, scan, paths).skipped
         new = {path: reason for path, reason in skipped.items() if reason in STOPS_COMMIT}
         if not new:
@@ -169,12 +173,17 @@ def unconfirmed_paths(replica: Replica, paths: Collection[bytes]) -> Skipped:
 
 
 def check_confirmed(
-    replica: Replica, paths: Collection[bytes], skipped: Skipped, *, staging: bool = False
+    replica: Replica,
+    paths: Collection[bytes],
+    named: Collection[bytes],
+    skipped: Skipped,
+    *,
+    staging: bool = False,
 ) -> None:
     """Raise UnconfirmedFiles if a skipped path, such as a private key, needs confirmation."""
     if STOPS_COMMIT.isdisjoint(skipped.values()):
         return
-    reasons = unconfirmed_paths(replica, paths)
+    reasons = unconfirmed_paths(replica, paths, named)
     lines = [f"  {path_text(path)} ({reasons[path].value})" for path in sorted(reasons)]
     ignore_it = f"check each path: {how_to_ignore(replica.worktree.ignore_file())}"
     if staging:

@@ -27,7 +27,7 @@ Contents: TypeAlias = Mapping[bytes, WorktreeEntry | bytes | None]
 def warn_of_secrets(replica: Replica, scan: WorktreeScan, changes: list[ChangedFile]) -> None:
     """Warn about new files that look like secrets, but were forced or listed explicitly.
 
-    Listing a file is not always deliberate: the shell does it for `pyvcs commit *`.
+    Listing a file is not always deliberate: the shell does it for `pyvcs commit *.pem`.
     """
     confirmed = scan.skips.named | scan.forced
     relevant = [change for change in changes if change.path in confirmed or not change.found]
