@@ -17,6 +17,7 @@ queries/taken_changes.py then decides which of the changes a commit takes. It as
     formerly_ignored.py   what commits have left out: it stays out when an update removes its rule
     unwanted_files.py     new files that are secrets, or too large for the watcher
     local_deletions.py    deletions that only this machine ignores
+    linked_content.py     symlinks to files that have moved out of the working tree
     skipped.py            a `SkipReason` for each path that stays out, and what to tell a person
 
 Markers, or an edit of a held file, are not skipped: operations/commit.py refuses the whole commit.

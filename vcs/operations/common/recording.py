@@ -11,7 +11,7 @@ from pyvcs.conflicts.open_conflicts import (
     conflicts_in_worktree,
 )
 from pyvcs.merge.conflicts.names import moved_conflict_path, parse_conflict_name
-from pyvcs.objects.store.tree_files import Changes
+from pyvcs.objects.store.tree_files import Changes, File
 from pyvcs.path_text import some_paths
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
@@ -20,7 +20,7 @@ from pyvcs.worktree.files import WorktreeEntry
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.unwanted_files import new_secrets
 
-Contents: TypeAlias = Mapping[bytes, WorktreeEntry | bytes | None]
+Contents: TypeAlias = Mapping[bytes, WorktreeEntry | File | bytes | None]
 """What to record, by path: a file of the working tree, other content, or None for a deletion."""
 
 
@@ -41,7 +41,7 @@ def check_no_markers_left(replica: Replica, contents: Contents) -> None:
     for path, content in contents.items():
         if isinstance(content, bytes):
             check_no_markers(replica, path, content)
-        elif content is not None:
+        elif isinstance(content, WorktreeEntry):
             check_no_markers_on_disk(replica, content)
 
 

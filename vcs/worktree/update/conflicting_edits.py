@@ -19,12 +19,13 @@ from pyvcs.merge.file_format import MAX_MERGE_BYTES
 from pyvcs.merge.tree.merge_trees import merge_trees
 from pyvcs.merge.tree.side import EMPTY_SIDE, TreeSide
 from pyvcs.merge.virtual_bases import side_of
-from pyvcs.objects.store.tree_files import File, apply_changes, differences, file_at
+from pyvcs.objects.store.tree_files import Difference, File, apply_changes, differences, file_at
 from pyvcs.paths import is_within
 from pyvcs.refs.operation_log import FileChanges
 from pyvcs.worktree.changes import ChangedFile, changes
 from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.held_files import TiedPaths, WorktreeBase, held_versions
+from pyvcs.worktree.linked_content import writes_behind_links
 from pyvcs.worktree.marked_files import unmarked_content
 from pyvcs.worktree.obstacles import local_only_test
 from pyvcs.worktree.update.plan_checkout import CheckoutPlan, OnEdit, plan_checkout
@@ -58,7 +59,8 @@ def _merge_edits(worktree: Worktree, plan: CheckoutPlan, origin: Origin) -> _Mer
 
     Returns each file that is edited before or afterwards, with both versions. A file that is too
     large or unreadable is left out, so it may still block the checkout. Returns None if a person is
-    editing between markers, or if the merge would change a path that stays held.
+    editing between markers, if a file has moved behind a symlink, or if the merge would change a
+    path that stays held.
     """
     overlay, cache, to = plan.overlay, plan.cache, plan.commit
     assert to is not None
@@ -67,6 +69,10 @@ def _merge_edits(worktree: Worktree, plan: CheckoutPlan, origin: Origin) -> _Mer
     held_paths = TiedPaths(plan.held)
     unheld_edits = [change for change in changes(worktree, cache) if change.path not in held_paths]
     is_local_only = local_only_test(worktree, cache)
+    tree = overlay.commit(to).tree
+    blocked = [Difference(path, None, file_at(overlay, tree, path)) for path in plan.blocking_paths]
+    if writes_behind_links(worktree, cache, blocked, is_local_only):
+        return None
     for change in _related(unheld_edits, [*plan.blocking_paths, *plan.resolved_by_both]):
         if change.found is None:
             on_disk[change.path] = without_markers[change.path] = None
@@ -92,7 +98,7 @@ def _merge_edits(worktree: Worktree, plan: CheckoutPlan, origin: Origin) -> _Mer
     merged = merge_trees(overlay, base=base, ours=ours, theirs=side_of(overlay, to))
 
     # The merge may also write to paths that had no edit, such as new conflict files.
-    for difference in differences(overlay, overlay.commit(to).tree, merged.tree):
+    for difference in differences(overlay, tree, merged.tree):
         if difference.path in held_paths:
             return None
         on_disk.setdefault(difference.path, file_at(overlay, our_tree, difference.path))
