@@ -10,7 +10,6 @@ import click
 
 from pyvcs.cli.exit_codes import ANSWER_IS_NO, DONE
 from pyvcs.cli.output import info, write_data, write_json
-from pyvcs.cli.parser.parameters import git_defaults
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
 from pyvcs.state.address_secrets import without_secret
@@ -23,6 +22,7 @@ from pyvcs.state.config import (
     is_address_key,
     load_config,
     present_name,
+    repository_config,
     url_in_header_key,
 )
 
@@ -40,7 +40,7 @@ _MAX_DIGITS = 18
 @click.option("--unset", is_flag=True, help="Remove KEY.")
 @click.option("-l", "--list", "show_all", is_flag=True, help="List all settings.")
 @click.option("--json", "as_json", is_flag=True, help="Print settings as JSON.")
-@git_defaults("--local")
+@click.option("--local", "is_local", is_flag=True, hidden=True)
 @click.pass_obj
 def config_command(
     session: Session,
@@ -51,6 +51,7 @@ def config_command(
     unset: bool,
     show_all: bool,
     as_json: bool,
+    is_local: bool,
 ) -> int:
     """Read and change settings.
 
@@ -64,9 +65,14 @@ def config_command(
     """
     if only_get and (value is not None or unset):
         raise Usage("--get takes only a KEY")
-    config = (
-        load_config(None, os.environ, warn=session.warn) if is_global else session.replica.config
-    )
+    if is_global and is_local:
+        raise Usage("use either --global or --local")
+    if is_global:
+        config = load_config(None, os.environ, warn=session.warn)
+    elif is_local and value is None and not unset:  # A change also has to see your own settings.
+        config = repository_config(session.replica.directory)
+    else:
+        config = session.replica.config
     if key is None or show_all:
         if key is not None or unset:
             raise Usage("give either a KEY or --list")

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import contextmanager
 from functools import partial
 
 import click
@@ -13,12 +15,13 @@ from pyvcs.cli.parser.parameters import git_defaults, quiet_option
 from pyvcs.cli.pick_report import report_picks
 from pyvcs.cli.session import Session
 from pyvcs.cli.todo_list import choose_steps
-from pyvcs.errors import Usage
+from pyvcs.errors import Usage, WouldOverwrite
 from pyvcs.hooks import Hooks
 from pyvcs.operations.branch import switch
 from pyvcs.operations.rewrite.interactive import rebase_interactively
 from pyvcs.operations.rewrite.rebase import rebase
 from pyvcs.queries.revision import resolve_commit
+from pyvcs.replica import Replica
 
 
 @click.command("rebase")
@@ -35,7 +38,8 @@ from pyvcs.queries.revision import resolve_commit
 @click.option("--no-verify", is_flag=True, help="Skip the pre-rebase hook.")
 @quiet_option
 @click.option("--json", "as_json", is_flag=True, help="Print the new commits as JSON.")
-@git_defaults("--autostash", "--rebase-merges", "-r")
+@click.option("-r", "--rebase-merges", "keep_merges", is_flag=True, hidden=True)
+@git_defaults("--autostash")
 @click.pass_obj
 def rebase_command(
     session: Session,
@@ -47,6 +51,7 @@ def rebase_command(
     action: str | None,
     no_verify: bool,
     as_json: bool,
+    keep_merges: bool,
 ) -> int:
     """Move the commits of the current branch on top of UPSTREAM.
 
@@ -73,14 +78,13 @@ def rebase_command(
     onto = onto or upstream
     if branch:
         onto = str(resolve_commit(replica, onto))  # After the switch, HEAD is another commit.
-        with hooks.after_move("post-checkout"):
-            switch(replica, branch)
-    with hooks.after_move("post-rewrite"):
+    with _switched(replica, hooks, branch), hooks.after_move("post-rewrite"):
         if interactive or autosquash:
             rewritten = rebase_interactively(
                 replica,
                 onto,
                 upstream=old_base,
+                keep_merges=keep_merges,
                 choose=partial(choose_steps, replica, autosquash=autosquash, edit=interactive),
                 edit_message=partial(reworded_message, replica, hooks),
             )
@@ -91,3 +95,22 @@ def rebase_command(
         state = "Already up to date" if rewritten.tip == rewritten.before else "Now at"
         write(f"{state} {rewritten.tip.short()}")
     return code
+
+
+@contextmanager
+def _switched(replica: Replica, hooks: Hooks, branch: str | None) -> Iterator[None]:
+    """Switch to a branch, and back if your edits are in the way: they belong where they were."""
+    if not branch:
+        yield
+        return
+    start = replica.refs.position
+    with hooks.after_move("post-checkout"):
+        switch(replica, branch)
+    switched = replica.refs.position
+    try:
+        yield
+    except WouldOverwrite:
+        if start.commit and start != switched == replica.refs.position:
+            with hooks.after_move("post-checkout"):
+                switch(replica, start.branch or start.commit, detach=start.branch is None)
+        raise

@@ -6,7 +6,7 @@ import click
 
 from pyvcs.cli.commands.checkout import names_paths
 from pyvcs.cli.output import write
-from pyvcs.cli.parser.parameters import CommandWithPaths, git_defaults, quiet_option
+from pyvcs.cli.parser.parameters import CommandWithPaths, quiet_option
 from pyvcs.cli.parser.revisions_and_paths import check_is_no_path, is_revision
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
@@ -19,11 +19,16 @@ from pyvcs.queries.revision import resolve_commit
 @click.argument("words", nargs=-1, metavar="[REV] [[--] PATH...]")
 @click.option("--soft", is_flag=True, help="Stage what the dropped commits changed.")
 @click.option("--hard", is_flag=True, help="Also reset your files, and give up a merge.")
+@click.option("--mixed", is_flag=True, hidden=True)
 @quiet_option
-@git_defaults("--mixed")
 @click.pass_obj
 def reset_command(
-    session: Session, words: tuple[str, ...], after: list[str] | None, soft: bool, hard: bool
+    session: Session,
+    words: tuple[str, ...],
+    after: list[str] | None,
+    soft: bool,
+    hard: bool,
+    mixed: bool,
 ) -> None:
     """Move the current branch to another commit (by default HEAD).
 
@@ -35,8 +40,8 @@ def reset_command(
     Example:
       pyvcs reset --soft HEAD~1
     """
-    if soft and hard:
-        raise Usage("use either --soft or --hard")
+    if [soft, mixed, hard].count(True) > 1:
+        raise Usage("use only one of --soft, --mixed and --hard")
     replica = session.replica
     names_commit = bool(words) and is_revision(replica, words[0])
     if names_commit and after is None:

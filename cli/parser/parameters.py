@@ -59,7 +59,11 @@ quiet_option = click.option(
 
 
 def git_defaults(*names: str) -> Callable[[F], F]:
-    """Accept options of git for what the command does anyway. They are not in the help."""
+    """Accept options of git for what the command does anyway. They are not in the help.
+
+    That must hold beside every other option of the command, unless only the layout of its output
+    differs. So `reset --mixed` is not one of them: `--hard` would discard what it asks to keep.
+    """
 
     def decorate(function: F) -> F:
         for name in names:
