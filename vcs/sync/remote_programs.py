@@ -13,6 +13,18 @@ from threading import RLock
 from typing import Any
 from weakref import WeakSet
 
+UNSHARED_SSH_OPTIONS = (
+    "-oControlPath=none",
+    "-oControlMaster=no",
+    "-oClearAllForwardings=yes",
+    "-oForwardAgent=no",
+    "-oForwardX11=no",
+)
+"""A watcher shares nothing with your own logins, or each would end or outlast the other.
+
+Put these after the user's own options, because ssh takes the first value.
+"""
+
 _started: WeakSet[Popen[bytes]] = WeakSet()
 _lock = RLock()
 

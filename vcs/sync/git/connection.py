@@ -30,6 +30,7 @@ from pyvcs.state.remote import Remote
 from pyvcs.state.remote_state import RemoteState
 from pyvcs.sync.connection import Connection, ConnectOptions, Incoming, Sent
 from pyvcs.sync.git.attributes import renamed_file, unconverted_file
+from pyvcs.sync.git.host import PushResult
 from pyvcs.sync.git.host_merge import next_tip
 from pyvcs.sync.git.mirror import Mirror, open_mirror
 from pyvcs.sync.guards.dropped import DroppedCommits
@@ -55,8 +56,8 @@ _Updates = Mapping[str, Oid | None]
 _ABOUT_SIGNATURES = re.compile(r"(?<![\w/-])(unverified|(un)?signed|signatures?)(?![\w/-])")
 """Words with which hosts refuse unsigned commits, but not in a name like `fix/signed-urls`."""
 
-_ABOUT_SIZE = re.compile(r"\bGH001\b|file size limit")
-"""Words with which GitHub refuses a file above 100 MB."""
+_ABOUT_SIZE = re.compile(r"\bGH001\b|file size limit|allowed size")
+"""Words with which GitHub, GitLab and git itself refuse a file or a push that is too large."""
 
 
 @contextmanager
@@ -65,7 +66,8 @@ def open_connection(
 ) -> Iterator[Connection]:
     """Open a git repository through our mirror of it."""
     replica.store.refresh()
-    with open_mirror(replica, remote.address, options.token) as mirror:
+    is_watcher = options.pipes is not None
+    with open_mirror(replica, remote.address, options.token, is_watcher=is_watcher) as mirror:
         yield GitConnection(replica, remote, mirror, options)
 
 
@@ -214,8 +216,8 @@ class GitConnection(Connection):
         _warn_of_machine_names(replica, mirror.new_commits(_targets(updates)))
         take_back = replica.shared.checkpoint()
         begin_sending(replica, _targets(updates), self._as_refs(updates))
-        is_done, said = mirror.push(updates, may_force=may_force)
-        if not is_done:  # Only its refs tell a race from a refusal, or from a lost answer.
+        pushed = mirror.push(updates, may_force=may_force)
+        if not pushed.is_done:  # Only its refs tell a race from a refusal, or from a lost answer.
             self.list_refs()
             take_back(_targets(updates))
         taken = {name: oid for name, oid in updates.items() if self._has(name, oid, may_force)}
@@ -225,9 +227,9 @@ class GitConnection(Connection):
         result = self._changes(before, taken)
         if refused := sorted(updates.keys() - taken.keys()):
             self.has_lost_race = any(mirror.tips.get(name) != before.get(name) for name in refused)
-            return result + self._refusal(refused, updates, said)
+            return result + self._refusal(refused, updates, pushed)
         if taken.keys() - before.keys():  # It may have sent the link that opens a pull request.
-            return result + StepResult(remarks=tuple(map(Said, said)))
+            return result + StepResult(remarks=tuple(map(Said, pushed.said)))
         return result
 
     def _has(self, name: str, target: Oid | None, forced: Collection[str]) -> bool:
@@ -246,28 +248,38 @@ class GitConnection(Connection):
         new = self._replica.shared.compare.only_in(_targets(taken), before.values())
         return StepResult(len(new), outcomes)
 
-    def _refusal(self, names: list[str], updates: _Updates, said: list[str]) -> StepResult:
-        remote = self._remote.name_or_address
+    def _refusal(self, names: list[str], updates: _Updates, pushed: PushResult) -> StepResult:
+        remote, said = self._remote.name_or_address, "; ".join(pushed.said)
+        if pushed.failed_hook:
+            return _refused(
+                names,
+                f"your pre-push hook of git, {printable(pushed.failed_hook)}, stopped the push of"
+                f" {some_of(names)}: {said or 'it gave no reason'}",
+                "fix what it reports; pyvcs pushes from a bare repository,"
+                " so the hook has to do without a working tree",
+            )
         hint = ""
         if self.has_lost_race:
             hint = "another push was faster, so pull first"
-        elif _ABOUT_SIGNATURES.search(" ".join(said)):
+        elif _ABOUT_SIGNATURES.search(said):
             hint = (
                 "set commit.gpgSign and user.signingKey with `pyvcs config`, and sign the last"
                 " commit with `pyvcs commit --amend --no-edit`; for several, do that after `edit`"
                 " of the oldest in `pyvcs rebase -i`"
             )
-        elif _ABOUT_SIZE.search(" ".join(said)):
+        elif _ABOUT_SIZE.search(said):
             hint = (
                 "deleting a large file in a new commit is not enough:"
                 " take it out of the commit that added it, with `edit` in `pyvcs rebase -i`"
             )
-        elif any(updates[name] for name in self._shared.intersection(names)):
+        elif "[remote rejected]" in said and any(
+            map(updates.get, self._shared.intersection(names))
+        ):
             push = f"pyvcs push -u {quote(remote)} NAME"
             branch = min(self._shared.intersection(names))
             back = f"pyvcs switch -C {quote(branch)} {quote(f'{remote}/{branch}')}"
             hint = f"if it wants a pull request: `pyvcs switch -c NAME`, `{push}`, then `{back}`"
-        return _refused(names, f"{remote} refused {some_of(names)}: {'; '.join(said)}", hint)
+        return _refused(names, f"{remote} refused {some_of(names)}: {said}", hint)
 
 
 def _shared_branches(replica: Replica, last: RemoteState) -> set[str]:

@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 import errno
+import json
 import math
 import os
 import re
 import threading
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
+from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import NamedTuple
 from urllib.parse import unquote
 
@@ -18,7 +22,8 @@ from pyvcs.objects.progress import Progress, quiet
 from pyvcs.refs.names import HEADS, TAGS
 from pyvcs.state.location import is_git_folder
 from pyvcs.sync.git.export_target import open_target
-from pyvcs.sync.git.silent_hosts import http_timeouts, run_until_silent, ssh_timeouts
+from pyvcs.sync.git.silent_hosts import http_timeouts, run_until_silent, ssh_variables
+from pyvcs.sync.remote_programs import UNSHARED_SSH_OPTIONS
 from pyvcs.sync.timeout import TIMEOUT_HINT
 
 _FETCH = (
@@ -42,6 +47,15 @@ class Listing(NamedTuple):
     default_branch: str | None
 
 
+class PushResult(NamedTuple):
+    """Whether a host has taken all refs, and the lines that it and git have printed."""
+
+    is_done: bool
+    said: list[str]
+    failed_hook: str | None
+    """The path of your own pre-push hook of git, if that has stopped the push."""
+
+
 def url_for_git(address: str, *, start: str) -> str:
     """Return an address as git takes it. Raises Refused if it could run a stranger's program."""
     if address.startswith("file://"):
@@ -62,7 +76,10 @@ class Host:
     Each raises ConnectionLost if the host is silent for `seconds`; a push waits longer.
     """
 
-    def __init__(self, git: GitRepository, url: str, token: str | None, seconds: float) -> None:
+    def __init__(
+        self, git: GitRepository, url: str, token: str | None, seconds: float, *, is_watcher: bool
+    ) -> None:
+        self._ssh_options = UNSHARED_SSH_OPTIONS if is_watcher else ()
         self._git = git
         self._url = url
         self._token = token = (token or "").strip()  # A file or a variable may add a newline.
@@ -99,29 +116,42 @@ class Host:
         wanted = "\n".join(set(shas)).encode()
         self._output(self._run(*_FETCH, "--", self._url, stdin=wanted, progress=progress))
 
-    def push(self, moves: Mapping[str, tuple[Sha, Sha]]) -> tuple[bool, list[str]]:
+    def push(self, moves: Mapping[str, tuple[Sha, Sha]]) -> PushResult:
         """Move each ref from one hash to another, where "" means none.
 
-        Returns whether the host took all, and what it said. Even a fast-forward gets a lease:
-        a plain push would undo a deletion or a reset that has happened since we looked.
+        Even a fast-forward gets a lease: a plain push would undo a deletion or a reset that has
+        happened since we looked.
         """
         leases = [f"--force-with-lease={name}:{old}" for name, (old, _) in moves.items()]
         refspecs = [f"{new}:{name}" for name, (_, new) in moves.items()]
         options = ("--quiet", "--progress", "--no-recurse-submodules", *leases)
-        result = self._run("push", *options, "--", self._url, *refspecs, is_push=True)
-        return result.code == 0, self._said(result)
+        with TemporaryDirectory(prefix="pyvcs-", ignore_cleanup_errors=True) as folder:
+            events = Path(folder, "events")
+            events.touch()
+            result = self._run("push", *options, "--", self._url, *refspecs, events=events)
+            hook = _failed_hook(events.read_bytes()) if result.code else None
+        printed = result.output + result.errors if hook else result.errors
+        return PushResult(result.code == 0, self._said(printed), hook)
 
     def _run(
-        self, *arguments: str, stdin: bytes = b"", progress: Progress = quiet, is_push: bool = False
+        self,
+        *arguments: str,
+        stdin: bytes = b"",
+        progress: Progress = quiet,
+        events: Path | None = None,
     ) -> GitResult:
+        """Run a git command that calls the host. It logs what it does in the file `events`."""
+        is_push = arguments[0] == "push"
         url = self._real_url(is_push=is_push)
         is_http = url.startswith(("http://", "https://"))
-        environment = self._environment
+        environment = self._environment | ({"GIT_TRACE2_EVENT": str(events)} if events else {})
         seconds = self._seconds * (_PUSH_TIMEOUTS if is_push else 1)
         if os.path.isabs(url):  # It has no connection to lose, and its hooks may take long.
             seconds = math.inf
         elif not is_http:
-            environment = environment | ssh_timeouts(self._git, url, environment, self._seconds)
+            environment |= ssh_variables(
+                self._git, url, environment, self._seconds, self._ssh_options
+            )
         try:
             return run_until_silent(
                 self._git,
@@ -150,7 +180,7 @@ class Host:
             hint = "pyvcs uses git's logins, so try `git ls-remote` with this address"
             if "PYVCS_TOKEN" in self._environment:
                 hint = "check the address, and the token in remote.NAME.token or PYVCS_TOKEN"
-            reason = "; ".join(self._said(result)[:2])
+            reason = "; ".join(self._said(result.errors)[:2])
             if os.strerror(errno.ENOSPC) in reason:
                 hint = "free some space, and try again"
             elif reason.startswith("error: unknown option"):
@@ -158,11 +188,30 @@ class Host:
             raise ConnectionLost(f"git can't read {self._url}: {reason}", hint=hint)
         return result.output
 
-    def _said(self, result: GitResult) -> list[str]:
+    def _said(self, printed: bytes) -> list[str]:
         """Return the lines of git and the host, without advice, control characters or our token."""
-        text = result.errors.decode("utf-8", "replace")
+        text = printed.decode("utf-8", "replace")
         lines = (text.replace(self._token, "***") if self._token else text).splitlines()
         clean = (" ".join("".join(filter(str.isprintable, line)).split()) for line in lines)
         return [
             line for line in clean if line not in ("", "remote:") and not line.startswith(_NOISE)
         ]
+
+
+def _failed_hook(trace: bytes) -> str | None:
+    """Return the path of the pre-push hook if it has failed. git says that only in its trace.
+
+    The trace has a line of JSON for each event of git and its children, which have other `sid`s.
+    """
+    events = []
+    for line in trace.splitlines():
+        with suppress(ValueError):  # A process that was killed can leave half a line.
+            events.append(json.loads(line.decode("utf-8", "replace")))
+    own = [event for event in events if event["sid"] == events[0]["sid"]]
+    failed = {
+        event["child_id"] for event in own if event["event"] == "child_exit" and event["code"]
+    }
+    for event in own:
+        if event.get("hook_name") == "pre-push" and event["child_id"] in failed:
+            return str(event["argv"][0])
+    return None

@@ -23,7 +23,7 @@ from pyvcs.replica import Replica
 from pyvcs.state.git_hosts import delete_mirror, host_key, mirror_lock
 from pyvcs.state.location import MIRRORS
 from pyvcs.sync.git.export_git import exporting
-from pyvcs.sync.git.host import Host, url_for_git
+from pyvcs.sync.git.host import Host, PushResult, url_for_git
 from pyvcs.sync.git.import_git import importing
 from pyvcs.sync.timeout import timeout_seconds
 from pyvcs.transaction import transaction
@@ -32,18 +32,20 @@ _TIPS = "refs/tips/"
 
 
 @contextmanager
-def open_mirror(replica: Replica, address: str, token: str | None) -> Iterator[Mirror]:
+def open_mirror(
+    replica: Replica, address: str, token: str | None, *, is_watcher: bool
+) -> Iterator[Mirror]:
     """Lock and yield the mirror. A replica without a folder of yours gets a temporary one."""
     url = url_for_git(address, start=replica.root or os.curdir)
     if replica.directory is None or not replica.is_trusted:
         with TemporaryDirectory(prefix="pyvcs-") as folder:
-            yield Mirror(replica, _repository_at(Path(folder)), url, token)
+            yield Mirror(replica, _repository_at(Path(folder)), url, token, is_watcher=is_watcher)
         return
     key = host_key(address)
     mirror = os.path.join(replica.directory, MIRRORS, key)
     with mirror_lock(replica.directory, key, "sync with git"):
         try:
-            yield Mirror(replica, _repository_at(Path(mirror)), url, token)
+            yield Mirror(replica, _repository_at(Path(mirror)), url, token, is_watcher=is_watcher)
         except FilterMismatch:
             delete_mirror(mirror)  # We have just fetched what the filter removed.
             raise
@@ -66,10 +68,18 @@ def _repository_at(folder: Path) -> GitRepository:
 class Mirror:
     """Our copy of one host. `tips` are its branches and `tag:NAME`; `shas` has their git hashes."""
 
-    def __init__(self, replica: Replica, git: GitRepository, url: str, token: str | None) -> None:
+    def __init__(
+        self,
+        replica: Replica,
+        git: GitRepository,
+        url: str,
+        token: str | None,
+        *,
+        is_watcher: bool = False,
+    ) -> None:
         self.replica = replica
         self.git = git
-        self.host = Host(git, url, token, timeout_seconds(replica.config))
+        self.host = Host(git, url, token, timeout_seconds(replica.config), is_watcher=is_watcher)
         self.tips: dict[str, Oid] = {}
         self._kept = git.refs(_TIPS)
         self.shas = {Oid.from_hex(ref.removeprefix(_TIPS)): sha for ref, sha in self._kept.items()}
@@ -183,10 +193,8 @@ class Mirror:
         tips = self.replica.store.commits_of(self.tips.values())
         return any(self.replica.history.is_ancestor(commit, tip) for tip in tips)
 
-    def push(
-        self, updates: Mapping[str, Oid | None], *, may_force: Collection[str]
-    ) -> tuple[bool, list[str]]:
-        """Set or delete exported refs. Return whether all were taken, and what the host said."""
+    def push(self, updates: Mapping[str, Oid | None], *, may_force: Collection[str]) -> PushResult:
+        """Set or delete exported refs."""
         moves = {}
         for name, oid in updates.items():
             old = self.shas[self.tips[name]] if name in self.tips else ""
@@ -194,11 +202,11 @@ class Mirror:
             if old and new and name not in may_force:
                 self.git.run("merge-base", "--is-ancestor", old, new)  # Not even a bug may force.
             moves[_git_name(name)] = (old, new)
-        is_done, said = self.host.push(moves)
-        if is_done:
+        result = self.host.push(moves)
+        if result.is_done:
             self.tips = {name: oid for name, oid in {**self.tips, **updates}.items() if oid}
             self._keep_tips()
-        return is_done, said
+        return result
 
 
 def _our_name(name: str) -> str:

@@ -38,10 +38,10 @@ def http_timeouts(seconds: float) -> list[str]:
     return ["http.lowSpeedLimit=1", f"http.lowSpeedTime={math.ceil(seconds)}"]
 
 
-def ssh_timeouts(
-    git: GitRepository, url: str, environ: Mapping[str, str], seconds: float
+def ssh_variables(
+    git: GitRepository, url: str, environ: Mapping[str, str], seconds: float, options: Sequence[str]
 ) -> dict[str, str]:
-    """Return the environment variables that add timeouts to the ssh command that git would choose.
+    """Return the variables that add timeouts and `options` to the ssh command that git would run.
 
     A timeout that you have set for the host at `url` stays. Any other program, such as plink or a
     script, is left as it is, because it may not know these options.
@@ -60,7 +60,7 @@ def ssh_timeouts(
     for option, value in timeouts.items():
         if not re.search(rf"^{option.lower()} [1-9]", settings, re.MULTILINE):
             command += f" -o {option}={math.ceil(value)}"
-    return {"GIT_SSH_COMMAND": command}
+    return {"GIT_SSH_COMMAND": " ".join([command, *options])}
 
 
 def _ssh_settings(command: str, url: str, environ: Mapping[str, str]) -> str:

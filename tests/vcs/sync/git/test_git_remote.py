@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import base64
 import os
+import re
+import shutil
 from dataclasses import replace
 from functools import partial
 from http.server import HTTPServer, SimpleHTTPRequestHandler
@@ -19,6 +21,7 @@ from pyvcs.git.git_commits import to_git
 from pyvcs.history.notices import DropPath, Notice
 from pyvcs.merge.engine import ENGINE
 from pyvcs.replica import Replica
+from pyvcs.state.location import MIRRORS
 from pyvcs.sync.peer.allowed_peers import allowed_addresses
 from pyvcs.sync.peer.peers import add_peer
 from pyvcs.sync.sync import sync
@@ -771,3 +774,97 @@ def test_a_clone_says_that_head_names_no_branch(gil: Colleague, tmp_path: Path) 
     assert "trunk" in bob.run("branch", "-a").out
     bob.run("switch", "trunk")
     assert bob.read("README.md") == "leek\n"
+
+
+def set_global_pre_push(ann: Terminal, script: str) -> Path:
+    hook = ann.folder.with_name("hooks") / "pre-push"
+    ann.write(str(hook), f"#!/bin/sh\n{script}\n")
+    hook.chmod(0o755)
+    ann.write("../gitconfig", f"[core]\nhooksPath = {hook.parent}\n")
+    ann.environ["GIT_CONFIG_GLOBAL"] = str(ann.folder.with_name("gitconfig"))
+    return hook
+
+
+@pytest.mark.parametrize("command", ["push", "sync"])
+@pytest.mark.parametrize(
+    ("script", "reason"),
+    [
+        ("git status", "work tree"),
+        ("echo unsigned key; false", "unsigned key"),
+        ("false", "no reason"),
+    ],
+)
+def test_your_own_hook_of_git_is_named_if_it_stops_a_push(
+    ann: Terminal, gil: Colleague, command: str, script: str, reason: str
+) -> None:
+    hook = set_global_pre_push(ann, script)
+    ann.commit("cake", {"cake": "plum\n"})
+    told = ann.run(command, check=False).err
+    assert f"{hook}, stopped the push of main" in told
+    assert reason in told
+    assert "refused main" not in told
+    assert "plum" not in gil.on_host()
+    set_global_pre_push(ann, "true")
+    ann.run(command)
+    assert "plum" in gil.on_host()
+
+
+def test_a_hook_that_passes_is_not_blamed_for_a_refusal(ann: Terminal, gil: Colleague) -> None:
+    set_global_pre_push(ann, "true")
+    gil.git("-C ../host.git config core.hooksPath hooks")
+    gil.hook("echo protected; exit 1")
+    ann.commit("cake", {"cake": "plum\n"})
+    told = ann.run("push", check=False).err
+    assert "origin refused main" in told
+    assert "pull request" in told
+
+
+@pytest.mark.parametrize(
+    "said", ["GH001: Large files detected", "film.mp4 is larger than the allowed size of 100 MiB"]
+)
+def test_a_pull_request_is_no_cure_for_a_large_file(
+    ann: Terminal, gil: Colleague, said: str
+) -> None:
+    gil.hook(f"echo {said}; exit 1")
+    ann.commit("film", {"film.mp4": "reel\n"})
+    told = ann.run("push", check=False).err
+    assert "rebase -i" in told
+    assert "pull request" not in told
+
+
+def test_a_pull_request_is_no_cure_if_you_may_not_push_at_all(
+    ann: Terminal, gil: Colleague
+) -> None:
+    ann.write("../gitconfig", f'[url "{gil.url}/gone"]\npushInsteadOf = {gil.url[7:]}\n')
+    ann.environ["GIT_CONFIG_GLOBAL"] = str(ann.folder.with_name("gitconfig"))
+    ann.commit("cake", {"cake": "plum\n"})
+    told = ann.run("push", check=False).err
+    assert "Could not read from remote" in told
+    assert "pull request" not in told
+
+
+@pytest.mark.parametrize("lock", ["packed-refs.lock", "reftable/tables.list.lock"])
+def test_the_lock_of_a_killed_git_is_removed(ann: Terminal, gil: Colleague, lock: str) -> None:
+    [head] = ann.folder.glob(f".pyvcs/{MIRRORS}/*/HEAD")
+    ann.write(str(head.parent / lock), "")
+    gil.publish("cake", "plum\n")
+    ann.run("pull")
+    assert not (head.parent / lock).exists()
+
+
+def test_an_old_git_is_named(ann: Terminal, gil: Colleague) -> None:
+    gil.publish("cake", "plum\n")
+    old = 'case "$*" in *fetch*--stdin*) echo "error: unknown option stdin" >&2; exit 129; esac'
+    ann.write("../bin/git", f'#!/bin/sh\n{old}\nexec {shutil.which("git")} "$@"\n')
+    (ann.folder / "../bin/git").chmod(0o755)
+    ann.environ["PATH"] = f"{ann.folder.with_name('bin')}:{ann.environ['PATH']}"
+    assert "git 2.29" in ann.run("pull", check=False).err
+
+
+def test_the_hint_for_a_repository_of_another_account_works(ann: Terminal, gil: Colleague) -> None:
+    gil.publish("cake", "plum\n")
+    ann.environ["GIT_TEST_ASSUME_DIFFERENT_OWNER"] = "true"
+    ann.environ["GIT_CONFIG_GLOBAL"] = str(ann.folder.with_name("gitconfig"))
+    [command] = re.findall("`(git config .*)`", ann.run("pull", check=False).err)
+    assert ann.type_line(command).code == 0
+    ann.run("pull")
