@@ -352,7 +352,9 @@ def test_the_restricted_ssh_key_can_only_read(tmp_path: Path) -> None:
     ada.commit("first", {"door": "shut\n"})
     ada.run("clone", "--bare", ".", "../hub")
     [options] = re.findall("`(restrict,.*?)`", GUIDE)
-    with reserved_ports(1) as [port], running_sshd(tmp_path, port) as sshd:
+    with reserved_ports(1) as [port], running_sshd(tmp_path, port, home=tmp_path) as sshd:
+        (tmp_path / ".local").mkdir()
+        (tmp_path / "bin").rename(tmp_path / ".local/bin")  # That is not in PATH.
         keys = tmp_path / "user.pub"
         keys.write_text(f"{options.replace('nginx', f'{tmp_path}/hub')} {keys.read_text()}")
         server.environ["PYVCS_SSH"] = sshd.command()

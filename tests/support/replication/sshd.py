@@ -28,7 +28,7 @@ StrictModes no
 PasswordAuthentication no
 KbdInteractiveAuthentication no
 PermitRootLogin prohibit-password
-SetEnv PATH={folder}/bin:/usr/bin:/bin
+SetEnv PATH={folder}/bin:/usr/bin:/bin {variables}
 """
 
 SSH_HOST = """\
@@ -83,7 +83,7 @@ def running_sshd(folder: Path, port: int, home: Path | None = None) -> Iterator[
 
     With `home`, pyvcs runs in that folder, and takes it for the user's home.
     """
-    enter = f"export HOME={home}; cd\n" if home else ""
+    enter = "cd\n" if home else ""
     (folder / "bin").mkdir()
     (folder / "bin" / "pyvcs").write_text(
         f'#!/bin/sh\n{enter}exec {sys.executable} -m pyvcs "$@"\n'
@@ -96,7 +96,8 @@ def running_sshd(folder: Path, port: int, home: Path | None = None) -> Iterator[
     key = (folder / "host.pub").read_text().split()
     (folder / "known").write_text(f"[127.0.0.1]:{port} {key[0]} {key[1]}\n")
     (folder / "nobody").write_text("")
-    (folder / "config").write_text(SERVER.format(port=port, folder=folder))
+    variables = f"HOME={home}" if home else ""
+    (folder / "config").write_text(SERVER.format(port=port, folder=folder, variables=variables))
     if os.getuid() == 0:
         Path("/run/sshd").mkdir(exist_ok=True)
     assert SSHD is not None, "sshd is not installed"
