@@ -226,3 +226,12 @@ def test_a_damaged_mirror_stops_no_commit(team: Team) -> None:
     team.ada.commit("second", {"door": "ajar\n"})
     assert SIGNED in dict(commit_of(team.ada).extra)
     assert statuses(team.ada) == "GG"
+
+
+def test_an_ssh_keygen_that_is_too_old_calls_no_signature_bad(team: Team) -> None:
+    team.ada.write("../bin/ssh-keygen", "#!/bin/sh\necho 'usage: ssh-keygen [-q]' >&2; exit 1\n")
+    (team.ada.folder / "../bin/ssh-keygen").chmod(0o755)
+    team.ada.environ["PATH"] = f"{team.ada.folder.with_name('bin')}:{team.ada.environ['PATH']}"
+    done = team.ada.run("log", "--format=%G?", check=False)
+    assert "OpenSSH 8.2" in done.err
+    assert "B" not in done.out
