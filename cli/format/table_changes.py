@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING
 
 from pyvcs.cli.format.colour import Paint
+from pyvcs.cli.format.text import MAX_SHOWN_LENGTH, excerpt
 from pyvcs.merge.table.cell_text import cell_text
 from pyvcs.path_text import printable
 
@@ -15,15 +16,21 @@ if TYPE_CHECKING:
     from pyvcs.merge.text.conflict_markers import Text
 
 
-def table_lines(diff: TableDiff, paint: Paint) -> Iterator[str]:
-    """Yield a line for each changed column and cell, and for each added or removed row."""
+def table_lines(diff: TableDiff, paint: Paint, *, in_full: bool = False) -> Iterator[str]:
+    """Yield a line for each changed column and cell, and for each added or removed row.
+
+    Huge cells are shortened, unless you ask for them `in_full`.
+    """
+
+    def text(cell: bytes, unlike: bytes | None = None) -> str:
+        return printable(cell_text(cell)) if in_full else _text(cell, unlike)
 
     def row_name(key: Iterable[bytes]) -> str:
-        return paint("location", ",".join(map(_text, key)))
+        return paint("location", ",".join(map(text, key)))
 
     def change(before: bytes | None, after: bytes | None) -> str:
-        old = [] if before is None else [paint("removed", _text(before))]
-        new = [] if after is None else [paint("added", _text(after))]
+        old = [] if before is None else [paint("removed", text(before, after))]
+        new = [] if after is None else [paint("added", text(after, before))]
         return " -> ".join(old + new)
 
     for before, after in diff.columns:
@@ -34,10 +41,10 @@ def table_lines(diff: TableDiff, paint: Paint) -> Iterator[str]:
     for row_count, key, cell in diff.bulk:
         rows = f"{row_count:,} of {diff.shared_rows:,} rows"
         example = f"{row_name(key)}: {change(cell.before, cell.after)}"
-        yield f"~ column {_text(cell.title)} changed in {rows}, such as {example}"
+        yield f"~ column {text(cell.title)} changed in {rows}, such as {example}"
     for row in diff.rows:
         start = f"{row.sign} {row_name(row.key)}"
-        cells = [(_text(cell.title), cell.before, cell.after) for cell in row.cells]
+        cells = [(text(cell.title), cell.before, cell.after) for cell in row.cells]
         if row.sign == "~":
             yield from (f"{start} {name}: {change(old, new)}" for name, old, new in cells)
         else:
@@ -45,11 +52,20 @@ def table_lines(diff: TableDiff, paint: Paint) -> Iterator[str]:
             yield start + ",".join(values)
 
 
+def own_lines(diff: TableDiff, diffs: Iterable[TableDiff], *, in_full: bool = False) -> list[str]:
+    """Return the lines for what one side changes, apart from what all `diffs` agree on."""
+    plain = Paint(is_on=False)
+    # Cells that differ may look the same once they are shortened.
+    agreed = set.intersection(*(set(table_lines(each, plain, in_full=True)) for each in diffs))
+    whole, shown = table_lines(diff, plain, in_full=True), table_lines(diff, plain, in_full=in_full)
+    return [line for full_line, line in zip(whole, shown, strict=True) if full_line not in agreed]
+
+
 def dropped_lines(rows: Iterable[DroppedCells]) -> Iterator[str]:
     """Yield a line for each cell that a side drops, as in `K-17 price: 12 -> 14`."""
     for key, cells in rows:
         for cell in cells:
-            change = f"{_text(cell.before)} -> {_text(cell.after)}"
+            change = f"{_text(cell.before, cell.after)} -> {_text(cell.after, cell.before)}"
             yield f"{','.join(map(_text, key))} {_text(cell.title)}: {change}"
 
 
@@ -64,13 +80,16 @@ def changes_in_conflicts(text: Text, side: int) -> list[str]:
     key, lines = key_for_diff(table), []
     for block in (part for part in text if not isinstance(part, bytes)):
         base = table.header + b"".join(block.base.lines if block.base else ())
-        diffs = [compare_tables(base, table.header + rows, key) for rows in block.contents]
-        if not (key and diffs[0] and diffs[1]):
+        ours, theirs = (compare_tables(base, table.header + rows, key) for rows in block.contents)
+        if not (key and ours and theirs):
             return []
-        changes = [list(table_lines(diff, Paint(is_on=False))) for diff in diffs if diff]
-        lines += [line for line in changes[side] if line not in changes[1 - side]]
+        lines += own_lines((ours, theirs)[side], (ours, theirs))
     return lines
 
 
-def _text(cell: bytes) -> str:
-    return printable(cell_text(cell))
+def _text(cell: bytes, unlike: bytes | None = None) -> str:
+    """Return a cell for a line of output. Of a huge one, show where it is `unlike` another."""
+    if len(cell) <= MAX_SHOWN_LENGTH:
+        return printable(cell_text(cell))
+    text, other = (each.decode(errors="backslashreplace") for each in (cell, unlike or b""))
+    return printable(cell_text(excerpt(text, unlike=other).encode()))
