@@ -7,12 +7,15 @@ import sys
 from collections.abc import Awaitable, Collection, Iterable
 from typing import TypeAlias, TypeVar
 
-from pyvcs.errors import InvalidObject
+from pyvcs.errors import InvalidObject, InvalidValue
 
 Item = TypeVar("Item")
 
 FilePath: TypeAlias = str | bytes | os.PathLike[str] | os.PathLike[bytes]
 """A path, as the functions in `os` accept it."""
+
+MAX_MESSAGE_LENGTH = 1_000_000
+"""Characters of a new message of a commit or tag. Each log that shows it has to carry all of it."""
 
 
 def check_type(name: str, value: object, *types: type) -> None:
@@ -48,6 +51,16 @@ def check_text(text: str, what: str) -> None:
         text.encode()
     except UnicodeEncodeError:
         raise InvalidObject(f"{what} is not UTF-8: {text[:60]!r}") from None
+
+
+def check_message(message: str) -> None:
+    """Raise InvalidValue if the message for a new commit or tag is too long."""
+    length = len(message.rstrip("\n"))
+    if length > MAX_MESSAGE_LENGTH:
+        raise InvalidValue(
+            f"the message has {length:,} characters, but the limit is {MAX_MESSAGE_LENGTH:,}",
+            hint="shorten it, and commit the full text as a file",
+        )
 
 
 def check_choice(name: str, value: object, choices: Collection[object]) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 
+from pyvcs.arguments import check_message
 from pyvcs.errors import InvalidRules, NothingToCommit
 from pyvcs.identity import Identity
 from pyvcs.merge.conflicts.resolved_paths import with_resolved_paths
@@ -36,6 +37,9 @@ class CommitInfo:
     additional header fields. A server that commits for a client sets `request_ms` to the time of
     the request. `may_change_nothing` allows an empty commit. One that `is_stash` holds uncommitted
     edits; as in git, it is never signed.
+
+    Raises InvalidValue for a message that is too long, unless `has_old_message` says that it comes
+    from stored commits. Those of git, or of older releases, may have any length.
     """
 
     parents: tuple[Oid, ...]
@@ -48,6 +52,11 @@ class CommitInfo:
     request_ms: int | None = None
     may_change_nothing: bool = False
     is_stash: bool = False
+    has_old_message: bool = False
+
+    def __post_init__(self) -> None:
+        if not self.has_old_message:
+            check_message(self.message)
 
 
 def new_commit(
