@@ -43,6 +43,16 @@ def test_no_command_starts_a_line_inside_a_key(tmp_path: Path) -> None:
 
 
 @pytest.mark.git
+def test_nor_does_the_driver_for_git(tmp_path: Path) -> None:
+    gil = Terminal(tmp_path)
+    for number in (1, 2, 3):
+        gil.write(str(number), document(number))
+    told = gil.run("git", "driver", "1", "2", "3", "--path=a.json", check=False).err
+    assert "conflict in a.json at /note\\nAuthor: Ann" in told
+    assert "Author: Ann" not in told.splitlines()
+
+
+@pytest.mark.git
 @pytest.mark.posix
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["report[1].json", "report?.json", "report\\1.json", ":!x.json"])

@@ -110,7 +110,7 @@ def driver_command(
     if result.content is not None:
         replace_file(session.output(output or ours), result.content)
     for line in _result_lines(path, result):
-        info(f"pyvcs: {line}")
+        info(f"pyvcs: {printable(line)}")
     name = os.fsencode(path)
     reminders = [f"pyvcs: {error}" for error in result.errors]
     if result.is_clean:
@@ -155,7 +155,7 @@ def _result_lines(path: str, result: MergedForGit) -> Iterator[str]:
     for conflict in conflicts:
         location = location_text(name, conflict.pointer)
         if shared := conflict.shared_by_lookalikes:
-            yield lookalike_sentence(who="both sides", location=location, shared=printable(shared))
+            yield lookalike_sentence(who="both sides", location=location, shared=shared)
         elif conflict.is_review_of_new_entry:
             yield new_entry_sentence(who="one side", location=f"an entry to {location}")
         elif note := renumbering_note((conflict.base, conflict.ours, conflict.theirs)):
