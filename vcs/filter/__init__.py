@@ -1,7 +1,6 @@
 """`pyvcs filter`: remove files or a text from a history, in place. Start with filter_history.py.
 
     choose_filters.py   decides which filters each history is to have: new ones, or a remote's
-    texts.py            asks for the texts of filters, and finds and replaces them in any content
     rewrite.py          `Rewrite` maps old commits and refs to filtered ones
     local_files.py      keeps your files on disk, and keeps the next commit from adding them again
     storage_copy.py     reads a folder or bucket remote as a whole, and replaces its files
@@ -12,6 +11,7 @@ Why not rewrite on one machine, and clone again everywhere, as git's users do? T
 work. Here, a filtered commit depends only on the old commit and on the filters. So each replica
 filters what it has, whenever its owner likes, and then they sync as before.
 
-The rest of pyvcs knows only how to refuse a replica that hasn't followed: vcs/history/notices.py.
+The rest of pyvcs knows only how to refuse a replica that hasn't followed (vcs/history/notices.py),
+and how to recognize a removed text in a folder that joins (vcs/history/removed_texts.py).
 Tests: tests/vcs/filter/.
 """

@@ -15,6 +15,7 @@ queries/taken_changes.py then decides which of the changes a commit takes. It as
     ignore_rules.py       which new files are ignored; git_excludes.py adds git's own lists
     birth.py              when a file was created, to recognize it after a rename
     formerly_ignored.py   what commits have left out: it stays out when an update removes its rule
+    ignored_copies.py     new files that equal an ignored one
     unwanted_files.py     new files that are secrets, or too large for the watcher
     local_deletions.py    deletions that only this machine ignores
     linked_content.py     symlinks to files that have moved out of the working tree

@@ -3,6 +3,8 @@
 If you remove an ignore rule yourself, you want its files to be committed. But a rule also stops
 matching if an update of the working tree removes it, as after a sync, or if a folder is renamed.
 Its files are then *formerly ignored*, and commits skip them until you name them explicitly.
+Other guards `hold` a file in the same way, if they can recognize it only once: a copy of an ignored
+file is still private after an edit.
 
 Idea.        Before an update, we record all ignored paths as formerly ignored. Afterwards, we
              remove those from the record that a rule still ignores. So if a path is no longer
@@ -24,7 +26,6 @@ Cost.        An ignored folder takes one entry, and one `lstat`. A scan only wri
 from __future__ import annotations
 
 import os
-import re
 from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -38,7 +39,8 @@ from pyvcs.paths import base_name, folder_of, folders_above, is_within, path_pre
 from pyvcs.state.state_file import StateFile
 from pyvcs.worktree.birth import birth_ns
 from pyvcs.worktree.files import Worktree
-from pyvcs.worktree.ignore_rules import Ignore, worktree_ignore
+from pyvcs.worktree.ignore_rules import Ignore, IgnoreRule, is_temporary, worktree_ignore
+from pyvcs.worktree.skipped import SkipReason
 from pyvcs.worktree.stat_scan import scan
 
 _MAX_OUTDATED = 10_000
@@ -49,11 +51,6 @@ _NO_INODE = 0
 
 _Value = TypeVar("_Value")
 
-_WILDCARD = re.compile(rb"[*?\[]")
-
-_TEMPORARY = re.compile(rb"(?i)(^|[._-])(te?mp|partial|staging)([._-]|$)|\.(new|part)$")
-"""A name under which a program prepares what it then publishes with a rename."""
-
 
 @dataclass(frozen=True, slots=True)
 class Record:
@@ -61,6 +58,8 @@ class Record:
 
     formerly_ignored: frozenset[bytes] = frozenset()
     """The files and folders that stay out, although no rule may ignore them."""
+    reasons: Mapping[bytes, SkipReason] = field(default_factory=dict)
+    """Those of them that a guard holds, with its reason. They are forgotten once they are gone."""
     inodes: Mapping[bytes, int] = field(default_factory=dict)
     """For each path that is or was ignored, the inode of that folder, or of the file's folder."""
     births: Mapping[bytes, tuple[int, int]] = field(default_factory=dict)
@@ -71,6 +70,8 @@ class Record:
     """The files and folders that the watcher has skipped for their size."""
     ignored_outside: frozenset[bytes] = frozenset()
     """The files and folders that an enclosing repository ignored before our first commit."""
+    rule_files: frozenset[bytes] = frozenset()
+    """The uncommitted ignore files whose rules a watcher has seen at work. Some are absolute."""
     is_new: bool = False
     """True from `init` until the first commit of these files. A pull or a save doesn't end it."""
 
@@ -78,11 +79,13 @@ class Record:
 def _to_json(record: Record) -> dict[str, Any]:
     return {
         "paths": sorted(map(path_str, record.formerly_ignored)),
+        "reasons": {path_str(path): reason.name for path, reason in record.reasons.items()},
         "inodes": {path_str(path): inode for path, inode in record.inodes.items()},
         "births": {path_str(path): birth for path, birth in record.births.items()},
         "deletions": sorted(map(path_str, record.deletions)),
         "large": sorted(map(path_str, record.large)),
         "ignored_outside": sorted(map(path_str, record.ignored_outside)),
+        "rule_files": sorted(map(path_str, record.rule_files)),
         "new": record.is_new,
     }
 
@@ -90,13 +93,16 @@ def _to_json(record: Record) -> dict[str, Any]:
 def _from_json(document: dict[str, Any]) -> Record:
     """Parse the record. Older versions write only some of its fields."""
     inodes, births = dict(document.get("inodes", {})), dict(document.get("births", {}))
+    reasons, known = dict(document.get("reasons", {})), SkipReason.__members__
     return Record(
         formerly_ignored=frozenset(map(_path_of, document["paths"])),
+        reasons={_path_of(path): known[name] for path, name in reasons.items() if name in known},
         inodes={_path_of(path): int(inode) for path, inode in inodes.items()},
         births={_path_of(path): (int(inode), int(ns)) for path, (inode, ns) in births.items()},
         deletions=frozenset(map(_path_of, document.get("deletions", ()))),
         large=frozenset(map(_path_of, document.get("large", ()))),
         ignored_outside=frozenset(map(_path_of, document.get("ignored_outside", ()))),
+        rule_files=frozenset(map(_path_of, document.get("rule_files", ()))),
         is_new=document.get("new") is True,
     )
 
@@ -131,6 +137,8 @@ class SkipTracker:
         self._worktree = worktree
         self._backend = DirectoryBackend(os.fsdecode(worktree.repository_folder))
         self.named = frozenset(named)
+        self.new_named: Collection[bytes] = ()
+        """Those of them that have no committed files."""
         self.record = _RECORD.read(self._backend)
         self.deletions: set[bytes] = set()
         """The deletions to record, with any new files in their place."""
@@ -138,6 +146,7 @@ class SkipTracker:
         """What this scan skips for its size."""
         self.ignored_outside: set[bytes] = set()
         self._formerly_ignored: set[bytes] = set()
+        self._reasons: dict[bytes, SkipReason] = {}
         self._released: set[bytes] = set()
         self._inodes: dict[bytes, int] = {}
         self._births: dict[bytes, tuple[int, int]] = {}
@@ -154,7 +163,7 @@ class SkipTracker:
         nearest = self._nearest_formerly_ignored(path, is_dir=is_dir)
         if nearest is None or self._is_released(path):
             return False
-        if path in self.named:
+        if path in self.named or self._is_copy_in_named_folder(path):
             self._released.add(path)
             return False
         # The two differ if the folder has committed files. People then name or rename it like any
@@ -164,6 +173,22 @@ class SkipTracker:
         self.note(path, is_dir=is_dir)
         leads_to_named = any(is_within(name, path) for name in self.named)
         return not leads_to_named
+
+    def _is_copy_in_named_folder(self, path: bytes) -> bool:
+        """Return whether you have named the copy of a whole folder, whose files are held singly."""
+        if self.reason(path) is not SkipReason.COPY:
+            return False
+        return any(is_within(path, folder) for folder in self.new_named)
+
+    def hold(self, path: bytes, reason: SkipReason) -> None:
+        """Keep a new file out until you name it or delete it, however you edit it."""
+        self._formerly_ignored.add(path)
+        self._reasons[path] = reason
+        self.note(path, is_dir=False)
+
+    def reason(self, path: bytes) -> SkipReason:
+        """Return why a path that the record `hides` stays out."""
+        return self.record.reasons.get(path, SkipReason.FORMERLY_IGNORED)
 
     def _is_released(self, path: bytes) -> bool:
         return not self._released.isdisjoint(path_prefixes(path))
@@ -226,15 +251,26 @@ class SkipTracker:
         """The topmost paths that the scan has found to be ignored or formerly ignored."""
         return set(self._inodes)
 
+    @cached_property
+    def rules(self) -> dict[bytes, IgnoreRule]:
+        """The rule of each `noted` path that is still ignored."""
+        ignore, is_folder = worktree_ignore(self._worktree), self._worktree.is_folder
+        found = ((path, ignore.rule_for(path, is_dir=is_folder(path))) for path in self._inodes)
+        return {path: rule for path, rule in found if rule}
+
+    def is_private(self, path: bytes) -> bool:
+        """Return whether a `noted` path is left out for its own sake, and not for its name."""
+        rule = self.rules.get(path)
+        return (rule is None or rule.names_in_full) and not is_temporary(path)
+
+    def remember_rule_files(self, paths: Collection[bytes]) -> None:
+        """Replace the `rule_files` of the record."""
+        if self.record.rule_files != frozenset(paths):
+            self._update(lambda record: replace(record, rule_files=frozenset(paths)))
+
     def note_births(self) -> None:
         """Note how to recognize the `noted` paths after a rename, unless it may publish them."""
-        ignore = worktree_ignore(self._worktree)
-        for path in self._inodes:
-            if _TEMPORARY.search(base_name(path)):
-                continue
-            rule = ignore.rule_for(path, is_dir=self._worktree.is_folder(path))
-            if rule and _WILDCARD.search(base_name(rule.text.rstrip(b"/\r "))):
-                continue
+        for path in filter(self.is_private, self._inodes):
             absolute = self._worktree.absolute(path)
             with suppress(OSError):
                 inode, ns = os.lstat(absolute).st_ino, birth_ns(absolute)
@@ -251,14 +287,15 @@ class SkipTracker:
         restored = set(filter(self._worktree.look, self.record.deletions - self.deletions))
 
         def updated(record: Record) -> Record:
-            return Record(
+            return replace(
+                record,
                 formerly_ignored=record.formerly_ignored | self._formerly_ignored,
+                reasons={**record.reasons, **self._reasons},
                 inodes={**_without(record.inodes, forgotten), **self._inodes},
                 births={**_without(record.births, forgotten), **self._births},
                 deletions=(record.deletions - restored) | self.deletions,
                 large=record.large | self.large,
                 ignored_outside=record.ignored_outside | self.ignored_outside,
-                is_new=record.is_new,
             )
 
         if updated(self.record) != self.record:
@@ -283,6 +320,7 @@ class SkipTracker:
         """
         outdated = self.record.inodes.keys() - self._inodes.keys()
         declined = set(filter(self._is_released, uncommitted))
+        gone = set(filter(self._worktree.is_free, self.record.reasons.keys() - self._inodes.keys()))
         ended_deletions = self.record.deletions.difference(self.deletions, uncommitted)
         # A path that is on disk, and no longer new, has been committed or ignored.
         not_new = self.record.ignored_outside.difference(*map(path_prefixes, uncommitted))
@@ -291,9 +329,11 @@ class SkipTracker:
         def updated(record: Record) -> Record:
             released = self.named.union(filter(self._is_released, record.formerly_ignored))
             ignored = self._ignored(record.formerly_ignored)
-            formerly_ignored = (record.formerly_ignored - released - ignored) | declined
-            return Record(
+            formerly_ignored = (record.formerly_ignored - released - ignored - gone) | declined
+            return replace(
+                record,
                 formerly_ignored=formerly_ignored,
+                reasons=_without(record.reasons, record.reasons.keys() - formerly_ignored),
                 inodes=_without(record.inodes, outdated - formerly_ignored),
                 births=_without(record.births, outdated - formerly_ignored),
                 deletions=record.deletions - ended_deletions,

@@ -9,6 +9,7 @@ folder are always ignored.
 from __future__ import annotations
 
 import os
+import re
 from codecs import BOM_UTF8
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
@@ -31,6 +32,11 @@ IGNORE_FILES = (b".gitignore", b".pyvcsignore")
 EXCLUDE_KEY = "exclude"
 """The ignore file in the repository's own folder, which is not synced."""
 
+_TEMPORARY = (
+    rb"(?i)(^|[._-])((te?mp|partial)([._-]|$)|staging$)"
+    rb"|\.(new|part|(cr)?download|incomplete|orig)$|[~#]$|^\.goutputstream-"
+)
+
 
 @dataclass(frozen=True, slots=True)
 class IgnoreRule:
@@ -40,6 +46,21 @@ class IgnoreRule:
     line_number: int
     text: bytes
     pattern: Pattern
+
+    @property
+    def names_in_full(self) -> bool:
+        """Whether it spells out a name, as `private/` does, but not `*.log` or `private/*`."""
+        name = base_name(self.text.rstrip(b"/ "))
+        return not re.search(rb"[*?]", re.sub(rb"\\.", b"", name))
+
+
+def is_temporary(path: bytes) -> bool:
+    """Return whether programs use such a name for what they are about to publish, or to replace.
+
+    >>> [is_temporary(path) for path in (b"site.new", b"tmp-7", b"plan.md~", b"staging.yml")]
+    [True, True, True, False]
+    """
+    return re.search(_TEMPORARY, base_name(path)) is not None
 
 
 class Ignore:

@@ -19,6 +19,7 @@ class IgnoreProblem(Enum):
     UNREADABLE = "can't be read; check its owner and permissions"
     ENCODING = "is not in UTF-8; save it in that encoding"
     CONFLICT = "has a conflict, so some of its rules may be missing; resolve it"
+    EMPTIED = "has become empty; put its rules back, or delete it to share what they covered"
     MISSING = "is missing or has no rules; list in it what should sync from your home folder"
 
     def sentence(self, path: bytes) -> str:

@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from pyvcs.errors import Usage
-from pyvcs.filter.texts import Text
+from pyvcs.history.removed_texts import Text
 from pyvcs.worktree.files import Content
 
 

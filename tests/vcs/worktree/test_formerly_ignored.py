@@ -140,7 +140,7 @@ def test_a_renamed_folder_exposes_nothing_and_keeps_its_namesakes(here: Terminal
 def test_the_files_of_an_ignored_folder_count_as_new_if_you_rename_that_folder_itself(
     here: Terminal,
 ) -> None:
-    """This is a limit, which git shares. The guarantees and `help ignore` warn of it."""
+    """Without a watcher, you see what you commit, as in git."""
     here.run("status")
     (here.folder / "app/cache").rename(here.folder / "app/cache-2026")
     here.run("commit", "-A", "-m", "rename")

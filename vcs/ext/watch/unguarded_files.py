@@ -2,17 +2,22 @@
 
 A person sees what a commit takes, and can undo it before sending it. A watcher sends it at once.
 It can't know what the rules were meant to cover, so all new files below that ignore file wait.
+
+A full disk, a crash or a mistyped `>` empties a file. So an ignore file that has become empty is
+not in force either, and waits itself. One that was always empty, or has only comments, is fine.
 """
 
 from __future__ import annotations
 
 import os
+from contextlib import suppress
 
 from pyvcs.conflicts.open_conflicts import conflicts_in_worktree
 from pyvcs.ext.watch.watched_folder import is_home_without_rules
-from pyvcs.paths import folder_of, is_within
+from pyvcs.paths import base_name, folder_of, is_within
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.worktree.changes import new_files
+from pyvcs.worktree.ignore_rules import IGNORE_FILES, has_rules, local_excludes, read_rules
 from pyvcs.worktree.skipped import SkipReason
 from pyvcs.worktree.unusable_ignore_files import IgnoreProblem, ignore_files_above, problem_of
 
@@ -25,12 +30,42 @@ def unguarded_files(scan: WorktreeScan) -> dict[str, list[bytes]]:
     skipped = scan.worktree.skipped
     uncovered = [path for path in skipped if skipped[path] is SkipReason.FORMERLY_IGNORED]
     new = sorted([*new_files(scan.cache, scan.changes.values()), *uncovered])
-    if not new:
-        return {}
-    return {
-        problem.sentence(path): [file for file in new if is_within(file, folder_of(path))]
-        for path, problem in _problems(scan, ignore_files_above(new)).items()
-    }
+    emptied = _emptied_ignore_files(scan)
+    problems = dict.fromkeys(emptied, IgnoreProblem.EMPTIED)
+    if new:
+        problems |= _problems(scan, ignore_files_above(new))
+    waiting = {}
+    for path, problem in problems.items():
+        folder = b"" if os.path.isabs(path) else folder_of(path)
+        files = {file for file in new if is_within(file, folder)}
+        if path in emptied and path in scan.changes:
+            files.add(path)
+        if files:
+            waiting[problem.sentence(path)] = sorted(files)
+    return waiting
+
+
+def _emptied_ignore_files(scan: WorktreeScan) -> list[bytes]:
+    """Return the ignore files that had rules, and are blank now. Remember those that have some."""
+    known = {path for path in scan.skips.record.rule_files if not scan.is_committed(path)}
+    emptied = {path for path in known if _is_blank(scan, path)}
+    at_work = {rule.source for rule in scan.skips.rules.values()}
+    uncommitted = {path for path in at_work if not scan.is_committed(path)}
+    with suppress(OSError):  # The disk may be full.
+        scan.skips.remember_rule_files(uncommitted | emptied)
+    for path, change in scan.changes.items():
+        before = change.before if base_name(path) in IGNORE_FILES else None
+        if before and _is_blank(scan, path) and has_rules(scan.store.blob(before.oid)):
+            emptied.add(path)
+    return sorted(emptied)
+
+
+def _is_blank(scan: WorktreeScan, path: bytes) -> bool:
+    if os.path.isabs(path):
+        content = local_excludes(scan.worktree).get(path) if os.path.exists(path) else None
+    else:
+        content = read_rules(scan.worktree, path)
+    return content is not None and not content.strip()
 
 
 def _problems(scan: WorktreeScan, ignore_files: list[bytes]) -> dict[bytes, IgnoreProblem]:

@@ -35,6 +35,7 @@ from pyvcs.operations.merge.outcome import (
     with_new_conflicts_marked,
 )
 from pyvcs.operations.merge.own_heads import on_no_branch, update_to_tip
+from pyvcs.operations.update_files.update_worktree import before_first_checkout
 from pyvcs.queries.id_in_git import id_for_message
 from pyvcs.queries.revision import Revision, resolve_revision, revision_text
 from pyvcs.refs.names import branch_named, full_name
@@ -132,6 +133,7 @@ def _merge(replica: Replica, request: _Request, log_as: OperationKind) -> MergeO
             outcome = _begin(replica, tx, commit, request.command)
         else:
             here = refs.position
+            before_first_checkout(replica, refs, tip)
             logged = LoggedCommand(request.command, log_as)
             edits = tx.move_head(moved, Position(here.branch, tip), logged)
             note_merge(

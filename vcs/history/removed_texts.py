@@ -21,7 +21,7 @@ MIN_TEXT_BYTES = 4
 
 REPLACEMENT = b"REMOVED"
 
-_FILLER = b"X"
+FILLER = b"X"
 """Replaces each byte in a binary file, which must keep its length because it may have offsets."""
 
 
@@ -38,7 +38,7 @@ class Text:
                 f"this needs the text to remove: at least {MIN_TEXT_BYTES} bytes, and no NUL",
                 hint="type it when you are asked, or pass it as one line on the standard input",
             )
-        if text in REPLACEMENT or not text.strip(_FILLER):
+        if text in REPLACEMENT or not text.strip(FILLER):
             raise Usage("this text is a part of what would replace it", hint="give a longer one")
         self._text = text
         # The longest comes first, so that it wins over a spelling with which it begins.
@@ -81,7 +81,7 @@ class Text:
         """Yield the new content. It doesn't depend on where the old one is cut into pieces."""
 
         def replacement(match: re.Match[bytes]) -> bytes:
-            return _FILLER * len(match[0]) if is_binary else REPLACEMENT
+            return FILLER * len(match[0]) if is_binary else REPLACEMENT
 
         rest = b""
         for piece in pieces:

@@ -1,0 +1,256 @@
+"""A watcher sends no ignored content under another name, nor because its rule was wiped out."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+import pytest
+
+from pyvcs.ext.watch.auto_commit import AutoCommitter
+from pyvcs.replica import Replica
+from pyvcs.worktree.birth import birth_ns
+from support.terminals.terminal import Terminal
+
+pytestmark = pytest.mark.posix
+
+SECRET = "salary: 1000\n"
+
+
+class Folder(Terminal):
+    """A folder in which you type lines of a shell, with a round of the watcher after each."""
+
+    def then(self, *lines: str) -> str:
+        """Run the lines, and return the warnings of the last round."""
+        committer = AutoCommitter()
+        for line in lines:
+            done = self.type_line(line)
+            assert done.code == 0, done.err
+            with self.inside():
+                for _ in range(2):
+                    with Replica.open(self.folder) as replica:
+                        committer.poll(replica)
+        return "\n".join(committer.warnings)
+
+    def ignoring(self, rules: str, *private: str, source: str = ".pyvcsignore") -> None:
+        """Write the rules and some private files, and let the watcher see them."""
+        self.write(source, rules)
+        for path in private:
+            self.write(path, SECRET)
+        self.then("true")
+
+    @property
+    def files(self) -> set[str]:
+        """The committed files, without those that each test has."""
+        return set(self.run("ls-files").out.splitlines()) - {"list", ".pyvcsignore"}
+
+
+@pytest.fixture
+def ann(tmp_path: Path) -> Folder:
+    ann = Folder.init(tmp_path / "ann")
+    ann.commit("first", {"list": "milk and tea\n"})
+    return ann
+
+
+@pytest.fixture
+def births(ann: Folder) -> None:
+    if not birth_ns(os.fsencode(ann.folder)):
+        pytest.skip("this disk doesn't record when a file was created")
+
+
+# -- renames -------------------------------------------------------------------------------------
+
+
+@pytest.mark.usefixtures("births")
+@pytest.mark.parametrize(
+    ("rule", "path"),
+    [
+        ("pay/", "pay/may"),
+        ("/pay.csv", "pay.csv"),
+        ("**/pay\r", "work/pay"),
+        ("[Pp]ay", "Pay"),
+        ("pay\\?", "pay?"),
+        ("staging.yml", "staging.yml"),
+    ],
+)
+def test_what_a_rule_names_in_full_stays_out_until_you_name_it(
+    ann: Folder, rule: str, path: str
+) -> None:
+    ann.ignoring(f"{rule}\n", path)
+    ignored = path.removesuffix("/may")
+    warnings = ann.then(f"mv '{ignored}' first", "mv first second; echo swim > plan")
+    assert "second (was ignored" in warnings
+    assert ann.files == {"plan"}
+    ann.run("commit", "-Am", "share", "second")
+    assert SECRET in ann.run("log", "-p").out
+
+
+@pytest.mark.parametrize("command", ["mv", "cp -r"])
+@pytest.mark.parametrize(
+    ("rule", "path"),
+    [
+        ("*.part", "film.part"),
+        ("*.crdownload", "film.crdownload"),
+        ("*~", "film~"),
+        ("export.tmp", "export.tmp"),
+        ("www.new/", "www.new/index"),
+        ("staging/", "staging/index"),
+    ],
+)
+def test_a_finished_download_or_export_syncs(
+    ann: Folder, command: str, rule: str, path: str
+) -> None:
+    ann.ignoring(f"{rule}\n", path)
+    assert ann.then(f"{command} {path.partition('/')[0]} done") == ""
+    assert SECRET in ann.run("log", "-p").out
+
+
+@pytest.mark.parametrize(("rule", "path"), [("*.draft", "post.draft"), ("drafts/", "drafts/post")])
+def test_you_publish_a_draft_by_moving_it(ann: Folder, rule: str, path: str) -> None:
+    ann.ignoring(f"{rule}\n", path)
+    assert ann.then(f"mv {path} post.md") == ""
+    assert ann.files == {"post.md"}
+
+
+def test_a_new_folder_may_get_the_inode_of_an_ignored_one(ann: Folder) -> None:
+    ann.ignoring("pay/\n", "pay/may")
+    assert ann.then("rm -r pay; mkdir food; echo lentils > food/soup") == ""
+    assert ann.files == {"food/soup"}
+
+
+def test_a_file_syncs_once_you_remove_its_rule_and_also_after_a_rename(ann: Folder) -> None:
+    ann.ignoring("pay\n*.log\n", "pay")
+    assert ann.then("echo '*.log' > .pyvcsignore", "mv pay wages") == ""
+    assert ann.files == {"wages"}
+
+
+# -- copies --------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("command", ["cp", "cp -p", "ln"])
+@pytest.mark.parametrize(
+    ("rule", "path"), [("pay", "pay"), ("*.private", "pay.private"), ("pay/", "pay/2026/may")]
+)
+def test_a_copy_stays_out(ann: Folder, command: str, rule: str, path: str) -> None:
+    ann.ignoring(f"{rule}\n", path)
+    assert "not committed: backup (" in ann.then(f"{command} {path} backup; echo swim > plan")
+    assert ann.files == {"plan"}
+
+
+@pytest.mark.usefixtures("births")
+def test_a_copy_stays_out_after_edits_and_renames_until_you_name_it(ann: Folder) -> None:
+    ann.ignoring("pay\n", "pay")
+    warnings = ann.then("cp pay old", "echo more >> old; rm pay; echo swim > plan")
+    assert "old (a copy of an ignored file)" in warnings
+    ann.then("mv old older")
+    assert ann.files == {"plan"}
+    ann.run("commit", "-m", "share", "older")
+    assert ann.then("echo again >> older") == ""
+    assert "again" in ann.run("cat", "main:older").out
+
+
+def test_you_share_the_copy_of_a_folder_by_its_name_but_not_by_one_above(ann: Folder) -> None:
+    ann.commit("work", {"work/plan": "swim\n"})
+    ann.ignoring("pay/\n", "pay/may", "pay/june")
+    ann.then("cp -r pay work/old")
+    ann.run("commit", "-Am", "all", ".", "work", check=False)
+    assert ann.files == {"work/plan"}
+    ann.run("commit", "-Am", "share", "work/old")
+    assert ann.files == {"work/plan", "work/old/may", "work/old/june"}
+
+
+def test_the_name_of_a_deleted_copy_is_free_again(ann: Folder) -> None:
+    ann.ignoring("pay\n", "pay")
+    assert ann.then("cp pay new", "rm new; echo swim > plan", "echo run > new") == ""
+    assert ann.files == {"plan", "new"}
+
+
+def test_the_first_commit_leaves_out_a_copy_too(tmp_path: Path) -> None:
+    ann = Folder.init(tmp_path / "ann")
+    ann.write("pay", SECRET)
+    ann.then("echo pay > .pyvcsignore; cp pay pay.old; echo swim > plan")
+    assert ann.files == {"plan"}
+
+
+@pytest.mark.parametrize(
+    ("original", "new", "content"),
+    [
+        ("own/empty", "empty", ""),
+        ("own/settings", "settings", "{}\n"),
+        ("own/lib/LICENSE", "LICENSE.md", "Permission is granted.\n"),
+        ("own/list", "shopping", "milk and tea\n"),
+        ("node_modules/grid/grid.css", "grid.css", "td { margin: 0 }\n"),
+        ("own/node_modules/grid/grid.css", "grid.css", "td { margin: 0 }\n"),
+        ("python/lib/six.py", "six.py", "import sys\n"),
+        ("dist/paper.pdf", "paper.pdf", "%PDF-1.7\n"),
+    ],
+)
+def test_equal_content_that_is_not_private_syncs(
+    ann: Folder, original: str, new: str, content: str
+) -> None:
+    ann.write("python/pyvenv.cfg", "home = /usr\n")
+    ann.write(original, content)
+    ann.ignoring("own/\nnode_modules/\npython/\ndist/\n")
+    ann.write(new, content)
+    assert ann.then("true") == ""
+    assert ann.files == {new}
+
+
+def test_a_source_syncs_although_a_build_has_copied_it(ann: Folder) -> None:
+    ann.ignoring("www/\nlocal.ini\n")
+    for source in ("page", "example.ini"):
+        ann.write(source, f"the text of {source}\n")
+        os.utime(ann.folder / source, (1_700_000_000, 1_700_000_000))
+    assert ann.then("mkdir www; cp page www; cp example.ini local.ini") == ""
+    assert ann.files == {"page", "example.ini"}
+
+
+def test_a_commit_by_hand_takes_a_copy_as_git_does(ann: Folder) -> None:
+    ann.commit("all", {".pyvcsignore": "pay\n", "pay": SECRET, "copy": SECRET})
+    assert ann.files == {"copy"}
+
+
+# -- emptied ignore files ------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("wipe", [": >", "echo >"])
+@pytest.mark.parametrize(
+    ("source", "rules"),
+    [
+        (".pyvcsignore", "*.pay\n"),
+        ("work/.gitignore", "*\n"),  # It ignores itself, so no commit has its rules.
+        (".pyvcs/exclude", "*.pay\n"),
+    ],
+)
+def test_an_emptied_ignore_file_is_not_in_force(
+    ann: Folder, wipe: str, source: str, rules: str
+) -> None:
+    ann.ignoring(rules, "work/may.pay", source=source)
+    warnings = ann.then(f"{wipe} {source}", "echo 2000 > work/june.pay; echo soup >> list", "true")
+    assert f"{source} has become empty" in warnings
+    assert ann.files == set()
+    assert ann.run("cat", "main:list").out.endswith("soup\n")
+    ann.write(source, rules)
+    assert ann.then("echo swim > plan") == ""
+    assert ann.files == {"plan"}
+
+
+def test_an_emptied_ignore_file_waits_even_if_it_covers_nothing_yet(ann: Folder) -> None:
+    ann.commit("rules", {".pyvcsignore": "*.pay\n"})
+    assert ".pyvcsignore has become empty" in ann.then(": > .pyvcsignore")
+    assert ann.run("cat", "main:.pyvcsignore").out == "*.pay\n"
+
+
+@pytest.mark.parametrize("source", [".pyvcsignore", ".pyvcs/exclude"])
+@pytest.mark.parametrize("release", ["rm {}", "echo '# pay' > {}"])
+def test_you_can_remove_the_last_rule(ann: Folder, source: str, release: str) -> None:
+    ann.ignoring("pay\n", "pay", source=source)
+    assert ann.then(f": > {source}", release.format(source)) == ""
+    assert ann.files == {"pay"}
+
+
+def test_an_empty_ignore_file_that_you_commit_or_that_never_had_rules_is_fine(ann: Folder) -> None:
+    ann.ignoring("pay\n", "pay")
+    ann.then(": > .pyvcsignore", "pyvcs commit -am 'no rules'")
+    assert ann.then("mkdir logs; : > logs/.gitignore", "echo start > logs/today") == ""
+    assert ann.files == {"pay", "logs/.gitignore", "logs/today"}

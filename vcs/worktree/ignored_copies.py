@@ -1,0 +1,109 @@
+"""Recognize the new files that are copies of ignored ones, so that a watcher doesn't send them.
+
+Idea.        Equal content alone proves little: a build copies its sources, and every package has
+             the same license. So the ignored file must be the older one, and must not belong to a
+             tool. Content that is committed already is no secret.
+Cost.        Nothing without new files. Otherwise, one `lstat` for each ignored file that could be
+             an original. Only files of equal size are read.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+from functools import cache, partial
+from itertools import islice
+
+from pyvcs.objects.oid import Oid
+from pyvcs.paths import base_name, join, path_prefixes
+from pyvcs.worktree.birth import birth_ns
+from pyvcs.worktree.changes import ChangedFile, oid_if_readable
+from pyvcs.worktree.files import Worktree, WorktreeEntry
+from pyvcs.worktree.formerly_ignored import SkipTracker
+from pyvcs.worktree.ignore_rules import is_temporary
+from pyvcs.worktree.stat_cache import StatCache
+from pyvcs.worktree.stat_scan import scan
+
+MAX_SEARCHED_FILES = 20_000
+"""In an ignored folder with more files, the rest is not compared, or each new note would wait."""
+
+MIN_COPY_BYTES = 5
+"""Shorter files, such as `{}` with a line break, are equal by chance."""
+
+_TOOL_FOLDERS = frozenset(
+    b"node_modules bower_components vendor .venv venv site-packages .tox .nox __pycache__"
+    b" build _build dist out target site _site public .next .nuxt .cache cache".split()
+)
+"""Where packages and the results of builds are."""
+
+_TOOL_MARKERS = (b"pyvenv.cfg", b"CACHEDIR.TAG")
+"""The files that mark such a folder under any name."""
+
+_LICENSE = rb"(?i)((un)?licen[cs]e|copying)(-\w+)?(\.md|\.txt|\.rst)?"
+
+
+def copies_of_ignored(
+    worktree: Worktree, tracked: StatCache, skips: SkipTracker, changes: Iterable[ChangedFile]
+) -> list[bytes]:
+    """Return the new files among `changes` that were copied from a file that `skips` has noted."""
+    new_by_size: dict[int, list[WorktreeEntry]] = {}
+    for change in changes:
+        entry = None if change.before else change.found
+        if entry and _may_be_private(entry) and not tracked.tracks_subject_of(entry.path):
+            new_by_size.setdefault(entry.stat.size, []).append(entry)
+    if not new_by_size:
+        return []
+    oid_of = cache(partial(oid_if_readable, worktree))
+    originals: dict[Oid | None, list[WorktreeEntry]] = {}
+    for original in _originals(worktree, skips, in_folders=tracked.commit is not None):
+        if original.stat.size in new_by_size and (oid := oid_of(original)):
+            originals.setdefault(oid, []).append(original)
+    sizes = {entries[0].stat.size for entries in originals.values()}
+    copies = [
+        entry
+        for size in sizes
+        for entry in new_by_size[size]
+        if any(_came_first(worktree, each, entry) for each in originals.get(oid_of(entry), ()))
+    ]
+    committed = {file.oid for _, file in tracked.items()} if copies else set()
+    return sorted(entry.path for entry in copies if oid_of(entry) not in committed)
+
+
+def _may_be_private(entry: WorktreeEntry) -> bool:
+    is_license = re.fullmatch(_LICENSE, base_name(entry.path))
+    return entry.mode.is_file and entry.stat.size >= MIN_COPY_BYTES and not is_license
+
+
+def _originals(
+    worktree: Worktree, skips: SkipTracker, *, in_folders: bool
+) -> Iterator[WorktreeEntry]:
+    """Yield the files that are left out, and those `in_folders` that a rule names in full.
+
+    A wildcard can cover most of a home folder. Before the first commit, the files of folders don't
+    count: if a whole tree was unpacked or copied, its times don't tell sources from results.
+    """
+    # A second scan of this working tree would add to what it has `skipped`.
+    searched = Worktree(worktree.root, worktree.repository_folder)
+
+    @cache
+    def is_yours(folder: bytes) -> bool:
+        is_marked = any(searched.look(join(folder, marker)) for marker in _TOOL_MARKERS)
+        return base_name(folder) not in _TOOL_FOLDERS and not is_marked
+
+    for path in skips.noted:
+        if is_temporary(path) or not all(map(is_yours, path_prefixes(path)[:-1])):
+            continue
+        if entry := searched.look(path):
+            yield entry
+        elif in_folders and skips.is_private(path) and is_yours(path):
+            yield from islice(scan(searched, is_yours, path), MAX_SEARCHED_FILES)
+
+
+def _came_first(worktree: Worktree, original: WorktreeEntry, copy: WorktreeEntry) -> bool:
+    """Return whether `original` was neither written nor created later. `cp -p` keeps one time."""
+
+    def created_ns(entry: WorktreeEntry) -> int:
+        return birth_ns(worktree.absolute(entry.path)) or entry.stat.changed
+
+    is_written_later = original.stat.modified > copy.stat.modified
+    return not is_written_later and created_ns(original) <= created_ns(copy)
