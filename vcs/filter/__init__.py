@@ -12,6 +12,6 @@ work. Here, a filtered commit depends only on the old commit and on the filters.
 filters what it has, whenever its owner likes, and then they sync as before.
 
 The rest of pyvcs knows only how to refuse a replica that hasn't followed (vcs/history/notices.py),
-and how to recognize a removed text in a folder that joins (vcs/history/removed_texts.py).
+and how to recognize a removed text in a folder that joins (vcs/worktree/removed_texts.py).
 Tests: tests/vcs/filter/.
 """

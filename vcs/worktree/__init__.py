@@ -8,6 +8,7 @@ Start with changes.py, which reports each difference from the commit as a `Chang
                             repeated_folders.py the folders that are too large to check out
     what pyvcs has marked   marked_files.py tells our markers from your edits, by conflict_notes.py
     what must not change    obstacles.py, such as an open database
+    what a filter removes   removed_texts.py finds and replaces a text in any content
     what only you may read  private_files.py
 
 queries/taken_changes.py then decides which of the changes a commit takes. It asks these:

@@ -18,13 +18,13 @@ from itertools import chain
 
 from pyvcs.errors import ChangedWhileRead, Usage
 from pyvcs.history.notices import DropVersions, ReplaceText
-from pyvcs.history.removed_texts import FILLER, MIN_TEXT_BYTES, REPLACEMENT, Text
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import commit_differences
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import oid_if_readable
 from pyvcs.worktree.files import WorktreeEntry
+from pyvcs.worktree.removed_texts import FILLER, MIN_TEXT_BYTES, REPLACEMENT, Text
 from pyvcs.worktree.skipped import SkipReason
 
 MAX_GUESSES = 40
