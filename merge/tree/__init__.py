@@ -13,6 +13,8 @@ Three `TreeSide`s (side.py) become a `MergedTree`, in these steps:
     assign_names.py    if two entries of a folder have the same name, one of them is renamed
     new_conflicts.py   `NewConflicts` collects the hunks of all steps, and writes their files last
 
+overwritten.py makes conflicts without a merge of trees, for what a stale save has overwritten.
+
 Each side of a conflict records who wrote it. latest_sides.py looks that up for values, and
 side_writers.py for lines and paths. They read older versions of the file through file_history.py,
 and the values or cells in those versions through value_history.py and cell_history.py.

@@ -27,6 +27,7 @@ class Machine(Terminal):
         """Let the running watcher look at the files."""
         with self.inside(), closing(Replica.open(self.folder)) as replica:
             replica.warn = self.warnings.append
+            self.committer.unread.update(replica)
             self.committer.poll(replica)
 
     def round(self) -> None:

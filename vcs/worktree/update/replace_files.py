@@ -29,6 +29,7 @@ from pyvcs.path_text import in_quotes
 from pyvcs.paths import base_name, folder_of, path_prefixes
 from pyvcs.worktree.disk import IMPOSSIBLE, is_out_of_space, temporary_path
 from pyvcs.worktree.files import FileStat, Worktree, WorktreeEntry, entry_of_stat
+from pyvcs.worktree.unread import mark_unread
 from pyvcs.worktree.update.permissions import (
     EVERYONE,
     EXECUTE,
@@ -219,6 +220,7 @@ class FileWriter:
                 if is_out_of_space(error):
                     error.filename = self._worktree.absolute(path)
                 raise
+        mark_unread(self._staged.values())
         flush_paths(self._staged.values())
 
     def _permissions_for(

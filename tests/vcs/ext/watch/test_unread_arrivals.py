@@ -1,0 +1,383 @@
+"""What a save overwrites before any program has read it becomes a conflict."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+import sys
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+import pytest
+
+from pyvcs.ext.watch import overwritten_versions, unread_arrivals
+from pyvcs.worktree import unread
+from support.terminals.watched_machines import Machine, two_machines
+from support.waiting import wait_until
+
+OLD = "Packing\n\ntent\n\nstove\n"
+ARRIVED = OLD + "passports\n"
+STALE = OLD.replace("tent", "tent and pegs")
+BOTH = STALE + "passports\n"
+
+Pair = tuple[Machine, Machine]
+Save = Callable[[Machine, str, str], None]
+
+
+@pytest.fixture
+def pair(tmp_path: Path) -> Iterator[Pair]:
+    probe = tmp_path / "probe"
+    probe.write_text("x")
+    unread.mark_unread([os.fsencode(probe)])
+    if not unread.is_unread(probe.stat()):
+        pytest.skip("this disk doesn't record reads")
+    with two_machines(tmp_path, {"trip.md": OLD, "other.md": "other\n"}) as machines:
+        yield machines
+
+
+def arrive(pair: Pair, content: str | bytes = ARRIVED, name: str = "trip.md") -> None:
+    """Edit a file on the laptop, and let it reach the running watcher of the desktop."""
+    laptop, desktop = pair
+    if (laptop.folder / name).exists():
+        (laptop.folder / name).read_bytes()
+    laptop.write(name, content)
+    laptop.once()
+    desktop.round()
+
+
+def by_rename(machine: Machine, name: str, content: str) -> None:
+    machine.write("../new", content)
+    (machine.folder / "../new").replace(machine.folder / name)
+
+
+def has_conflict(machine: Machine) -> bool:
+    return bool(conflicts(machine))
+
+
+def conflicts(machine: Machine) -> list[object]:
+    listed: list[object] = json.loads(machine.run("conflicts", "--json", check=False).out)
+    return listed
+
+
+@pytest.mark.parametrize("save", [Machine.write, pytest.param(by_rename, marks=pytest.mark.slow)])
+def test_the_file_keeps_the_save_and_a_conflict_what_had_arrived(pair: Pair, save: Save) -> None:
+    laptop, desktop = pair
+    arrive(pair)
+    save(desktop, "trip.md", STALE)
+    desktop.round()
+    laptop.once()
+    [warning] = desktop.warnings
+    for machine in pair:
+        assert machine.read("trip.md") == STALE
+        shown = machine.type_line(warning.split("`")[1]).out
+        assert all(text in shown for text in ("passports", "on laptop", "on desktop"))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("where", "side", "result"),
+    [
+        (1, "--theirs", BOTH),
+        (1, "--ours", STALE),
+        (1, "--both", BOTH),
+        (0, "--ours", BOTH),
+        (0, "--theirs", STALE),
+    ],
+)
+def test_either_machine_can_take_either_side(
+    pair: Pair, where: int, side: str, result: str
+) -> None:
+    laptop, desktop = pair
+    arrive(pair)
+    desktop.write("trip.md", STALE)
+    desktop.round()
+    laptop.once()
+    pair[where].run("resolve", side, "trip.md")
+    for machine in (*pair, *pair):
+        machine.round()
+    assert laptop.read("trip.md") == desktop.read("trip.md") == result
+    assert not has_conflict(laptop)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("name", "old", "arrived", "saved", "resolved"),
+    [
+        ("a.txt", "a\nb\n", "a\nb\nc\n", "a\nb\n", "a\nb\nc\n"),
+        ("a.txt", "a\nb\nc\nd\n", "a\nb\nc\n", "A\nb\nc\nd\n", "A\nb\nc\n"),
+        ("a.txt", "a\n\nx=1\n", "a\n\nx=2\n", "A\n\nx=3\n", "A\n\nx=2\n"),
+        ("a.txt", "a\n\nb", "a\n\nb\nc", "A\n\nb", "A\n\nb\nc"),
+        ("a.txt", "a\r\n\r\nb\r\n", "a\r\n\r\nB\r\n", "A\r\n\r\nb\r\n", "A\r\n\r\nB\r\n"),
+        ("a.txt", "a\n", "a\nb\n", "", "b\n"),
+        ("a.md", "Go. Now.\n", "Go. Today.\n", "Run. Now.\n", "Run. Today.\n"),
+        ("a.json", '{"a": 1, "b": 1}', '{"a": 1, "b": 2}', '{"a": 2, "b": 1}', '{"a": 2, "b": 2}'),
+        ("a.json", '{"a": 1, "b": 1}', '{"a": 1, "b": 2}', '{"a": 2, "b": 3}', '{"a": 2, "b": 2}'),
+        ("a.csv", "n,x\na,1\n", "n,x\na,1\nb,2\n", "n,x\na,5\n", "n,x\na,5\nb,2\n"),
+        ("a.odt", "\0old", "\0arrived", "\0saved", "\0arrived"),
+    ],
+)
+def test_their_side_brings_back_what_had_arrived_and_keeps_your_other_edits(
+    pair: Pair, name: str, old: str, arrived: str, saved: str, resolved: str
+) -> None:
+    _, desktop = pair
+    arrive(pair, old, name)
+    desktop.read(name)
+    arrive(pair, arrived, name)
+    by_rename(desktop, name, saved)
+    desktop.round()
+    assert (desktop.folder / name).read_bytes() == saved.encode()
+    desktop.run("resolve", "--theirs", name)
+    assert (desktop.folder / name).read_bytes() == resolved.encode()
+
+
+@pytest.mark.slow
+def test_a_new_note_does_not_replace_one_that_has_just_arrived(pair: Pair) -> None:
+    _, desktop = pair
+    arrive(pair, "Written on the train\n", "monday.md")
+    desktop.write("monday.md", "A quiet day at the desk\n")
+    desktop.round()
+    assert "on the train" in desktop.run("conflicts", check=False).out
+
+
+@pytest.mark.slow
+def test_arrivals_and_saves_in_a_row_end_in_one_conflict_file(pair: Pair) -> None:
+    _, desktop = pair
+    arrive(pair)
+    arrive(pair, "Maps\n\n" + ARRIVED)
+    desktop.run("diff", "main~2")
+    for saved in (OLD.replace("tent", "tent!"), STALE):
+        by_rename(desktop, "trip.md", saved)
+        desktop.round()
+    pair[0].once()
+    arrive(pair, STALE.replace("Packing\n", "Packing\n\nsocks\n"))
+    by_rename(desktop, "trip.md", STALE)
+    desktop.round()
+    assert desktop.read("trip.md") == STALE
+    [file] = desktop.folder.glob("*.conflict")
+    assert all(line in file.read_text() for line in ("Maps", "socks", "passports"))
+
+
+@pytest.mark.slow
+def test_an_arrival_that_was_merged_with_uncommitted_edits_is_kept(pair: Pair) -> None:
+    laptop, desktop = pair
+    laptop.write("trip.md", ARRIVED)
+    laptop.once()
+    desktop.write("trip.md", STALE)
+    desktop.run("sync")
+    desktop.round()
+    assert desktop.committed("trip.md") == BOTH
+    by_rename(desktop, "trip.md", STALE.upper())
+    desktop.round()
+    assert "passports" in desktop.run("conflicts", check=False).out
+
+
+@pytest.mark.slow
+def test_what_you_have_pulled_by_hand_is_kept_too(pair: Pair) -> None:
+    laptop, desktop = pair
+    laptop.write("trip.md", ARRIVED)
+    laptop.once()
+    desktop.run("pull")
+    desktop.write("trip.md", STALE)
+    desktop.round()
+    assert "passports" in desktop.run("conflicts", check=False).out
+
+
+@pytest.mark.slow
+def test_a_read_after_the_watcher_has_seen_the_save_changes_nothing(pair: Pair) -> None:
+    _, desktop = pair
+    arrive(pair)
+    desktop.write("trip.md", STALE)
+    desktop.poll()
+    desktop.read("trip.md")
+    desktop.round()
+    assert has_conflict(desktop)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("save", "is_kept"), [(Machine.write, True), (by_rename, False)])
+def test_a_watcher_that_was_off_can_only_judge_a_save_in_place(
+    pair: Pair, save: Save, *, is_kept: bool
+) -> None:
+    laptop, desktop = pair
+    laptop.write("trip.md", ARRIVED)
+    laptop.once()
+    desktop.once()
+    save(desktop, "trip.md", STALE)
+    assert ("overwrote lines" in desktop.once().err) != is_kept
+    assert has_conflict(desktop) == is_kept
+
+
+@pytest.mark.slow
+def test_an_earlier_arrival_that_was_read_still_gets_the_warning(pair: Pair) -> None:
+    _, desktop = pair
+    arrive(pair)
+    desktop.read("trip.md")
+    arrive(pair, "Maps\n\n" + ARRIVED)
+    desktop.write("trip.md", STALE)
+    desktop.round()
+    assert "Maps" in desktop.run("conflicts", check=False).out
+    assert "overwrote lines" in desktop.warnings[-1]
+
+
+# -- whom it must not hurt -----------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("save", [Machine.write, pytest.param(by_rename, marks=pytest.mark.slow)])
+def test_you_can_delete_a_line_that_you_have_seen(pair: Pair, save: Save) -> None:
+    _, desktop = pair
+    arrive(pair)
+    desktop.read("trip.md")
+    save(desktop, "trip.md", STALE)
+    desktop.round()
+    assert desktop.committed("trip.md") == STALE
+    assert not has_conflict(desktop)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "command",
+    [
+        "echo maps >> trip.md",
+        "sed -i /passports/d trip.md",
+        f"printf '{BOTH}' > trip.md",
+        "printf 'Packing\n\npassports\ntent\n\nstove\n' > trip.md",
+        "mv trip.md old.md && echo empty > trip.md",
+        "rm trip.md",
+        "chmod +x trip.md",
+        "pyvcs restore --source main~1 trip.md",
+        "pyvcs revert main",
+    ],
+)
+def test_a_change_that_loses_nothing_unseen_is_no_conflict(pair: Pair, command: str) -> None:
+    _, desktop = pair
+    arrive(pair)
+    assert desktop.type_line(command).code == 0
+    desktop.round()
+    assert not has_conflict(desktop)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("save", [Machine.write, by_rename])
+def test_a_generator_may_write_the_same_bytes_before_you_edit(pair: Pair, save: Save) -> None:
+    _, desktop = pair
+    arrive(pair)
+    save(desktop, "trip.md", ARRIVED)
+    desktop.round()
+    desktop.write("trip.md", desktop.read("trip.md").replace("passports\n", ""))
+    desktop.round()
+    assert not has_conflict(desktop)
+
+
+@pytest.mark.slow
+def test_a_line_that_a_generator_has_left_out_stays_out_through_later_merges(pair: Pair) -> None:
+    laptop, desktop = pair
+    arrive(pair)
+    desktop.write("trip.md", STALE)
+    desktop.round()
+    for title, line in (("List", "tent and poles"), ("Our list", "tarp")):
+        laptop.write("trip.md", title + "\n" + laptop.read("trip.md").partition("\n")[2])
+        desktop.write("trip.md", desktop.read("trip.md").replace("tent", line, 1))
+        for machine in (desktop, laptop, desktop):
+            machine.round()
+        assert title in desktop.read("trip.md")
+        assert "passports" not in laptop.read("trip.md") + desktop.read("trip.md")
+        assert "passports" in laptop.run("conflicts", check=False).out
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("start", ["", "\0"])
+def test_programs_that_keep_overwriting_a_status_file_do_not_pile_up_conflicts(
+    pair: Pair, monkeypatch: pytest.MonkeyPatch, start: str
+) -> None:
+    monkeypatch.setattr(overwritten_versions, "MAX_SIDES", 3)
+    for number in range(8):
+        for machine in pair:
+            machine.round()
+        pair[number % 2].write("status", f"{start}run {number}\n")
+        pair[number % 2].round()
+    assert pair[1].read("status") == f"{start}run 7\n"
+    kept = "".join(file.read_text() for file in pair[1].folder.glob("status*conflict*"))
+    assert kept.count("run") <= 4
+
+
+@pytest.mark.slow
+def test_a_large_arrival_takes_few_descriptors_and_edited_files_get_them(
+    pair: Pair, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(unread_arrivals, "MAX_OPEN_FILES", 2)
+    laptop, desktop = pair
+    for number in range(5):
+        laptop.write(f"z{number}.md", "new\n")
+    arrive(pair)
+    targets = [os.path.realpath(descriptor) for descriptor in Path("/proc/self/fd").iterdir()]
+    assert sum(Path(target).parent == desktop.folder.resolve() for target in targets) == 2
+    by_rename(desktop, "trip.md", STALE)
+    desktop.round()
+    assert has_conflict(desktop)
+
+
+@pytest.mark.slow
+@pytest.mark.root
+def test_a_disk_that_records_no_reads_gets_only_the_warning(tmp_path: Path) -> None:
+    subprocess.run(["mount", "-t", "tmpfs", "-o", "noatime", "tmpfs", tmp_path], check=True)
+    try:
+        with two_machines(tmp_path, {"trip.md": OLD}) as pair:
+            _, desktop = pair
+            arrive(pair)
+            desktop.write("trip.md", desktop.read("trip.md").replace("passports\n", ""))
+            desktop.round()
+            assert not has_conflict(desktop)
+            assert "overwrote lines" in desktop.warnings[0]
+    finally:
+        subprocess.run(["umount", "--lazy", tmp_path], check=True)
+
+
+# -- with a real editor, and real watchers -------------------------------------------------------
+
+
+@contextmanager
+def started(machine: Machine, *command: str) -> Iterator[Callable[[str], None]]:
+    """Run a program in a terminal of its own, and yield a function that types there."""
+    keyboard, terminal = os.openpty()
+    with (
+        open(keyboard, "w", buffering=1) as keys,
+        open(terminal, "wb") as tty,
+        subprocess.Popen(
+            command, cwd=machine.folder, env=machine.environ, stdin=tty, stdout=tty, stderr=tty
+        ) as process,
+    ):
+        try:
+            yield lambda line: print(line, file=keys)
+        finally:
+            process.kill()
+
+
+def deliver(pair: Pair, name: str, content: str) -> None:
+    """Write a file on the laptop, and wait until the desktop has it, without reading it there."""
+    pair[0].write(name, content)
+    file = pair[1].folder / name
+    wait_until(lambda: file.exists() and file.stat().st_size == len(content), name)
+
+
+@pytest.mark.slow
+@pytest.mark.needs("vim")
+@pytest.mark.parametrize("reloads", [False, True])
+def test_vim_loses_no_line_between_two_watchers(pair: Pair, *, reloads: bool) -> None:
+    laptop, desktop = pair
+    watch = sys.executable, "-m", "pyvcs", "watch", "--every=0.1"
+    vim = "vim", "-e", "-s", "-N", "-u", "NONE", "-i", "NONE", "-n", "trip.md"
+    with started(laptop, *watch), started(desktop, *watch), started(desktop, *vim) as type_line:
+        type_line("set backupskip= | call writefile([], '../loaded')")  # as outside of /tmp
+        wait_until((desktop.folder / "../loaded").exists, "vim to load the file")
+        deliver(pair, "trip.md", ARRIVED)
+        deliver(pair, "sign.md", "a later round\n")
+        if reloads:
+            type_line("edit! | g/passports/d")
+        type_line("%s/tent/tent and pegs/ | write")
+        type_line("y")  # "Do you really want to write to it?"
+        wait_until(lambda: laptop.read("trip.md") == STALE, "the save to arrive")
+        desktop.write("sign.md", desktop.read("sign.md") + "the end\n")
+        wait_until(lambda: "the end" in laptop.read("sign.md"), "all commits to arrive")
+    assert ("passports" in laptop.run("conflicts", check=False).out) != reloads
