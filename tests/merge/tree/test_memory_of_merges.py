@@ -9,6 +9,8 @@ import pytest
 
 from support.generators.pasts import Past
 
+pytestmark = pytest.mark.slow
+
 TABLE = "id,name,city,sum\n" + "".join(f"{n},user{n},city{n % 50},{7 * n}\n" for n in range(2000))
 
 

@@ -106,7 +106,7 @@ def test_no_command_stores_a_new_message_that_is_too_long(tmp_path: Path, comman
 def test_a_longer_message_that_is_stored_already_stays_usable(tmp_path: Path) -> None:
     (tmp_path / "message").write_text(TOO_LONG)
     host = tmp_path / "host"
-    git = ["git", "-C", host, "-c", "user.name=A", "-c", "user.email=a@example.org"]
+    git = ["git", "-C", str(host), "-c", "user.name=A", "-c", "user.email=a@example.org"]
     subprocess.run(["git", "init", "-q", "-b", "main", host], check=True)
     for name, message in (("a", ["-m", "begin"]), ("b", ["-F", "../message"])):
         (host / name).write_text(name)
