@@ -30,6 +30,9 @@ MAX_SEARCHED_FILES = 20_000
 MIN_COPY_BYTES = 5
 """Shorter files, such as `{}` with a line break, are equal by chance."""
 
+_MAX_UNPACKING_NS = 300 * 10**9
+"""Old files that were created here within this time of each other have come as one tree."""
+
 _TOOL_FOLDERS = frozenset(
     b"node_modules bower_components vendor .venv venv site-packages .tox .nox __pycache__"
     b" build _build dist out target site _site public .next .nuxt .cache cache".split()
@@ -55,7 +58,7 @@ def copies_of_ignored(
         return []
     oid_of = cache(partial(oid_if_readable, worktree))
     originals: dict[Oid | None, list[WorktreeEntry]] = {}
-    for original in _originals(worktree, skips, in_folders=tracked.commit is not None):
+    for original in _originals(worktree, skips):
         if original.stat.size in new_by_size and (oid := oid_of(original)):
             originals.setdefault(oid, []).append(original)
     sizes = {entries[0].stat.size for entries in originals.values()}
@@ -74,13 +77,10 @@ def _may_be_private(entry: WorktreeEntry) -> bool:
     return entry.mode.is_file and entry.stat.size >= MIN_COPY_BYTES and not is_license
 
 
-def _originals(
-    worktree: Worktree, skips: SkipTracker, *, in_folders: bool
-) -> Iterator[WorktreeEntry]:
-    """Yield the files that are left out, and those `in_folders` that a rule names in full.
+def _originals(worktree: Worktree, skips: SkipTracker) -> Iterator[WorktreeEntry]:
+    """Yield the files that are left out, and those in the folders that a rule names in full.
 
-    A wildcard can cover most of a home folder. Before the first commit, the files of folders don't
-    count: if a whole tree was unpacked or copied, its times don't tell sources from results.
+    Other folders don't count, because a wildcard can cover most of a home folder.
     """
     # A second scan of this working tree would add to what it has `skipped`.
     searched = Worktree(worktree.root, worktree.repository_folder)
@@ -95,7 +95,7 @@ def _originals(
             continue
         if entry := searched.look(path):
             yield entry
-        elif in_folders and skips.is_private(path) and is_yours(path):
+        elif skips.is_private(path) and is_yours(path):
             yield from islice(scan(searched, is_yours, path), MAX_SEARCHED_FILES)
 
 
@@ -105,5 +105,10 @@ def _came_first(worktree: Worktree, original: WorktreeEntry, copy: WorktreeEntry
     def created_ns(entry: WorktreeEntry) -> int:
         return birth_ns(worktree.absolute(entry.path)) or entry.stat.changed
 
-    is_written_later = original.stat.modified > copy.stat.modified
-    return not is_written_later and created_ns(original) <= created_ns(copy)
+    arrival_ns = created_ns(original)
+    head_start_ns = created_ns(copy) - arrival_ns
+    if original.stat.modified > copy.stat.modified or head_start_ns < 0:
+        return False
+    # An archive may have a build's result before its source, both with the time of that source.
+    came_together = copy.stat.modified < arrival_ns and head_start_ns < _MAX_UNPACKING_NS
+    return not came_together

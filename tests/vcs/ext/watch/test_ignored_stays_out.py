@@ -167,8 +167,8 @@ def test_the_name_of_a_deleted_copy_is_free_again(ann: Folder) -> None:
 
 def test_the_first_commit_leaves_out_a_copy_too(tmp_path: Path) -> None:
     ann = Folder.init(tmp_path / "ann")
-    ann.write("pay", SECRET)
-    ann.then("echo pay > .pyvcsignore; cp pay pay.old; echo swim > plan")
+    ann.write("pay/may", SECRET)
+    ann.then("echo pay > .pyvcsignore; cp -r pay pay.old; echo swim > plan")
     assert ann.files == {"plan"}
 
 
@@ -203,6 +203,15 @@ def test_a_source_syncs_although_a_build_has_copied_it(ann: Folder) -> None:
         os.utime(ann.folder / source, (1_700_000_000, 1_700_000_000))
     assert ann.then("mkdir www; cp page www; cp example.ini local.ini") == ""
     assert ann.files == {"page", "example.ini"}
+
+
+def test_an_unpacked_source_syncs_although_its_result_was_unpacked_first(ann: Folder) -> None:
+    ann.ignoring("www/\n")
+    for path in ("www/page", "page"):
+        ann.write(path, "Welcome!\n")
+        os.utime(ann.folder / path, (1_700_000_000, 1_700_000_000))
+    assert ann.then("true") == ""
+    assert ann.files == {"page"}
 
 
 def test_a_commit_by_hand_takes_a_copy_as_git_does(ann: Folder) -> None:
