@@ -34,6 +34,7 @@ from pyvcs.operations.common.heads import with_heads
 from pyvcs.operations.common.new_commit import CommitInfo, write_commit
 from pyvcs.operations.common.trial_merge import commit_trial, trial_merge
 from pyvcs.operations.for_programs.idempotency import RecentRequests, request_key
+from pyvcs.operations.for_programs.other_authors import written_by_another
 from pyvcs.refs.operation_log import LoggedCommand, OperationKind
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
@@ -47,13 +48,15 @@ class SavePolicy:
     `resolve` receives the new commit, and returns the file changes that resolve its new conflicts.
     `check` validates the new tip before the branch moves. `only_creates` forbids overwriting
     existing files. `has_choices` is true if the caller has supplied resolutions for the conflicts
-    that made an earlier attempt fail.
+    that made an earlier attempt fail. A save without a base commit changes only versions that its
+    own author wrote, unless it `overwrites`.
     """
 
     resolve: Callable[[Oid], Changes]
     check: Callable[[Oid], None]
     only_creates: bool
     has_choices: bool
+    overwrites: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,6 +99,8 @@ def commit_save(
             return SavedCommits(first_attempt, _ours_of_retry(replica, edit, first_attempt))
         if policy.only_creates and tip:
             _check_are_new(replica, tip, edit.changed)
+        elif tip and edit.onto is None and not policy.overwrites:
+            _check_are_own(replica, tip, edit, author)
         if key and tip:
             # Only a commit records the request. Without one, a retry could overwrite a later save.
             edit = replace(edit, may_change_nothing=True)
@@ -129,6 +134,22 @@ def _check_are_new(replica: Replica, tip: Oid, paths: Iterable[bytes]) -> None:
                 f"{path_str(path)!r} exists, and a save without `onto` would overwrite it",
                 python="pass the commit that you read as `onto`",
             )
+
+
+def _check_are_own(replica: Replica, tip: Oid, edit: NewEdit, author: Identity) -> None:
+    """Raise Refused if an edit replaces or deletes a version that its author may not have seen."""
+    store, tree = replica.store, replica.store.commit(tip).tree
+    replaced = [
+        path
+        for path, new in edit.changed.items()
+        if content_at(store, tree, path) not in (None, new)
+    ]
+    if path := written_by_another(replica, tip, replaced, author):
+        raise Refused(
+            f"{path_str(path)!r} may have changes of another author,"
+            " and a save without `onto` would overwrite them",
+            python="pass the commit that you read as `onto`, or the branch's name to overwrite",
+        )
 
 
 def _save_on_tip(
