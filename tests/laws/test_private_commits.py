@@ -61,7 +61,7 @@ def test_replicas_agree_without_the_original_of_a_copied_commit(
     reverted = resolve_commit(ann, "draft")
     switch(ann, "main")
     save(ann, on_main)
-    revert_on_tip(ann, reverted, parent=None, author=None)
+    revert_on_tip(ann, reverted, parent=None, author=None, check=lambda _revert: None)
     save(bob, "soup")
 
     sync(bob, ann)
