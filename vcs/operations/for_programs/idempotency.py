@@ -2,22 +2,32 @@
 
 A program can give a save a request id, so that it can safely retry. A hash of that id and the
 author, the *request key*, is stored in the commit itself. A separate table could disagree with the
-history after a crash, and wouldn't reach other replicas when they sync.
+history after a crash, and wouldn't reach other replicas when they sync. So our index is a cache.
 """
 
 from __future__ import annotations
 
-from collections import defaultdict
-from collections.abc import Iterable
-from itertools import takewhile
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
 
 from blake3 import blake3
 
 from pyvcs.identity import Identity
+from pyvcs.objects.backends.base import overwrite
 from pyvcs.objects.oid import Oid
+from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
+from pyvcs.state.cache_file import read_cache, with_checksum
 
-DAY_MS = 24 * 60 * 60 * 1000
+KEY = "requests"
+_MAGIC = b"pyvcsRQ\x01"
+
+MAX_UNWRITTEN = 256
+"""The cache is written once it lacks this many commits, which a new process has to read."""
+
+_KEY_DIGITS = 12
+_OID_BYTES = 8
+"""An entry has only the start of a key and of an oid, because its commit is checked anyway."""
 
 
 def request_key(request: str, author: Identity) -> bytes:
@@ -29,50 +39,58 @@ def request_key(request: str, author: Identity) -> bytes:
     return blake3(b"".join(blake3(part).digest() for part in parts)).hexdigest(16).encode()
 
 
-class RecentRequests:
-    """An index from request keys to the commits of the last 24 hours, to detect retried saves.
+class RequestIndex:
+    """An index from request keys to commits, to detect retried saves of any age.
 
     Use it only inside a transaction.
 
-    Idea.        A retry usually has the same base commit, `onto`, so we search the commits after
-                 that. But a program that reads the data again before retrying has a base that
-                 already includes its first attempt. So we also search the last 24 hours.
-    Cost.        One call a day reads 24 hours of commits. Other calls read only the new commits.
+    Invariant.   Each commit with a request key that one of `_heads` reaches has an entry. Other
+                 entries do no harm. So any process may replace the cache with its own index.
+    Cost.        20 bytes for each request. Without the cache, a call reads all commits. Otherwise,
+                 it reads the new ones, and searches the bytes of the entries.
     """
 
     def __init__(self) -> None:
-        self._commits: defaultdict[bytes, set[Oid]] = defaultdict(set)
-        self._indexed_tip: Oid | None = None
-        self._expires_ms = 0
+        self._entries = bytearray()
+        self._heads: dict[str, list[bytes]] = {}
+        """The heads of each branch when it was last indexed. Its tip may not outlive a `gc`."""
+        self._unwritten = 0
 
-    def find(self, replica: Replica, key: bytes, *, tip: Oid, onto: Oid | None) -> Oid | None:
-        """Return the commit in the history of `tip` that has this request key, or None."""
-        self._catch_up(replica, tip)
-        if onto is not None and not _is_recent(replica, onto):
-            self._add(replica, replica.history.missing(wants=[tip], haves=[onto]))
-        for commit in sorted(self._commits.get(key, ())):
-            # An `undo` may have taken the commit off the branch, and `gc` may have removed it.
-            if replica.store.has(commit) and replica.history.is_ancestor(commit, tip):
+    def find(self, replica: Replica, refs: Refs, key: bytes, *, branch: str) -> Oid | None:
+        """Return the commit in the history of `branch` that has this request key, or None."""
+        store = replica.store
+        self._catch_up(replica, branch, refs.branch(branch).oids)
+        named = {oid for prefix in self._oid_prefixes(key) for oid in store.by_prefix(prefix)}
+        # An `undo` may have taken a commit off the branch, and `gc` may have removed it.
+        for commit in sorted(store.commits_of(named)):
+            has_key = store.commit(commit).request_key == key
+            if has_key and replica.history.is_ancestor(commit, refs.tips[branch]):
                 return commit
         return None
 
-    def _catch_up(self, replica: Replica, tip: Oid) -> None:
-        """Add the new commits up to `tip` to the index. Rebuild it daily, to drop old entries."""
-        history, indexed, now_ms = replica.history, self._indexed_tip, replica.now_ms()
-        if indexed is not None and now_ms < self._expires_ms and replica.store.has(indexed):
-            self._add(replica, history.missing(wants=[tip], haves=[indexed]))
-        else:
-            self._commits.clear()
-            ancestors = history.latest_first([tip])
-            self._add(replica, takewhile(lambda oid: _is_recent(replica, oid), ancestors))
-            self._expires_ms = now_ms + DAY_MS
-        self._indexed_tip = tip
+    def _oid_prefixes(self, key: bytes) -> Iterator[str]:
+        at = 0
+        while (found := self._entries.find(key[:_KEY_DIGITS], at)) >= 0:
+            start = found + _KEY_DIGITS
+            yield self._entries[start : start + _OID_BYTES].hex()
+            at = found + 1
 
-    def _add(self, replica: Replica, commits: Iterable[Oid]) -> None:
-        for oid in commits:
+    def _catch_up(self, replica: Replica, branch: str, heads: Sequence[Oid]) -> None:
+        """Add the commits that are new on a branch, and write the cache if that is due."""
+        if not self._heads and (cached := read_cache(replica.backend, KEY, _MAGIC)):
+            self._heads, self._entries = cached[0], bytearray(cached[1])
+        # A new branch shares most of its history with others.
+        known = self._heads.get(branch) or [oid for each in self._heads.values() for oid in each]
+        haves = replica.store.commits_of(map(Oid, known))
+        if not haves:
+            self._heads, self._entries = {}, bytearray()
+        new = replica.history.missing(wants=heads, haves=haves)
+        for oid in new:
             if key := replica.store.commit(oid).request_key:
-                self._commits[key].add(oid)
-
-
-def _is_recent(replica: Replica, commit: Oid) -> bool:
-    return replica.now_ms() - replica.store.commit(commit).clock.milliseconds <= DAY_MS
+                self._entries += key[:_KEY_DIGITS] + oid[:_OID_BYTES]
+        self._heads[branch] = list(map(bytes, heads))
+        self._unwritten += len(new)
+        if self._unwritten >= MAX_UNWRITTEN:
+            self._unwritten = 0
+            with suppress(OSError):
+                overwrite(replica.backend, KEY, with_checksum(_MAGIC, (self._heads, self._entries)))

@@ -33,7 +33,7 @@ from pyvcs.operations.common.commit_contents import (
 from pyvcs.operations.common.heads import with_heads
 from pyvcs.operations.common.new_commit import CommitInfo, write_commit
 from pyvcs.operations.common.trial_merge import commit_trial, trial_merge
-from pyvcs.operations.for_programs.idempotency import RecentRequests, request_key
+from pyvcs.operations.for_programs.idempotency import RequestIndex, request_key
 from pyvcs.operations.for_programs.other_authors import written_by_another
 from pyvcs.refs.operation_log import LoggedCommand, OperationKind
 from pyvcs.refs.ref import Refs
@@ -78,7 +78,7 @@ def commit_save(
     policy: SavePolicy,
     *,
     request: str | None,
-    recent: RecentRequests,
+    index: RequestIndex,
 ) -> SavedCommits:
     """Commit an edit to its branch, and merge it with any commits made since `edit.onto`.
 
@@ -94,7 +94,7 @@ def commit_save(
         edit = replace(edit, author=author, changed=checked_contents(replica, onto, edit.changed))
 
         key = b"" if request is None else request_key(request, author)
-        if key and tip and (first_attempt := recent.find(replica, key, tip=tip, onto=onto)):
+        if key and tip and (first_attempt := index.find(replica, tx.refs, key, branch=branch)):
             _check_same_choices(replica, policy, first_attempt, author)
             return SavedCommits(first_attempt, _ours_of_retry(replica, edit, first_attempt))
         if policy.only_creates and tip:
