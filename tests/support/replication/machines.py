@@ -44,7 +44,7 @@ class Machines:
 
     def stored(self) -> dict[str, bytes]:
         """Return all files in the bucket."""
-        folders = ("", "segments", "packs", "tokens")
+        folders = ("", "segments", "packs", "requests", "tokens")
         names = [name for folder in folders for name in self.storage.list(folder)]
         return {name: self.storage.get(name, limit=10**6) or b"" for name in names}
 

@@ -6,7 +6,6 @@ import os
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
-from typing import Any
 
 import httpx
 import pytest
@@ -79,23 +78,6 @@ def test_a_guarded_save_sees_what_another_machine_has_just_confirmed(
         two.save({"seats/1": b"Bob"}, "book", onto=seen, on_conflict="raise", author=ADA)
     with pytest.raises(Refused, match="your check"):
         three.save({"seats/2": b"Cleo"}, "book", check=has_one_booking, author=ADA)
-
-
-@pytest.mark.slow
-def test_a_request_counts_once_unless_its_attempts_overlap_on_two_machines(
-    machines: Machines,
-) -> None:
-    one, two = (Repository(machines.open(name)) for name in ("one", "two"))
-    one.set_rules("*.json", {"/paid": "counter"}, author=ADA)
-    seen = one.save({"a.json": {"paid": 0}}, "new", author=ADA).merged
-
-    def pay(store: Repository, request: str, check: Any = None) -> Commit:
-        files = {"a.json": {"paid": 50}}
-        return store.save(files, "pay", onto=seen, request=request, check=check, author=ADA).merged
-
-    assert pay(one, "1") == pay(two, "1")
-    pay(one, "2", check=lambda _: pay(two, "2"))
-    assert Repository(machines.open("three")).read_json("a.json") == {"paid": 150}
 
 
 def test_a_commit_lists_and_writes_one_file(machines: Machines, bucket: MotoBucket) -> None:

@@ -13,14 +13,15 @@ Not handled. Live documents don't use this module. Their edits become further he
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from functools import partial
 
 from pyvcs.arguments import path_str
 from pyvcs.errors import NothingToCommit, Refused, WouldConflict
 from pyvcs.identity import Identity
-from pyvcs.objects.commit import SAVE
+from pyvcs.objects.commit import SAVE, Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import Changes, content_at, differences, entry_at
@@ -36,9 +37,9 @@ from pyvcs.operations.common.trial_merge import commit_trial, trial_merge
 from pyvcs.operations.for_programs.idempotency import RequestIndex, request_key
 from pyvcs.operations.for_programs.other_authors import written_by_another
 from pyvcs.refs.operation_log import LoggedCommand, OperationKind
-from pyvcs.refs.ref import Refs
+from pyvcs.refs.ref import Ref, Refs
 from pyvcs.replica import Replica
-from pyvcs.transaction import transaction
+from pyvcs.transaction import Transaction, transaction
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,6 +73,18 @@ class SavedCommits:
     ours: Oid | None
 
 
+@dataclass(frozen=True, slots=True)
+class _Request:
+    """The request `id` of a save, if it has one, and what we know about its other attempts.
+
+    `rivals` are the commits with which other machines have claimed it. All but the last are void.
+    """
+
+    id: str | None
+    index: RequestIndex
+    rivals: Sequence[Oid]
+
+
 def commit_save(
     replica: Replica,
     edit: NewEdit,
@@ -86,41 +99,84 @@ def commit_save(
     `edit.onto` defaults to the tip, and `edit.changed` may include dicts and lists, which become
     JSON. Raises the errors of `put_edit`.
     """
-    with transaction(replica, "commit") as tx:
-        branch = existing_branch(tx.refs, edit.branch)
-        tip = tx.refs.tips.get(branch)
-        onto = edit.onto or tip
-        author = edit.author or replica.identity()
-        edit = replace(edit, author=author, changed=checked_contents(replica, onto, edit.changed))
+    rivals: list[Oid] = []
+    while True:
+        with transaction(replica, "commit") as tx:
+            outcome = _attempt(replica, tx, edit, policy, _Request(request, index, rivals))
+        if isinstance(outcome, SavedCommits):
+            return outcome
+        rivals.append(outcome)  # Only a new transaction can pull that commit.
 
-        key = b"" if request is None else request_key(request, author)
-        if key and tip and (first_attempt := index.find(replica, tx.refs, key, branch=branch)):
-            _check_same_choices(replica, policy, first_attempt, author)
-            return SavedCommits(first_attempt, _ours_of_retry(replica, edit, first_attempt))
-        if policy.only_creates and tip:
-            _check_are_new(replica, tip, edit.changed)
-        elif tip and edit.onto is None and not policy.overwrites:
-            _check_are_own(replica, tip, edit, author)
-        if key and tip:
-            # Only a commit records the request. Without one, a retry could overwrite a later save.
-            edit = replace(edit, may_change_nothing=True)
 
-        try:
-            if tip is None or onto == tip:
-                ours = saved = _save_on_tip(replica, edit, tx.refs, key, policy)
-            else:
-                ours = _write_edit(replica, edit, tx.refs)
-                saved = _merge_into_tip(replica, _merge_info(edit, author, tip, ours, key), policy)
-        except NothingToCommit:
-            if tip is None:
-                raise
-            return SavedCommits(tip, onto)
+def _attempt(
+    replica: Replica, tx: Transaction, edit: NewEdit, policy: SavePolicy, request: _Request
+) -> SavedCommits | Oid:
+    """Save an edit, or return the commit with which another machine has claimed its request."""
+    branch = existing_branch(tx.refs, edit.branch)
+    tip = tx.refs.tips.get(branch)
+    onto = edit.onto or tip
+    author = edit.author or replica.identity()
+    changed = checked_contents(replica, onto, edit.changed)
+    edit = replace(edit, author=author, changed=changed)
+    key = b"" if request.id is None else request_key(request.id, author)
 
+    def checked_refs(saved: Oid) -> Refs:
         moved = with_heads(replica, tx.refs, branch, {*tx.refs.branch(branch).oids, saved})
         policy.check(moved.tips[branch])
-        message = edit.message.rstrip("\n")
-        tx.commit(moved, LoggedCommand(f"commit {message}", OperationKind.COMMIT))
-        return SavedCommits(moved.tips[branch], ours)
+        return moved
+
+    def retry_of(first_attempt: Oid) -> SavedCommits:
+        _check_same_choices(replica, policy, first_attempt, author)
+        return SavedCommits(first_attempt, _ours_of_retry(replica, edit, first_attempt))
+
+    message = edit.message.rstrip("\n")
+    command = LoggedCommand(f"commit {message}", OperationKind.COMMIT)
+    if key and tip and (first_attempt := request.index.find(replica, tx.refs, key, branch=branch)):
+        return retry_of(first_attempt)
+    if request.rivals and _can_count(replica, tx.refs.branch(branch), request.rivals[-1]):
+        # Its machine may have died. If not, we both publish the same commit, which counts once.
+        saved = request.rivals[-1]
+        if tip and not replica.history.is_ancestor(tip, saved):
+            saved = _merge_rival(replica, _merge_info(edit, author, tip, saved, key), policy)
+        tx.commit(checked_refs(saved), command)
+        return retry_of(saved)
+
+    if policy.only_creates and tip:
+        _check_are_new(replica, tip, edit.changed)
+    elif tip and edit.onto is None and not policy.overwrites:
+        _check_are_own(replica, tip, edit, author)
+    if key and tip:
+        # Only a commit records the request. Without one, a retry could overwrite a later save.
+        edit = replace(edit, may_change_nothing=True)
+    try:
+        if tip is None or onto == tip:
+            ours = saved = _save_on_tip(replica, edit, tx.refs, key, policy)
+        else:
+            ours = _write_edit(replica, edit, tx.refs)
+            saved = _merge_into_tip(replica, _merge_info(edit, author, tip, ours, key), policy)
+    except NothingToCommit:
+        if tip is None:
+            raise
+        return SavedCommits(tip, onto)
+
+    moved = checked_refs(saved)
+    claimed = replica.claim_request(key, branch, saved, void=request.rivals) if key else saved
+    if claimed != saved:
+        return claimed
+    tx.commit(moved, command)
+    return SavedCommits(moved.tips[branch], ours)
+
+
+def _can_count(replica: Replica, branch: Ref, claimed: Oid) -> bool:
+    """Return whether a claimed commit still exists, and would bring back no deleted commit.
+
+    A claim outlives a filter, a force-push, and the deletion of its branch.
+    """
+    if not replica.has_claimed(claimed):
+        return False
+    missing = partial(replica.history.missing, wants=[claimed])
+    deleted = replica.store.commits_of(branch.deleted)
+    return missing(haves=branch.oids) == missing(haves=[*branch.oids, *deleted])
 
 
 def _check_are_new(replica: Replica, tip: Oid, paths: Iterable[bytes]) -> None:
@@ -189,17 +245,37 @@ def _merge_into_tip(replica: Replica, info: CommitInfo, policy: SavePolicy) -> O
     return resolved
 
 
+def _merge_rival(replica: Replica, info: CommitInfo, policy: SavePolicy) -> Oid:
+    """Merge another attempt's commit with the tip. Record conflicts that our choices don't fit.
+
+    To ask about them would get nowhere: the next attempt would meet its own conflicts first.
+    """
+    with suppress(WouldConflict):
+        return _merge_into_tip(replica, info, policy)
+    return _merge_into_tip(replica, info, replace(policy, resolve=lambda _draft: {}))
+
+
+def _merges_of(replica: Replica, saved: Oid) -> list[Commit]:
+    """Return the commits that merged a save, newest first. `_merge_rival` can add a second one."""
+    merges = []
+    while (commit := replica.store.commit(saved)).is_merged_save:
+        merges.append(commit)
+        saved = commit.parents[1]
+    return merges
+
+
 def _check_same_choices(
     replica: Replica, policy: SavePolicy, first_attempt: Oid, author: Identity
 ) -> None:
     """Raise Refused if a retried save resolves its conflicts differently from the first attempt."""
-    saved = replica.store.commit(first_attempt)
-    if not policy.has_choices or not saved.is_merged_save:
+    merges = _merges_of(replica, first_attempt)
+    if not policy.has_choices or not merges:
         return
-    info = CommitInfo(saved.parents, saved.message, author, extra=saved.save_fields)
-    with suppress(WouldConflict):  # These choices answer other conflicts.
-        if replica.store.commit(_merge_into_tip(replica, info, policy)).tree == saved.tree:
-            return
+    for saved in merges:
+        info = CommitInfo(saved.parents, saved.message, author, extra=saved.save_fields)
+        with suppress(WouldConflict):  # These choices answer other conflicts.
+            if replica.store.commit(_merge_into_tip(replica, info, policy)).tree == saved.tree:
+                return
     raise Refused(
         f"this request was already saved with other choices, in {first_attempt.short()}",
         python="if this is a new edit, give it a new `request`",
@@ -217,8 +293,8 @@ def _ours_of_retry(replica: Replica, edit: NewEdit, first_attempt: Oid) -> Oid |
     changed nothing, the retry must have the same contents.
     """
     store = replica.store
-    saved = store.commit(first_attempt)
-    ours = saved.parents[1] if saved.is_merged_save else first_attempt
+    merges = _merges_of(replica, first_attempt)
+    ours = merges[-1].parents[1] if merges else first_attempt
     commit = store.commit(ours)
     before = store.commit(commit.parents[0]).tree if commit.parents else None
     is_equal = all(

@@ -143,6 +143,8 @@ class BucketStorage:
             # Neighbours share their clients, which are costly.
             service, self._folder = replace(service, address=match[1]), f"{match[2]}/"
         self._service = service
+        self._has_conditional_writes = True
+        """False once the service has said so, because obstore repeats such a write for seconds."""
         _client(service, policy.idle_seconds)  # Report invalid settings now.
 
     def get(self, name: str, *, limit: int) -> bytes | None:
@@ -168,6 +170,9 @@ class BucketStorage:
         Of several simultaneous calls, only one returns True. That needs a service with conditional
         writes; on any other, this is the same as `put`. If a response is lost, none may get True.
         """
+        if not self._has_conditional_writes:
+            self.put(name, content)
+            return True
         with self._request() as store:
             try:
                 self._create(store, name, content)
@@ -176,6 +181,7 @@ class BucketStorage:
             except exceptions.BaseError as error:
                 if not _NOT_IMPLEMENTED.search(str(error)):
                     raise
+                self._has_conditional_writes = False
                 self.put(name, content)
         return True
 

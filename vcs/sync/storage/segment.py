@@ -21,8 +21,10 @@ from pyvcs.sync.transfer.merge_refs import check_refs
 
 SEGMENTS = "segments"
 PACKS = "packs"
+REQUESTS = "requests"
 SEGMENT_NAME = re.compile(rf"{SEGMENTS}/([0-9]{{12}})-{HASH}")
 PACK_NAME = re.compile(rf"{PACKS}/{HASH}")
+CLAIM_NAME = re.compile(rf"{REQUESTS}/{HASH}")
 MAX_NUMBER = 10**12 - 1
 
 MAX_INLINE_BYTES = 64 * 1024
