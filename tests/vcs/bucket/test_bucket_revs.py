@@ -250,7 +250,7 @@ def test_a_request_that_two_servers_have_begun_counts_once(
         return response["mine"]
 
     mine = send(one)
-    later = one.save({path.decode(): {"n": 2}}, "later", author=ADA).merged
+    later = one.save({path.decode(): {"n": 2}}, "later", onto="main", author=ADA).merged
     assert send(two) == mine
     assert bucket.new_machine().lookup() == later
 

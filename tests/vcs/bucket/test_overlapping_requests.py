@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from threading import Barrier
@@ -17,6 +18,7 @@ from pyvcs.sync.storage.files import new_key
 from pyvcs.sync.storage.remote import ABANDONED_SECONDS, StorageRemote
 from pyvcs.sync.sync import SyncPolicy, sync
 from support.people import ADA
+from support.real_release import RELEASES, unpack_release, with_release
 from support.replication.machines import Machines
 from support.replication.moto_service import moto_bucket
 from support.terminals.terminal import Terminal
@@ -185,7 +187,24 @@ def test_a_filter_removes_the_claims_and_what_a_dead_attempt_has_uploaded(
     assert shop.claims() == []
     store = replica_of(shop.open("three"))
     assert store.refs.tips
-    assert not any(b"hunter2" in store.store.canonical(oid) for oid in store.store.oids())
+    assert not any(b"hunter2" in store.store.canonical(oid) for oid, _ in store.store.oids())
+
+
+@pytest.mark.git
+def test_an_earlier_release_on_the_same_bucket_ends_with_the_same_commits(
+    shop: Shop, tmp_path: Path
+) -> None:
+    shop.pay(shop.one, "1", check=lambda _: shop.pay(shop.two, "1"))
+    shop.pay_and_die(request="2")
+    old = with_release(Terminal(tmp_path / "old"), unpack_release(RELEASES[-1], tmp_path / "code"))
+    old.run_process("clone", shop.machines.address, ".")
+    assert json.loads((old.folder / "a.json").read_bytes())["paid"] == 50
+    old.run_process("sync", "--repack")
+    saved = shop.pay(shop.two, "2")
+    old.run_process("sync")
+    old.run_process("fsck", shop.machines.address)
+    assert old.run_process("rev-parse", "HEAD").out.strip() == saved.merged.id
+    assert shop.order()["paid"] == 100
 
 
 def test_a_repack_deletes_old_claims_and_their_requests_still_count_once(shop: Shop) -> None:
