@@ -99,7 +99,7 @@ class Team:
         document = self.with_new_key(replica.read_json(FILE))
         if may_conflict:
             document["contested"] = len(self.keys)
-        replica.save({FILE: document}, "edit")
+        replica.save({FILE: document}, "edit", onto="main")
 
     def gus_commits(self) -> None:
         git(self.gus, "pull", "-q", "--ff-only", self.hosts[0], "main")
