@@ -45,8 +45,8 @@ class Shop:
         return Repository(self.machines.open(machine))
 
     def pay(self, store: Repository, request: str = "1", to: str = "?", **options: Any) -> Saved:
-        options = {"onto": self.seen, "request": request, "author": ADA} | options
-        return store.save({"a.json": {"paid": 50, "to": to}}, "pay", **options)
+        files = {"a.json": {"paid": 50, "to": to}}
+        return store.save(files, "pay", onto=self.seen, request=request, author=ADA, **options)
 
     def pay_and_die(self, **options: Any) -> None:
         """Let the first machine fail after its claim, and before it moves the branch."""
