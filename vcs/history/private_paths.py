@@ -4,7 +4,8 @@ Idea.        Trees have no permissions, and git couldn't store them. So a commit
              paths among its changes in an extra field, which older releases keep and ignore.
              It lists hashes, so that a name doesn't outlive a filter.
 Invariant.   A path that any commit has listed is created for its owner only. A file that exists
-             keeps its permissions, so one `chmod` opens it for good on that machine.
+             keeps its permissions, so one `chmod` opens it on that machine. Only an empty commit,
+             which stands for a `chmod`, closes the copies that other watched folders have.
 Cost.        Each commit is read once, when an update first creates a file after it has arrived.
 """
 
@@ -18,12 +19,10 @@ from blake3 import blake3
 
 from pyvcs.errors import PyvcsError
 from pyvcs.history.commit_history import CommitHistory
+from pyvcs.objects.commit import PRIVATE, Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.state.state_file import StateFile
-
-PRIVATE = "private"
-"""The extra field with the `path_hash` of each private path, separated by spaces."""
 
 
 class _Listed(NamedTuple):
@@ -63,8 +62,21 @@ def private_hashes(
     hashes = set(known.hashes)
     with suppress(PyvcsError, OSError):  # Lost commits and full disks must not stop an update.
         for oid in history.missing(wants=heads, haves=list(filter(store.has, known.heads))):
-            listed = dict(store.commit(oid).extra).get(PRIVATE, b"")
-            hashes.update(listed.decode(errors="replace").split())
+            hashes.update(_listed_in(store.commit(oid)))
         if known.heads != set(heads):
             _CACHE.write_cache(store.backend, _Listed(frozenset(heads), frozenset(hashes)))
     return frozenset(hashes)
+
+
+def closed_hashes(store: ObjectStore, history: CommitHistory, *, old: Oid, new: Oid) -> set[str]:
+    """Return the hashes that empty commits list, in the history of `new` but not of `old`."""
+    hashes: set[str] = set()
+    for commit in map(store.commit, history.missing(wants=[new], haves=[old])):
+        listed = _listed_in(commit)
+        if listed and [store.commit(parent).tree for parent in commit.parents] == [commit.tree]:
+            hashes.update(listed)
+    return hashes
+
+
+def _listed_in(commit: Commit) -> list[str]:
+    return b" ".join(value for _, value in commit.private_fields).decode(errors="replace").split()

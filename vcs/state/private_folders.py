@@ -1,4 +1,4 @@
-"""Recognize the folders whose content is only for you. Commits don't record permissions."""
+"""Recognize the folders whose content is only for you."""
 
 from __future__ import annotations
 
@@ -45,26 +45,39 @@ def create_closed(path: str) -> None:
         os.makedirs(parent, exist_ok=True)
         if not os.stat(parent).st_mode & stat.S_ISGID:
             os.mkdir(path, stat.S_IRWXU)
+    with suppress(OSError):
+        if not os.listdir(path):
+            close_unless_opened(path)
+
+
+def close_unless_opened(path: str) -> None:
+    """Close a folder of yours to other accounts, if it has just the rights that `mkdir` gives."""
     with suppress(OSError):  # Some disks have no permissions.
         if _is_as_mkdir_left_it(path):
             os.chmod(path, stat.S_IRWXU)
 
 
 def _is_as_mkdir_left_it(path: str) -> bool:
-    """Return whether a folder is empty and yours, and has just the rights that `mkdir` gives."""
     if sys.platform == "win32":
         return False
     status = os.stat(path)
     is_yours = (status.st_uid, status.st_gid) == (os.geteuid(), os.getegid())
-    if not is_yours or not status.st_mode & (stat.S_IRWXG | stat.S_IRWXO) or os.listdir(path):
+    if not is_yours or not status.st_mode & (stat.S_IRWXG | stat.S_IRWXO):
         return False
     if sys.platform == "linux":
         with suppress(OSError):  # The disk may have no access lists.
             if any(name.startswith("system.posix_acl") for name in os.listxattr(path)):
                 return False
-    # Reading the umask would change it for other threads. A new folder shows it, too.
-    probe = os.path.join(path, f"tmp-{os.urandom(8).hex()}")
-    os.mkdir(probe)
-    usual = os.stat(probe).st_mode
-    os.rmdir(probe)
-    return status.st_mode == usual and not usual & stat.S_ISGID
+    return stat.S_IMODE(status.st_mode) == default_mode(path)
+
+
+def default_mode(folder: str) -> int:
+    """Return the mode of what we create in a folder. To read the umask, we'd have to change it."""
+    probe = os.path.join(folder, f"tmp-{os.urandom(8).hex()}")
+    descriptor = os.open(probe, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o777)
+    try:
+        return stat.S_IMODE(os.fstat(descriptor).st_mode)
+    finally:
+        os.close(descriptor)
+        with suppress(FileNotFoundError):  # `gc` sweeps such files.
+            os.unlink(probe)

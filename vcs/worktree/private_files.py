@@ -9,11 +9,14 @@ from collections.abc import Iterable
 
 from pyvcs.paths import path_prefixes
 from pyvcs.state.location import FORMAT_KEY
+from pyvcs.state.private_folders import default_mode, is_own_home
 from pyvcs.worktree.files import Worktree
 
 
 def private_among(worktree: Worktree, paths: Iterable[bytes]) -> list[bytes]:
     """Return those of the paths and of their folders that only their owner may use.
+
+    The working tree itself is `b""`.
 
     A umask that closes every file says nothing about one of them, so the result is then empty.
     The other machine's umask decides, and a web server there can still read its pages.
@@ -23,7 +26,14 @@ def private_among(worktree: Worktree, paths: Iterable[bytes]) -> list[bytes]:
     if sys.platform == "win32" or _is_closed(sample):
         return []
     prefixes = {prefix for path in paths for prefix in path_prefixes(path)}
+    if not is_own_home(worktree.root):  # On another machine, it may have a `public_html`.
+        prefixes.add(b"")
     return [path for path in prefixes if _is_closed(worktree.absolute(path))]
+
+
+def umask_closes_files(folder: bytes) -> bool:
+    """Return whether what this process creates in a folder is only for you."""
+    return not default_mode(os.fsdecode(folder)) & (stat.S_IRWXG | stat.S_IRWXO)
 
 
 def _is_closed(path: bytes) -> bool:

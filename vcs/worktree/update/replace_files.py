@@ -140,6 +140,22 @@ def _respell(worktree: Worktree, existing: bytes, wanted: bytes) -> None:
             worktree.listings.forget()
 
 
+def close_paths(worktree: Worktree, paths: Iterable[bytes]) -> None:
+    """Make files and folders only for their owner, as far as we may. No symlink is followed."""
+    if not HAS_DIR_FD:  # Windows has no such permissions.
+        return
+    with closing(OpenFolders(worktree)) as folders:
+        for path in sorted(paths):
+            with suppress(OSError, WouldOverwrite):
+                name, directory = folders.locate(path)
+                flags = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK
+                descriptor = os.open(name, flags, dir_fd=directory)
+                try:
+                    os.fchmod(descriptor, os.fstat(descriptor).st_mode & OWNER_ONLY)
+                finally:
+                    os.close(descriptor)
+
+
 def same_name(path: bytes, existing: bytes) -> WouldOverwrite:
     """Return the error for a path that the disk confuses with an existing one."""
     return WouldOverwrite(
@@ -189,7 +205,7 @@ class FileWriter:
 
         Each gets the permissions of the file that it replaces, or from which it was renamed.
         A conflict file, or a file that steps aside, gets no more than the file it is named after.
-        A new dotfile in your home folder is only for you.
+        A new file that `is_private`, such as a dotfile in your home folder, is only for you.
         """
         self.untouched = {file.path for file in replacements}
         removed_by_version = {

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import os
 import re
+import struct
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -156,29 +158,46 @@ def test_the_hint_for_untracking_a_dotfile_names_it_too(dotfiles: Terminal) -> N
 
 
 @pytest.mark.posix
-@pytest.mark.parametrize("command", ["pull", "sync", "watch --once --every=0.01"])
-@pytest.mark.parametrize(("umask", "arrives"), [(0o022, 0o600), (0o077, 0o644)])
-def test_a_file_arrives_private_unless_the_umask_has_closed_it(
-    top: Path, command: str, umask: int, arrives: int
-) -> None:
-    watch = "watch", "--once", "--every=0.01", "../hub"
-    ann, bob = Terminal(top / "ann"), Terminal(top / "bob")
-    os.umask(umask)
-    ann.write("menu.md", "soup\n")
-    ann.run(*watch)
-    os.umask(0o022)
-    bob.run(*watch)
-    ann.write("bank.txt", "PIN\n")
-    (ann.folder / "bank.txt").chmod(0o600)
-    ann.run(*watch)
-    bob.run(*command.split())
-    assert (bob.folder / "bank.txt").stat().st_mode & 0o777 == arrives
-
-
-@pytest.mark.posix
 @pytest.mark.parametrize("mode", [0o750, 0o770, 0o775, 0o2755])
 def test_an_empty_folder_whose_mode_you_have_set_keeps_it(top: Path, mode: int) -> None:
     (top / "hub").mkdir()
     (top / "hub").chmod(mode)
     Terminal(top / "ann").run("init", "--bare", "../hub")
     assert (top / "hub").stat().st_mode & 0o7777 == mode
+
+
+@pytest.mark.posix
+@pytest.mark.parametrize("umask", [0o022, 0o002])
+@pytest.mark.parametrize(
+    "command", ["init --bare ../hub", "init --folder ../hub", "watch --once --every=0.01 ../hub"]
+)
+def test_a_hub_is_closed_although_mkdir_came_first(top: Path, command: str, umask: int) -> None:
+    os.umask(umask)
+    (top / "hub").mkdir()
+    Terminal(top / "ann").run(*command.split())
+    assert (top / "hub").stat().st_mode & 0o7777 == 0o700
+    assert not list((top / "hub").glob("tmp-*"))
+
+
+@pytest.mark.slow
+@pytest.mark.root
+@pytest.mark.parametrize("owner", [(0, 54321), (54321, 0)])
+def test_an_empty_folder_of_another_group_or_account_stays_open(
+    top: Path, owner: tuple[int, int]
+) -> None:
+    (top / "hub").mkdir()
+    os.chown(top / "hub", *owner)
+    Terminal(top / "ann").run("init", "--bare", "../hub", check=False)
+    assert (top / "hub").stat().st_mode & 0o777 == 0o755
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="needs the access lists of Linux")
+def test_an_empty_folder_with_an_access_list_stays_open(top: Path) -> None:
+    if sys.platform == "linux":  # for mypy
+        # As `setfacl -m u:54321:rx` writes it: owner, that account, group, mask and others.
+        entries = [(1, 7, -1), (2, 5, 54321), (4, 5, -1), (16, 5, -1), (32, 5, -1)]
+        acl = struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *entry) for entry in entries)
+        (top / "hub").mkdir()
+        os.setxattr(top / "hub", "system.posix_acl_access", acl)
+    Terminal(top / "ann").run("init", "--bare", "../hub")
+    assert (top / "hub").stat().st_mode & 0o777 == 0o755

@@ -1,0 +1,298 @@
+"""What only you can read in a watched folder arrives like that, and nothing else is closed."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+from collections.abc import Iterator
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+
+from pyvcs.replica import Replica
+from pyvcs.worktree.stat_scan import QuietFolders
+from support.real_release import RELEASES, unpack_release, with_release
+from support.terminals.terminal import Terminal
+from support.terminals.watched_machines import Machine, two_machines
+
+pytestmark = pytest.mark.posix
+
+WATCH = "watch --once --every=0.01"
+SECRETS = "mkdir -m 700 bank && echo 1 > bank/pin && echo 2 > key && chmod 600 key"
+CLOSED = {"bank": 0o700, "key": 0o600, "page.html": 0o644}
+Pair = tuple[Machine, Machine]
+
+
+@pytest.fixture(autouse=True)
+def usual_umask() -> Iterator[None]:
+    before = os.umask(0o022)
+    yield
+    os.umask(before)
+
+
+@pytest.fixture
+def pair(tmp_path: Path) -> Iterator[Pair]:
+    with two_machines(tmp_path, {"page.html": "hello\n", "diary/2027/may": "rain\n"}) as machines:
+        yield machines
+
+
+def mode(machine: Terminal, path: str) -> int:
+    return (machine.folder / path).stat().st_mode & 0o777
+
+
+def modes(machine: Terminal) -> dict[str, int]:
+    return {path: mode(machine, path) for path in CLOSED}
+
+
+def tip(machine: Terminal) -> str:
+    return machine.run("rev-parse", "main").out
+
+
+def join(pair: Pair, *options: str) -> Terminal:
+    new = Terminal(pair[0].folder.parent / "new")
+    new.run(*WATCH.split(), *options, "../hub")
+    return new
+
+
+def sync(pair: Pair) -> None:
+    for machine in pair:
+        assert machine.once().code == 0
+
+
+@pytest.mark.parametrize(
+    "command", [WATCH, *(pytest.param(name, marks=pytest.mark.slow) for name in ("pull", "sync"))]
+)
+def test_private_files_and_folders_arrive_private(pair: Pair, command: str) -> None:
+    laptop, desktop = pair
+    laptop.type_line(SECRETS)
+    laptop.once()
+    desktop.run(*command.split())
+    assert modes(desktop) == CLOSED
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "commands",
+    [
+        "pyvcs commit -Am secrets",
+        "pyvcs commit -Am secrets && pyvcs commit --amend -m reworded",
+        (
+            "pyvcs switch -c x && pyvcs commit -Am secrets && pyvcs switch main && echo x > x"
+            " && pyvcs commit -Am x && pyvcs cherry-pick x"
+        ),
+        (
+            "pyvcs switch -c x && echo x > x && pyvcs commit -m x x && pyvcs commit -Am secrets"
+            " && GIT_SEQUENCE_EDITOR='sed -i 2s/pick/fixup/' pyvcs rebase -i main"
+            " && pyvcs switch main && pyvcs merge x"
+        ),
+    ],
+)
+def test_they_do_so_in_a_clone_if_you_commit_or_rewrite_by_hand(pair: Pair, commands: str) -> None:
+    laptop, desktop = pair
+    done = laptop.type_line(f"{SECRETS} && {commands} && pyvcs sync")
+    assert done.code == 0, done
+    desktop.run("clone", "../hub", "../clone")
+    assert modes(Terminal(desktop.folder.parent / "clone")) == CLOSED
+
+
+@pytest.mark.slow
+def test_they_stay_private_when_another_machine_renames_or_edits_them(pair: Pair) -> None:
+    laptop, desktop = pair
+    laptop.type_line(SECRETS)
+    sync(pair)
+    desktop.type_line("mv bank savings && mv key lock && echo 3 > lock")
+    sync((desktop, laptop))
+    assert (mode(laptop, "savings"), mode(laptop, "lock")) == (0o700, 0o600)
+
+
+@pytest.mark.parametrize(
+    ("command", "path", "closed"),
+    [
+        ("chmod 600 page.html", "page.html", 0o600),
+        pytest.param("chmod 700 diary", "diary", 0o700, marks=pytest.mark.slow),
+    ],
+)
+def test_a_later_chmod_closes_the_copies_once(
+    pair: Pair, command: str, path: str, closed: int
+) -> None:
+    laptop, desktop = pair
+    laptop.type_line(command)
+    sync(pair)
+    assert mode(desktop, path) == closed
+    before = tip(laptop)
+    sync(pair)
+    assert tip(laptop) == tip(desktop) == before
+
+
+@pytest.mark.slow
+def test_a_chmod_together_with_an_edit_closes_the_copies(pair: Pair) -> None:
+    laptop, desktop = pair
+    laptop.once()  # This round learns the inode.
+    laptop.type_line("chmod 600 page.html && echo PIN >> page.html")
+    sync(pair)
+    assert (mode(desktop, "page.html"), desktop.read("page.html")) == (0o600, "hello\nPIN\n")
+
+
+@pytest.mark.slow
+def test_a_running_watcher_looks_only_where_it_has_scanned(pair: Pair) -> None:
+    laptop, desktop = pair
+    quiet = QuietFolders()
+
+    def poll() -> None:
+        with laptop.inside(), closing(Replica.open(laptop.folder)) as replica:
+            replica.quiet_folders = quiet
+            laptop.committer.poll(replica)
+
+    poll()
+    poll()
+    before = tip(laptop)
+    laptop.type_line("chmod 600 diary/2027/may")
+    poll()
+    assert tip(laptop) == before
+    quiet.written.add(os.fspath(laptop.folder / "diary/2027"))  # as its file event does
+    poll()
+    laptop.run("sync")
+    desktop.once()
+    assert mode(desktop, "diary/2027/may") == 0o600
+
+
+@pytest.mark.slow
+def test_what_you_committed_before_the_first_watch_arrives_private(tmp_path: Path) -> None:
+    laptop, desktop = Machine.init(tmp_path / "laptop"), Machine(tmp_path / "desktop")
+    laptop.type_line(SECRETS)
+    laptop.commit("first", {"page.html": "hello\n"})
+    sync((laptop, desktop))
+    assert modes(desktop) == CLOSED
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("before", "options", "after"),
+    [(0o755, [], 0o700), (0o750, [], 0o750), (0o755, ["--pull"], 0o755)],
+)
+def test_a_machine_that_joins_a_closed_folder_closes_its_own_unless_it_is_shared(
+    tmp_path: Path, before: int, options: list[str], after: int
+) -> None:
+    laptop, desktop = Machine(tmp_path / "laptop"), Machine(tmp_path / "desktop")
+    laptop.folder.chmod(0o700)
+    laptop.write("diary", "rain\n")
+    laptop.once()
+    desktop.folder.chmod(before)
+    desktop.run(*WATCH.split(), *options, "../hub")
+    assert mode(desktop, ".") == after
+
+
+@pytest.mark.slow
+@pytest.mark.git
+def test_a_git_remote_keeps_the_field(tmp_path: Path) -> None:
+    subprocess.run(["git", "init", "-q", "--bare", "-b", "main", tmp_path / "hub"], check=True)
+    laptop, desktop = Machine(tmp_path / "laptop"), Machine(tmp_path / "desktop")
+    laptop.type_line(SECRETS)
+    laptop.write("page.html", "hello\n")
+    watch = *WATCH.split(), (tmp_path / "hub").as_uri()
+    for machine in (laptop, desktop):
+        machine.run(*watch)
+    assert modes(desktop) == CLOSED
+    laptop.type_line("chmod 600 page.html")
+    for machine in (laptop, desktop):
+        machine.run(*watch)
+    assert (mode(desktop, "page.html"), tip(desktop)) == (0o600, tip(laptop))
+
+
+@pytest.mark.slow
+def test_an_older_release_passes_the_field_on_and_has_the_same_commits(
+    pair: Pair, tmp_path: Path
+) -> None:
+    laptop, _ = pair
+    laptop.type_line(SECRETS)
+    laptop.once()
+    laptop.type_line("chmod 700 diary")
+    laptop.once()
+    release = unpack_release(RELEASES[-1], tmp_path / "release")
+    old = with_release(Terminal(tmp_path / "old"), release)
+    old.run_process("clone", "../hub", ".")
+    old.run_process("fsck")
+    assert old.run_process("rev-parse", "main").out == tip(laptop)
+    laptop.run("clone", "../old", "../new")
+    assert modes(Terminal(tmp_path / "new")) == CLOSED
+
+
+# -- whom it must not hurt -----------------------------------------------------------------------
+
+
+def test_a_umask_that_closes_every_file_does_not_sync(tmp_path: Path) -> None:
+    os.umask(0o077)
+    laptop = Machine(tmp_path / "laptop")
+    laptop.write("blog/post.html", "hello\n")
+    laptop.once()
+    os.umask(0o022)
+    laptop.once()  # as its service does
+    desktop = Machine(tmp_path / "desktop")
+    desktop.once()
+    assert [mode(desktop, path) for path in (".", "blog", "blog/post.html")] == [
+        0o755,
+        0o755,
+        0o644,
+    ]
+
+
+@pytest.mark.slow
+def test_what_a_service_with_a_strict_umask_has_written_closes_no_copy(pair: Pair) -> None:
+    laptop, desktop = pair
+    laptop.write("new.html", "hello\n")
+    laptop.once()
+    os.umask(0o077)
+    desktop.once()
+    desktop.once()
+    os.umask(0o022)
+    laptop.once()
+    assert (mode(desktop, "new.html"), mode(laptop, "new.html")) == (0o600, 0o644)
+
+
+@pytest.mark.slow
+def test_a_save_through_a_private_temporary_file_closes_no_copy(pair: Pair) -> None:
+    laptop, desktop = pair
+    laptop.type_line("new=$(mktemp -p ..) && echo edited > $new && mv $new page.html")
+    sync(pair)
+    sync(pair)
+    assert (mode(desktop, "page.html"), desktop.read("page.html")) == (0o644, "edited\n")
+
+
+@pytest.mark.slow
+def test_a_web_server_that_only_pulls_keeps_serving_the_files_that_it_has(pair: Pair) -> None:
+    laptop, _ = pair
+    server = join(pair, "--pull")
+    laptop.type_line("chmod 600 page.html")
+    laptop.once()
+    server.run(*WATCH.split(), "--pull")
+    assert (mode(server, "page.html"), tip(server)) == (0o644, tip(laptop))
+
+
+@pytest.mark.slow
+def test_one_chmod_opens_a_copy_for_all_later_edits(pair: Pair) -> None:
+    laptop, desktop = pair
+    laptop.type_line("chmod 600 page.html")
+    sync(pair)
+    desktop.type_line("chmod 644 page.html")
+    laptop.write("page.html", "edited\n")
+    sync(pair)
+    assert (mode(desktop, "page.html"), desktop.read("page.html")) == (0o644, "edited\n")
+
+
+@pytest.mark.slow
+def test_a_chmod_follows_no_symlink(pair: Pair) -> None:
+    laptop, desktop = pair
+    desktop.type_line("mv page.html .. && ln -s ../page.html .")
+    laptop.type_line("chmod 600 page.html")
+    laptop.once()
+    desktop.once()
+    assert (mode(desktop, "../page.html"), tip(desktop)) == (0o644, tip(laptop))
+
+
+def test_a_repository_without_a_watcher_keeps_the_modes_of_git(tmp_path: Path) -> None:
+    ann = Terminal.init(tmp_path / "ann")
+    ann.type_line(SECRETS)
+    ann.commit("first", {"page.html": "hello\n"})
+    ann.run("clone", ".", "../clone")
+    assert modes(Terminal(tmp_path / "clone")) == {"bank": 0o755, "key": 0o644, "page.html": 0o644}
