@@ -83,8 +83,9 @@ def test_other_files_are_no_secrets(ann: Terminal, name: str, content: str) -> N
     "line", ["commit -Am all *", "commit -m all *", "add *", "commit -Am all list keys/*"]
 )
 def test_the_star_of_a_shell_names_no_secret(ann: Terminal, line: str) -> None:
-    for name in ("id_rsa", "keys/id_rsa", "keys/id_rsa.pub"):
-        ann.write(name, "new\n")
+    folder = "keys/" if "keys" in line else ""
+    for name in ("id_rsa", "id_rsa.pub"):
+        ann.write(folder + name, "new\n")
     refused = ann.type_line(f"sh -c 'pyvcs {line}'")
     assert refused.code == 10
     assert "id_rsa (may contain passwords" in refused.err
