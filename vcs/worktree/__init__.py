@@ -7,14 +7,20 @@ Start with changes.py, which reports each difference from the commit as a `Chang
                             held_files.py has the files that stayed on an older commit, and
                             repeated_folders.py the folders that are too large to check out
     what pyvcs has marked   marked_files.py tells our markers from your edits, by conflict_notes.py
+    what nobody has read    unread.py, by the access time
     what must not change    obstacles.py, such as an open database
+    what a filter removes   removed_texts.py finds and replaces a text in any content
+    what only you may read  private_files.py
 
 queries/taken_changes.py then decides which of the changes a commit takes. It asks these:
 
     ignore_rules.py       which new files are ignored; git_excludes.py adds git's own lists
+    birth.py              when a file was created, to recognize it after a rename
     formerly_ignored.py   what commits have left out: it stays out when an update removes its rule
+    ignored_copies.py     new files that equal an ignored one
     unwanted_files.py     new files that are secrets, or too large for the watcher
     local_deletions.py    deletions that only this machine ignores
+    linked_content.py     symlinks to files that have moved out of the working tree
     skipped.py            a `SkipReason` for each path that stays out, and what to tell a person
 
 Markers, or an edit of a held file, are not skipped: operations/commit.py refuses the whole commit.

@@ -3,6 +3,8 @@
 If you remove an ignore rule yourself, you want its files to be committed. But a rule also stops
 matching if an update of the working tree removes it, as after a sync, or if a folder is renamed.
 Its files are then *formerly ignored*, and commits skip them until you name them explicitly.
+Other guards `hold` a file in the same way, if they can recognize it only once: a copy of an ignored
+file is still private after an edit.
 
 Idea.        Before an update, we record all ignored paths as formerly ignored. Afterwards, we
              remove those from the record that a rule still ignores. So if a path is no longer
@@ -11,6 +13,9 @@ Idea.        Before an update, we record all ignored paths as formerly ignored. 
              the nearest folder. If the same name and inode turn up at another path, the folder was
              moved. We can't use a file's own inode, because editors replace files when they save.
              The name alone is ambiguous: `.venv` has a `lib`, too.
+             A watcher also notes the inode and birth of each path that a rule names in full, to
+             recognize it under another name. Wildcards and temporary names don't count:
+             `a.part` is to become `a.pdf`.
 Invariant.   A formerly ignored path stays in the record until you commit it by name, or a rule
              ignores it again. That holds even while its file is missing, or if the disk changes its
              inodes.
@@ -22,17 +27,20 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Collection, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property
-from typing import Any
+from typing import Any, TypeVar
 
 from pyvcs.arguments import path_str
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.paths import base_name, folder_of, folders_above, is_within, path_prefixes
 from pyvcs.state.state_file import StateFile
+from pyvcs.worktree.birth import birth_ns
 from pyvcs.worktree.files import Worktree
-from pyvcs.worktree.ignore_rules import Ignore, worktree_ignore
+from pyvcs.worktree.ignore_rules import Ignore, IgnoreRule, is_temporary, worktree_ignore
+from pyvcs.worktree.skipped import SkipReason
 from pyvcs.worktree.stat_scan import scan
 
 _MAX_OUTDATED = 10_000
@@ -41,6 +49,8 @@ _MAX_OUTDATED = 10_000
 _NO_INODE = 0
 """Some disks report this for every folder."""
 
+_Value = TypeVar("_Value")
+
 
 @dataclass(frozen=True, slots=True)
 class Record:
@@ -48,14 +58,20 @@ class Record:
 
     formerly_ignored: frozenset[bytes] = frozenset()
     """The files and folders that stay out, although no rule may ignore them."""
+    reasons: Mapping[bytes, SkipReason] = field(default_factory=dict)
+    """Those of them that a guard holds, with its reason. They are forgotten once they are gone."""
     inodes: Mapping[bytes, int] = field(default_factory=dict)
     """For each path that is or was ignored, the inode of that folder, or of the file's folder."""
+    births: Mapping[bytes, tuple[int, int]] = field(default_factory=dict)
+    """For those of them that a watcher follows through a rename, their own inode and birth."""
     deletions: frozenset[bytes] = frozenset()
     """The files that were ignored here when they were found to be deleted."""
     large: frozenset[bytes] = frozenset()
     """The files and folders that the watcher has skipped for their size."""
     ignored_outside: frozenset[bytes] = frozenset()
     """The files and folders that an enclosing repository ignored before our first commit."""
+    rule_files: frozenset[bytes] = frozenset()
+    """The uncommitted ignore files whose rules a watcher has seen at work. Some are absolute."""
     is_new: bool = False
     """True from `init` until the first commit of these files. A pull or a save doesn't end it."""
 
@@ -63,23 +79,30 @@ class Record:
 def _to_json(record: Record) -> dict[str, Any]:
     return {
         "paths": sorted(map(path_str, record.formerly_ignored)),
+        "reasons": {path_str(path): reason.name for path, reason in record.reasons.items()},
         "inodes": {path_str(path): inode for path, inode in record.inodes.items()},
+        "births": {path_str(path): birth for path, birth in record.births.items()},
         "deletions": sorted(map(path_str, record.deletions)),
         "large": sorted(map(path_str, record.large)),
         "ignored_outside": sorted(map(path_str, record.ignored_outside)),
+        "rule_files": sorted(map(path_str, record.rule_files)),
         "new": record.is_new,
     }
 
 
 def _from_json(document: dict[str, Any]) -> Record:
     """Parse the record. Older versions write only some of its fields."""
-    inodes = dict(document.get("inodes", {}))
+    inodes, births = dict(document.get("inodes", {})), dict(document.get("births", {}))
+    reasons, known = dict(document.get("reasons", {})), SkipReason.__members__
     return Record(
         formerly_ignored=frozenset(map(_path_of, document["paths"])),
+        reasons={_path_of(path): known[name] for path, name in reasons.items() if name in known},
         inodes={_path_of(path): int(inode) for path, inode in inodes.items()},
+        births={_path_of(path): (int(inode), int(ns)) for path, (inode, ns) in births.items()},
         deletions=frozenset(map(_path_of, document.get("deletions", ()))),
         large=frozenset(map(_path_of, document.get("large", ()))),
         ignored_outside=frozenset(map(_path_of, document.get("ignored_outside", ()))),
+        rule_files=frozenset(map(_path_of, document.get("rule_files", ()))),
         is_new=document.get("new") is True,
     )
 
@@ -114,6 +137,8 @@ class SkipTracker:
         self._worktree = worktree
         self._backend = DirectoryBackend(os.fsdecode(worktree.repository_folder))
         self.named = frozenset(named)
+        self.new_named: Collection[bytes] = ()
+        """Those of them that have no committed files."""
         self.record = _RECORD.read(self._backend)
         self.deletions: set[bytes] = set()
         """The deletions to record, with any new files in their place."""
@@ -121,8 +146,10 @@ class SkipTracker:
         """What this scan skips for its size."""
         self.ignored_outside: set[bytes] = set()
         self._formerly_ignored: set[bytes] = set()
+        self._reasons: dict[bytes, SkipReason] = {}
         self._released: set[bytes] = set()
         self._inodes: dict[bytes, int] = {}
+        self._births: dict[bytes, tuple[int, int]] = {}
         self._folder_inodes: dict[bytes, int] = {}
 
     # -- during a scan ---------------------------------------------------------------------------
@@ -136,7 +163,7 @@ class SkipTracker:
         nearest = self._nearest_formerly_ignored(path, is_dir=is_dir)
         if nearest is None or self._is_released(path):
             return False
-        if path in self.named:
+        if path in self.named or self._is_copy_in_named_folder(path):
             self._released.add(path)
             return False
         # The two differ if the folder has committed files. People then name or rename it like any
@@ -146,6 +173,22 @@ class SkipTracker:
         self.note(path, is_dir=is_dir)
         leads_to_named = any(is_within(name, path) for name in self.named)
         return not leads_to_named
+
+    def _is_copy_in_named_folder(self, path: bytes) -> bool:
+        """Return whether you have named the copy of a whole folder, whose files are held singly."""
+        if self.reason(path) is not SkipReason.COPY:
+            return False
+        return any(is_within(path, folder) for folder in self.new_named)
+
+    def hold(self, path: bytes, reason: SkipReason) -> None:
+        """Keep a new file out until you name it or delete it, however you edit it."""
+        self._formerly_ignored.add(path)
+        self._reasons[path] = reason
+        self.note(path, is_dir=False)
+
+    def reason(self, path: bytes) -> SkipReason:
+        """Return why a path that the record `hides` stays out."""
+        return self.record.reasons.get(path, SkipReason.FORMERLY_IGNORED)
 
     def _is_released(self, path: bytes) -> bool:
         return not self._released.isdisjoint(path_prefixes(path))
@@ -165,7 +208,24 @@ class SkipTracker:
             return True
         inode = self._nearest_inode(path, is_dir=is_dir)
         known_paths = self._paths_by_inode_and_name.get((inode, base_name(path)))
-        return known_paths is not None and path not in known_paths  # Then it has moved.
+        has_moved = known_paths is not None and path not in known_paths
+        return has_moved or self._was_renamed(path)
+
+    def _was_renamed(self, path: bytes) -> bool:
+        if not self.record.births:
+            return False
+        absolute = self._worktree.absolute(path)
+        with suppress(OSError):
+            known = self._births_by_inode.get(os.lstat(absolute).st_ino, {})
+            return bool(known) and path not in known and birth_ns(absolute) in known.values()
+        return False
+
+    @cached_property
+    def _births_by_inode(self) -> dict[int, dict[bytes, int]]:
+        births: dict[int, dict[bytes, int]] = {}
+        for path, (inode, ns) in self.record.births.items():
+            births.setdefault(inode, {})[path] = ns
+        return births
 
     @cached_property
     def _paths_by_inode_and_name(self) -> dict[tuple[int, bytes], set[bytes]]:
@@ -191,6 +251,32 @@ class SkipTracker:
         """The topmost paths that the scan has found to be ignored or formerly ignored."""
         return set(self._inodes)
 
+    @cached_property
+    def rules(self) -> dict[bytes, IgnoreRule]:
+        """The rule of each `noted` path that is still ignored."""
+        ignore, is_folder = worktree_ignore(self._worktree), self._worktree.is_folder
+        found = ((path, ignore.rule_for(path, is_dir=is_folder(path))) for path in self._inodes)
+        return {path: rule for path, rule in found if rule}
+
+    def is_private(self, path: bytes) -> bool:
+        """Return whether a `noted` path is left out for its own sake, and not for its name."""
+        rule = self.rules.get(path)
+        return (rule is None or rule.names_in_full) and not is_temporary(path)
+
+    def remember_rule_files(self, paths: Collection[bytes]) -> None:
+        """Replace the `rule_files` of the record."""
+        if self.record.rule_files != frozenset(paths):
+            self._update(lambda record: replace(record, rule_files=frozenset(paths)))
+
+    def note_births(self) -> None:
+        """Note how to recognize the `noted` paths after a rename, unless it may publish them."""
+        for path in filter(self.is_private, self._inodes):
+            absolute = self._worktree.absolute(path)
+            with suppress(OSError):
+                inode, ns = os.lstat(absolute).st_ino, birth_ns(absolute)
+                if inode != _NO_INODE and ns:  # Without a birth, a new file could pass for it.
+                    self._births[path] = inode, ns
+
     def save(self) -> None:
         """Add what the scan has learned to the record, and drop the deletions that were undone.
 
@@ -201,13 +287,15 @@ class SkipTracker:
         restored = set(filter(self._worktree.look, self.record.deletions - self.deletions))
 
         def updated(record: Record) -> Record:
-            return Record(
+            return replace(
+                record,
                 formerly_ignored=record.formerly_ignored | self._formerly_ignored,
+                reasons={**record.reasons, **self._reasons},
                 inodes={**_without(record.inodes, forgotten), **self._inodes},
+                births={**_without(record.births, forgotten), **self._births},
                 deletions=(record.deletions - restored) | self.deletions,
                 large=record.large | self.large,
                 ignored_outside=record.ignored_outside | self.ignored_outside,
-                is_new=record.is_new,
             )
 
         if updated(self.record) != self.record:
@@ -232,6 +320,7 @@ class SkipTracker:
         """
         outdated = self.record.inodes.keys() - self._inodes.keys()
         declined = set(filter(self._is_released, uncommitted))
+        gone = set(filter(self._worktree.is_free, self.record.reasons.keys() - self._inodes.keys()))
         ended_deletions = self.record.deletions.difference(self.deletions, uncommitted)
         # A path that is on disk, and no longer new, has been committed or ignored.
         not_new = self.record.ignored_outside.difference(*map(path_prefixes, uncommitted))
@@ -240,10 +329,13 @@ class SkipTracker:
         def updated(record: Record) -> Record:
             released = self.named.union(filter(self._is_released, record.formerly_ignored))
             ignored = self._ignored(record.formerly_ignored)
-            formerly_ignored = (record.formerly_ignored - released - ignored) | declined
-            return Record(
+            formerly_ignored = (record.formerly_ignored - released - ignored - gone) | declined
+            return replace(
+                record,
                 formerly_ignored=formerly_ignored,
+                reasons=_without(record.reasons, record.reasons.keys() - formerly_ignored),
                 inodes=_without(record.inodes, outdated - formerly_ignored),
+                births=_without(record.births, outdated - formerly_ignored),
                 deletions=record.deletions - ended_deletions,
                 large=record.large - (self.record.large - self.large),
                 ignored_outside=record.ignored_outside - decided,
@@ -292,7 +384,7 @@ def has_unignored_file(worktree: Worktree, ignore: Ignore, path: bytes) -> bool:
     return any(not ignore.is_ignored(file.path, is_dir=False) for file in files)
 
 
-def _without(inodes: Mapping[bytes, int], paths: Collection[bytes]) -> Mapping[bytes, int]:
+def _without(inodes: Mapping[bytes, _Value], paths: Collection[bytes]) -> Mapping[bytes, _Value]:
     if not paths:
         return inodes
     return {path: inode for path, inode in inodes.items() if path not in paths}

@@ -107,7 +107,7 @@ def driver_command(
     if result.content is not None:
         replace_file(session.output(output or ours), result.content)
     for line in _result_lines(path, result):
-        info(f"pyvcs: {line}")
+        info(f"pyvcs: {printable(line)}")
     name = os.fsencode(path)
     reminders = [f"pyvcs: {error}" for error in result.errors]
     if result.is_clean:

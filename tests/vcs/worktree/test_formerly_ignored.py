@@ -51,6 +51,13 @@ def test_a_folder_stays_ignored_until_it_is_named_itself(here: Terminal) -> None
     assert new_files(here) == "?? app/cache/c\n"
 
 
+def test_the_star_of_a_shell_releases_nothing(here: Terminal) -> None:
+    receive(here, "rm", ".gitignore", "app/.gitignore")
+    here.write("app/main.py", "2\n")
+    here.run("commit", "-Am", "all", "app/cache", "app/local.json", "app/main.py")
+    assert here.run("ls-files").out == "app/main.py\n"
+
+
 def test_you_can_name_one_file_of_a_formerly_ignored_folder(here: Terminal) -> None:
     receive(here, "rm", ".gitignore")
     assert "1 file added" in here.run("commit", "-m", "one file", "app/cache/a").out
@@ -133,7 +140,7 @@ def test_a_renamed_folder_exposes_nothing_and_keeps_its_namesakes(here: Terminal
 def test_the_files_of_an_ignored_folder_count_as_new_if_you_rename_that_folder_itself(
     here: Terminal,
 ) -> None:
-    """This is a limit, which git shares. The guarantees and `help ignore` warn of it."""
+    """Without a watcher, you see what you commit, as in git."""
     here.run("status")
     (here.folder / "app/cache").rename(here.folder / "app/cache-2026")
     here.run("commit", "-A", "-m", "rename")

@@ -11,7 +11,7 @@ from pyvcs.conflicts.open_conflicts import (
     conflicts_in_worktree,
 )
 from pyvcs.merge.conflicts.names import moved_conflict_path, parse_conflict_name
-from pyvcs.objects.store.tree_files import Changes
+from pyvcs.objects.store.tree_files import Changes, File
 from pyvcs.path_text import some_paths
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
@@ -20,14 +20,14 @@ from pyvcs.worktree.files import WorktreeEntry
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.unwanted_files import new_secrets
 
-Contents: TypeAlias = Mapping[bytes, WorktreeEntry | bytes | None]
+Contents: TypeAlias = Mapping[bytes, WorktreeEntry | File | bytes | None]
 """What to record, by path: a file of the working tree, other content, or None for a deletion."""
 
 
 def warn_of_secrets(replica: Replica, scan: WorktreeScan, changes: list[ChangedFile]) -> None:
     """Warn about new files that look like secrets, but were forced or listed explicitly.
 
-    Listing a file is not always deliberate: the shell does it for `pyvcs commit *`.
+    Listing a file is not always deliberate: the shell does it for `pyvcs commit *.pem`.
     """
     confirmed = scan.skips.named | scan.forced
     relevant = [change for change in changes if change.path in confirmed or not change.found]
@@ -36,15 +36,12 @@ def warn_of_secrets(replica: Replica, scan: WorktreeScan, changes: list[ChangedF
         replica.warn(f"this may publish passwords or private keys: {names}")
 
 
-def check_no_markers_left(
-    replica: Replica, changes: Iterable[ChangedFile], contents: Contents
-) -> None:
+def check_no_markers_left(replica: Replica, contents: Contents) -> None:
     """Raise Refused if the content to record for a file still has its conflict markers."""
-    for change in changes:
-        content = contents[change.path]
+    for path, content in contents.items():
         if isinstance(content, bytes):
-            check_no_markers(replica, change.path, content)
-        elif content is not None:
+            check_no_markers(replica, path, content)
+        elif isinstance(content, WorktreeEntry):
             check_no_markers_on_disk(replica, content)
 
 

@@ -29,6 +29,7 @@ from pyvcs.path_text import in_quotes
 from pyvcs.paths import base_name, folder_of, path_prefixes
 from pyvcs.worktree.disk import IMPOSSIBLE, is_out_of_space, temporary_path
 from pyvcs.worktree.files import FileStat, Worktree, WorktreeEntry, entry_of_stat
+from pyvcs.worktree.unread import mark_unread
 from pyvcs.worktree.update.permissions import (
     EVERYONE,
     EXECUTE,
@@ -139,6 +140,22 @@ def _respell(worktree: Worktree, existing: bytes, wanted: bytes) -> None:
             worktree.listings.forget()
 
 
+def close_paths(worktree: Worktree, paths: Iterable[bytes]) -> None:
+    """Make files and folders only for their owner, as far as we may. No symlink is followed."""
+    if not HAS_DIR_FD:  # Windows has no such permissions.
+        return
+    with closing(OpenFolders(worktree)) as folders:
+        for path in sorted(paths):
+            with suppress(OSError, WouldOverwrite):
+                name, directory = folders.locate(path)
+                flags = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK
+                descriptor = os.open(name, flags, dir_fd=directory)
+                try:
+                    os.fchmod(descriptor, os.fstat(descriptor).st_mode & OWNER_ONLY)
+                finally:
+                    os.close(descriptor)
+
+
 def same_name(path: bytes, existing: bytes) -> WouldOverwrite:
     """Return the error for a path that the disk confuses with an existing one."""
     return WouldOverwrite(
@@ -188,7 +205,7 @@ class FileWriter:
 
         Each gets the permissions of the file that it replaces, or from which it was renamed.
         A conflict file, or a file that steps aside, gets no more than the file it is named after.
-        A new dotfile in your home folder is only for you.
+        A new file that `is_private`, such as a dotfile in your home folder, is only for you.
         """
         self.untouched = {file.path for file in replacements}
         removed_by_version = {
@@ -219,6 +236,7 @@ class FileWriter:
                 if is_out_of_space(error):
                     error.filename = self._worktree.absolute(path)
                 raise
+        mark_unread(self._staged.values())
         flush_paths(self._staged.values())
 
     def _permissions_for(

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import os
 import re
+import struct
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -68,13 +70,15 @@ def test_a_closed_folder_gets_a_closed_remote_or_a_note(
 
 
 @pytest.mark.posix
-def test_dotfiles_get_a_closed_remote_but_one_that_exists_stays_open(top: Path) -> None:
+def test_dotfiles_get_a_closed_remote_but_one_that_you_open_stays_open(top: Path) -> None:
     ann = Terminal(top / "home")
     ann.environ["HOME"] = str(ann.folder)
     ann.write(".pyvcsignore", "/*\n!/.pyvcsignore\n")
     assert first_watch(ann, top / "first") == (0o700, False)
     (top / "second").mkdir()
     ann.run("init", "--folder", str(top / "second"))
+    assert (top / "second").stat().st_mode & 0o777 == 0o700
+    (top / "second").chmod(0o755)
     assert first_watch(ann, top / "second") == (0o755, True)
 
 
@@ -85,8 +89,8 @@ def test_an_open_remote_that_you_add_yourself_gets_the_note_once(
 ) -> None:
     ann = Terminal.init(top / "notes")
     ann.folder.chmod(0o700)
-    (top / "hub").mkdir()
     ann.run("init", "--bare", "../hub")
+    (top / "hub").chmod(0o755)
     ann.run("remote", "add", "origin", "../hub")
     watch = "watch", "--once", "--every=0.01", *arguments
     [command] = re.findall("`(chmod .*?)`", ann.run(*watch).err)
@@ -112,8 +116,8 @@ def test_an_open_remote_that_comes_later_gets_the_note_once(
     ann = Terminal(top / "notes")
     ann.folder.chmod(0o700)
     assert first_watch(ann, top / "closed") == (0o700, False)
-    (top / "open").mkdir()
     ann.run("init", "--bare", "../open")
+    (top / "open").chmod(0o755)
     assert ann.type_line(setup).code == 0
     watch = "watch", "--once", "--every=0.01", *arguments
     assert len(re.findall("`chmod 700 .*open`", ann.run(*watch).err)) == 1
@@ -151,3 +155,49 @@ def test_the_hint_for_untracking_a_dotfile_names_it_too(dotfiles: Terminal) -> N
     dotfiles.write(".pyvcsignore", dotfiles.read(".pyvcsignore") + "/.bashrc\n")
     dotfiles.run("commit", "-m", "ignore it", ".pyvcsignore")
     dotfiles.run("rm", "--cached", ".bashrc")
+
+
+@pytest.mark.posix
+@pytest.mark.parametrize("mode", [0o750, 0o770, 0o775, 0o2755])
+def test_an_empty_folder_whose_mode_you_have_set_keeps_it(top: Path, mode: int) -> None:
+    (top / "hub").mkdir()
+    (top / "hub").chmod(mode)
+    Terminal(top / "ann").run("init", "--bare", "../hub")
+    assert (top / "hub").stat().st_mode & 0o7777 == mode
+
+
+@pytest.mark.posix
+@pytest.mark.parametrize("umask", [0o022, 0o002])
+@pytest.mark.parametrize(
+    "command", ["init --bare ../hub", "init --folder ../hub", "watch --once --every=0.01 ../hub"]
+)
+def test_a_hub_is_closed_although_mkdir_came_first(top: Path, command: str, umask: int) -> None:
+    os.umask(umask)
+    (top / "hub").mkdir()
+    Terminal(top / "ann").run(*command.split())
+    assert (top / "hub").stat().st_mode & 0o7777 == 0o700
+    assert not list((top / "hub").glob("tmp-*"))
+
+
+@pytest.mark.slow
+@pytest.mark.root
+@pytest.mark.parametrize("owner", [(0, 54321), (54321, 0)])
+def test_an_empty_folder_of_another_group_or_account_stays_open(
+    top: Path, owner: tuple[int, int]
+) -> None:
+    (top / "hub").mkdir()
+    os.chown(top / "hub", *owner)
+    Terminal(top / "ann").run("init", "--bare", "../hub", check=False)
+    assert (top / "hub").stat().st_mode & 0o777 == 0o755
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="needs the access lists of Linux")
+def test_an_empty_folder_with_an_access_list_stays_open(top: Path) -> None:
+    if sys.platform == "linux":  # for mypy
+        # As `setfacl -m u:54321:rx` writes it: owner, that account, group, mask and others.
+        entries = [(1, 7, -1), (2, 5, 54321), (4, 5, -1), (16, 5, -1), (32, 5, -1)]
+        acl = struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *entry) for entry in entries)
+        (top / "hub").mkdir()
+        os.setxattr(top / "hub", "system.posix_acl_access", acl)
+    Terminal(top / "ann").run("init", "--bare", "../hub")
+    assert (top / "hub").stat().st_mode & 0o777 == 0o755
