@@ -58,8 +58,15 @@ def obstacle_to_values(path: bytes, base: bytes, sides: Sequence[bytes]) -> str:
         for version in versions:
             parse_document(path, version)
     except InvalidDocument as error:
-        return encoding_obstacle(versions) or str(error)
+        return why_unreadable(error, versions)
     return ""
+
+
+def why_unreadable(error: InvalidDocument, versions: Sequence[bytes]) -> str:
+    """Return the error of a parser, or a cause that you can't see in an editor."""
+    if any(b"\r" in version and b"\n" not in version for version in versions):
+        return "its lines end with a carriage return alone; save it with LF or CRLF"
+    return encoding_obstacle(versions) or str(error)
 
 
 def obstacle_to_cells(sides: Sequence[bytes]) -> str:

@@ -183,13 +183,15 @@ def _match_rows(
 
 def _shared_values(tables: Versions[KeyedTable], columns: _Columns) -> Versions[Rows]:
     """Return the rows with only the columns that all versions have, and no needless quotes."""
-    shared = [column for column in columns.base if all(column in own for own in columns.heads)]
+    in_both_sides = set(columns.ours).intersection(columns.theirs)
+    shared = [column for column in columns.base if column in in_both_sides]
     if not shared:
         raise InvalidDocument("the versions share no column")
     are_same = all(own == shared for own in columns)
 
     def values_of(table: KeyedTable, own: list[Column]) -> Rows:
-        wanted = [table.columns[own.index(column)] for column in shared]
+        own_names = dict(zip(own, table.columns, strict=True))
+        wanted = [own_names[column] for column in shared]
         join = table.dialect.delimiter.join
         if not are_same:
             rows = map(table.cells, table.body)

@@ -48,6 +48,7 @@ def edits(text: str, encoding: str) -> list[bytes]:
         ("a.yaml", edits(YAML, "cp1252"), "it is not in UTF-8"),
         ("a.csv", [*edits(TABLE, "utf-8")[:2], edits(TABLE, "cp1252")[2]], "not in UTF-8"),
         ("a.csv", edits(TABLE.replace("\n", "\r"), "utf-8"), "a carriage return alone"),
+        ("a.jsonl", edits('"{}"\r"{}"\r', "utf-8"), "a carriage return alone"),
         ("a.csv", [b"a,b\n1,2\n", b"a;b\n1;3\n", b"a\tb\n4\t2\n"], "semicolons and tabs"),
         ("a.csv", edits("Towns\n1,Föhr\n2,{}\n3,{}\n", "utf-8"), "its header is unclear"),
         ("a.jsonl", edits('// towns\n"{}"\n"{}"\n', "utf-8"), "line 1: not JSON"),
@@ -60,7 +61,7 @@ def test_a_conflict_names_its_cause(
     assert cause in ann.run("conflicts", check=False).out
     base, ours, theirs = versions
     [warning] = merge_file(name, base=base, ours=ours, theirs=theirs).warnings
-    assert cause in warning or "not UTF-8" in warning
+    assert cause in warning
 
 
 @pytest.mark.slow
