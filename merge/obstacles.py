@@ -66,7 +66,8 @@ def why_unreadable(error: InvalidDocument, versions: Sequence[bytes]) -> str:
     """Return the error of a parser, or a cause that you can't see in an editor."""
     if any(b"\r" in version and b"\n" not in version for version in versions):
         return "its lines end with a carriage return alone; save it with LF or CRLF"
-    return encoding_obstacle(versions) or str(error)
+    obstacle = encoding_obstacle(versions)
+    return f"{obstacle} ({error})" if obstacle else str(error)
 
 
 def obstacle_to_cells(sides: Sequence[bytes]) -> str:
