@@ -1,8 +1,8 @@
 """Merge a CSV or TSV file: match its rows, merge each, order and check them, and write lines.
 
 Idea.        Three questions, each answered by itself. Which rows does the result have? Those that
-             neither side removed, and those that one wrote, wherever they are. In which order? That
-             never conflicts. Does the result break a running total that both sides keep?
+             neither side removed, and those that one wrote, wherever they are. In which order? New
+             rows go anywhere. Does the result break a running total that both sides keep?
 Invariant.   A cell has the bytes that a side wrote. It doesn't matter who is ours.
 Cost.        O(n log n) in the rows. Without a key, a merge by lines comes first.
 Result.      Chunks of lines, so all that handles conflicts of lines handles these.
@@ -11,6 +11,7 @@ Source.      Dolt, which merges tables with a key by cells, and counts the rows 
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
 from contextlib import suppress
@@ -32,11 +33,11 @@ from pyvcs.merge.table.assumed import (
 from pyvcs.merge.table.balance import breaks_a_balance
 from pyvcs.merge.table.by_content import RowsByContent
 from pyvcs.merge.table.by_key import RowsByKey
-from pyvcs.merge.table.dialect import dialect_of, read_rows
+from pyvcs.merge.table.dialect import Dialect, dialect_of, read_rows
 from pyvcs.merge.table.disputes import Dispute, doubt_deleted_moves
 from pyvcs.merge.table.matched_rows import MatchedRows, MergedRows
 from pyvcs.merge.table.moved_rows import spread_conflicts
-from pyvcs.merge.table.row_checks import shifts_a_grid
+from pyvcs.merge.table.row_checks import DIGIT, new_rows_with_one_number, shifts_a_grid
 from pyvcs.merge.table.row_order import merge_row_order
 from pyvcs.merge.table.without_key import match_without_key
 from pyvcs.merge.text.conflict_markers import Style
@@ -45,6 +46,9 @@ from pyvcs.merge.text.merge_text import diff3_of_lines, split_conflicts
 from pyvcs.merge.versions import Versions
 
 _Chunks: TypeAlias = Sequence[Chunk[bytes]]
+
+_START = re.compile(rb'"?([^",;\t]*)')
+"""The first cell of a line, roughly."""
 
 
 def merge_table(
@@ -108,7 +112,7 @@ def merge_without_key(
     (b'2,elm\n', b'3,oak\n')
     """
     by_lines = diff3_of_lines(texts, diff3_despite_moves)
-    if by_lines.is_clean and not _both_touch_a_line(by_lines.chunks):
+    if by_lines.is_clean and not _may_miscount(by_lines.chunks):
         return by_lines.chunks
     texts = _texts_of(by_lines.chunks)  # If a side converted the line endings, all have these now.
     dialect = dialect_of(texts)
@@ -117,6 +121,8 @@ def merge_without_key(
             matching = match_without_key(texts, dialect, rules)
             check_assumptions(matching, rules)
             return merge_table(matching, texts, rules, assumed)
+    if by_lines.is_clean:
+        texts = _with_merged_header(texts, by_lines.chunks, dialect)
     rows = read_rows(texts, dialect)
     if rows is None:
         return split_conflicts(spread_conflicts(by_lines.chunks, dialect), style)
@@ -131,20 +137,22 @@ def merge_without_key(
 
 
 def _recounted(
-    by_lines: _Chunks, matching: MatchedRows, texts: Versions[bytes], rules: FileRules
+    by_lines: _Chunks, matching: RowsByContent, texts: Versions[bytes], rules: FileRules
 ) -> _Chunks:
-    """Keep a clean merge by lines, unless it doubles a row or brings back a deleted one.
+    """Keep a clean merge by lines, unless it doubles a row or an id, or brings back a deleted row.
 
-    Git would accept this merge, so we don't look for ids or for rows that depend on each other.
+    Git would accept this merge, so we don't look for rows that depend on each other.
     """
-    if shifts_a_grid(matching):
+    counts = _counted(by_lines)
+    if shifts_a_grid(matching) and counts.total() == len(split_lines(texts.base)):
         return by_lines
+    matching.oppose(new_rows_with_one_number(matching))
     order = merge_row_order(matching)
     doubt_deleted_moves(matching, rules)
     rows = _merged_rows(matching, order)
     disputed = Dispute(matching, rows, rules).as_one_conflict()
     by_rows = _as_lines(disputed or _chunks(matching, rows), texts)
-    if any(chunk.is_conflict for chunk in by_rows) or _counted(by_rows) != _counted(by_lines):
+    if any(chunk.is_conflict for chunk in by_rows) or _counted(by_rows) != counts:
         return by_rows
     return by_lines
 
@@ -213,12 +221,37 @@ def _texts_of(chunks: _Chunks) -> Versions[bytes]:
     )
 
 
-def _both_touch_a_line(chunks: _Chunks) -> bool:
-    """Return whether both sides removed or added some line. Only then can lines miscount rows."""
+def _may_miscount(chunks: _Chunks) -> bool:
+    """Return whether both sides removed or added some line, or started a line with one new number.
+
+    Only then can a merge by lines have a row or an id twice, or bring back a deleted row.
+    """
     changed = [chunk for chunk in chunks if chunk.kind is not ChunkKind.STABLE]
     ours = {bytes.rstrip(line) for chunk in changed for line in {*chunk.base} ^ {*chunk.ours}}
     theirs = {bytes.rstrip(line) for chunk in changed for line in {*chunk.base} ^ {*chunk.theirs}}
-    return not ours.isdisjoint(theirs)
+    old = {line for chunk in changed for line in map(bytes.rstrip, chunk.base)}
+    old_starts, our_starts, their_starts = (
+        {_START.findall(line)[0] for line in lines} for lines in (old, ours, theirs)
+    )
+    return not ours.isdisjoint(theirs) or any(
+        map(DIGIT.search, our_starts & their_starts - old_starts)
+    )
+
+
+def _with_merged_header(
+    texts: Versions[bytes], clean: _Chunks, dialect: Dialect
+) -> Versions[bytes]:
+    """If a side has only renamed columns, give all versions its header."""
+    headers = texts.map(dialect.first_row)
+    merged = dialect.first_row(b"".join(line for chunk in clean for line in chunk.result))
+    is_renamed = len({len(dialect.cells(header)) for header in headers}) == 1 and all(
+        text.count(headers.base) == 0 and texts.base.count(header) == 0
+        for text, header in zip(texts.heads, headers.heads, strict=True)
+        if header != headers.base
+    )
+    if not (is_renamed and all(map(bytes.startswith, texts, headers))):
+        return texts
+    return Versions(*(merged + text[len(old) :] for text, old in zip(texts, headers, strict=True)))
 
 
 def _counted(chunks: _Chunks) -> Counter[bytes]:

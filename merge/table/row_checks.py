@@ -1,6 +1,6 @@
 """Detect when merging a table without a key would break an invariant, such as unique ids.
 
-Each check stands alone, and looks only at values, never at the names of columns. They run only if
+Each check stands alone, and looks only at values, never at the names of columns. Most run only if
 the lines conflict. docs/reference/wrong-merges.md has examples of what they miss.
 """
 
@@ -25,8 +25,12 @@ from pyvcs.merge.table.dialect import Cells, Table
 from pyvcs.merge.table.matched_rows import MatchedRows, NamedRows
 from pyvcs.merge.table.row_order import depth_of
 
+DIGIT = re.compile(rb"\d")
+
 _GRID_CELL = re.compile(rb".|-?[\d.,]*")
 _NUMBER = re.compile(rb"\W{0,4}\d")
+_MIN_IDS = 3
+"""Fewer first cells differ by chance."""
 
 
 def checked(matching: RowsByContent) -> RowsByContent:
@@ -59,6 +63,24 @@ def rows_with_one_id(matching: MatchedRows) -> Iterator[tuple[Hashable, Hashable
             pair = ours[mine[value]], theirs[yours[value]]
             if columns[0][value] == columns[1][value] == 1 and _is_id(part, pair, rows, distinct):
                 yield mine[value], yours[value]
+
+
+def new_rows_with_one_number(matching: MatchedRows) -> Iterator[tuple[Hashable, Hashable]]:
+    """Yield a new row of each side if both have taken one id, such as 17 or K-17.
+
+    Git merges such rows if they are far apart, so we want more proof than `rows_with_one_id`: each
+    version's first cells all differ and all have a digit, and they are no dates or times.
+    """
+    ids = matching.tables.map(
+        lambda table: [(matching.cells(row)[0], n) for n, row in table.items() if bytes.strip(row)]
+    )
+    base, ours, theirs = ids.map(dict)
+    if len(base) < _MIN_IDS or any(len(dict(own)) < len(own) for own in ids):
+        return
+    if all(DIGIT.search(each) and not DATE_OR_TIME.match(each) for each in base):
+        for taken in (ours.keys() & theirs.keys()) - base.keys():
+            if matching.tables.ours[ours[taken]] != matching.tables.theirs[theirs[taken]]:
+                yield ours[taken], theirs[taken]
 
 
 def _column(matching: MatchedRows, table: NamedRows, part: slice) -> Iterator[bytes]:
