@@ -9,6 +9,8 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
+from itertools import groupby
+from operator import attrgetter
 from typing import Any
 
 import click
@@ -18,7 +20,12 @@ from pyvcs.cli.format.conflict import choice_lines
 from pyvcs.cli.format.conflict_hints import dropped_cells_hint, hint_for_markers, resolution_hints
 from pyvcs.cli.format.json import JsonObject, conflict_shape, path_shape
 from pyvcs.cli.format.suggestion import accepted_line, location_text, suggestion_shape, taken_line
-from pyvcs.cli.format.table_changes import changes_in_conflicts, dropped_lines
+from pyvcs.cli.format.table_changes import (
+    changes_in_conflicts,
+    dropped_lines,
+    row_lines,
+    rows_in_conflicts,
+)
 from pyvcs.cli.format.text import counted, refresh_hints
 from pyvcs.cli.output import info, info_data, write_data, write_json
 from pyvcs.cli.parser.parameters import number
@@ -28,6 +35,7 @@ from pyvcs.conflicts.describe import describe_conflicts
 from pyvcs.conflicts.messages import conflict_location
 from pyvcs.conflicts.open_conflicts import expand_conflicted, open_conflicts
 from pyvcs.conflicts.plan_resolutions import SideChoice
+from pyvcs.conflicts.resulting_rows import ResultingRows
 from pyvcs.errors import Refused, Usage
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.file_format import format_of
@@ -175,7 +183,7 @@ def resolve_command(session: Session, /, paths: tuple[str, ...], **typed: Any) -
     if session.replica.refs.is_rebasing:
         options = _in_rebase(options)
     resolved = _resolve(session.replica, _selected(session, paths), options)
-    print_resolved(session.replica, resolved.done, as_json=options.as_json)
+    print_resolved(session.replica, resolved.done, as_json=options.as_json, tables=resolved.tables)
     if options.takes_one_side:
         orders = [each for each in resolved.done if each.kind is ConflictKind.ORDER]
         _mention_kept_items(map(conflict_location, orders))
@@ -210,16 +218,25 @@ def _print_markers(replica: Replica, paths: Sequence[bytes]) -> None:
         info("There is no conflict here that markers can show; see `pyvcs conflicts`")
 
 
-def print_resolved(replica: Replica, resolved: Sequence[OpenConflict], *, as_json: bool) -> None:
-    """Print the conflicts that you have resolved, and what to do next."""
+def print_resolved(
+    replica: Replica,
+    resolved: Sequence[OpenConflict],
+    *,
+    as_json: bool,
+    tables: Mapping[bytes, ResultingRows] | None = None,
+) -> None:
+    """Print the conflicts that you have resolved, their rows in `tables`, and what to do next."""
     if as_json:
         write_json([conflict_shape(conflict) for conflict in resolved])
     elif resolved:
         paths = sorted({conflict.path for conflict in resolved})
         left = open_conflicts(replica, paths=paths, with_pointers=False)
         still_open = Counter(conflict.path for conflict in left)
-        for line in dict.fromkeys(_resolved_lines(resolved, still_open)):
-            write_data(line)
+        for path, of_file in groupby(resolved, key=attrgetter("path")):
+            for line in dict.fromkeys(_resolved_lines([*of_file], still_open)):
+                write_data(line)
+            if tables and path in tables:
+                write_data("\n".join(f"  {line}" for line in row_lines(*tables[path])))
         for hint in (*refresh_hints(paths, still_open), *resolution_hints(replica)):
             info(hint)
 
@@ -330,7 +347,7 @@ def _accept_suggested(
         outcome = replace(unescaped, why_open=printable(unescaped.why_open))
         reported.append(outcome)
         if not as_json:
-            write_data(_dropped_cells_line(git_root, outcome, options) or _acceptance_line(outcome))
+            write_data(_table_lines(git_root, outcome, options) or _acceptance_line(outcome))
     if options.takes_one_side:
         orders = [each for each in reported if each.is_order]
         _mention_kept_items(location_text(each.path, each.pointer) for each in orders)
@@ -409,13 +426,16 @@ def _side_in_git(git_root: str, options: _ResolveOptions) -> SideName:
     return "ours" if options.ours else "theirs"
 
 
-def _dropped_cells_line(git_root: str | None, outcome: Acceptance, options: _ResolveOptions) -> str:
-    """Name the changes of a table that a side drops in git. A wide row would hide them."""
+def _table_lines(git_root: str | None, outcome: Acceptance, options: _ResolveOptions) -> str:
+    """Show the rows that a side gives in git, and what it drops. A wide row would hide that."""
     if not (git_root and outcome.text and format_of(outcome.path) == "table") or options.suggested:
         return ""
-    other = 1 if _side_in_git(git_root, options) == "ours" else 0
-    dropped = "".join(f"\n  {line}" for line in changes_in_conflicts(outcome.text, other))
-    return dropped and f"{path_text(outcome.path)}: took the rows of that side; dropped{dropped}"
+    side = 0 if _side_in_git(git_root, options) == "ours" else 1
+    lines = [f"  {line}" for line in rows_in_conflicts(outcome.text, side)]
+    if dropped := changes_in_conflicts(outcome.text, 1 - side):
+        lines += ["and dropped", *(f"  {line}" for line in dropped)]
+    title = f"{path_text(outcome.path)}: took the rows of that side"
+    return "\n".join([title, *lines]) if lines else ""
 
 
 def _acceptance_line(outcome: Acceptance) -> str:

@@ -2,18 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from pyvcs.cli.format.colour import Paint
 from pyvcs.cli.format.text import MAX_SHOWN_LENGTH, excerpt
+from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, ConflictSide, OpenConflict
+from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.table.cell_text import cell_text
 from pyvcs.path_text import printable
 
 if TYPE_CHECKING:
+    from pyvcs.merge.conflicts.conflict_file import ConflictFile
     from pyvcs.merge.display.dropped_cells import DroppedCells
     from pyvcs.merge.display.table_diff import TableDiff
     from pyvcs.merge.text.conflict_markers import Text
+
+MAX_ROWS = 20
+"""Whole rows to print for one table."""
 
 
 def table_lines(diff: TableDiff, paint: Paint, *, in_full: bool = False) -> Iterator[str]:
@@ -61,6 +67,21 @@ def own_lines(diff: TableDiff, diffs: Iterable[TableDiff], *, in_full: bool = Fa
     return [line for full_line, line in zip(whole, shown, strict=True) if full_line not in agreed]
 
 
+def row_lines(header: bytes, rows: Sequence[bytes]) -> Iterator[str]:
+    """Yield some whole rows below their header, as the file has them. Huge cells are shortened."""
+    from pyvcs.merge.table.dialect import Dialect  # Most conflicts are not in tables.
+
+    dialect = Dialect(header)
+    for row in (header, *rows[:MAX_ROWS]):
+        cells = (
+            cell.decode("utf-8-sig", "backslashreplace") for cell in dialect.spelled_cells(row)
+        )
+        text = dialect.delimiter.decode().join(map(excerpt, cells))
+        yield from (f"| {printable(line.expandtabs())}" for line in text.splitlines())
+    if len(rows) > MAX_ROWS:
+        yield f"and {len(rows) - MAX_ROWS} more"
+
+
 def dropped_lines(rows: Iterable[DroppedCells]) -> Iterator[str]:
     """Yield a line for each cell that a side drops, as in `K-17 price: 12 -> 14`."""
     for key, cells in rows:
@@ -69,22 +90,61 @@ def dropped_lines(rows: Iterable[DroppedCells]) -> Iterator[str]:
             yield f"{','.join(map(_text, key))} {_text(cell.title)}: {change}"
 
 
+def conflicts_in_text(path: bytes, text: Text) -> tuple[OpenConflict, ...]:
+    """Return the blocks of a merged table as conflicts whose first side is ours."""
+    from pyvcs.merge.conflicts.table_causes import TableCauses  # Most conflicts are not in tables.
+
+    file = _as_conflict_file(text)
+    causes = TableCauses(file.parts)
+    return tuple(OpenConflict(path, b"", file.form, h, find_cause=causes.of) for h in file.hunks)
+
+
 def changes_in_conflicts(text: Text, side: int) -> list[str]:
     """Return what a side changes in the conflicts of a table, apart from what both agree on."""
     # Most conflicts are not in tables.
+    from pyvcs.merge.conflicts.row_hunks import hunks_at_the_top
     from pyvcs.merge.display.table_diff import compare_tables
     from pyvcs.merge.table.guess_key import key_for_diff
     from pyvcs.merge.table.keyed_table import KeyedTable
 
-    table = KeyedTable(b"".join(p if isinstance(p, bytes) else p.contents[0] for p in text))
+    file = _as_conflict_file(text)
+    table, with_header = KeyedTable(file.text_with({})), hunks_at_the_top(file)
     key, lines = key_for_diff(table), []
-    for block in (part for part in text if not isinstance(part, bytes)):
-        base = table.header + b"".join(block.base.lines if block.base else ())
-        ours, theirs = (compare_tables(base, table.header + rows, key) for rows in block.contents)
+    for hunk in file.hunks:
+        header = b"" if hunk in with_header else table.header
+        base = header + hunk.base
+        ours, theirs = (compare_tables(base, header + rows, key) for rows in hunk.contents)
         if not (key and ours and theirs):
             return []
         lines += own_lines((ours, theirs)[side], (ours, theirs))
     return lines
+
+
+def rows_in_conflicts(text: Text, side: int) -> list[str]:
+    """Return the header of a table, and the row that a side has at each conflict of one row."""
+    from pyvcs.merge.table.keyed_table import KeyedTable  # Most conflicts are not in tables.
+
+    file = _as_conflict_file(text)
+    table = KeyedTable(file.text_with_side(side))
+    sides = (hunk.contents[side] for hunk in file.hunks)
+    rows = [row for row in sides if row not in table.header and len(table.dialect.rows(row)) == 1]
+    return list(row_lines(table.header, rows)) if rows else []
+
+
+def _as_conflict_file(text: Text) -> ConflictFile:
+    from pyvcs.merge.conflicts.conflict_file import ConflictFile  # The git driver rarely needs it.
+
+    parts: list[bytes | ConflictHunk] = []
+    for index, part in enumerate(text):
+        if isinstance(part, bytes):
+            parts.append(part)
+        else:
+            base = b"".join(part.base.lines if part.base else ())
+            sides = tuple(map(ConflictSide, part.contents))
+            parts.append(
+                ConflictHunk(str(index), ConflictKind.CONTENTS, base, sides, sides[0].content)
+            )
+    return ConflictFile(ConflictForm.LINES, tuple(parts))
 
 
 def _text(cell: bytes, unlike: bytes | None = None) -> str:

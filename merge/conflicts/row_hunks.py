@@ -2,8 +2,8 @@
 
 Idea.        Match the rows that the merge wrote with those of the table: by key, or by content.
              With a key, a conflict is only about the cells in which its sides differ. So each side
-             takes its other cells, and its columns, from the table as it is now. Without a key, a
-             side is a whole row, and only takes the cells of new columns from the table.
+             takes its other cells, and its columns, from the table as it is now. Without a key,
+             the row must surely be the same one. Otherwise, a side only gets new columns.
 Not handled. Conflicts of several rows, or of a column that was removed since.
 """
 
@@ -38,6 +38,7 @@ from pyvcs.merge.table.dialect import (
 )
 from pyvcs.merge.table.keyed_table import KeyedTable, RowName, match_rows
 from pyvcs.merge.table.preamble import first_header, split_preamble
+from pyvcs.merge.table.same_row import ColumnIndex, SideOfTable
 from pyvcs.merge.text.lines import LF
 from pyvcs.merge.versions import Versions
 
@@ -141,16 +142,61 @@ class FoundRow(NamedTuple):
     Attributes:
         hunk: The conflict with the table's columns. Each side has a line ending.
         place: Its row in the table. The slice is empty where that row was deleted.
-        with_new_columns: Gives the table's columns to rows that have the stored ones.
+        updated: Gives a stored side or a resolution the table's columns, and its later edits.
+        is_sure: Whether the row in that place is surely the one in conflict.
     """
 
     hunk: ConflictHunk
     place: slice
-    with_new_columns: Callable[[bytes], bytes] = bytes
+    updated: Callable[[bytes], bytes] = bytes
+    is_sure: bool = False
 
 
 def find_rows(file: ConflictFile, rows: Rows, dialect: Dialect) -> list[FoundRow]:
     """Find the conflicts among the rows of a table without a key. Raises InvalidDocument."""
+    found = _with_present_columns(file, rows, dialect)
+    return [_with_later_edits(row, b"".join(rows[row.place]), dialect) for row in found]
+
+
+def disputed_cells(hunk: ConflictHunk, dialect: Dialect) -> set[int] | None:
+    """Return the columns in which the sides of a row differ, or None if they are whole rows.
+
+    A merge that combines cells leaves only those that several sides have changed. If one side has
+    an edit that another lacks, the merge doubted that they are the same row.
+    """
+    base, *sides = (dialect.values(row) for row in (hunk.base, *filter(None, hunk.contents)))
+    if not hunk.base or any(len(side) != len(base) for side in sides):
+        return None
+    values = [set(cells) for cells in zip(*sides, strict=True)]
+    differing = {column for column, own in enumerate(values) if len(own) > 1}
+    return differing if all(len(values[n] - {base[n]}) > 1 for n in differing) else None
+
+
+def _with_later_edits(found: FoundRow, now: bytes, dialect: Dialect) -> FoundRow:
+    """Give each side the present value of the cells that nobody disputes."""
+    hunk = found.hunk
+    if not found.is_sure or now in hunk.contents or not all(hunk.contents):
+        return found  # To choose a deletion must not drop an edit unseen.
+    disputed = disputed_cells(hunk, dialect)
+    shown, present = dialect.values(hunk.shown), dialect.spelled_cells(now)
+    if disputed is None or len(shown) != len(present):
+        return found
+
+    def edited(content: bytes) -> bytes:
+        cells = dialect.spelled_cells(content)
+        if len(cells) != len(shown) or len(dialect.rows(content)) != 1 or not content:
+            return content
+        for column, cell in enumerate(cells):
+            if column not in disputed and unquoted(cell) == shown[column]:
+                cells[column] = present[column]
+        return dialect.delimiter.join(cells) + row_ending(now)
+
+    return found._replace(
+        hunk=hunk.with_contents(edited), updated=lambda stored: edited(found.updated(stored))
+    )
+
+
+def _with_present_columns(file: ConflictFile, rows: Rows, dialect: Dialect) -> list[FoundRow]:
     merged, hunks = _shown_rows(file, dialect)
     change = column_change(merged, rows)
     if change is None:
@@ -165,8 +211,8 @@ def find_rows(file: ConflictFile, rows: Rows, dialect: Dialect) -> list[FoundRow
     )
     found = []
     for hunk, narrow in zip(hunks.values(), in_shared_columns, strict=True):
-        with_new_columns = partial(change.applied, now=b"".join(rows[narrow.place]))
-        found.append(FoundRow(hunk.with_contents(with_new_columns), narrow.place, with_new_columns))
+        updated = partial(change.applied, now=b"".join(rows[narrow.place]))
+        found.append(narrow._replace(hunk=hunk.with_contents(updated), updated=updated))
     return found
 
 
@@ -193,7 +239,16 @@ def _find_by_content(
         )
         end = start + 1 if is_kept else start
         places[index] = slice(start, end)
-    return [FoundRow(hunk, places[index]) for index, hunk in hunks.items()]
+    table = SideOfTable(
+        matching, base=ColumnIndex(matching, before), side=after, has_row_numbers=False
+    )
+    found = []
+    for index, hunk in hunks.items():
+        name = index - 1  # Old rows go by their index below the header.
+        is_sure = name in after and name not in matching.doubtful and table.is_clear_about(name)
+        is_kept = places[index].stop > places[index].start
+        found.append(FoundRow(hunk, places[index], is_sure=is_kept and is_sure))
+    return found
 
 
 def _is_about(hunk: ConflictHunk, row: bytes, matching: RowsByContent) -> bool:
@@ -201,10 +256,7 @@ def _is_about(hunk: ConflictHunk, row: bytes, matching: RowsByContent) -> bool:
 
     A merge can afford to confuse the two. Here, the new row would become a side.
     """
-    return any(
-        matching.cells(side)[0] == matching.cells(row)[0] or matching.is_edit(side, row)
-        for side in filter(None, hunk.contents)
-    )
+    return any(matching.may_be_one_row(side, row) for side in filter(None, hunk.contents))
 
 
 def _respelling(old: Rows, new: Rows, dialect: Dialect) -> Callable[[bytes], bytes]:
@@ -337,7 +389,7 @@ class FollowedRows:
         )
         parts: list[bytes | ConflictHunk] = [*rows]
         self._found = {row.hunk.id: row for row in found}
-        for hunk, place, _ in reversed(found):
+        for hunk, place, *_ in reversed(found):
             self.now[hunk.id] = b"".join(rows[place])
             parts[place] = [hunk]
         return parts
@@ -360,7 +412,7 @@ class FollowedRows:
                 if hunk.id in self.rows:
                     rows = self.rows[hunk.id].updated(rows)
                 elif rows:
-                    rows = self._as_in_the_table(self._found[hunk.id].with_new_columns(rows), hunk)
+                    rows = self._as_in_the_table(self._found[hunk.id].updated(rows), hunk)
                 updated[hunk.id] = _ended_like(hunk, rows)
         return updated
 

@@ -6,13 +6,21 @@ A conflict file stores no reasons, but it has the whole table, so we can look at
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from functools import cache, cached_property
+from itertools import groupby, permutations
 
-from pyvcs.merge.conflicts.conflict import ConflictHunk, TableCause
+from pyvcs.merge.conflicts.conflict import ConflictHunk, TableCause, TableProblem
 from pyvcs.merge.table.balance import breaks_a_balance
 from pyvcs.merge.table.by_content import RowsByContent
-from pyvcs.merge.table.dialect import Cells, Table, changed_columns, dialect_of, read_rows
+from pyvcs.merge.table.dialect import (
+    Cells,
+    Table,
+    changed_columns,
+    dialect_of,
+    is_respelled,
+    read_rows,
+)
 from pyvcs.merge.table.preamble import first_header
 from pyvcs.merge.table.row_order import merge_row_order
 from pyvcs.merge.table.take_apart import without_preambles
@@ -20,20 +28,86 @@ from pyvcs.merge.versions import Versions
 
 
 class TableCauses:
-    """Explains the `hunks` of a table. `text_with` is that method of their conflict file."""
+    """Explains the hunks of a table, given all `parts` of their conflict file."""
 
-    def __init__(
-        self, hunks: Sequence[ConflictHunk], text_with: Callable[[Mapping[str, bytes]], bytes]
-    ) -> None:
-        self._hunks, self._text_with = hunks, text_with
-        self._dialect = dialect_of([first_header(text_with({}))])
+    def __init__(self, parts: Sequence[bytes | ConflictHunk]) -> None:
+        self._parts = parts
+        self._hunks = [part for part in parts if isinstance(part, ConflictHunk)]
+        self._dialect = dialect_of([first_header(self._text_with({}))])
         self._counts = cache(self._count_values)
 
-    def of(self, hunk: ConflictHunk) -> TableCause:
+    def of(self, hunk: ConflictHunk) -> TableProblem:
         """Return what happened in one conflict."""
         base, *sides = map(self._rows, (hunk.base, *hunk.contents))
-        if hunk == self._hunks[0] and self._differ_in_columns():
-            return TableCause.COLUMNS
+        if hunk == self._hunks[0] and self._headers.ours != self._headers.theirs:
+            return self._why_columns_differ()
+        if len(sides) == 2 and (problem := self._why_two_sides_differ(hunk, base, sides)):
+            return problem
+        return TableProblem(self._cause(base, sides))
+
+    def _why_columns_differ(self) -> TableProblem:
+        base, *sides = self._headers
+        if sorted(sides[0]) == sorted(sides[1]):
+            return TableProblem(TableCause.COLUMN_ORDER)
+        for actor, (side, other) in enumerate(permutations(sides)):
+            dropped = tuple(name for name in other if name not in side)
+            if set(side) < set(other) and set(dropped) <= set(base):
+                return TableProblem(TableCause.DROPPED_COLUMN, dropped, actor)
+        return TableProblem(TableCause.COLUMNS)
+
+    def _why_two_sides_differ(
+        self, hunk: ConflictHunk, base: Table, sides: Sequence[Table]
+    ) -> TableProblem | None:
+        """Return the problem if one side's change is small enough to be overlooked."""
+        ours, theirs = ([row[0] for row in side] for side in sides)
+        is_reordered = sorted(sides[0]) == sorted(sides[1]) and sides[0] != sides[1]
+        if is_reordered or (ours != theirs and sorted(ours) == sorted(theirs) == sorted({*ours})):
+            return TableProblem(TableCause.ROW_ORDER)
+        for actor, (side, other) in enumerate(permutations(sides)):
+            if base and len(other) > len(base) and _are_rearranged(base, side, len(self._header)):
+                return TableProblem(TableCause.OLD_COLUMNS, actor=actor)
+            if len(base) == len(side) == 1 and len(other) <= 1:
+                if side == base and not other and hunk.id in self._moved_and_deleted:
+                    return TableProblem(TableCause.MOVED_ROW, actor=actor)
+                if problem := self._small_edit(base[0], side[0], other):
+                    return problem._replace(actor=actor)
+        return None
+
+    def _small_edit(self, old: Cells, new: Cells, other: Table) -> TableProblem | None:
+        """Return the problem if a side has only filled in cells, or only dropped zeros."""
+        disputed = sorted(
+            changed_columns(old, new) & changed_columns(new, other[0] if other else old)
+        )
+        if not disputed or not len(old) == len(new) == len(self._header):
+            return None
+        if not other and not any(old[column] for column in disputed):
+            return TableProblem(TableCause.NEW_CELL, tuple(self._header[n] for n in disputed))
+        if all(is_respelled(old[n], new[n], is_saved=True) for n in disputed):
+            return TableProblem(TableCause.ZEROS, (old[disputed[0]], new[disputed[0]]))
+        return None
+
+    @cached_property
+    def _moved_and_deleted(self) -> set[str]:
+        """The ids of the conflicts between an unchanged row and its deletion, if that is a move.
+
+        It isn't if the row has another conflict, or may have been replaced with its neighbours.
+        """
+        counts = Counter(row for h in self._hunks for row in {*self._rows(b"".join(h.contents))})
+        ids: set[str] = set()
+        for _, group in groupby(filter(None, self._parts), key=type):
+            run = [part for part in group if isinstance(part, ConflictHunk)]
+            moved = [hunk for hunk in run if set(hunk.contents) == {hunk.base, b""}]
+            if len(moved) + sum(map(self._is_about_cells, run)) == len(run):
+                ids.update(h.id for h in moved if all(counts[r] == 1 for r in self._rows(h.base)))
+        return ids
+
+    def _is_about_cells(self, hunk: ConflictHunk) -> bool:
+        """Return whether each side has edited one row, and kept its first cell."""
+        versions = list(map(self._rows, (hunk.base, *hunk.contents)))
+        is_one_row = all(len(rows) == 1 for rows in versions) and hunk.base not in hunk.contents
+        return is_one_row and len({row[0] for [row] in versions}) == 1
+
+    def _cause(self, base: Table, sides: Sequence[Table]) -> TableCause:
         if set(base).difference(*sides):
             return self._why_cells_conflict(base, sides) if all(sides) else TableCause.DELETED_ROW
         if not base and any(self._new_rows[row] > 1 for side in sides for row in side):
@@ -60,8 +134,16 @@ class TableCauses:
         return TableCause.REPLACED_ROW
 
     @cached_property
+    def _headers(self) -> Versions[Cells]:
+        return self._texts.map(lambda text: self._dialect.values(self._dialect.first_row(text)))
+
+    @property
     def _header(self) -> Cells:
-        return self._dialect.values(self._dialect.rows(self._texts.ours)[0])
+        return self._headers.ours
+
+    def _text_with(self, chosen: Mapping[str, bytes]) -> bytes:
+        parts = self._parts
+        return b"".join(p if isinstance(p, bytes) else chosen.get(p.id, p.shown) for p in parts)
 
     def _rows(self, text: bytes) -> list[Cells]:
         return list(map(self._dialect.values, self._dialect.rows(text))) if text else []
@@ -84,10 +166,6 @@ class TableCauses:
             theirs={hunk.id: hunk.contents[1] for hunk in self._hunks},
         ).map(self._text_with)
 
-    def _differ_in_columns(self) -> bool:
-        ours, theirs = (self._rows(text.partition(b"\n")[0] + b"\n") for text in self._texts.heads)
-        return ours != theirs
-
     @cached_property
     def _breaks_a_balance(self) -> bool:
         if (rows := read_rows(self._texts, self._dialect)) is None:
@@ -104,3 +182,13 @@ class TableCauses:
     def _count_values(self, columns: tuple[int, ...]) -> Counter[Cells]:
         rows = self._rows(self._text_with({}))
         return Counter(tuple(row[n] for n in columns if n < len(row)) for row in rows)
+
+
+def _are_rearranged(old: Table, new: Table, width: int) -> bool:
+    """Return whether all rows have their old cells in other positions, beside any new ones."""
+    if len(old) != len(new) or (len(old) == 1 and len(new[0]) == width):
+        return False
+    return all(
+        after[: len(before)] != before and set(before) <= set(after)
+        for before, after in zip(old, new, strict=True)
+    )

@@ -5,9 +5,9 @@
     2. Match  by_key.py        gives a row one name in all versions; without_key.py needs no key
     3. Merge  matched_rows.py  takes each row from the side that changed it; so do columns.py with
                                each column, and cells.py with each cell
-    4. Order  row_order.py     orders the names, which never conflicts
+    4. Order  row_order.py     orders the names; disputes.py asks if that undoes a move
     5. Check  balance.py       objects to a wrong running total; without a key, also row_checks.py
-    6. Write  merge_table.py   returns chunks of lines. A conflict is one row, or from disputes.py
+    6. Write  merge_table.py   returns chunks of lines. A conflict is one row, or the whole layout
 
 Without a key, rows match by their values in the columns that all versions have: by_content.py finds
 the equal ones, and edited_rows.py the edited ones. Before cells merge, same_row.py makes sure that

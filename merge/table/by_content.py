@@ -217,6 +217,10 @@ class RowsByContent(MatchedRows):
         """Return whether a row kept half of its cells. With only one, its position must do."""
         return len(self.cells(old)) == 1 or are_alike(self.cells(old), self.cells(new))
 
+    def may_be_one_row(self, old: bytes, new: bytes) -> bool:
+        """Return whether a row in the place of an old one is an edit of it, and not a new row."""
+        return self.cells(old)[0] == self.cells(new)[0] or self.is_edit(old, new)
+
     def _have_one_position(self, our_name: Hashable, their_name: Hashable) -> bool:
         """Return whether twins have the same neighbours, or one side just appended more.
 

@@ -88,19 +88,24 @@ class RowsByValues(RowsAndColumns):
             name for name, row in old.items() if not row == ours.get(name) == theirs.get(name)
         }
         # A value in a dropped column mustn't pass to a row that has taken the place of its own.
-        disputed = changed.intersection(set().union(*self.at_stake.values()))
-        self.doubtful.update(name for name in disputed if not self._is_sure(name))
+        for table, side in zip(tables.heads, shared.tables.heads, strict=True):
+            for column in self.at_stake.keys() - table.columns:
+                edited = self.at_stake[column].intersection(changed, shared.written(side))
+                self.doubtful.update(name for name in edited if not self._is_sure(name))
         for name in changed - self.doubtful:
             self._level(name)
 
     def merged(self, name: Hashable) -> tuple[bytes, bytes]:
         """Return the row with our side, and with theirs. If it is sure, only disputes differ."""
         whole = super().merged(name)
-        if eq(*whole) or not all(whole) or name in self.doubtful or not self._is_sure(name):
-            return whole
-        if not self._has_names:  # Below a title, a column can take the place of another unseen.
+        if eq(*whole) or not all(whole) or not self.merges_cells_of(name):
             return whole
         return self.merge_cells(self.as_written(name))
+
+    def merges_cells_of(self, name: Hashable) -> bool:
+        """Return whether each cell of a row is surely the same one in all versions."""
+        # Below a title, a column can take the place of another unseen.
+        return self._has_names and name not in self.doubtful and self._is_sure(name)
 
     def _level(self, name: Hashable) -> None:
         """Copy new columns and spellings to all versions of an old row, so they can't conflict."""

@@ -301,7 +301,7 @@ def test_no_key_is_offered_that_would_settle_nothing(
 def test_what_you_decided_by_hand_stays(tmp_path: Path, file: Format, side: str) -> None:
     way = Merge(tmp_path, file.name, file.text())
     way.meet(ours=file.text(price0=2, price2=4), theirs=file.text(shelf0=8, shelf2=9))
-    block = r"(?s)<{7}.*?\n(?P<ours>.*?)(\|{7}.*?)?={7}\n(?P<theirs>.*?)>{7}.*?\n"
+    block = r"(?s)<{7}.*?\n(?P<ours>.*?)(\|{7}.*?)?'?={7}[^\n]*\n(?P<theirs>.*?)>{7}.*?\n"
     way.me.write(file.name, re.sub(block, rf"\g<{side}>", way.me.read(file.name), count=1))
     way.me.run(*file.command)
     kept = {"price0": 2} if side == "ours" else {"shelf0": 8}

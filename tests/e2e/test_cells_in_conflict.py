@@ -56,7 +56,7 @@ def test_a_side_fits_after_your_own_later_edits(tmp_path: Path) -> None:
 
 def with_blocks(person: Terminal) -> str:
     """Return the table with each block of conflict markers shortened to `[ours/base/theirs]`."""
-    block = r"<{7} .*?\n(.*?)\|{7} .*?\n(.*?)={7}\n(.*?)>{7} .*?\n"
+    block = r"<{7} .*?\n(.*?)\|{7} .*?\n(.*?)'={7} .*?\n(.*?)>{7} .*?\n"
     return re.sub(block, r"[\1/\2/\3]", person.read("t.csv"), flags=re.DOTALL).replace("\n", "|")
 
 
@@ -122,7 +122,10 @@ def test_both_repeats_no_key(tmp_path: Path, anns: str) -> None:
 
 @pytest.mark.parametrize(
     ("table", "reason"),
-    [(BASE.replace("id", "ID"), "no column 'id'"), (BASE.replace(",", ";"), "the delimiter")],
+    [
+        (BASE.replace("id", "code"), "no column 'id'"),
+        (BASE.replace("name,", "name,name,").replace("ash,", "ash,tall,"), "the same name"),
+    ],
 )
 def test_you_learn_why_the_key_did_not_apply(tmp_path: Path, table: str, reason: str) -> None:
     _, bob = in_conflict(tmp_path, anns=table, bobs=BASE.replace("3", "4"))

@@ -20,8 +20,15 @@ from pyvcs.conflicts.choose_sides import choose_sides
 from pyvcs.conflicts.plan_resolutions import by_conflict_file, conflict_file_of, versions_with
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.errors import InvalidDocument, InvalidRules
-from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, ConflictSide, OpenConflict
+from pyvcs.merge.conflicts.conflict import (
+    ConflictForm,
+    ConflictHunk,
+    ConflictSide,
+    OpenConflict,
+    TableCause,
+)
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
+from pyvcs.merge.conflicts.layout_hunks import layout_question
 from pyvcs.merge.conflicts.names import short_id
 from pyvcs.merge.conflicts.take_sides import take_sides
 from pyvcs.merge.conflicts.value_hunks import decode_value, document_value, locate_value, value_hunk
@@ -155,7 +162,7 @@ class FileInConflict:
         if len(conflict.hunk.sides) != 2:
             return False
         if self._is_table:
-            return conflict.form is ConflictForm.LINES
+            return conflict.form is ConflictForm.LINES and not self._is_about_layout(conflict)
         if conflict.pointer is None:
             return False
         is_record = isinstance(decode_value(conflict.hunk.base), dict)
@@ -163,6 +170,22 @@ class FileInConflict:
             return False  # A third writer's conflict finds this record by its present fields.
         is_edit = conflict.kind in (ConflictKind.VALUE, ConflictKind.REVIEW)
         return is_edit and all((conflict.hunk.base, *conflict.hunk.contents))
+
+    def _is_about_layout(self, conflict: OpenConflict) -> bool:
+        """Return whether no key can help. The versions wouldn't even show that a row has moved."""
+        problem = conflict.table_problem
+        if problem and problem.cause is TableCause.MOVED_ROW:
+            return True
+        return conflict.file in self._layout_files
+
+    @cached_property
+    def _layout_files(self) -> set[bytes]:
+        one_each = {conflict.file: conflict for conflict in self._conflicts}
+        return {
+            name
+            for name, each in one_each.items()
+            if layout_question(conflict_file_of(self._files, each))
+        }
 
     def _guessed_keys(self) -> Iterator[Key]:
         for group in self._groups(self._mergeable):

@@ -30,9 +30,11 @@ from pyvcs.ext.git.merge_driver import (
 from pyvcs.merge.display.assumption_text import assumed_line
 from pyvcs.merge.display.times_of_saving import later_time_advice, patterns_of_times
 from pyvcs.merge.file_format import format_of
-from pyvcs.merge.text.conflict_markers import STYLES, Style
+from pyvcs.merge.text.conflict_markers import STYLES, Style, Text
 from pyvcs.path_text import git_argument, printable, some_of
 from pyvcs.state.atomic_write import replace_file
+
+_MAX_SENTENCES = 5
 
 
 @click.group(
@@ -140,14 +142,7 @@ def _result_lines(path: str, result: MergedForGit) -> Iterator[str]:
         where = f" at {some_of(pointers, limit=3)}" if pointers else ""
         yield f"conflict in {path}{where}"
     if conflicts and format_of(name) == "table":
-        # Most conflicts are not in tables.
-        from textwrap import shorten
-
-        from pyvcs.cli.format.table_changes import changes_in_conflicts
-
-        for index, side in enumerate(("ours", "theirs")):
-            if changes := changes_in_conflicts(result.merged.text, index):
-                yield f"  {side}: {some_of([shorten(line, 80) for line in changes], limit=5)}"
+        yield from _table_lines(name, result.merged.text)
     for conflict in conflicts:
         value = f"{conflict.pointer} in {path}" if conflict.pointer else path
         if explanation := conflict.explanation(value):
@@ -165,6 +160,26 @@ def _result_lines(path: str, result: MergedForGit) -> Iterator[str]:
         if conflict.suggestion
     ]
     yield from suggestions[:MAX_SUGGESTIONS]
+
+
+def _table_lines(path: bytes, text: Text) -> Iterator[str]:
+    """Yield what is at stake in a table, what each side changes, and the rows that it gives."""
+    # Most conflicts are not in tables.
+    from textwrap import shorten
+
+    from pyvcs.cli.format.table_changes import (
+        changes_in_conflicts,
+        conflicts_in_text,
+        rows_in_conflicts,
+    )
+    from pyvcs.conflicts.messages import conflict_sentence
+
+    sentences = dict.fromkeys(map(conflict_sentence, conflicts_in_text(path, text)))
+    yield from (f"  {sentence}" for sentence in list(sentences)[:_MAX_SENTENCES])
+    for index, side in enumerate(("ours", "theirs")):
+        if changes := changes_in_conflicts(text, index):
+            yield f"  {side}: {some_of([shorten(line, 80) for line in changes], limit=5)}"
+            yield from (f"    {line}" for line in rows_in_conflicts(text, index))
 
 
 def _conflict_hint(path: bytes, result: MergedForGit) -> str:

@@ -2,7 +2,8 @@
 
 Idea.        Rows without a conflict merge as always. For the others, `merge_siblings` merges the
              sets of competing versions. With a key, it does so for each cell, and for whether the
-             row exists. Then we join the cells to rows again.
+             row exists. Then we join the cells to rows again. Without a key, all versions of a row
+             first get the edits of the cells that nobody disputes.
 Invariant.   A conflict stays one row. With a key, its sides differ only in disputed cells.
 Not handled. If different people dispute different cells of a row, not each combination is a side.
 """
@@ -10,20 +11,21 @@ Not handled. If different people dispute different cells of a row, not each comb
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property, partial
 from operator import eq, itemgetter
-from typing import Any, Generic, TypeAlias, TypeVar
+from typing import Any, Generic, NamedTuple, TypeAlias, TypeVar
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.assumptions import Assumption
-from pyvcs.merge.conflicts.conflict import ConflictHunk, ConflictSide, Origin
+from pyvcs.merge.conflicts.conflict import ConflictHunk, ConflictSide, Origin, TableCause
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.names import short_id
 from pyvcs.merge.conflicts.origins import DisputedRow
 from pyvcs.merge.conflicts.row_hunks import (
+    disputed_cells,
     file_of_rows,
     find_rows,
     header_of,
@@ -39,6 +41,7 @@ from pyvcs.merge.sequence.diff3 import diff3_despite_moves
 from pyvcs.merge.shown_head import HeadContents, choose_head
 from pyvcs.merge.table.assumed import is_cautious, may_merge_neighbours, numbered_assumptions
 from pyvcs.merge.table.by_key import RowsByKey
+from pyvcs.merge.table.cells import RowsAndColumns, merge_by_value
 from pyvcs.merge.table.dialect import (
     Cells,
     dialect_of,
@@ -47,21 +50,21 @@ from pyvcs.merge.table.dialect import (
     unquoted,
     without_ending,
 )
-from pyvcs.merge.table.keyed_table import KeyedTable, RowName
+from pyvcs.merge.table.disputes import Dispute, doubt_deleted_moves
+from pyvcs.merge.table.keyed_table import Column, KeyedTable, RowName
 from pyvcs.merge.table.matched_rows import MatchedRows
 from pyvcs.merge.table.merge_table import (
     check_assumptions,
     match_by_key,
-    merge_table,
-    merge_without_key,
     order_and_check,
 )
 from pyvcs.merge.table.take_apart import without_preambles
-from pyvcs.merge.table.without_key import match_without_key
+from pyvcs.merge.table.without_key import RowsByValues, match_without_key
 from pyvcs.merge.text.lines import LF, merge_setting
 from pyvcs.merge.text.merge_text import diff3_of_lines
 from pyvcs.merge.tree.merge_entries import EntryMerge
 from pyvcs.merge.tree.open.cell_choices import CellSide
+from pyvcs.merge.tree.open.layouts import layout_files
 from pyvcs.merge.tree.open.resolutions import Sides
 from pyvcs.merge.versions import Versions
 
@@ -69,9 +72,18 @@ _Files: TypeAlias = Versions[Sequence[ConflictFile]]
 _Matching = TypeVar("_Matching", bound=MatchedRows)
 
 
+class MergedTable(NamedTuple):
+    """A table, the conflict file for its `rows`, and one for each new question about its layout."""
+
+    text: bytes
+    rows: ConflictFile
+    layouts: Sequence[ConflictFile]
+    assumed: Sequence[Assumption]
+
+
 def merge_open_table(
     merge: EntryMerge, texts: Versions[bytes], files: _Files, contested: Sides
-) -> tuple[bytes, ConflictFile] | None:
+) -> MergedTable | None:
     """Return the merged table and the conflicts that remain, or None if it must merge by lines."""
     key = declared_key(merge.path, merge.rules)
     apart = without_preambles(texts, key)
@@ -82,27 +94,21 @@ def merge_open_table(
             files = files.map(lambda own: [without_preamble(file, key) for file in own])
     except InvalidDocument:
         return None
-    assumed: list[Assumption] = []
-    merged = _merge_from_the_header_on(merge, apart.tables, files, contested, assumed)
-    if merged is None:
-        return None
-    merge.record_assumed(apart.renumbered(assumed))
-    table, file = merged
+    merged = _merge_from_the_header_on(merge, apart.tables, files, contested)
+    if merged is None or not apart.above:
+        return merged
     preamble = b"".join(line for chunk in apart.above for line in chunk.result)
-    return preamble + table, replace(file, parts=(preamble, *file.parts)) if preamble else file
+    rows, *layouts = (
+        replace(file, parts=(preamble, *file.parts)) for file in (merged.rows, *merged.layouts)
+    )
+    return MergedTable(preamble + merged.text, rows, layouts, apart.renumbered(merged.assumed))
 
 
 def _merge_from_the_header_on(
-    merge: EntryMerge,
-    texts: Versions[bytes],
-    files: _Files,
-    contested: Sides,
-    assumed: list[Assumption],
-) -> tuple[bytes, ConflictFile] | None:
+    merge: EntryMerge, texts: Versions[bytes], files: _Files, contested: Sides
+) -> MergedTable | None:
     is_ended = merge_setting(*(text.endswith(LF) for text in texts))
     dialect = dialect_of(texts)
-    if not contested.lines and (beside := _merge_beside_a_dispute(merge, texts, files, assumed)):
-        return beside
     with suppress(InvalidDocument):
         if key := declared_key(merge.path, merge.rules):
             if _has_rival_orders(files, texts, key) or (
@@ -114,7 +120,7 @@ def _merge_from_the_header_on(
             check_assumptions(by_key, merge.rules)
             files = split.map(lambda table: table.files)
             open_rows = _OpenRows if merge.rules.has_whole_rows else _OpenCells
-            return open_rows(merge, by_key, files, contested).merge(assumed, is_ended=is_ended)
+            return open_rows(merge, by_key, files, contested).merge(is_ended=is_ended)
         if not (may_merge_neighbours(merge.rules) or _lines_merge(texts)):
             return None
         if contested.lines and not read_rows(texts, dialect):
@@ -123,44 +129,8 @@ def _merge_from_the_header_on(
         known = {row for side in sides | contested.lines for row in dialect.rows(side)}
         matching = match_without_key(texts, dialect, merge.rules, known)
         check_assumptions(matching, merge.rules)
-        return _OpenRows(merge, matching, files, contested).merge(assumed, is_ended=is_ended)
+        return _OpenRows(merge, matching, files, contested).merge(is_ended=is_ended)
     return None
-
-
-def _merge_beside_a_dispute(
-    merge: EntryMerge, texts: Versions[bytes], files: _Files, assumed: list[Assumption]
-) -> tuple[bytes, ConflictFile] | None:
-    """Merge later edits as usual, if the only conflict is about columns or moves and stays open.
-
-    It covers many rows, but disputes none of their cells. So an edit there is no further side.
-    """
-    found = [file for version in files for file in version if file.hunks]
-    hunks = {hunk for file in found for hunk in file.hunks}
-    is_resolved = files.base and not all(files.heads)
-    if len(hunks) != 1 or is_resolved or not _is_dispute(found[0]):
-        return None
-    own: list[Assumption] = []
-    with suppress(InvalidDocument):
-        if key := declared_key(merge.path, merge.rules):
-            chunks = merge_table(match_by_key(texts, key, merge.rules), texts, merge.rules, own)
-        else:
-            chunks = merge_without_key(texts, merge.rules, assumed=own)
-        if not any(chunk.is_conflict for chunk in chunks):
-            assumed += own
-            merged = b"".join(line for chunk in chunks for line in chunk.result)
-            return merged, min(found, key=ConflictFile.encode)
-    return None
-
-
-def _is_dispute(file: ConflictFile) -> bool:
-    """Return whether the sides only move or delete several rows, or have different columns."""
-    hunk, dialect = file.hunks[0], dialect_of([file.text_with({})])
-    base, *sides = (dialect.rows(text) if text else [] for text in (hunk.base, *hunk.contents))
-    if len(base) < 2 or not all(sides):
-        return False
-    if file.parts[0] == hunk and len({dialect.cells(side[0]) for side in sides}) > 1:
-        return True
-    return all(set(side) <= set(base) for side in sides)
 
 
 def _lines_merge(texts: Versions[bytes]) -> bool:
@@ -198,9 +168,9 @@ class _OpenRows(Generic[_Matching]):
     ) -> None:
         self._merge, self._matching, self._contested = merge, matching, contested
         self._result = KeyedTable(matching.header)
-        self._rows = {n: HeadContents(*matching.merged(n)) for n in order_and_check(matching)}
-        if any(matching.dropped_columns()):
-            raise InvalidDocument("the new conflict is about more than one row")
+        order = order_and_check(matching)
+        doubt_deleted_moves(matching, merge.rules)
+        self._rows = {name: HeadContents(*matching.merged(name)) for name in order}
         self._head = choose_head(row for row in self._rows.values() if not eq(*row))
         self._hunks: dict[Hashable, Versions[list[ConflictHunk]]] = {}
         for version, own in enumerate(files):
@@ -208,16 +178,37 @@ class _OpenRows(Generic[_Matching]):
                 self._hunks.setdefault(name, Versions([], [], []))[version].append(hunk)
         self._occurrences: Counter[frozenset[bytes]] = Counter()
 
-    def merge(self, assumed: list[Assumption], *, is_ended: bool) -> tuple[bytes, ConflictFile]:
+    def merge(self, *, is_ended: bool) -> MergedTable:
         """Return the table and its conflicts. `is_ended` says whether it gets a final newline."""
+        matching = self._matching
         deleted = sorted(self._hunks.keys() - self._rows.keys(), key=ascii)  # but still open
         merged = {name: self._merge_row(name) for name in (*self._rows, *deleted)}
-        header = self._matching.header
-        text = header + b"".join(row.now for row in merged.values())
-        parts = filter(None, map(self._part, merged, merged.values()))
-        file = file_of_rows([header, *parts], is_ended=is_ended)
-        assumed += self._assumed()
-        return text if is_ended else without_ending(text), file
+        dispute = self._dispute(merged)
+        columns, names, _ = dispute.shown
+        text = b"".join(dispute.written(dispute.shown, lambda name: merged[name].now))
+        parts = (self._part(name, merged[name], columns) for name in names)
+        rows = file_of_rows(
+            [matching.header_with(columns), *filter(None, parts)], is_ended=is_ended
+        )
+        layouts = layout_files(
+            self._merge, matching, dispute, lambda name: merged[name].now, is_ended=is_ended
+        )
+        return MergedTable(
+            text if is_ended else without_ending(text), rows, [*layouts], [*self._assumed()]
+        )
+
+    def _dispute(self, merged: Mapping[Hashable, Siblings[bytes]]) -> Dispute:
+        """Return the questions about the layout, with those that both heads have answered."""
+        answered = self._contested.layouts
+        causes = {question.cause for question in answered}
+        if answered and isinstance(self._matching, RowsAndColumns):
+            names = {name for question in answered for name in question.columns}
+            self._matching.reopen_columns(names, order=TableCause.COLUMN_ORDER in causes)
+        rows = {name: (row.now, row.shown or row.now) for name, row in merged.items()}
+        have_chosen_orders = TableCause.ROW_ORDER in causes
+        return Dispute(
+            self._matching, rows, self._merge.rules, have_chosen_orders=have_chosen_orders
+        )
 
     def _assumed(self) -> Iterator[Assumption]:
         """Yield what the merge has assumed, except about rows that merge as sides of a conflict."""
@@ -239,7 +230,7 @@ class _OpenRows(Generic[_Matching]):
         gone = {row: n for other in matching.tables for n, row in other.items() if n not in table}
         placed = find_rows(file, [matching.header, *table.values()], matching.dialect)
         in_conflict = {table[name]: name for row in placed for name in names[row.place]}
-        for hunk, place, _ in placed:
+        for hunk, place, *_ in placed:
             deleted = [gone[side] for side in hunk.contents if side in gone]
             # If the row was deleted since the base, another one in its position is a neighbour.
             deleted_since = [name for name in deleted if name in matching.tables.base]
@@ -270,6 +261,7 @@ class _OpenRows(Generic[_Matching]):
     def _merge_open_row(self, name: Hashable, held: Versions[Siblings[bytes]]) -> Siblings[bytes]:
         """Merge the sides of one row. If both heads have chosen one, both choices stay."""
         ids = {hunk.id for version in self._hunks_of(name) for hunk in version}
+        held = self._with_undisputed_cells(name, held)
         if held.base in held.heads and ids and ids <= self._contested.unopposed:
             return merge_siblings(held)  # Only one head has resolved this very conflict.
         saved = set(filter(self._is_contested, held.ours.contents | held.theirs.contents))
@@ -277,6 +269,44 @@ class _OpenRows(Generic[_Matching]):
         if self._contested.deletions:
             saved.add(b"")
         return merge_siblings(held, must_stay=saved.__contains__, shown_head=self._head)
+
+    def _with_undisputed_cells(
+        self, name: Hashable, held: Versions[Siblings[bytes]]
+    ) -> Versions[Siblings[bytes]]:
+        """Merge the cells on which the sides of each version agree, and write them into all.
+
+        A third person's new shelf then isn't a further side in a conflict about the price.
+        """
+        matching, dialect = self._matching, self._matching.dialect
+        hunks = [hunk for version in self._hunks_of(name) for hunk in version]
+        contents = held.map(lambda version: sorted(filter(None, version.contents)))
+        cells = {row: dialect.spelled_cells(row) for rows in contents for row in rows}
+        if (
+            not (hunks and all(version.now for version in held))
+            or not (isinstance(matching, RowsByValues) and matching.merges_cells_of(name))
+            or any(disputed_cells(hunk, dialect) is None for hunk in hunks)
+            or any(map(self._is_contested, cells))
+            or len(set(map(len, cells.values()))) > 1
+        ):
+            return held
+        undisputed = {}
+        for column, now in enumerate(map(Versions, *(cells[version.now] for version in held))):
+            ours, theirs = merge_by_value(now, now.map(unquoted))
+            values = ({unquoted(cells[row][column]) for row in rows} for rows in contents)
+            if ours == theirs and all(len(own) == 1 for own in values):
+                undisputed[column] = ours
+
+        def edited(row: bytes) -> bytes:
+            own = (undisputed.get(column, cell) for column, cell in enumerate(cells.get(row, ())))
+            return row and dialect.delimiter.join(own) + row_ending(row)
+
+        return held.map(
+            lambda version: Siblings(
+                edited(version.now),
+                frozenset(map(edited, version.sides)),
+                version.shown and edited(version.shown),
+            )
+        )
 
     @cached_property
     def _settled(self) -> set[bytes]:
@@ -293,20 +323,28 @@ class _OpenRows(Generic[_Matching]):
     def _as_written(self, name: Hashable) -> Versions[bytes]:
         return self._matching.row(name)
 
-    def _part(self, name: Hashable, row: Siblings[bytes]) -> bytes | ConflictHunk:
-        """Return what the conflict file has for a row."""
+    def _part(
+        self, name: Hashable, row: Siblings[bytes], columns: Sequence[Column]
+    ) -> bytes | ConflictHunk:
+        """Return what the conflict file has for a row, in a table with these columns."""
+
+        def written(content: bytes) -> bytes:
+            return self._matching.with_columns(name, content, columns)
+
         if len(row.sides) < 2 or not row.shown:
-            return row.now
+            return written(row.now)
         hunks = self._hunks_of(name)
         old = sorted(hunks.ours + hunks.theirs) or hunks.base
         contents = [row.shown, *sorted(row.sides - {row.shown})]
         sides = tuple(
-            ConflictSide(side, self._origins(name, side, contents, old)) for side in contents
+            ConflictSide(written(side), self._origins(name, side, contents, old))
+            for side in contents
         )
         base = old[0].base if old else self._matching.row(name).base
         self._occurrences[row.sides] += 1
-        hunk_id = short_id(b"%d" % self._occurrences[row.sides], *contents)
-        return ConflictHunk(hunk_id, ConflictKind.CONTENTS, base, sides, row.shown)
+        hunk_id = short_id(b"%d" % self._occurrences[row.sides], *map(written, contents))
+        base = self._matching.with_columns(name, base, columns, is_old=True)
+        return ConflictHunk(hunk_id, ConflictKind.CONTENTS, base, sides, written(row.shown))
 
     def _origins(
         self, name: Hashable, side: bytes, sides: Sequence[bytes], old: Sequence[ConflictHunk]

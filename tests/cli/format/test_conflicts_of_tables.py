@@ -20,7 +20,34 @@ CAUSES = {
     "used the same id": (STOCK, STOCK + "d,oak,4|", STOCK + "d,fir,5|"),
     "added an equal row": (BOUGHT, BOUGHT + "Bob,egg|Cid,ham|", BOUGHT + "Ann,fig|Bob,egg|"),
     "would break a running balance": (LEDGER, LEDGER + "jam,-10,53|", LEDGER + "oil,-20,43|"),
-    "their columns differ": (
+    "their columns differ": (STOCK, STOCK.replace("name", "tree"), STOCK.replace("name", "wood")),
+    "filled in 'bin' for a row of t.csv, but the other deleted that row; keep": (
+        STOCK,
+        "id,name,price,bin|a,ash,1,A|b,box,2,B|c,elm,3,C|",
+        STOCK.replace("b,box,2|", ""),
+    ),
+    "moved a row in t.csv, but the other deleted it; keep": (
+        STOCK + "d,fir,4|",
+        STOCK.replace("a,ash,1|", "") + "d,fir,4|a,ash,1|",
+        STOCK.replace("a,ash,1|", "") + "d,fir,4|",
+    ),
+    "moved rows in t.csv; choose one order": (
+        "id,n|a,1|b,2|c,3|d,4|e,5|",
+        "id,n|b,2|c,3|d,4|e,5|a,1|",
+        "id,n|b,2|c,3|a,1|d,4|e,5|",
+    ),
+    "moved columns in t.csv; choose one order": (
+        "id,a,b,c|x,1,2,3|",
+        "id,b,c,a|x,2,3,1|",
+        "a,id,b,c|1,x,2,3|",
+    ),
+    "changed 3.10 to 3.1 in t.csv, but": tuple(f"app,v|ash,{v}|" for v in ("3.10", "3.1", "3.9")),
+    "rearranged the columns of t.csv, but the other added a row": (
+        "Staff,2026|Source,HR|first,last|Ann,Lee|",
+        "Staff,2026|Source,HR|last,first|Lee,Ann|",
+        "Staff,2026|Source,HR|first,last|Ann,Lee|Cy,Orr|",
+    ),
+    "removed 'n' from t.csv, but the other wrote in": (
         VISITS,
         VISITS.replace(",n", "").replace(",1", ""),
         VISITS.replace("oil,1", "oil,2"),
@@ -28,7 +55,7 @@ CAUSES = {
 }
 
 
-def merge(folder: Path, files: dict[str, tuple[str, str, str]]) -> str:
+def merge(folder: Path, files: dict[str, tuple[str, ...]]) -> str:
     """Merge base, ours and theirs of some files. Return what that and `conflicts` print."""
     base, ours, theirs = (
         {name: texts[index].replace("|", "\n") for name, texts in files.items()}

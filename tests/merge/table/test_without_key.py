@@ -177,10 +177,11 @@ def test_cells_merge_after_both_sides_have_added_the_same_column() -> None:
     assert (text_of(merged.shown), merged.conflicts) == (WIDE.replace("elm,5", "Elm,7"), ())
 
 
-@pytest.mark.xfail(raises=AssertionError, strict=True, reason="the new row seems to be an edit")
-def test_a_removed_column_merges_with_a_new_column_and_a_replaced_row() -> None:
-    merged = merge(BASE, "id,name|1,ash|2,elm|", WIDE.replace("2,elm,5", "3,oak,7"))
-    assert (text_of(merged.shown), merged.conflicts) == ("id,name,bin|1,ash,A|3,oak,B|", ())
+def test_a_removed_column_is_the_only_question_beside_a_new_column_and_a_replaced_row() -> None:
+    replaced = WIDE.replace("2,elm,5", "3,oak,7")
+    merged = merge(BASE, "id,name|1,ash|2,elm|", replaced)
+    assert text_of(merged.take("ours")) == "id,name,bin|1,ash,A|3,oak,B|"
+    assert text_of(merged.take("theirs")) == replaced
 
 
 def test_a_side_has_the_undisputed_edits_and_the_cell_of_a_new_column() -> None:

@@ -295,11 +295,11 @@ def with_sides(past: Tables, shown: bytes, *hidden: bytes) -> Oid:
 
 def test_a_row_that_only_the_sides_of_an_older_conflict_have_stays_listed() -> None:
     past = Tables(BY_LINES)
-    old = with_sides(past, b"c,tea\nb,jam\n", b"b,jam\nc,tea\n")
+    old = with_sides(past, b"c,tea\nb,jam\n", b"b,ham\nc,tea\n")
     start = past.declare_key(past.edit("a,egg b,jam", old))
     merged = past.merge(past.edit("b,jam a,egg", start), past.edit("a,ham b,jam", start))
     assert past.rows(merged) == ["b,jam", "a,ham"]
-    assert past.sides(merged) == [{"c,tea", ""}]
+    assert past.sides(merged) == [{"b,jam", "b,ham"}, {"c,tea", ""}]
 
 
 @pytest.mark.parametrize(("count", "is_split"), [(64, True), (65, False)])

@@ -24,6 +24,7 @@ from typing import NamedTuple
 from pyvcs.conflicts.open_conflicts import (
     command_to_resolve,
     conflicts_without_pointers,
+    open_conflicts,
     side_options,
     still_has_markers,
 )
@@ -259,9 +260,12 @@ def _still_in_conflict(
     for path in paths:
         if file_has_markers(replica.worktree, path):
             return still_has_markers(path)
-    versions = whose_versions(replica, [each for each in conflicts if each.path == paths[0]])
+    left = [each for each in conflicts if each.path == paths[0]]
+    versions = whose_versions(replica, left)
     sides = "; ".join(versions.values()) or "`pyvcs conflicts` shows the sides"
     command = command_to_resolve(paths[0])
+    if len(left) < len(open_conflicts(replica, paths=paths[:1], with_pointers=False)):
+        command += f" --id {left[0].hunk.id}"  # A side mustn't replace what you have edited.
     yours, _ = side_options(is_rebasing=merging.command == "rebase")
     return Refused(
         f"the {merging.command} still has a conflict in {some_in_quotes(paths)}",
