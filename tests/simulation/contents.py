@@ -15,15 +15,16 @@ import yaml
 from pyvcs.objects.kind import Mode
 
 TOKEN = re.compile(r"t\d+q")
-MARKER = re.compile(r"^(<{7,}|>{7,}|\|{7,}|={7,})( |$)", re.MULTILINE)
+MARKER = re.compile(r"^(<{7,}|>{7,}|\|{7,}|'?={7,})( |$)", re.MULTILINE)
+"""In a table, the middle marker begins with an apostrophe, and has a label."""
 BLOCK = re.compile(
     r"^<{7,}.*\n(?P<upper>(?s:.*?))"
     r"(?:^\|{7,}(?P<base_label>.*)\n(?P<base>(?s:.*?)))?"
-    r"^={7,}\n(?P<lower>(?s:.*?))"
+    r"^(?:={7,}|'={7,} .*)\n(?P<lower>(?s:.*?))"
     r"^>{7,}.*\n",
     re.MULTILINE,
 )
-_BASE_LINES = re.compile(r"^\|{7,}.*?^(?=={7,})", re.MULTILINE | re.DOTALL)
+_BASE_LINES = re.compile(r"^\|{7,}.*?^(?='?={7,})", re.MULTILINE | re.DOTALL)
 
 RULES, COUNTER = ".pyvcs.toml", "counter.json"
 """The files of the merge rules and of a counter. No step moves or removes them."""

@@ -112,7 +112,7 @@ def row_merges(versions: Versions, merge: Oid) -> Iterator[RowMerge]:
     parents = versions.commits[merge].parents
     if len(parents) != 2:
         return
-    for each in row_merges_of_pairs(versions, merge):
+    for each in _row_merges_of_pairs(versions, merge):
         # After a rename, the same path may be another table.
         if all(
             x.rows.keys() == each.merged.rows.keys() for x in (each.ours, each.theirs, *each.bases)
@@ -120,7 +120,7 @@ def row_merges(versions: Versions, merge: Oid) -> Iterator[RowMerge]:
             yield each
 
 
-def row_merges_of_pairs(versions: Versions, merge: Oid) -> Iterator[RowMerge]:
+def _row_merges_of_pairs(versions: Versions, merge: Oid) -> Iterator[RowMerge]:
     """Yield the tables and lists that any two parents of a merge share with their merge bases."""
     merged = versions[merge]
     for pair in combinations(versions.commits[merge].parents if merged.rows else (), 2):

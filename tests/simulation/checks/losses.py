@@ -6,9 +6,7 @@ It is checked from each commit to the next, so it holds for every tip.
 from __future__ import annotations
 
 from pyvcs.objects.oid import Oid
-from simulation.checks.columns import cells_without_a_place
 from simulation.contents import Tokens, tokens
-from simulation.row_merges import row_merges_of_pairs
 from simulation.versions import Version, Versions, ancestors
 from simulation.world import World
 
@@ -32,15 +30,8 @@ def check_commit_of_person(world: World, oid: Oid) -> None:
 
 
 def check_merge(world: World, merge: Oid) -> None:
-    """Check that a merge only drops what a person's commit among its ancestors has removed.
-
-    Removing a row or a column also removes the cells that the other side has just added to it.
-    """
+    """Check that a merge only drops what a person's commit among its ancestors has removed."""
     lost = dropped_by(world.versions, merge)
-    for table in row_merges_of_pairs(world.versions, merge):
-        if taken_along := lost & cells_without_a_place(table):
-            world.model.removed |= taken_along
-            world.model.removed_by.setdefault(merge, set()).update(taken_along)
     for oid in ancestors(world.versions, [merge]):
         lost -= world.model.removed_by.get(oid, set())
     if lost:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from simulation.conflict_files import Question
-from simulation.contents import BLOCK, Tokens, all_values, records_in, tokens
+from simulation.contents import BLOCK, Tokens, all_values, records_in, rows_in, tokens
 from simulation.versions import Version
 from simulation.world import World
 
@@ -38,7 +38,9 @@ def _at_stake(question: Question, version: Version) -> Tokens:
     if question.kind == "order":
         return Tokens()
     between_markers = tokens(*(block[0] for block in BLOCK.finditer(text)))
-    return question.in_sides | question.base | between_markers
+    # To drop a column is to drop all its cells, also those that were written since.
+    in_columns = (row.get(column) for column in question.dropped_columns for row in rows_in(text))
+    return question.in_sides | question.base | between_markers | tokens(*in_columns)
 
 
 def _check_other_files(

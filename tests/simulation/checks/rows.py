@@ -42,7 +42,7 @@ def check_merged_rows(world: World, oid: Oid) -> None:
 
 def _check_rows(world: World, where: str, merge: RowMerge, disputed: Tokens) -> None:
     in_conflict = merge.ids_in(merge.asked)
-    doubtful = _doubtful_ids(merge, disputed)
+    doubtful = _doubtful_ids(merge, disputed) | _rival_moves(merge)
     for row_id in sorted(merge.ids - merge.ids_in(disputed) - (doubtful & in_conflict)):
         ours, theirs, base, *other_bases = _compared_rows(merge, row_id)
         expected = _expected(base=base, ours=ours, theirs=theirs)
@@ -55,8 +55,11 @@ def _check_rows(world: World, where: str, merge: RowMerge, disputed: Tokens) -> 
 
 
 def _compared_rows(merge: RowMerge, row_id: str) -> list[list[Row]]:
-    """Return the rows with an id in each input. Columns that come or go are no edit of a row."""
-    ignored = merge.dropped_columns | (merge.new_columns if row_id in merge.deleted_ids else set())
+    """Return the rows with an id in each input. Columns that go, or come empty, are no edit."""
+    filled = {c for rows in merge.inputs for row in _with_id(rows, row_id) for c in row if row[c]}
+    ignored = merge.dropped_columns
+    if row_id in merge.deleted_ids:
+        ignored = ignored | (merge.new_columns - filled)
     return [
         [{column: row[column] for column in row.keys() - ignored} for row in _with_id(rows, row_id)]
         for rows in merge.inputs
@@ -131,6 +134,15 @@ def _doubtful_ids(merge: RowMerge, disputed: Tokens) -> set[str]:
     if merge.location.key == STOCK and (_lookalikes(merge) or not _only_adds(merge)):
         doubtful |= _lookalikes(merge).union(*_open_orders(merge))
     return doubtful
+
+
+def _rival_moves(merge: RowMerge) -> set[str]:
+    """Return the rows of a table that pyvcs may ask about, because a move could be lost."""
+    ours, theirs, *bases = merge.inputs
+    movers = [side for side in (ours, theirs) if _has_moved(side, bases)]
+    if merge.location.key or not movers:
+        return set()
+    return merge.ids if len(movers) == 2 else merge.deleted_ids & ids_of(*movers)
 
 
 def _doubtful_strings(merge: RowMerge) -> set[str]:
