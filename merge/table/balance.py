@@ -65,7 +65,9 @@ def breaks_a_balance(matching: MatchedRows, order: Sequence[Hashable]) -> bool:
         near.append(table([*side.values()][start:end]))
         above_the_last.append(near[-1][:-1] if end >= len(side) else near[-1])
     balances = {balance.column: balance for balance in _balances(near)}
-    if not balances and above_the_last != near and _may_end_with_totals(matching):
+    has_several_steps = min(map(len, above_the_last)) > 2  # One step often adds up by chance.
+    may_have_totals = above_the_last != near and _may_end_with_totals(matching)
+    if not balances and has_several_steps and may_have_totals:
         balances = {balance.column: balance for balance in _balances(above_the_last)}
     if not balances:
         return False
