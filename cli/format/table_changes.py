@@ -21,6 +21,8 @@ if TYPE_CHECKING:
 MAX_ROWS = 20
 """Whole rows to print for one table."""
 
+_START_LENGTH = 80
+
 
 def table_lines(diff: TableDiff, paint: Paint, *, in_full: bool = False) -> Iterator[str]:
     """Yield a line for each changed column and cell, and for each added or removed row.
@@ -76,10 +78,14 @@ def row_lines(header: bytes, rows: Sequence[bytes]) -> Iterator[str]:
         cells = (
             cell.decode("utf-8-sig", "backslashreplace") for cell in dialect.spelled_cells(row)
         )
-        text = dialect.delimiter.decode().join(map(excerpt, cells))
+        text = dialect.delimiter.decode().join(map(_start_if_huge, cells))
         yield from (f"| {printable(line.expandtabs())}" for line in text.splitlines())
     if len(rows) > MAX_ROWS:
         yield f"and {len(rows) - MAX_ROWS} more"
+
+
+def _start_if_huge(cell: str) -> str:
+    return cell if len(cell) <= MAX_SHOWN_LENGTH else f"{cell[:_START_LENGTH]}..."
 
 
 def dropped_lines(rows: Iterable[DroppedCells]) -> Iterator[str]:
