@@ -121,8 +121,19 @@ class RowsAndColumns(MatchedRows):
         self, name: Hashable, row: bytes, columns: Sequence[Column], /, *, is_old: bool = False
     ) -> bytes:
         """Return a merged row for that header. If it `is_old`, disputed cells are the base's."""
-        written = self.as_written(name)
+        if columns == self.columns:
+            return row
+        written = list(self.as_written(name))
+        if not self._is_sure(name):  # A new row mustn't get the cells of the one that it replaced.
+            written = [
+                own if same == row else b""
+                for own, same in zip(written, self.row(name), strict=True)
+            ]
         return self._with_columns(row, columns, written[:1] if is_old else written)
+
+    def _is_sure(self, _name: Hashable, /) -> bool:
+        """Return whether no side may have put another row in the place of this one."""
+        return True
 
     def _with_columns(
         self, row: bytes, columns: Sequence[Column], written: Sequence[bytes]

@@ -137,7 +137,7 @@ class RowsByValues(RowsAndColumns):
                 if any(side.get(name) == values != other.get(name) for name in copies[values]):
                     raise InvalidDocument("a side copied a row that the other changed")
 
-    def _is_sure(self, name: Hashable) -> bool:
+    def _is_sure(self, name: Hashable, /) -> bool:
         """Return whether no side may have put another row in the place of this one."""
         row = self._shared.row(name)
         if not row.base:

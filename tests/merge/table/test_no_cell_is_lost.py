@@ -157,6 +157,12 @@ def test_a_line_feed_in_a_cell_does_not_hide_that_lines_end_with_a_carriage_retu
     assert not merge(BIRDS, RINGED, 'bird,wood,age\rwren,oak,1\rrook,elm,"2|or 3"\r').is_clean
 
 
+def test_a_disputed_column_gives_a_new_row_no_cell_of_the_one_that_it_replaced() -> None:
+    merged = merge(RINGED, BIRDS.replace("rook,elm", "dove,elm"), RINGED + "swift,yew,R4|")
+    kept = "bird,wood,ring|wren,oak,R1|dove,elm,|kite,ash,R3|swift,yew,R4|"
+    assert text_of(merged.take("theirs")) == kept
+
+
 def test_new_keys_for_all_rows_do_not_empty_a_new_column() -> None:
     assert not merge(
         BIRDS, RINGED, "bird,wood|b-wren,oak|b-rook,elm|b-kite,ash|", key="bird"
