@@ -98,6 +98,8 @@ def _wrong_values(
     for place in sorted({place for each in (base, *sides, result) for place in each.values}):
         old, merged = base.values.get(place), result.values.get(place)
         written = [(side.values.get(place), z) for side, z in zip(sides, keeps_zeros, strict=True)]
+        if place[0] == "columns" and old and any(new is None for new, _ in written):
+            written = [(None, False)]  # The case of its name is no reason to keep a column.
         for wanted, has_zeros in [each for each in written if each[0] != old] or [(old, False)]:
             if merged != wanted and not _may_yield(old, wanted, merged, keeps_zeros=has_zeros):
                 yield f"{'/'.join(place)} is {merged} instead of {wanted}"
