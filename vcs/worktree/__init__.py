@@ -8,7 +8,8 @@ Start with changes.py, which reports each difference from the commit as a `Chang
                             repeated_folders.py the folders that are too large to check out
     what pyvcs has marked   marked_files.py tells our markers from your edits, by conflict_notes.py
     what nobody has read    unread.py, by the access time
-    what must not change    obstacles.py, such as an open database
+    what must not change    obstacles.py, such as an open database; writers.py finds the programs
+                            that write to a file, with the help of mounts.py
     what a filter removes   removed_texts.py finds and replaces a text in any content
     what only you may read  private_files.py
 

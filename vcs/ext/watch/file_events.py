@@ -10,11 +10,7 @@ from __future__ import annotations
 
 import logging
 import os
-import re
 import warnings
-from dataclasses import dataclass
-from functools import lru_cache
-from pathlib import Path, PurePosixPath
 from threading import Event
 
 from watchdog import events
@@ -25,6 +21,7 @@ from pyvcs.state.location import RepositoryLocation
 from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.git_excludes import content_or_empty, settings_paths
 from pyvcs.worktree.ignore_rules import local_excludes
+from pyvcs.worktree.mounts import Mount, mounts_of
 from pyvcs.worktree.stat_scan import QuietFolders
 
 MAX_SCAN_AGE_MS = 60 * 1000
@@ -44,9 +41,6 @@ _WRITES: list[type[events.FileSystemEvent]] = [
 """Linux also reports reads, so without this filter each scan would ask for the next one."""
 
 _LOSES_TRACK = (events.DirMovedEvent, events.DirDeletedEvent, events.EventsLostEvent)
-
-_SHARED_TYPES = re.compile(r"9p|afs|ceph|cifs|fuse(\..*)?|lustre|nfs4?|smb3|vboxsf|virtiofs")
-_OCTAL_ESCAPE = re.compile(r"\\([0-7]{3})")
 
 _log = logging.getLogger(__name__)
 
@@ -74,7 +68,7 @@ class FileEvents(events.FileSystemEventHandler):
 
     def needs_scan(self, replica: Replica) -> bool:
         """Return whether the status may have changed since the last call. If so, you must scan."""
-        mounts = _mounts_of(self._root)
+        mounts = mounts_of(self._root)  # No event says that a drive was mounted or unmounted.
         location = (os.stat(self._root).st_ino, mounts)
         # The system still reports on the folders that were here, and watchdog can lose a folder
         # that moves into a new one.
@@ -145,45 +139,3 @@ def _rule_files(worktree: Worktree) -> dict[bytes, bytes]:
 
 def _warn_of_polling(reason: str) -> None:
     _log.warning("can't use file events, so each sync scans all files: %s", reason)
-
-
-@dataclass(frozen=True, slots=True)
-class Mount:
-    """A mounted file system, with a `type` such as "ext4"."""
-
-    source: str
-    path: PurePosixPath
-    type: str
-
-    @property
-    def is_shared(self) -> bool:
-        """Whether another machine may write to it, which causes no event on this one."""
-        return _SHARED_TYPES.fullmatch(self.type) is not None
-
-
-def _mounts_of(folder: str) -> tuple[Mount, ...]:
-    """Return the mount that has `folder`, and those inside it. Only Linux lists any.
-
-    No file event says that a drive was mounted or unmounted.
-    """
-    try:
-        table = Path("/proc/self/mounts").read_bytes()
-    except OSError:
-        return ()
-    return parse_mounts(table, PurePosixPath(folder))
-
-
-@lru_cache(maxsize=4)  # Each round asks, and the table rarely changes.
-def parse_mounts(table: bytes, folder: PurePosixPath) -> tuple[Mount, ...]:
-    """Return the mounts of `folder` from a table in the format of fstab(5)."""
-    mounts = [_parse_mount(os.fsdecode(line)) for line in table.split(b"\n") if line]
-    above = [mount for mount in mounts if folder.is_relative_to(mount.path)]
-    above.sort(key=lambda mount: len(mount.path.parts))
-    inside = [mount for mount in mounts if folder in mount.path.parents]
-    return (*above[-1:], *inside)
-
-
-def _parse_mount(line: str) -> Mount:
-    source, escaped_path, file_system, *_ = line.split(" ")
-    path = _OCTAL_ESCAPE.sub(lambda match: chr(int(match[1], 8)), escaped_path)
-    return Mount(source, PurePosixPath(path), file_system)

@@ -16,6 +16,7 @@ from pyvcs.worktree.update.journal import Journal
 from pyvcs.worktree.update.plan_checkout import save_files
 from pyvcs.worktree.update.plan_update import UpdatePlan, replacement_at
 from pyvcs.worktree.update.replace_files import FileWriter, Replacement
+from pyvcs.worktree.writers import Writers
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,6 +99,7 @@ def _must_stay(
     store: ObjectStore, worktree: Worktree, planned: Collection[Replacement], stayed: FileChanges
 ) -> list[Replacement]:
     """Return the replacements that are impossible, or would make a moved file vanish."""
+    writers = Writers()
     removed_paths = {file.path for file in planned if file.after is None}
     # The journal lists a move as a removal and a creation of the same version. If `d/b` was moved
     # away, and `d` is read-only now, removing the new file would leave you with neither.
@@ -105,7 +107,7 @@ def _must_stay(
     staying = []
     for file in planned:
         would_vanish = file.after is None and file.before in not_returning
-        if would_vanish or not _is_possible(store, worktree, file, removed_paths):
+        if would_vanish or not _is_possible(store, worktree, writers, file, removed_paths):
             staying.append(file)
     return staying
 
@@ -138,12 +140,16 @@ def _merge_later_edit(
 
 
 def _is_possible(
-    store: ObjectStore, worktree: Worktree, replacement: Replacement, removed_paths: set[bytes]
+    store: ObjectStore,
+    worktree: Worktree,
+    writers: Writers,
+    replacement: Replacement,
+    removed_paths: set[bytes],
 ) -> bool:
     """Return whether the store has the file to write, and its path can be written."""
     if not _are_stored(store, [replacement.after]):
         return False
-    if not can_be_replaced(worktree, replacement.path):
+    if not can_be_replaced(worktree, writers, replacement.path):
         return False
     return replacement.found is not None or not worktree.is_blocked(replacement.path, removed_paths)
 

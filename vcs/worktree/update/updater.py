@@ -40,6 +40,7 @@ from pyvcs.worktree.update.plan_checkout import CheckoutPlan
 from pyvcs.worktree.update.plan_update import UpdatePlan, UpdatePlanner
 from pyvcs.worktree.update.replace_files import FileWriter, rename_paths
 from pyvcs.worktree.update.roll_back import roll_back
+from pyvcs.worktree.writers import Writers
 
 
 class WorktreeUpdater:
@@ -74,12 +75,12 @@ class WorktreeUpdater:
         `last_operation` returns the number of the operation that made the current refs. It is
         called again after an error, to find out whether they changed. For `log`, see `recover`.
 
-        Raises WouldOverwrite if an edit, a directory or an open database is in the way, and
+        Raises WouldOverwrite if an edit, a directory or a file in use is in the way, and
         ChangedWhileRead if a file has changed since it was planned. Raises InvalidObject if a file
         would get a name that no commit can have, such as `.pyvcs`.
         """
         _check_names(plan)
-        self._check_no_open_database(plan)
+        self._check_not_in_use(plan)
         if plan.checkout is not None:
             plan.checkout.check_not_blocked(self._worktree)
             plan.checkout.save_merged_edits(self._store)
@@ -133,13 +134,22 @@ class WorktreeUpdater:
                 )
         remove_journal(self._store)
 
-    def _check_no_open_database(self, plan: UpdatePlan) -> None:
+    def _check_not_in_use(self, plan: UpdatePlan) -> None:
+        writers = Writers()
         for path, entry, before, after in plan.replacements:
-            is_replaced = entry is not None and before != after
-            if is_replaced and is_open_database(self._worktree, path):
+            if entry is None or before == after:
+                continue
+            if is_open_database(self._worktree, path):
                 raise WouldOverwrite(
                     f"{in_quotes(path)} can't be replaced, because this database is open",
                     hint="close its program (after a crash, open it once more), and try again",
+                )
+            # A moved file stays the same file, so its program can go on writing.
+            if not plan.moves and writers.have_open(self._worktree.absolute(path)):
+                raise WouldOverwrite(
+                    f"{in_quotes(path)} can't be replaced, because a program has it open for"
+                    " writing, and its later writes would be lost",
+                    hint="close that program, and try again",
                 )
 
     def _record_ignored(self, plan: UpdatePlan) -> SkipTracker | None:

@@ -13,8 +13,9 @@ from pathlib import Path, PurePosixPath
 
 import pytest
 
-from pyvcs.ext.watch.file_events import MAX_SCAN_AGE_MS, FileEvents, parse_mounts
+from pyvcs.ext.watch.file_events import MAX_SCAN_AGE_MS, FileEvents
 from pyvcs.find_replica import find_replica
+from pyvcs.worktree.mounts import parse_mounts
 from support.counted_work import counted_calls
 from support.terminals.terminal import Terminal
 from support.waiting import wait_until

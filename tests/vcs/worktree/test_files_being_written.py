@@ -1,0 +1,85 @@
+"""No command replaces a file that a program has open for writing: its later writes would vanish."""
+
+from __future__ import annotations
+
+import os
+import socket
+import subprocess
+import sys
+from pathlib import Path
+from tempfile import NamedTemporaryFile
+
+import pytest
+
+from support.terminals.terminal import Terminal
+
+pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="only Linux tells who writes")
+
+COMMANDS = ["pull", "merge origin/main", "rebase origin/main", "reset --hard origin/main", "rm log"]
+
+
+@pytest.fixture
+def here(tmp_path: Path) -> Terminal:
+    """A clone that has fetched a new version of `log`."""
+    there = Terminal.init(tmp_path / "there")
+    there.commit("first", {"log": "old\n", "other": "1\n"})
+    there.run("clone", ".", "../here")
+    there.commit("second", {"log": "new\n"})
+    here = there.at(tmp_path / "here")
+    here.run("fetch")
+    return here
+
+
+@pytest.mark.parametrize("command", COMMANDS)
+def test_a_command_refuses_until_the_file_is_closed(here: Terminal, command: str) -> None:
+    with (here.folder / "log").open("a") as log:
+        assert "a program has it open" in here.run(*command.split(), check=False).err
+        assert os.path.samestat(os.fstat(log.fileno()), (here.folder / "log").stat())
+    here.run(*command.split())
+
+
+def test_a_reader_and_the_writer_of_another_file_stop_nothing(here: Terminal) -> None:
+    with (here.folder / "log").open(), (here.folder / "other").open("a"):
+        here.run("pull")
+    assert here.read("log") == "new\n"
+
+
+def test_you_can_move_commit_and_untrack_a_file_while_it_is_written(here: Terminal) -> None:
+    with (here.folder / "log").open("a") as log:
+        here.run("mv", "log", "moved")
+        here.run("commit", "-m", "move")
+        here.run("rm", "--cached", "moved")
+        log.write("later\n")
+    assert here.read("moved") == "old\nlater\n"
+
+
+def test_a_writer_counts_even_if_we_cannot_see_its_process(here: Terminal) -> None:
+    """That is so for another account or a container. No process lists a descriptor in transit."""
+    sender, receiver = socket.socketpair()
+    with sender, receiver:
+        with (here.folder / "log").open("a") as log:
+            socket.send_fds(sender, [b"."], [log.fileno()])
+        here.run("watch", "--once", "--every", "0.01", check=False)
+        assert here.read("log") == "old\n"
+    here.run("watch", "--once", "--every", "0.01")
+    assert here.read("log") == "new\n"
+
+
+AS_NOBODY = """
+import fcntl, os, signal, sys
+from pyvcs.worktree.writers import Writers
+path = os.fsencode(sys.argv[1])
+os.setuid(65534)
+print(Writers().have_open(path))
+with open(path, "ab"):
+    print(Writers().have_open(path))
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.root
+def test_your_program_counts_if_it_writes_the_file_of_another_account() -> None:
+    with NamedTemporaryFile("r") as file:  # Other accounts can't enter `tmp_path`.
+        Path(file.name).chmod(0o666)
+        printed = subprocess.check_output([sys.executable, "-c", AS_NOBODY, file.name], text=True)
+    assert printed.split() == ["False", "True"]
