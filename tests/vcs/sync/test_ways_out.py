@@ -33,11 +33,10 @@ private_branch    any        .    N   N    N     .     .    .     .      .      
 stash             any        .    .   .    .     .     .    .     .      .       .     .     .
 forced_off_main   git        .    .   .    .     F     .    .     .      .       -     -     -
 respelled         git        .    .   .    .     F     .    .     .      .       -     -     -
-forced_off_topic  git        .    .   .    .     .     .    .     .      .       -     -     -
-forced_off_topic  hub,folder .    .   O    O     .     .    .     .      .       .     .     .
-merged_and_forced git        .    .   .    .     F     .    .     .      .       -     -     -
-merged_and_forced hub,folder O    .   O    O     F     O    O     O      O       R     R     R
-purged_and_gone   git        .    .   .    .     F     .    .     .      .       -     -     -
+forced_off_topic  any        .    .   .    .     .     .    .     .      .       .     .     .
+merged_and_forced any        .    .   .    .     F     .    .     .      .       R     R     R
+synced_and_forced hub,folder S    .   S    S     S     S    S     S      S       -     -     -
+purged_and_gone   any        .    .   .    .     F     .    .     .      .       -     -     -
 purged_respelled  git        .    .   .    .     F     .    .     .      .       -     -     -
 pre_push          any        .    .   .    .     .     .    H     H      H       R     R     R
 only_pulls        any        .    .   .    .     .     .    .     .      .       .     P     P
@@ -72,9 +71,9 @@ WHY_IT_GOES = {
     "N": "You have given this very commit a name, and pushed that, as in git.",
     "F": "-f is how you restore a commit, for example after a host went back to a backup.",
     "H": "Watchers don't run pre-push, and the library and the servers run no hooks at all.",
-    "O": "Except on a git host, only the branch that lost a commit is guarded.",
     "P": "By path, Bob reads your files himself, and never your settings.",
     "R": "Whoever may read your repository gets your shared branches, as in git.",
+    "S": "It was synced on a shared branch, which has to converge, and can't be rewritten.",
 }
 READERS = ("reply", "clone", "fetch")
 """Here Bob takes the commit from Ada, so the kind of her remote doesn't matter."""
@@ -141,13 +140,20 @@ class Scene:
         self.forced_off_topic()
         run(self.ada, "switch main", "merge topic", "fetch")
 
+    def synced_and_forced(self) -> None:
+        self.merged_and_forced()
+        run(self.ada, f"sync {self._create('backup')}")
+
     def purged_and_gone(self) -> None:
         run(self.ada, "switch -c one")
         self.no_guard()
         run(self.ada, "push -u origin one", "branch two")
         self.ada.write("logins", "none\n")
         run(self.ada, "commit -a --amend -m clean", "push -f", "switch two")
-        self.ada.type_line("git -C ../there branch -M one main")
+        if self.kind == "git":
+            self.ada.type_line("git -C ../there branch -M one main")
+        else:
+            run(self.bob, "fetch", "merge origin/one", "push", "push --delete origin one")
         run(self.ada, "fetch", "config branch.two.remote origin", "branch -D one")
 
     def purged_respelled(self) -> None:
@@ -442,8 +448,13 @@ def test_a_clone_during_a_rebase_gets_what_was_sent_before(scene_for: Scenes) ->
         ("forced_off_topic", "hub", "push"),
         ("forced_off_topic", "hub", "sync -b topic"),
         ("forced_off_topic", "folder", "push"),
+        ("forced_off_topic", "hub", "push origin next"),
+        ("forced_off_topic", "folder", "push --tags"),
         ("merged_and_forced", "git", "push"),
+        ("merged_and_forced", "hub", "sync"),
+        ("merged_and_forced", "folder", "push"),
         ("purged_and_gone", "git", "push"),
+        ("purged_and_gone", "hub", "push"),
     ],
 )
 def test_the_hints_for_a_dropped_commit_work_as_printed(
@@ -459,6 +470,21 @@ def test_the_hints_for_a_dropped_commit_work_as_printed(
     run(ada, command)
     assert (ada.folder / "work").exists()
     assert has_arrived(scene, "push") == keeps
+
+
+@pytest.mark.parametrize("kind", ["hub", "folder"])
+def test_a_dropped_commit_that_another_branch_there_still_has_stops_nothing(
+    scene_for: Scenes, kind: str
+) -> None:
+    scene = scene_for("no_guard", kind)
+    ada, bob = scene.ada, scene.bob
+    run(ada, "switch -c one", "push -u origin one", "branch two", "push -u origin two")
+    run(ada, "reset --hard HEAD~1", "push -f")
+    run(bob, "fetch", "switch two")
+    bob.commit("which Ada doesn't fetch", {"plan": "1\n"})
+    run(bob, "push")
+    run(ada, "branch three two", "push origin three", "switch main", "sync")
+    assert "sesame" in ada.run("log", "origin/main").out
 
 
 @pytest.mark.parametrize("is_key_exported", [True, False])

@@ -89,10 +89,8 @@ def record_remote(
     }
     tips = {name: tip for name, tip in old.tips.items() if name in branches}
     is_git = isinstance(parse_remote(address), Git)
-    # On a git host, dropped commits outlast their branch, so that no other one restores them.
-    dropped = {
-        name: oids for name, oids in old.dropped.items() if name in branches or (is_git and oids)
-    }
+    # Dropped commits outlast their branch, so that no other one restores them.
+    dropped = {name: oids for name, oids in old.dropped.items() if name in branches or oids}
     unseen = set() if has_pushed else set(pushed)
     if names_to_push is not None:
         unseen = (pushed.keys() & tips.keys()).difference(names_to_push)

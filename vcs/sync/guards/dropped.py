@@ -1,9 +1,9 @@
 """Find the refs that would bring back commits that a forced push has removed from a remote.
 
 Idea.        Such a commit may contain a secret, so it must not return to the branch that lost it.
-             If a git host no longer has it at all, no other branch or tag may bring it back either.
-Not handled. Other remotes still accept it on another branch. Their shared branches have to
-             converge, and a push doesn't download them, so it can't tell what they contain.
+             If the remote no longer has it at all, no other branch or tag may bring it back either.
+Not handled. A commit that has been synced on a shared branch goes to every remote but a git host,
+             because shared branches have to converge, and can't be rewritten.
 """
 
 from __future__ import annotations
@@ -31,9 +31,10 @@ class DroppedCommits:
         self._remote = remote.name_or_address
         self._theirs = theirs
         self._only_in = replica.shared.compare.only_in
-        self._by_branch = self._of_unshared_branches(remote)
+        state = RemoteState.load(replica.backend, remote.state_key) or RemoteState(0, {}, {})
+        self._by_branch = self._of_unshared_branches(state)
         self._gone: set[Oid] = set()
-        """Those that no ref of a git host has any more."""
+        """Those that no ref of the remote has any more."""
         if isinstance(remote, Git):
             for name, oids in self._gone_from_git_remotes():
                 self._by_branch.setdefault(name, set()).update(oids)
@@ -41,6 +42,9 @@ class DroppedCommits:
             self._by_branch |= dict.fromkeys(theirs.branches, by_hosts)
             if dropped := by_hosts.union(*self._by_branch.values()):
                 self._gone = dropped.intersection(self._only_in(dropped, wants_of(theirs)))
+        elif dropped := set[Oid]().union(*self._by_branch.values()):
+            kept = {*wants_of(theirs), *self._last_seen_tips(state), *replica.shared.public_heads()}
+            self._gone = dropped.intersection(self._only_in(dropped, kept))
 
     def restored_by(self, ours: Refs) -> dict[str, NotSent]:
         """Return each branch and `tag:NAME` of `ours` that would restore any of them."""
@@ -59,8 +63,14 @@ class DroppedCommits:
                 )
         return restoring
 
-    def _of_unshared_branches(self, remote: Remote) -> dict[str, set[Oid]]:
-        state = RemoteState.load(self._replica.backend, remote.state_key) or RemoteState(0, {}, {})
+    def _last_seen_tips(self, state: RemoteState) -> Iterator[Oid]:
+        """Yield what we last saw of the branches whose present commits we don't know."""
+        for name, tip in state.tips.items():
+            heads = self._heads(name)
+            if not (heads and all(map(self._replica.store.has, heads))):
+                yield tip
+
+    def _of_unshared_branches(self, state: RemoteState) -> dict[str, set[Oid]]:
         dropped = {name: set(oids) for name, oids in state.dropped.items()}
         for name in state.pushed & state.tips.keys():  # They may have moved since the last fetch.
             old, new = (state.tips[name],), self._heads(name)

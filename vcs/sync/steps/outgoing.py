@@ -159,11 +159,12 @@ def _restoring(
 
 
 def _unforced(rules: SendRules, restoring: Mapping[str, NotSent]) -> Iterator[tuple[str, NotSent]]:
-    """Yield the `restoring` refs that `-f` doesn't cover. A forced branch takes its tags along."""
-    allowed = {each for name in restoring.keys() & rules.forced for each in restoring[name].dropped}
+    """Yield the `restoring` refs that `-f` doesn't cover. A tag goes or stays with its branch."""
+    branches = (why for name, why in restoring.items() if not name.startswith(TAG_PREFIX))
+    on_branches = {commit for why in branches for commit in why.dropped}
     for name, why in restoring.items():
-        is_on_forced = name.startswith(TAG_PREFIX) and allowed.issuperset(why.dropped)
-        if not (name in rules.forced or is_on_forced):
+        is_on_branch = name.startswith(TAG_PREFIX) and on_branches.issuperset(why.dropped)
+        if not (name in rules.forced or is_on_branch):
             yield name, why
 
 
