@@ -7,7 +7,10 @@ from pathlib import Path
 
 import pytest
 
+from pyvcs.replica import Replica
+from pyvcs.worktree.stat_cache import UNKNOWN
 from support.terminals.terminal import Terminal
+from support.waiting import wait_until
 
 
 @pytest.fixture
@@ -211,3 +214,60 @@ def test_the_record_of_version_0_5_0_still_counts(here: Terminal) -> None:
     here.commit("no rules", {".gitignore": "", "app/.gitignore": ""})
     here.commit("more", {"news": ""})
     assert "secret" not in here.run("log", "-p").out
+
+
+NOTE = "".join(f"line {number}\n" for number in range(9))
+COMMITS = ["commit -Am x", "watch --once --every 0.01 ../there"]
+
+
+@pytest.fixture
+def uncovered(here: Terminal) -> Terminal:
+    """`app/cache` is formerly ignored, and has the older original of the committed `copy`."""
+    here.write("app/cache/original", "for everybody\n")
+    receive(here, "rm", ".gitignore")
+    here.commit("notes", {"note": NOTE, "copy": "for everybody\n"})
+    scan_until_stat_is_cached(here, "copy")
+    return here
+
+
+def scan_until_stat_is_cached(here: Terminal, path: str) -> None:
+    def is_cached() -> bool:
+        here.run("status")
+        with Replica.open(here.folder) as replica:
+            cached = replica.stat_cache(replica.refs.position.commit).get(path.encode())
+        return cached is not None and cached.stat != UNKNOWN
+
+    wait_until(is_cached, "a file that is old enough for the cache")
+
+
+@pytest.mark.parametrize("command", COMMITS)
+@pytest.mark.parametrize(("name", "edit"), [("renamed", ""), ("note", "one more line\n")])
+def test_a_move_into_a_formerly_ignored_folder_deletes_nothing(
+    uncovered: Terminal, command: str, name: str, edit: str
+) -> None:
+    (uncovered.folder / "note").rename(uncovered.folder / "app/cache" / name)
+    uncovered.write(f"app/cache/{name}", NOTE + edit)
+    for text in ("2\n", "3\n"):
+        uncovered.write("app/main.py", text)
+        uncovered.run(*command.split(), check=False)
+        assert uncovered.run("cat", "main:app/main.py").out == text
+        assert uncovered.run("cat", "main:note").out == NOTE
+    uncovered.run("commit", "-Am", "share", f"app/cache/{name}")
+    uncovered.run(*command.split(), check=False)
+    assert "note" not in uncovered.run("ls-files").out.split()
+    assert "secret" not in uncovered.run("log", "-p").out
+
+
+@pytest.mark.parametrize("way", ["name", "rule"])
+def test_you_can_move_a_file_there_to_stop_sharing_it(uncovered: Terminal, way: str) -> None:
+    (uncovered.folder / "note").rename(uncovered.folder / "app/cache/note")
+    if way == "rule":
+        uncovered.commit("private", {".gitignore": "cache/\n"})
+    else:
+        uncovered.run("commit", "-m", "private", "note")
+    assert "note" not in uncovered.run("ls-files").out
+
+
+def test_you_can_delete_the_copy_of_a_formerly_ignored_file(uncovered: Terminal) -> None:
+    (uncovered.folder / "copy").unlink()
+    assert "1 file removed" in uncovered.run("commit", "-Am", "private again").out
