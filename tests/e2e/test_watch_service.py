@@ -188,6 +188,22 @@ def test_a_moved_folder_loses_its_old_service_but_a_copied_one_keeps_it(
     check_syncs(moved, stick, "tea\n")
 
 
+def test_a_missing_folder_is_reported_once_and_syncs_when_it_is_back(
+    login: Login, desktop: Terminal, tmp_path: Path
+) -> None:
+    notes, stick = notes_in(login.home / "notes"), tmp_path / "stick"
+    service = install(login, notes, str(stick), PATH=f"{desktop.folder}:/usr/bin")
+    login.systemctl("stop", service)
+    assert desktop.read("shown") == ""
+    away = notes.rename(tmp_path / "other disk")
+    login.systemctl("start", service)
+    restarts = ("show", "--value", "--property=NRestarts", service)
+    wait_until(lambda: int(login.systemctl(*restarts)) > 3, "further attempts")
+    assert desktop.read("shown").count(f"{notes}: exit problem begins: This folder is missing") == 1
+    away.rename(notes)
+    check_syncs(notes, stick, "tea\n")
+
+
 def test_a_link_at_the_former_path_hides_no_service(login: Login, tmp_path: Path) -> None:
     notes = notes_in(login.home / "notes")
     service = install(login, notes, str(tmp_path / "stick"))

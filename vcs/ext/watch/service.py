@@ -41,6 +41,8 @@ Environment={environment}
 UMask={umask:04o}
 # If pyvcs is broken, as after an upgrade of Python, run the notify hook until that works, and stop.
 ExecCondition=:{check}
+# If the folder is gone, so is its hook. Show that on the desktop, at the third attempt to start.
+ExecStartPre=-:{missing}
 ExecStart=:{watch}
 SyslogIdentifier=pyvcs
 Restart=always
@@ -61,6 +63,14 @@ _CHECK_SCRIPT = (
     ' "$hook" exit begin && exit 1; exit 255'
 )
 """For systemd, exit code 1 means "don't start", and 255 "try again later"."""
+
+_MISSING_SCRIPT = (
+    'test -d "$1" || test "$(systemctl --user show --value -p NRestarts "$2")" != 2 ||'
+    ' timeout 30 notify-send -- "$1: exit problem begins" "This folder is missing, so it does not'
+    " sync. If you have moved it, run pyvcs watch --install there. If you have deleted it, run"
+    ' systemctl --user disable --now $2"'
+)
+"""The first two attempts give a drive a minute to be mounted after a login."""
 
 _PYVCS = (sys.executable, "-P", "-m", "pyvcs")
 """A service starts in the home folder, which may sync. `-P` prevents imports from there."""
@@ -156,6 +166,7 @@ class Service:
             check=_unit_words(
                 "/bin/sh", "-c", _CHECK_SCRIPT, "sh", self.folder, hook or "", *_PYVCS
             ),
+            missing=_unit_words("/bin/sh", "-c", _MISSING_SCRIPT, "sh", self.folder, self.name),
             watch=_unit_words(*_PYVCS, "-C", self.folder, "watch", *arguments),
         )
 
