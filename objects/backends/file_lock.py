@@ -81,6 +81,25 @@ def try_lock(descriptor: int) -> bool:
     return True
 
 
+def lock_until_exit(descriptor: int) -> bool:
+    """Take a record lock on an open file. Return False if another process has one.
+
+    Unlike the lock of `try_lock`, it survives `exec`, but no child inherits it. Closing any
+    descriptor of the file releases it. Where there are no such locks, nobody has one.
+    """
+    if sys.platform != "win32":
+        try:
+            fcntl.lockf(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except OSError as error:
+            return error.errno not in (errno.EAGAIN, errno.EACCES)
+    return True
+
+
+def wait_for_exit(descriptor: int, *, timeout: float) -> None:
+    """Take that record lock. Raises Locked, as `locked` does, after `timeout` seconds."""
+    _wait(partial(lock_until_exit, descriptor), descriptor, timeout, "wait until it is done")
+
+
 def _try_create(folder: Folder, name: str) -> bool:
     with suppress(FileExistsError):
         folder.make_folder(name)

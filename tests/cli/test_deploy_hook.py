@@ -56,9 +56,6 @@ def test_it_runs_again_after_a_kill(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.xfail(
-    raises=AssertionError, strict=True, reason="the hook outlives pyvcs and its lock"
-)
 def test_it_waits_for_the_hook_of_a_killed_sync(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -69,8 +66,28 @@ def test_it_waits_for_the_hook_of_a_killed_sync(
     with (tmp_path / "pipe").open("r+b", buffering=0):  # The hook runs until we close the pipe.
         assert host.run_process("sync", check=False).code == -9
         set_deploy(host, LOAD)
-        host.run("sync", check=False)
+        assert "in use" in host.run("sync", check=False).err
     assert loaded(host) == []
+    monkeypatch.setattr("pyvcs.hooks.MAX_OVERLAP_SECONDS", 60)
+    host.run("sync")
+    assert loaded(host) == ["1"]
+
+
+@pytest.mark.slow
+def test_it_does_not_wait_for_a_server_that_the_hook_has_started(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("pyvcs.hooks.MAX_OVERLAP_SECONDS", 0)
+    admin = new_admin(tmp_path)
+    host = new_host(admin)
+    set_deploy(host, "exec 8< ../pipe; cat <&8 > /dev/null 2>&1 &")
+    os.mkfifo(tmp_path / "pipe")
+    with (tmp_path / "pipe").open("r+b", buffering=0):  # The server runs until we close the pipe.
+        host.run("sync")
+        admin.commit("second", {"shop": "2\n"})
+        set_deploy(host, LOAD)
+        host.run("sync")
+    assert loaded(host) == ["2"]
 
 
 @pytest.mark.slow
