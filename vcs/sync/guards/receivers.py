@@ -11,6 +11,7 @@ Invariant.   While you push a shared branch elsewhere, origin gets nothing unles
 
 from __future__ import annotations
 
+import os
 from collections.abc import Collection
 from dataclasses import replace
 from shlex import quote
@@ -20,7 +21,7 @@ from pyvcs.operations.remotes.settings import find_remote, remote_called
 from pyvcs.queries.remotes import DEFAULT_REMOTE, remotes, upstream
 from pyvcs.replica import Replica
 from pyvcs.state.location import is_same_location
-from pyvcs.state.remote import Remote, remote_urls
+from pyvcs.state.remote import LocalPath, Remote, remote_urls
 from pyvcs.state.watcher import WATCHER
 
 
@@ -93,7 +94,7 @@ def leave_clone_source(replica: Replica, chosen: Collection[Remote], *, commits:
     """
     state = WATCHER.read(replica.backend)
     is_first = not (state.has_committed if commits else state.has_run)
-    if not (chosen and is_first):
+    if not is_first or all(map(_seems_mistyped, chosen)):
         return []
     unchosen = [
         remote
@@ -112,6 +113,10 @@ def leave_clone_source(replica: Replica, chosen: Collection[Remote], *, commits:
         f" `pyvcs config {quote(_key(remote))} true` includes it"
         for remote in unchosen
     ]
+
+
+def _seems_mistyped(remote: Remote) -> bool:
+    return isinstance(remote, LocalPath) and not (remote.name or os.path.exists(remote.address))
 
 
 def _history_began_here(replica: Replica) -> bool:

@@ -87,6 +87,13 @@ def test_a_backup_that_you_add_later_replaces_nothing(ann: Terminal, first: list
     assert receivers_of_a_new_note(ann) == {"source", "mine"}
 
 
+def test_a_mistyped_path_changes_nothing(ann: Terminal) -> None:
+    ann.run("watch", "--once", "--no-commit", "../suorce", check=False)
+    ann.write("diary", "rain\n")
+    watch(ann)
+    assert ann.run("-C", "../source", "cat", "main:diary").out == "rain\n"
+
+
 def test_a_project_that_began_here_keeps_its_origin(author: Terminal) -> None:
     watch(author, "../mine")
     assert receivers_of_a_new_note(author) == {"source", "mine"}
