@@ -17,7 +17,7 @@ _SECOND_NS = 1_000_000_000
 _FRACTION_NS = 123_456_789
 
 
-def open_unnoticed(path: bytes, flags: int) -> int:
+def open_unnoticed(path: str | bytes, flags: int) -> int:
     """Open a file so that our own reads keep its mark. Only the owner of the file may do that."""
     try:
         return os.open(path, flags | _NOATIME)

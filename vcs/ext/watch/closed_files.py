@@ -16,7 +16,7 @@ from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
 from pyvcs.transaction import transaction
 from pyvcs.worktree.private_files import private_among, umask_closes_files
-from pyvcs.worktree.stat_cache import unpack
+from pyvcs.worktree.stat_scan import unpack
 
 
 def commit_closed_files(replica: Replica, scan: WorktreeScan) -> None:
