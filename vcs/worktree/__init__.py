@@ -8,7 +8,8 @@ Start with changes.py, which reports each difference from the commit as a `Chang
                             repeated_folders.py the folders that are too large to check out
     what pyvcs has marked   marked_files.py tells our markers from your edits, by conflict_notes.py
     what nobody has read    unread.py, by the access time
-    what must not change    obstacles.py, such as an open database
+    what must not change    obstacles.py, such as an open database; writers.py finds the programs
+                            that write to a file, with the help of mounts.py
     what a filter removes   removed_texts.py finds and replaces a text in any content
     what only you may read  private_files.py
 
@@ -18,6 +19,7 @@ queries/taken_changes.py then decides which of the changes a commit takes. It as
     birth.py              when a file was created, to recognize it after a rename
     formerly_ignored.py   what commits have left out: it stays out when an update removes its rule
     ignored_copies.py     new files that equal an ignored one
+    hidden_moves.py       deleted files that have moved into a formerly ignored folder
     unwanted_files.py     new files that are secrets, or too large for the watcher
     local_deletions.py    deletions that only this machine ignores
     linked_content.py     symlinks to files that have moved out of the working tree
