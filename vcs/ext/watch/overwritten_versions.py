@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import NamedTuple
 
 from pyvcs.conflicts.open_conflicts import conflicts_without_pointers
+from pyvcs.ext.watch.stale_saves import UnseenVersion
 from pyvcs.merge.conflicts.conflict import ConflictForm, Origin
 from pyvcs.merge.conflicts.conflict_file import load_conflict_file
 from pyvcs.merge.conflicts.origins import Source, commit_origin, find_origins
@@ -29,13 +29,6 @@ MAX_SIDES = 10
 
 Programs on two machines may keep overwriting a status file, and would add one each time.
 """
-
-
-class UnseenVersion(NamedTuple):
-    """A `version` of a file that no program has read, and the last one that a program may know."""
-
-    base: File | None
-    version: File
 
 
 def keep_as_conflicts(replica: Replica, save: Oid, unseen: Mapping[bytes, UnseenVersion]) -> Oid:

@@ -19,8 +19,7 @@ from io import FileIO
 from itertools import islice, takewhile
 
 from pyvcs.errors import ChangedWhileRead, PyvcsError
-from pyvcs.ext.watch.overwritten_versions import UnseenVersion, keep_as_conflicts
-from pyvcs.ext.watch.stale_saves import MAX_OPERATIONS, base_changes
+from pyvcs.ext.watch.stale_saves import MAX_OPERATIONS, UnseenVersion, base_changes
 from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import Difference, File
@@ -85,6 +84,11 @@ class UnreadArrivals:
             if (arrival := self._arrivals.get(path)) and arrival.unseen.version not in committed
             if _is_file(after) and path not in resolved
         }
+        if not overwritten:
+            return save
+        # It loads the merge engine, which most runs of a watcher don't need.
+        from pyvcs.ext.watch.overwritten_versions import keep_as_conflicts
+
         try:
             return keep_as_conflicts(replica, save, overwritten)
         except (PyvcsError, OSError):  # The save is committed, so a warning is all that is left.
