@@ -30,6 +30,14 @@ def test_below_a_title_as_wide_as_the_table_a_new_row_conflicts(title: str, move
     assert merge(base, f"{title} {moved}", f"{base} Cy,Orr").conflicts
 
 
+@pytest.mark.xfail(raises=AssertionError, strict=True, reason="the lines merge, as in git")
+def test_below_such_a_title_it_also_conflicts_if_the_row_above_it_has_stayed_the_same() -> None:
+    base = "Staff,2026 Source,HR first,last Ann,Lee Li,Li"
+    moved = "Staff,2026 Source,HR last,first Lee,Ann Li,Li"
+    merged = merge(base, moved, f"{base} Cy,Orr")
+    assert merged.conflicts or merged.value.endswith(b"Orr,Cy\n")
+
+
 @pytest.mark.parametrize("title", ["", "Stock, "])
 def test_a_new_row_beside_an_edit_assumes_nothing(title: str) -> None:
     base = f"{title}id,n ash,1 elm,2"

@@ -146,6 +146,25 @@ def test_a_side_names_the_cells_that_it_drops_and_your_own_row_keeps_them(
     assert table(b"2,Tarija,12", b"Encamp").items() <= files_in(ada.folder).items()
 
 
+def test_a_column_and_a_row_have_their_own_cards_with_whole_rows(
+    browser: Any, tmp_path: Path
+) -> None:
+    tables = (
+        b"item,amount,unit,bin\nflour,400,g,A\nsalt,5,g,B\n",
+        b"item,amount,unit\nflour,500,g\nsalt,5,g\n",
+        b"item,amount,unit,bin\nflour,0.6,kg,A\nsalt,5,g,B\nrye,2,kg,C\n",
+    )
+    ada = diverged(tmp_path, [{"a.csv": table} for table in tables])
+    ada.run("watch", "--once", check=False)
+    ada.commit("Later", {"a.csv": ada.read("a.csv").replace(",A", ",Z")})
+    with owners_page(browser, ada) as page:
+        page.goto(page.url.partition("#")[0] + "#/conflicts")
+        cards = page.locator(".conflict")
+        expect(cards.filter(has_text="removed 'bin'")).to_have_count(1)
+        row = cards.filter(has_text="the same row").get_by_role("row").filter(has_text="500")
+        expect(row.first.get_by_role("cell")).to_have_text(["flour", "500", "kg", "Z"])
+
+
 @pytest.mark.parametrize(
     "setting",
     ["", "remote remove origin", "config sync.push false"],
