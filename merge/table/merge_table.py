@@ -244,12 +244,13 @@ def _with_merged_header(
     """If a side has only renamed columns, give all versions its header."""
     headers = texts.map(dialect.first_row)
     merged = dialect.first_row(b"".join(line for chunk in clean for line in chunk.result))
-    is_renamed = len({len(dialect.cells(header)) for header in headers}) == 1 and all(
-        text.count(headers.base) == 0 and texts.base.count(header) == 0
+    has_one_width = len({len(dialect.cells(header)) for header in headers}) == 1
+    # In a table without a header, the first row may have moved.
+    is_moved = any(
+        header != headers.base and (headers.base in text or header in texts.base)
         for text, header in zip(texts.heads, headers.heads, strict=True)
-        if header != headers.base
     )
-    if not (is_renamed and all(map(bytes.startswith, texts, headers))):
+    if is_moved or not has_one_width or not all(map(bytes.startswith, texts, headers)):
         return texts
     return Versions(*(merged + text[len(old) :] for text, old in zip(texts, headers, strict=True)))
 

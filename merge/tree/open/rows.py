@@ -41,7 +41,7 @@ from pyvcs.merge.sequence.diff3 import diff3_despite_moves
 from pyvcs.merge.shown_head import HeadContents, choose_head
 from pyvcs.merge.table.assumed import is_cautious, may_merge_neighbours, numbered_assumptions
 from pyvcs.merge.table.by_key import RowsByKey
-from pyvcs.merge.table.cells import RowsAndColumns, merge_by_value
+from pyvcs.merge.table.cells import RowsAndColumns
 from pyvcs.merge.table.dialect import (
     Cells,
     dialect_of,
@@ -66,6 +66,7 @@ from pyvcs.merge.tree.merge_entries import EntryMerge
 from pyvcs.merge.tree.open.cell_choices import CellSide
 from pyvcs.merge.tree.open.layouts import layout_files
 from pyvcs.merge.tree.open.resolutions import Sides
+from pyvcs.merge.tree.open.undisputed_cells import with_undisputed_cells
 from pyvcs.merge.versions import Versions
 
 _Files: TypeAlias = Versions[Sequence[ConflictFile]]
@@ -261,7 +262,8 @@ class _OpenRows(Generic[_Matching]):
     def _merge_open_row(self, name: Hashable, held: Versions[Siblings[bytes]]) -> Siblings[bytes]:
         """Merge the sides of one row. If both heads have chosen one, both choices stay."""
         ids = {hunk.id for version in self._hunks_of(name) for hunk in version}
-        held = self._with_undisputed_cells(name, held)
+        if self._is_about_cells(name, held):
+            held = with_undisputed_cells(held, self._matching.dialect)
         if held.base in held.heads and ids and ids <= self._contested.unopposed:
             return merge_siblings(held)  # Only one head has resolved this very conflict.
         saved = set(filter(self._is_contested, held.ours.contents | held.theirs.contents))
@@ -270,43 +272,15 @@ class _OpenRows(Generic[_Matching]):
             saved.add(b"")
         return merge_siblings(held, must_stay=saved.__contains__, shown_head=self._head)
 
-    def _with_undisputed_cells(
-        self, name: Hashable, held: Versions[Siblings[bytes]]
-    ) -> Versions[Siblings[bytes]]:
-        """Merge the cells on which the sides of each version agree, and write them into all.
-
-        A third person's new shelf then isn't a further side in a conflict about the price.
-        """
-        matching, dialect = self._matching, self._matching.dialect
+    def _is_about_cells(self, name: Hashable, held: Versions[Siblings[bytes]]) -> bool:
+        """Return whether all sides of an open row are surely that row, and none was chosen."""
+        matching = self._matching
         hunks = [hunk for version in self._hunks_of(name) for hunk in version]
-        contents = held.map(lambda version: sorted(filter(None, version.contents)))
-        cells = {row: dialect.spelled_cells(row) for rows in contents for row in rows}
-        if (
-            not (hunks and all(version.now for version in held))
-            or not (isinstance(matching, RowsByValues) and matching.merges_cells_of(name))
-            or any(disputed_cells(hunk, dialect) is None for hunk in hunks)
-            or any(map(self._is_contested, cells))
-            or len(set(map(len, cells.values()))) > 1
-        ):
-            return held
-        undisputed = {}
-        for column, now in enumerate(map(Versions, *(cells[version.now] for version in held))):
-            ours, theirs = merge_by_value(now, now.map(unquoted))
-            values = ({unquoted(cells[row][column]) for row in rows} for rows in contents)
-            if ours == theirs and all(len(own) == 1 for own in values):
-                undisputed[column] = ours
-
-        def edited(row: bytes) -> bytes:
-            own = (undisputed.get(column, cell) for column, cell in enumerate(cells.get(row, ())))
-            return row and dialect.delimiter.join(own) + row_ending(row)
-
-        return held.map(
-            lambda version: Siblings(
-                edited(version.now),
-                frozenset(map(edited, version.sides)),
-                version.shown and edited(version.shown),
-            )
-        )
+        if not (hunks and isinstance(matching, RowsByValues) and matching.merges_cells_of(name)):
+            return False
+        if any(self._is_contested(row) for version in held for row in version.contents):
+            return False
+        return all(disputed_cells(hunk, matching.dialect) is not None for hunk in hunks)
 
     @cached_property
     def _settled(self) -> set[bytes]:
