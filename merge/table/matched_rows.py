@@ -126,7 +126,7 @@ class MatchedRows:
         """Return whether it may be a header, and a side changed its width or only its order."""
         name, row = next(iter(self.tables.base.items()), (None, b""))
         old, new = self.cells(row), self.cells(side.get(name, row))
-        if any(cell.replace(b".", b"").isdigit() for cell in old):
+        if any(bytes.isdigit(cell.replace(b".", b"")) for cell in old):
             return False
         is_only_padded = new == old + (b"",) * (len(new) - len(old))
         return not is_only_padded and (len(old) != len(new) or sorted(old) == sorted(new))
