@@ -115,6 +115,12 @@ def leave_clone_source(replica: Replica, chosen: Collection[Remote], *, commits:
     ]
 
 
+def has_left_origin(replica: Replica) -> bool:
+    """Return whether `leave_clone_source` has turned origin off, and you have left it so."""
+    is_off = replica.config.get(f"remote.{DEFAULT_REMOTE}.watch") is False
+    return is_off and WATCHER.read(replica.backend).has_left_origin
+
+
 def _seems_mistyped(remote: Remote) -> bool:
     return isinstance(remote, LocalPath) and not (remote.name or os.path.exists(remote.address))
 
@@ -152,7 +158,7 @@ def _reason_to_skip(replica: Replica, remote: Remote, branches: Collection[str] 
         return None if remote.address in peer_addresses(replica) else "you haven't chosen it"
     if not replica.may_send:
         return None
-    if replica.config.get(_key(remote)) is False and WATCHER.read(replica.backend).has_left_origin:
+    if remote.name == DEFAULT_REMOTE and has_left_origin(replica):
         way_back = f"pyvcs config {quote(_key(remote))} true"
         return f"you watch this folder with another address (`{way_back}` changes that)"
     refs = replica.refs

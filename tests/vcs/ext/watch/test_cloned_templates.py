@@ -72,12 +72,22 @@ def test_a_plain_sync_refuses_but_you_still_get_updates(ann: Terminal, author: T
     assert "diary" not in author.run("log", "--name-only").out
 
 
+def test_a_push_goes_to_origin_only_if_you_name_it(ann: Terminal) -> None:
+    watch(ann, "../mine")
+    receivers_of_a_new_note(ann)
+    assert "nothing was sent to origin" in ann.run("push", check=False).err
+    assert receivers_of_a_new_note(ann) == {"mine"}
+    ann.run("push", "origin")
+    assert receivers_of_a_new_note(ann) == {"source", "mine"}
+
+
 @pytest.mark.parametrize("wish", ["config remote.origin.watch true", "watch --once origin"])
 def test_you_can_ask_for_origin_again(ann: Terminal, wish: str) -> None:
     watch(ann, "../mine")
     ann.run(*wish.split())
     assert receivers_of_a_new_note(ann) == {"source", "mine"}
     ann.run("sync")
+    ann.run("push")
 
 
 @pytest.mark.parametrize("first", [[], ["origin"], ["../source"]])
