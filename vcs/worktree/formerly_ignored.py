@@ -270,7 +270,10 @@ class SkipTracker:
 
     def note_births(self) -> None:
         """Note how to recognize the `noted` paths after a rename, unless it may publish them."""
-        for path in filter(self.is_private, self._inodes):
+        for path in self._inodes:
+            is_new = path not in self.record.inodes  # `pay` stays private as `pay.bak`.
+            if not (self.is_private(path) or (is_new and self._was_renamed(path))):
+                continue
             absolute = self._worktree.absolute(path)
             with suppress(OSError):
                 inode, ns = os.lstat(absolute).st_ino, birth_ns(absolute)

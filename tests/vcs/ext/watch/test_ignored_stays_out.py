@@ -85,6 +85,14 @@ def test_what_a_rule_names_in_full_stays_out_until_you_name_it(
     assert SECRET in ann.run("log", "-p").out
 
 
+@pytest.mark.usefixtures("births")
+@pytest.mark.parametrize("between", ["pay.tmp", "pay.bak"])
+def test_it_stays_out_after_a_name_that_programs_publish_from(ann: Folder, between: str) -> None:
+    ann.ignoring("pay\n*.bak\n", "pay")
+    ann.then(f"mv pay {between}; echo swim > plan", f"mv {between} wages")
+    assert ann.files == {"plan"}
+
+
 @pytest.mark.parametrize("command", ["mv", "cp -r"])
 @pytest.mark.parametrize(
     ("rule", "path"),
