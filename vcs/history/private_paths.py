@@ -3,15 +3,14 @@
 Idea.        Trees have no permissions, and git couldn't store them. So a commit lists the private
              paths among its changes in an extra field, which older releases keep and ignore.
              It lists hashes, so that a name doesn't outlive a filter.
-Invariant.   A path that any commit has listed is created for its owner only. A file that exists
-             keeps its permissions, so one `chmod` opens it on that machine. Only an empty commit,
-             which stands for a `chmod`, closes the copies that other watched folders have.
+Invariant.   A path that any commit has listed is created for its owner only. A watched folder also
+             closes the copy that it has, but only once, so one `chmod` opens it on that machine.
 Cost.        Each commit is read once, when an update first creates a file after it has arrived.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Callable, Collection, Iterable
 from contextlib import suppress
 from typing import Any, NamedTuple
 
@@ -41,6 +40,7 @@ def _from_json(document: dict[str, Any]) -> _Listed:
 
 
 _CACHE = StateFile[_Listed]("private-paths", _to_json, _from_json, _Listed)
+_CLOSED = StateFile[_Listed]("closed-paths", _to_json, _from_json, _Listed)
 
 
 def path_hash(path: bytes) -> str:
@@ -58,24 +58,34 @@ def private_hashes(
     store: ObjectStore, history: CommitHistory, heads: Collection[Oid]
 ) -> frozenset[str]:
     """Return the hashes that the commits of `heads` list, and those that were found before."""
-    known = _CACHE.read(store.backend)
-    hashes = set(known.hashes)
+    known = listed = _CACHE.read(store.backend)
     with suppress(PyvcsError, OSError):  # Lost commits and full disks must not stop an update.
-        for oid in history.missing(wants=heads, haves=list(filter(store.has, known.heads))):
-            hashes.update(_listed_in(store.commit(oid)))
-        if known.heads != set(heads):
-            _CACHE.write_cache(store.backend, _Listed(frozenset(heads), frozenset(hashes)))
-    return frozenset(hashes)
+        listed = _extended(store, history, known, heads)
+        if listed != known:
+            _CACHE.write_cache(store.backend, listed)
+    return listed.hashes
 
 
-def closed_hashes(store: ObjectStore, history: CommitHistory, *, old: Oid, new: Oid) -> set[str]:
-    """Return the hashes that empty commits list, in the history of `new` but not of `old`."""
-    hashes: set[str] = set()
-    for commit in map(store.commit, history.missing(wants=[new], haves=[old])):
-        listed = _listed_in(commit)
-        if listed and [store.commit(parent).tree for parent in commit.parents] == [commit.tree]:
-            hashes.update(listed)
-    return hashes
+def close_once(
+    store: ObjectStore, history: CommitHistory, head: Oid, close: Callable[[frozenset[str]], None]
+) -> None:
+    """Call `close` with the hashes in the history of `head` that no earlier call has passed."""
+    closed = _CLOSED.read(store.backend)
+    listed = _extended(store, history, closed, [head])
+    if new := listed.hashes - closed.hashes:
+        close(new)
+    if listed != closed:
+        _CLOSED.write_cache(store.backend, listed)
+
+
+def _extended(
+    store: ObjectStore, history: CommitHistory, known: _Listed, heads: Collection[Oid]
+) -> _Listed:
+    if known.heads == set(heads):
+        return known
+    commits = history.missing(wants=heads, haves=list(filter(store.has, known.heads)))
+    found = (each for oid in commits for each in _listed_in(store.commit(oid)))
+    return _Listed(frozenset(heads), known.hashes.union(found))
 
 
 def _listed_in(commit: Commit) -> list[str]:

@@ -26,7 +26,7 @@ def commit_closed_files(replica: Replica, scan: WorktreeScan) -> None:
         path
         for path in private_among(worktree, _rescanned_paths(replica, scan))
         if path  # The working tree itself is only closed when a machine joins.
-        if not (parse_conflict_name(path) or _is_replaced(scan, path) or worktree.is_private(path))
+        if not (parse_conflict_name(path) or worktree.is_private(path))
     ]
     # A service may have another umask than you. What it has written then only looks private.
     if not paths or umask_closes_files(worktree.repository_folder):
@@ -46,14 +46,3 @@ def _rescanned_paths(replica: Replica, scan: WorktreeScan) -> Iterator[bytes]:
             yield from filter(None, [folder])
             if folder in rows:
                 yield from (join(folder, name) for name in unpack(rows[folder]))
-
-
-def _is_replaced(scan: WorktreeScan, path: bytes) -> bool:
-    """Return whether a program has put another file at a path, so that its mode may be an accident.
-
-    `mv $(mktemp) page.html` makes a page private. Its own commit lists it, which closes no copy.
-    """
-    change, cached = scan.changes.get(path), scan.cache.get(path)
-    if change is None or change.found is None:
-        return False
-    return cached is None or cached.stat.inode != change.found.stat.inode

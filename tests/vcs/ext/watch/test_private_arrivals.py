@@ -126,12 +126,45 @@ def test_a_later_chmod_closes_the_copies_once(
 
 
 @pytest.mark.slow
-def test_a_chmod_together_with_an_edit_closes_the_copies(pair: Pair) -> None:
+@pytest.mark.parametrize(
+    "edit",
+    [
+        "echo PIN >> page.html",
+        "cp -p page.html ../new && echo PIN >> ../new && mv ../new page.html",
+        "echo PIN >> page.html && pyvcs commit -am pin",
+    ],
+)
+def test_a_chmod_together_with_an_edit_closes_the_copies(pair: Pair, edit: str) -> None:
     laptop, desktop = pair
-    laptop.once()  # This round learns the inode.
-    laptop.type_line("chmod 600 page.html && echo PIN >> page.html")
+    laptop.type_line(f"chmod 600 page.html && {edit}")
     sync(pair)
     assert (mode(desktop, "page.html"), desktop.read("page.html")) == (0o600, "hello\nPIN\n")
+
+
+@pytest.mark.slow
+def test_a_machine_that_joins_with_open_copies_closes_them(pair: Pair) -> None:
+    laptop, _ = pair
+    laptop.type_line(SECRETS)
+    laptop.once()
+    new = Machine(laptop.folder.parent / "new")
+    for path, content in {"bank/old": "0\n", "key": "2\n", "page.html": "hello\n"}.items():
+        new.write(path, content)
+    new.once()
+    assert (modes(new), new.read("bank/pin")) == (CLOSED, "1\n")
+
+
+@pytest.mark.slow
+def test_a_machine_closes_after_its_upgrade_what_has_arrived_before(
+    pair: Pair, tmp_path: Path
+) -> None:
+    laptop, desktop = pair
+    laptop.type_line(SECRETS)
+    laptop.once()
+    old = with_release(Terminal(desktop.folder), unpack_release(RELEASES[-1], tmp_path / "release"))
+    old.run_process("sync")
+    assert mode(desktop, "key") == 0o644
+    desktop.once()
+    assert modes(desktop) == CLOSED
 
 
 @pytest.mark.slow
@@ -251,12 +284,13 @@ def test_what_a_service_with_a_strict_umask_has_written_closes_no_copy(pair: Pai
 
 
 @pytest.mark.slow
-def test_a_save_through_a_private_temporary_file_closes_no_copy(pair: Pair) -> None:
-    laptop, desktop = pair
-    laptop.type_line("new=$(mktemp -p ..) && echo edited > $new && mv $new page.html")
-    sync(pair)
-    sync(pair)
-    assert (mode(desktop, "page.html"), desktop.read("page.html")) == (0o644, "edited\n")
+def test_a_file_that_you_open_again_after_the_first_round_stays_open(tmp_path: Path) -> None:
+    laptop = Machine(tmp_path / "laptop")
+    laptop.type_line(SECRETS)
+    laptop.once()
+    laptop.type_line("chmod 644 key && echo 3 > key")
+    laptop.once()
+    assert mode(laptop, "key") == 0o644
 
 
 @pytest.mark.slow
