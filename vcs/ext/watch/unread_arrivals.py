@@ -54,6 +54,8 @@ class UnreadArrivals:
 
     def __init__(self) -> None:
         self._arrivals: dict[bytes, _Arrival] = {}
+        self._overwritten: dict[bytes, UnseenVersion] = {}
+        """What uncommitted saves have overwritten, if more has been merged into them since."""
         self._last_operation = -1
         weakref.finalize(self, _close_all, self._arrivals)
 
@@ -74,14 +76,15 @@ class UnreadArrivals:
         Call `update` just before making that commit. A person chose the `resolved` files.
         """
         parents = replica.store.commit(save).parents
-        if not (self._arrivals and parents):
+        if not ((self._arrivals or self._overwritten) and parents):
             return save
         changes = checkout_differences(replica.store, parents[0], save).found
         committed = {change.after for change in changes}  # A version may also have been renamed.
+        unseen = {path: each.unseen for path, each in self._arrivals.items()} | self._overwritten
         overwritten = {
-            path: arrival.unseen
+            path: unseen[path]
             for path, _, after in changes
-            if (arrival := self._arrivals.get(path)) and arrival.unseen.version not in committed
+            if path in unseen and unseen[path].version not in committed
             if _is_file(after) and path not in resolved
         }
         if not overwritten:
@@ -111,6 +114,10 @@ class UnreadArrivals:
         """Add the arrivals of an operation to `new`, and drop those that it has made obsolete."""
         changes = {change.path: change for change in base_changes(replica, operation)}
         on_disk_before = operation.files_before()  # These had uncommitted edits.
+        for change in changes.values():
+            earlier = self._overwritten.pop(change.path, None)
+            if operation.kind in _ARRIVALS and change.path in on_disk_before:
+                self._note_overwritten(change, earlier)
         for path, after in operation.files_after().items():
             changes[path] = Difference(path, on_disk_before.get(path), after)
         for path, before, after in changes.values():
@@ -123,6 +130,19 @@ class UnreadArrivals:
                 new[path] = UnseenVersion(before if _is_file(before) else None, after)
             else:
                 self._forget([path])
+
+    def _note_overwritten(self, change: Difference, earlier: UnseenVersion | None) -> None:
+        """Remember what a save lacks, although a new arrival has been merged into it."""
+        arrival = self._arrivals.get(change.path)
+        if (
+            not earlier
+            and arrival
+            and arrival.is_unread
+            and arrival.unseen.version == change.before
+        ):
+            earlier = arrival.unseen
+        if earlier and change.after is not None and change.after.mode.is_file:
+            self._overwritten[change.path] = earlier._replace(version=change.after)
 
     def _follow(self, worktree: Worktree, path: bytes, unseen: UnseenVersion) -> None:
         earlier = self._arrivals.get(path)

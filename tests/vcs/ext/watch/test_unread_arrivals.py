@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 
 from pyvcs.ext.watch import overwritten_versions, unread_arrivals
+from pyvcs.replica import Replica
 from pyvcs.worktree import unread
 from support.terminals.watched_machines import Machine, two_machines
 from support.waiting import wait_until
@@ -171,6 +172,48 @@ def test_an_arrival_that_was_merged_with_uncommitted_edits_is_kept(pair: Pair) -
     by_rename(desktop, "trip.md", STALE.upper())
     desktop.round()
     assert "passports" in desktop.run("conflicts", check=False).out
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("save", [Machine.write, by_rename])
+@pytest.mark.parametrize("has_read", [False, True])
+def test_more_may_arrive_before_the_save_is_committed(
+    pair: Pair, save: Save, *, has_read: bool
+) -> None:
+    laptop, desktop = pair
+    arrive(pair)
+    if has_read:
+        desktop.read("trip.md")
+    save(desktop, "trip.md", STALE)
+    for title in ("Bags", "Luggage"):
+        laptop.write("trip.md", ARRIVED.replace("Packing", title))
+        laptop.once()
+        desktop.run("sync")
+        with desktop.inside(), Replica.open(desktop.folder) as replica:
+            desktop.committer.unread.update(replica)
+    desktop.round()
+    assert has_conflict(desktop) != has_read
+    assert desktop.read("trip.md") == STALE.replace("Packing", "Luggage")
+    if not has_read:
+        desktop.run("resolve", "--theirs", "trip.md")
+        assert desktop.read("trip.md") == BOTH.replace("Packing", "Luggage")
+
+
+@pytest.mark.slow
+def test_what_arrives_next_may_conflict_with_the_save(pair: Pair) -> None:
+    laptop, desktop = pair
+    arrive(pair)
+    desktop.write("trip.md", STALE)
+    newest = ARRIVED.replace("tent", "hut")
+    laptop.write("trip.md", newest)
+    laptop.once()
+    desktop.run("sync", check=False)
+    desktop.round()
+    shown = desktop.run("conflicts", check=False).out
+    assert all(text in shown for text in ("passports", "hut", "pegs")), shown
+    laptop.once()
+    laptop.run("resolve", "--ours", "trip.md")
+    assert laptop.read("trip.md") == newest
 
 
 @pytest.mark.slow
