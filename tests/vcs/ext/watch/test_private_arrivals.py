@@ -106,6 +106,19 @@ def test_they_stay_private_when_another_machine_renames_or_edits_them(pair: Pair
     assert (mode(laptop, "savings"), mode(laptop, "lock")) == (0o700, 0o600)
 
 
+@pytest.mark.slow
+def test_a_clone_without_a_watcher_lists_only_what_was_private_before_a_rename(pair: Pair) -> None:
+    laptop, desktop = pair
+    laptop.type_line(SECRETS)
+    laptop.once()
+    desktop.run("clone", "../hub", "../clone")
+    clone = Terminal(desktop.folder.parent / "clone")
+    clone.type_line("mv page.html index.html && chmod 600 index.html && pyvcs commit -Am page")
+    clone.type_line("mv bank savings && pyvcs commit -Am bank && pyvcs sync")
+    laptop.once()
+    assert (mode(laptop, "savings"), mode(laptop, "index.html")) == (0o700, 0o644)
+
+
 @pytest.mark.parametrize(
     ("command", "path", "closed"),
     [
