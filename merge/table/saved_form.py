@@ -3,6 +3,7 @@
 Idea.        A spreadsheet in Germany saves `tea,2.50` as `tea;2,50`. That is no edit of the row.
              The form is the separator, the case of the names, and each column's decimal mark.
 Invariant.   No value changes. A cell that isn't clearly a number in the old form keeps its text.
+             If a new `1.250` could be a fraction or a thousand, all versions keep their form.
 Cost.        A look at the first rows. Only if they have changed their form, linear in the rows.
 Not handled. Other formats of dates, and separators of thousands that come or go.
 """
@@ -10,8 +11,9 @@ Not handled. Other formats of dates, and separators of thousands that come or go
 from __future__ import annotations
 
 import re
+from codecs import BOM_UTF8
 from collections import Counter
-from collections.abc import Container, Iterable, Mapping
+from collections.abc import Collection, Container, Iterable, Mapping
 from itertools import islice
 from typing import NamedTuple
 
@@ -46,7 +48,7 @@ class _Sheet:
     def __init__(self, text: bytes) -> None:
         self._text = text
         self.dialect = dialect = dialect_of([text])
-        self._rows = dialect.rows(text)
+        self._rows = dialect.rows(text.removeprefix(BOM_UTF8))
         self._cells = list(map(dialect.spelled_cells, self._rows))
         self.names = [bytes.strip(name) for name in dialect.values(self._rows[0])]
         self.columns = [bytes.lower(name) for name in self.names]
@@ -60,6 +62,11 @@ class _Sheet:
         rows = [cells for cells in self._cells[1:] if any(cells)]
         alike = [cells for cells in rows if len(cells) > 1 and _is_spaced(cells) == is_spaced]
         return len(self.columns) > 1 and 2 * len(alike) >= len(rows)
+
+    def has_row(self, columns: list[bytes]) -> bool:
+        """Return whether a row below the first one has these values, in any case."""
+        rows = (cells for cells in self._cells[1:] if len(cells) == len(columns))
+        return any([bytes.lower(bytes.strip(unquoted(c))) for c in row] == columns for row in rows)
 
     def values(self, column: bytes) -> set[bytes]:
         """Return the values of a column, or none if several have its name."""
@@ -79,6 +86,7 @@ class _Sheet:
         rows = [self._row(header, form.separator, {})]
         rows += (self._row(cells, form.separator, marks) for cells in self._cells[1:])
         text = b"".join(new + row_ending(old) for new, old in zip(rows, self._rows, strict=True))
+        text = BOM_UTF8 * self._text.startswith(BOM_UTF8) + text
         return text if self._text.endswith(LF) else without_ending(text)
 
     def _row(self, cells: list[bytes], separator: bytes, old_marks: Mapping[int, bytes]) -> bytes:
@@ -118,7 +126,7 @@ def in_one_form(texts: Versions[bytes]) -> Versions[bytes]:
     separators = {side.separator for side in sheets.heads} - {base.separator}
     if len(separators) > 1 or not all(map(_Sheet.follows_its_header, sheets)):
         return texts
-    if not all(share_most_names(base.columns, side.columns) for side in sheets.heads):
+    if not all(_has_header_of(base, side) for side in sheets.heads):
         return texts
     separator = max(separators, default=base.separator)
     names = [_recased(base, side) for side in sheets.heads]
@@ -126,6 +134,9 @@ def in_one_form(texts: Versions[bytes]) -> Versions[bytes]:
     if any(ours | theirs != theirs | ours for ours, theirs in (names, marks)):
         return texts  # The sides disagree about a column.
     all_names, all_marks = names[0] | names[1], marks[0] | marks[1]
+    for side, done in zip(sheets.heads, marks, strict=True):
+        if all_marks != done and _has_unclear_number(base, side, separator, all_marks, done):
+            return texts
 
     def rewritten(sheet: _Sheet, done: Container[bytes]) -> bytes:
         old_marks = {column: mark for column, mark in all_marks.items() if column not in done}
@@ -140,6 +151,39 @@ def share_most_names(old: Iterable[bytes], new: Iterable[bytes]) -> bool:
         {bytes.lower(bytes.strip(name)) for name in names} - {b""} for names in (old, new)
     )
     return 2 * len(before & after) >= min(len(before), len(after)) > 0
+
+
+def _has_header_of(base: _Sheet, side: _Sheet) -> bool:
+    """Return False if the first rows look like data: one has moved, or has lost a fraction."""
+    if base.columns == side.columns:
+        return True
+    lost = set(base.columns) - set(side.columns)
+    if _has_marks(lost) or base.has_row(side.columns) or side.has_row(base.columns):
+        return False
+    return share_most_names(base.columns, side.columns)
+
+
+def _has_unclear_number(
+    base: _Sheet, side: _Sheet, separator: bytes, replaced: Container[bytes], done: Container[bytes]
+) -> bool:
+    """Return whether a side has written a number like 1.250 where nothing shows its decimal mark.
+
+    The mark is `replaced` in some columns, of which this side has `done` some itself.
+    """
+    for column in side.columns:
+        old, new = base.values(column), side.values(column)
+        if column in replaced:
+            is_clear = column in done or side.separator != separator or _has_marks(old & new)
+        else:
+            is_clear = _has_marks(old)
+        unclear = () if is_clear else new - old
+        if any(_has_marks([c]) and all(a.fullmatch(c) for a in _AMOUNTS.values()) for c in unclear):
+            return True
+    return False
+
+
+def _has_marks(cells: Collection[bytes]) -> bool:
+    return any(_fractions(cells, mark) for mark in _AMOUNTS)
 
 
 def _first_lines(text: bytes) -> bytes:

@@ -5,6 +5,7 @@ All later steps can then rely on a header in the first row, and on one delimiter
 
 from __future__ import annotations
 
+import re
 from codecs import BOM_UTF8
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
@@ -19,6 +20,8 @@ from pyvcs.merge.table.saved_form import in_one_form, share_most_names
 from pyvcs.merge.text.lines import LF, merge_setting, with_line_ending
 from pyvcs.merge.text.merge_text import diff3_of_lines
 from pyvcs.merge.versions import Versions
+
+_DECLARED_DELIMITER = re.compile(rb'(?:%b)?"?sep=(.)' % BOM_UTF8)
 
 
 class TakenApart(NamedTuple):
@@ -40,7 +43,12 @@ class TakenApart(NamedTuple):
 def take_apart(texts: Versions[bytes], key: Sequence[str] = ()) -> TakenApart:
     """Return what `without_preambles` does, with the tables in the form that a side has saved."""
     above, tables = without_preambles(texts, key)
-    return TakenApart(above, in_one_form(tables))
+    saved = in_one_form(tables)
+    lines = (line for chunk in above if not chunk.is_conflict for line in chunk.result)
+    declared = _DECLARED_DELIMITER.match(next(lines, b""))
+    if declared and saved != tables and declared[1] != dialect_of(saved).delimiter:
+        return TakenApart((), texts)  # One side has declared the delimiter that the other replaced.
+    return TakenApart(above, saved)
 
 
 def without_preambles(texts: Versions[bytes], key: Sequence[str] = ()) -> TakenApart:

@@ -179,6 +179,55 @@ def test_a_new_separator_changes_no_value(key: str | None) -> None:
 
 
 @each_key
+@pytest.mark.parametrize(
+    "edited",
+    [
+        in_german("id,n,kg|1,4,2.125|2,6,3.375|"),
+        "id,n,kg|1,4.125,2.5|2,6,3.5|",
+        "id,n,kg,litres|1,4,2.5,1.250|2,6,3.5,2|",
+        "id,n,weight|1,4,2.125|2,6,3.5|",
+    ],
+    ids=["saved too", "first fraction", "new column", "renamed column"],
+)
+def test_no_fraction_becomes_a_thousand(edited: str, key: str | None) -> None:
+    base = "id,n,kg|1,4,2.5|2,6,3.5|"
+    merged = merge(base, in_german(base), edited, key=key)
+    assert merged.take("theirs") == as_file(edited)
+
+
+@each_key
+def test_a_side_in_the_old_form_may_change_every_fraction(key: str | None) -> None:
+    base, edited = "id,kg|1,2.5|2,3.5|", "id,kg|1,2.125|2,3.375|"
+    assert merge(base, in_german(base), edited, key=key).value == as_file(in_german(edited))
+
+
+@pytest.mark.parametrize(
+    ("ours", "theirs"),
+    [
+        ("Elm,tall,1.5|elm,tall,2.5|oak,low,3.5|", "elm,tall,9.5|elm,tall,1.5|elm,tall,2.5|"),
+        ("Elm,tall,1.5|elm,tall,2.5|oak,low,3.5|", "elm,tall,2.5|oak,low,3.5|"),
+        ("elm;tall;1,5|elm;tall;2,5|oak;low;3,5|", "elm,tall,1.5|elm,tall,2.5|oak,low,3.75|"),
+    ],
+)
+def test_a_table_without_a_header_gets_no_row_that_nobody_wrote(ours: str, theirs: str) -> None:
+    merged = merge("elm,tall,1.5|elm,tall,2.5|oak,low,3.5|", ours, theirs)
+    for side in ("ours", "theirs"):
+        assert set(merged.take(side).split()) <= set(as_file(ours + theirs).split())
+
+
+@each_key
+def test_a_new_line_about_the_separator_stays_true(key: str | None) -> None:
+    merged = merge(STOCK, in_german(STOCK), f"sep=,|{STOCK}", key=key)
+    assert merged.take("theirs") == as_file(f"sep=,|{STOCK}")
+
+
+def test_a_quoted_name_after_a_byte_order_mark_is_one_cell() -> None:
+    table = '\ufeff"name, first"{0}age|Ida{0}4|Tom{0}{1}|'.format
+    merged = merge(table(",", 5), table(";", 5), table(",", 6))
+    assert merged.value == as_file(table(";", 6))
+
+
+@each_key
 def test_decimal_commas_in_quotes_are_no_edit(key: str | None) -> None:
     saved = 'id,item,price,shelf|1,tea,"2,5",A|2,salt,"1,25",B|3,oil,"7,75",C|'
     merged = merge(STOCK, saved, STOCK.replace("7.75", "8.15"), key=key)
