@@ -110,7 +110,9 @@ def _with_reviews_of_aliases(
     disputed = {conflict.path for conflict in merged.conflicts if not conflict.is_order}
     reviews = [
         review
-        for review in reviews_of_aliases(content, base=base, ours=ours, theirs=theirs)
+        for review in reviews_of_aliases(
+            content, base=base, ours=ours, theirs=theirs, is_clean=not merged.conflicts
+        )
         if review.path not in disputed and not is_inside_any(review.path, disputed)
     ]
     if reviews and not _has_pointers(ours, merged.value):

@@ -3,16 +3,20 @@
 Idea.        The merge takes an alias for a word. That is right while both sides use it at the same
              positions. But Ann's formatter may write out `<<: *errors`, while Bob edits `&errors`.
              So wherever a side has changed the aliases of a value, we look at the data that a
-             program would load, and check that it has the other side's edits.
+             program would load, and check that it has the other side's edits. And if a side
+             has changed no data at all, the result has to load as the other side does.
 Invariant.   This only adds reviews, because Ann may have meant to keep the old value.
-Cost.        Nothing without aliases. If a side has changed some, each version is parsed once more.
-Not handled. A side moves an anchor to another value, and leaves its aliases as they are.
+Cost.        Nothing without aliases. If a side has changed some, or no other value, each version
+             is parsed once more.
+Not handled. A side changes data, and also moves or renumbers anchors, writes out an alias below
+             a renamed key, or uses it elsewhere in the same list.
+             A side writes out the items of an aliased list as items of the list around it.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import TypeAlias
+from typing import TypeAlias, TypeGuard
 
 from pyvcs.errors import CannotWrite, OverLimit
 from pyvcs.merge.documents.document import Document
@@ -32,19 +36,43 @@ _Path: TypeAlias = tuple[str, ...]
 
 
 def reviews_of_aliases(
-    content: bytes, *, base: Document, ours: Document, theirs: Document
+    content: bytes, *, base: Document, ours: Document, theirs: Document, is_clean: bool
 ) -> ValueConflicts:
     """Return a review for each value of the merged `content` that doesn't load as it should.
 
+    `is_clean` says that it has no other conflicts, which would explain a difference.
     Raises CannotWrite if the aliases stand for too much data to check that.
     """
     if base.format.name != "yaml" or not any("*" in each.text for each in (base, ours, theirs)):
         return ()
     by_us, by_them = (set(_with_other_aliases((), base.value, s.value)) for s in (ours, theirs))
-    if not (by_us or by_them):
+    may_have_same_data = any(_may_load_alike(base.value, s.value) for s in (ours, theirs))
+    if not (by_us or by_them or (may_have_same_data and _aliases_in(base.value))):
         return ()
     result = ours.read_like(content, parsed=[theirs])
     loaded = [_load(version) for version in (base, ours, theirs, result)]
+    reviews = _reviews(by_us, by_them, loaded, base=base, result=result)
+    if reviews or not is_clean:
+        return reviews
+    old, our_data, their_data, data = loaded
+    by_us, by_them = (
+        set(_misloaded((), base.value, result.value, loaded=data, wanted=editor))
+        if equal_values(old, other)
+        else set()
+        for other, editor in ((our_data, their_data), (their_data, our_data))
+    )
+    return _reviews(by_us, by_them, loaded, base=base, result=result)
+
+
+def _reviews(
+    by_us: set[_Path],
+    by_them: set[_Path],
+    loaded: Sequence[Json],
+    *,
+    base: Document,
+    result: Document,
+) -> ValueConflicts:
+    """Check the values whose aliases a side has changed. `loaded` ends with the result's data."""
     reviews = []
     for path in sorted(by_us | by_them):
         pointer = join_pointer(path)
@@ -90,8 +118,43 @@ def _with_other_aliases(path: _Path, old: Json, new: Json) -> Iterator[_Path]:
             yield from _with_other_aliases((*path, key), old[key], new[key])
 
 
+def _may_load_alike(old: Json, new: Json) -> bool:
+    """Return whether two values differ at most where one of them has an alias."""
+    if isinstance(old, list) and isinstance(new, list):
+        return len(old) == len(new) and all(map(_may_load_alike, old, new))
+    if isinstance(old, dict) and isinstance(new, dict):
+        return old.keys() == new.keys() and all(_may_load_alike(old[k], new[k]) for k in old)
+    return equal_values(old, new) or _is_alias(old) or _is_alias(new)
+
+
+def _is_alias(value: SideValue) -> TypeGuard[str]:
+    return isinstance(value, str) and value.startswith(ALIAS)
+
+
+def _misloaded(
+    path: _Path, old: Json, written: Json, *, loaded: Json, wanted: Json
+) -> Iterator[_Path]:
+    """Yield the smallest `old` values in which the result isn't `loaded` as it is `wanted`."""
+    if equal_values(loaded, wanted):
+        return
+    if (
+        isinstance(old, dict)
+        and isinstance(written, dict)
+        and isinstance(loaded, dict)
+        and isinstance(wanted, dict)
+        and written.keys() == loaded.keys() == wanted.keys()
+        and all(key in old or equal_values(loaded[key], wanted[key]) for key in wanted)
+    ):
+        for key in old.keys() & wanted.keys():
+            yield from _misloaded(
+                (*path, key), old[key], written[key], loaded=loaded[key], wanted=wanted[key]
+            )
+    else:
+        yield path
+
+
 def _aliases_in(value: SideValue) -> list[str]:
-    return [part for part in all_values(value) if isinstance(part, str) and part.startswith(ALIAS)]
+    return [part for part in all_values(value) if _is_alias(part)]
 
 
 def _inheritance(members: dict[str, Json]) -> tuple[list[str], set[str]] | None:

@@ -47,6 +47,59 @@ def test_a_side_that_changes_no_value_cannot_change_the_other_sides_data(
         assert list(yaml.safe_load_all(merged.shown)) == wanted
 
 
+TWO_LISTS = "a: &id1 [1]\nb: &id2 [2]\nc: *id1\nd: *id2\nname: x\n"
+TWINS = "a: &x\n  k: 1\n  m: 1\nname: x\nb:\n  k: 1\n  m: 1\nc: *x\n"
+JOBS = "time: &time 5\nname: x\njobs:\n- a: *time\n- b: 5\n"
+
+
+@pytest.mark.parametrize(
+    ("base", "same_data", "edited"),
+    [
+        (TWO_LISTS, TWO_LISTS.replace("id2", "id3").replace("id1", "id2"), TWO_LISTS + "e: *id2\n"),
+        (TWINS, TWINS.replace(" &x", "").replace("b:", "b: &x"), TWINS.replace("m: 1", "m: 2", 1)),
+        (JOBS, JOBS.replace("*time", "5").replace("b: 5", "b: *time"), JOBS.replace("e 5", "e 6")),
+    ],
+    ids=["renumbered anchors", "moved anchor", "alias moves within a list"],
+)
+def test_an_alias_that_means_something_else_is_reviewed(
+    base: str, same_data: str, edited: str
+) -> None:
+    assert yaml.safe_load(same_data) == yaml.safe_load(base)
+    merged = merge(base, same_data, edited)
+    assert [each.kind for each in merged.conflicts] == ["review"]
+    assert "alias" in merged.conflicts[0].explanation
+    assert yaml.safe_load(merged.take("theirs")) == yaml.safe_load(edited)
+
+
+def test_a_comment_or_a_renamed_anchor_merges_with_an_edit() -> None:
+    edited = TWINS.replace("m: 1", "m: 2", 1)
+    for old, new in (("name: x", "name: x # why"), ("x\n  k", "x # why\n  k")):
+        assert merge(TWINS, TWINS.replace(old, new), edited).value.decode() == edited.replace(
+            old, new
+        )
+    renamed = merge(TWINS, TWINS.replace("&x", "&y").replace("*x", "*y"), edited)
+    assert yaml.safe_load(renamed.value) == yaml.safe_load(edited)
+
+
+@pytest.mark.xfail(reason="the items of a flattened list look like any other edit", strict=True)
+def test_an_edit_reaches_a_list_that_a_side_has_written_out_flat() -> None:
+    base = "setup: &setup\n- fetch\nname: x\nscript:\n- *setup\n- test\n"
+    assert merge(base, base.replace("*setup", "fetch"), base.replace("fetch", "pull")).conflicts
+
+
+@pytest.mark.xfail(reason="a side's new values aren't traced back to aliases", strict=True)
+@pytest.mark.parametrize(
+    "ours",
+    [
+        JOBS.replace("*time", "5").replace("jobs", "tasks"),
+        JOBS.replace("*time", "5") + "- c: *time\n",
+    ],
+    ids=["below a renamed key", "beside a new use in its list"],
+)
+def test_an_edit_reaches_an_alias_that_is_written_out_among_other_changes(ours: str) -> None:
+    assert merge(JOBS, ours, JOBS.replace("e 5", "e 6")).conflicts
+
+
 def test_an_aliased_scalar_is_checked_too() -> None:
     base = "image: &image app:1\nweb: *image\n"
     merged = merge(base, base.replace("*image", "app:1"), base.replace("app:1", "app:2"))
