@@ -11,10 +11,12 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Collection, Iterable
+from contextlib import suppress
 
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.tree_files import Difference
-from pyvcs.paths import is_within, path_prefixes
+from pyvcs.paths import base_name, is_within, path_prefixes
+from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.stat_cache import StatCache
 
@@ -40,6 +42,36 @@ def links_to_moved_files(
 
     prefixes = {prefix for path in paths for prefix in path_prefixes(path)}
     return {path for path in prefixes if has_replaced_content(path) and has_moved_out(path)}
+
+
+def deletions_behind_new_links(
+    worktree: Worktree, changes: Collection[ChangedFile], is_synced: Callable[[bytes], bool]
+) -> dict[bytes, list[bytes]]:
+    """Return each symlink at a new path that stands in for deleted files, with these files.
+
+    You may rename such a link, or the folder above it. Its disk may be unplugged, so we go by
+    names: the link or its target is called like a file or folder that is gone.
+    """
+    links_by_name: dict[bytes, set[bytes]] = {}
+    for change in changes:
+        if change.before is None and change.found and change.found.mode is Mode.SYMLINK:
+            with suppress(OSError):
+                target = os.readlink(worktree.absolute(change.path)).rstrip(b"/")
+                for name in (base_name(change.path), os.path.basename(target)):
+                    links_by_name.setdefault(name, set()).add(change.path)
+    deleted = (
+        change.path
+        for change in changes
+        if change.found is None and change.before and change.before.mode.is_file
+    )
+    behind: dict[bytes, list[bytes]] = {}
+    for path in deleted if links_by_name else ():
+        for old in path_prefixes(path):
+            for link in links_by_name.get(base_name(old), ()):
+                linked = link + path.removeprefix(old)
+                if worktree.is_free(old) and leads_out_of_commits(worktree, linked, is_synced):
+                    behind.setdefault(link, []).append(path)
+    return behind
 
 
 def writes_behind_links(

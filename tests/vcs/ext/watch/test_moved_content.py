@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Iterator
 from pathlib import Path
@@ -79,6 +80,45 @@ def test_nothing_else_releases_the_deletion(pair: Pair, afterwards: str) -> None
     laptop.once()
     desktop.once()
     assert has_all_files(desktop)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("path", "to", "command"),
+    [
+        ("photos/2026", "../disk/moved", "mv photos album"),
+        ("photos", "../disk/photos", "mv photos album"),
+        ("film.mp4", "../disk/moved", "mv film.mp4 photos && mv ../disk ../unplugged"),
+    ],
+)
+def test_a_link_that_moves_deletes_nothing_until_you_run_the_hint(
+    pair: Pair, path: str, to: str, command: str
+) -> None:
+    laptop, desktop = pair
+    move_and_link(laptop, path, to)
+    laptop.once()
+    laptop.type_line(command)
+    said = laptop.once().err
+    desktop.once()
+    assert (desktop.folder / path).exists()
+
+    [hint] = re.findall(r"`(pyvcs commit .*?)`", said)
+    assert laptop.type_line(hint).code == 0
+    assert laptop.once().code == 0
+    desktop.once()
+    assert not os.path.lexists(desktop.folder / path)
+
+
+@pytest.mark.slow
+def test_a_deletion_syncs_beside_a_link_to_something_else(pair: Pair) -> None:
+    laptop, desktop = pair
+    laptop.type_line(
+        "rm film.mp4 && ln -s ../disk/music . && mv a.md e.md && ln -s ../e.md photos/a.md"
+    )
+    assert laptop.once().code == 0
+    desktop.once()
+    assert not (desktop.folder / "film.mp4").exists()
+    assert desktop.read("photos/a.md") == FILES["a.md"]
 
 
 @pytest.mark.slow
