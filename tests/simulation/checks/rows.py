@@ -137,12 +137,12 @@ def _doubtful_ids(merge: RowMerge, disputed: Tokens) -> set[str]:
 
 
 def _rival_moves(merge: RowMerge) -> set[str]:
-    """Return the rows of a table that pyvcs may ask about, because a move could be lost."""
+    """Return the rows or items that pyvcs may ask about, because a move could be lost."""
     ours, theirs, *bases = merge.inputs
     movers = [side for side in (ours, theirs) if _has_moved(side, bases)]
-    if merge.location.key or not movers:
-        return set()
-    return merge.ids if len(movers) == 2 else merge.deleted_ids & ids_of(*movers)
+    if len(movers) == 2 and not merge.location.key:  # A list then only asks about its order.
+        return merge.ids
+    return merge.deleted_ids & ids_of(*movers) if movers else set()
 
 
 def _doubtful_strings(merge: RowMerge) -> set[str]:
