@@ -5,10 +5,13 @@ from __future__ import annotations
 from pyvcs.conflicts.identity_rules import proposed_keys
 from pyvcs.conflicts.open_conflicts import command_to_declare
 from pyvcs.conflicts.plan_resolutions import Resolutions
+from pyvcs.conflicts.planned_files import CommittedFiles, PlannedFiles
+from pyvcs.conflicts.resulting_rows import conflict_files_of_tables
 from pyvcs.errors import Refused
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
 from pyvcs.merge.conflicts.value_hunks import decode_value
 from pyvcs.merge.json.lists.renumbered_records import are_renumbered
+from pyvcs.merge.table.guess_key import has_renumbered_rows
 from pyvcs.objects.oid import Oid
 from pyvcs.path_text import in_quotes, key_text
 from pyvcs.replica import Replica
@@ -19,11 +22,15 @@ def check_no_key_is_better(replica: Replica, chosen: Resolutions, commit: Oid | 
 
     The files are read from `commit`, or if that is None, from the working tree.
     """
-    paths = {
-        conflict.path
-        for conflict, content in chosen.items()
-        if content in conflict.hunk.contents and _is_about_renumbering(conflict)
-    }
+    decided = [each for each, content in chosen.items() if content in each.hunk.contents]
+    paths = {conflict.path for conflict in decided if _is_about_renumbering(conflict)}
+    files = PlannedFiles(replica) if commit is None else CommittedFiles(replica, commit)
+    long = {each.file: each for each in decided if _has_several_lines(each)}
+    for name, file in conflict_files_of_tables(files, long.values()).items():
+        base = file.text_with({hunk.id: hunk.base for hunk in file.hunks})
+        texts = base, file.text_with_side(0), file.text_with_side(1)
+        if all(texts) and has_renumbered_rows(*texts):
+            paths.add(long[name].path)
     if not paths:
         return
     for path, (key, *_) in proposed_keys(replica, paths, commit).items():
@@ -33,6 +40,10 @@ def check_no_key_is_better(replica: Replica, chosen: Resolutions, commit: Oid | 
             hint=f"if {key_text(key)} identifies the records, `{command_to_declare(path, key)}`"
             " keeps the edits of both; otherwise edit the file until it has what you want",
         )
+
+
+def _has_several_lines(conflict: OpenConflict) -> bool:
+    return any(text.count(b"\n") > 1 for text in (conflict.hunk.base, *conflict.hunk.contents))
 
 
 def _is_about_renumbering(conflict: OpenConflict) -> bool:

@@ -50,9 +50,11 @@ from pyvcs.merge.suggestions.new_identity import (
     list_with_key,
     settles_cells,
 )
+from pyvcs.merge.table.by_key import RowsByKey
 from pyvcs.merge.table.dialect import Cells
 from pyvcs.merge.table.guess_key import key_to_propose
 from pyvcs.merge.table.keyed_table import KeyedTable
+from pyvcs.merge.table.take_apart import take_apart
 from pyvcs.merge.tree.new_hunks import hunks_without_authors
 from pyvcs.merge.versions import Versions
 
@@ -196,7 +198,10 @@ class FileInConflict:
             elif key := declared_key(self._path, self._rules):
                 yield key  # The conflict may be older than the rule.
             else:
-                yield key_to_propose(*filter(None, self._versions(self._sides(group))))
+                texts = self._versions(self._sides(group))
+                key = key_to_propose(*filter(None, texts))
+                if key and not RowsByKey(take_apart(texts, key).tables, key).is_renumbered:
+                    yield key
 
     def _values(self, group: Sequence[OpenConflict]) -> Iterator[Json]:
         for text in self._versions(self._sides(group)):

@@ -11,7 +11,7 @@ from support.counted_work import counted_calls
 @pytest.mark.parametrize(
     ("before", "after", "expected"),
     [
-        ("1,ash 2,elm 3,oak", "1,elm 2,ash 3,oak", ()),
+        ("1,ash 2,elm 3,oak", "1,elm 2,ash 3,oak", ("name",)),
         ("1,ash 2,elm 3,oak", "1,ash 2,yew 3,oak", ("place",)),
         ("1,ash 2,elm 3,oak", "1,ash 3,oak 4,elm", ("place",)),
         ("1,busy 2,free 3,busy 4,free", "1,free 2,busy 3,busy 4,free", ("place",)),

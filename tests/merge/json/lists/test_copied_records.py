@@ -48,7 +48,11 @@ def test_a_renumbering_leaves_the_records_out_that_it_has_not_shifted() -> None:
 
 
 def in_conflict(folder: Path, *versions: Any) -> Terminal:
-    base, ours, theirs = ({"tasks.json": json.dumps(each, indent=1)} for each in versions)
+    return files_in_conflict(folder, "tasks.json", *(json.dumps(v, indent=1) for v in versions))
+
+
+def files_in_conflict(folder: Path, name: str, *texts: str) -> Terminal:
+    base, ours, theirs = ({name: text} for text in texts)
     ann = Terminal.init(folder)
     ann.commit("base", base)
     ann.run("switch", "-c", "topic")
@@ -82,3 +86,37 @@ def test_a_side_is_taken_if_no_key_could_help(tmp_path: Path) -> None:
     ann = in_conflict(tmp_path, rooms(10, 20), rooms(5, 10, 20), theirs)
     ann.run("resolve", "--theirs", "tasks.json")
     assert json.loads(ann.read("tasks.json")) == theirs
+
+
+def table_in_conflict(folder: Path, *versions: str) -> Terminal:
+    base, ours, theirs = (f"nr,task,minutes {rows} ".replace(" ", "\n") for rows in versions)
+    return files_in_conflict(folder, "tasks.csv", base, ours, theirs)
+
+
+@pytest.mark.parametrize("side", ["--ours", "--theirs"])
+def test_a_side_of_renumbered_rows_is_refused_if_a_key_keeps_both(
+    tmp_path: Path, side: str
+) -> None:
+    base, ours = "1,lint,4 2,test,5 3,ship,8", "1,sign,2 2,lint,4 3,test,5 4,ship,8"
+    ann = table_in_conflict(tmp_path, base, ours, base.replace("test,5", "test,60"))
+    before = ann.read("tasks.csv")
+    refusal = ann.run("resolve", side, "tasks.csv", check=False)
+    assert (refusal.code, ann.read("tasks.csv")) == (5, before)
+    assert "`pyvcs resolve tasks.csv --identity task`" in refusal.err
+    ann.run("resolve", "tasks.csv", "--identity", "task")
+    assert ann.read("tasks.csv").split()[1:] == ours.replace("test,5", "test,60").split()
+
+
+@pytest.mark.parametrize(
+    ("base", "ours", "theirs"),
+    [
+        ("1,lint,5 2,test,5", "1,lint,6 2,test,6", "1,lint,7 2,test,7"),
+        ("1,a,5 2,a,6 3,a,7", "1,a,4 2,a,5 3,a,6 4,a,7", "1,a,5 2,a,9 3,a,7"),
+        ("1,a,5 2,b,5 3,c,5", "1,z,2 2,a,5 3,b,5 4,c,5", "1,a,5 2,b,9 3,c,5"),
+    ],
+    ids=["not renumbered", "no other key", "the names may have shifted instead"],
+)
+def test_a_side_of_other_rows_is_taken(tmp_path: Path, base: str, ours: str, theirs: str) -> None:
+    ann = table_in_conflict(tmp_path, base, ours, theirs)
+    ann.run("resolve", "--theirs", "tasks.csv")
+    assert theirs.split()[1] in ann.read("tasks.csv").split()
