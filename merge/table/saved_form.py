@@ -177,13 +177,19 @@ def _has_unclear_number(
         else:
             is_clear = _has_marks(old)
         unclear = () if is_clear else new - old
-        if any(_has_marks([c]) and all(a.fullmatch(c) for a in _AMOUNTS.values()) for c in unclear):
+        if any(_has_marks([cell]) and not _clear_marks([cell]) for cell in unclear):
             return True
     return False
 
 
 def _has_marks(cells: Collection[bytes]) -> bool:
     return any(_fractions(cells, mark) for mark in _AMOUNTS)
+
+
+def _clear_marks(cells: Iterable[bytes]) -> set[bytes]:
+    """Return the decimal marks of those numbers that can be read in only one way."""
+    readings = ([mark for mark, amount in _AMOUNTS.items() if amount.fullmatch(c)] for c in cells)
+    return {marks[0] for marks in readings if len(marks) == 1}
 
 
 def _first_lines(text: bytes) -> bytes:
@@ -214,14 +220,19 @@ def _replaced_marks(base: _Sheet, side: _Sheet) -> dict[bytes, bytes]:
 
     A lone change from 1.200 to 1,200 is an edit, unless the delimiter has changed, too.
     """
-    needed = 2 if base.dialect.delimiter == side.dialect.delimiter else 1
+    has_new_delimiter = base.dialect.delimiter != side.dialect.delimiter
     replaced = {}
     for column in base.columns:
         old, new = base.values(column), side.values(column)
         for mark, other in ((b".", b","), (b",", b".")) if old != new else ():
             before, after = _fractions(old, mark), _fractions(new, other, with_whole=True)
             is_everywhere = _fractions(new, other) and not _fractions(old & new, mark)
-            if is_everywhere and len(before & after) >= max(needed, len(before) / 2):
+            if has_new_delimiter:  # The side may have edited all numbers, but 2,9 is no thousand.
+                is_clear = (_clear_marks(old), _clear_marks(new)) == ({mark}, {other})
+                is_shown = is_clear or bool(before & after)
+            else:
+                is_shown = len(before & after) >= max(2, len(before) / 2)
+            if is_everywhere and is_shown:
                 replaced[column] = mark
     return replaced
 

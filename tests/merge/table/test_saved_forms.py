@@ -195,6 +195,12 @@ def test_no_fraction_becomes_a_thousand(edited: str, key: str | None) -> None:
     assert merged.take("theirs") == as_file(edited)
 
 
+@pytest.mark.parametrize("rows", ["1;1,5|2;2,9|3;3,9|", "1;1,9|2;2,9|3;3,9|"])
+def test_a_side_may_change_most_fractions_when_it_saves(rows: str) -> None:
+    base, saved = "id,kg|1,1.5|2,2.5|3,3.5|", "id;kg|" + rows
+    assert merge(base, saved, base + "4,4.125|", key="id").value == as_file(saved + "4;4,125|")
+
+
 @each_key
 def test_a_side_in_the_old_form_may_change_every_fraction(key: str | None) -> None:
     base, edited = "id,kg|1,2.5|2,3.5|", "id,kg|1,2.125|2,3.375|"
