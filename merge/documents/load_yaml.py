@@ -5,9 +5,8 @@ from __future__ import annotations
 import yaml  # noqa: TID253 - only a command that reads YAML loads this module
 
 from pyvcs.errors import OverLimit
-from pyvcs.merge.documents.node import Node
+from pyvcs.merge.documents.node import MERGE_KEY, Node
 from pyvcs.merge.documents.read_yaml import Event, Reader
-from pyvcs.merge.documents.yaml_aliases import MERGE_KEY
 from pyvcs.merge.json.value import Json, check_depth
 
 MAX_ALIASED_VALUES = 1_000_000
@@ -30,7 +29,7 @@ class _Loader(Reader):
 
     def __init__(self, text: str) -> None:
         super().__init__(text)
-        self._anchored: dict[str, tuple[Json, int]] = {}
+        self._anchored: dict[str | None, tuple[Json, int]] = {}
         """The value of each anchor, and how many values it consists of."""
         self._written = 0
         self._aliased = 0

@@ -20,17 +20,13 @@ from typing import TypeAlias, TypeGuard
 
 from pyvcs.errors import CannotWrite, OverLimit
 from pyvcs.merge.documents.document import Document
+from pyvcs.merge.documents.node import ALIAS, MERGE_KEY
 from pyvcs.merge.json.equality import ValueKeys, equal_values
 from pyvcs.merge.json.merge_json import merge_values
 from pyvcs.merge.json.pointer import join_pointer, resolve_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, all_values
 from pyvcs.merge.json.value_conflict import ValueConflict, ValueConflicts, take
 from pyvcs.merge.result import ConflictKind
-
-ALIAS = "\0*"
-"""How the value of an alias begins. No YAML text can contain a NUL."""
-
-MERGE_KEY = "<<"
 
 _Path: TypeAlias = tuple[str, ...]
 
