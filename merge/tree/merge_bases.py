@@ -44,12 +44,12 @@ class _StoredBases:
     def all_have(self, item: Json | bytes) -> bool:
         """Return whether each version has a value in some list, or a row in its table."""
         if isinstance(item, bytes):
-            return self._shared_lines.issuperset(item.splitlines())
+            return self._shared_lines.issuperset(bytes.splitlines(item))
         return canonical_text(item) in self._shared_items
 
     @cached_property
     def _shared_lines(self) -> set[bytes]:
-        return set.intersection(*(set(content.splitlines()) for content in self._contents()))
+        return set.intersection(*(set(bytes.splitlines(text)) for text in self._contents()))
 
     @cached_property
     def _shared_items(self) -> set[str]:

@@ -15,9 +15,9 @@ WRITTEN_OUT = "web:\n  cpu: 1\n  disk: 10\n"
 
 
 def merge(base: str, ours: str, theirs: str) -> Any:
-    texts = {"base": base.encode(), "ours": ours.encode(), "theirs": theirs.encode()}
-    merged = merge_file("app.yml", **texts)
-    swapped = merge_file("app.yml", base=texts["base"], ours=texts["theirs"], theirs=texts["ours"])
+    old, one, other = base.encode(), ours.encode(), theirs.encode()
+    merged = merge_file("app.yml", base=old, ours=one, theirs=other)
+    swapped = merge_file("app.yml", base=old, ours=other, theirs=one)
     assert (swapped.shown, swapped.take("ours")) == (merged.shown, merged.take("theirs"))
     return merged
 

@@ -215,10 +215,10 @@ def _positions(dice: Dice) -> str:
 def _aliases(dice: Dice) -> str:
     """Each side edits an anchor, or changes how its users refer to it."""
 
-    def text() -> bytes:
+    def text() -> str:
         forms = ("*a", "{<<: *a}", "{<<: *a, cpu: 1}", "{cpu: 1}", "[*a]", "[{cpu: 1}]")
         users = [old if dice.one_in(2) else dice.pick(forms) for old in usual]
-        return f"a: &a {{cpu: {1 + dice.below(2)}}}\nweb: {users[0]}\ndb: {users[1]}\n".encode()
+        return f"a: &a {{cpu: {1 + dice.below(2)}}}\nweb: {users[0]}\ndb: {users[1]}\n"
 
     usual = ("*a", "{<<: *a}")
     return merged(dice, "a.yml", [text() for _ in range(3)])

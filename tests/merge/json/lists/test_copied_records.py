@@ -30,10 +30,10 @@ def test_only_the_original_of_a_copy_is_in_conflict(copied: int) -> None:
     theirs[copied] = base[copied] | {"minutes": 60}
     merged = merge_json(base=base, ours=ours, theirs=theirs)
     assert [conflict.pointer for conflict in merged.conflicts] == [f"/{copied}"]
-    for side, version in (("ours", ours), ("theirs", theirs)):
+    for taken, version in ((merged.take("ours"), ours), (merged.take("theirs"), theirs)):
         wanted = [*ours, theirs[-1]]
         wanted[copied] = version[copied]
-        assert sorted(merged.take(side), key=lambda each: each["id"]) == wanted
+        assert sorted(taken, key=lambda each: each["id"]) == wanted
 
 
 def test_a_renumbering_leaves_the_records_out_that_it_has_not_shifted() -> None:

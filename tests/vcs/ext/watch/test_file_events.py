@@ -136,7 +136,7 @@ def test_a_file_is_committed_when_a_rule_of_this_machine_goes(here: Terminal, ru
     with watching(here) as watcher:
         watcher.wait_until_idle()
         assert "Edit draft" not in watcher.log.read_text()
-        here.write(rules, "")
+        here.write(rules, "# no rules\n")  # An empty file would count as an accident.
         watcher.wait_for_log("Edit draft")
 
 
@@ -255,7 +255,7 @@ def test_a_running_watcher_follows_git_to_another_excludes_file(here: Terminal) 
         watcher.wait_for_log("Edit draft")
         watcher.wait_until_idle()
         assert "private" not in here.run("ls-files").out
-        here.write("../second", "")
+        here.write("../second", "# no rules\n")
         watcher.wait_for_log("Edit private")
 
 
