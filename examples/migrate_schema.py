@@ -16,8 +16,9 @@ import pyvcs
 def migrate(repository: pyvcs.Repository, author: pyvcs.Identity) -> None:
     """Migrate every record that has the old field. It is safe to repeat this."""
     for conflict in repository.conflicts():
-        edits = [side for side in conflict.sides if side.value is not pyvcs.ABSENT]
-        if conflict.path and conflict.pointer == "/level" and len(edits) == 1:  # a late edit
+        edits = [side for side in conflict.sides if side.value not in (pyvcs.ABSENT, conflict.base)]
+        if conflict.path and conflict.pointer in ("/level", "/severity") and len(edits) == 1:
+            # A late edit of `level` is offered under the new name, unless that was edited, too.
             severity = repository.read_json(conflict.path).get("severity")
             if severity in (conflict.base, edits[0].value):  # It overwrites no other edit.
                 repository.resolve(conflict, side=edits[0], author=author)
