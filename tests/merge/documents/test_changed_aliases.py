@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import re
+from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
 
+from pyvcs.ext.git.merge_driver import merge_for_git
 from pyvcs.merge import merge_file
+from pyvcs.merge.text.conflict_markers import Style
 
 LIMITS = "limits: &limits\n  cpu: 1\n  disk: 10\n"
 RAISED = LIMITS.replace("cpu: 1", "cpu: 4")
@@ -98,6 +102,22 @@ def test_an_edit_reaches_a_list_that_a_side_has_written_out_flat() -> None:
 )
 def test_an_edit_reaches_an_alias_that_is_written_out_among_other_changes(ours: str) -> None:
     assert merge(JOBS, ours, JOBS.replace("e 5", "e 6")).conflicts
+
+
+@pytest.mark.parametrize("style", ["merge", "diff3"])
+@pytest.mark.parametrize("end", ["", "---\nkind: other\n"])
+def test_either_side_of_the_markers_for_git_keeps_the_edit_of_the_anchor(
+    tmp_path: Path, end: str, style: Style
+) -> None:
+    base = LIMITS + "name: a\nweb: *limits\n" + end
+    ours = base.replace(" &limits", "").replace("web: *limits\n", WRITTEN_OUT)
+    versions = [text.encode() for text in (base, ours, base.replace("cpu: 1", "cpu: 4"))]
+    marked = merge_for_git(versions, path="app.yml", top=str(tmp_path), style=style).content
+    assert marked is not None
+    block = rb"(?ms)^<{7}.*?\n(.*?)(?:^\|{7}.*?)?^={7}\n(.*?)^>{7}.*?\n"
+    for side, cpu in ((rb"\1", 1), (rb"\2", 4)):
+        data = next(yaml.safe_load_all(re.sub(block, side, marked)))
+        assert (data["limits"]["cpu"], data["web"]["cpu"]) == (4, cpu)
 
 
 def test_an_aliased_scalar_is_checked_too() -> None:
