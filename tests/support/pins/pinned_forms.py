@@ -79,10 +79,22 @@ def _encodings(_dice: Dice) -> str:
     return " ".join(results)
 
 
+def _unclear_forms(_dice: Dice) -> str:
+    """Let one side save decimal commas or renumber anchors, while the other relies on the old."""
+    saved = _BASE.replace(",", ";").replace(".", ",")
+    edits = _BASE.replace("price", "cost") + "d,pie,3.125\n", saved.replace("0\n", "05\n")
+    tables = product((saved, saved.replace("0\n", "9\n")), (*edits, _OURS, "sep=,\n" + _BASE))
+    results = [merged_as_written("a.csv", [_BASE, *sides], _RULES[1]) for sides in tables]
+    old = "a: &id1 [1]\nb: &id2 [2]\nc: *id1\nname: x\n"
+    dumped = old.replace("id2", "id3").replace("id1", "id2")
+    return " ".join([*results, merged_as_written("a.yml", [old, dumped, old + "d: *id2\n"])])
+
+
 FAMILIES: dict[str, tuple[Family, int]] = {
     "saved forms of tables": (_tables, 1),
     "open conflicts below a title": (_open_conflict_below_a_title, 1),
     "formatted amounts and dates": (_amounts_and_dates, 1),
     "encodings and blank lines": (_encodings, 1),
+    "unclear numbers and anchors": (_unclear_forms, 1),
 }
 """Each family, with its number of merges."""
