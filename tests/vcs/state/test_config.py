@@ -66,7 +66,7 @@ def test_nothing_is_left_beside_the_file(tmp_path: Path) -> None:
     [
         (b"[user\n", "line 1"),
         (b"a = 1\nb = = 2\n", "line 2"),
-        (b"a = '\xff'\n", "utf-8"),
+        (b"a = '\xff'\n", "not in UTF-8"),
         (b"a = " + b"9" * 5_000, "4300"),
     ],
 )
