@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from pyvcs.arguments import FilePath
 from pyvcs.conflicts.removed_markers import edited_conflicts
 from pyvcs.conflicts.stop import draft_conflicts
-from pyvcs.errors import PathUnknown
+from pyvcs.errors import PathUnknown, WouldOverwrite
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.oid import Oid
@@ -24,6 +24,7 @@ from pyvcs.refs.stage import staged_files, with_staged
 from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction, transaction
 from pyvcs.worktree.held_files import base_file, tied_among
+from pyvcs.worktree.linked_content import links_to_moved_files
 
 
 @dataclass(frozen=True, slots=True)
@@ -115,6 +116,7 @@ def _restore(
         _check_in_commit(replica, source, paths)
         released -= {path for path, file in files.items() if file is None}
         files = {path: file for path, file in files.items() if file is not None}
+    _check_not_behind_link(scan, files)
     held = {path: commit for path, commit in refs.held.items() if path not in released}
     update = replica.planner.plan_overwrite(refs.position.commit, files)
     if stages:
@@ -122,6 +124,21 @@ def _restore(
     tx.commit(replace(refs, held=held), command_text("restore", paths), update)
     changed = {path: file for path, file in update.old_files.items() if file != files[path]}
     return files.keys(), describe_replaced(scan, changed, files)
+
+
+def _check_not_behind_link(scan: WorktreeScan, files: Mapping[bytes, File | None]) -> None:
+    """Raise WouldOverwrite if a symlink has replaced a folder in which to restore a file.
+
+    If you only moved the link out of the way, you would delete the other files of that folder.
+    """
+    written = [path for path, file in files.items() if file]
+    links = links_to_moved_files(scan.worktree, scan.cache, written, scan.is_committed)
+    if link := min(links - files.keys(), default=None):
+        raise WouldOverwrite(
+            f"nothing was restored, because a symlink has replaced the folder {in_quotes(link)}",
+            hint=f"`pyvcs restore {path_argument(link)}` replaces the link by all committed files,"
+            " and leaves your moved folder as it is",
+        )
 
 
 def _check_existed_then(replica: Replica, source: Oid, paths: Iterable[bytes]) -> None:

@@ -207,6 +207,71 @@ def test_no_update_moves_the_link_aside(pair: Pair, command: str, moved: str, ed
     assert desktop.run("rev-parse", "main").out == tip
 
 
+def wait_behind_link(pair: Pair, moved: str, *edited: str) -> None:
+    laptop, desktop = pair
+    move_and_link(laptop, moved)
+    laptop.once()
+    for path in edited:
+        desktop.write(path, "edited")
+    desktop.once()
+    laptop.once()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("path", ["photos/new.jpg", "photos/dog.jpg"])
+def test_the_hint_of_restore_brings_all_files_back(pair: Pair, path: str) -> None:
+    laptop, desktop = pair
+    wait_behind_link(pair, "photos", "photos/new.jpg")
+    assert "drops your version" not in laptop.run("status").out
+    [command] = re.findall(r"`(pyvcs restore .*?)`", laptop.run("restore", path, check=False).err)
+    assert laptop.type_line(command).code == 0
+    assert laptop.once().code == 0
+    desktop.once()
+    for machine in pair:
+        assert has_all_files(machine)
+        assert machine.read("photos/new.jpg") == "edited"
+    assert laptop.read("../disk/moved/dog.jpg") == "a dog"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("moved", "kept"),
+    [
+        ("photos", {f"photos/{name}": f"photos (arrived)/{name}" for name in ("dog.jpg", "a/b")}),
+        ("film.mp4", {"film.mp4": "film (arrived).mp4"}),
+    ],
+)
+def test_a_link_that_you_commit_keeps_what_waits_behind_it(
+    pair: Pair, moved: str, kept: dict[str, str]
+) -> None:
+    laptop, desktop = pair
+    wait_behind_link(pair, moved, *kept)
+    [command] = set(re.findall(r"`(pyvcs commit -m .*?)`", laptop.run("status").out))
+    done = laptop.type_line(command)
+    assert done.code == 0, done.err
+    assert "(arrived)" in done.err
+    assert laptop.once().code == 0
+    assert desktop.once().code == 0
+    for machine in pair:
+        assert (machine.folder / moved).is_symlink()
+        assert {machine.read(path) for path in kept.values()} == {"edited"}
+        assert machine.run("status", "--short").out == ""
+
+
+@pytest.mark.slow
+def test_what_has_waited_stays_private_and_replaces_nothing(pair: Pair) -> None:
+    laptop, desktop = pair
+    laptop.write("photos (arrived)/new.jpg", "older")
+    (desktop.folder / "photos").chmod(0o700)
+    wait_behind_link(pair, "photos", "photos/new.jpg")
+    laptop.run("commit", "-m", "link", "photos")
+    laptop.once()
+    desktop.once()
+    for machine in pair:
+        assert machine.read("photos (arrived)/new.jpg") == "older"
+        assert (machine.folder / "photos (arrived 2)/new.jpg").stat().st_mode & 0o077 == 0
+
+
 @pytest.mark.slow
 def test_a_link_that_another_machine_has_committed_ends_the_wait(pair: Pair) -> None:
     laptop, desktop = pair
