@@ -36,6 +36,12 @@ def default_remote(
     origin = remote_called(replica, DEFAULT_REMOTE)
     if origin is None:
         message = f"there is no remote {DEFAULT_REMOTE!r} to sync with"
+    elif sends and replica.may_send and has_left_origin(replica):
+        message = (
+            f"nothing was sent to {DEFAULT_REMOTE} ({origin}), because you have only cloned from"
+            " there, and watch this folder with another address"
+        )
+        hint = _watched_hint(replica, command)
     elif sends and (reason := _reason_to_skip(replica, origin, branches)):
         message = f"nothing was sent to {DEFAULT_REMOTE}, because {reason}"
     else:
@@ -48,6 +54,16 @@ def naming_hint(replica: Replica, command: str) -> str:
     if names := remote_urls(replica.config):
         return "run " + " or ".join(f"`pyvcs {command} {quote(name)}`" for name in names)
     return f"name one, or run `pyvcs remote add {DEFAULT_REMOTE} PATH`"
+
+
+def _watched_hint(replica: Replica, command: str) -> str:
+    """Return a hint on how to run `command` with an address that watchers sync with."""
+    from pyvcs.sync.peer.allowed_peers import peer_addresses  # Most commands needn't load it.
+
+    choices = [
+        f"`pyvcs {command} {quote(remote.name)}` ({remote})" for remote in watched_remotes(replica)
+    ] or [f"`pyvcs {command} {quote(address)}`" for address in sorted(peer_addresses(replica))]
+    return f"run {' or '.join(choices)}" if choices else "name the address that you watch"
 
 
 def watched_remotes(replica: Replica) -> list[Remote]:
@@ -158,9 +174,6 @@ def _reason_to_skip(replica: Replica, remote: Remote, branches: Collection[str] 
         return None if remote.address in peer_addresses(replica) else "you haven't chosen it"
     if not replica.may_send:
         return None
-    if remote.name == DEFAULT_REMOTE and has_left_origin(replica):
-        way_back = f"pyvcs config {quote(_key(remote))} true"
-        return f"you watch this folder with another address (`{way_back}` changes that)"
     refs = replica.refs
     for branch in sorted((refs.tips.keys() - refs.unshared).union(branches)):
         other = upstream(replica, branch)

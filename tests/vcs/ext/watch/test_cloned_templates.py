@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
@@ -79,6 +80,25 @@ def test_a_push_goes_to_origin_only_if_you_name_it(ann: Terminal) -> None:
     assert receivers_of_a_new_note(ann) == {"mine"}
     ann.run("push", "origin")
     assert receivers_of_a_new_note(ann) == {"source", "mine"}
+
+
+@pytest.mark.parametrize("command", ["sync", "push"])
+def test_no_hint_leads_to_origin(ann: Terminal, command: str) -> None:
+    watch(ann, "../mine")
+    ann.commit("diary", {"diary": "rain\n"})
+    refusal = ann.run(command, check=False).err
+    assert "source" in refusal
+    assert re.findall("`(.*?)`", refusal) == [f"pyvcs {command} remote2"]
+    ann.run(command, "remote2")
+    ann.run("switch", "-c", "topic")
+    said = ann.run("status").out
+    ann.run("switch", "main")
+    said += ann.run("status").out
+    assert "Ahead of origin" not in said
+    assert "Not syncing with origin" in said
+    for hint in re.findall("`(pyvcs (?:push|sync).*?)`", said):
+        assert ann.type_line(hint).code == 0
+    assert "diary" not in ann.run("-C", "../source", "log", "--all", "--name-only").out
 
 
 @pytest.mark.parametrize("wish", ["config remote.origin.watch true", "watch --once origin"])
