@@ -161,7 +161,7 @@ class SkipTracker:
     def hides(self, path: bytes, *, is_dir: bool) -> bool:
         """Return whether a new file or folder stays out without a rule, and note it if so."""
         nearest = self._nearest_formerly_ignored(path, is_dir=is_dir)
-        if nearest is None or self._is_released(path):
+        if nearest is None or self.is_released(path):
             return False
         if path in self.named or self._is_copy_in_named_folder(path):
             self._released.add(path)
@@ -190,7 +190,8 @@ class SkipTracker:
         """Return why a path that the record `hides` stays out."""
         return self.record.reasons.get(path, SkipReason.FORMERLY_IGNORED)
 
-    def _is_released(self, path: bytes) -> bool:
+    def is_released(self, path: bytes) -> bool:
+        """Return whether the record would hide a path, had you not named it or its folder."""
         return not self._released.isdisjoint(path_prefixes(path))
 
     def _nearest_formerly_ignored(self, path: bytes, *, is_dir: bool) -> bytes | None:
@@ -261,7 +262,9 @@ class SkipTracker:
     def is_private(self, path: bytes) -> bool:
         """Return whether a `noted` path is left out for its own sake, and not for its name."""
         rule = self.rules.get(path)
-        return (rule is None or rule.names_in_full) and not is_temporary(path)
+        if rule and not rule.names_in_full:
+            return False
+        return not is_temporary(path, is_dir=self._worktree.is_folder(path))
 
     def remember_rule_files(self, paths: Collection[bytes]) -> None:
         """Replace the `rule_files` of the record."""
@@ -322,7 +325,7 @@ class SkipTracker:
         The repository must be locked, or this could release what an update has just recorded.
         """
         outdated = self.record.inodes.keys() - self._inodes.keys()
-        declined = set(filter(self._is_released, uncommitted))
+        declined = set(filter(self.is_released, uncommitted))
         gone = set(filter(self._worktree.is_free, self.record.reasons.keys() - self._inodes.keys()))
         ended_deletions = self.record.deletions.difference(self.deletions, uncommitted)
         # A path that is on disk, and no longer new, has been committed or ignored.
@@ -330,7 +333,7 @@ class SkipTracker:
         decided = {path for path in not_new if not self._worktree.is_free(path)}
 
         def updated(record: Record) -> Record:
-            released = self.named.union(filter(self._is_released, record.formerly_ignored))
+            released = self.named.union(filter(self.is_released, record.formerly_ignored))
             ignored = self._ignored(record.formerly_ignored)
             formerly_ignored = (record.formerly_ignored - released - ignored - gone) | declined
             return replace(

@@ -37,6 +37,9 @@ _TEMPORARY = (
     rb"|\.(new|part|(cr)?download|incomplete|orig)$|[~#]$|^\.goutputstream-"
 )
 
+_TEMPORARY_FOLDER = rb"(?i).\.(te?mp|staging|new|part(ial)?|(cr)?download|incomplete)$"
+"""Only an ending counts, because people keep their own things in a folder such as `temp`."""
+
 
 @dataclass(frozen=True, slots=True)
 class IgnoreRule:
@@ -54,13 +57,15 @@ class IgnoreRule:
         return not re.search(rb"[*?]", re.sub(rb"\\.", b"", name))
 
 
-def is_temporary(path: bytes) -> bool:
+def is_temporary(path: bytes, *, is_dir: bool) -> bool:
     """Return whether programs use such a name for what they are about to publish, or to replace.
 
-    >>> [is_temporary(path) for path in (b"site.new", b"tmp-7", b"plan.md~", b"staging.yml")]
-    [True, True, True, False]
+    >>> [is_temporary(path, is_dir=False) for path in (b"tmp-7", b"plan.md~", b"staging.yml")]
+    [True, True, False]
+    >>> [is_temporary(path, is_dir=True) for path in (b"site.new", b"tmp")]
+    [True, False]
     """
-    return re.search(_TEMPORARY, base_name(path)) is not None
+    return re.search(_TEMPORARY_FOLDER if is_dir else _TEMPORARY, base_name(path)) is not None
 
 
 class Ignore:

@@ -4,7 +4,8 @@ Idea.        Equal content alone proves little: a build copies its sources, and 
              the same license. So the ignored file must be the older one, and must not belong to a
              tool. Content that is committed already is no secret.
 Cost.        Nothing without new files. Otherwise, one `lstat` for each ignored file that could be
-             an original. Only files of equal size are read.
+             an original. Only files of equal size are read. A running watcher also reads each small
+             file that a rule names in full, whenever that has changed.
 """
 
 from __future__ import annotations
@@ -12,7 +13,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 from functools import cache, partial
-from itertools import islice
+from itertools import chain, islice
+from typing import NamedTuple
 
 from pyvcs.objects.oid import Oid
 from pyvcs.paths import base_name, join, path_prefixes
@@ -20,7 +22,7 @@ from pyvcs.worktree.birth import birth_ns
 from pyvcs.worktree.changes import ChangedFile, oid_if_readable
 from pyvcs.worktree.files import Worktree, WorktreeEntry
 from pyvcs.worktree.formerly_ignored import SkipTracker
-from pyvcs.worktree.ignore_rules import is_temporary
+from pyvcs.worktree.ignore_rules import is_temporary, worktree_ignore
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.stat_scan import scan
 
@@ -29,6 +31,8 @@ MAX_SEARCHED_FILES = 20_000
 
 MIN_COPY_BYTES = 5
 """Shorter files, such as `{}` with a line break, are equal by chance."""
+
+_MAX_REMEMBERED_BYTES = 1 << 20
 
 _MAX_UNPACKING_NS = 300 * 10**9
 """Old files that were created here within this time of each other have come as one tree."""
@@ -45,10 +49,43 @@ _TOOL_MARKERS = (b"pyvenv.cfg", b"CACHEDIR.TAG")
 _LICENSE = rb"(?i)((un)?licen[cs]e|copying)(-\w+)?(\.md|\.txt|\.rst)?"
 
 
+class Original(NamedTuple):
+    """An ignored file as a scan has found it. `oid` is None if it couldn't be read."""
+
+    entry: WorktreeEntry
+    oid: Oid | None
+    created_ns: int
+
+
+def originals_to_remember(
+    worktree: Worktree, skips: SkipTracker, earlier: Iterable[Original]
+) -> list[Original]:
+    """Return the small files that a rule names in full. Only those that have changed are read.
+
+    You often copy a file just before you edit it, so the next scan would find no equal one.
+    """
+    known = {original.entry: original for original in earlier}
+    return [
+        known.get(entry)
+        or Original(entry, oid_if_readable(worktree, entry), _created_ns(worktree, entry))
+        for entry in _originals(worktree, skips, in_folders=False)
+        if entry.stat.size <= _MAX_REMEMBERED_BYTES
+        and entry.path in skips.rules
+        and skips.is_private(entry.path)
+    ]
+
+
 def copies_of_ignored(
-    worktree: Worktree, tracked: StatCache, skips: SkipTracker, changes: Iterable[ChangedFile]
+    worktree: Worktree,
+    tracked: StatCache,
+    skips: SkipTracker,
+    changes: Iterable[ChangedFile],
+    remembered: Iterable[Original] = (),
 ) -> list[bytes]:
-    """Return the new files among `changes` that were copied from a file that `skips` has noted."""
+    """Return the new files among `changes` that were copied from a file that `skips` has noted.
+
+    The versions that are `remembered` from the previous scan count, too.
+    """
     new_by_size: dict[int, list[WorktreeEntry]] = {}
     for change in changes:
         entry = None if change.before else change.found
@@ -57,11 +94,19 @@ def copies_of_ignored(
     if not new_by_size:
         return []
     oid_of = cache(partial(oid_if_readable, worktree))
-    originals: dict[Oid | None, list[WorktreeEntry]] = {}
-    for original in _originals(worktree, skips):
-        if original.stat.size in new_by_size and (oid := oid_of(original)):
-            originals.setdefault(oid, []).append(original)
-    sizes = {entries[0].stat.size for entries in originals.values()}
+    present = (
+        Original(entry, oid_of(entry), _created_ns(worktree, entry))
+        for entry in _originals(worktree, skips)
+        if entry.stat.size in new_by_size
+    )
+    # If you have removed its rule, a file is no longer private.
+    ignore = worktree_ignore(worktree)
+    former = (each for each in remembered if ignore.is_ignored(each.entry.path, is_dir=False))
+    originals: dict[Oid | None, list[Original]] = {}
+    for original in chain(present, former):
+        if original.oid and original.entry.stat.size in new_by_size:
+            originals.setdefault(original.oid, []).append(original)
+    sizes = {equal[0].entry.stat.size for equal in originals.values()}
     copies = [
         entry
         for size in sizes
@@ -77,7 +122,9 @@ def _may_be_private(entry: WorktreeEntry) -> bool:
     return entry.mode.is_file and entry.stat.size >= MIN_COPY_BYTES and not is_license
 
 
-def _originals(worktree: Worktree, skips: SkipTracker) -> Iterator[WorktreeEntry]:
+def _originals(
+    worktree: Worktree, skips: SkipTracker, *, in_folders: bool = True
+) -> Iterator[WorktreeEntry]:
     """Yield the files that are left out, and those in the folders that a rule names in full.
 
     Other folders don't count, because a wildcard can cover most of a home folder.
@@ -91,24 +138,25 @@ def _originals(worktree: Worktree, skips: SkipTracker) -> Iterator[WorktreeEntry
         return base_name(folder) not in _TOOL_FOLDERS and not is_marked
 
     for path in skips.noted:
-        if is_temporary(path) or not all(map(is_yours, path_prefixes(path)[:-1])):
+        if not all(map(is_yours, path_prefixes(path)[:-1])):
             continue
         if entry := searched.look(path):
-            yield entry
-        elif skips.is_private(path) and is_yours(path):
+            if not is_temporary(path, is_dir=False):
+                yield entry
+        elif in_folders and skips.is_private(path) and is_yours(path):
             yield from islice(scan(searched, is_yours, path), MAX_SEARCHED_FILES)
 
 
-def _came_first(worktree: Worktree, original: WorktreeEntry, copy: WorktreeEntry) -> bool:
+def _came_first(worktree: Worktree, original: Original, copy: WorktreeEntry) -> bool:
     """Return whether `original` was neither written nor created later. `cp -p` keeps one time."""
-
-    def created_ns(entry: WorktreeEntry) -> int:
-        return birth_ns(worktree.absolute(entry.path)) or entry.stat.changed
-
-    arrival_ns = created_ns(original)
-    head_start_ns = created_ns(copy) - arrival_ns
-    if original.stat.modified > copy.stat.modified or head_start_ns < 0:
+    arrival_ns = original.created_ns
+    head_start_ns = _created_ns(worktree, copy) - arrival_ns
+    if original.entry.stat.modified > copy.stat.modified or head_start_ns < 0:
         return False
     # An archive may have a build's result before its source, both with the time of that source.
     came_together = copy.stat.modified < arrival_ns and head_start_ns < _MAX_UNPACKING_NS
     return not came_together
+
+
+def _created_ns(worktree: Worktree, entry: WorktreeEntry) -> int:
+    return birth_ns(worktree.absolute(entry.path)) or entry.stat.changed

@@ -25,7 +25,7 @@ Contents: TypeAlias = Mapping[bytes, WorktreeEntry | File | bytes | None]
 
 
 def warn_of_secrets(replica: Replica, scan: WorktreeScan, changes: list[ChangedFile]) -> None:
-    """Warn about new files that look like secrets, but were forced or listed explicitly.
+    """Warn about new files that look like secrets or were ignored, but were forced or listed.
 
     Listing a file is not always deliberate: the shell does it for `pyvcs commit *.pem`.
     """
@@ -34,6 +34,9 @@ def warn_of_secrets(replica: Replica, scan: WorktreeScan, changes: list[ChangedF
     if secrets := new_secrets(scan.worktree, scan.cache, relevant):
         names = some_paths(secrets)
         replica.warn(f"this may publish passwords or private keys: {names}")
+    new = (change.path for change in changes if change.before is None)
+    if released := [path for path in new if scan.skips.is_released(path)]:
+        replica.warn(f"this may publish files that were ignored: {some_paths(released)}")
 
 
 def check_no_markers_left(replica: Replica, contents: Contents) -> None:

@@ -71,6 +71,11 @@ def births(ann: Folder) -> None:
         ("[Pp]ay", "Pay"),
         ("pay\\?", "pay?"),
         ("staging.yml", "staging.yml"),
+        ("temp/", "temp/may"),
+        ("tmp", "tmp/may"),
+        (".tmp/", ".tmp/may"),
+        ("temp-notes/", "temp-notes/may"),
+        ("staging/", "staging/may"),
     ],
 )
 def test_what_a_rule_names_in_full_stays_out_until_you_name_it(
@@ -102,7 +107,8 @@ def test_it_stays_out_after_a_name_that_programs_publish_from(ann: Folder, betwe
         ("*~", "film~"),
         ("export.tmp", "export.tmp"),
         ("www.new/", "www.new/index"),
-        ("staging/", "staging/index"),
+        ("www.tmp/", "www.tmp/index"),
+        ("tmp", "tmp"),
     ],
 )
 def test_a_finished_download_or_export_syncs(
@@ -155,6 +161,42 @@ def test_a_copy_stays_out_after_edits_and_renames_until_you_name_it(ann: Folder)
     ann.run("commit", "-m", "share", "older")
     assert ann.then("echo again >> older") == ""
     assert "again" in ann.run("cat", "main:older").out
+
+
+@pytest.mark.parametrize("change", ["echo more >> pay", "echo other > new; mv new pay", "rm pay"])
+def test_a_copy_stays_out_although_its_original_changes_at_once(ann: Folder, change: str) -> None:
+    ann.ignoring("pay\n")
+    warnings = ann.then("echo 1000 euros > pay", f"cp pay backup; {change}; echo swim > plan")
+    assert "backup (a copy of an ignored file)" in warnings
+    assert ann.files == {"plan"}
+
+
+@pytest.mark.parametrize("change", ["echo hunter3 > token", "rm own/token"])
+def test_a_held_copy_may_still_be_private_after_a_rewrite_or_without_its_original(
+    ann: Folder, change: str
+) -> None:
+    ann.ignoring("own/\n", "own/token")
+    assert "token (a copy" in ann.then("cp own/token .", f"{change}; echo swim > plan")
+    assert ann.files == {"plan"}
+
+
+def test_a_running_watcher_lets_you_publish_a_draft_or_remove_a_rule(ann: Folder) -> None:
+    ann.ignoring("pay\n*.draft\n", "pay")
+    assert ann.then("echo Welcome > a.draft", "mv a.draft a; echo '*.draft' > .pyvcsignore") == ""
+    assert ann.files == {"a", "pay"}
+
+
+@pytest.mark.usefixtures("births")
+@pytest.mark.parametrize("command", ["mv", "cp -r"])
+@pytest.mark.parametrize("share", ["commit -Am all", "add"])
+def test_a_star_that_stands_for_one_held_folder_warns(
+    ann: Folder, command: str, share: str
+) -> None:
+    ann.ignoring("/pay/\n", "pay/may")
+    ann.then(f"mkdir archive; {command} pay archive/old")
+    done = ann.type_line(f"cd archive; pyvcs {share} *")
+    assert "this may publish files that were ignored" in done.err
+    assert "old/may" in done.err
 
 
 def test_you_share_the_copy_of_a_folder_by_its_name_but_not_by_one_above(ann: Folder) -> None:
