@@ -315,7 +315,9 @@ def test_only_a_lost_login_is_blamed_on_the_service_of_a_machine(login: Login) -
     (home.folder / "ssh").chmod(0o755)
     notes, ssh = notes_in(home.folder / "notes"), str(home.folder / "ssh")
     command = ("watch", "--install", "--every=0.1", "aa:notes", "bb:notes")
-    done = login.pyvcs(notes, *command, PYVCS_SSH=ssh)
+    assert "Permission denied" in login.pyvcs(notes, *command, PYVCS_SSH=ssh).err
+    assert not (notes / ".pyvcs").exists()
+    done = login.pyvcs(notes, *command, "--allow-unrelated-histories", PYVCS_SSH=ssh)
     assert "in the service, not committed: .env" in done.err
     assert "can set variables" not in done.err
 

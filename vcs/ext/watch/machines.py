@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Sequence
-from contextlib import closing, suppress
+from contextlib import closing
 
 from pyvcs.errors import ConnectionLost, NotARepository, PyvcsError, Refused
 from pyvcs.objects.oid import Oid
@@ -21,7 +21,7 @@ from pyvcs.state.remote_state import RemoteState
 from pyvcs.sync.connect import preview, probe
 from pyvcs.sync.connection import ConnectOptions
 from pyvcs.sync.peer.allowed_peers import peer_addresses
-from pyvcs.sync.peer.failures import join_command
+from pyvcs.sync.peer.failures import is_refusal, join_command
 from pyvcs.sync.peer.own_address import is_this_folder, is_this_host, is_this_path
 from pyvcs.sync.peer.peers import PeerStore, add_peer
 from pyvcs.sync.peer.transports.pipe import KeptPipes
@@ -60,16 +60,25 @@ def check_listed(replica: Replica, machines: Sequence[Ssh]) -> None:
         )
 
 
-def find_history(replica: Replica, machines: Sequence[Ssh]) -> Ssh | None:
-    """Return a machine that a new folder can join. Raises Refused if two have other histories."""
+def find_history(replica: Replica, machines: Sequence[Ssh], *, allow_unrelated: bool) -> Ssh | None:
+    """Return a machine that a new folder can join. Raises Refused if two have other histories.
+
+    If there is none, but a machine has refused us, that one may have the history. So this raises
+    Refused, too, unless you `allow_unrelated` histories.
+    """
+    refusals: list[str] = []
     own = [each for each in machines if is_this_folder(replica, each)]
     heads: dict[Ssh, frozenset[Oid]] = {}
     with closing(KeptPipes()) as pipes:
         options = ConnectOptions(pipes=pipes, seconds=_FIRST_CALL_SECONDS, shares_peers=False)
 
-        def ask(each: Ssh) -> None:  # If it fails, the watcher says why.
-            with suppress(PyvcsError):
+        def ask(each: Ssh) -> None:
+            try:
                 answer = probe(replica, each, options)
+            except PyvcsError as error:  # The watcher says why.
+                if is_refusal(error.message):
+                    refusals.append(error.message)
+            else:
                 if answer.is_ourselves:
                     own.append(each)
                 else:
@@ -87,6 +96,12 @@ def find_history(replica: Replica, machines: Sequence[Ssh]) -> Ssh | None:
                 ask(each)
         found = list({commits: each for each, commits in heads.items() if commits}.values())
         _check_one_history(replica, found, options._replace(allow_unrelated=True))
+    if refusals and not (found or allow_unrelated):
+        raise Refused(
+            f"nothing was set up, because a machine has refused the connection: {refusals[0]}",
+            hint="it may have your history, so check that you can log in there and run pyvcs, and"
+            " try again; if this is the first of your machines, add --allow-unrelated-histories",
+        )
     return found[0] if found else None
 
 

@@ -361,10 +361,21 @@ def test_a_folder_with_other_files_asks_before_it_joins(tmp_path: Path) -> None:
     assert notes(nas) == {"desktop", "nas"}
 
 
+def test_a_refused_key_starts_no_second_history(tmp_path: Path) -> None:
+    desktop = machine(tmp_path, "desktop", "locked")
+    once(desktop, *LIST)
+    laptop = machine(tmp_path, "laptop")
+    assert "desktop: Permission denied" in once(laptop, *LIST)
+    assert not (laptop.folder / ".pyvcs").exists()
+    (tmp_path / "desktop/locked").unlink()
+    assert "Joined desktop:notes" in once(laptop, *LIST)
+
+
 def test_a_refused_key_is_a_problem_if_it_has_worked_before(tmp_path: Path) -> None:
     desktop, laptop = machine(tmp_path, "desktop"), machine(tmp_path, "laptop")
     machine(tmp_path, "nas", "locked")
-    once(desktop, *LIST)
+    assert "add --allow-unrelated-histories" in once(desktop, *LIST)
+    once(desktop, "--allow-unrelated-histories", *LIST)
     once(laptop, *LIST)
     with watching(laptop):
         wait_until(lambda: "nas: Permission denied" in laptop.run("status").out, "the reason")
