@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager
 
-from pyvcs.errors import FilterMismatch
+from pyvcs.errors import FilterMismatch, NotARepository
 from pyvcs.history.notices import Notice
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 from pyvcs.state.address_secrets import check_no_secret
-from pyvcs.state.remote import Git, Http, LocalPath, Remote
+from pyvcs.state.remote import Git, Http, LocalPath, Remote, Ssh
 from pyvcs.sync.connection import Connection, ConnectOptions
 from pyvcs.sync.keys import check_may_be_unencrypted
 from pyvcs.sync.results.filter_mismatch import explain_mismatch
@@ -74,6 +74,13 @@ def _open(
     except FilterMismatch as error:
         if isinstance(remote, Remote):
             raise explain_mismatch(error, replica, remote) from None
+        raise
+    except NotARepository as error:
+        if isinstance(remote, Ssh):  # Only we know how you reach that machine.
+            from pyvcs.sync.peer.transports.pipe import SshUrl
+
+            init = SshUrl.parse(remote.url).init_command()
+            error.set_hint(error.hint.replace("pyvcs init --bare PATH", init))
         raise
 
 
