@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
-from pyvcs.merge.documents.yaml_aliases import is_review_of_aliases
+from pyvcs.merge.json.aliases import is_review_of_aliases
 from pyvcs.merge.json.equality import equal_values
 from pyvcs.merge.json.lists.free_order import is_a_command, is_a_sequence
 from pyvcs.merge.json.lists.lookalikes import shared_value

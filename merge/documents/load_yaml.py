@@ -5,8 +5,9 @@ from __future__ import annotations
 import yaml  # noqa: TID253 - only a command that reads YAML loads this module
 
 from pyvcs.errors import OverLimit
-from pyvcs.merge.documents.node import MERGE_KEY, Node
+from pyvcs.merge.documents.node import Node
 from pyvcs.merge.documents.read_yaml import Event, Reader
+from pyvcs.merge.json.aliases import MERGE_KEY
 from pyvcs.merge.json.value import Json, check_depth
 
 MAX_ALIASED_VALUES = 1_000_000

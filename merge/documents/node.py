@@ -14,12 +14,6 @@ from pyvcs.merge.json.value import Json
 COMMENT_AFTER_ITEM = re.compile(r"[ \t]*+,?+[ \t]*+#[^\n]*+|")
 """The end of a member between brackets in TOML and YAML: its comment, if it has one."""
 
-ALIAS = "\0*"
-"""How the value of a YAML alias begins. No such file can contain a NUL."""
-
-MERGE_KEY = "<<"
-"""The key under which a YAML mapping inherits the members of others."""
-
 
 class Member(NamedTuple):
     """A member of a container: a label, a value, and maybe a comment on the same line.

@@ -16,15 +16,15 @@ Not handled. A side changes data, and also moves or renumbers anchors, writes ou
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import TypeAlias, TypeGuard
+from typing import TypeAlias
 
 from pyvcs.errors import CannotWrite, OverLimit
 from pyvcs.merge.documents.document import Document
-from pyvcs.merge.documents.node import ALIAS, MERGE_KEY
+from pyvcs.merge.json.aliases import MERGE_KEY, aliases_in, is_alias
 from pyvcs.merge.json.equality import ValueKeys, equal_values
 from pyvcs.merge.json.merge_json import merge_values
 from pyvcs.merge.json.pointer import join_pointer, resolve_pointer
-from pyvcs.merge.json.value import ABSENT, Json, SideValue, all_values
+from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.json.value_conflict import ValueConflict, ValueConflicts, take
 from pyvcs.merge.result import ConflictKind
 
@@ -43,7 +43,7 @@ def reviews_of_aliases(
         return ()
     by_us, by_them = (set(_with_other_aliases((), base.value, s.value)) for s in (ours, theirs))
     may_have_same_data = any(_may_load_alike(base.value, s.value) for s in (ours, theirs))
-    if not (by_us or by_them or (may_have_same_data and _aliases_in(base.value))):
+    if not (by_us or by_them or (may_have_same_data and aliases_in(base.value))):
         return ()
     result = ours.read_like(content, parsed=[theirs])
     loaded = [_load(version) for version in (base, ours, theirs, result)]
@@ -91,21 +91,12 @@ def _reviews(
     return tuple(reviews)
 
 
-def is_review_of_aliases(kind: ConflictKind, base: SideValue, sides: Sequence[SideValue]) -> bool:
-    """Return whether a conflict comes from `reviews_of_aliases`. Conflicts store no reason."""
-    if kind is not ConflictKind.REVIEW or base is ABSENT:
-        return False
-    in_base = _aliases_in(base)
-    is_override = isinstance(base, dict) and MERGE_KEY in base
-    return is_override or any(_aliases_in(side) != in_base for side in sides)
-
-
 def _with_other_aliases(path: _Path, old: Json, new: Json) -> Iterator[_Path]:
     """Yield where `new` has other aliases than `old`. A list counts as one value."""
     if equal_values(old, new):
         return
     if not (isinstance(old, dict) and isinstance(new, dict)):
-        if _aliases_in(old) != _aliases_in(new):
+        if aliases_in(old) != aliases_in(new):
             yield path
     elif _inheritance(old) != _inheritance(new):
         yield path
@@ -120,11 +111,7 @@ def _may_load_alike(old: Json, new: Json) -> bool:
         return len(old) == len(new) and all(map(_may_load_alike, old, new))
     if isinstance(old, dict) and isinstance(new, dict):
         return old.keys() == new.keys() and all(_may_load_alike(old[k], new[k]) for k in old)
-    return equal_values(old, new) or _is_alias(old) or _is_alias(new)
-
-
-def _is_alias(value: SideValue) -> TypeGuard[str]:
-    return isinstance(value, str) and value.startswith(ALIAS)
+    return equal_values(old, new) or is_alias(old) or is_alias(new)
 
 
 def _misloaded(
@@ -149,13 +136,9 @@ def _misloaded(
         yield path
 
 
-def _aliases_in(value: SideValue) -> list[str]:
-    return [part for part in all_values(value) if _is_alias(part)]
-
-
 def _inheritance(members: dict[str, Json]) -> tuple[list[str], set[str]] | None:
     """Return the aliases under `<<`, and the keys that may override their members."""
-    return (_aliases_in(members[MERGE_KEY]), set(members)) if MERGE_KEY in members else None
+    return (aliases_in(members[MERGE_KEY]), set(members)) if MERGE_KEY in members else None
 
 
 def _load(document: Document) -> Json:

@@ -20,9 +20,9 @@ from pyvcs.merge.conflicts.origins import Look, Source, find_origins
 from pyvcs.merge.conflicts.value_hunks import decode_value, encode_value
 from pyvcs.merge.documents.document import Document
 from pyvcs.merge.documents.read_document import parse_if_valid
-from pyvcs.merge.documents.yaml_aliases import is_review_of_aliases
 from pyvcs.merge.file_format import MAX_MERGE_BYTES
 from pyvcs.merge.json.address import Addresses, IndexedList
+from pyvcs.merge.json.aliases import is_review_of_aliases
 from pyvcs.merge.json.equality import canonical_text, equal_values
 from pyvcs.merge.json.renamed_keys import is_edit_of_renamed_key
 from pyvcs.merge.json.value import ABSENT, SideValue, all_values
