@@ -55,10 +55,13 @@ def test_an_abort_gives_back_the_rules_that_you_had(
     if edited:
         me.write(RULES, edited)
     status = me.run("status", "--short").out
-    me.run(*command.split(), check=False)
-    declare(me, "a.csv", "tool")
-    declare(me, "a.csv")
-    me.run(command.split()[0], "--abort")
+    done = me.run(*command.split(), check=False)
+    if committed and edited and command.startswith("rebase"):
+        assert "stash" in done.err  # It doesn't stop beside the edit of a tracked file.
+    else:
+        declare(me, "a.csv", "tool")
+        declare(me, "a.csv")
+        me.run(command.split()[0], "--abort")
     assert rules(me) == (edited or committed)
     assert me.run("status", "--short").out == status
 
