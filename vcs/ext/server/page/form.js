@@ -1,7 +1,8 @@
 // A JSON value as a form. `update` changes only what is different, and `keepCaret` lets the caret
 // follow its text.
 
-import {difference, join, newId, parseJson} from './live.js';
+import {join, newId, parseJson} from './live.js';
+import {onTyping, select, selectionOf, setText} from './text_field.js';
 
 export function element(tag, properties = {}, ...children) {
   const {dataset, ...rest} = properties;
@@ -11,58 +12,21 @@ export function element(tag, properties = {}, ...children) {
   return made;
 }
 
-// A field has only \n, so a text with \r\n gets that back. Positions in a document count both
-// characters.
-const withLf = text => text.replaceAll(/\r\n?/g, '\n');
-const withEndings = (field, text) => (field.hasCrLf ? text.replaceAll('\n', '\r\n') : text);
-
-// Put a text into a field by replacing only its changed middle, so that it doesn't scroll.
-export function setText(field, text) {
-  if (field.composing) return;
-  field.hasCrLf = text.includes('\r\n');
-  const [start, end, middle] = difference(field.value, withLf(text));
-  if (start < end || middle) field.setRangeText(middle, start, end);
-}
-
-// Call `edit` with the text of a field after each key. Until an input method is done, the field
-// can't show what others change, so `hold` keeps that back. If `edit` returns false, the text is
-// not finished either.
-export function onTyping(field, edit, hold) {
-  const typed = () => hold(edit(withEndings(field, field.value)) === false);
-  field.addEventListener('compositionstart', () => {
-    field.composing = true;
-    hold(true);
-  });
-  field.addEventListener('compositionend', () => {
-    field.composing = false;
-    typed();
-  });
-  field.addEventListener('input', () => field.composing || typed());
-}
-
 // Let `show` update the fields in an element with the changes of others, and put the caret where
 // its text is then.
 export function keepCaret(parent, change, show) {
   const field = document.activeElement,
     {pointer} = field.dataset;
   if (!change?.ops.length || !parent.contains(field) || pointer === undefined) return show();
-  const [start, end] = [field.selectionStart, field.selectionEnd].map(
-    n => withEndings(field, field.value.slice(0, n)).length,
-  );
   const direction = field.selectionDirection,
-    selection = change.follow({pointer, start, end});
+    selection = change.follow({pointer, ...selectionOf(field)});
   if (selection?.pointer !== pointer) field.blur(); // it is about to show another value
   show();
   const next =
     selection &&
     parent.querySelector(`:is(input, textarea)[data-pointer="${CSS.escape(selection.pointer)}"]`);
   next?.focus({preventScroll: true});
-  if (!next || next.selectionStart === null) return;
-  const text = withEndings(next, next.value);
-  next.setSelectionRange(
-    ...[selection.start, selection.end].map(n => withLf(text.slice(0, n)).length),
-    direction,
-  );
+  if (next && next.selectionStart !== null) select(next, selection, direction);
 }
 
 // Return the JSON number for a typed text, with all its digits; undefined if it is none.
