@@ -17,22 +17,27 @@ from dataclasses import replace
 
 from pyvcs.errors import PatchError, PyvcsError
 from pyvcs.ext.live.document_version import DocumentReader, DocumentVersion
-from pyvcs.ext.live.edit_document import DocumentEdit, edit_documents
+from pyvcs.ext.live.edit_document import DocumentEdit
 from pyvcs.ext.server.splices import MAX_SPLICES, operations_between, remember
 from pyvcs.merge.json.json_patch import Splice, patched
 from pyvcs.merge.json.pointer import resolve_pointer, split_pointer
 from pyvcs.merge.rules.rules import rules_for_path
 from pyvcs.merge.text.merge_words import keeps_words
 from pyvcs.merge.tree.side import rules_in
+from pyvcs.objects.commit import REQUEST
 from pyvcs.objects.oid import Oid
+from pyvcs.operations.common.new_commit import CommitInfo, write_commit
 from pyvcs.queries.revision import is_included
 
 MAX_KEYS = 100
 """An edit with more splices and characters than this was not typed just now."""
 
 
-def commit_typed(reader: DocumentReader, edit: DocumentEdit) -> Oid | PyvcsError | None:
-    """Commit an edit that someone typed. Return None if it is left to the usual merge."""
+def merge_typed(reader: DocumentReader, edit: DocumentEdit, tip: Oid, own: Oid) -> Oid | None:
+    """Merge `own`, the commit of a typed edit. Return None if it is left to the usual merge.
+
+    This runs in the transaction, or it could bring back a tip that a reset has just dropped.
+    """
     replica, seen = reader.replica, edit.seen
     # A splice that replaces more than a letter may span what it doesn't change, and a caret.
     splices = [op for op in edit.operations if isinstance(op, Splice)]
@@ -42,7 +47,6 @@ def commit_typed(reader: DocumentReader, edit: DocumentEdit) -> Oid | PyvcsError
     keys = sum(1 + op.remove + len(op.value) for op in mine)
     if len(mine) < len(edit.operations) or keys > MAX_KEYS:
         return None
-    tip = replica.refs.tips[edit.branch or ""]
     try:
         now = reader.read(tip, seen.path, as_text=seen.is_text)
         operations = operations_between(seen, now)
@@ -54,16 +58,22 @@ def commit_typed(reader: DocumentReader, edit: DocumentEdit) -> Oid | PyvcsError
         if not is_included(replica, seen.commit, tips=[tip]):
             return None
         for_others, for_me = _united(seen, now, mine, others)
-        merged = {seen.path: now.with_value(patched(now.value, for_others)).content}
+        merged = now.with_value(patched(now.value, for_others))
     except PyvcsError:
         return None
-    [commit] = edit_documents(reader, [replace(edit, merged=(tip, merged))])
-    new_tip = replica.refs.tips[edit.branch or ""]
-    parents = replica.store.commit(new_tip).parents
-    if parents == ((tip,) if new_tip == commit else (tip, commit)):
-        for parent, typed in zip(parents, (for_others, for_me), strict=False):
-            remember(parent, typed, replace(now, commit=new_tip))
-    return commit
+    if tip == seen.commit:
+        remember(tip, mine, replace(merged, commit=own))
+        return own
+    commit = replica.store.commit(own)
+    author = edit.author or replica.identity()
+    info = CommitInfo((tip, own), commit.message, author, tip, request_ms=edit.request_ms)
+    info = replace(info, extra=((REQUEST, edit.request.encode()),))
+    merge, _ = write_commit(replica, info, {seen.path: merged.content}, None)
+    merged = replace(merged, commit=merge)
+    reader.add(merged)
+    remember(tip, for_others, merged)
+    remember(own, for_me, merged)
+    return merge
 
 
 def _are_prose(reader: DocumentReader, now: DocumentVersion, pointers: set[str]) -> bool:

@@ -8,7 +8,7 @@ commit instead; see for_programs/save.py.
 from __future__ import annotations
 
 import os
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
@@ -25,7 +25,7 @@ from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import File, content_at, entry_at, files_of
 from pyvcs.objects.tree import is_too_deep
 from pyvcs.operations.common.heads import with_heads
-from pyvcs.operations.common.new_commit import CommitInfo, put_commit, write_commit
+from pyvcs.operations.common.new_commit import CommitInfo, put_commit
 from pyvcs.paths import display, folder_of
 from pyvcs.queries.revision import is_included
 from pyvcs.refs.operation_log import LoggedCommand, OperationKind
@@ -43,7 +43,7 @@ class NewEdit:
 
     `changed` maps paths to their new content, or to None for a deletion. `branch` defaults to the
     current branch, and the parent, `onto`, to its tip. `CommitInfo` describes the other fields.
-    If the caller has merged the edit with a newer tip, `merged` is that tip and the merged files.
+    `merger` gets the tip and the new commit, and may return a stored commit that contains both.
     """
 
     message: str
@@ -55,7 +55,7 @@ class NewEdit:
     request_ms: int | None = None
     time: Timestamp | None = None
     may_change_nothing: bool = False
-    merged: tuple[Oid, Mapping[bytes, bytes]] | None = None
+    merger: Callable[[Oid, Oid], Oid | None] | None = None
 
 
 def existing_branch(refs: Refs, branch: str | None) -> str:
@@ -123,12 +123,13 @@ def _commit_in(
             return results
         writer.publish()
     replica.history.graph.extend(commits, {oid: commit.facts for oid, commit in commits.items()})
+    tips = dict(refs.tips)
     for edit, own in zip(edits, results, strict=True):
-        if edit.merged and edit.merged[0] != edit.onto and isinstance(own, Oid):
-            (tip, files), author = edit.merged, edit.author or replica.identity()
-            info = CommitInfo((tip, own), edit.message, author, tip, extra=edit.extra)
-            merge, _ = write_commit(replica, replace(info, request_ms=edit.request_ms), files, None)
-            new_heads[_branch_or_current(refs, edit.branch)].append(merge)
+        if edit.merger and isinstance(own, Oid):
+            branch = _branch_or_current(refs, edit.branch)
+            if merge := edit.merger(tips[branch], own):
+                tips[branch] = merge
+                new_heads[branch].append(merge)
     moved = refs
     for branch, oids in new_heads.items():
         moved = with_heads(replica, moved, branch, {*refs.branch(branch).oids, *oids})

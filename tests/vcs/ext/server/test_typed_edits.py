@@ -11,6 +11,10 @@ from typing import Any
 import httpx
 import pytest
 
+from pyvcs.ext.live.document_version import DocumentReader
+from pyvcs.ext.server.documents import Documents
+from pyvcs.ext.server.edit_together import EditRequest, edit_together
+from pyvcs.sync.peer.push_rules import ALL_RIGHTS
 from support.heads import commit_changes
 from support.people import ADA, new_repository
 from support.replication.servers import client_of, new_token, serving
@@ -151,3 +155,17 @@ def test_a_page_catches_up_after_typing_and_another_commit(api: httpx.Client) ->
     create(api, "g.md", "other")
     bob.type("So ", catches_up=True)
     assert result(api, url) == "So Go on"
+
+
+def test_a_batch_of_typed_edits_is_one_transaction(tmp_path: Path) -> None:
+    replica = new_repository(tmp_path)
+    commit_changes(replica, "start", {".pyvcs.toml": RULES, "a.md": b"Go"}, author=ADA)
+    reader, swaps = DocumentReader(replica), []
+    replica.approve_refs = lambda *refs: swaps.append(refs)
+    documents = Documents(reader, ALL_RIGHTS, "Ann")
+    rev = replica.rev(documents.tip())
+    splice = {"op": "splice", "path": "", "at": 2, "remove": 0}
+    bodies: list[Any] = [{"id": "1", "rev": rev, "ops": [splice | {"value": " " + k}]} for k in "abc"]
+    edit_together(reader, [EditRequest(documents, b"a.md", body) for body in bodies])
+    assert reader.read(documents.tip(), b"a.md").value == "Go c b a"
+    assert len(swaps) == 1
