@@ -62,7 +62,7 @@ def merge_typed(reader: DocumentReader, edit: DocumentEdit, tip: Oid, own: Oid) 
     except PyvcsError:
         return None
     if tip == seen.commit:
-        remember(tip, mine, replace(merged, commit=own))
+        remember(tip, mine, replace(merged, commit=own), is_all=True)
         return own
     commit = replica.store.commit(own)
     author = edit.author or replica.identity()
@@ -71,8 +71,8 @@ def merge_typed(reader: DocumentReader, edit: DocumentEdit, tip: Oid, own: Oid) 
     merge, _ = write_commit(replica, info, {seen.path: merged.content}, None)
     merged = replace(merged, commit=merge)
     reader.add(merged)
-    remember(tip, for_others, merged)
-    remember(own, for_me, merged)
+    remember(tip, for_others, merged, is_all=True)
+    remember(own, for_me, merged, is_all=False)
     return merge
 
 

@@ -169,3 +169,13 @@ def test_a_batch_of_typed_edits_is_one_transaction(tmp_path: Path) -> None:
     edit_together(reader, [EditRequest(documents, b"a.md", body) for body in bodies])
     assert reader.read(documents.tip(), b"a.md").value == "Go c b a"
     assert len(swaps) == 1
+
+
+def test_the_commit_of_an_edit_is_a_base_for_another_document(api: httpx.Client) -> None:
+    first, second = create(api, "h.md", "Go"), create(api, "i.md", "pay 100 or 200")
+    ann, bob = Page(api, first, 2), Page(api, second, 0)
+    bob.type("Do a ")
+    ann.type(" on")
+    ann.url, ann.caret = second, 12
+    ann.type("<3")
+    assert result(api, second) == "Do a pay 100 or 300"
