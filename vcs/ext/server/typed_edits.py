@@ -4,7 +4,8 @@ Idea.        A merge sees only versions, so it can't tell whose letter or blank 
              sees the splices. It commits an edit on its base as usual, moves its splices past the
              newer ones, and commits the result as a merge. At one position the later edit comes
              first, as the caret does, so each person's letters stay in one piece.
-Invariant.   The result has exactly the words that the sides wrote. If not, the usual merge decides.
+Invariant.   The result has exactly the words and numbers that the sides wrote, and neither side has
+             removed a line break or added an indented line. If not, the usual merge decides.
 Source.      Nichols et al., "High-latency, low-bandwidth windowing in the Jupiter collaboration
              system" (UIST 1995).
 Not handled. Two people in one word. Typing on different servers, which meets in the usual merge.
@@ -31,6 +32,9 @@ from pyvcs.queries.revision import is_included
 
 MAX_KEYS = 100
 """An edit with more splices and characters than this was not typed just now."""
+
+MAX_SAME_KEYS = 3
+"""If both sides add more and end with the same text, they have made one correction twice."""
 
 
 def merge_typed(reader: DocumentReader, edit: DocumentEdit, tip: Oid, own: Oid) -> Oid | None:
@@ -109,6 +113,13 @@ def _united(
     )
     if not any(op.path == pointer for op in others):
         return mine, others
+    if ours == theirs and len(ours) - len(base) > MAX_SAME_KEYS:
+        raise PatchError("both have made the same edit")
+    # What I add must not end up in the neighbour of a deleted line, or under another item.
+    for side, splices in (ours, mine), (theirs, others):
+        added = "".join(op.value for op in splices if op.path == pointer)
+        if side.count("\n") < (base + added).count("\n") or "\n  " in added or "\n\t" in added:
+            raise PatchError("lines were joined or nested")
     gap = [] if ours[:caret][-1:].isdigit() else [Splice(pointer, caret, 0, " ")]
     for blank, is_first in ([], True), (gap, True), ([], False):
         with suppress(PatchError):

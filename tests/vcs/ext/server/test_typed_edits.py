@@ -109,6 +109,13 @@ def test_each_run_stays_in_one_piece(api: httpx.Client, seed: int) -> None:
         ("ech", (3, "o"), (3, " golf"), "echo golf"),
         ("is  euro", (3, "150"), (3, "200"), "conflict"),
         ("", (0, "tea"), (0, "rice"), "rice tea"),
+        ("pay 5 euro", (5, ",000"), (5, ",000"), "pay 5,000 euro"),
+        ("pay 5 euro", (5, ",50"), (5, ",50"), "pay 5,50 euro"),
+        ("pay 500", (4, "1 "), (4, "1 "), "pay 1 500"),
+        ("Do go", (2, " not"), (2, " not"), "Do not go"),
+        ("Ann comes\nBob comes\n", (19, "<" * 10), (19, " not"), "conflict"),
+        ("- a\n", (3, "\n  - b"), (3, "\n- c"), "- a\n  - b\n- c\n"),
+        ("keep\ndrop\nrest\n", (5, "DONE "), (10, "<" * 5), "conflict"),
     ],
 )
 def test_no_word_is_blended(
@@ -165,7 +172,8 @@ def test_a_batch_of_typed_edits_is_one_transaction(tmp_path: Path) -> None:
     documents = Documents(reader, ALL_RIGHTS, "Ann")
     rev = replica.rev(documents.tip())
     splice = {"op": "splice", "path": "", "at": 2, "remove": 0}
-    bodies: list[Any] = [{"id": "1", "rev": rev, "ops": [splice | {"value": " " + k}]} for k in "abc"]
+    edits = [[splice | {"value": " " + key}] for key in "abc"]
+    bodies: list[Any] = [{"id": "1", "rev": rev, "ops": ops} for ops in edits]
     edit_together(reader, [EditRequest(documents, b"a.md", body) for body in bodies])
     assert reader.read(documents.tip(), b"a.md").value == "Go c b a"
     assert len(swaps) == 1
