@@ -1,10 +1,10 @@
-"""Several people type at one position of a live text. The pages here do what live.js does."""
+"""Several people type at one position of a live text."""
 
 from __future__ import annotations
 
 import random
 from collections.abc import Iterator
-from itertools import count
+from itertools import count, pairwise
 from pathlib import Path
 from typing import Any
 
@@ -12,20 +12,37 @@ import httpx
 import pytest
 
 from pyvcs.ext.live.document_version import DocumentReader
+from pyvcs.ext.live.edit_document import DocumentEdit, edit_documents
+from pyvcs.ext.live.typed_steps import Step, TypedSteps
 from pyvcs.ext.server.documents import Documents
 from pyvcs.ext.server.edit_together import EditRequest, edit_together
+from pyvcs.ext.server.limits import Limits
+from pyvcs.merge.json.json_patch import Splice
+from pyvcs.objects.oid import Oid
+from pyvcs.operations.common.heads import rewritten
 from pyvcs.sync.peer.push_rules import ALL_RIGHTS
+from pyvcs.transaction import transaction
 from support.heads import commit_changes
 from support.people import ADA, new_repository
 from support.replication.servers import client_of, new_token, serving
+from support.seeds import seed_range
+from support.typists import Page, in_turns, result, with_slips
 
 RULES = b"""version = 1
-live = ["*.json", "*.md"]
+live = ["*.json", "*.md", "*.rst", "*.yaml", "*.csv", "README*"]
 [[file]]
 path = "whole*.json"
 place = [{pointer = "/card", whole = true}]
+[[file]]
+path = "lines*.rst"
+driver = "text"
+[[file]]
+path = "strict*.rst"
+place = [{pointer = "", strict = true}]
 """
 RUNS = ["the alpha echo", "then bravo fox", "to kilo lima"]
+"""What three people type. They begin with the same letters."""
+
 _ids = count()
 
 
@@ -33,68 +50,70 @@ _ids = count()
 def api(tmp_path_factory: pytest.TempPathFactory) -> Iterator[httpx.Client]:
     replica = new_repository(Path(tmp_path_factory.mktemp("typed")))
     commit_changes(replica, "rules", {".pyvcs.toml": RULES}, author=ADA)
-    with serving(replica) as url, client_of(url, new_token(replica)) as client:
+    limits = Limits(per_minute=1_000_000)  # These tests type faster than anybody.
+    with serving(replica, limits=limits) as url, client_of(url, new_token(replica)) as client:
         yield client
 
 
 def create(api: httpx.Client, name: str, value: object) -> str:
-    url = "/documents/" + name.replace(".", f"{next(_ids)}.")
+    url = "/documents/" + f"{next(_ids)}/{name}"
     rev = api.get("/documents").json()["rev"]
     api.put(url, json={"id": "new", "rev": rev, "value": value}).raise_for_status()
     return url
 
 
-class Page:
-    """A caret in a string. The page stays on its own line of commits until it catches up."""
-
-    def __init__(self, api: httpx.Client, url: str, caret: int, pointer: str = "") -> None:
-        self.api, self.url, self.caret, self.pointer = api, url, caret, pointer
-        self.rev = api.get(url).json()["rev"]
-
-    def type(self, keys: str, *, catches_up: bool = False) -> None:
-        """Send some keys as one edit. `<` is the backspace."""
-        ops: list[dict[str, Any]] = []
-        for key in keys:
-            remove, value = (1, "") if key == "<" else (0, key)
-            self.caret -= remove
-            if ops and not remove:
-                ops[-1]["value"] += value
-            else:
-                place = {"op": "splice", "path": self.pointer, "at": self.caret}
-                ops.append({**place, "remove": remove, "value": value})
-            self.caret += len(value)
-        self.body = {"id": str(next(_ids)), "rev": self.rev, "ops": ops}
-        news = self.api.post(self.url, json=self.body).raise_for_status().json()
-        self.rev = news["rev" if catches_up else "mine"]
-        for op in news["ops"] if catches_up else ():
-            if op["path"] == self.pointer and op["at"] < self.caret:
-                self.caret += len(op["value"]) - min(op["remove"], self.caret - op["at"])
+def patch(api: httpx.Client, url: str, *ops: object) -> None:
+    body = {"id": str(next(_ids)), "rev": api.get(url).json()["rev"], "ops": ops}
+    api.post(url, json=body).raise_for_status()
 
 
-def result(api: httpx.Client, url: str) -> Any:
-    now = api.get(url).json()
-    return "conflict" if now["conflicts"] else now["value"]
-
-
-@pytest.mark.parametrize("seed", range(8))
+@pytest.mark.parametrize("seed", seed_range(12))
 def test_each_run_stays_in_one_piece(api: httpx.Client, seed: int) -> None:
+    """Meanwhile, requests are repeated, and somebody changes other cards and other files."""
     chance = random.Random(seed)
     start, first = [("Go.\nEnd", " "), ("Go \nEnd", ""), ("Go.\nEnd", "\n")][seed % 3]
-    url = create(api, "a.json", {"notes": start}) if seed % 2 else create(api, "a.md", start)
-    left = {
-        Page(api, url, 3, "/notes" if seed % 2 else ""): "".join(
-            "qz<<" * (key != " " and chance.random() < 0.1) + key for key in first + run
-        )
-        for run in RUNS
-    }
-    while typing := [page for page, keys in left.items() if keys]:
-        page, number = chance.choice(typing), chance.randint(1, 4)
-        page.type(left[page][:number], catches_up=chance.random() < 0.4)
-        left[page] = left[page][number:]
+    name = ["a.md", "a.json", "a.rst", "a.json"][seed % 4]
+    is_board = name == "a.json"
+    url = create(api, name, {"cards": [{"id": "a", "text": start}]} if is_board else start)
+    pointer = "/cards/0/text" if is_board else ""
+    keys = {Page(api, url, 3, pointer): with_slips(first + run, chance) for run in RUNS}
+    for page, some in in_turns(keys, chance):
+        page.type(some, catches_up=chance.random() < 0.4)
+        if chance.random() < 0.2:
+            page.repeat()
+        if chance.random() < 0.1:
+            create(api, "other.md", "")
+        if is_board and chance.random() < 0.2:
+            card = {"id": str(next(_ids)), "done": False}
+            patch(api, url, {"op": "add", "path": "/cards/-", "value": card})
     value = result(api, url)
-    text = value["notes"] if isinstance(value, dict) else value
+    text = value["cards"][0]["text"] if isinstance(value, dict) else value
     assert all(run in text for run in RUNS), text
     assert sorted(text.split()) == sorted(" ".join([start, *RUNS]).split())
+
+
+@pytest.mark.parametrize("name", ["n.md", "n.rst", "README"])
+def test_people_type_on_neighbouring_lines(api: httpx.Client, name: str) -> None:
+    url = create(api, name, "One.\nTwo.\n\nOld\n")
+    keys = {Page(api, url, 4): " It rains.", Page(api, url, 9): " Go:\n  now"}
+    keys[Page(api, url, 15)] = "<<<<"
+    for page, some in in_turns(keys, random.Random(1)):
+        page.type(some)
+    assert result(api, url) == "One. It rains.\nTwo. Go:\n  now\n\n"
+
+
+@pytest.mark.parametrize("seed", seed_range(12))
+def test_one_correction_by_two_makes_no_other_amount(api: httpx.Client, seed: int) -> None:
+    caret, keys = [(5, ",000"), (5, " 000"), (5, ",50"), (4, "1 "), (4, "1,"), (5, ".50")][seed % 6]
+    start = "pay 5 euro"
+    url = create(api, "m.md", start)
+    pages = dict.fromkeys([Page(api, url, caret), Page(api, url, caret)], keys)
+    for page, some in in_turns(pages, random.Random(seed)):
+        page.type(some)
+    assert result(api, url).split() in (
+        ["conflict"],
+        (start[:caret] + keys + start[caret:]).split(),
+    )
 
 
 @pytest.mark.parametrize(
@@ -115,6 +134,7 @@ def test_each_run_stays_in_one_piece(api: httpx.Client, seed: int) -> None:
         ("Do go", (2, " not"), (2, " not"), "Do not go"),
         ("Ann comes\nBob comes\n", (19, "<" * 10), (19, " not"), "conflict"),
         ("- a\n", (3, "\n  - b"), (3, "\n- c"), "- a\n  - b\n- c\n"),
+        ("- a\n  - b\n", (9, "\n  - c"), (9, "\n  - d"), "- a\n  - b\n  - d\n  - c\n"),
         ("keep\ndrop\nrest\n", (5, "DONE "), (10, "<" * 5), "conflict"),
     ],
 )
@@ -141,7 +161,7 @@ def test_a_repeated_request_counts_once(api: httpx.Client) -> None:
     ann, bob = Page(api, url, 2), Page(api, url, 2)
     ann.type(" a")
     bob.type(" b")
-    assert api.post(url, json=bob.body).json()["mine"] == bob.rev
+    bob.repeat()
     assert result(api, url) == "Go b a"
 
 
@@ -149,8 +169,7 @@ def test_typing_follows_a_card_that_has_moved(api: httpx.Client) -> None:
     url = create(api, "e.json", [{"id": "a", "text": ""}])
     ann = Page(api, url, 0, "/0/text")
     card = {"id": "b", "text": ""}
-    ops = [{"op": "add", "path": "/0", "value": card}]
-    api.post(url, json={"id": "add", "rev": ann.rev, "ops": ops}).raise_for_status()
+    patch(api, url, {"op": "add", "path": "/0", "value": card})
     ann.type("hi")
     assert result(api, url) == [card, {"id": "a", "text": "hi"}]
 
@@ -187,3 +206,68 @@ def test_the_commit_of_an_edit_is_a_base_for_another_document(api: httpx.Client)
     ann.url, ann.caret = second, 12
     ann.type("<3")
     assert result(api, second) == "Do a pay 100 or 300"
+
+
+@pytest.mark.parametrize(
+    ("name", "text"),
+    [("k.yaml", "a: x\n"), ("k.csv", "a\nxy\n"), ("lines.rst", "a: x\n"), ("strict.rst", "a: x\n")],
+)
+def test_formats_and_declared_rules_still_decide(api: httpx.Client, name: str, text: str) -> None:
+    url = create(api, name, text)
+    ann, bob = Page(api, url, 4), Page(api, url, 4)
+    ann.type(" b")
+    bob.type(" c")
+    assert result(api, url) == "conflict"
+
+
+def test_typing_stays_out_of_a_card_that_has_taken_its_place(api: httpx.Client) -> None:
+    url = create(api, "l.json", [{"id": "a", "text": "buy"}])
+    ann = Page(api, url, 3, "/0/text")
+    patch(api, url, {"op": "replace", "path": "/0/id", "value": "b"})
+    ann.type(" tea")
+    assert result(api, url) != [{"id": "b", "text": "buy tea"}]
+
+
+def test_who_types_on_after_a_conflict_extends_their_side(api: httpx.Client) -> None:
+    url = create(api, "o.md", "is 10")
+    ann, bob = Page(api, url, 5), Page(api, url, 5)
+    for page, keys in (ann, "0"), (bob, "5"), (ann, " euro"), (bob, " yen"):
+        page.type(keys)
+    [conflict] = api.get(url).json()["conflicts"]
+    assert {conflict["ours"], conflict["theirs"]} == {"is 100 euro", "is 105 yen"}
+
+
+def test_a_request_that_two_servers_have_planned_counts_once(tmp_path: Path) -> None:
+    replica = new_repository(tmp_path)
+    commit_changes(replica, "start", {".pyvcs.toml": RULES, "a.md": b"Go"}, author=ADA)
+    servers = [Documents(DocumentReader(replica), ALL_RIGHTS, "Ann") for _ in range(2)]
+    splice = {"op": "splice", "path": "", "at": 2, "remove": 0, "value": " on"}
+    body: Any = {"id": "1", "rev": replica.rev(servers[0].tip()), "ops": [splice]}
+    plans = [EditRequest(server, b"a.md", body).plan() for server in servers]
+    for server, plan in zip(servers, plans, strict=True):
+        assert isinstance(plan, DocumentEdit)
+        edit_documents(server.reader, [plan])
+    assert servers[0].read(b"a.md", "", as_text=False)["value"] == "Go on"
+
+
+def test_the_oldest_steps_make_room() -> None:
+    commits = [Oid.from_hex(f"{n:064x}") for n in range(4)]
+    splice, steps = Splice("", 0, 0, "x" * 10_000), TypedSteps(max_bytes=25_000)
+    for parent, child in pairwise(commits):
+        steps.add(parent, Step(child, b"a.md", is_text=True, operations=[splice], is_all=True))
+    assert [steps.after(commit) is not None for commit in commits[:3]] == [False, True, True]
+
+
+def test_the_text_of_a_dropped_commit_reaches_nobody(tmp_path: Path) -> None:
+    replica = new_repository(tmp_path)
+    commit_changes(replica, "start", {".pyvcs.toml": RULES, "a.md": b"Go"}, author=ADA)
+    documents = Documents(DocumentReader(replica), ALL_RIGHTS, "Ann")
+    start = documents.tip()
+    splice = {"op": "splice", "path": "", "at": 2, "remove": 0, "value": " secret"}
+    body: Any = {"id": "1", "rev": replica.rev(start), "ops": [splice]}
+    edit_together(documents.reader, [EditRequest(documents, b"a.md", body)])
+    with transaction(replica, "reset") as tx:
+        tx.commit(rewritten(replica, tx.refs, "main", [start]), "reset")
+    commit_changes(replica, "later", {"a.md": b"Go on"}, author=ADA)
+    news = documents.changes_since(b"a.md", body["rev"], as_text=False)
+    assert news["ops"] == [splice | {"value": " on"}]
