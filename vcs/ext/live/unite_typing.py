@@ -163,7 +163,7 @@ class _Excerpt:
 
 
 def _may_adopt(base: _Excerpt, side: _Excerpt, other: _Excerpt) -> bool:
-    """Return whether a side has a new line, of which a line of the other could become a sub-item."""
+    """Return whether a side has a new line, below which a line of the other could be nested."""
     old = set(base.lines)
     depths, other_depths = (
         [len(line) - len(line.lstrip()) for line in each.lines if line not in old]

@@ -88,7 +88,7 @@ def _typed_keys(edit: DocumentEdit) -> list[Splice]:
 def _united(
     reader: DocumentReader, seen: DocumentVersion, keys: list[Splice], tip: Oid
 ) -> tuple[DocumentVersion, list[Splice], list[Operation]] | None:
-    """Return the tip's version with the keys, and the operations to it from the tip and the edit."""
+    """Return the tip's version with the keys, and the operations to it from tip and edit."""
     replica, pointer = reader.replica, keys[0].path
     now = reader.read(tip, seen.path, as_text=seen.is_text)
     if now.is_text != seen.is_text or not _is_prose(replica, now, pointer):
