@@ -282,3 +282,17 @@ def test_the_text_of_a_dropped_commit_reaches_nobody(tmp_path: Path) -> None:
     commit_changes(replica, "later", {"a.md": b"Go on"}, author=ADA)
     news = documents.changes_since(b"a.md", body["rev"], as_text=False)
     assert news["ops"] == [splice | {"value": " on"}]
+
+
+def test_the_response_to_an_edit_leads_to_the_new_name(tmp_path: Path) -> None:
+    replica = new_repository(tmp_path)
+    commit_changes(replica, "start", {".pyvcs.toml": RULES, "a.md": b"Go"}, author=ADA)
+    documents = Documents(DocumentReader(replica), ALL_RIGHTS, "Ann")
+    splice = {"op": "splice", "path": "", "at": 2, "remove": 0, "value": " on"}
+    body: Any = {"id": "1", "rev": replica.rev(documents.tip()), "ops": [splice]}
+    commit_changes(replica, "rename", {"a.md": None, "b.md": b"Go"}, author=ADA)
+    news: Any = edit_together(documents.reader, [EditRequest(documents, b"a.md", body)])[0]
+    assert "no file" in news["error"]
+    assert news["rev"] == news["mine"] == news["renamed"]["from"]
+    assert (news["renamed"]["path"], news["renamed"]["ops"]) == ("b.md", [])
+    assert documents.read(b"b.md", news["renamed"]["rev"], as_text=False)["value"] == "Go on"
