@@ -10,7 +10,7 @@ from __future__ import annotations
 import os
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypeAlias
 
 from pyvcs.arguments import path_str
 from pyvcs.conflicts.stop import draft_conflicts
@@ -36,6 +36,9 @@ from pyvcs.transaction import Transaction, transaction
 if TYPE_CHECKING:
     from pyvcs.merge.json.value import Json
 
+ExtraFields: TypeAlias = tuple[tuple[str, bytes], ...]
+"""Additional header fields of a commit, each with its name."""
+
 
 @dataclass(frozen=True, slots=True)
 class NewEdit:
@@ -50,7 +53,7 @@ class NewEdit:
     changed: Mapping[bytes, File | bytes | None]
     onto: Oid | None = None
     author: Identity | None = None
-    extra: tuple[tuple[str, bytes], ...] = ()
+    extra: ExtraFields = ()
     branch: str | None = None
     request_ms: int | None = None
     time: Timestamp | None = None

@@ -108,7 +108,7 @@ def resolve_in_draft(replica: Replica, draft: Oid, fingerprint: str, take: Json)
     elif isinstance(take, dict) and isinstance(text := take.get("text"), str):
         is_in_draft = conflict in conflicts_listed_in(replica.store, draft, conflict.file)
         files = CommittedFiles(replica, draft) if is_in_draft else UnmarkedFiles(replica)
-        content = typed_content(files, conflict, text)
+        content = typed_content(files, conflict, text, is_exact=take.get("exact") is True)
         if conflict.form is ConflictForm.VALUES:
             resolve(replica, conflict.path, hunk_id=conflict.hunk.id, value=content)
         else:

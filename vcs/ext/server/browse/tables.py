@@ -35,6 +35,15 @@ def read_table(path: bytes, content: bytes, key: Sequence[str] = ()) -> list[Row
     """
     if format_of(path) != "table" or len(content) > MAX_BYTES:
         return None
+    rows = _rows(content, key)
+    if rows is None:
+        return None
+    widths = {len(row.cells) for row in rows if row.cells}
+    return rows if len(widths) == 1 and rows[0].cells else None
+
+
+def _rows(content: bytes, key: Sequence[str]) -> list[Row] | None:
+    """Do `read_table` for a table whose rows may have different lengths."""
     preamble, table = split_preamble(content, key)
     if not (table and is_utf8(content)):
         return None
@@ -48,8 +57,29 @@ def read_table(path: bytes, content: bytes, key: Sequence[str] = ()) -> list[Row
         cells = [unquoted(cell).decode() for cell in spelled] if without_ending(row) else []
         rows.append(Row(line, row.decode(), tuple(cells)))
         line += row.count(LF)
-    widths = {len(row.cells) for row in rows if row.cells}
-    return rows if len(widths) == 1 and rows[0].cells else None
+    return rows
+
+
+def overlong_row_warning(path: bytes, *, before: bytes, after: bytes) -> str:
+    r"""Describe a row that an edit of a table has left with too many cells, or return "".
+
+    >>> overlong_row_warning(b"a.csv", before=b"name,fee\n", after=b"name,fee\ntea,2,50\n")
+    'the row in line 2 has 3 cells, but the header has 2'
+    """
+    if format_of(path) != "table":
+        return ""
+    old, new = _overlong_rows(before), _overlong_rows(after)
+    if len(new) <= len(old):
+        return ""
+    known = {row.text for row, _ in old}
+    row, width = next((each for each in new if each[0].text not in known), new[-1])
+    return f"the row in line {row.line} has {len(row.cells)} cells, but the header has {width}"
+
+
+def _overlong_rows(content: bytes) -> list[tuple[Row, int]]:
+    """Return the rows that have more cells than the header, each with the width of that."""
+    rows = _rows(content, ()) or []
+    return [(row, len(rows[0].cells)) for row in rows if len(row.cells) > len(rows[0].cells) > 0]
 
 
 def _is_malformed(cell: bytes) -> bool:

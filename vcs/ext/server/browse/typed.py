@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from codecs import BOM_UTF8
+
 from pyvcs.conflicts.plan_resolutions import conflict_file_of
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.errors import InvalidDocument, Usage
@@ -46,8 +48,13 @@ def rows_below(header: Row, path: bytes, lines: bytes) -> list[Row] | None:
     return None if rows is None else rows[1:]
 
 
-def typed_content(files: PlannedFiles, conflict: OpenConflict, text: str) -> bytes:
-    """Return the JSON or the lines that resolve a conflict. Raises Usage for an invalid text."""
+def typed_content(
+    files: PlannedFiles, conflict: OpenConflict, text: str, *, is_exact: bool
+) -> bytes:
+    """Return the JSON or the lines that resolve a conflict. Raises Usage for an invalid text.
+
+    Lines get the line endings of the file, unless the text `is_exact`.
+    """
     file = conflict_file_of(files, conflict)
     if not accepts_text(file, conflict):
         raise Usage("you can't type a resolution for this conflict", hint="take a side")
@@ -65,6 +72,8 @@ def typed_content(files: PlannedFiles, conflict: OpenConflict, text: str) -> byt
         raise Usage(
             f"each row needs {len(header.cells)} cells", hint="check its separators and quotes"
         )
+    if is_exact:
+        return _completed(conflict, content)
     return _encode_lines(file, conflict, text.replace("\r\n", "\n"))
 
 
@@ -79,6 +88,14 @@ def _check_value(
     if take_sides(file, conflict.path, document, {conflict.hunk.id: value}, overwrite=True) is None:
         # For example, TOML has no null.
         raise Usage(f"{in_quotes(conflict.path)} can't hold this value", hint="type another one")
+
+
+def _completed(conflict: OpenConflict, lines: bytes) -> bytes:
+    """Add the byte order mark and the last line ending of the lines that a text replaces."""
+    old = next(filter(None, conflict.hunk.contents), b"")
+    if lines and old.endswith(LF) and not lines.endswith(LF):
+        lines += b"\r\n" if old.endswith(b"\r\n") else LF
+    return BOM_UTF8 + lines if old.startswith(BOM_UTF8) else lines
 
 
 def _encode_lines(file: ConflictFile, conflict: OpenConflict, text: str) -> bytes:

@@ -1,0 +1,240 @@
+"""Describe conflicts for the page: the choices of each, and what each choice gives."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import suppress
+
+from pyvcs.conflicts import open_conflicts
+from pyvcs.conflicts.current_content import CurrentContents
+from pyvcs.conflicts.describe import ConflictDetails, describe_conflicts
+from pyvcs.conflicts.plan_resolutions import chosen_content, conflict_file_of
+from pyvcs.conflicts.planned_files import CommittedFiles, PlannedFiles, TrialFiles
+from pyvcs.errors import InvalidObject, Refused, RevisionUnknown, Usage
+from pyvcs.ext.live.document_conflicts import in_file_json, side_excerpt, side_numbers
+from pyvcs.ext.server.browse.files import file_changes, hunks, preview
+from pyvcs.ext.server.browse.merging import (
+    UnmarkedFiles,
+    in_worktree_json,
+)
+from pyvcs.ext.server.browse.table_views import diff_json, dropped_json
+from pyvcs.ext.server.browse.tables import Row
+from pyvcs.ext.server.browse.typed import accepts_text, rows_below, table_header, typed_content
+from pyvcs.ext.server.documents import Documents, path_json
+from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
+from pyvcs.merge.conflicts.conflict_file import ConflictFile
+from pyvcs.merge.conflicts.value_hunks import decode_content
+from pyvcs.merge.json.value import ABSENT, Json, SideValue
+from pyvcs.merge.result import ConflictKind, Suggestion
+from pyvcs.objects.oid import Oid
+from pyvcs.operations.resolve.on_branch import (
+    plan_resolution,
+)
+from pyvcs.queries.diff import diff_commits, with_renames
+from pyvcs.queries.pathspec import Pathspec
+
+
+def cards_of(
+    documents: Documents, selected: Sequence[OpenConflict], commit: Oid | None
+) -> dict[OpenConflict, dict[str, Json]]:
+    """Describe some conflicts of a commit, or else of the working tree."""
+    replica = documents.replica
+    files = UnmarkedFiles(replica) if commit is None else CommittedFiles(replica, commit)
+    described = zip(selected, describe_conflicts(replica, selected, commit), strict=True)
+    current = CurrentContents(files)
+    return {
+        conflict: _conflict(documents, files, current, details) for conflict, details in described
+    }
+
+
+def cards_in_merge(
+    documents: Documents, selected: Sequence[OpenConflict], draft: Oid
+) -> dict[OpenConflict, dict[str, Json]]:
+    """Describe conflicts of a merge in progress, from its draft as far as that is up to date.
+
+    The draft lacks the conflicts that a key has narrowed.
+    """
+    current = set(open_conflicts.conflicts_in_commit(documents.replica, draft))
+    cards = cards_of(documents, [each for each in selected if each in current], draft)
+    cards |= cards_of(documents, [each for each in selected if each not in current], None)
+    return {each: card | in_worktree_json(documents.replica, each) for each, card in cards.items()}
+
+
+def resolution_of(
+    files: PlannedFiles, details: ConflictDetails, take: Json
+) -> bytes | Suggestion | None:
+    """Return the resolution for the `take` of a request. Raises Usage if there is none."""
+    conflict = details.conflict
+    if type(take) is int and take in side_numbers(details):
+        return conflict.hunk.contents[take - 1]
+    if take == "current":
+        return None
+    if take == "base":
+        return chosen_content(files, conflict, "base", details.ours)
+    if take == "both" and (conflict.form is ConflictForm.LINES or details.is_about_lookalikes):
+        return chosen_content(files, conflict, "both", details.ours)
+    if take == "suggestion" and details.suggestion:
+        return details.suggestion
+    if isinstance(take, dict) and isinstance(text := take.get("text"), str):
+        return typed_content(files, conflict, text, is_exact=take.get("exact") is True)
+    raise Usage(f"this conflict has no resolution {take!r}")
+
+
+def _conflict(
+    documents: Documents, files: PlannedFiles, current: CurrentContents, details: ConflictDetails
+) -> dict[str, Json]:
+    conflict = details.conflict
+    file = conflict_file_of(files, conflict)
+    header = table_header(file, conflict)
+
+    def content_json(content: bytes) -> dict[str, Json]:
+        return _content(files, file, conflict, header, details.to_show(content))
+
+    def fits_json(take: Json) -> dict[str, Json]:
+        return {"fits": _fits(files, current, details, take)}
+
+    sides = [
+        _side(documents, details, number)
+        | content_json(details.sides[number - 1].content)
+        | fits_json(number)
+        for number in side_numbers(details)
+    ]
+    # A typed value replaces a later edit, but typed lines are merged with it, as a side is.
+    text_fits = conflict.form is ConflictForm.VALUES or any(side["fits"] for side in sides)
+    is_cut = any(side.get("cut") for side in sides)
+    is_shown_whole = not (is_cut or details.is_about_lookalikes)
+    shape: dict[str, Json] = {
+        "id": conflict.hunk.id,
+        "fingerprint": conflict.fingerprint,
+        "state": current.state(conflict),
+        "path": path_json(conflict.path),
+        "pointer": conflict.pointer,
+        "kind": conflict.kind.value,
+        "message": details.sentence,
+        "records": list(details.records),
+        **in_file_json(details),
+        "sides": list(sides),
+        "lookalikes": details.is_about_lookalikes,
+        # A typed value would also replace what isn't shown.
+        "accepts_text": accepts_text(file, conflict) and is_shown_whole and text_fits,
+    }
+    if current.is_edited(conflict):
+        shape["current"] = content_json(current.of(conflict) or b"")
+    if edit := _edit_against_deletion(documents, files, details):
+        shape["edit"] = edit
+    if header and not is_cut:
+        shape["columns"] = list(header.cells)
+        shape["key"] = list(_key_of_rows(details))
+    is_renamed = conflict.kind in (ConflictKind.RENAME_RENAME, ConflictKind.RENAME_DELETE)
+    is_about_content = conflict.form in (
+        ConflictForm.VALUES,
+        ConflictForm.LINES,
+        ConflictForm.FILES,
+    )
+    is_new_document = conflict.pointer == "" and not conflict.hunk.base
+    is_new_file = conflict.kind is ConflictKind.ADD_ADD or is_new_document
+    if is_renamed or (is_about_content and not is_new_file and not conflict.is_only_moved):
+        shape["base"] = content_json(details.base) | fits_json("base")
+    if details.may_keep_both or details.is_about_lookalikes:
+        both = chosen_content(files, conflict, "both", details.ours)
+        shape["both"] = content_json(both or b"") | fits_json("both")
+    if guess := details.suggestion:
+        suggested = _value(guess.value) | fits_json("suggestion")
+        shape["suggestion"] = {"name": guess.name, "why": guess.why, **suggested}
+    return shape
+
+
+def _fits(
+    files: PlannedFiles, current: CurrentContents, details: ConflictDetails, take: Json
+) -> bool:
+    """Return whether a choice still works after the edits since the merge, by trying it."""
+    conflict = details.conflict
+    if not isinstance(files, CommittedFiles) or files.commit is None:
+        return True
+    if current.of(conflict) is not None and not current.is_edited(conflict):
+        return True  # Each trial parses the file.
+    trial = TrialFiles(files.replica, files.commit)
+    try:
+        return plan_resolution(trial, conflict, resolution_of(trial, details, take))
+    except (Refused, Usage, InvalidObject):
+        return False
+
+
+def _edit_against_deletion(
+    documents: Documents, files: PlannedFiles, details: ConflictDetails
+) -> Json:
+    """Return what has changed in a file that the other side has deleted, or else None."""
+    conflict, replica = details.conflict, documents.replica
+    is_deleted = conflict.kind in (ConflictKind.MODIFY_DELETE, ConflictKind.RENAME_DELETE)
+    writers = [side.commit for side in details.sides if side.commit]
+    if not is_deleted or len(writers) != 2 or files.commit is None:
+        return None
+    names = Pathspec(frozenset(filter(None, (conflict.path, conflict.hunk.base))))
+    for base in replica.history.merge_bases(writers[:1], writers[1:]):
+        if replica.history.is_ancestor(base, files.commit):  # Otherwise, it may be private.
+            for file in with_renames(diff_commits(replica, base, files.commit, names)):
+                if file.path == conflict.path and not file.has_same_content:
+                    return file_changes(replica.store, file)
+    return None
+
+
+def _side(documents: Documents, details: ConflictDetails, number: int) -> dict[str, Json]:
+    """Return who wrote a side. A visitor isn't the person whose side this repository calls ours."""
+    index = number - 1
+    side = details.sides[index]
+    origins = details.conflict.hunk.sides[index].origins
+    shape: dict[str, Json] = {
+        "take": number,
+        "yours": documents.rights.is_owner and index == details.ours,
+        "authors": [{"name": origin.author, "machine": origin.machine} for origin in origins],
+    }
+    if side.cells:
+        shape["table"] = diff_json(side.cells)
+    if side.dropped:
+        shape["drops"] = dropped_json(side.dropped)
+    if side.commit:
+        with suppress(RevisionUnknown):  # A conflict file can name a commit of a private branch.
+            shape["commit"] = documents.commit_json(documents.commit(str(side.commit)))
+    return shape
+
+
+def _key_of_rows(details: ConflictDetails) -> Sequence[str]:
+    """Return the declared or guessed columns by which the sides' rows were matched, if any."""
+    return next((side.cells.new.key_names for side in details.sides if side.cells), ())
+
+
+def _content(
+    files: PlannedFiles,
+    conflict_file: ConflictFile,
+    conflict: OpenConflict,
+    header: Row | None,
+    content: bytes,
+) -> dict[str, Json]:
+    """Return the `value`, `lines`, `file` or `path` of a resolution; nothing if it removes."""
+    value = decode_content(conflict.form, content)
+    if not isinstance(value, bytes):
+        return _value(value)
+    if conflict.form in (ConflictForm.LINES, ConflictForm.FILES):
+        return _lines(conflict_file, conflict, header, content)
+    shape: dict[str, Json] = {"path": path_json(content)}
+    is_version = conflict.kind in (ConflictKind.COPY, ConflictKind.MODIFY_DELETE)
+    if is_version and (file := files.file(content)):
+        shape["file"] = preview(files.replica.store, content, file)
+    return shape
+
+
+def _lines(
+    file: ConflictFile, conflict: OpenConflict, header: Row | None, content: bytes
+) -> dict[str, Json]:
+    """Return the `lines` to show. Unless they are `cut`, add their `text` and a table's `rows`."""
+    shape = hunks(side_excerpt(file, conflict.hunk, content))
+    if not shape["cut"]:
+        shape["text"] = content.decode("utf-8-sig", "replace")
+        if header:
+            rows = rows_below(header, conflict.path, content) or []
+            shape["rows"] = [list(row.cells) for row in rows]
+    return shape
+
+
+def _value(value: SideValue) -> dict[str, Json]:
+    return {} if value is ABSENT else {"value": value}
