@@ -225,7 +225,7 @@ def test_a_save_whose_response_was_lost_can_be_repeated(ada: Person, replica: Re
         route.abort()
 
     start_draft(ada)
-    ada.page.route("**/api/documents/**", lose, times=1)
+    ada.page.route("**/api/documents/**", lose, times=3)
     click(ada, "Save")
     sees_failure(ada, "does not respond")
     ada.save()
@@ -240,7 +240,7 @@ def test_typing_on_after_a_lost_response_applies_no_edit_twice(
         route.abort()
 
     start_draft(ada)
-    ada.page.route("**/api/documents/**", lose, times=1)
+    ada.page.route("**/api/documents/**", lose, times=3)
     click(ada, "Save")
     sees_failure(ada, "does not respond")
     ada.field("/timeout").fill("121")

@@ -1,5 +1,6 @@
 // A file that isn't live: its edits stay in this window until you commit them.
 
+import {deadline, sendCommit} from './commit.js';
 import {address, ask} from './common.js';
 import {LiveDocument, append, applied, newId, splice} from './live.js';
 
@@ -56,24 +57,26 @@ export class Draft extends LiveDocument {
 
   // Return the request that commits some edits, or nothing if you say no to a question.
   async #approvedRequest(ops) {
-    const {branch} = await ask('status');
+    const {branch} = await ask('status', undefined, {signal: deadline()});
     const isSwitched = branch && branch !== this.branch;
     if (isSwitched && !confirm(`The current branch is now ${branch}. Save to ${branch}?`)) return;
     const message = this.message.trim() || `update ${this.path}`;
     const request = {id: newId(), time: Date.now(), rev: this.rev, message, ops, branch};
-    const {warning} = this.text ? await this.#post('syntax', request) : {};
+    const {warning} = this.text
+      ? await ask(this.#address('syntax'), request, {signal: deadline()})
+      : {};
     if (warning && !confirm(`${this.path} doesn't parse: ${warning}\n\nSave it anyway?`)) return;
     return request;
   }
 
   async #send() {
-    const {mine} = await this.#post('documents', this.#unconfirmed);
+    const {mine} = await sendCommit(this.#address('documents'), this.#unconfirmed);
     if (this.message.trim() === this.#unconfirmed.message) this.message = '';
     [this.rev, this.branch, this.#unconfirmed] = [mine, this.#unconfirmed.branch, undefined];
   }
 
-  #post(name, request) {
-    return ask(address(name, this.path, {text: Number(this.text)}), request);
+  #address(name) {
+    return address(name, this.path, {text: Number(this.text)});
   }
 
   #changed() {

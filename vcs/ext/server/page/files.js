@@ -1,5 +1,6 @@
 // Folders and files in any commit.
 
+import {failureText, sendCommit} from './commit.js';
 import {
   address,
   anchor,
@@ -78,7 +79,7 @@ export async function treeView(path, query) {
   const canRestore = session.repository.editable && rev && found.rev !== session.status.rev;
   return [
     head(fileTabs('View', path, rev, {hasText: isText(found)})),
-    ...(canRestore ? restoreOffer(path, found.rev) : []),
+    ...(canRestore ? restoreOffer(query.now || path, found.rev, path) : []),
     ...(found.note ? [element('p', {className: 'soft'}, found.note)] : []),
     fileCard(found, path, rev),
   ];
@@ -125,20 +126,22 @@ function blameRow({pointer, line, value, ...commit}, path, rev) {
 }
 
 // Return the elements that let you commit a version of a file to the current branch.
-function restoreOffer(path, rev) {
+// `source` is the name that it had in that version.
+function restoreOffer(path, rev, source) {
   const {branch} = session.status;
   const said = element('p', {className: 'said refused', role: 'alert'});
   const restore = button('Restore this version', async () => {
     restore.disabled = true;
     try {
-      const commit = await ask('restore', {path, rev, branch});
+      const commit = await sendCommit('restore', {path, rev, branch, source});
       location.hash = link('commit', commit.rev);
     } catch (error) {
-      said.textContent = `Not restored: ${error.message}`;
+      said.textContent = failureText('restored', error);
     }
     restore.disabled = false;
   });
-  const note = span('soft', `This makes a new commit on ${branch}.`);
+  const renamed = path === source ? '' : `, where the file is called ${path}`;
+  const note = span('soft', `This makes a new commit on ${branch}${renamed}.`);
   return [element('p', {className: 'offer'}, restore, note), said];
 }
 

@@ -1,5 +1,6 @@
-// The page around the views: the token, the list of files, and which view a URL shows.
+// The page around the views: the list of files, and which view a URL shows.
 
+import {askForToken, resumeSession, showAccount} from './account.js';
 import {commitView, compareView} from './changes.js';
 import {
   $,
@@ -15,14 +16,12 @@ import {
   withCode,
 } from './common.js';
 import {conflictsView, mergeProgress} from './conflicts.js';
-import {closeDocument, documentView, hasDraft, isEditing, mayLeave, useToken} from './editor.js';
+import {closeDocument, documentView, hasDraft, isEditing, mayLeave} from './editor.js';
 import {blameView, isText, treeView} from './files.js';
 import {element} from './form.js';
 import {branchesView, historyView} from './history.js';
 
-// One origin may have many repositories, each below its own path and with its own tokens.
-const KEY = `pyvcs:token${new URL('.', location).pathname.slice(0, -1)}`,
-  MAX_LISTED = 500;
+const MAX_LISTED = 500;
 
 // A view takes the path and the query of `#/NAME/PATH?QUERY`, and returns its elements. `section`
 // is its link in the menu.
@@ -117,7 +116,7 @@ function fail(error) {
   const textContent = navigator.onLine
     ? error.message
     : 'You are offline. This page loads when you are online again.';
-  if (error.status === 401) login();
+  if (error.status === 401) askForToken(session.token ? error : undefined);
   else $('main').replaceChildren(element('p', {className: 'empty', role: 'alert', textContent}));
 }
 
@@ -262,6 +261,7 @@ async function refresh() {
   $('clone').hidden = status.owner;
   $('branch').textContent = status.branch;
   $('open').textContent = status.conflicts || '';
+  showAccount(status);
   showWaiting(status);
   showWatcher(status.worktree?.watcher);
   showWorktree(status.merging ? {} : status); // a merge's changes are not edits of yours
@@ -272,17 +272,6 @@ async function refresh() {
 }
 
 // -- the start ----------------------------------------------------------------------------------
-
-function login() {
-  if ($('login').open) return;
-  $('login').showModal();
-  $('login').onclose = () => {
-    session.token = $('token').value.trim();
-    localStorage.setItem(KEY, session.token);
-    useToken(session.token);
-    start();
-  };
-}
 
 async function start() {
   try {
@@ -301,12 +290,6 @@ async function catchUp() {
     await route();
 }
 
-const given = new URLSearchParams(location.hash.slice(1)).get('token');
-if (given) {
-  localStorage.setItem(KEY, given);
-  history.replaceState(null, '', '#/');
-}
-session.token = localStorage.getItem(KEY) ?? '';
 history.scrollRestoration = 'manual'; // a view is not there yet when the browser would scroll
 
 addEventListener('hashchange', ({oldURL}) => {
@@ -329,7 +312,11 @@ addEventListener('focus', () => {
 addEventListener('online', () => {
   if (!isEditing()) start();
 }); // a document reconnects by itself
-session.addEventListener('login', login);
+session.addEventListener('login', () => askForToken());
+session.addEventListener('account', () => {
+  if (session.repository) session.repository.rev = ''; // what you may edit depends on the token
+  start();
+});
 let pause; // while you type, each commit would ask for the status of the working tree
 session.addEventListener('moved', () => {
   clearTimeout(pause);
@@ -340,4 +327,4 @@ $('skip').onclick = event => {
   $('main').focus();
 };
 $('filter').oninput = showFiles;
-start();
+resumeSession().then(start);

@@ -1,5 +1,6 @@
 // The bar above a draft, with a message, Save and Cancel.
 
+import {failureText} from './commit.js';
 import {$, button, counted, link, session, span} from './common.js';
 import {element} from './form.js';
 
@@ -11,8 +12,7 @@ export async function saveDraft(draft, body, failure) {
   try {
     await draft.commit();
   } catch (error) {
-    const reason = error.status ? error.message : 'the server does not respond';
-    failure.textContent = `Not saved: ${reason}. Your changes are still here.`;
+    failure.textContent = `${failureText('saved', error)}. Your changes are still here.`;
     if (error.status === 401) session.dispatchEvent(new Event('login'));
   }
 }

@@ -21,7 +21,7 @@ export function table(columns, rows) {
     element(
       'tr',
       {className: kind},
-      element('th', {scope: 'row'}, label),
+      element('th', {scope: 'row'}, span('row-label', label)),
       ...classes.map((className, n) => element('td', {className}, cells[n])),
     );
   const box = element(

@@ -2,8 +2,10 @@
 
 import {span} from './common.js';
 import {element} from './form.js';
+import {setText, textOf} from './text_field.js';
 
-// Return the form for a conflict. `send` takes the text of a resolution, and may reject it.
+// Return the `form` for a conflict, and a function to `read` its resolution.
+// `send` takes that resolution, and may reject it.
 export function typedForm(conflict, send) {
   const {name, fields, read} = editorFor(conflict);
   const refusal = element('p', {className: 'refusal', role: 'alert'});
@@ -29,19 +31,25 @@ export function typedForm(conflict, send) {
   };
   const summary = element('summary', {className: 'button'}, name);
   const ontoggle = () => form.querySelector('label:has(mark) > :last-child')?.focus();
-  return element('details', {className: 'typed', ontoggle}, summary, form);
+  return {form: element('details', {className: 'typed', ontoggle}, summary, form), read};
 }
 
 // An editor has a `name`, `fields` that start with a side, and a function to `read` them.
-function editorFor({pointer, sides, base, columns}) {
-  if (pointer !== null)
-    return valueEditor(sides.filter(side => 'value' in side).map(side => side.value));
-  const {text, rows} = sides.find(side => side.text) ?? sides[0];
-  if (rows?.[0]?.length && sides.every(side => side.rows.length <= 1))
-    return rowEditor(columns, rows[0], text, newValues(rows[0], sides, base));
-  const {label, read} = field('The lines as they should be', text, 'textarea');
-  return {name: 'Edit the lines', fields: [label], read};
+function editorFor({pointer, sides, base, current, columns}) {
+  if (pointer !== null) {
+    const versions = [current ?? {}, ...sides].filter(side => 'value' in side);
+    return valueEditor(versions.map(side => side.value));
+  }
+  const first = sides.find(side => side.text) ?? sides[0];
+  if (first.rows?.[0]?.length && sides.every(side => side.rows.length <= 1))
+    return rowEditor(columns, [first, ...sides].filter(isOneRow), base);
+  const {label, read} = field('The lines as they should be', first.text, 'textarea');
+  // If the lines have no end, only the server knows which one new lines should get.
+  const exact = first.text.includes('\n');
+  return {name: 'Edit the lines', fields: [label], read: () => ({text: read(), exact})};
 }
+
+const isOneRow = side => side?.rows?.length === 1 && side.rows[0].length > 0;
 
 // If all sides are strings, you type plain text. Otherwise you type JSON, which only the server
 // parses, so that a long number keeps its digits.
@@ -53,53 +61,60 @@ function valueEditor(values) {
   return {
     name: 'Type another value',
     fields: [label],
-    read: () => (isText ? JSON.stringify(read()) : read()),
+    read: () => ({text: isText ? JSON.stringify(read()) : read()}),
   };
-}
-
-// Return for each cell of a row the different values to which the sides have changed it.
-function newValues(cells, sides, base) {
-  const rows = sides.flatMap(side => side.rows);
-  const old = base?.rows?.length === 1 ? base.rows[0] : [];
-  return cells.map((_, n) => [...new Set(rows.map(row => row[n]))].filter(cell => cell !== old[n]));
 }
 
 // The fields start with the edits of all sides. Those that are disputed have a mark. If none is,
 // all edits have one, because they may not fit together.
-function rowEditor(columns, cells, text, changes) {
-  const hasDispute = changes.some(values => values.length > 1);
-  const isMarked = n => changes[n].length > (hasDispute ? 1 : 0);
+function rowEditor(columns, sides, base) {
+  const rows = sides.map(parseRow),
+    old = isOneRow(base) ? parseRow(base).cells : [];
+  const versions = columns.map((_, n) => rows.map(row => row.cells[n]));
+  const changes = versions.map((cells, n) => cells.filter(({value}) => value !== old[n]?.value));
+  const counts = changes.map(cells => new Set(cells.map(cell => cell.value)).size);
+  const hasDispute = counts.some(count => count > 1);
+  const isMarked = n => counts[n] > (hasDispute ? 1 : 0);
   const name = n => (isMarked(n) ? element('mark', {}, columns[n]) : columns[n]);
-  const fields = cells.map((cell, n) => field(name(n), changes[n][0] ?? cell));
-  const typedCells = () => fields.map(({read}) => read());
+  // A side may have changed only the quotes of a cell.
+  const cells = versions.map(
+    (all, n) => changes[n][0] ?? all.find(({text}) => text !== old[n]?.text) ?? all[0],
+  );
+  const fields = cells.map((cell, n) => field(name(n), cell.value));
+  const [{delimiter, ending}] = rows;
+  const written = ({read}, n) => cellText(read(), [cells[n], ...versions[n]], delimiter);
   return {
     name: 'Edit the row',
     fields: fields.map(({label}) => label),
-    read: () => replaceCells(text, cells, typedCells()),
+    read: () => ({text: fields.map(written).join(delimiter) + ending, exact: true}),
   };
 }
 
-// Replace the cells in the text of a row. It keeps its delimiter, and each cell keeps its quotes.
-function replaceCells(text, oldCells, newCells) {
-  const quoted = cell => `"${cell.replaceAll('"', '""')}"`;
+const quoted = value => `"${value.replaceAll('"', '""')}"`;
+
+// Return the `cells` of a side's row, each with its `value` and its `text` in the file.
+function parseRow({text: row, rows: [values]}) {
   let position = 0;
   let delimiter = ',';
-  const written = oldCells.map((old, n) => {
-    const hadQuotes = text[position] === '"';
-    position += (hadQuotes ? quoted(old) : old).length;
-    if (n < oldCells.length - 1) delimiter = text[position++];
-    const cell = newCells[n];
-    const needsQuotes = cell !== old && [delimiter, '"', '\n'].some(each => cell.includes(each));
-    return hadQuotes || needsQuotes ? quoted(cell) : cell;
+  const cells = values.map((value, n) => {
+    const text = row[position] === '"' ? quoted(value) : value;
+    position += text.length;
+    if (n < values.length - 1) delimiter = row[position++];
+    return {value, text};
   });
-  return written.join(delimiter);
+  return {cells, delimiter, ending: row.slice(position)};
+}
+
+// Write a value as the first of a cell's `versions` that has it. A new one keeps the quotes.
+function cellText(value, versions, delimiter) {
+  const known = versions.find(cell => cell.value === value);
+  if (known) return known.text;
+  const needsQuotes = [delimiter, '"', '\n', '\r'].some(each => value.includes(each));
+  return needsQuotes || versions[0].text.startsWith('"') ? quoted(value) : value;
 }
 
 function field(name, value, tag = /[\r\n]/.test(value) ? 'textarea' : 'input') {
-  const input = element(tag, {value, spellcheck: false});
-  const newline = value.includes('\r\n') ? '\r\n' : '\n'; // a field has only \n
-  return {
-    label: element('label', {}, span('soft', name), input),
-    read: () => input.value.replaceAll('\n', newline),
-  };
+  const input = element(tag, {spellcheck: false});
+  setText(input, value);
+  return {label: element('label', {}, span('soft', name), input), read: () => textOf(input)};
 }

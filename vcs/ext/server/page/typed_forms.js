@@ -1,0 +1,54 @@
+// Keep what you have typed to resolve conflicts, until it is committed or you discard it.
+// It outlasts its card, which is made anew whenever somebody commits.
+
+import {button} from './common.js';
+import {element} from './form.js';
+import {typedForm} from './typed.js';
+
+const entries = new Map();
+
+const keyOf = (branch, {path, id}) => JSON.stringify([branch, path, id]);
+
+// Return the form of a conflict. `send` takes the resolution, as for `typedForm`.
+export function formFor(branch, conflict, send) {
+  const key = keyOf(branch, conflict),
+    version = conflict.fingerprint + conflict.state;
+  let entry = entries.get(key);
+  if (!entry || (!entry.isTyped && entry.version !== version)) {
+    entry = {path: conflict.path, version, ...typedForm(conflict, take => entry.send(take))};
+    entry.form.addEventListener('input', () => Object.assign(entry, {isTyped: true}));
+    entries.set(key, entry);
+  }
+  entry.send = send; // It answers the conflict as its card shows it now.
+  return entry.form;
+}
+
+export const forgetForm = (branch, conflict) => entries.delete(keyOf(branch, conflict));
+
+// Return elements with your texts whose forms are not in `list`, so that you can copy them.
+export const textsWithoutForm = list =>
+  [...entries]
+    .filter(([, {isTyped, form}]) => isTyped && !list.contains(form))
+    .map(([key, {path, read}]) => {
+      const discard = () => {
+        entries.delete(key);
+        section.remove();
+      };
+      const section = element(
+        'section',
+        {className: 'leftover'},
+        element(
+          'p',
+          {},
+          `You typed this for a conflict in ${path} that has changed or isn't listed here. ` +
+            'It is not saved.',
+        ),
+        element('pre', {}, read().text),
+        button('Discard', discard),
+      );
+      return section;
+    });
+
+addEventListener('beforeunload', event => {
+  if ([...entries.values()].some(entry => entry.isTyped)) event.preventDefault();
+});
