@@ -78,6 +78,24 @@ def test_a_lost_response_is_no_failure_and_makes_one_commit(
     assert (len(lost), len(list(log(replica)))) == (losses, before + 1)
 
 
+def test_a_choice_in_the_editor_outlasts_a_lost_response(replica: Replica, visit: Visit) -> None:
+    def lose(route: Any) -> None:
+        route.fetch()
+        route.abort()
+
+    start = commit_changes(replica, "start", {"a.txt": b"old\n"})
+    for word in (b"pier\n", b"quay\n"):
+        commit_changes(replica, "edit", {"a.txt": word}, onto=start)
+    ada = visit()
+    ada.go("#/edit/a.txt")
+    ada.page.route("**/api/conflicts", lose, times=1)
+    with ada.page.expect_response("**/api/conflicts") as repeated:
+        click(ada, "Keep this")
+    assert repeated.value.ok
+    expect(ada.page.locator(".conflict")).to_have_count(0)
+    expect(ada.page.locator("#unresolved")).to_be_empty()
+
+
 @pytest.mark.parametrize("step", ["status", "syntax/*", "documents/*"])
 def test_a_save_does_not_wait_for_ever(replica: Replica, visit: Visit, step: str) -> None:
     commit_changes(replica, "start", {"a.txt": b"old\n"})
@@ -112,8 +130,10 @@ def test_you_restore_a_version_from_before_a_rename(replica: Replica, visit: Vis
 
 @pytest.mark.parametrize("year", [2019, 2090])
 def test_a_wrong_clock_does_not_date_a_commit(replica: Replica, visit: Visit, year: int) -> None:
+    earliest, now_ms = replica.now_ms() // 1000 - 60, replica.now_ms
+    replica.now_ms = lambda: 1_600_000_000_000
     commit_changes(replica, "start", {"a.txt": b"old\n"})
-    earliest = read_commit(replica, "main").committed.seconds
+    replica.now_ms = now_ms
     ada = visit()
     ada.page.clock.set_fixed_time(f"{year}-06-15T12:00:00Z")
     type_text(ada, "a.txt", "new\n")

@@ -2,7 +2,7 @@
 
 import {deadline, sendCommit} from './commit.js';
 import {address, ask} from './common.js';
-import {LiveDocument, append, applied, newId, splice} from './live.js';
+import {LiveDocument, append, applied, newId, serverTime, splice} from './live.js';
 
 // A draft follows the server as a live document does, until its first edit. From then on, it holds
 // back the changes of others. So `rev` stays the version that you edit, and the server merges.
@@ -61,7 +61,7 @@ export class Draft extends LiveDocument {
     const isSwitched = branch && branch !== this.branch;
     if (isSwitched && !confirm(`The current branch is now ${branch}. Save to ${branch}?`)) return;
     const message = this.message.trim() || `update ${this.path}`;
-    const request = {id: newId(), time: Date.now(), rev: this.rev, message, ops, branch};
+    const request = {id: newId(), time: serverTime(), rev: this.rev, message, ops, branch};
     const {warning} = this.text
       ? await ask(this.#address('syntax'), request, {signal: deadline()})
       : {};
