@@ -33,7 +33,10 @@ from pyvcs.merge.conflicts.value_hunks import (
     shared_by_lookalikes,
     united_objects,
 )
+from pyvcs.merge.documents.check_quotes import quote_typed_texts
+from pyvcs.merge.documents.read_document import parse_document
 from pyvcs.merge.driver import is_valid_result
+from pyvcs.merge.json.value import ABSENT
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.text.lines import LF, end_lines, line_ending
 from pyvcs.objects.clock import Clock
@@ -269,8 +272,23 @@ def _take_sides(
     result = take_sides(file, path, content, by_id, overwrite=overwrite, like=like, key=key)
     if result is None:
         return False
+    if overwrite:
+        for conflict in group:
+            result = _with_quotes(conflict, file, before=content, after=result)
     files.write(path, result)
     return True
+
+
+def _with_quotes(
+    conflict: OpenConflict, file: ConflictFile, *, before: bytes, after: bytes
+) -> bytes:
+    """Return a document in which a value of your own has the quotes that YAML 1.1 needs."""
+    if conflict.form is not ConflictForm.VALUES or conflict.pointer is None:
+        return after
+    old, new = (parse_document(conflict.path, each, file.format) for each in (before, after))
+    versions = map(decode_value, (conflict.hunk.base, *conflict.hunk.contents))
+    sides = [value for value in versions if value is not ABSENT]
+    return quote_typed_texts(old, new, conflict.pointer, sides=sides)
 
 
 def _check_stays_valid(files: PlannedFiles, path: bytes, *, before: bytes) -> None:
