@@ -2,7 +2,7 @@
 
 import {deadline, sendCommit} from './commit.js';
 import {address, ask} from './common.js';
-import {LiveDocument, append, applied, newId, serverTime, splice} from './live.js';
+import {LiveDocument, append, applied, followedConflicts, newId, serverTime, splice} from './live.js';
 
 // A draft follows the server as a live document does, until its first edit. From then on, it holds
 // back the changes of others. So `rev` stays the version that you edit, and the server merges.
@@ -19,12 +19,13 @@ export class Draft extends LiveDocument {
   }
 
   edit(...ops) {
+    this.conflicts = followedConflicts(this.conflicts, this.value, ops);
     for (const op of ops) {
       const before = this.value;
       this.value = applied(before, op);
       append(this.#ops, this.text ? splice('', before, this.value) : op);
     }
-    this.#changed();
+    this.#changed(ops);
   }
 
   hold(held) {
@@ -79,9 +80,9 @@ export class Draft extends LiveDocument {
     return address(name, this.path, {text: Number(this.text)});
   }
 
-  #changed() {
-    this.hold(this.#isComposing);
-    this.dispatchEvent(Object.assign(new Event('change'), {ops: []}));
+  #changed(own = []) {
+    this.dispatchEvent(Object.assign(new Event('change'), {ops: [], own}));
+    this.hold(this.#isComposing); // afterwards, because that also reports a change
   }
 }
 

@@ -1,8 +1,8 @@
-// A JSON value as a form. `update` changes only what is different, and `keepCaret` lets the caret
-// follow its text.
+// A JSON value as a form. Each row belongs to a place (places.js), and moves with it. So its
+// buttons, its focus and a half-typed number stay with their record when a list shifts.
 
-import {join, newId, parseJson} from './live.js';
-import {onTyping, select, selectionOf, setText} from './text_field.js';
+import {parseJson} from './live.js';
+import {onTyping, setText} from './text_field.js';
 
 export function element(tag, properties = {}, ...children) {
   const {dataset, ...rest} = properties;
@@ -10,23 +10,6 @@ export function element(tag, properties = {}, ...children) {
   Object.assign(made.dataset, dataset);
   made.append(...children.filter(child => child !== null && child !== undefined));
   return made;
-}
-
-// Let `show` update the fields in an element with the changes of others, and put the caret where
-// its text is then.
-export function keepCaret(parent, change, show) {
-  const field = document.activeElement,
-    {pointer} = field.dataset;
-  if (!change?.ops.length || !parent.contains(field) || pointer === undefined) return show();
-  const direction = field.selectionDirection,
-    selection = change.follow({pointer, ...selectionOf(field)});
-  if (selection?.pointer !== pointer) field.blur(); // it is about to show another value
-  show();
-  const next =
-    selection &&
-    parent.querySelector(`:is(input, textarea)[data-pointer="${CSS.escape(selection.pointer)}"]`);
-  next?.focus({preventScroll: true});
-  if (next && next.selectionStart !== null) select(next, selection, direction);
 }
 
 // Return the JSON number for a typed text, with all its digits; undefined if it is none.
@@ -80,19 +63,23 @@ const FOR_NULL = {true: true, false: false, text: '', number: 0};
 let fieldCount = 0;
 
 export class Form {
-  // `actions` has edit(op), hold(held), at(pointer), value(pointer), history(pointer) and save();
+  #rows = new WeakMap(); // by place
+
+  // `actions` has edit(op), hold(held), at(pointer), save(), history(place, row) and newItem(place);
   // `editable` may be false.
   constructor(actions, editable) {
     Object.assign(this, {actions, editable});
   }
 
-  // Return the element that shows a value: the old one, brought up to date, if it is of that kind.
-  update(old, value, pointer, notes) {
-    const kind = kindOf(value);
-    const shown = old?.dataset.kind === kind ? old : this[kind](value);
+  // Return the element that shows a place: the old one, brought up to date, if it is of that kind.
+  update(old, place, notes) {
+    const {value, pointer} = place,
+      kind = kindOf(value);
+    const shown = old?.dataset.kind === kind ? old : this[kind](place);
+    const hasMoved = shown === old && shown.dataset.pointer !== pointer;
     Object.assign(shown.dataset, {kind, pointer});
-    if (kind === 'object') this.members(shown, Object.entries(value), pointer, notes);
-    else if (kind === 'list') this.members(shown, [...value.entries()], pointer, notes);
+    if (hasMoved && shown.matches(':focus')) this.actions.at(pointer);
+    if (kind === 'object' || kind === 'list') this.members(shown, place, notes);
     else if (kind === 'boolean') shown.checked = value;
     else if (kind === 'string') setText(shown, value);
     else if (kind === 'number') setNumber(shown, value);
@@ -102,8 +89,8 @@ export class Form {
   object() {
     return element('fieldset', {className: 'object'});
   }
-  list() {
-    return element('fieldset', {className: 'list'});
+  list(place) {
+    return element('fieldset', {className: 'list'}, this.editable ? this.adder(place) : null);
   }
   null() {
     const shown = element('span', {className: 'null', role: 'group'}, element('code', {}, 'null'));
@@ -156,55 +143,49 @@ export class Form {
     return field;
   }
 
-  members(parent, entries, pointer, notes) {
-    const rows = [...parent.children].filter(row => row.classList.contains('member'));
-    const isList = parent.dataset.kind === 'list';
-    const byKey = new Map(rows.map(row => [row.dataset.key, row]));
-    const kept = entries.map(([key, value]) =>
-      this.fill(
-        byKey.get(String(key)) ?? this.row(isList),
-        key,
-        value,
-        join(pointer, key),
-        isList,
-        notes,
-      ),
-    );
-    for (const row of rows) if (!kept.includes(row)) row.remove();
+  members(parent, {members}, notes) {
+    const isList = Array.isArray(members);
+    const kept = [...members.entries()].map(([key, place]) => {
+      if (!this.#rows.has(place)) this.#rows.set(place, this.row(place, isList));
+      return this.fill(this.#rows.get(place), isList ? key + 1 : key, place, notes);
+    });
+    const isKept = new Set(kept);
+    for (const row of parent.querySelectorAll(':scope > .member'))
+      if (!isKept.has(row)) row.remove();
     kept.forEach((row, n) => {
       if (parent.children[n] !== row) parent.insertBefore(row, parent.children[n] ?? null);
     });
-    if (isList && this.editable && !parent.querySelector(':scope > .add'))
-      parent.append(this.adder(parent));
   }
 
-  row(isList) {
+  row(place, isList) {
     const row = element('div', {className: 'member'}),
       tools = element('span', {className: 'tools'});
-    const tool = (sign, name, act) =>
+    const tool = (sign, name, onclick, className = '') =>
       tools.append(
         element('button', {
           type: 'button',
           textContent: sign,
           title: name,
           ariaLabel: name,
-          onclick: () => act(row.dataset.pointer),
+          className,
+          onclick,
         }),
       );
     if (this.editable)
       tool('∅', 'Set to null again', () => this.replace(row.querySelector('[data-kind]'), null));
-    tool('◷', 'Who set this?', pointer => this.actions.history(pointer));
+    tool('◷', 'Who set this?', () => this.actions.history(place, row));
     if (isList && this.editable)
-      tool('✕', 'Remove', pointer => this.actions.edit({op: 'remove', path: pointer}));
+      tool('✕', 'Remove', () => this.actions.edit({op: 'remove', path: place.pointer}), 'remove');
     row.append(element('label', {className: 'name'}), tools);
     return row;
   }
 
-  fill(row, key, value, pointer, isList, notes) {
+  fill(row, key, place, notes) {
+    const {value, pointer} = place;
     const [name, ...rest] = row.children,
       tools = row.querySelector(':scope > .tools');
     const old = rest.find(child => child.dataset.kind);
-    const shown = this.update(old, value, pointer, notes);
+    const shown = this.update(old, place, notes);
     const isDeep = value instanceof Object;
     if (old !== shown) {
       // else it stays where it is: a moved field would lose the caret
@@ -217,7 +198,7 @@ export class Form {
     row.classList.toggle('deep', isDeep);
     row.wasNull ||= value === null; // other values may not allow it
     if (this.editable) tools.firstChild.hidden = !row.wasNull || value === null;
-    name.textContent = isList ? `${key + 1}` : key;
+    name.textContent = key;
     shown.id ||= `field-${++fieldCount}`;
     if (isDeep || value === null) shown.ariaLabel = name.textContent;
     else name.htmlFor = shown.id;
@@ -225,15 +206,15 @@ export class Form {
     return row;
   }
 
-  adder(list) {
+  adder(place) {
     return element('button', {
       type: 'button',
       className: 'add',
       textContent: 'Add',
       onclick: () => {
-        const last = this.actions.value(list.dataset.pointer).at(-1);
-        this.actions.edit({op: 'add', path: `${list.dataset.pointer}/-`, value: blank(last)});
-        focusOn(list.querySelector(':scope > .member:last-of-type :is(input, textarea)'));
+        const value = this.actions.newItem(place);
+        this.actions.edit({op: 'add', path: `${place.pointer}/-`, value});
+        focusOn(firstField(this.#rows.get(place.members.at(-1))));
       },
     });
   }
@@ -244,14 +225,8 @@ function focusOn(field) {
   field?.select?.(); // so that typing replaces a generated id or a 0
 }
 
-// A new item has the members of the last one, empty, and an id of its own.
-function blank(like, key) {
-  if (Array.isArray(like)) return [];
-  if (like === null && key !== 'id') return null;
-  if (like instanceof Object)
-    return Object.fromEntries(
-      Object.entries(like).map(([name, value]) => [name, blank(value, name)]),
-    );
-  if (kindOf(like) === 'number') return key === 'id' ? Date.now() : 0;
-  return typeof like === 'boolean' ? false : key === 'id' ? newId() : '';
+// Return the field of a new item in which you start typing. Its id is filled in already.
+function firstField(row) {
+  const fields = ['textarea', 'input'].map(tag => `${tag}:not([data-pointer$="/id"])`);
+  return [...fields, 'input, textarea'].map(each => row?.querySelector(each)).find(Boolean);
 }

@@ -16,8 +16,8 @@ import {
 import {element} from './form.js';
 
 // Show the history of the value at `pointer` in a file, up to the revision `rev`. If you pass
-// `setAgain`, each entry has a button that calls it with the value.
-export async function showValueHistory(path, pointer, {rev, setAgain}) {
+// `setAgain`, each entry has a button that calls it with the value. A value that `isNew` has none.
+export async function showValueHistory(path, pointer, {rev, isNew, setAgain}) {
   const opener = document.activeElement;
   const close = button('Close', () => {
     $('side').hidden = true;
@@ -28,6 +28,7 @@ export async function showValueHistory(path, pointer, {rev, setAgain}) {
   $('side').replaceChildren(element('div', {className: 'title'}, heading, close), list);
   $('side').hidden = false;
   close.focus();
+  if (isNew) return list.replaceChildren('This value has not been saved yet.');
   try {
     const commits = await ask(address('history', path, {pointer, rev}));
     list.replaceChildren(...commits.map(commit => entry(commit, setAgain)));
