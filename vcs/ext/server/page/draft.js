@@ -2,7 +2,15 @@
 
 import {deadline, sendCommit} from './commit.js';
 import {address, ask} from './common.js';
-import {LiveDocument, append, applied, followedConflicts, newId, serverTime, splice} from './live.js';
+import {
+  LiveDocument,
+  append,
+  applied,
+  followedConflicts,
+  newId,
+  serverTime,
+  splice,
+} from './live.js';
 
 // A draft follows the server as a live document does, until its first edit. From then on, it holds
 // back the changes of others. So `rev` stays the version that you edit, and the server merges.
