@@ -66,11 +66,7 @@ function inText(text, position) {
 function edited(text, typed, caret) {
   const old = withLf(text);
   if (old === typed) return text;
-  const tail = old.endsWith(typed.slice(caret)) ? typed.length - caret : 0;
-  const [from, to, inserted] = difference(
-    old.slice(0, old.length - tail),
-    typed.slice(0, typed.length - tail),
-  );
+  const [from, to, inserted] = difference(old, typed, caret);
   const [start, end] = [inText(text, from), inText(text, to)];
   const lines = withLineEnds(inserted, text.slice(start, end), lineEndAt(text, start));
   return joined([text.slice(0, start), ...lines, text.slice(end)]);

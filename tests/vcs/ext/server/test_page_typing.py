@@ -1,0 +1,200 @@
+"""Two people type in one live document, in a real browser."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Iterator
+from typing import Any
+
+import pytest
+from playwright.sync_api import expect
+
+from pyvcs.conflicts.open_conflicts import conflicts_in_commit
+from pyvcs.queries.commit_files import list_files, read_file
+from pyvcs.replica import Replica
+from support.browsers import Person, two_visitors
+from support.heads import commit_changes
+from support.people import ADA, new_repository
+
+pytestmark = pytest.mark.needs("chromium")
+
+Pair = tuple[Person, Person]
+Start = Callable[[str, str], list[Any]]
+RULES = b'version = 1\nlive = ["/live/**"]\n'
+SELECT = "(field, range) => { field.focus(); field.setSelectionRange(...range); }"
+
+HOLD_EDITS = """async () => {
+  const gate = Promise.withResolvers();
+  window.sendEdits = gate.resolve;
+  (await import('./live.js')).respondWith(async (url, options) => {
+    if (url.pathname.includes('/documents/')) await gate.promise;
+    return fetch(url, options);
+  });
+}"""
+"""Lets the edits of a page wait for `sendEdits`, so that they don't know those of others."""
+
+NEVER_PAUSE = """() => {
+  window.usualTimeout = setTimeout;
+  window.setTimeout = (call, ms) => usualTimeout(call, ms > 2000 ? 600_000 : ms);
+}"""
+"""Keeps a busy machine from looking like a pause in the typing."""
+
+
+@pytest.fixture(scope="module")
+def replica(tmp_path_factory: pytest.TempPathFactory) -> Replica:
+    return new_repository(tmp_path_factory.mktemp("notes"))
+
+
+@pytest.fixture(scope="module")
+def people(browser: Any, replica: Replica) -> Iterator[Pair]:
+    commit_changes(replica, "first", {".pyvcs.toml": RULES}, author=ADA)
+    with two_visitors(browser, replica) as pair:
+        yield pair
+
+
+@pytest.fixture
+def start(people: Pair, replica: Replica) -> Iterator[Start]:
+    """Commits a live file, opens it for both, and returns the first field of each."""
+
+    def open_for_both(name: str, content: str) -> list[Any]:
+        commit_changes(replica, "live", {f"live/{name}": content.encode()}, author=ADA)
+        for person in people:
+            person.go(f"#/file/live/{name}")
+            person.page.locator("main textarea").first.wait_for()
+        return [person.page.locator("main textarea").first for person in people]
+
+    yield open_for_both
+    for person in people:
+        person.page.evaluate("window.sendEdits?.()")
+        person.go("#/")
+        assert person.errors == []
+    files = [path for path in list_files(replica) if path.startswith("live/")]
+    commit_changes(replica, "no live", dict.fromkeys(files), author=ADA)
+
+
+def type_at_once(people: Pair, *keys: str) -> None:
+    """Let both type before either hears of the other, and wait until that is saved."""
+    for person, some in zip(people, keys, strict=True):
+        person.page.evaluate(HOLD_EDITS)
+        person.page.keyboard.type(some)
+    for person in people:
+        person.page.evaluate("sendEdits()")
+        person.sees_state("Saved")
+
+
+@pytest.mark.parametrize(
+    ("name", "carets", "first", "expected"),
+    [
+        ("end.md", (4, 4), " ", "One. bravo fox alpha echo\nTwo.\n"),
+        ("enter.md", (4, 4), "\n", "One.\nbravo fox\nalpha echo\nTwo.\n"),
+        ("lines.rst", (4, 9), " ", "One. alpha echo\nTwo. bravo fox\n"),
+    ],
+)
+def test_two_people_keep_their_words(
+    people: Pair, start: Start, name: str, carets: tuple[int, int], first: str, expected: str
+) -> None:
+    fields = start(name, "One.\nTwo.\n")
+    for field, caret in zip(fields, carets, strict=True):
+        field.evaluate(SELECT, [caret, caret])
+    for keys in (first, first), ("al", "br"), ("pha e", "avo f"), ("cho", "ox"):
+        type_at_once(people, *keys)
+    for person, field in zip(people, fields, strict=True):
+        expect(field).to_have_value(expected)
+        expect(person.page.locator("main .conflict")).to_have_count(0)
+
+
+def test_a_conflict_in_a_short_field_offers_both_whole_values(people: Pair, start: Start) -> None:
+    fields = start("status.json", json.dumps({"status": "open"}))
+    for field in fields:
+        field.evaluate(SELECT, [0, 4])
+    for person in people:
+        person.page.evaluate(NEVER_PAUSE)
+    for keys in ("do", "bl"), ("n", "oc"), ("e", "ked"):
+        type_at_once(people, *keys)
+    assert [field.input_value() for field in fields] == ["done", "blocked"]
+    for person, field in zip(people, fields, strict=True):
+        person.page.evaluate("void (window.setTimeout = usualTimeout)")
+        field.blur()
+    for person in people:
+        card = person.page.locator("main .conflict")
+        expect(card).to_contain_text("done")
+        expect(card).to_contain_text("blocked")
+
+
+def test_a_conflict_shows_once_you_pause(people: Pair, start: Start) -> None:
+    for field in start("pause.json", json.dumps({"status": "open"})):
+        field.evaluate(SELECT, [0, 4])
+    type_at_once(people, "done", "blocked")
+    for person in people:
+        expect(person.page.locator("main .conflict")).to_have_count(1)
+
+
+def test_a_selected_value_is_replaced_whole_after_news(people: Pair, start: Start) -> None:
+    ours, theirs = start("selected.json", json.dumps({"status": "open"}))
+    ours.evaluate(SELECT, [0, 4])
+    theirs.fill("do")
+    expect(ours).to_have_value("do")
+    people[0].page.keyboard.type("blocked")
+    expect(ours).to_have_value("blocked")
+
+
+@pytest.mark.parametrize("is_form", [False, True])
+def test_undo_takes_back_only_your_own_keys(people: Pair, start: Start, is_form: bool) -> None:
+    ada, bob = (person.page.keyboard for person in people)
+    text = "🚢 one\r\ntwo"
+    ours, theirs = (
+        start("undo.json", json.dumps({"text": text})) if is_form else start("u.md", text)
+    )
+    ours.evaluate(SELECT, [6, 6])
+    ada.type(" red boat")
+    expect(theirs).to_have_value("🚢 one red boat\ntwo")
+    for caret, keys in (19, "!"), (10, " big"), (0, "A "):
+        theirs.evaluate(SELECT, [caret, caret])
+        bob.type(keys)
+    both = "A 🚢 one red big boat\ntwo!"
+    expect(ours).to_have_value(both)
+    ada.press("Control+z")
+    expect(theirs).to_have_value("A 🚢 one big\ntwo!")
+    ada.press("Control+Shift+z")
+    expect(theirs).to_have_value(both)
+
+
+def test_undo_brings_back_what_you_replaced(people: Pair, start: Start) -> None:
+    ours, theirs = start("steps.md", "one two three")
+    keyboard = people[0].page.keyboard
+    for selection, keys in ([8, 13], "3"), ([0, 3], "first"):
+        ours.evaluate(SELECT, selection)
+        keyboard.type(keys)
+    expect(theirs).to_have_value("first two 3")
+    theirs.fill("first 2 3")
+    expect(ours).to_have_value("first 2 3")
+    for expected in "one 2 3", "one 2 three", "one 2 three":
+        keyboard.press("Control+z")
+        expect(ours).to_have_value(expected)
+    expect(theirs).to_have_value("one 2 three")
+
+
+@pytest.mark.parametrize("is_typing", [False, True])
+def test_the_page_follows_a_rename(
+    people: Pair, replica: Replica, start: Start, is_typing: bool
+) -> None:
+    old, new = f"live/old{is_typing}.md", f"live/new{is_typing}.md"
+    ada = people[0]
+    ours, theirs = start(old.removeprefix("live/"), "We meet")
+    ours.evaluate(SELECT, [7, 7])
+    if is_typing:
+        ada.page.evaluate(HOLD_EDITS)
+        ada.page.keyboard.type(" today")
+    commit_changes(replica, "rename", {old: None, new: b"We meet"}, author=ADA)
+    if is_typing:
+        ada.page.evaluate("sendEdits()")
+    for person in people:
+        expect(person.page.locator("main h1")).to_have_text(new)
+        assert new in person.page.url
+    ada.page.keyboard.type(" at the harbour")
+    expected = f"We meet{' today' if is_typing else ''} at the harbour"
+    expect(theirs).to_have_value(expected)
+    ada.sees_state("Saved")
+    assert read_file(replica, "main", new).decode() == expected
+    assert old not in list_files(replica)
+    assert conflicts_in_commit(replica) == ()
