@@ -8,9 +8,9 @@ commit instead; see for_programs/save.py.
 from __future__ import annotations
 
 import os
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypeAlias
 
 from pyvcs.arguments import path_str
 from pyvcs.conflicts.stop import draft_conflicts
@@ -36,6 +36,9 @@ from pyvcs.transaction import Transaction, transaction
 if TYPE_CHECKING:
     from pyvcs.merge.json.value import Json
 
+ExtraFields: TypeAlias = tuple[tuple[str, bytes], ...]
+"""Additional header fields of a commit, each with its name."""
+
 
 @dataclass(frozen=True, slots=True)
 class NewEdit:
@@ -43,17 +46,19 @@ class NewEdit:
 
     `changed` maps paths to their new content, or to None for a deletion. `branch` defaults to the
     current branch, and the parent, `onto`, to its tip. `CommitInfo` describes the other fields.
+    `merger` gets the tip and the new commit, and may return a stored commit that contains both.
     """
 
     message: str
     changed: Mapping[bytes, File | bytes | None]
     onto: Oid | None = None
     author: Identity | None = None
-    extra: tuple[tuple[str, bytes], ...] = ()
+    extra: ExtraFields = ()
     branch: str | None = None
     request_ms: int | None = None
     time: Timestamp | None = None
     may_change_nothing: bool = False
+    merger: Callable[[Oid, Oid], Oid | None] | None = None
 
 
 def existing_branch(refs: Refs, branch: str | None) -> str:
@@ -121,6 +126,13 @@ def _commit_in(
             return results
         writer.publish()
     replica.history.graph.extend(commits, {oid: commit.facts for oid, commit in commits.items()})
+    tips = dict(refs.tips)
+    for edit, own in zip(edits, results, strict=True):
+        if edit.merger and isinstance(own, Oid):
+            branch = _branch_or_current(refs, edit.branch)
+            if merge := edit.merger(tips[branch], own):
+                tips[branch] = merge
+                new_heads[branch].append(merge)
     moved = refs
     for branch, oids in new_heads.items():
         moved = with_heads(replica, moved, branch, {*refs.branch(branch).oids, *oids})
