@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
-from playwright.sync_api import expect
+from playwright.sync_api import Locator, expect
 
 from pyvcs.conflicts.open_conflicts import conflicts_in_commit
 from pyvcs.queries.commit_files import list_files, read_file
@@ -19,7 +19,7 @@ from support.people import ADA, new_repository
 pytestmark = pytest.mark.needs("chromium")
 
 Pair = tuple[Person, Person]
-Start = Callable[[str, str], list[Any]]
+Start = Callable[[str, str], list[Locator]]
 RULES = b'version = 1\nlive = ["/live/**"]\n'
 SELECT = "(field, range) => { field.focus(); field.setSelectionRange(...range); }"
 
@@ -56,7 +56,7 @@ def people(browser: Any, replica: Replica) -> Iterator[Pair]:
 def start(people: Pair, replica: Replica) -> Iterator[Start]:
     """Commits a live file, opens it for both, and returns the first field of each."""
 
-    def open_for_both(name: str, content: str) -> list[Any]:
+    def open_for_both(name: str, content: str) -> list[Locator]:
         commit_changes(replica, "live", {f"live/{name}": content.encode()}, author=ADA)
         for person in people:
             person.go(f"#/file/live/{name}")
@@ -70,6 +70,11 @@ def start(people: Pair, replica: Replica) -> Iterator[Start]:
         assert person.errors == []
     files = [path for path in list_files(replica) if path.startswith("live/")]
     commit_changes(replica, "no live", dict.fromkeys(files), author=ADA)
+
+
+def located(person: Person, selector: str) -> Locator:
+    found: Locator = person.page.locator(selector)
+    return found
 
 
 def type_at_once(people: Pair, *keys: str) -> None:
@@ -100,7 +105,7 @@ def test_two_people_keep_their_words(
         type_at_once(people, *keys)
     for person, field in zip(people, fields, strict=True):
         expect(field).to_have_value(expected)
-        expect(person.page.locator("main .conflict")).to_have_count(0)
+        expect(located(person, "main .conflict")).to_have_count(0)
 
 
 def test_a_conflict_in_a_short_field_offers_both_whole_values(people: Pair, start: Start) -> None:
@@ -116,7 +121,7 @@ def test_a_conflict_in_a_short_field_offers_both_whole_values(people: Pair, star
         person.page.evaluate("void (window.setTimeout = usualTimeout)")
         field.blur()
     for person in people:
-        card = person.page.locator("main .conflict")
+        card = located(person, "main .conflict")
         expect(card).to_contain_text("done")
         expect(card).to_contain_text("blocked")
 
@@ -126,7 +131,7 @@ def test_a_conflict_shows_once_you_pause(people: Pair, start: Start) -> None:
         field.evaluate(SELECT, [0, 4])
     type_at_once(people, "done", "blocked")
     for person in people:
-        expect(person.page.locator("main .conflict")).to_have_count(1)
+        expect(located(person, "main .conflict")).to_have_count(1)
 
 
 def test_a_selected_value_is_replaced_whole_after_news(people: Pair, start: Start) -> None:
@@ -189,7 +194,7 @@ def test_the_page_follows_a_rename(
     if is_typing:
         ada.page.evaluate("sendEdits()")
     for person in people:
-        expect(person.page.locator("main h1")).to_have_text(new)
+        expect(located(person, "main h1")).to_have_text(new)
         assert new in person.page.url
     ada.page.keyboard.type(" at the harbour")
     expected = f"We meet{' today' if is_typing else ''} at the harbour"
