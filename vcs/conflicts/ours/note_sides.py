@@ -11,6 +11,7 @@ Invariant.   Each side is judged only once, when it arrives. Later, our file may
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
@@ -214,9 +215,11 @@ class _Judge:
         earlier = self._files.earlier_conflicts(path)
         disputed = {side.origins for hunk in earlier for side in hunk.sides}
         our_origins = self._origins_of_our_sides(earlier)
+        twins = _added_by_several(file.hunks) if file.form is ConflictForm.LINES else set()
         for hunk in file.hunks:
             keys = side_keys(hunk, shown_file)
-            ours = self._side_we_had(hunk, keys, sides_we_had.get(hunk.id, []), disputed)
+            matches = [] if hunk.id in twins else sides_we_had.get(hunk.id, [])
+            ours = self._side_we_had(hunk, keys, matches, disputed)
             if ours is None or any(_showed(old, hunk, ours, file.form) for old in earlier):
                 # The file proves nothing, so keep an earlier verdict. Find it by origins: a later
                 # merge can widen a conflict, which changes its keys.
@@ -321,6 +324,22 @@ class _Judge:
         if len(writers) < len(side.origins):
             return False
         return all(self._replica.history.is_ancestor(writer, commit) for writer in writers)
+
+
+def _added_by_several(hunks: Iterable[ConflictHunk]) -> set[str]:
+    """Return the ids of the conflicts about whether to keep a line that several sides have added.
+
+    Each copy is a conflict of its own. Our file matches them all, so it can't show which is ours.
+    """
+    added = [
+        (hunk.id, side)
+        for hunk in hunks
+        if not hunk.base and not all(hunk.contents)
+        for side in hunk.sides
+        if side.content
+    ]
+    writers = Counter(content for content, _ in {(s.content, s.origins) for _, s in added})
+    return {hunk_id for hunk_id, side in added if writers[side.content] > 1}
 
 
 def _showed(earlier: ConflictHunk, hunk: ConflictHunk, index: int, form: ConflictForm) -> bool:
