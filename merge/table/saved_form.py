@@ -222,12 +222,13 @@ def _replaced_marks(base: _Sheet, side: _Sheet) -> dict[bytes, bytes]:
     """
     has_new_delimiter = base.dialect.delimiter != side.dialect.delimiter
     replaced = {}
-    for column in base.columns:
-        old, new = base.values(column), side.values(column)
+    for column, successor in _successors(base, side):
+        old, new = base.values(column), side.values(successor)
         for mark, other in ((b".", b","), (b",", b".")) if old != new else ():
             before, after = _fractions(old, mark), _fractions(new, other, with_whole=True)
             is_everywhere = _fractions(new, other) and not _fractions(old & new, mark)
-            if has_new_delimiter:  # The side may have edited all numbers, but 2,9 is no thousand.
+            if has_new_delimiter and column == successor:
+                # The side may have edited all numbers, but 2,9 is no thousand.
                 is_clear = (_clear_marks(old), _clear_marks(new)) == ({mark}, {other})
                 is_shown = is_clear or bool(before & after)
             else:
@@ -235,6 +236,14 @@ def _replaced_marks(base: _Sheet, side: _Sheet) -> dict[bytes, bytes]:
             if is_everywhere and is_shown:
                 replaced[column] = mark
     return replaced
+
+
+def _successors(base: _Sheet, side: _Sheet) -> list[tuple[bytes, bytes]]:
+    """Pair each old column with itself, or if it is gone, with a new one in its place."""
+    shared = set(base.columns) & set(side.columns)
+    in_place = zip(base.columns, side.columns, strict=False)
+    renamed = dict(pair for pair in in_place if shared.isdisjoint(pair))
+    return [(column, renamed.get(column, column)) for column in base.columns]
 
 
 def _fractions(cells: Iterable[bytes], mark: bytes, *, with_whole: bool = False) -> set[bytes]:

@@ -308,3 +308,16 @@ def test_new_rows_are_sorted_by_dates_with_names_of_months(date: str) -> None:
     old = "day,town|" + "".join(f"{date.format(*day)},{day[2]}|" for day in days)
     march, april = f"{date.format(19, 'Mar')},Turin|", f"{date.format(5, 'Apr')},Ghent|"
     assert merge(old, old + april, old + march).value == as_file(old + march + april)
+
+
+@each_key
+def test_a_column_can_be_renamed_while_it_gets_decimal_commas(key: str | None) -> None:
+    theirs = STOCK.replace("1.25", "1.45") + "4,jam,5.25,D|"
+    ours, wanted = (in_german(table).replace("price", "Preis") for table in (STOCK, theirs))
+    assert merge(STOCK, ours, theirs, key=key).value == as_file(wanted)
+
+
+@each_key
+def test_other_numbers_under_another_name_get_no_edit_of_the_old_column(key: str | None) -> None:
+    ours = "id;item;kg;shelf|1;tea;0,1;A|2;salt;0,5;B|3;oil;0,9;C|"
+    assert merge(STOCK, ours, STOCK.replace("1.25", "1.45"), key=key).conflicts
