@@ -155,3 +155,18 @@ def test_a_row_whose_cells_have_slipped_stays_whole(ours: str, theirs: str) -> N
     base, ours, theirs = ("id,name,price,stock|" + row for row in ("a,ash,,40|", ours, theirs))
     merged = merge(base, ours, theirs)
     assert (text_of(merged.take("ours")), text_of(merged.take("theirs"))) == (ours, theirs)
+
+
+@pytest.mark.parametrize("rows", ["{}2,elm,5|7,ash,4|", "{}7,ash,4|2,elm,5|"])
+def test_either_side_keeps_a_copy_under_a_new_key(rows: str) -> None:
+    base, table = "id,name,age|1,ash,4|2,elm,5|", ("id,name,age|" + rows).format
+    merged = merge(base, table("1,oak,9|"), base.replace("ash,4", "ash,6"))
+    assert text_of(merged.take("ours")) == table("1,oak,9|")
+    assert text_of(merged.take("theirs")) == table("1,ash,6|")
+
+
+@pytest.mark.xfail(raises=AssertionError, strict=True, reason="the copy passes for the original")
+def test_either_side_keeps_a_copy_if_no_key_is_declared() -> None:
+    base = b"id,name,age\n1,ash,4\n2,elm,5\n"
+    ours, theirs = base.replace(b"ash,4", b"oak,9") + b"7,ash,4\n", base.replace(b"4", b"6")
+    assert b"7,ash,4" in merge_file("a.csv", base=base, ours=ours, theirs=theirs).take("theirs")
