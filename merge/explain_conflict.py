@@ -64,8 +64,8 @@ def explain_conflict(
         return f"{authors.all} added items to {location} that look alike: they share {shared}"
     if is_review_of_aliases(kind, base, sides):
         return (
-            f"one side changed the aliases of {location}, while the other edited an anchor;"
-            " choose whether that edit applies here"
+            f"one side changed the aliases of {location}, while the other edited an anchor"
+            " or an override; choose whether that edit applies here"
         )
     if kind is ConflictKind.VALUE and are_renumbered([base, *sides]):
         return (

@@ -59,7 +59,27 @@ def obstacle_to_values(path: bytes, base: bytes, sides: Sequence[bytes]) -> str:
             parse_document(path, version)
     except InvalidDocument as error:
         return why_unreadable(error, versions)
-    return ""
+    return anchor_obstacle(path, base, sides)
+
+
+def anchor_obstacle(path: bytes, base: bytes, sides: Sequence[bytes]) -> str:
+    """Return which YAML anchor only some sides have kept, or "". Lines can't follow its uses."""
+    if format_of(path) != "yaml" or b"&" not in base:
+        return ""
+    from pyvcs.merge.documents.load_yaml import anchors_in  # The parsers are slow to load.
+    from pyvcs.merge.documents.read_document import parse_document
+
+    try:
+        old, *new = (anchors_in(parse_document(path, each).text) for each in (base, *sides))
+    except InvalidDocument:
+        return ""
+    disputed = [name for name in old if len({name in anchors for anchors in new}) > 1]
+    if not disputed:
+        return ""
+    return (
+        f"one side has removed or renamed the anchor &{min(disputed)}; check its aliases and"
+        " their written-out copies by hand, because taking a side can lose edits"
+    )
 
 
 def why_unreadable(error: InvalidDocument, versions: Sequence[bytes]) -> str:

@@ -25,6 +25,28 @@ def load_yaml(text: str) -> Json:
     return data
 
 
+def anchors_in(text: str) -> set[str]:
+    """Return the names of the anchors of a valid text.
+
+    >>> anchors_in("a: &a 1\\nb: tea &cake")
+    {'a'}
+    """
+    reader = _AnchorReader(text)
+    reader.document()
+    return reader.names
+
+
+class _AnchorReader(Reader):
+    def __init__(self, text: str) -> None:
+        super().__init__(text)
+        self.names: set[str] = set()
+
+    def _value(self, event: Event, depth: int) -> Node:
+        if event.anchor:
+            self.names.add(event.anchor)
+        return super()._value(event, depth)
+
+
 class _Loader(Reader):
     """Reads scalars as the merge does, so that the two kinds of values can be compared."""
 

@@ -16,6 +16,7 @@ Not handled. A side changes data, and also moves or renumbers anchors, writes ou
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from functools import partial
 from typing import TypeAlias
 
 from pyvcs.errors import CannotWrite, OverLimit
@@ -78,12 +79,19 @@ def _reviews(
         our_side = their_side = shown = resolve_pointer(result.value, pointer)
         if shown is ABSENT:
             continue
+        as_written = partial(_as_written, loaded=data, written=shown)
         if path in by_them:
-            wanted = _with_edits(data, base=old, editor=our_data, other=their_data)
-            our_side = _as_written(wanted, loaded=data, written=shown)
+            we_want = _with_edits(data, base=old, editor=our_data, other=their_data)
+            our_side = as_written(we_want)
         if path in by_us:
-            wanted = _with_edits(data, base=old, editor=their_data, other=our_data)
-            their_side = _as_written(wanted, loaded=data, written=shown)
+            they_want = _with_edits(data, base=old, editor=their_data, other=our_data)
+            their_side = as_written(they_want)
+        if path in by_us and path in by_them and isinstance(shown, dict) and MERGE_KEY not in shown:
+            our_side = as_written(_with_shared_keys(we_want, own=our_data, other=their_data))
+            their_side = as_written(_with_shared_keys(they_want, own=their_data, other=our_data))
+            if equal_values(our_side, their_side) and not equal_values(our_side, shown):
+                # The result is wrong for both, but a review needs sides that differ.
+                raise CannotWrite(f"both sides have changed what {pointer or '/'} inherits")
         if not equal_values(our_side, their_side):
             in_base = resolve_pointer(base.value, pointer)
             sides = our_side, their_side
@@ -164,6 +172,16 @@ def _with_edits(result: Json, *, base: Json, editor: Json, other: Json) -> SideV
         return editor
     merged = merge_values(base=base, ours=editor, theirs=result)
     return take(merged.value, [(conflict, conflict.sides[1]) for conflict in merged.conflicts])
+
+
+def _with_shared_keys(wanted: SideValue, *, own: Json, other: Json) -> SideValue:
+    """Return the data that a side wants, with its `own` value for each lost key that both load.
+
+    Whoever deletes an override means to inherit its key, even if the other side drops `<<`.
+    """
+    if not (isinstance(wanted, dict) and isinstance(own, dict) and isinstance(other, dict)):
+        return wanted
+    return wanted | {key: own[key] for key in own if key in other and key not in wanted}
 
 
 def _as_written(wanted: SideValue, *, loaded: Json, written: Json) -> SideValue:

@@ -104,6 +104,58 @@ def test_an_edit_reaches_an_alias_that_is_written_out_among_other_changes(ours: 
     assert merge(JOBS, ours, JOBS.replace("e 5", "e 6")).conflicts
 
 
+OVERRIDDEN = LIMITS + "web:\n  <<: *limits\n  port: 80\n  disk: 50\n"
+FORMATTED = LIMITS.replace(" &limits", "") + "web:\n  cpu: 1\n  disk: 50\n  port: 80\n"
+INHERITED = OVERRIDDEN.replace("  disk: 50\n", "")
+
+
+def test_either_side_keeps_a_key_whose_override_is_deleted() -> None:
+    merged = merge(OVERRIDDEN, FORMATTED, INHERITED)
+    assert "override" in merged.conflicts[0].explanation
+    assert yaml.safe_load(merged.take("ours")) == yaml.safe_load(FORMATTED)
+    assert yaml.safe_load(merged.take("theirs")) == yaml.safe_load(INHERITED)
+
+
+@pytest.mark.xfail(reason="a review doesn't change the value that the file shows", strict=True)
+def test_a_key_whose_override_is_deleted_stays_while_its_review_is_open() -> None:
+    assert "disk" in yaml.safe_load(merge(OVERRIDDEN, FORMATTED, INHERITED).shown)["web"]
+
+
+@pytest.mark.parametrize(("port", "added"), [("80", ""), ("81", "  name: a\n")])
+def test_a_key_whose_needless_override_is_deleted_is_not_lost(port: str, added: str) -> None:
+    base, ours = OVERRIDDEN.replace("50", "10"), FORMATTED.replace("50", "10").replace("80", port)
+    theirs = INHERITED + added
+    for one, other in ((ours, theirs), (theirs, ours)):
+        merged = merge_file("a.yml", base=base.encode(), ours=one.encode(), theirs=other.encode())
+        assert not merged.is_clean
+
+
+def test_a_key_goes_if_one_side_deletes_its_override_and_the_other_its_default() -> None:
+    merged = merge(OVERRIDDEN, INHERITED, OVERRIDDEN.replace("  disk: 10\n", ""))
+    assert merged.value.decode() == INHERITED.replace("  disk: 10\n", "")
+
+
+@pytest.mark.xfail(reason="a merge by lines doesn't follow aliases", strict=True)
+def test_an_edit_reaches_the_copies_if_a_formatter_also_drops_the_comment_on_its_line() -> None:
+    base = OVERRIDDEN.replace("cpu: 1", "cpu: 1  # cores")
+    edited = base.replace("cpu: 1", "cpu: 4")
+    merged = merge_file(
+        "a.yml", base=base.encode(), ours=FORMATTED.encode(), theirs=edited.encode()
+    )
+    assert yaml.safe_load(merged.take("theirs")) == yaml.safe_load(edited)
+
+
+@pytest.mark.xfail(reason="the new alias has no anchor, so only one side is valid", strict=True)
+def test_a_new_alias_of_a_removed_anchor_keeps_the_other_edits_of_both_sides() -> None:
+    ours = FORMATTED.replace("port: 80", "port: 81")
+    theirs = OVERRIDDEN.replace("web:", "db:\n  <<: *limits\nweb:")
+    merged = merge_file(
+        "a.yml", base=OVERRIDDEN.encode(), ours=ours.encode(), theirs=theirs.encode()
+    )
+    data = yaml.safe_load(merged.take("theirs"))
+    assert (data["db"]["cpu"], data["web"]["port"]) == (1, 81)
+
+
 @pytest.mark.parametrize("style", ["merge", "diff3"])
 @pytest.mark.parametrize("end", ["", "---\nkind: other\n"])
 def test_either_side_of_the_markers_for_git_keeps_the_edit_of_the_anchor(
