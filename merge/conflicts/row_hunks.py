@@ -152,9 +152,14 @@ class FoundRow(NamedTuple):
     is_sure: bool = False
 
 
-def find_rows(file: ConflictFile, rows: Rows, dialect: Dialect) -> list[FoundRow]:
-    """Find the conflicts among the rows of a table without a key. Raises InvalidDocument."""
-    found = _with_present_columns(file, rows, dialect)
+def find_rows(
+    file: ConflictFile, rows: Rows, dialect: Dialect, *, is_for_a_choice: bool = False
+) -> list[FoundRow]:
+    """Find the conflicts among the rows of a table without a key. Raises InvalidDocument.
+
+    A merge must keep a dispute about a removed column. A person can still choose between the rest.
+    """
+    found = _with_present_columns(file, rows, dialect, is_for_a_choice=is_for_a_choice)
     return [_with_later_edits(row, b"".join(rows[row.place]), dialect) for row in found]
 
 
@@ -196,13 +201,18 @@ def _with_later_edits(found: FoundRow, now: bytes, dialect: Dialect) -> FoundRow
     )
 
 
-def _with_present_columns(file: ConflictFile, rows: Rows, dialect: Dialect) -> list[FoundRow]:
+def _with_present_columns(
+    file: ConflictFile, rows: Rows, dialect: Dialect, *, is_for_a_choice: bool
+) -> list[FoundRow]:
     merged, hunks = _shown_rows(file, dialect)
     change = column_change(merged, rows)
     if change is None:
         return _find_by_content(merged, hunks, rows, dialect)
-    if any(change.removes_a_difference(hunk.contents) for hunk in hunks.values()):
-        raise InvalidDocument("the column of a conflict is gone")
+    for hunk in hunks.values():
+        if change.removes_a_difference(hunk.contents):
+            still_differ = len(set(map(change.narrowed, hunk.contents))) == len(hunk.contents)
+            if not (is_for_a_choice and still_differ):
+                raise InvalidDocument("the column of a conflict is gone")
     in_shared_columns = _find_by_content(
         change.old_rows,
         {index: hunk.with_contents(change.narrowed) for index, hunk in hunks.items()},
@@ -385,7 +395,8 @@ class FollowedRows:
         rows = dialect.rows(content)
         self._header = rows[0]
         found = sorted(
-            find_rows(self._stored, rows, dialect), key=lambda row: row.place.indices(len(rows))
+            find_rows(self._stored, rows, dialect, is_for_a_choice=True),
+            key=lambda row: row.place.indices(len(rows)),
         )
         parts: list[bytes | ConflictHunk] = [*rows]
         self._found = {row.hunk.id: row for row in found}
