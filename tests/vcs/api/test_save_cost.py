@@ -1,0 +1,28 @@
+"""Reading and saving a large document costs little for the parts that are left alone."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+from pyvcs import Repository
+from support.counted_work import counted_calls
+from support.people import ADA
+
+SIZE = 500
+
+
+def with_shapes() -> Repository:
+    shapes = [{"id": number, "x": number + 0.5, "on": 1} for number in range(SIZE)]
+    content = json.dumps({"scale": 1.5, "shapes": shapes}, indent=1).replace("1.5,", "1.50,", 1)
+    repository = Repository.in_memory()
+    repository.save({"a.json": content.encode()}, "first", author=ADA)
+    return repository
+
+
+def test_a_read_writes_no_json() -> None:
+    repository = with_shapes()
+    with counted_calls() as calls:
+        value: Any = repository.read_json("a.json")
+    assert calls["_scalar"] < 10
+    assert type(value["scale"]) is float
