@@ -25,7 +25,7 @@ def test_an_unchanged_record_is_not_compared_again() -> None:
     lists = versions()
     with counted_calls() as calls:
         merge_json(**lists)
-    assert calls["_written_alike"] < SIZE / 4
+    assert calls["written_alike"] < SIZE / 4
 
 
 @pytest.mark.parametrize("side", ["ours", "theirs"])

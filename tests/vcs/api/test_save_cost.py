@@ -26,3 +26,14 @@ def test_a_read_writes_no_json() -> None:
         value: Any = repository.read_json("a.json")
     assert calls["_scalar"] < 10
     assert type(value["scale"]) is float
+
+
+def test_a_save_writes_only_what_has_changed() -> None:
+    repository = with_shapes()
+    before = repository.read_bytes("a.json")
+    value = repository.read_json("a.json")
+    value["shapes"][0]["on"] = True
+    with counted_calls() as calls:
+        repository.save({"a.json": value}, "edit", author=ADA)
+    assert calls["_scalar"] < 10
+    assert repository.read_bytes("a.json") == before.replace(b'"on": 1', b'"on": true', 1)
