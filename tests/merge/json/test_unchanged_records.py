@@ -41,3 +41,11 @@ def test_a_change_that_python_overlooks_is_kept(side: str, record: dict[str, Any
     lists = versions()
     lists[side][5] = record
     assert repr(merge_json(**lists).value[5]) == repr(record)
+
+
+def test_a_rule_is_checked_once_for_an_unchanged_record() -> None:
+    lists = versions()
+    lists["theirs"][5]["version"] = True
+    with counted_calls() as calls, pytest.warns(UserWarning, match="can't apply to /5/version"):
+        merge_json(**lists, rules={"/*/version": "max"})
+    assert calls["misfit"] < SIZE + 10
