@@ -49,3 +49,10 @@ def test_a_rule_is_checked_once_for_an_unchanged_record() -> None:
     with counted_calls() as calls, pytest.warns(UserWarning, match="can't apply to /5/version"):
         merge_json(**lists, rules={"/*/version": "max"})
     assert calls["misfit"] < SIZE + 10
+
+
+def test_integers_are_compared_without_their_digits() -> None:
+    lists = versions()
+    with counted_calls() as calls:
+        merge_json(**lists, rules={"/*/version": "max"})
+    assert calls["decimal"] == 0
