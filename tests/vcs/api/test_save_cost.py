@@ -37,3 +37,18 @@ def test_a_save_writes_only_what_has_changed() -> None:
         repository.save({"a.json": value}, "edit", author=ADA)
     assert calls["_scalar"] < 10
     assert repository.read_bytes("a.json") == before.replace(b'"on": 1', b'"on": true', 1)
+
+
+def test_unchanged_records_are_parsed_once_and_never_handed_out() -> None:
+    repository = with_shapes()
+    first = repository.lookup()
+    expected = repository.read_json("a.json")
+    with counted_calls() as calls:
+        for index in range(3):
+            value = repository.read_json("a.json", at=first)
+            value["shapes"][index]["on"] = expected["shapes"][index]["on"] = "edited"
+            repository.save({"a.json": value}, "edit", onto=first, author=ADA)
+            for shape in (*value["shapes"], *repository.read_json("a.json")["shapes"]):
+                shape.clear()
+    assert calls["_read_float"] < SIZE / 4
+    assert repository.read_json("a.json") == expected
