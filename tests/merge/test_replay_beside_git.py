@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from support.generators.git_histories import GitHistory
-from support.replay import replay
+from support.replay import merges_of_repository, merges_of_sample, replay
 
 FILES = {
     "a.toml": (b"a=1\nb=1\n", b"a=2\nb=1\n", b"a=1\nb=2\n", b"a = 2\nb = 2\n"),
@@ -47,7 +47,7 @@ def test_each_file_and_each_conflict_gets_its_verdict(tmp_path: Path) -> None:
     history.commit(ours)
     history.git("merge", "--strategy=ours", "--no-commit", "main")
     history.commit(committed)
-    counts = replay(history.folder, keep=tmp_path / "kept")
+    counts = replay(merges_of_repository(history.folder), keep=tmp_path / "kept")
     assert counts.files == {
         "TOML": {"files": 1, "git stops": 1, "as committed": 1},
         "YAML": {"files": 1, "as git": 1},
@@ -67,4 +67,11 @@ def test_each_file_and_each_conflict_gets_its_verdict(tmp_path: Path) -> None:
     [kept] = tmp_path.glob("kept/*package.json/suggestion-*")
     assert kept.name == "suggestion-2-higher-version"
     assert b"@@ suggested\n'1.2'\n" in kept.read_bytes()
-    assert not replay(history.folder, newest=0).files
+    assert not replay(merges_of_repository(history.folder, newest=0)).files
+
+    sample = tmp_path / "sample.tsv"
+    sample.write_text(f"repo\tHEAD\t{start}\ta.csv\n")
+    assert replay(merges_of_sample(sample, tmp_path)).files == {"tables": counts.files["tables"]}
+    sample.write_text(f"repo\tHEAD\t{start}\tmissing.csv\n")
+    with pytest.raises(SystemExit, match=r"sample.tsv:1: .* lacks this merge"):
+        replay(merges_of_sample(sample, tmp_path))

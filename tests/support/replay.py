@@ -12,6 +12,9 @@ their suggestion. A suggestion is *as committed* if people have its value at its
 
 With `KEEP=FOLDER`, you get all versions of the files that differ or are worse, and each suggestion
 that differs. Large files take a while, so `MERGES=N` replays only the newest N merge commits.
+
+With `LIST=FILE`, it replays a sample of several repositories, as in benchmarks/samples/. A line has
+a repository, a merge commit, its base and a path. PATH then has each clone as OWNER/NAME.
 """
 
 # ruff: noqa: T201
@@ -24,7 +27,7 @@ import sys
 import tomllib
 from argparse import ArgumentParser
 from collections import Counter, defaultdict
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from pprint import pformat
@@ -95,7 +98,16 @@ def _modified(repo: Path, before: bytes, after: bytes) -> set[bytes]:
     return set(listing.split(b"\0")[:-1])
 
 
-def _real_merges(repo: Path, newest: int | None) -> Iterator[RealMerge]:
+def _read_merge(repo: Path, commit: bytes, base: bytes, path: bytes) -> RealMerge | None:
+    """Return the four versions of a file, or None if one of them is missing."""
+    names = (version + b":" + path for version in (base, commit + b"^1", commit + b"^2", commit))
+    blobs = [_git(repo, "cat-file", "blob", name) for name in names]
+    if any(blob.returncode for blob in blobs):
+        return None
+    return RealMerge(commit.decode(), path, *(blob.stdout for blob in blobs))
+
+
+def merges_of_repository(repo: Path, newest: int | None = None) -> Iterator[RealMerge]:
     """Yield the text files whose three versions differ, unless the merge removed them."""
     merges = _git(repo, "rev-list", "--parents", "--min-parents=2", "--max-parents=2", "HEAD")
     if merges.returncode:
@@ -106,13 +118,22 @@ def _real_merges(repo: Path, newest: int | None) -> Iterator[RealMerge]:
             continue
         [base] = bases
         for path in sorted(_modified(repo, base, ours) & _modified(repo, base, theirs)):
-            names = (version + b":" + path for version in (base, ours, theirs, commit))
-            blobs = [_git(repo, "cat-file", "blob", name) for name in names]
-            merge = RealMerge(commit.decode(), path, *(blob.stdout for blob in blobs))
-            is_complete = not any(blob.returncode for blob in blobs)
-            is_text = not any(is_binary(blob.stdout) for blob in blobs)
-            if is_complete and is_text and len(set(merge.sides.values())) == 3:
+            merge = _read_merge(repo, commit, base, path)
+            if merge is None or any(map(is_binary, [*merge.sides.values(), merge.committed])):
+                continue
+            if len(set(merge.sides.values())) == 3:
                 yield merge
+
+
+def merges_of_sample(sample: Path, clones: Path) -> Iterator[RealMerge]:
+    """Yield the files that `sample` lists. Stop at a missing one, which would change the counts."""
+    for number, line in enumerate(sample.read_bytes().splitlines(), 1):
+        name, commit, base, path = line.split(b"\t")
+        repo = clones / name.decode()
+        merge = _read_merge(repo, commit, base, path)
+        if merge is None:
+            sys.exit(f"{sample}:{number}: {repo} lacks this merge; clone it with --mirror")
+        yield merge
 
 
 def _write(folder: Path, files: dict[str, bytes]) -> None:
@@ -222,10 +243,10 @@ class Counts:
             self.suggestions[conflict.suggestion.name].update(["conflicts", verdict])
 
 
-def replay(repo: Path, keep: Path | None = None, newest: int | None = None) -> Counts:
-    """Judge the merges of a repository. Write what a person should read into the folder `keep`."""
+def replay(merges: Iterable[RealMerge], keep: Path | None = None) -> Counts:
+    """Judge some merges. Write what a person should read into the folder `keep`."""
     counts = Counts()
-    for merge in _real_merges(repo, newest):
+    for merge in merges:
         by_git = _by_git(merge)
         for row, merged in _by_pyvcs(merge).items():
             verdict = _verdict(merge, merged, by_git)
@@ -258,7 +279,13 @@ def main() -> None:
     parser.add_argument("repo", type=Path)
     parser.add_argument("--keep", type=Path)
     parser.add_argument("--newest", type=int)
-    counts = replay(**vars(parser.parse_args()))
+    parser.add_argument("--list", type=Path)
+    options = parser.parse_args()
+    if options.list:
+        merges = merges_of_sample(options.list, options.repo)
+    else:
+        merges = merges_of_repository(options.repo, options.newest)
+    counts = replay(merges, options.keep)
     _print_table(counts.files, FILE_COLUMNS)
     _print_table(counts.conflicts, CONFLICT_COLUMNS)
     _print_table(counts.suggestions, ("conflicts", "as committed", "differs"))
