@@ -55,6 +55,11 @@ class WholeDicts:
         self._keys_by_text: dict[str, object] = {}
         self._wrappers: _Done = {}
 
+    def __setstate__(self, state: dict[str, Any]) -> None:
+        """Restore a pickled copy, whose containers have new identities."""
+        vars(self).update(state)
+        self._wrappers = {id(new): (new, old) for new, old in self._wrappers.values()}
+
     def wrap(self, name: str, value: Any) -> Any:
         """Return a caller's value as the engine takes it. Raises InvalidValue with its `name`."""
         if is_json_value(value, any_type=True):
