@@ -1,4 +1,4 @@
-"""Each arrow of the diagram in docs/guides/conflicts.md leads to the state that it points to."""
+"""Each arrow of the diagram in docs/internals/architecture.md leads to the state that it shows."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ import pytest
 from support.project_files import ROOT
 from support.terminals.terminal import Terminal
 
-PAGE = (ROOT / "docs/guides/conflicts.md").read_text(encoding="utf-8")
-DIAGRAM = PAGE.split("```text\n")[1].partition("```")[0]
+PAGE = (ROOT / "docs/internals/architecture.md").read_text(encoding="utf-8")
+DIAGRAM = PAGE.split("### The life of a conflict\n\n```text\n")[1].partition("```")[0]
 
 EDIT = "edit the markers away"
 CONTINUE = "sync --no-stop-on-conflict"
