@@ -114,3 +114,14 @@ def test_a_new_process_reads_only_the_newest_commits(store: Repository, tmp_path
         pay(other, "0")
     assert paid(store) == 201
     assert calls["request_key"] < 10
+
+
+def test_the_result_says_whether_a_save_was_only_a_retry(store: Repository) -> None:
+    seen = store.lookup()
+
+    def save(request: str | None):
+        return store.save({"b.json": [1]}, "add", onto=seen, request=request, author=ADA)
+
+    first, without_id, other, retry = save("x"), save(None), save("y"), save("x")
+    assert [each.is_retry for each in (first, without_id, other, retry)] == [False] * 3 + [True]
+    assert retry == first

@@ -71,6 +71,7 @@ class SavedCommits:
 
     merged: Oid
     ours: Oid | None
+    is_retry: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -127,7 +128,8 @@ def _attempt(
 
     def retry_of(first_attempt: Oid) -> SavedCommits:
         _check_same_choices(replica, policy, first_attempt, author)
-        return SavedCommits(first_attempt, _ours_of_retry(replica, edit, first_attempt))
+        ours = _ours_of_retry(replica, edit, first_attempt)
+        return SavedCommits(first_attempt, ours, is_retry=True)
 
     message = edit.message.rstrip("\n")
     command = LoggedCommand(f"commit {message}", OperationKind.COMMIT)
