@@ -231,7 +231,7 @@ def checked_contents(
     """
     contents: dict[bytes, bytes | None] = {}
     for path, content in changed.items():
-        if not isinstance(content, bytes | dict | list | None):
+        if not isinstance(content, bytes | Mapping | list | None):
             raise TypeError(
                 f"files[{path!r}] must be bytes, a dict or list for JSON, or None to remove the "
                 f"file, not {type(content).__name__}"
@@ -241,8 +241,9 @@ def checked_contents(
             raise Usage(f"{path!r} in files is the top folder of the repository, not a file")
         if repository_path in contents:
             raise Usage(f"{display(repository_path)} is twice in files, as different paths")
-        if isinstance(content, dict | list):
-            contents[repository_path] = _as_json(replica.store, parent, repository_path, content)
+        if isinstance(content, Mapping | list):
+            value = content if isinstance(content, dict | list) else dict(content)
+            contents[repository_path] = _as_json(replica.store, parent, repository_path, value)
         else:
             contents[repository_path] = content
     return contents
