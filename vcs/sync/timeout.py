@@ -6,8 +6,7 @@ import os
 import sys
 import time
 
-from pyvcs.errors import InvalidConfig
-from pyvcs.state.config import Config
+from pyvcs.state.config import TIMEOUT_KEY, Config, checked_timeout
 
 SILENT_SECONDS = 300.0
 """The default for `sync.timeout`. It is long because a peer may have to write many files."""
@@ -26,15 +25,10 @@ _MAX_PROMPT_SECONDS = 300.0
 
 def timeout_seconds(config: Config) -> float:
     """Return how long to wait for a silent remote. Raises InvalidConfig."""
-    seconds = config.get("sync.timeout")
+    seconds = config.get(TIMEOUT_KEY)
     if seconds is None:
         return SILENT_SECONDS
-    if isinstance(seconds, bool) or not isinstance(seconds, int | float) or not seconds > 0:
-        raise InvalidConfig(
-            f"sync.timeout is {seconds!r}, but must be a number of seconds",
-            hint="for example: pyvcs config sync.timeout 60",
-        )
-    return min(seconds, _MAX_TIMEOUT_SECONDS)
+    return min(checked_timeout(seconds), _MAX_TIMEOUT_SECONDS)
 
 
 class SilenceTimer:

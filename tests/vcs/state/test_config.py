@@ -273,3 +273,45 @@ def test_only_the_owner_may_read_a_file_with_a_token(tmp_path: Path) -> None:
     config.set("gossip.token", "swordfish", "user")
     for path in (file, Path(user_path({"XDG_CONFIG_HOME": str(tmp_path / "xdg")}))):
         assert path.stat().st_mode & 0o777 == 0o600
+
+
+@pytest.mark.parametrize(
+    ("key", "usable", "unusable"),
+    [
+        ("sync.timeout", [30, 0.5], ["x", "30", 0, -1, True, float("nan")]),
+        ("sync.follow", [True, False], ["true", 1]),
+        ("branch.share", [True], ["yes"]),
+        ("commit.verbose", [True], [2]),
+        ("pull.rebase", [False], ["merges"]),
+        ("remote.my.hub.watch", [True], ["on"]),
+        ("color.ui", ["auto", "always", "never", False], ["off", 0]),
+        ("user.name", ["Zoë O'Neil", 47], ["Ada <ada@example.org>", "Ada\n"]),
+        ("user.email", ["ada@example.org"], ["<ada@example.org>"]),
+    ],
+)
+def test_a_value_that_pyvcs_cannot_use_is_refused(tmp_path, key, usable, unusable):
+    config = config_in(tmp_path)
+    for value in usable:
+        config.set(key, value)
+    for value in unusable:
+        with pytest.raises(InvalidConfig, match=key):
+            config.set(key, value)
+    assert config_in(tmp_path).get(key) == usable[-1]
+
+
+@pytest.mark.parametrize("value", [None, {"a": 1}, ["a"], b"a", Path("a")])
+def test_a_value_that_is_no_setting_is_refused(tmp_path, value):
+    config = config_in(tmp_path)
+    config.set("core.editor", "vim")
+    with pytest.raises(TypeError, match="value must be"):
+        config.set("core.editor", value)
+    assert config_in(tmp_path).get("core.editor") == "vim"
+
+
+def test_a_stored_value_that_is_unusable_can_be_read_and_replaced(tmp_path):
+    (tmp_path / "config").write_text('[pull]\nrebase = "yes"\n')
+    config = config_in(tmp_path)
+    config.set("user.name", "Ada")
+    assert config.get("pull.rebase") == "yes"
+    config.set("pull.rebase", True)
+    assert config.get("pull.rebase") is True

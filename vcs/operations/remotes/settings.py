@@ -80,6 +80,8 @@ def rename_remote(replica: Replica, old: str, new: str) -> None:
     config = replica.config
     fields = ("key", "token", "pyvcs", "watch", "url")  # So no URL is ever without its key.
     values = {field: config.get(f"remote.{old}.{field}") for field in fields}
+    if values["watch"] is not None:  # An editor may have stored "yes", which counts as false.
+        values["watch"] = values["watch"] is True
     for field, value in values.items():
         setting = f"remote.{new}.{field}"
         if config.get(setting) not in (None, value):  # such as the key of a removed remote
