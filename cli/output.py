@@ -173,11 +173,12 @@ def write_json(value: Any, *, line: bool = False) -> None:
     write_data(json.dumps(value, indent=None if line else 2, ensure_ascii=True))
 
 
-def write_exact_json(value: Any) -> None:
+def write_exact_json(value: Any, *, line: bool = False) -> None:
     """Print a value that contains parts of documents. Their numbers keep their spelling."""
     from pyvcs.merge.json.write_json import JsonStyle, dump_json  # most commands read no document
 
-    style = JsonStyle(indent="  ", item_separator=",", ascii_only=True)
+    indented = JsonStyle(indent="  ", item_separator=",", ascii_only=True)
+    style = JsonStyle(ascii_only=True) if line else indented
     write_data(dump_json(value, style).decode())
 
 

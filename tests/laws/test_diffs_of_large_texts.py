@@ -20,10 +20,11 @@ from hypothesis import strategies as st
 
 from pyvcs.merge.display import bit_vector_lcs, changed_parts
 from pyvcs.merge.display.bit_vector_lcs import quick_shortest_edit
-from pyvcs.merge.display.unchanged_rows import old_line_numbers
+from pyvcs.merge.display.row_origins import row_origins
 from pyvcs.merge.display.unified_diff import diff_text, unified_lines
 from pyvcs.merge.sequence.diff import Hunk, patch
 from pyvcs.merge.sequence.myers import Run
+from pyvcs.merge.table.named_rows import TableKey
 from pyvcs.merge.text.lines import split_lines
 from support.longest_common import longest_common
 
@@ -95,6 +96,13 @@ def test_the_matcher_keeps_as_many_lines_at_its_real_sizes(swapped: int) -> None
     a = [str(random.randrange(200)) for _ in range(900)]
     b = random.sample(a[:swapped], swapped) + a[swapped:]
     assert_is_a_longest_match(quick_shortest_edit(a, b), a, b)
+
+
+def old_line_numbers(old: bytes, new: bytes) -> list[int | None]:
+    """Return the old line of each line whose row has the same values."""
+    origins = row_origins(old, new, TableKey(()))
+    respelled = {line: row.line for line, row in origins.edited.items() if not row.changed}
+    return [respelled.get(line, old_line) for line, old_line in enumerate(origins.same)]
 
 
 @given(seeds, margins, limits)

@@ -7,8 +7,9 @@ from collections.abc import Callable
 import pytest
 
 from pyvcs.merge import Merged, merge_file
+from pyvcs.merge.display.row_origins import row_origins
 from pyvcs.merge.display.table_diff import compare_tables
-from pyvcs.merge.display.unchanged_rows import old_line_numbers
+from pyvcs.merge.table.named_rows import TableKey
 from pyvcs.merge.table.preamble import MAX_TITLE_ROWS, split_preamble
 from pyvcs.merge.table.saved_form import SAMPLE_LINES
 
@@ -95,7 +96,9 @@ def test_a_diff_and_blame_see_cells(form: Callable[[str], str]) -> None:
     assert diff is not None
     assert [(row.key, row.cells[0].title.lower()) for row in diff.rows] == [((b"2",), b"item")]
     last = after.count(b"\n")
-    assert old_line_numbers(before, after) == [None, *range(1, last - 1), None, last]
+    origins = row_origins(before, after, TableKey(()))
+    assert origins.same == [None, *range(1, last - 1), None, last]
+    assert origins.edited == {last - 1: (last - 1, {1})}
 
 
 def test_a_diff_does_not_hide_a_new_title() -> None:

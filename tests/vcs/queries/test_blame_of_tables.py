@@ -1,4 +1,4 @@
-"""`blame` credits a row to the commit that last changed one of its values. `|` ends a line."""
+"""`blame` names the writer of each cell, and credits a row to the latest. `|` ends a line."""
 
 from __future__ import annotations
 
@@ -7,9 +7,10 @@ from typing import Any
 
 import pytest
 
+from pyvcs.errors import PathUnknown
 from pyvcs.ext.live.document_version import DocumentReader
 from pyvcs.ext.server.documents import Documents
-from pyvcs.queries.blame import blame_lines
+from pyvcs.queries.blame import blame_lines, blame_table, blame_values
 from pyvcs.sync.peer.push_rules import Rights
 from support.generators.twins import Twins
 from support.sample_sizes import sweep
@@ -21,9 +22,25 @@ def commit(twins: Twins, name: str, parents: list[str], table: str, path: str = 
     twins.commit(name, parents, {path: table.replace("|", "\n").encode()})
 
 
-def credited(twins: Twins, name: str, path: str = "t.csv") -> list[str]:
-    lines = blame_lines(twins.repository, path, twins.oids[name])
-    return [twins.name_of(blamed.commit) for _, blamed in lines]
+def credited(twins: Twins, name: str) -> list[str]:
+    lines = blame_table(twins.repository, "t.csv", twins.oids[name])
+    return [twins.name_of(row.writers[0].origin.commit) for _, row in lines]
+
+
+def writers(twins: Twins, name: str, pointer: str = "") -> dict[str, str]:
+    """Return the commit of each row and cell, and check that plain blame names the same."""
+    found = blame_values(twins.repository, "t.csv", pointer, twins.oids[name])
+    by_pointer = {each: twins.name_of(blamed.commit) for each, _, blamed in found}
+    plain = {
+        f"{row.pointer}/{column}": twins.name_of(origin.commit)
+        for _, row in blame_table(twins.repository, "t.csv", twins.oids[name])
+        for origin, columns in row.writers
+        for column in columns
+    }
+    assert {
+        each: by_pointer[each] for each in by_pointer if each.count("/") == 2
+    }.items() <= plain.items()
+    return by_pointer
 
 
 CHANGES = {
@@ -32,7 +49,7 @@ CHANGES = {
     "other quotes": (BASE, '\ufeff"id",name,qty\r|"b",box,2\r|"a",ash,4', "old old new"),
     "a space": (BASE, "id,name,qty|b,box ,2|a,ash,1|", "old new old"),
     "new column": (BASE, "id,name,qty,bin|b,box,2,top|a,ash,1,|", "new new old"),
-    "removed column": (BASE, "id,qty|b,2|a,4|", "new old new"),
+    "removed column": (BASE, "id,qty|b,2|a,4|", "old old new"),
     "renamed and moved column": (BASE, "id,count,name|b,2,box|a,1,ash|", "new old old"),
     "line break in a cell": ('k,v|a,"1|2"|b,"3|4"|', 'k,v|b,"3|5"|a,"1|2"|', "old new new old old"),
     "no header": ("b,2|c,3|a,1|", "a,1|b,2|c,4|", "old old new"),
@@ -62,20 +79,101 @@ def test_the_page_follows_a_row_through_a_sort_and_a_merge() -> None:
     assert [line["message"].strip() for line in lines] == ["base", "base", "base", "edit"]
 
 
-def test_a_row_with_cells_of_both_sides_is_credited_to_their_merge() -> None:
+def test_a_merge_writes_no_cell_of_a_row_that_both_sides_edited() -> None:
     twins = Twins()
     commit(twins, "base", [], "id,name,qty|a,ash,1|")
-    commit(twins, "ours", ["base"], "id,name,qty|a,Ash,1|")
-    commit(twins, "theirs", ["base"], "id,name,qty|a,ash,4|")
-    commit(twins, "merge", ["ours", "theirs"], "id,name,qty|a,Ash,4|")
-    assert credited(twins, "merge") == ["base", "merge"]
+    commit(twins, "ours", ["base"], "id,name,qty,bin|a,Ash,1,|")
+    commit(twins, "theirs", ["base"], "id,name,qty,tax|a,ash,4,9|")
+    commit(twins, "merge", ["ours", "theirs"], "id,name,qty,bin,tax|a,Ash,4,,9|")
+    assert credited(twins, "merge") == ["theirs", "theirs"]
+    assert writers(twins, "merge") == {
+        "/a": "theirs",
+        "/a/id": "base",
+        "/a/name": "ours",
+        "/a/qty": "theirs",
+        "/a/bin": "base",
+        "/a/tax": "theirs",
+    }
+
+
+def test_a_cell_that_a_person_changed_in_a_merge_is_credited_to_the_merge() -> None:
+    twins = Twins()
+    commit(twins, "base", [], BASE)
+    commit(twins, "ours", ["base"], BASE.replace("ash", "Ash"))
+    commit(twins, "theirs", ["base"], BASE.replace("box", "Box"))
+    commit(twins, "merge", ["ours", "theirs"], "id,name,qty|a,Ash,8|b,Box,2|c,elm,3|")
+    assert list(writers(twins, "merge", "/a").values()) == ["merge", "base", "ours", "merge"]
+
+
+FOLLOWED = {
+    "sorted": ("id,name,qty|c,elm,3|b,box,2|a,ash,4|", "/a/qty"),
+    "renamed column": ("id,name,count|a,ash,4|b,box,2|c,elm,3|", "/a/count"),
+    "renamed and moved column": ("count,id,name|4,a,ash|2,b,box|3,c,elm|", "/a/count"),
+    "renamed key column": ("code,name,qty|a,ash,4|b,box,2|c,elm,3|", "/a/qty"),
+    "new key": ("id,name,qty|z,ash,4|b,box,2|c,elm,3|", "/z/qty"),
+    "other delimiter": ("id;name;qty|a;ash;4|b;box;2|c;elm;3|", "/a/qty"),
+    "new column, sorted": ("bin,id,name,qty|1,c,elm,3|1,b,box,2|1,a,Ash,4|", "/a/qty"),
+}
+
+
+@pytest.mark.parametrize("change", FOLLOWED)
+def test_a_cell_keeps_its_writer_when_the_table_changes_around_it(change: str) -> None:
+    table, pointer = FOLLOWED[change]
+    twins = Twins()
+    commit(twins, "base", [], BASE)
+    commit(twins, "qty", ["base"], BASE.replace("1", "4"))
+    commit(twins, "other", ["qty"], table)
+    [(_, value, blamed)] = blame_values(twins.repository, "t.csv", pointer, twins.oids["other"])
+    assert (value, twins.name_of(blamed.commit), blamed.position) == ("4", "qty", "/a/qty")
+
+
+def test_a_new_row_takes_no_writer_from_a_deleted_one_with_the_same_price() -> None:
+    twins = Twins()
+    commit(twins, "old", [], "id,price|a,5|b,6|c,7|")
+    commit(twins, "new", ["old"], "id,price|z,5|b,6|c,7|")
+    assert set(writers(twins, "new", "/z").values()) == {"new"}
+
+
+def test_rows_keep_their_writers_when_a_sort_numbers_them_anew() -> None:
+    twins = Twins()
+    commit(twins, "old", [], ",name,qty|0,elm,3|1,ash,1|2,box,2|")
+    commit(twins, "new", ["old"], ",name,qty|0,ash,1|1,box,2|2,elm,3|")
+    assert list(writers(twins, "new", "/0").values()) == ["new", "new", "old", "old"]
+
+
+def test_a_row_without_a_key_is_known_by_its_line() -> None:
+    twins = Twins()
+    commit(twins, "old", [], "what,where,n|tea,Ayr,1|tea,Ayr,1|jam,Rye,1|")
+    commit(twins, "new", ["old"], "what,where,n|jam,Rye,2|tea,Ayr,1|tea,Ayr,1|")
+    assert list(writers(twins, "new", "/#2").values()) == ["new", "old", "old", "new"]
+
+
+def test_rows_that_share_a_declared_key_are_known_by_their_lines() -> None:
+    twins = Twins()
+    rules = (
+        b'version = 1\n[[file]]\npath = "t.csv"\n[[file.place]]\npointer = ""\nidentity = "id"\n'
+    )
+    twins.commit("old", [], {"t.csv": b"id,n\na,1\n"})
+    twins.commit("new", ["old"], {"t.csv": b"id,n\na,2\na,1\n", ".pyvcs.toml": rules})
+    assert writers(twins, "new", "/#3/n") == {"/#3/n": "old"}
+    with pytest.raises(PathUnknown, match="has no single row at /a"):
+        writers(twins, "new", "/a")
+
+
+@pytest.mark.parametrize("pointer", ["/z", "/a/colour", "/a/qty/0", "/#9", "/#1", "/"])
+def test_a_pointer_to_no_cell_is_an_error(pointer: str) -> None:
+    twins = Twins()
+    commit(twins, "base", [], BASE)
+    with pytest.raises(PathUnknown, match="has nothing at"):
+        writers(twins, "base", pointer)
 
 
 def test_a_line_that_moves_in_another_file_is_new() -> None:
     twins = Twins()
     commit(twins, "old", [], BASE, "t.txt")
     commit(twins, "new", ["old"], "id,name,qty|c,elm,3|a,ash,1|b,box,2|", "t.txt")
-    assert credited(twins, "new", "t.txt") == ["old", "new", "old", "old"]
+    lines = blame_lines(twins.repository, "t.txt", twins.oids["new"])
+    assert [twins.name_of(blamed.commit) for _, blamed in lines] == ["old", "new", "old", "old"]
 
 
 @pytest.mark.parametrize("seed", sweep(range(20), quick=3))
@@ -100,3 +198,32 @@ def test_each_row_is_credited_to_its_last_editor_however_people_sort_and_merge(s
             save(name, [ours, theirs], rows)
         else:
             save(name, [ours], editors[ours] | {rng.choice("abcdefgh"): name})
+
+
+@pytest.mark.parametrize("seed", sweep(range(20), quick=3))
+def test_each_cell_is_credited_to_its_writer_however_people_sort_and_merge(seed: int) -> None:
+    rng, twins = Random(seed), Twins()
+    tables: dict[str, dict[tuple[str, str], str]] = {}  # A cell holds the name of its writer.
+
+    def save(name: str, parents: list[str], cells: dict[tuple[str, str], str]) -> None:
+        tables[name] = cells
+        columns, rows = rng.sample("xyz", 3), rng.sample("abcde", 5)
+        lines = [
+            ["id", *columns],
+            *([row, *(cells[row, each] for each in columns)] for row in rows),
+        ]
+        commit(twins, name, parents, "".join(",".join(line) + "|" for line in lines))
+        found = writers(twins, name)
+        assert {(row, column): found[f"/{row}/{column}"] for row, column in cells} == cells
+
+    save("c0", [], {(row, column): "c0" for row in "abcde" for column in "xyz"})
+    for number in range(1, 13):
+        name = f"c{number}"
+        ours, theirs = rng.choices(list(tables)[-4:], k=2)
+        if number % 3 == 0 and ours != theirs:
+            mixed = {cell: tables[rng.choice([ours, theirs])][cell] for cell in tables[ours]}
+            save(name, [ours, theirs], mixed)
+        else:
+            save(
+                name, [ours], tables[ours] | dict.fromkeys(rng.sample(list(tables[ours]), 2), name)
+            )

@@ -18,7 +18,6 @@ from hypothesis import strategies as st
 
 from pyvcs import Repository
 from pyvcs.errors import PathUnknown
-from pyvcs.ext.live.value_history import value_history
 from pyvcs.history.query_cache import MAX_BYTES, QueryCache
 from pyvcs.objects.commit import SAVE
 from pyvcs.objects.oid import Oid
@@ -26,6 +25,7 @@ from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.operations.branch import create_branch, delete_branch, share_branch, switch
 from pyvcs.queries import log
 from pyvcs.queries.blame import blame_lines, blame_values
+from pyvcs.queries.value_history import value_history
 from pyvcs.replica import Replica
 from pyvcs.sync.peer.push_rules import ALL_RIGHTS
 from support.counted_work import counted_calls

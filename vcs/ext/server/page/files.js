@@ -108,7 +108,9 @@ export async function blameView(path, query) {
   ];
 }
 
-function blameRow({pointer, line, value, ...commit}, path, rev) {
+const writerText = ({author, columns}) => `${columns.join(', ')}: ${author}`;
+
+function blameRow({pointer, line, value, writers = [], ...commit}, path, rev) {
   const text = line ? value.trimEnd() : jsonText(value);
   const showHistory = () => showValueHistory(path, pointer, {rev});
   return element(
@@ -120,6 +122,7 @@ function blameRow({pointer, line, value, ...commit}, path, rev) {
       span('strong', commit.author),
       ` ${when(commit.time)} `,
       anchor(subject(commit), link('commit', commit.rev)),
+      writers.length > 1 ? ` (${writers.map(writerText).join('; ')})` : null,
     ),
     pointer ? button('History', showHistory, {ariaLabel: `History of ${pointer}`}) : null,
   );

@@ -44,6 +44,6 @@ function entry({value, ...commit}, setAgain) {
     element('pre', {}, isString(value) ? `"${value}"` : shown(value)),
     anchor(subject(commit), link('commit', commit.rev)),
     span('soft', [commit.author, when(commit.time)].filter(Boolean).join(' · ')),
-    setAgain ? button('Set again', () => setAgain(value)) : null,
+    setAgain && value !== undefined ? button('Set again', () => setAgain(value)) : null,
   );
 }

@@ -1,0 +1,258 @@
+"""Find where each row and cell of a table was in an earlier version. This is for `blame`.
+
+Idea.        Rows with the same text match first, wherever they stand. The others match by their
+             key. A row with a new key matches the one whose position it took, if no other cell
+             differs. Without a key, rows match if at least half of their cells are equal.
+Invariant.   No row matches two others.
+Cost.        A diff of the changed parts. Only rows that differ are split into cells.
+Not handled. Below a stray quote in a large table, a row of several lines may count as several rows.
+             A row whose key has changed together with another cell, or in a sort, counts as new.
+"""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict, deque
+from collections.abc import Hashable, Iterable, Mapping, Sequence
+from itertools import pairwise
+from typing import NamedTuple
+
+from pyvcs.merge.display.bit_vector_lcs import quick_matched_runs
+from pyvcs.merge.display.changed_parts import Part, changed_parts, count_lines
+from pyvcs.merge.table.dialect import Cells, Rows, plain
+from pyvcs.merge.table.guess_key import has_renumbered_rows
+from pyvcs.merge.table.keyed_table import KeyedTable, match_rows
+from pyvcs.merge.table.named_rows import TableKey, cells_of, row_name, rows_with_lines
+from pyvcs.merge.table.preamble import split_preamble
+from pyvcs.merge.text.lines import LF
+
+
+class EditedRow(NamedTuple):
+    """The old `line` of a row whose text differs, and the indexes of its `changed` cells."""
+
+    line: int
+    changed: frozenset[int]
+
+
+class RowOrigins(NamedTuple):
+    """How a table came from an earlier version. A row is known by its first line, from 1.
+
+    `same` has, at the index of each line, its old number, or None unless its row has the same text.
+    `columns` maps the indexes of columns to old ones, for the `edited` rows. An empty cell in a
+    new column is no change. `removed` has the names of the rows that are gone.
+    """
+
+    same: list[int | None]
+    edited: dict[int, EditedRow]
+    columns: dict[int, int]
+    removed: set[str]
+
+
+def row_origins(before: bytes, after: bytes, key: TableKey) -> RowOrigins:
+    r"""Compare two versions of a table. `key` is that of `after`.
+
+    >>> found = row_origins(b"id,n\na,1\nb,2\n", b"id,n\nb,5\na,1\n", TableKey(("id",)))
+    >>> found.same, found.edited
+    ([None, 1, None, 2], {2: EditedRow(line=3, changed=frozenset({1}))})
+    """
+    parts = _changed_rows(before, after)
+    same: list[int | None] = [None]
+    done = 0
+    for part in parts:
+        same += range(done + 1, part.old_lines.start + 1)
+        same += [None] * len(part.new_lines)
+        done = part.old_lines.stop
+    remaining = count_lines(before[parts[-1].old_bytes.stop :])
+    same += range(done + 1, done + remaining + 1)
+    if not (before and after):
+        return RowOrigins(same, {}, {}, set())
+
+    # A row may have moved from one part to another, so we compare all parts as one table.
+    old_text, new_text = b"".join(part.old for part in parts), b"".join(part.new for part in parts)
+    old = _Version(old_text, [index + 1 for part in parts for index in part.old_lines])
+    new = _Version(new_text, [index + 1 for part in parts for index in part.new_lines])
+    matches = _old_indexes(old.rows, new.rows)
+    for index, old_index in matches.items():
+        for line, old_line in zip(new.lines[index], old.lines[old_index], strict=True):
+            same[line] = old_line
+    if len(matches) == len(old.rows):
+        return RowOrigins(same, {}, {}, set())
+
+    is_rank = not key.is_declared and has_renumbered_rows(old_text, new_text)
+    edits = _Edits(old, new, matches, () if is_rank else key.columns)
+    edited = {
+        new.lines[index][0]: EditedRow(old.lines[old_index][0], edits.changed(index, old_index))
+        for index, old_index in edits.find().items()
+    }
+    return RowOrigins(same, edited, edits.columns, edits.removed_names())
+
+
+def _changed_rows(before: bytes, after: bytes) -> list[Part]:
+    """Return the header and the changed parts, or else the whole tables as one part.
+
+    All rows count if the header has changed, or if a part may begin or end within a quoted cell.
+    """
+    preamble, _ = split_preamble(before)
+    header = before[: before.find(LF, len(preamble)) + 1]
+    parts = list(changed_parts(before, after))
+    if parts and preamble and parts[0].old_bytes.start < len(header):
+        return [Part.at(before, after)]
+    if not parts or parts[0].old_lines.start > 0:
+        parts.insert(0, Part.at(header, header))
+    cuts = [cut for part in parts for cut in (part.old_bytes.start, part.old_bytes.stop)]
+    quotes = [before.count(b'"', start, end) for start, end in pairwise(cuts)]
+    quotes += [text.count(b'"') for text in (header, *(part.new for part in parts))]
+    has_whole_rows = all(count % 2 == 0 for count in quotes)
+    return parts if has_whole_rows and after.startswith(header) else [Part.at(before, after)]
+
+
+def _old_indexes(old: Rows, new: Rows) -> dict[int, int]:
+    """Map new rows to equal old ones. Among several copies, those that haven't moved come first."""
+    runs = quick_matched_runs(list(old), list(new))
+    old_index = {
+        new_start + offset: old_start + offset
+        for old_start, new_start, length in runs
+        for offset in range(length)
+    }
+    unmatched: defaultdict[bytes, deque[int]] = defaultdict(deque)
+    for index in sorted(set(range(len(old))).difference(old_index.values())):
+        unmatched[old[index]].append(index)
+    for index, row in enumerate(new):
+        if index not in old_index and unmatched[row]:
+            old_index[index] = unmatched[row].popleft()
+    return old_index
+
+
+class _Version:
+    """Some rows of a table, with its header. `lines` has the line numbers of each."""
+
+    def __init__(self, text: bytes, numbers: Sequence[int]) -> None:
+        self.table = KeyedTable(text)
+        self.rows, starts = rows_with_lines(self.table)
+        self.lines = [numbers[start - 1 : end - 1] for start, end in pairwise(starts)]
+        self.header_index = len(self.rows) - len(self.table.body) - 1
+
+
+class _Edits:
+    """Matches the rows whose text differs. Rows are known by their indexes in a `_Version`."""
+
+    def __init__(
+        self, old: _Version, new: _Version, matches: Mapping[int, int], key: Sequence[str]
+    ) -> None:
+        self._old, self._new, self._matches = old, new, dict(matches)
+        self._gone = _cells_of_the_rest(old, matches.values())
+        self._added = _cells_of_the_rest(new, matches)
+        self._key = [new.table.names.index(name) for name in key if name in new.table.names]
+        self.columns = _old_columns(old.table, new.table, key)
+        self._before = {index: self._in_new_columns(row) for index, row in self._gone.items()}
+
+    def _in_new_columns(self, old: Cells) -> Cells:
+        indexes = map(self.columns.get, range(len(self._new.table.columns)))
+        return tuple([b"" if index is None else old[index] for index in indexes])
+
+    def find(self) -> dict[int, int]:
+        """Map the edited rows to old ones."""
+        unedited = set(self._matches)
+        if self._new.header_index in self._added and self._old.header_index in self._gone:
+            self._matches[self._new.header_index] = self._old.header_index
+        if self._key and all(index in self.columns for index in self._key):
+            self._match_by(self._key)
+            self._match_new_keys()
+        else:
+            self._match_by(sorted(self.columns))
+            self._match_similar()
+        return {new: old for new, old in self._matches.items() if new not in unedited}
+
+    def _rest(self) -> tuple[dict[int, Cells], dict[int, Cells]]:
+        """Return the old and the new rows that have no match yet, both in the new columns."""
+        taken = set(self._matches.values())
+        old = {index: row for index, row in self._before.items() if index not in taken}
+        return old, {index: row for index, row in self._added.items() if index not in self._matches}
+
+    def _match_by(self, columns: Sequence[int]) -> None:
+        """Match rows that agree in some columns; first those that agree in all of them."""
+        for compared in (sorted(self.columns), columns):
+            old, new = self._rest()
+            waiting: defaultdict[Hashable, deque[int]] = defaultdict(deque)
+            for index, row in old.items():
+                waiting[tuple([plain(row[column]) for column in compared])].append(index)
+            for index, row in new.items():
+                if found := waiting.get(tuple([plain(row[column]) for column in compared])):
+                    self._matches[index] = found.popleft()
+
+    def _match_new_keys(self) -> None:
+        old, new = self._rest()
+        for index, row in new.items():
+            old_index = self._matches.get(index - 1, -2) + 1
+            others = [column for column in range(len(row)) if column not in self._key]
+            # With less in common, such as a price, it may well be another thing.
+            has_content = sum(bool(row[column]) for column in others) > 1
+            if (
+                has_content
+                and old_index in old
+                and all(old[old_index][n] == row[n] for n in others)
+            ):
+                self._matches[index] = old_index
+                del old[old_index]
+
+    def _match_similar(self) -> None:
+        """Match rows by the values that no other changed row has, the most similar ones first."""
+        old, new = self._rest()
+        old_owners, new_owners = _owners(old), _owners(new)
+        pairs = {(new_owners[cell], old_owners[cell]) for cell in old_owners.keys() & new_owners}
+        for count, index, old_index in sorted((len(self.changed(*pair)), *pair) for pair in pairs):
+            if index in new and old_index in old and 2 * count <= len(new[index]):
+                self._matches[index] = old_index
+                del new[index], old[old_index]
+
+    def changed(self, index: int, old_index: int) -> frozenset[int]:
+        """Return the columns in which a new row differs from an old one."""
+        pairs = enumerate(zip(self._before[old_index], self._added[index], strict=True))
+        changed = {column for column, (before, after) in pairs if before != after}
+        has_surplus = _has_surplus(self._new, index)
+        if has_surplus != _has_surplus(self._old, old_index):  # as in `1,5` and `"1,5"`
+            changed.add(len(self._added[index]) - 1)
+        return frozenset(changed)
+
+    def removed_names(self) -> set[str]:
+        """Return the names of the old rows that have no match, or have another key now."""
+        key = [self.columns[index] for index in self._key if index in self.columns]
+        old = {row_name([row[index] for index in key]) for row in self._gone.values()}
+        return old - {row_name([row[index] for index in self._key]) for row in self._added.values()}
+
+
+def _cells_of_the_rest(version: _Version, matched: Iterable[int]) -> dict[int, Cells]:
+    rest = set(range(version.header_index, len(version.rows))).difference(matched)
+    return {index: cells_of(version.table, version.rows[index]) for index in sorted(rest)}
+
+
+def _has_surplus(version: _Version, index: int) -> bool:
+    table = version.table
+    return len(table.dialect.spelled_cells(version.rows[index])) > len(table.columns)
+
+
+def _owners(rows: Mapping[int, Cells]) -> dict[tuple[int, bytes], int]:
+    """Map each column and value that only one of some rows has to that row."""
+    counts = Counter(cell for row in rows.values() for cell in enumerate(row))
+    return {
+        (column, value): index
+        for index, row in rows.items()
+        for column, value in enumerate(row)
+        if value and counts[column, value] == 1
+    }
+
+
+def _old_columns(old: KeyedTable, new: KeyedTable, key: Sequence[str]) -> dict[int, int]:
+    """Map the indexes of columns to old ones: by name, by their values, and then by position."""
+    own_names = new.columns
+    if set(old.columns) - set(new.columns) and set(new.columns) - set(old.columns):
+        if set(key) <= set(old.names) & set(new.names):
+            old.set_key(key)
+            new.set_key(key)
+        match_rows(old, new)  # A renamed column gets its old name.
+    old_names, new.columns = new.columns, own_names
+    old_index = {column: index for index, column in enumerate(old.columns)}
+    columns = {index: old_index[name] for index, name in enumerate(old_names) if name in old_index}
+    for index in range(min(len(old.columns), len(new.columns))):
+        if index not in columns and index not in columns.values():
+            columns[index] = index
+    return columns

@@ -1,0 +1,165 @@
+"""Read the values of a document in its versions, and follow them from one to another."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from functools import cache
+
+from pyvcs.errors import InvalidDocument, PathUnknown, Usage
+from pyvcs.merge.documents.document import Document
+from pyvcs.merge.documents.read_document import parse_document
+from pyvcs.merge.file_format import RULES_PATH
+from pyvcs.merge.json.address import identities_at
+from pyvcs.merge.json.equality import ValueKeys
+from pyvcs.merge.json.json_diff import find_previous_paths
+from pyvcs.merge.json.pointer import join_pointer, resolve_pointer, split_pointer
+from pyvcs.merge.json.value import ABSENT, Json, SideValue
+from pyvcs.merge.json.value_rules import FileRules, ItemIdentity
+from pyvcs.merge.rules.rules import rules_for_path
+from pyvcs.merge.tree.side import rules_in
+from pyvcs.objects.oid import Oid
+from pyvcs.path_text import in_quotes, path_argument
+from pyvcs.queries.blame_search import FileVersion, FileVersions, Suspects
+from pyvcs.queries.commit_files import file_in
+
+_MAX_CACHED_DOCUMENTS = 8
+
+
+def identity_at(rules: FileRules, pointer: str) -> ItemIdentity | None:
+    """Return what the rules identify the items of the list at a pointer by."""
+    return rules.rule_for(tuple(split_pointer(pointer))).identity
+
+
+def records_around(document: Json, pointer: str, rules: FileRules) -> tuple[dict[str, Json], ...]:
+    """Return the ids and names of the records that a pointer leads through, as far as it exists."""
+    steps = split_pointer(pointer)
+    while resolve_pointer(document, join_pointer(steps)) is ABSENT:
+        steps.pop()
+    return tuple(identities_at(document, tuple(steps), rules))
+
+
+class DocumentValues:
+    """The `Values` of a document. A position is a pointer, at which there may be nothing.
+
+    The rules of `commit` say how to recognize records, also in older versions.
+    Raises InvalidDocument if the file has no values there, and PathUnknown if it is missing.
+    """
+
+    def __init__(self, versions: FileVersions, commit: Oid, path: bytes) -> None:
+        replica = versions.replica
+        self.newest = FileVersion(path, file_in(replica, commit, path))
+        self.cache_key = ("values", path, versions.at(commit, RULES_PATH))
+        self._versions = versions
+        rules = rules_for_path(rules_in(replica.store, replica.history.graph.tree(commit)), path)
+        self._rules = rules
+        self._identity_at = cache(lambda pointer: identity_at(rules, pointer))
+        self._documents: dict[Oid, Json | InvalidDocument] = {}
+        self._latest: Document | None = None
+        self._keys = ValueKeys()
+        if isinstance(error := self._read(self.newest), InvalidDocument):
+            raise InvalidDocument(
+                f"{in_quotes(path)} in {commit.short()} has no values: {error}",
+                hint=f"`pyvcs blame {path_argument(path)}` shows lines",
+            )
+
+    def _read(self, file: FileVersion) -> Json | InvalidDocument:
+        if file.oid not in self._documents:
+            if len(self._documents) > _MAX_CACHED_DOCUMENTS:
+                self._documents.clear()
+                self._keys = ValueKeys()  # They would keep all versions in memory.
+            try:
+                content = self._versions.read(file)
+                self._latest = parse_document(file.path, content, like=self._latest)
+                self._documents[file.oid] = self._latest.value
+            except InvalidDocument as error:
+                self._documents[file.oid] = error
+        return self._documents[file.oid]
+
+    def _document(self, file: FileVersion) -> Json:
+        """Return the value of a version. In one that doesn't parse, no pointer finds anything."""
+        document = self._read(file)
+        return None if isinstance(document, InvalidDocument) else document
+
+    def is_valid(self, file: FileVersion) -> bool:
+        """Return whether a version parses."""
+        return not isinstance(self._read(file), InvalidDocument)
+
+    def position(self, pointer: str) -> str:
+        """Return the position of a pointer in the newest version. Raises Usage if it is invalid."""
+        try:
+            split_pointer(pointer)
+        except ValueError as error:
+            raise Usage(str(error)) from None
+        return pointer
+
+    def nothing_at(self, pointer: str) -> PathUnknown:
+        """Return the error for a pointer that leads nowhere."""
+        path = self.newest.path
+        return PathUnknown(
+            f"{in_quotes(path)} has nothing at {pointer}",
+            hint=f"`pyvcs blame {path_argument(path)} --pointer ''` lists all pointers",
+            python="`blame` lists all pointers",
+        )
+
+    def value(self, file: FileVersion, position: str) -> SideValue:
+        """Return the value at a position, or ABSENT."""
+        return resolve_pointer(self._document(file), position)
+
+    def pointer(self, file: FileVersion, position: str) -> str:  # noqa: ARG002 - as for tables
+        """Return the pointer of a position."""
+        return position
+
+    def records(self, file: FileVersion, position: str) -> tuple[dict[str, Json], ...]:
+        """Return the ids and names of the records that a position is in, outermost first."""
+        return records_around(self._document(file), position, self._rules)
+
+    def find_unchanged(
+        self, earlier: FileVersion, later: FileVersion, suspects: Suspects[str]
+    ) -> list[str | None]:
+        """Return the earlier pointer of each value that is equal there, or missing in both."""
+        if not (self.is_valid(earlier) and self.is_valid(later)):
+            return [None] * len(suspects.positions)
+        new = self._document(later)
+        present = [each for each in suspects.positions if resolve_pointer(new, each) is not ABSENT]
+        found = self._previous(earlier, later, present, changed_too=False)
+        for missing in set(suspects.positions).difference(present):
+            before = self.follow(earlier, later, missing)
+            if before is not None and self.value(earlier, before) is ABSENT:
+                found[missing] = before
+        return [found.get(pointer) for pointer in suspects.positions]
+
+    def follow(self, earlier: FileVersion, later: FileVersion, position: str) -> str | None:
+        """Return the earlier position of a value, even if it has changed, or is missing in one.
+
+        Returns None if it is in a new item of a list: an index says nothing about a missing item.
+        """
+        old, new = self._document(earlier), self._document(later)
+        steps = split_pointer(position)
+        prefixes = [join_pointer(steps[:length]) for length in range(len(steps) + 1)]
+        present = [prefix for prefix in prefixes if resolve_pointer(new, prefix) is not ABSENT]
+        found = self._previous(earlier, later, present, changed_too=True)
+        depth = len(found) - 1
+        pointer = found[prefixes[depth]]
+        for step in steps[depth:]:
+            if isinstance(resolve_pointer(old, pointer), list):
+                return None
+            pointer += join_pointer([step])
+        return pointer
+
+    def _previous(
+        self,
+        earlier: FileVersion,
+        later: FileVersion,
+        pointers: Collection[str],
+        *,
+        changed_too: bool,
+    ) -> dict[str, str]:
+        old, new = self._document(earlier), self._document(later)
+        return find_previous_paths(
+            old,
+            new,
+            pointers,
+            changed_too=changed_too,
+            keys=self._keys,
+            identity_at=self._identity_at,
+        )

@@ -1,0 +1,166 @@
+"""Read the rows and cells of a table in its versions, and follow them from one to another."""
+
+from __future__ import annotations
+
+from functools import lru_cache
+from typing import TypeAlias
+
+from pyvcs.errors import InvalidDocument, PathUnknown, Usage
+from pyvcs.merge.display.row_origins import RowOrigins, row_origins
+from pyvcs.merge.file_format import is_binary
+from pyvcs.merge.json.pointer import split_pointer
+from pyvcs.merge.json.value import ABSENT, Json, SideValue
+from pyvcs.merge.rules.rules import declared_key, rules_for_path
+from pyvcs.merge.table.keyed_table import KeyedTable
+from pyvcs.merge.table.named_rows import Address, NamedRows, TableKey, key_of_table
+from pyvcs.merge.table.preamble import first_header
+from pyvcs.merge.tree.side import rules_in
+from pyvcs.objects.oid import Oid
+from pyvcs.path_text import in_quotes, path_argument
+from pyvcs.queries.blame_search import FileVersion, FileVersions, Suspects
+from pyvcs.queries.commit_files import file_in
+
+Position: TypeAlias = Address | str
+"""A row or a cell, or the pointer of one that this version lacks."""
+
+
+class TableValues:
+    """The `Values` of a table. Its key is the one that `commit` declares, or else a guessed one.
+
+    Raises InvalidDocument for a binary file, and PathUnknown for a missing one.
+    """
+
+    cache_key = None
+    """A guessed key depends on the version at which the search began."""
+
+    def __init__(self, versions: FileVersions, commit: Oid, path: bytes) -> None:
+        replica = versions.replica
+        self.newest = FileVersion(path, file_in(replica, commit, path))
+        rules = rules_for_path(rules_in(replica.store, replica.history.graph.tree(commit)), path)
+        self._declared = declared_key(path, rules)
+        self._keys: dict[bytes, TableKey] = {}
+        """By header. Guessing for each version would be slow, and could rename all rows."""
+        # The earlier version of one step is the later one of the next.
+        self._read = lru_cache(maxsize=3)(versions.read)
+        self._header = lru_cache(maxsize=3)(lambda file: first_header(self._read(file)))
+        self.rows = lru_cache(maxsize=3)(self._rows)
+        self.origins = lru_cache(maxsize=2)(self._origins)
+        if is_binary(self._read(self.newest)):
+            raise InvalidDocument(
+                f"{in_quotes(path)} in {commit.short()} is a binary file, so it has no rows",
+                hint=f"`pyvcs log -- {path_argument(path)}` lists the commits that changed it",
+            )
+
+    def _key(self, file: FileVersion) -> TableKey:
+        header = self._header(file)
+        if header not in self._keys:
+            self._keys[header] = key_of_table(KeyedTable(self._read(file)), self._declared)
+        return self._keys[header]
+
+    def _rows(self, file: FileVersion) -> NamedRows:
+        return NamedRows(KeyedTable(self._read(file)), self._key(file).columns)
+
+    def _origins(self, earlier: FileVersion, later: FileVersion) -> RowOrigins:
+        key, new = self._key(later), self._read(later)  # while it is still in the cache
+        return row_origins(self._read(earlier), new, key)
+
+    def is_valid(self, file: FileVersion) -> bool:  # noqa: ARG002 - every text is a table
+        """Return True."""
+        return True
+
+    def position(self, pointer: str) -> Position:
+        """Return the position of a pointer in the newest version.
+
+        Raises Usage if it is invalid, and PathUnknown if no single row can be meant.
+        """
+        rows = self.rows(self.newest)
+        try:
+            found = rows.find(pointer)
+        except ValueError as error:
+            raise Usage(str(error)) from None
+        if found is None and (not pointer or rows.is_repeated(split_pointer(pointer)[0])):
+            raise self._unknown(f"has no single row at {pointer or 'the top level'}")
+        return found or pointer
+
+    def nothing_at(self, pointer: str) -> PathUnknown:
+        """Return the error for a pointer that leads nowhere."""
+        return self._unknown(f"has nothing at {pointer}")
+
+    def _unknown(self, problem: str) -> PathUnknown:
+        path = self.newest.path
+        return PathUnknown(
+            f"{in_quotes(path)} {problem}",
+            hint="write /KEY for a row, or /KEY/COLUMN for a cell;"
+            f" `pyvcs blame {path_argument(path)} --pointer ''` lists all pointers",
+            python="write /KEY for a row, or /KEY/COLUMN for a cell; `blame` lists all pointers",
+        )
+
+    def value(self, file: FileVersion, position: Position) -> SideValue:
+        """Return the text of a cell, an object for a row, or ABSENT."""
+        return ABSENT if isinstance(position, str) else self.rows(file).value(position)
+
+    def pointer(self, file: FileVersion, position: Position) -> str:
+        """Return the pointer of a position."""
+        return position if isinstance(position, str) else self.rows(file).pointer(position)
+
+    def records(self, file: FileVersion, position: Position) -> tuple[dict[str, Json], ...]:
+        """Return the key of the row at a position, if it has one."""
+        record = {} if isinstance(position, str) else self.rows(file).record(position.line)
+        return (record,) if record else ()
+
+    def find_unchanged(
+        self, earlier: FileVersion, later: FileVersion, suspects: Suspects[Position]
+    ) -> list[Position | None]:
+        """Return the earlier position of each value that is equal there, or missing in both."""
+        return [self._if_unchanged(earlier, later, position) for position in suspects.positions]
+
+    def _if_unchanged(
+        self, earlier: FileVersion, later: FileVersion, position: Position
+    ) -> Position | None:
+        before = self.follow(earlier, later, position)
+        if before is None:
+            return None
+        has_same_text = (
+            isinstance(position, Address)
+            and self._header(earlier) == self._header(later)
+            and self.origins(earlier, later).same[position.line] is not None
+        )
+        if has_same_text or self.value(earlier, before) == self.value(later, position):
+            return before
+        return None
+
+    def follow(
+        self, earlier: FileVersion, later: FileVersion, position: Position
+    ) -> Position | None:
+        """Return the earlier position of a value, even if it has changed, or is missing in one.
+
+        Returns None for a new row without a key: a line number says nothing about a missing row.
+        """
+        origins = self.origins(earlier, later)
+        has_same_header = self._header(earlier) == self._header(later)
+        if isinstance(position, str):
+            if has_same_header and split_pointer(position)[0] not in origins.removed:
+                return position
+            return self._by_key(earlier, position)
+        found = _old_address(origins, position)
+        # A short row can stay the same while its table gets another column.
+        if found and (has_same_header or (found.column or 0) < len(self.rows(earlier).columns)):
+            return found
+        pointer = self.pointer(later, position)
+        return None if pointer.startswith("/#") else pointer
+
+    def _by_key(self, file: FileVersion, pointer: str) -> Position | None:
+        return None if pointer.startswith("/#") else self.rows(file).find(pointer) or pointer
+
+
+def _old_address(origins: RowOrigins, address: Address) -> Address | None:
+    """Return where a row or cell was, or None if the row or its column is new."""
+    line, column = address
+    if (old_line := origins.same[line]) is not None:
+        return Address(old_line, column)
+    if line not in origins.edited:
+        return None
+    old_line = origins.edited[line].line
+    if column is None:
+        return Address(old_line)
+    return Address(old_line, origins.columns[column]) if column in origins.columns else None
