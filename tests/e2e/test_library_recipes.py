@@ -67,3 +67,17 @@ def test_the_rules_for_money_keep_an_approval_from_another_payee() -> None:
 def test_a_client_can_tell_a_removed_value_from_null() -> None:
     [removed] = merge_json(base={"price": 4}, ours={}, theirs={"price": None}).conflicts
     assert [side.get("value", "gone") for side in removed.as_json()["sides"]] == ["gone", None]
+
+
+def test_a_prosemirror_document_merges_by_paragraphs_and_with_a_rule_by_words() -> None:
+    def doc(*texts: str) -> dict[str, object]:
+        nodes = [{"type": "paragraph", "content": [{"type": "text", "text": t}]} for t in texts]
+        return {"type": "doc", "content": nodes}
+
+    old, new, food = "We sail on Monday at six.", "We row on Monday at six.", "Bring some bread."
+    base, ours = doc(old, food), doc(new, food)
+    merged = merge_json(base=base, ours=ours, theirs=doc(old, "Bring some cake."))
+    assert merged.value == doc(new, "Bring some cake.")
+    theirs = doc("We sail on Monday at ten.", food)
+    merged = merge_json(base=base, ours=ours, theirs=theirs, rules={"/**/text": "words"})
+    assert merged.value == doc("We row on Monday at ten.", food)
