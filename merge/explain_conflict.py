@@ -33,6 +33,13 @@ class Authors(NamedTuple):
 ANYONE = Authors()
 """Three files or values have no authors."""
 
+CHANGES_OF_BOTH = {
+    ConflictKind.ADD_ADD: "added {}",
+    ConflictKind.ORDER: "added or moved items of {}, so their order is unclear",
+    ConflictKind.REVIEW: "changed {}, and the merged result needs a review",
+}
+"""What all sides did at a location, for the conflicts that need no explanation."""
+
 
 def explain_conflict(
     kind: ConflictKind,

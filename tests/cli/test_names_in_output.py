@@ -48,7 +48,7 @@ def test_nor_does_the_driver_for_git(tmp_path: Path) -> None:
     for number in (1, 2, 3):
         gil.write(str(number), document(number))
     told = gil.run("git", "driver", "1", "2", "3", "--path=a.json", check=False).err
-    assert "conflict in a.json at /note\\nAuthor: Ann" in told
+    assert "Both sides changed /note\\nAuthor: Ann\\n in a.json" in told
     assert "Author: Ann" not in told.splitlines()
 
 

@@ -3,19 +3,13 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator
 
 import click
 
 from pyvcs.cli.exit_codes import DONE
+from pyvcs.cli.format.merged_file import conflict_lines, note_lines
 from pyvcs.cli.format.stop_hint import stop_hint
-from pyvcs.cli.format.suggestion import (
-    MAX_SUGGESTIONS,
-    accepted_line,
-    check_lines,
-    location_text,
-    suggested_line,
-)
+from pyvcs.cli.format.suggestion import MAX_SUGGESTIONS
 from pyvcs.cli.format.text import refresh_hints
 from pyvcs.cli.output import info
 from pyvcs.cli.parser.groups import LazyGroup
@@ -27,14 +21,9 @@ from pyvcs.ext.git.merge_driver import (
     merge_for_git,
     new_hints,
 )
-from pyvcs.merge.display.assumption_text import assumed_line
-from pyvcs.merge.display.times_of_saving import later_time_advice, patterns_of_times
-from pyvcs.merge.file_format import format_of
-from pyvcs.merge.text.conflict_markers import STYLES, Style, Text
-from pyvcs.path_text import git_argument, printable, some_of
+from pyvcs.merge.text.conflict_markers import STYLES, Style
+from pyvcs.path_text import git_argument, printable
 from pyvcs.state.atomic_write import replace_file
-
-_MAX_SENTENCES = 5
 
 
 @click.group(
@@ -108,9 +97,12 @@ def driver_command(
     )
     if result.content is not None:
         replace_file(session.output(output or ours), result.content)
-    for line in _result_lines(path, result):
+    name, merged = os.fsencode(path), result.merged
+    lines = [*note_lines(path, merged), *conflict_lines(path, merged, limit=MAX_SUGGESTIONS)]
+    if result.content is None:
+        lines.append(f"note: {path}: treated as binary, so it has only our side, and no markers")
+    for line in lines:
         info(f"pyvcs: {printable(line)}")
-    name = os.fsencode(path)
     reminders = [f"pyvcs: {error}" for error in result.errors]
     if result.is_clean:
         reminders += refresh_hints([name])
@@ -119,67 +111,6 @@ def driver_command(
     if not result.is_clean:
         info(_conflict_hint(name, result))
     return DONE if result.is_clean else IN_CONFLICT
-
-
-def _result_lines(path: str, result: MergedForGit) -> Iterator[str]:
-    """Yield what happened to a file: rules, conflicts, failed checks, and suggestions."""
-    conflicts = result.merged.conflicts
-    name = os.fsencode(path)
-    if result.merged.settled:
-        rules = " and ".join(sorted({settled.rule for settled in result.merged.settled}))
-        pointers = [settled.pointer or "the top" for settled in result.merged.settled]
-        yield f"resolved {path} by {rules} at {some_of(pointers, limit=3)}"
-    if line := assumed_line(result.merged.assumed):
-        yield f"note: {path}: {line}"
-    if result.merged.note:
-        yield f"{path}: {result.merged.note}"
-    if result.content is None:
-        yield f"{path}: treated as binary, so it has only our side, and no markers"
-    if conflicts:
-        pointers = [
-            conflict.pointer or "the top" for conflict in conflicts if conflict.pointer is not None
-        ]
-        where = f" at {some_of(pointers, limit=3)}" if pointers else ""
-        yield f"conflict in {path}{where}"
-    if conflicts and format_of(name) == "table":
-        yield from _table_lines(name, result.merged.text)
-    for conflict in conflicts:
-        value = f"{conflict.pointer} in {path}" if conflict.pointer else path
-        if explanation := conflict.explanation(value):
-            yield printable(explanation)
-    times = patterns_of_times((each.pointer, (each.ours, each.theirs)) for each in conflicts)
-    yield from map(later_time_advice, times)
-    for line in check_lines(name, [*result.accepted, *conflicts]):
-        yield f"failed check: {line}"
-    for conflict in result.accepted:
-        assert conflict.suggestion is not None
-        yield accepted_line(location_text(name, conflict.pointer), conflict.suggestion)
-    suggestions = [
-        suggested_line(location_text(name, conflict.pointer), conflict.suggestion)
-        for conflict in conflicts
-        if conflict.suggestion
-    ]
-    yield from suggestions[:MAX_SUGGESTIONS]
-
-
-def _table_lines(path: bytes, text: Text) -> Iterator[str]:
-    """Yield what is at stake in a table, what each side changes, and the rows that it gives."""
-    # Most conflicts are not in tables.
-    from textwrap import shorten
-
-    from pyvcs.cli.format.table_changes import (
-        changes_in_conflicts,
-        conflicts_in_text,
-        rows_in_conflicts,
-    )
-    from pyvcs.conflicts.messages import conflict_sentence
-
-    sentences = dict.fromkeys(map(conflict_sentence, conflicts_in_text(path, text)))
-    yield from (f"  {sentence}" for sentence in list(sentences)[:_MAX_SENTENCES])
-    for index, side in enumerate(("ours", "theirs")):
-        if changes := changes_in_conflicts(text, index):
-            yield f"  {side}: {some_of([shorten(line, 80) for line in changes], limit=5)}"
-            yield from (f"    {line}" for line in rows_in_conflicts(text, index))
 
 
 def _conflict_hint(path: bytes, result: MergedForGit) -> str:
