@@ -181,7 +181,7 @@ def test_equal_resolutions_close_the_conflict(history: History, a: str, b: str, 
     assert not history.sides(history.resolve(a, *heads), history.resolve_in_merge(a, *heads))
 
 
-@pytest.mark.xfail(raises=AssertionError, reason="known limit: you are asked again")
+@pytest.mark.xfail(raises=AssertionError, strict=True, reason="known limit: you are asked again")
 @in_files(TEXT, DOCUMENT, BINARY)
 def test_an_edit_after_equal_resolutions_merges_cleanly(
     history: History, a: str, b: str, c: str

@@ -11,7 +11,9 @@ from pyvcs import Commit, Repository
 from pyvcs.operations.for_programs import idempotency
 from pyvcs.replica import Replica
 from support.counted_work import counted_calls
+from support.known_bugs import known_bug
 from support.people import ADA
+from support.terminals.terminal import Terminal
 
 YEAR_MS = 365 * 24 * 60 * 60 * 1000
 
@@ -125,3 +127,18 @@ def test_the_result_says_whether_a_save_was_only_a_retry(store: Repository) -> N
     first, without_id, other, retry = save("x"), save(None), save("y"), save("x")
     assert [each.is_retry for each in (first, without_id, other, retry)] == [False] * 3 + [True]
     assert retry == first
+
+
+@pytest.mark.posix
+@known_bug("a squashed commit doesn't keep the requests of its parts")
+def test_a_retry_counts_once_after_its_commit_was_squashed(tmp_path: Path) -> None:
+    terminal = Terminal.init(tmp_path)
+    terminal.commit("start", {"a.json": '{"paid": 0}'})
+    terminal.environ["PYVCS_SEQUENCE_EDITOR"] = "sed -i.old 2s/pick/fixup/"
+    with terminal.inside(), Repository.open(tmp_path) as store:
+        pay(store, "rent")
+        pay(store, "food")
+        terminal.run("merge")  # Checks out what was saved.
+        terminal.run("rebase", "-i", "HEAD~2")
+        pay(store, "food")
+        assert paid(store) == 2

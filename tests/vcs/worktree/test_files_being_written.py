@@ -11,6 +11,8 @@ from tempfile import NamedTemporaryFile
 
 import pytest
 
+from pyvcs.worktree.writers import Writers
+from support.known_bugs import known_bug
 from support.terminals.terminal import Terminal
 
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="only Linux tells who writes")
@@ -36,6 +38,13 @@ def test_a_command_refuses_until_the_file_is_closed(here: Terminal, command: str
         assert "a program has it open" in here.run(*command.split(), check=False).err
         assert os.path.samestat(os.fstat(log.fileno()), (here.folder / "log").stat())
     here.run(*command.split())
+
+
+@known_bug("only Linux is asked for open files")
+def test_a_writer_is_noticed_on_macos(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    with (tmp_path / "log").open("a") as log, monkeypatch.context() as patch:
+        patch.setattr(sys, "platform", "darwin")
+        assert Writers().have_open(os.fsencode(log.name))
 
 
 def test_a_reader_and_the_writer_of_another_file_stop_nothing(here: Terminal) -> None:

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from pyvcs.merge import merge_json
+from support.known_bugs import known_bug
 from support.terminals.terminal import Terminal
 
 
@@ -105,6 +106,20 @@ def test_a_side_of_renumbered_rows_is_refused_if_a_key_keeps_both(
     assert "`pyvcs resolve tasks.csv --identity task`" in refusal.err
     ann.run("resolve", "tasks.csv", "--identity", "task")
     assert ann.read("tasks.csv").split()[1:] == ours.replace("test,5", "test,60").split()
+
+
+@known_bug("only a table without a declared key is searched for a better one")
+def test_a_side_of_renumbered_rows_drops_no_edit_if_their_number_is_the_declared_key(
+    tmp_path: Path,
+) -> None:
+    base, ours = "1,lint,4 2,test,5 3,ship,8", "1,sign,2 2,lint,4 3,test,5 4,ship,8"
+    ann = table_in_conflict(tmp_path, base, ours, base.replace("test,5", "test,60"))
+    ann.run("merge", "--abort")
+    rule = '[[file]]\npath = "tasks.csv"\n[[file.place]]\npointer = ""\nidentity = "nr"\n'
+    ann.commit("key", {".pyvcs.toml": f"version = 1\n{rule}"})
+    ann.run("merge", "topic", check=False)
+    ann.run("resolve", "--ours", "tasks.csv", check=False)
+    assert "test,60" in ann.read("tasks.csv")
 
 
 @pytest.mark.parametrize(

@@ -10,6 +10,7 @@ import pytest
 from pyvcs.ext.watch.auto_commit import AutoCommitter
 from pyvcs.replica import Replica
 from pyvcs.worktree.birth import birth_ns
+from support.known_bugs import known_bug
 from support.terminals.terminal import Terminal
 
 pytestmark = pytest.mark.posix
@@ -262,6 +263,39 @@ def test_an_unpacked_source_syncs_although_its_result_was_unpacked_first(ann: Fo
         os.utime(ann.folder / path, (1_700_000_000, 1_700_000_000))
     assert ann.then("true") == ""
     assert ann.files == {"page"}
+
+
+@known_bug("a copy is recognized by equal content")
+@pytest.mark.parametrize("edited", ["backup", "pay/may"])
+def test_a_copy_stays_out_if_it_or_its_original_is_edited_at_once(ann: Folder, edited: str) -> None:
+    ann.ignoring("pay/\n", "pay/may")
+    ann.then(f"cp pay/may backup; echo more >> {edited}")
+    assert ann.files == set()
+
+
+@known_bug("such folders usually belong to a tool, and searching them would delay each new file")
+@pytest.mark.parametrize(("rule", "folder"), [("dist/", "dist"), ("*.own/", "pay.own")])
+def test_a_copy_stays_out_whichever_ignored_folder_has_its_original(
+    ann: Folder, rule: str, folder: str
+) -> None:
+    ann.ignoring(f"{rule}\n", f"{folder}/may")
+    ann.then(f"cp {folder}/may backup")
+    assert ann.files == set()
+
+
+@known_bug("as in git, a rule applies only to new files; the watcher warns after it has committed")
+def test_an_edit_stays_out_if_you_have_ignored_its_file_since_the_last_commit(ann: Folder) -> None:
+    ann.then("echo list > .pyvcsignore", "echo hunter2 >> list")
+    assert "hunter2" not in ann.run("cat", "main:list").out
+
+
+@known_bug("only the first 16 KiB of a file are searched")
+def test_a_private_key_at_the_end_of_a_long_file_stays_out(ann: Folder) -> None:
+    key = f"-----BEGIN PRIVATE KEY-----\n{'A' * 64}\n"
+    ann.write("short", key)
+    ann.write("long", "a line of notes\n" * 1024 + key)
+    ann.then("true")
+    assert ann.files == set()
 
 
 def test_a_commit_by_hand_takes_a_copy_as_git_does(ann: Folder) -> None:

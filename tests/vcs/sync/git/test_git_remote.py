@@ -25,6 +25,7 @@ from pyvcs.state.location import MIRRORS
 from pyvcs.sync.peer.allowed_peers import allowed_addresses
 from pyvcs.sync.peer.peers import add_peer
 from pyvcs.sync.sync import sync
+from support.known_bugs import known_bug
 from support.terminals.terminal import Terminal
 
 pytestmark = [pytest.mark.git, pytest.mark.posix, pytest.mark.slow]
@@ -333,6 +334,15 @@ def test_the_host_learns_no_machine_name_silently(ann: Terminal, gil: Colleague)
     ann.run("remote", "remove", "origin")
     ann.commit("pie", {"pie": "fig\n"})
     assert "user.machine" in ann.run("push", gil.url).err
+
+
+@known_bug("the name is part of the commit's id, and the push only warns")
+def test_the_host_learns_no_machine_name_from_older_commits(ann: Terminal, gil: Colleague) -> None:
+    ann.run("config", "--global", "--unset", "user.machine", check=False)
+    ann.run("remote", "remove", "origin")
+    ann.commit("pie", {"pie": "fig\n"})
+    ann.run("push", gil.url, check=False)
+    assert " machine " not in gil.git("-C ../host.git cat-file commit main")
 
 
 @pytest.mark.parametrize("has_history", [False, True])

@@ -1,0 +1,76 @@
+"""Conflicts that lose or double an edit, while they are open or when you resolve them."""
+
+from __future__ import annotations
+
+import json
+
+from pyvcs.merge import merge_file, merge_json
+from support.generators.pasts import Past
+from support.generators.stories import Story
+from support.known_bugs import known_bug
+
+
+@known_bug("a file with two encodings is in conflict as a whole")
+def test_a_side_keeps_the_undisputed_edits_if_the_encodings_differ() -> None:
+    base = "name,town\nAnn,Köln\nBob,Ayr\nCy,Rye\n"
+    ours, theirs = base.replace("Ayr", "Ulm").encode("cp1252"), f"{base}Zoë,Bath\n".encode()
+    merged = merge_file("a.csv", base=base.encode(), ours=ours, theirs=theirs)
+    assert b"Ulm" in merged.take("theirs")
+
+
+@known_bug("only commands and pages look for a field that would keep both sides' edits")
+def test_the_library_drops_no_edit_of_a_renumbered_record() -> None:
+    def tasks(**minutes: int) -> list[dict[str, object]]:
+        return [{"id": n, "task": task, "minutes": minutes[task]} for n, task in enumerate(minutes)]
+
+    base, ours = tasks(lint=4, test=5, ship=8), tasks(sign=2, lint=4, test=5, ship=8)
+    merged = merge_json(base=base, ours=ours, theirs=tasks(lint=4, test=60, ship=8))
+    assert merged.take("ours") == tasks(sign=2, lint=4, test=60, ship=8)
+
+
+@known_bug("a conflict of several rows is followed by lines")
+def test_no_row_is_doubled_if_you_sort_a_table_during_a_conflict_of_several_rows() -> None:
+    past = Story("t.csv", "id,tree\n%s\n")
+    root = past.write("1,ash\n2,elm\n3,oak\n4,yew\n9,fig")
+    renumbered = past.write("1,elm\n2,oak\n3,yew\n9,fig", root)
+    disputed = past.meet(renumbered, past.write("1,ash\n2,elm\n3,Oak\n4,yew\n9,fig", root))
+    shown = past.files(disputed)["t.csv"].split()[1:]
+    by_tree = past.write("\n".join(sorted(shown, key=lambda row: row[2:].lower())), disputed)
+    edited = past.write("\n".join(shown).replace("fig", "box"), disputed)
+    assert past.files(past.merge(by_tree, edited))["t.csv"].count("9,") == 1
+
+
+@known_bug("the bystander's conflicts have other borders, so it seems to have edited the text")
+def test_a_resolution_stays_if_three_have_edited_adjacent_lines() -> None:
+    story = Story("t.txt")
+    root = story.write("a\nb")
+    first, second, third = (story.write(edit, root) for edit in ("a\nx", "b", "a\nb\nz"))
+    bystander = story.meet(story.meet(first, second), third)
+    merged = story.merge(first, second, third)
+    resolved = story.commit(story.ordinary_files(merged), merged)
+    tip = story.merge(resolved, bystander)
+    assert story.conflicts(tip) or story.files(tip) == story.files(resolved)
+
+
+@known_bug("the resolution seems to answer both deletions")
+def test_a_record_that_you_keep_against_one_deletion_conflicts_with_another() -> None:
+    story = Story("d.json", '[{"id": 1}%s]')
+    record = ', {{"id": 2, "price": {}, "stock": {}}}'.format
+    root = story.write(record(1, 1))
+    bob, cy = story.write("", root), story.write("", story.write(record(1, 2), root))
+    kept = story.resolve(record(2, 1), story.write(record(2, 1), root), bob)
+    assert story.conflicts(story.merge(kept, story.meet(bob, cy)))
+
+
+@known_bug("a conflict's address includes the list")
+def test_an_open_conflict_follows_a_card_to_another_list() -> None:
+    def board(title: str, column: str = "todo") -> dict[str, str]:
+        return {"b.json": json.dumps({"todo": [], "done": [], column: [{"id": 1, "text": title}]})}
+
+    rules = '[[file]]\npath = "*"\n[[file.place]]\npointer = "/*"\nidentity = "id"\nmoves = true'
+    past = Past()
+    root = past.commit({**board("milk"), ".pyvcs.toml": f"version = 1\n{rules}"})
+    disputed = past.merge(*(past.go_on(root, board(title)) for title in ("tea", "soup")))
+    moved = past.go_on(root, board("milk", "done"))
+    merged = past.files(past.merge(past.go_on(disputed), moved))
+    assert '"address": ["done"' in merged["b.json.conflict"]
