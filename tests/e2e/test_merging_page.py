@@ -1,15 +1,18 @@
-"""The table that opens docs/reference/merging.md predicts merges of documents and of tables."""
+"""docs/reference/merging.md predicts merges, and its conflicts and their rules are real."""
 
 from __future__ import annotations
 
 import re
+from pathlib import Path
 
 import pytest
 
 from pyvcs.merge import merge_file
-from support.project_files import ROOT
+from support.page_examples import Example, examples_of, index_of, reference_page
+from support.terminals.terminal import Terminal
 
-PAGE = (ROOT / "docs/reference/merging.md").read_text(encoding="utf-8")
+PAGE = reference_page("merging.md")
+CONFLICTS = examples_of(PAGE)
 _HEADER, *ROWS = re.findall(r"^\| (.*) \|$", PAGE.partition("\n## ")[0], re.MULTILINE)
 
 TEA, PIE = "- {id: tea, n: 40}|", "- {id: pie, n: 25}|"
@@ -55,3 +58,46 @@ def test_each_row_predicts_whether_you_get_a_conflict(
         base, ours, theirs = (text.replace("|", "\n").encode() for text in versions)
         merged = merge_file(name, base=base, ours=ours, theirs=theirs)
         assert bool(merged.conflicts) == ("Conflict" in row), versions
+
+
+def test_the_words_of_each_conflict_lead_to_its_example_and_to_no_other() -> None:
+    index = index_of(PAGE)
+    assert index.keys() == CONFLICTS.keys()
+    for anchor, words in index.items():
+        assert [each for each in CONFLICTS if words in CONFLICTS[each].message] == [anchor]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("example", CONFLICTS.values(), ids=CONFLICTS)
+def test_an_example_prints_its_conflict_unless_you_add_its_rule(
+    example: Example, tmp_path: Path
+) -> None:
+    done = example.merge(tmp_path / "default", "")
+    assert (done.code, example.is_printed_by(done)) == (1, True), done
+    for rule in example.rules_to_try:
+        assert example.merge(tmp_path / "with rule", rule).code == 0
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("anchor", "options", "kept"),
+    [
+        ("look-alikes", "--both", ["flask", "Flask>=2"]),
+        ("commands-and-steps", "--ours", ["a.py, b.py"]),
+        ("a-new-entry-in-an-old-form", "", ["tax: 2", "team"]),
+        ("when-a-conflict-covers-several-records", "--identity task", ["1, task: test, min: 60"]),
+        ("renamed-keys", "--theirs", ["checkout: Pay here"]),
+        ("yaml-aliases", "--theirs", ["lost: Missing"]),
+        ("when-both-sides-edit-a-row", "--identity no", ["7,Ann Fox,Ely,yes"]),
+    ],
+)
+def test_the_advised_resolution_keeps_both_changes(
+    anchor: str, options: str, kept: list[str], tmp_path: Path
+) -> None:
+    example, ann = CONFLICTS[anchor], Terminal(tmp_path)
+    example.merge(tmp_path, "")
+    ann.run("resolve", example.path, *options.split())
+    ann.run("commit", "--no-edit")
+    resolved = ann.read(example.path)
+    assert [text for text in kept if text not in resolved] == []
+    assert "Gone" not in resolved

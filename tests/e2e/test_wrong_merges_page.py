@@ -12,11 +12,11 @@ from pyvcs.merge import merge_file, merge_json
 from pyvcs.merge.display.assumption_text import assumed_line
 from pyvcs.merge.json.value_rules import FileRules
 from support import file_merges
-from support.project_files import ROOT
+from support.page_examples import examples_of, reference_page
 from support.terminals.terminal import Terminal
 from support.terminals.transcripts import check
 
-PAGE = (ROOT / "docs/reference/wrong-merges.md").read_text(encoding="utf-8")
+PAGE = reference_page("wrong-merges.md")
 STRICT = """\
 version = 1
 
@@ -99,6 +99,16 @@ def test_the_rule_for_invoices_keeps_an_approval_from_another_amount(tmp_path: P
     files = ("invoices.csv", "base.csv", "theirs.csv")
     assert "r2,1200,yes" in terminal.run("merge-file", *files).out
     assert terminal.run("merge-file", "--rules", "rules.toml", *files, check=False).code == 1
+
+
+@pytest.mark.slow
+def test_an_index_points_at_another_item_unless_it_belongs_with_its_list(tmp_path: Path) -> None:
+    example = examples_of(PAGE)["numbers-that-refer-to-a-position"]
+    for name, rules in ("default", ""), ("strict", STRICT.replace("plans.json", example.path)):
+        assert example.merge(tmp_path / name, rules).err == ""
+        assert (tmp_path / name / example.path).read_text() == example.versions["result"]
+    [rule] = example.rules_to_try
+    assert example.merge(tmp_path / "together", rule).code == 1
 
 
 @pytest.mark.parametrize(
