@@ -17,7 +17,8 @@ from enum import Enum
 from operator import is_
 from typing import Any, TypeAlias
 
-from pyvcs.merge.json.check_value import check_argument, is_json_value
+from pyvcs.merge.json.check_value import check_argument, is_json_value, is_plain_json
+from pyvcs.merge.json.shared_parts import new_parts, share_parts
 from pyvcs.merge.json.value import MAX_DEPTH
 
 _Done: TypeAlias = MutableMapping[int, tuple[Any, Any]]
@@ -65,6 +66,17 @@ class WholeDicts:
         if is_json_value(value, any_type=True):
             return value
         return check_argument(name, self.wrap_unchecked(value), any_type=True)
+
+    def wrap_versions(self, versions: dict[str, Any], *, model: Any) -> dict[str, Any]:
+        """Wrap versions by their names. What they have in common with `model` is checked once."""
+        if not is_plain_json(model):
+            return {name: self.wrap(name, version) for name, version in versions.items()}
+        wrapped = {}
+        for name, version in versions.items():
+            shared = share_parts(model, version)
+            is_valid = shared is model or is_json_value(new_parts(model, shared), any_type=True)
+            wrapped[name] = shared if is_valid else self.wrap(name, version)
+        return wrapped
 
     def wrap_unchecked(self, value: Any) -> Any:
         """Wrap a value that came out of a merge, and so needs no check."""

@@ -152,7 +152,8 @@ def _migration(
     gains: Counter[_Field] = Counter()
     losses: Counter[_Field] = Counter()
     for name in base.keys() & side.keys() & other.keys():
-        if isinstance(side[name], dict) and base[name] != side[name]:
+        is_shared = base[name] is side[name]
+        if not is_shared and isinstance(side[name], dict) and base[name] != side[name]:
             old, new, others = (set(_fields(version[name])) for version in (base, side, other))
             gains.update(new - old - others)
             losses.update((old & others) - new)

@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import copy
+import json
+from enum import StrEnum
 from typing import Any
 
 import pytest
 
-from pyvcs.merge import merge_json
-from support.counted_work import counted_calls
+from pyvcs.errors import InvalidValue
+from pyvcs.merge import ABSENT, merge_json
+from support.counted_work import at_most_steps, counted_calls
 
 SIZE = 200
 
@@ -21,11 +25,11 @@ def versions() -> dict[str, Any]:
     return {"base": base, "ours": ours, "theirs": theirs}
 
 
-def test_an_unchanged_record_is_not_compared_again() -> None:
+def test_an_unchanged_record_is_compared_only_once() -> None:
     lists = versions()
     with counted_calls() as calls:
         merge_json(**lists)
-    assert calls["written_alike"] < SIZE / 4
+    assert calls["written_alike"] < 2.25 * SIZE  # once for base, and once for theirs
 
 
 @pytest.mark.parametrize("side", ["ours", "theirs"])
@@ -48,11 +52,92 @@ def test_a_rule_is_checked_once_for_an_unchanged_record() -> None:
     lists["theirs"][5]["version"] = True
     with counted_calls() as calls, pytest.warns(UserWarning, match="can't apply to /5/version"):
         merge_json(**lists, rules={"/*/version": "max"})
-    assert calls["misfit"] < SIZE + 10
+    assert calls["read"] < SIZE + 10
 
 
-def test_integers_are_compared_without_their_digits() -> None:
+def test_a_rule_that_fits_one_integer_is_not_tried_on_the_others() -> None:
     lists = versions()
     with counted_calls() as calls:
         merge_json(**lists, rules={"/*/version": "max"})
-    assert calls["decimal"] == 0
+    assert calls["misfit"] < 10
+
+
+@pytest.mark.parametrize("side", ["base", "ours", "theirs"])
+@pytest.mark.parametrize("index", [0, 5, SIZE])
+@pytest.mark.parametrize("invalid", [float("inf"), 2**4000, ABSENT], ids=["inf", "huge", "absent"])
+def test_an_invalid_value_is_found_among_unchanged_ones(side, index, invalid) -> None:
+    documents = {name: {"shapes": records} for name, records in versions().items()}
+    documents[side]["shapes"].insert(index, {"id": -1, "x": invalid})
+    with pytest.raises(InvalidValue, match=f"{side} at /shapes/{index}/x"):
+        merge_json(**documents)
+
+
+@pytest.mark.parametrize("side", ["base", "ours", "theirs"])
+def test_a_cycle_or_a_bomb_is_refused_before_it_is_expanded(side) -> None:
+    cycle: list[Any] = []
+    cycle.append(cycle)
+    bomb: list[Any] = [1]
+    for _ in range(40):
+        bomb = [bomb, bomb]
+    for value in (cycle, bomb):
+        documents = {name: {"a": [[[1], [1]], [[1], [1]]]} for name in ("base", "ours", "theirs")}
+        documents[side]["a"] = value
+        with at_most_steps(500_000), pytest.raises(InvalidValue, match=side):
+            merge_json(**documents)
+
+
+def test_a_large_dict_at_many_keys_is_not_copied_for_each() -> None:
+    keys = list(map(str, range(2_000)))
+    small = {key: {"a": 1} for key in keys}
+    with at_most_steps(500_000), pytest.raises(InvalidValue, match="theirs: shared objects"):
+        merge_json(base=small, ours=small, theirs=dict.fromkeys(keys, dict.fromkeys(keys, 1)))
+
+
+def test_a_side_keeps_the_types_of_its_equal_values() -> None:
+    unit = StrEnum("Unit", ["kg"]).kg
+    old = {"unit": "kg", "amount": 1}
+    merged = merge_json(base=old, ours=dict(old), theirs={"unit": unit, "amount": 2}).value
+    assert merged["unit"] is unit
+
+
+@pytest.mark.parametrize("copier", ["ours", "theirs"])
+@pytest.mark.parametrize("index", range(4))
+def test_a_duplicated_record_is_an_object_of_its_own(copier, index) -> None:
+    text = json.dumps([{"at": [number, 0], "label": f"stop {number}"} for number in range(4)])
+    lists = {name: json.loads(text) for name in ("base", "ours", "theirs")}
+    lists[copier].insert(index, copy.deepcopy(lists[copier][2]))
+    lists["ours" if copier == "theirs" else "theirs"].append({"at": [9, 9], "label": "end"})
+    before = copy.deepcopy(lists)
+    merged = merge_json(**lists).shown
+    assert len({id(record["at"]) for record in merged}) == len(merged) == 6
+    assert lists == before
+
+
+class Answers:
+    """What `==` gives for an array of numpy: it is neither true nor false."""
+
+    def __bool__(self) -> bool:
+        raise ValueError("the truth value of an array is ambiguous")
+
+
+class Float64(float):
+    """Like a float of numpy, it compares itself with each item of a list."""
+
+    __hash__ = float.__hash__
+
+    def __eq__(self, other: object) -> Any:
+        return Answers() if isinstance(other, list) else super().__eq__(other)
+
+
+def test_the_check_of_rules_compares_no_values() -> None:
+    # Base equals neither side at the first key, so the merge never gets to the second.
+    base = {"a": {"n": 1, "x": Float64(1.5)}}
+    new = {"a": {"n": 2, "x": [1, 2]}}
+    merged = merge_json(base=base, ours=new, theirs=copy.deepcopy(new), rules={"/a/x": "either"})
+    assert merged.value == new
+
+
+def test_values_with_the_same_bytes_keep_their_types() -> None:
+    base, ours = {"a": [b"x"], "n": 1}, {"a": [b"x"], "n": 1}
+    theirs = {"a": [bytearray(b"x")], "n": 2}
+    assert type(merge_json(base=base, ours=ours, theirs=theirs).value["a"][0]) is bytearray

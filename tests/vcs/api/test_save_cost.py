@@ -3,9 +3,13 @@
 from __future__ import annotations
 
 import json
+from collections import UserString
 from typing import Any
 
+import pytest
+
 from pyvcs import Repository
+from pyvcs.errors import InvalidValue
 from support.counted_work import counted_calls
 from support.people import ADA
 
@@ -52,3 +56,20 @@ def test_unchanged_records_are_parsed_once_and_never_handed_out() -> None:
                 shape.clear()
     assert calls["_read_float"] < SIZE / 4
     assert repository.read_json("a.json") == expected
+
+
+def test_a_save_copies_and_checks_no_unchanged_record() -> None:
+    repository = with_shapes()
+    value = json.loads(json.dumps(repository.read_json("a.json")))
+    value["shapes"][7]["on"] = 2
+    with counted_calls() as calls:
+        repository.save({"a.json": value}, "edit", author=ADA)
+    assert calls["with_plain_numbers"] + calls["_check_container"] < 30
+
+
+@pytest.mark.parametrize("invalid", [float("nan"), {1: 2}, (1,), UserString("on")])
+def test_an_invalid_value_among_unchanged_ones_is_refused(invalid) -> None:
+    repository = Repository.in_memory()
+    repository.save({"a.json": {"state": "on", "sizes": [1, 2]}}, "first", author=ADA)
+    with pytest.raises(InvalidValue, match="at /state"):
+        repository.save({"a.json": {"state": invalid, "sizes": [1, 2]}}, "edit", author=ADA)

@@ -1,0 +1,130 @@
+"""Let two versions of a value share the objects that they have in common.
+
+Idea.        Most of a document is the same in all its versions, but a program passes each one as
+             separate objects. We compare them once, at the speed of C, and use one object for both.
+             From then on, a check or a comparison skips an unchanged part with a single `is`.
+Invariant.   A value is only ever replaced by an identical one. Its arguments are never changed.
+Cost.        Linear in the model, times its depth. So the other value needn't be checked first: it
+             may have a cycle, or repeat an object a billion times.
+Not handled. Items of a list that have another index from both ends, and the parts of an edited
+             item. They stay separate objects, which only costs time.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+from pyvcs.merge.json.equality import identical_values, written_alike
+
+_MISSING = object()
+
+_MAX_SINGLE_MEMBERS = 32
+"""If more members are separate objects, comparing them all at once is faster than one by one."""
+
+
+def share_parts(model: Any, value: Any) -> Any:
+    """Return a value in which the parts that `model` has, too, are the model's objects.
+
+    The model must pass `is_plain_json`, because marshal can't tell the types of numpy apart.
+
+    >>> model = {"tags": ["tea"], "size": [1]}
+    >>> value = share_parts(model, {"tags": ["tea"], "size": [True]})
+    >>> value, value["tags"] is model["tags"]
+    ({'tags': ['tea'], 'size': [True]}, True)
+    """
+    if value is model or not _are_versions(model, value):
+        return value
+    if type(value) is list:
+        return _share_items(model, value)
+    members = value.copy()
+    for key, member in value.items():
+        old = model.get(key, _MISSING)
+        members[key] = old if _is_identical(old, member) else share_parts(old, member)
+    return members
+
+
+def _are_versions(model: Any, value: Any) -> bool:
+    """Return whether two values are plain containers of one type, and `value` isn't mostly new."""
+    return (
+        type(value) is type(model) and type(value) in (dict, list) and len(value) <= 2 * len(model)
+    )
+
+
+def _share_items(model: list[Any], value: list[Any]) -> list[Any]:
+    """Pair the items by their index. After the last identical pair, count it from the end."""
+    items = value.copy()
+    start = 0
+    for index, (old, item) in enumerate(zip(model, value, strict=False)):
+        if _is_identical(old, item):
+            items[index] = old
+            start = index + 1
+    if len(items) != len(model):
+        for index in range(start - min(len(items), len(model)), 0):
+            if _is_identical(model[index], items[index]):
+                items[index] = model[index]
+    return items
+
+
+def _is_identical(old: Any, new: Any) -> bool:
+    """Return whether two values are surely identical. `==` stops where the checked one ends."""
+    try:
+        is_equal = type(old) is type(new) and (old is new or (old == new) is True)
+    except Exception:  # noqa: BLE001 - a program's class may raise anything; its check says why
+        return False
+    return is_equal and (old is new or written_alike(old, new))
+
+
+def new_parts(model: Any, value: Any) -> Any:
+    """Return a value without the objects that it shares with `model`. The rest keeps its depth.
+
+    If the model has passed a check, only this rest needs one.
+
+    >>> model = {"tags": [["tea"]], "size": [1]}
+    >>> new_parts(model, {"tags": [*model["tags"], ["hot"]], "size": model["size"]})
+    {'tags': [['hot']]}
+    """
+    if not _are_versions(model, value):
+        return value
+    if type(value) is list:
+        shared = set(map(id, model))
+        return [item for item in value if id(item) not in shared]
+    return {
+        key: new_parts(old, member)
+        for key, member in value.items()
+        if (old := model.get(key, _MISSING)) is not member
+    }
+
+
+def identical_versions(a: Any, b: Any) -> bool:
+    """Return `identical_values(a, b)`, without reading the objects that the two share."""
+    if type(a) is type(b) is dict and list(a) == list(b):
+        pairs = zip(a.values(), b.values(), strict=True)
+    elif type(a) is type(b) is list and len(a) == len(b):
+        pairs = zip(a, b, strict=True)
+    else:
+        return identical_values(a, b)
+    separate = [(x, y) for x, y in pairs if x is not y]
+    if len(separate) > _MAX_SINGLE_MEMBERS:
+        return identical_values([x for x, _ in separate], [y for _, y in separate])
+    return all(identical_versions(x, y) for x, y in separate)
+
+
+def copy_repeated_items(items: list[Any]) -> None:
+    """Give a merged list a copy of each container that it has for the second time.
+
+    If a side duplicates a record, sharing can turn the two into one object. A program that then
+    edits one of them would edit both.
+    """
+    if len(set(map(id, items))) == len(items):
+        return
+    seen = set()
+    for index, item in enumerate(items):
+        if id(item) in seen:
+            items[index] = _copy(item)
+        seen.add(id(item))
+
+
+def _copy(value: Any) -> Any:
+    if type(value) is dict:
+        return {key: _copy(member) for key, member in value.items()}
+    return list(map(_copy, value)) if type(value) is list else value
