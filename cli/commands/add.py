@@ -26,7 +26,7 @@ def add_command(
     patch: bool,
     force: bool,
 ) -> None:
-    """Choose what the next commit takes, as in git.
+    """Stage changes for the next commit, as in git.
 
     `pyvcs commit` records what you have staged, and `pyvcs commit -A` everything. Adding a file in
     conflict marks it as resolved.

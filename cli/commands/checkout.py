@@ -45,8 +45,9 @@ def checkout_command(
 
     With PATHs, this is `pyvcs restore`, but it removes no file. Otherwise it is `pyvcs switch`.
 
-    --ours and --theirs take the whole file, and mean what they do in git: in a rebase, your commit
-    is theirs. `pyvcs resolve` takes only the part in conflict. -m PATH brings its markers back.
+    --ours and --theirs replace the whole file. To choose a side for only the part in conflict, use
+    `pyvcs resolve`. As in git, your own commit is "theirs" during a rebase. To get a file's
+    conflict markers back, use -m PATH.
 
     \b
     Example:

@@ -44,9 +44,11 @@ def cherry_pick_command(
 ) -> int:
     """Copy commits to the current branch.
 
-    Each REV becomes a new commit with the same message and author. A range A..B is applied
-    oldest first; commits whose changes are already here are dropped. At a conflict, it stops with
-    exit code 1: resolve it and use --continue, or use --abort.
+    Each REV becomes a new commit with the same message and author. A range A..B is copied oldest
+    first. A commit is skipped if your branch already has its changes.
+
+    If there is a conflict, the command stops with exit code 1. Resolve it and use --continue, or
+    give up with --abort.
 
     \b
     Example:
@@ -73,8 +75,10 @@ def revert_command(
 ) -> int:
     """Undo the changes of earlier commits, in new commits.
 
-    A range A..B is reverted newest first; commits whose changes are already gone are dropped.
-    At a conflict, it stops with exit code 1: resolve it and use --continue, or use --abort.
+    A range A..B is reverted newest first. A commit is skipped if its changes are already gone.
+
+    If there is a conflict, the command stops with exit code 1. Resolve it and use --continue, or
+    give up with --abort.
 
     \b
     Example:

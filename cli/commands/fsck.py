@@ -37,10 +37,13 @@ def fsck_command(
     With REMOTE, checks a folder or bucket remote instead, by reading it as a clone would. Give
     its name, path or URL. `pyvcs sync --repack` repairs it.
 
-    With --repair, restores damaged branches from the operation log, every readable object of a
-    damaged pack, and lost files from your working tree. With --from, copies missing objects from a
-    remote, path or URL. A branch whose newest commits are lost goes back to those that are left;
-    your files stay as they are. `pyvcs filter --lost` goes on without files that nobody has.
+    With --repair, pyvcs restores what it can from the operation log, from the readable parts of
+    damaged packs, and from your working tree. With --from, it also copies missing objects from
+    another replica.
+
+    If a branch's newest commits can't be restored, it goes back to the ones that are left, and your
+    files stay as they are. If no replica has a lost file, `pyvcs filter --lost` removes it from the
+    history.
 
     \b
     Example:

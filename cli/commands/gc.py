@@ -26,12 +26,12 @@ from pyvcs.queries.dates import parse_time
 def gc_command(session: Session, prune: str | None) -> None:
     """Pack objects into less space, and remove unused ones.
 
-    The versions of each file are stored together. A large pack stays as it is until there is
-    enough new to merge.
+    Packing stores the versions of each file together. A large pack is rewritten only when enough
+    new data has accumulated.
 
-    Only --prune removes anything: first the operations before TIME, which you can't undo after
-    that; then the commits and saved files that only they needed. To remove content from the
-    history of a branch, use `pyvcs filter PATH`.
+    Nothing is removed unless you add --prune. That forgets the operations before TIME, so you can
+    no longer undo them. It then deletes the commits and saved files that only those operations
+    needed. To remove content from the history of a branch, use `pyvcs filter PATH`.
 
     \b
     Example:

@@ -31,8 +31,9 @@ def merge_base_command(
 ) -> int:
     """Find the merge bases (best common ancestors) of commits.
 
-    Several Bs count as one side. Exits with 1 if there is no merge base. With one B, --json
-    also says how A relates to it: before, after, equal or concurrent.
+    The exit code is 1 if there is no merge base. If you give several Bs, they count as one merged
+    commit. If you give one, --json also says how A relates to it: before, after, equal or
+    concurrent.
 
     \b
     Example:

@@ -55,10 +55,12 @@ def rebase_command(
 ) -> int:
     """Move the commits of the current branch on top of UPSTREAM.
 
-    Commits keep their messages and authors; those that are there already or become empty are
-    dropped. Your uncommitted edits stay, but if it has to stop, you must stash them first. At a
-    conflict, it stops with exit code 1: resolve it and use --continue, or use --abort. If you name
-    a BRANCH, it switches there first.
+    The commits keep their messages and authors. A commit is dropped if UPSTREAM already has its
+    changes. If you give a BRANCH, pyvcs switches to it first.
+
+    If there is a conflict, the rebase stops with exit code 1. Resolve it and use --continue, or
+    give up with --abort. A rebase that would have to stop doesn't start while you have uncommitted
+    edits, so stash them first.
 
     With -i, you edit the list of commits first. Both -i and --autosquash leave out merges.
 

@@ -32,9 +32,11 @@ def reset_command(
 ) -> None:
     """Move the current branch to another commit (by default HEAD).
 
-    The branch keeps what you have sent or received on it, and commits that your files don't show
-    yet. You may drop a merge that you haven't sent. --hard discards your edits, and keeps new
-    files. `pyvcs undo` brings everything back. With PATHs, it only unstages these.
+    You can drop only commits that you haven't sent, including a merge. The branch keeps the commits
+    that you have sent or received, and those that your files don't have yet.
+
+    --hard also discards your edits, but keeps new files. `pyvcs undo` brings everything back. With
+    PATHs, the branch doesn't move, and those files are unstaged.
 
     \b
     Example:

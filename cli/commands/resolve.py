@@ -149,18 +149,22 @@ def _number_or_name(word: str) -> int | Writer:
 def resolve_command(session: Session, /, paths: tuple[str, ...], **typed: Any) -> int:
     """Mark conflicts as resolved, or take one side.
 
-    `pyvcs conflicts` shows all sides. Taking a side changes only the part in conflict, not the
-    rest of the file. In a conflict of order, it keeps the items of both sides. Your next commit
-    records the resolution. The exit code is 1 if a conflict stays open: if the file has changed
-    there, or if there is no single such side, as for --theirs among three.
+    First run `pyvcs conflicts` to see the sides. Taking a side changes only the part in conflict,
+    and keeps the rest of the file. If the conflict is about the order of items, you keep the items
+    of both sides. Your next commit records the resolution.
 
-    --side takes the same writer's side in the whole file, and leaves conflicts between others
-    open. A number stands for the writer of that side in the file's first conflict that has it.
-    In a rebase, use `--side yours` or `--side upstream` instead of --ours and --theirs.
+    The exit code is 1 if a conflict stays open. That happens if you have edited that part of the
+    file, or if the side is ambiguous, as --theirs is among three sides.
 
-    With --suggested, PATH is optional, and conflicts without a suggestion keep their markers. This,
-    --ours and --theirs also work in a merge, rebase or cherry-pick of git: files without
-    conflicts are staged, and files that you have edited stay as they are.
+    --side chooses one person's version throughout the file. Conflicts in which that person has no
+    side stay open. A number refers to the person who has that side in the first such conflict. In a
+    rebase, use `--side yours` or `--side upstream` instead of --ours and --theirs.
+
+    With --suggested, PATH is optional, and conflicts without a suggestion keep their markers.
+
+    You can also use --suggested, --ours and --theirs when git has stopped in a merge, rebase or
+    cherry-pick. pyvcs stages each file that has no conflict left, and leaves alone the files that
+    you have edited.
 
     \b
     Example:

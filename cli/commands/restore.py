@@ -36,8 +36,9 @@ def restore_command(
 ) -> None:
     """Restore files from the staging area or a commit.
 
-    Uncommitted edits are saved first, and you are told how to get them back. New files are only
-    removed (and saved) if you name them. During a merge, a file in conflict gets its markers back.
+    pyvcs saves your uncommitted edits first, and tells you how to get them back. It removes a new
+    file only if you give its name, and saves that, too. During a merge, a file in conflict gets its
+    markers back.
 
     \b
     Example:

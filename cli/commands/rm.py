@@ -30,8 +30,9 @@ def rm_command(
     Files with uncommitted edits are kept, unless you use --force. You can also delete files
     with any other tool: `pyvcs commit -a` records it. `pyvcs undo` brings them back.
 
-    With --cached, the files stay on this machine, and on the others if you commit a rule that
-    ignores them. In a watched folder, or to end a conflict, it commits at once.
+    With --cached, pyvcs stops tracking the files, but keeps them on this machine. To keep them on
+    your other machines as well, first commit a rule that ignores them. The removal is committed at
+    once if the folder is watched, or if it resolves a conflict.
 
     \b
     Example:

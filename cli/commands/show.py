@@ -49,10 +49,11 @@ def show_command(
 ) -> None:
     """Show a commit and what it changed, or a file of a commit.
 
-    REVISION:PATH prints the file as it was in that commit. Changes are shown against the first
-    parent; those of an automatic merge against the merge of its parents, so it usually has none.
-    For a merge, it lists what that has assumed. For an annotated tag, its message comes first.
-    :PATH prints the staged file.
+    You see the changes since the commit's first parent. For a merge, you also see what it has
+    assumed. An automatic merge usually shows no changes, because it has none of its own. For an
+    annotated tag, the tag's message comes first.
+
+    REVISION:PATH prints a file as it was in that commit, and :PATH prints the staged file.
 
     \b
     Example:

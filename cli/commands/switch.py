@@ -38,10 +38,11 @@ def switch_command(
 ) -> None:
     """Switch to another branch, and update your files.
 
-    `-` is the branch that you were on before. Without NAME, update your files to the tip of the
-    current branch, if a sync has moved it. Uncommitted edits are kept. If the switch would have
-    to change files that you edited, it fails; with --merge, it merges your edits if there is no
-    conflict.
+    Your uncommitted edits are kept. If the other branch changes a file that you have edited, the
+    switch fails, unless --merge can merge the two.
+
+    The NAME `-` is the branch that you were on before. Without NAME, your files are updated to the
+    tip of the current branch.
 
     \b
     Example:

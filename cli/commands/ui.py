@@ -28,9 +28,11 @@ _NO_RATE_LIMIT = Limits(per_minute=10**9)
 def ui_command(session: Session, no_browser: bool) -> None:
     """Look at the repository in a browser, and resolve conflicts.
 
-    The page shows the history, branches, files and changes, until Ctrl-C. Only you can open it:
-    the link works on this machine, and has a new secret each time. What you save or resolve in the
-    page is committed, and your files are updated. Uncommitted changes are kept.
+    The page shows your history, branches, files and changes, until you press Ctrl-C. Only you can
+    open it, because its link works only on this machine, and contains a new secret each time.
+
+    When you save or resolve something in the page, pyvcs commits it and updates your files. Your
+    uncommitted changes are kept.
 
     \b
     Example:

@@ -25,9 +25,11 @@ from pyvcs.replica import Replica
 def undo_command(session: Session) -> None:
     """Undo the last command that changed branches, tags or files.
 
-    Repeat it to go further back; `pyvcs redo` goes forward again. Undoing a commit leaves your
-    files as they are. What a sync brought comes back with the next sync. You can't undo your own
-    commit after it was shared, or go back past a save by a program or a server: use `pyvcs revert`.
+    Repeat it to go further back, or run `pyvcs redo` to go forward again. If you undo a commit, its
+    changes stay in your files. If you undo a sync, the next sync brings the same commits back.
+
+    You can't undo a commit that you have shared, or one that a program or a server has saved. Use
+    `pyvcs revert` for those.
 
     \b
     Example:

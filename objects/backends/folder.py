@@ -141,7 +141,7 @@ class Folder:
         if _is_symlink(status):
             raise UnsafeFile(
                 f"{self.path(name)} is a symlink, and pyvcs follows no link there",
-                hint="if you made it, put what it leads to in its place; otherwise remove it",
+                hint="if you made the link, replace it with its target; otherwise remove it",
             )
         if not stat.S_ISREG(status.st_mode) and not stat.S_ISDIR(status.st_mode):
             raise UnsafeFile(

@@ -36,7 +36,7 @@ class Text:
         if len(text) < MIN_TEXT_BYTES or b"\0" in text:
             raise Usage(
                 f"this needs the text to remove: at least {MIN_TEXT_BYTES} bytes, and no NUL",
-                hint="type it when you are asked, or pass it as one line on the standard input",
+                hint="type it at the prompt, or pass it as one line on the standard input",
             )
         if text in REPLACEMENT or not text.strip(FILLER):
             raise Usage("this text is a part of what would replace it", hint="give a longer one")

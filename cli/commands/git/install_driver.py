@@ -49,7 +49,7 @@ _global_option = click.option(
 @click.option(
     "--only-conflicts/--no-only-conflicts",
     default=None,
-    help="Start pyvcs only where git's own merge stops. That is much faster for many files, but"
+    help="Start pyvcs only if git's merge has a conflict. That is much faster for many files, but"
     " elsewhere it finds no duplicate keys, and applies no rules or checks.",
 )
 @click.option("--diff/--no-diff", default=None, help="Let `git diff` show documents by value.")
@@ -105,8 +105,8 @@ def install_driver_command(
 def driver_status_command(session: Session, as_json: bool) -> int:
     """Show whether git merges with pyvcs here, and which files.
 
-    Exits with 1 if it merges none. Also names the files that pyvcs could merge, but that git
-    doesn't pass to it.
+    It also lists the files that pyvcs could merge, but that git doesn't pass to it. The exit code
+    is 1 if pyvcs merges no files here.
     """
     status = merge_driver_status(session.folder)
     if as_json:

@@ -23,7 +23,7 @@ from pyvcs.ext.server.request import route_path
 from pyvcs.ext.server.request_log import RequestLog, address_of
 
 _REFUSAL = (
-    "this server takes no tokens from the internet without TLS, because others can read them;"
+    "this server refuses tokens from the internet without TLS, because others can read them;"
     " its owner must turn on TLS or name a trusted proxy, and replace any token that you have sent"
 )
 _LINK_BYTES = 8

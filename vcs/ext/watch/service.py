@@ -137,7 +137,7 @@ class Service:
         if self.is_installed and not self._is_as_written():
             raise Refused(
                 f"{self.path} was edited, or pyvcs didn't write it, so it was not replaced",
-                hint="remove it, and try again; to change the service for good, use"
+                hint="remove it, and try again; to customize the service, use"
                 f" `systemctl --user edit {self.name}`",
             )
         self.path.parent.mkdir(parents=True, exist_ok=True)

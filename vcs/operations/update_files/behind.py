@@ -67,7 +67,7 @@ class Behind:
             case BehindReason.IN_USE:
                 return (
                     f"{opening}, because a program has {names} open;"
-                    " close it first, then `pyvcs merge`"
+                    " close that program, and run `pyvcs merge`"
                 )
             case BehindReason.IN_THE_WAY if self.local_only:
                 return (

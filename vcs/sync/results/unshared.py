@@ -23,7 +23,7 @@ def not_sent_note(replica: Replica) -> str | None:
         return f"{branch} is private, so it was not sent; {share} shares it"
     return (
         f"{branch} was not sent, because you haven't shared it: use `pyvcs pull` and `pyvcs push`,"
-        f" or share it for good with {share}"
+        f" or share it permanently with {share}"
     )
 
 

@@ -1,4 +1,4 @@
-"""A server takes no tokens that cross the internet without TLS.
+"""A server refuses tokens that cross the internet without TLS.
 
 All sockets are on 127.0.0.1. Other addresses are only written into requests.
 """

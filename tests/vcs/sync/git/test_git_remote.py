@@ -91,6 +91,18 @@ def test_a_sync_sends_only_shared_branches(ann: Terminal, gil: Colleague) -> Non
     ann.run("fsck")
 
 
+def test_sharing_a_branch_says_how_it_reaches_a_git_host(ann: Terminal, gil: Colleague) -> None:
+    ann.run("switch", "-c", "diary")
+    ann.commit("monday", {"diary": "sesame\n"})
+    push = ann.run("branch", "--share").out.split("`")[1]
+    ann.run("sync", check=False)
+    assert "sesame" not in gil.on_host()
+    assert ann.type_line(push).code == 0
+    ann.commit("tuesday", {"diary": "poppy\n"})
+    ann.run("sync")
+    assert "poppy" in gil.on_host()
+
+
 def test_a_host_with_annotated_tags_is_cloned(gil: Colleague, tmp_path: Path) -> None:
     gil.git("tag -m one v1 && git tag -m nested v2 v1 && git tag -m blob key HEAD:README.md")
     gil.git("push --tags")
