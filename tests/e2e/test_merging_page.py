@@ -73,7 +73,10 @@ def test_an_example_prints_its_conflict_unless_you_add_its_rule(
     example: Example, tmp_path: Path
 ) -> None:
     done = example.merge(tmp_path / "default", "")
-    assert (done.code, example.is_printed_by(done)) == (1, True), done
+    assert done.code == 1
+    if not example.message.startswith("Conflict:"):  # A merge only counts several conflicts.
+        done = Terminal(tmp_path / "default").run("conflicts", check=False)
+    assert example.is_printed_by(done), done.out
     for rule in example.rules_to_try:
         assert example.merge(tmp_path / "with rule", rule).code == 0
 

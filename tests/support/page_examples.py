@@ -46,7 +46,7 @@ class Example:
     @property
     def message(self) -> str:
         """The note or the conflict, on one line."""
-        return " ".join("".join(self.blocks("note:|Conflict:")).split())
+        return " ".join("".join(self.blocks("note:|Conflict:|Ann ")).split())
 
     @property
     def given_rules(self) -> str:
