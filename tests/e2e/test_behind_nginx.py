@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import random
 import re
-import socket
 import subprocess
 from collections.abc import Iterator
 from itertools import count
@@ -17,39 +16,22 @@ from pyvcs import Repository
 from pyvcs.ext.server import add_token
 from support.people import ADA
 from support.replication.dying_link import DyingLink
-from support.replication.ports import reserved_ports
+from support.replication.nginx import NGINX_MARKS, running_nginx
 from support.replication.servers import Server
 from support.terminals.terminal import Terminal
-from support.waiting import PATIENCE_SECONDS, wait_until
+from support.waiting import PATIENCE_SECONDS
 
-NGINX = "/usr/sbin/nginx"
-
-pytestmark = [pytest.mark.slow, pytest.mark.root, pytest.mark.needs(NGINX)]
+pytestmark = NGINX_MARKS
 
 BYTES_EACH = 3_000_000
 MAX_ATTEMPTS = 8
 
-# Only the lines about its process and its files differ from the defaults, except below /guarded/.
-CONFIG = """\
-daemon off;
-master_process off;
-user root;
-pid {folder}/nginx.pid;
-events {{}}
-http {{
-    access_log off;
-    client_body_temp_path {folder}/bodies;
-    proxy_temp_path {folder}/responses;
-    server {{
-        listen 127.0.0.1:{port};
-        location / {{ proxy_pass {server}; }}
-        location /guarded/ {{
-            auth_basic home;
-            auth_basic_user_file {folder}/passwords;
-            if ($http_x_gate != open) {{ return 403; }}
-            proxy_pass {server};
-        }}
-    }}
+GUARDED = """\
+location /guarded/ {{
+    auth_basic home;
+    auth_basic_user_file {folder}/passwords;
+    if ($http_x_gate != open) {{ return 403; }}
+    proxy_pass {server};
 }}
 """
 
@@ -69,20 +51,10 @@ def token(store: Repository) -> str:
 @pytest.fixture
 def url(store: Repository, tmp_path: Path) -> Iterator[str]:
     """The address of nginx."""
-    with Server(tmp_path / "store") as server, reserved_ports(1) as [port]:
-        config = tmp_path / "nginx.conf"
-        config.write_text(CONFIG.format(folder=tmp_path, port=port, server=server.url))
-        with subprocess.Popen([NGINX, "-e", "stderr", "-c", config]) as nginx:
-            try:
-                wait_until(lambda: is_listening(port), "nginx to listen")
-                yield f"http://127.0.0.1:{port}/"
-            finally:
-                nginx.terminate()
-
-
-def is_listening(port: int) -> bool:
-    with socket.socket() as client:
-        return client.connect_ex(("127.0.0.1", port)) == 0
+    with Server(tmp_path / "store") as server:
+        guarded = GUARDED.format(folder=tmp_path, server=server.url)
+        with running_nginx(tmp_path, server.url, guarded) as port:
+            yield f"http://127.0.0.1:{port}/"
 
 
 def add_12_megabytes(repository: Repository) -> None:

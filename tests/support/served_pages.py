@@ -11,7 +11,7 @@ import pytest
 
 from pyvcs.replica import Replica
 from pyvcs.sync.peer.push_rules import ALL_RIGHTS, Rights
-from support.browsers import Person
+from support.browsers import Person, Proxy
 from support.people import new_repository
 from support.replication.servers import new_token, serving
 
@@ -24,10 +24,10 @@ def replica(tmp_path: Path) -> Replica:
 
 
 @pytest.fixture
-def visit(browser: Any, replica: Replica) -> Iterator[Visit]:
+def visit(browser: Any, replica: Replica, proxy: Proxy) -> Iterator[Visit]:
     """A function that opens the page with a new token, once the repository has a commit."""
     people: list[Person] = []
-    with serving(replica) as url, ExitStack() as contexts:
+    with serving(replica) as server, proxy(server) as url, ExitStack() as contexts:
 
         def open_page(name: str = "ada", rights: Rights = ALL_RIGHTS) -> Person:
             people.append(Person(browser, url, new_token(replica, name, rights)))

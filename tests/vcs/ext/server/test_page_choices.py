@@ -12,14 +12,14 @@ from pyvcs import Identity
 from pyvcs.conflicts.open_conflicts import conflicts_in_commit
 from pyvcs.queries.commit_files import list_files, read_file
 from pyvcs.replica import Replica
-from support.browsers import Person
+from support.browsers import ALSO_BEHIND_NGINX, Person
 from support.heads import commit_changes
 from support.people import ADA
 from support.served_pages import Visit, replica, visit
 
 __all__ = ["replica", "visit"]
 
-pytestmark = pytest.mark.needs("chromium")
+pytestmark = [pytest.mark.needs("chromium"), ALSO_BEHIND_NGINX]
 
 BOB = Identity("Bob", "bob@example.org")
 

@@ -15,12 +15,12 @@ from pyvcs.conflicts.open_conflicts import conflicts_in_commit
 from pyvcs.queries.commit_files import read_file
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.replica import Replica
-from support.browsers import Person, two_visitors
+from support.browsers import ALSO_BEHIND_NGINX, Person, Proxy, two_visitors
 from support.heads import commit_changes
 from support.people import ADA, new_repository
 from support.waiting import wait_until
 
-pytestmark = pytest.mark.needs("chromium")
+pytestmark = [pytest.mark.needs("chromium"), ALSO_BEHIND_NGINX]
 
 NUMBERS = count()
 
@@ -109,15 +109,15 @@ class Board:
 
 
 @pytest.fixture(scope="module")
-def replica(tmp_path_factory: pytest.TempPathFactory) -> Replica:
-    return new_repository(tmp_path_factory.mktemp("notes"))
+def replica(tmp_path_factory: pytest.TempPathFactory, proxy: Proxy) -> Replica:
+    return new_repository(tmp_path_factory.mktemp(proxy.__name__))
 
 
 @pytest.fixture(scope="module")
-def visitors(browser: Any, replica: Replica) -> Iterator[tuple[Person, Person]]:
+def visitors(browser: Any, replica: Replica, proxy: Proxy) -> Iterator[tuple[Person, Person]]:
     rules = b'version = 1\nlive = ["/live/**"]\n'
     commit_changes(replica, "first", {".pyvcs.toml": rules}, author=ADA)
-    with two_visitors(browser, replica) as pair:
+    with two_visitors(browser, replica, proxy) as pair:
         yield pair
 
 

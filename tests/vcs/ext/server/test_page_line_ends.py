@@ -12,11 +12,11 @@ import pytest
 
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
-from support.browsers import Person, two_visitors
+from support.browsers import ALSO_BEHIND_NGINX, Person, Proxy, two_visitors
 from support.heads import commit_changes
 from support.people import ADA, new_repository
 
-pytestmark = pytest.mark.needs("chromium")
+pytestmark = [pytest.mark.needs("chromium"), ALSO_BEHIND_NGINX]
 
 ENDS = ["\n", "\r\n", "\r"]
 EDIT = """(field, [start, end, typed]) => {
@@ -27,15 +27,15 @@ EDIT = """(field, [start, end, typed]) => {
 
 
 @pytest.fixture(scope="module")
-def replica(tmp_path_factory: pytest.TempPathFactory) -> Replica:
-    return new_repository(tmp_path_factory.mktemp("notes"))
+def replica(tmp_path_factory: pytest.TempPathFactory, proxy: Proxy) -> Replica:
+    return new_repository(tmp_path_factory.mktemp(proxy.__name__))
 
 
 @pytest.fixture(scope="module")
-def ada(browser: Any, replica: Replica) -> Iterator[Person]:
+def ada(browser: Any, replica: Replica, proxy: Proxy) -> Iterator[Person]:
     rules = b'version = 1\nlive = ["/live/**"]\n'
     commit_changes(replica, "first", {".pyvcs.toml": rules}, author=ADA)
-    with two_visitors(browser, replica) as (person, _):
+    with two_visitors(browser, replica, proxy) as (person, _):
         yield person
         assert person.errors == []
 

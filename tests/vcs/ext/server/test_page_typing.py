@@ -12,7 +12,7 @@ from playwright.sync_api import Locator, expect
 from pyvcs.conflicts.open_conflicts import conflicts_in_commit
 from pyvcs.queries.commit_files import list_files, read_file
 from pyvcs.replica import Replica
-from support.browsers import Person, two_visitors
+from support.browsers import ALSO_BEHIND_NGINX, Person, Proxy, two_visitors
 from support.heads import commit_changes
 from support.people import ADA, new_repository
 
@@ -41,14 +41,14 @@ NEVER_PAUSE = """() => {
 
 
 @pytest.fixture(scope="module")
-def replica(tmp_path_factory: pytest.TempPathFactory) -> Replica:
-    return new_repository(tmp_path_factory.mktemp("notes"))
+def replica(tmp_path_factory: pytest.TempPathFactory, proxy: Proxy) -> Replica:
+    return new_repository(tmp_path_factory.mktemp(proxy.__name__))
 
 
 @pytest.fixture(scope="module")
-def people(browser: Any, replica: Replica) -> Iterator[Pair]:
+def people(browser: Any, replica: Replica, proxy: Proxy) -> Iterator[Pair]:
     commit_changes(replica, "first", {".pyvcs.toml": RULES}, author=ADA)
-    with two_visitors(browser, replica) as pair:
+    with two_visitors(browser, replica, proxy) as pair:
         yield pair
 
 
@@ -106,6 +106,19 @@ def test_two_people_keep_their_words(
     for person, field in zip(people, fields, strict=True):
         expect(field).to_have_value(expected)
         expect(located(person, "main .conflict")).to_have_count(0)
+
+
+@pytest.mark.parametrize(("name", "group"), [("thousands.md", ",000"), ("cents.md", ".50")])
+def test_one_correction_by_two_people_counts_once(
+    people: Pair, start: Start, name: str, group: str
+) -> None:
+    fields = start(name, "pay 5 euro")
+    for field in fields:
+        field.evaluate(SELECT, [5, 5])
+    for key in group:
+        type_at_once(people, key, key)
+    for field in fields:
+        expect(field).to_have_value(f"pay 5{group} euro")
 
 
 def test_a_conflict_in_a_short_field_offers_both_whole_values(people: Pair, start: Start) -> None:
@@ -179,6 +192,7 @@ def test_undo_brings_back_what_you_replaced(people: Pair, start: Start) -> None:
     expect(theirs).to_have_value("one 2 three")
 
 
+@ALSO_BEHIND_NGINX
 @pytest.mark.parametrize("is_typing", [False, True])
 def test_the_page_follows_a_rename(
     people: Pair, replica: Replica, start: Start, is_typing: bool

@@ -11,7 +11,7 @@ import pytest
 from playwright.sync_api import expect
 
 from pyvcs.replica import Replica
-from support.browsers import Person
+from support.browsers import ALSO_BEHIND_NGINX, Person, Proxy
 from support.replication.servers import serving
 from support.terminals.terminal import Terminal
 
@@ -31,10 +31,15 @@ def in_conflict(folder: Path, base: str, ours: str, theirs: str) -> Terminal:
     return ada
 
 
+@ALSO_BEHIND_NGINX
 @pytest.mark.needs("chromium")
-def test_the_page_writes_no_with_quotes(browser: Any, tmp_path: Path) -> None:
+def test_the_page_writes_no_with_quotes(browser: Any, proxy: Proxy, tmp_path: Path) -> None:
     in_conflict(tmp_path, "DE", "SE", "DK")
-    with Replica.open(tmp_path) as replica, serving(replica, owner_token="secret") as url:
+    with (
+        Replica.open(tmp_path) as replica,
+        serving(replica, owner_token="secret") as server,
+        proxy(server) as url,
+    ):
         owner = Person(browser, url, "secret")
         with closing(owner.context):
             owner.go("#/conflicts")
