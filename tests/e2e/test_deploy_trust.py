@@ -1,4 +1,4 @@
-"""The deploy guide's defences: its script that checks signatures, and its read-only ssh key."""
+"""The defences of the guides to deploying: the script that checks signatures, and the ssh key."""
 
 from __future__ import annotations
 
@@ -24,10 +24,10 @@ from support.terminals.terminal import Done, Terminal
 
 pytestmark = [pytest.mark.slow, pytest.mark.posix, pytest.mark.needs("ssh-keygen", "git")]
 
-GUIDE = (ROOT / "docs/guides/deploy.md").read_text(encoding="utf-8")
-SCRIPT, SET_UP, CHOOSE = re.findall(
-    r"```sh\n(.*?)```", GUIDE.partition("## Deploy only signed commits")[2], re.DOTALL
-)
+DEPLOY = (ROOT / "docs/guides/deploy.md").read_text(encoding="utf-8")
+GUIDE = (ROOT / "docs/guides/signed-deploys.md").read_text(encoding="utf-8")
+SCRIPT = (ROOT / "examples/update-nginx").read_text(encoding="utf-8")
+SET_UP, CHOOSE = re.findall(r"```sh\n(.*?)```", GUIDE, re.DOTALL)
 QUIET = Done(0, "", "")
 
 
@@ -316,7 +316,7 @@ def test_the_check_by_hand_shows_what_hides_in_a_conflict_file(folder_site: Site
     content = conflict.read_text()
     eve.run("merge", "--abort")
     site.ada.commit("routine", {conflict.name: content})
-    [check] = re.findall("`pyvcs (diff.*?)`", GUIDE.partition("choose a commit yourself")[2])
+    [check] = re.findall("`pyvcs (diff.*?)`", GUIDE)
     check = check.replace("OLD", str(oid_of(site.server))).replace("ID", str(oid_of(site.ada)))
     assert "+wide open" in site.ada.run(*check.split()).out
 
@@ -351,7 +351,7 @@ def test_the_restricted_ssh_key_can_only_read(tmp_path: Path) -> None:
     ada, server = Terminal.init(tmp_path / "ada"), Terminal(tmp_path / "etc")
     ada.commit("first", {"door": "shut\n"})
     ada.run("clone", "--bare", ".", "../hub")
-    [options] = re.findall("`(restrict,.*?)`", GUIDE)
+    [options] = re.findall("^restrict,.*", DEPLOY, re.MULTILINE)
     with reserved_ports(1) as [port], running_sshd(tmp_path, port, home=tmp_path) as sshd:
         (tmp_path / ".local").mkdir()
         (tmp_path / "bin").rename(tmp_path / ".local/bin")  # That is not in PATH.
