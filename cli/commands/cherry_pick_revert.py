@@ -8,11 +8,13 @@ import click
 
 from pyvcs.cli.commands._continue_abort import merging_options, run_action
 from pyvcs.cli.output import info
-from pyvcs.cli.parser.parameters import F, git_defaults, number
+from pyvcs.cli.parser.parameters import CommandWithPaths, F, git_defaults, number
 from pyvcs.cli.pick_report import report_picks
 from pyvcs.cli.session import Session
+from pyvcs.errors import Usage
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.rewrite.cherry_pick import cherry_pick, revert
+from pyvcs.operations.rewrite.partial_revert import Files
 from pyvcs.queries.branches import head, list_branches
 from pyvcs.queries.commit_files import read_commit
 from pyvcs.replica import Replica
@@ -24,15 +26,15 @@ _json_option = click.option(
 
 
 def _picking_options(command: F) -> F:
-    """Add what `cherry-pick` and `revert` both take."""
-    revisions = click.argument("revisions", nargs=-1, metavar="REV...")
+    """Add the options that `cherry-pick` and `revert` both take."""
     parent = click.option(
         "-m", "--parent", type=number(1), metavar="N", help="For a merge: compare it with parent N."
     )
-    return revisions(parent(_merging_options(_json_option(git_defaults("--no-edit")(command)))))
+    return parent(_merging_options(_json_option(git_defaults("--no-edit")(command))))
 
 
 @click.command("cherry-pick")
+@click.argument("revisions", nargs=-1, metavar="REV...")
 @_picking_options
 @click.pass_obj
 def cherry_pick_command(
@@ -63,7 +65,8 @@ def cherry_pick_command(
     return report_picks(session.replica, result, as_json=as_json)
 
 
-@click.command("revert")
+@click.command("revert", cls=CommandWithPaths)
+@click.argument("revisions", nargs=-1, metavar="REV... [-- PATH...]")
 @_picking_options
 @click.pass_obj
 def revert_command(
@@ -72,6 +75,7 @@ def revert_command(
     parent: int | None,
     action: str | None,
     as_json: bool,
+    after: list[str] | None,
 ) -> int:
     """Undo the changes of earlier commits, in new commits.
 
@@ -80,16 +84,21 @@ def revert_command(
     If there is a conflict, the command stops with exit code 1. Resolve it and use --continue, or
     give up with --abort.
 
+    With PATHs, it undoes only what one commit changed in these files or folders.
+
     \b
     Example:
       pyvcs revert HEAD~1
       pyvcs revert v1..HEAD
+      pyvcs revert HEAD~1 -- locale/fr.json
     """
     if action:
-        return run_action(
-            session.replica, action, has_arguments=bool(revisions or parent or as_json)
-        )
-    result = revert(session.replica, *revisions, parent=parent)
+        has_arguments = bool(revisions or parent or as_json or after)
+        return run_action(session.replica, action, has_arguments=has_arguments)
+    if after == []:  # An empty variable in a script must not revert everything.
+        raise Usage("no path follows `--`", hint="leave it out to revert the whole commit")
+    part = Files(session.paths(after), may_be_patterns=True) if after else None
+    result = revert(session.replica, *revisions, parent=parent, part=part)
     code = report_picks(session.replica, result, as_json=as_json)
     sources = [*(commit.source for commit in result.created), *result.dropped]
     if not result.conflicts and _may_be_merged_again(session.replica, sources):

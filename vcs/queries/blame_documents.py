@@ -16,7 +16,7 @@ def blame_document(
 ) -> list[tuple[str, Json, Blamed[str]]]:
     """Return the value at a pointer, and the scalars in it, as `blame_values` does."""
     versions = FileVersions(replica)
-    values = DocumentValues(versions, commit, path)
+    values = DocumentValues(versions, commit, path, rules_from=commit)
     whole = values.value(values.newest, values.position(pointer))
     if whole is ABSENT:
         raise values.nothing_at(pointer)

@@ -3,18 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Collection
-from functools import cache
 
-from pyvcs.errors import InvalidDocument, PathUnknown, Usage
-from pyvcs.merge.documents.document import Document
+from pyvcs.errors import CannotWrite, InvalidDocument, PathUnknown, Usage
+from pyvcs.merge.documents.document import Document, replace_value
 from pyvcs.merge.documents.read_document import parse_document
 from pyvcs.merge.file_format import RULES_PATH
 from pyvcs.merge.json.address import identities_at
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.json_diff import find_previous_paths
-from pyvcs.merge.json.pointer import join_pointer, resolve_pointer, split_pointer
+from pyvcs.merge.json.pointer import join_pointer, resolve_pointer, set_pointer, split_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
-from pyvcs.merge.json.value_rules import FileRules, ItemIdentity
 from pyvcs.merge.rules.rules import rules_for_path
 from pyvcs.merge.tree.side import rules_in
 from pyvcs.objects.oid import Oid
@@ -25,34 +23,22 @@ from pyvcs.queries.commit_files import file_in
 _MAX_CACHED_DOCUMENTS = 8
 
 
-def identity_at(rules: FileRules, pointer: str) -> ItemIdentity | None:
-    """Return what the rules identify the items of the list at a pointer by."""
-    return rules.rule_for(tuple(split_pointer(pointer))).identity
-
-
-def records_around(document: Json, pointer: str, rules: FileRules) -> tuple[dict[str, Json], ...]:
-    """Return the ids and names of the records that a pointer leads through, as far as it exists."""
-    steps = split_pointer(pointer)
-    while resolve_pointer(document, join_pointer(steps)) is ABSENT:
-        steps.pop()
-    return tuple(identities_at(document, tuple(steps), rules))
-
-
 class DocumentValues:
     """The `Values` of a document. A position is a pointer, at which there may be nothing.
 
-    The rules of `commit` say how to recognize records, also in older versions.
-    Raises InvalidDocument if the file has no values there, and PathUnknown if it is missing.
+    The rules of `rules_from` say how to recognize records, also in older versions.
+    Raises InvalidDocument if the file has no values in `commit`, and PathUnknown if it is missing.
     """
 
-    def __init__(self, versions: FileVersions, commit: Oid, path: bytes) -> None:
+    def __init__(
+        self, versions: FileVersions, commit: Oid, path: bytes, *, rules_from: Oid
+    ) -> None:
         replica = versions.replica
         self.newest = FileVersion(path, file_in(replica, commit, path))
-        self.cache_key = ("values", path, versions.at(commit, RULES_PATH))
+        self.cache_key = ("values", path, versions.at(rules_from, RULES_PATH))
         self._versions = versions
-        rules = rules_for_path(rules_in(replica.store, replica.history.graph.tree(commit)), path)
-        self._rules = rules
-        self._identity_at = cache(lambda pointer: identity_at(rules, pointer))
+        tree = replica.history.graph.tree(rules_from)
+        self._rules = rules_for_path(rules_in(replica.store, tree), path)
         self._documents: dict[Oid, Json | InvalidDocument] = {}
         self._latest: Document | None = None
         self._keys = ValueKeys()
@@ -111,7 +97,10 @@ class DocumentValues:
 
     def records(self, file: FileVersion, position: str) -> tuple[dict[str, Json], ...]:
         """Return the ids and names of the records that a position is in, outermost first."""
-        return records_around(self._document(file), position, self._rules)
+        document, steps = self._document(file), split_pointer(position)
+        while resolve_pointer(document, join_pointer(steps)) is ABSENT:
+            steps.pop()
+        return tuple(identities_at(document, tuple(steps), self._rules))
 
     def find_unchanged(
         self, earlier: FileVersion, later: FileVersion, suspects: Suspects[str]
@@ -146,6 +135,19 @@ class DocumentValues:
             pointer += join_pointer([step])
         return pointer
 
+    def restored(
+        self, file: FileVersion, position: str, old: tuple[FileVersion, str] | None
+    ) -> bytes | None:
+        """Return the content of a version with one old value, or None if it has no room for it."""
+        document = parse_document(file.path, self._versions.read(file))
+        before = ABSENT if old is None else self.value(*old)
+        models = [] if old is None else [self._versions.read(old[0])]
+        try:
+            value = set_pointer(document.value, position, before)
+            return replace_value(document, value, like=models).content
+        except (KeyError, CannotWrite):
+            return None
+
     def _previous(
         self,
         earlier: FileVersion,
@@ -161,5 +163,5 @@ class DocumentValues:
             pointers,
             changed_too=changed_too,
             keys=self._keys,
-            identity_at=self._identity_at,
+            rules=self._rules,
         )

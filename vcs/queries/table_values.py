@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from functools import lru_cache
 from typing import TypeAlias
 
@@ -25,7 +26,7 @@ Position: TypeAlias = Address | str
 
 
 class TableValues:
-    """The `Values` of a table. Its key is the one that `commit` declares, or else a guessed one.
+    """The `Values` of a table. Without a `key`, it uses what `commit` declares, or guesses one.
 
     Raises InvalidDocument for a binary file, and PathUnknown for a missing one.
     """
@@ -33,11 +34,13 @@ class TableValues:
     cache_key = None
     """A guessed key depends on the version at which the search began."""
 
-    def __init__(self, versions: FileVersions, commit: Oid, path: bytes) -> None:
+    def __init__(
+        self, versions: FileVersions, commit: Oid, path: bytes, key: Sequence[str] = ()
+    ) -> None:
         replica = versions.replica
         self.newest = FileVersion(path, file_in(replica, commit, path))
         rules = rules_for_path(rules_in(replica.store, replica.history.graph.tree(commit)), path)
-        self._declared = declared_key(path, rules)
+        self._declared = key or declared_key(path, rules)
         self._keys: dict[bytes, TableKey] = {}
         """By header. Guessing for each version would be slow, and could rename all rows."""
         # The earlier version of one step is the later one of the next.
@@ -149,6 +152,33 @@ class TableValues:
         pointer = self.pointer(later, position)
         return None if pointer.startswith("/#") else pointer
 
+    def restored(
+        self, file: FileVersion, position: Position, old: tuple[FileVersion, Position] | None
+    ) -> bytes | None:
+        """Return the content of a version with one old row or cell.
+
+        Returns None for a cell whose row or column is gone, and if the delimiter has changed.
+        """
+        rows = self.rows(file)
+        if old is None:
+            assert isinstance(position, Address)
+            line, column = position
+            return rows.replaced(line, None if column is None else {column: b""})
+        earlier, source = old
+        assert isinstance(source, Address)
+        origins, old_rows = self.origins(earlier, file), self.rows(earlier)
+        if old_rows.delimiter != rows.delimiter:
+            return None
+        spelled = old_rows.spelled_cells(source.line)
+        cells = dict.fromkeys(range(len(rows.columns)), b"")
+        cells |= {column: spelled[old_column] for column, old_column in origins.columns.items()}
+        if isinstance(position, Address):
+            line, column = position
+            return rows.replaced(line, cells if column is None else {column: cells[column]})
+        if source.column is not None:
+            return None
+        return rows.inserted(cells, below=_line_above(origins, source.line))
+
     def _by_key(self, file: FileVersion, pointer: str) -> Position | None:
         return None if pointer.startswith("/#") else self.rows(file).find(pointer) or pointer
 
@@ -164,3 +194,11 @@ def _old_address(origins: RowOrigins, address: Address) -> Address | None:
     if column is None:
         return Address(old_line)
     return Address(old_line, origins.columns[column]) if column in origins.columns else None
+
+
+def _line_above(origins: RowOrigins, old_line: int) -> int:
+    """Return where the nearest line above an old one is now."""
+    edited = ((line, row.line) for line, row in origins.edited.items())
+    pairs = [*enumerate(origins.same), *edited]
+    _, line = max(((old, line) for line, old in pairs if old and old < old_line), default=(0, 1))
+    return line

@@ -85,7 +85,7 @@ def begin(
     touched |= _paths_in_conflict(replica, merging.draft)
     touched.update(filter(parse_conflict_name, scan.changes))
     if scan.changes:
-        touched.update(_paths_of_picks(replica, merging.todo))
+        touched.update(_paths_of_picks(replica, merging.todo[1:]))  # The first is the draft.
     if in_the_way := sorted(touched.intersection(scan.changes)):
         raise changes_in_the_way(scan.worktree, scan.cache, in_the_way)
     check_nothing_staged(replica, merging.command)
