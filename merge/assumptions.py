@@ -133,12 +133,12 @@ class Assumption:
     Commands don't print "order-of-new-rows", "same-record-by-id" and "same-record-by-lines", which
     are very common. Later releases may add kinds.
 
-    The other fields give the place in the result, and are None where they don't apply. `pointer` is
-    a JSON pointer to an item or key of a document, or to its list if the item is gone. `row` counts
-    the rows of a table from 1, including its header; a deleted row has no number. `column` is the
-    name of a column, or of an entry's field. `path` is the file, in a merge of commits. If more
-    than two commits are merged, the third can shift a row or an index. `label` is for people: the
-    key of a row as `diff` prints it, and for "independent-cells", the columns that changed.
+    The other fields give the location in the result, and are None where they don't apply. `pointer`
+    is a JSON pointer to an item or key of a document, or to its list if the item is gone. `row`
+    counts the rows of a table from 1, including its header; a deleted row has no number. `column`
+    is the name of a column, or of an entry's field. `path` is the file, in a merge of commits. If
+    more than two commits are merged, the third can shift a row or an index. `label` is for people:
+    the key of a row as `diff` prints it, and for "independent-cells", the columns that changed.
 
     >>> from pyvcs.merge import merge_json
     >>> merged = merge_json(base=["log"], ours=["log", "deny"], theirs=["log", "allow"])

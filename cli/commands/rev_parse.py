@@ -57,7 +57,7 @@ def _id_text(session: Session, word: str, *, in_git: bool, short: bool) -> str:
 
 def _git_id(session: Session, word: str, oid: Oid) -> str:
     if names_a_file(word):
-        raise Usage(f"--git takes commits, but {word!r} names a file")
+        raise Usage(f"--git needs a commit, but {word!r} is a file")
     in_git = git_id_lookup(session.replica)(oid)
     if in_git is None:
         raise RevisionUnknown(

@@ -114,6 +114,6 @@ def _rewritten(replica: Replica, name: str, tip: Oid, dropped: Sequence[Oid]) ->
     # A restored backup looks the same, so only a person can say whether these commits should go.
     return Refused(
         f"{name} was rewritten, and no longer has: {some_commits(replica, dropped)}",
-        hint="`pyvcs pull --rebase` takes the new version, with your other commits on top;"
+        hint="`pyvcs pull --rebase` gets the new version, with your other commits on top;"
         f" `pyvcs merge {tip.short()}` and `pyvcs push -f` keep both versions",
     )

@@ -170,5 +170,5 @@ def uninstall_driver_command(session: Session, is_global: bool) -> None:
     write("git no longer uses pyvcs to merge")
     if is_still_named:
         info(
-            "hint: .gitattributes still names the driver: without it, git merges these files itself"
+            "hint: .gitattributes still lists the driver; without it, git merges these files itself"
         )

@@ -792,7 +792,7 @@ def test_a_clone_says_that_head_names_no_branch(gil: Colleague, tmp_path: Path) 
     gil.git("-C ../host.git branch -m main trunk")
     gil.git("-C ../host.git symbolic-ref HEAD refs/heads/master")
     bob = Terminal(tmp_path / "bob")
-    assert "HEAD names no branch" in bob.run("clone", gil.url, ".").err
+    assert "HEAD is not a branch" in bob.run("clone", gil.url, ".").err
     assert "trunk" in bob.run("branch", "-a").out
     bob.run("switch", "trunk")
     assert bob.read("README.md") == "leek\n"

@@ -73,7 +73,7 @@ def test_without_a_git_remote_only_rev_parse_prints_the_id(ann: Terminal) -> Non
     in_git = ann.run("rev-parse", "--git", "HEAD").out.strip()
     ann.run("revert", "HEAD")
     assert in_git not in ann.run("log").out
-    assert "names a file" in ann.run("rev-parse", "--git", "HEAD:soup", check=False).err
+    assert "is a file" in ann.run("rev-parse", "--git", "HEAD:soup", check=False).err
 
 
 def shown_id(person: Terminal) -> str:
