@@ -1,18 +1,22 @@
-"""The banner of `pyvcs ui` about a real watcher, in a real browser."""
+"""A page and a watcher, in a real browser: the banner of `pyvcs ui`, and edits of one file."""
 
 from __future__ import annotations
 
 import subprocess
 import sys
+from contextlib import closing
 from pathlib import Path
 from typing import Any
 
 import pytest
 from playwright.sync_api import expect
 
+from pyvcs import Repository
+from pyvcs.ext.server import add_token
 from support.browsers import Person
-from support.replication.servers import Ui
+from support.replication.servers import Server, Ui
 from support.terminals.terminal import Terminal
+from support.terminals.watched_machines import two_machines
 from support.waiting import wait_until
 
 pytestmark = pytest.mark.needs("chromium")
@@ -49,3 +53,22 @@ def test_the_owner_sees_that_the_watcher_is_stuck_or_dead(browser: Any, tmp_path
         expect(banner).to_contain_text("it is not running")
         expect(banner).to_be_visible()
     assert owner.errors == []
+
+
+def test_a_saved_edit_arrives_while_you_type_in_that_file(browser: Any, tmp_path: Path) -> None:
+    files = {".pyvcs.toml": 'version = 1\nlive = ["plan.md"]\n', "plan.md": "Ann:\n\n\n\nBob:"}
+    hub = Repository.init(tmp_path / "hub", bare=True)
+    with two_machines(tmp_path, files) as (laptop, _), Server(tmp_path / "hub") as server:
+        bob = Person(browser, server.url, add_token(hub, "bob"))
+        with closing(bob.context):
+            bob.go("#/edit/plan.md")
+            field = bob.page.locator("textarea.whole")
+            field.press("Control+End")
+            laptop.write("plan.md", files["plan.md"].replace("Ann:", "Ann: done"))
+            for key in " ok":
+                bob.page.keyboard.type(key)
+                bob.sees_state("Saved")
+                laptop.poll()
+                laptop.run("sync")
+            expect(field).to_have_value("Ann: done\n\n\n\nBob: ok")
+    assert bob.errors == []
