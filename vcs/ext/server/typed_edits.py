@@ -3,7 +3,7 @@
 The server commits such an edit on its base, as it does any other. It then unites the keys with what
 others have typed, and commits the result as a merge. That is an ordinary commit, so no replica has
 to compute it again. In any doubt, the server leaves the edit to the canonical merge, which is also
-where the typing on two servers meets.
+where the typing on two servers meets. blended_numbers.py has the one exception.
 """
 
 from __future__ import annotations
@@ -16,15 +16,17 @@ from pyvcs.ext.live.document_version import DocumentReader, DocumentVersion
 from pyvcs.ext.live.edit_document import DocumentEdit
 from pyvcs.ext.live.typed_steps import Operation, Step
 from pyvcs.ext.live.unite_typing import unite_typing
+from pyvcs.ext.server.blended_numbers import has_new_conflict, tree_without_blend
 from pyvcs.ext.server.splices import MAX_SPLICES, operations_between
-from pyvcs.merge.conflicts.find_files import conflict_files_about
 from pyvcs.merge.json.json_patch import Splice, patched
 from pyvcs.merge.json.pointer import resolve_pointer, split_pointer
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.rules.rules import merge_format, rules_for_path
 from pyvcs.merge.tree.side import rules_in
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.common.new_commit import CommitInfo, write_commit
+from pyvcs.objects.store.overlay import OverlayStore
+from pyvcs.operations.common.heads import publish
+from pyvcs.operations.common.new_commit import CommitInfo, new_commit, write_commit
 from pyvcs.queries.revision import is_included
 from pyvcs.replica import Replica
 
@@ -46,22 +48,51 @@ def merge_typed(reader: DocumentReader, edit: DocumentEdit, tip: Oid, own: Oid) 
     if tip == seen.commit:
         reader.steps.add(tip, Step(own, seen.path, seen.is_text, keys, is_all=True))
         return own
-    united = None
     with suppress(PyvcsError):  # For example, the tip no longer has the file.
-        united = _united(reader, seen, keys, tip)
+        now = reader.read(tip, seen.path, as_text=seen.is_text)
+        if now.is_text == seen.is_text and _is_prose(replica, now, keys[0].path):
+            united = _commit_united(reader, edit, keys, now, own)
+            return united or _commit_unblended(replica, edit, keys[0].path, tip, own)
+    return None
+
+
+def _commit_united(
+    reader: DocumentReader, edit: DocumentEdit, keys: list[Splice], now: DocumentVersion, own: Oid
+) -> Oid | None:
+    """Commit the version `now` of the tip with the keys, if they can be united."""
+    replica, seen, tip = reader.replica, edit.seen, now.commit
+    united = _united(reader, seen, keys, now)
     if united is None:
         return None
     merged, from_tip, from_own = united
-    like = edit.commit_of(replica, merged)
-    author = edit.author or replica.identity()
-    info = CommitInfo(
-        (tip, own), like.message, author, tip, extra=like.extra, request_ms=like.request_ms
-    )
+    info = _merge_info(replica, edit, tip, own)
     merge, _ = write_commit(replica, info, {seen.path: merged.content}, None)
     reader.add(replace(merged, commit=merge))
     reader.steps.add(tip, Step(merge, seen.path, seen.is_text, from_tip, is_all=True))
     reader.steps.add(own, Step(merge, seen.path, seen.is_text, from_own, is_all=False))
     return merge
+
+
+def _commit_unblended(
+    replica: Replica, edit: DocumentEdit, pointer: str, tip: Oid, own: Oid
+) -> Oid | None:
+    """Commit a merge with a conflict, if the canonical one would have a number that nobody wrote."""
+    overlay = OverlayStore(replica.store)
+    tree = tree_without_blend(overlay, replica.history, edit.seen, pointer, tip=tip, own=own)
+    if tree is None:
+        return None
+    info = _merge_info(replica, edit, tip, own)
+    merge = overlay.put(new_commit(replica, info, tree, unstored=overlay))
+    publish(replica, overlay, merge)
+    return merge
+
+
+def _merge_info(replica: Replica, edit: DocumentEdit, tip: Oid, own: Oid) -> CommitInfo:
+    like = edit.commit_of(replica, edit.seen)
+    author = edit.author or replica.identity()
+    return CommitInfo(
+        (tip, own), like.message, author, tip, extra=like.extra, request_ms=like.request_ms
+    )
 
 
 def _span_other_commits(reader: DocumentReader, tip: Oid) -> None:
@@ -86,15 +117,12 @@ def _typed_keys(edit: DocumentEdit) -> list[Splice]:
 
 
 def _united(
-    reader: DocumentReader, seen: DocumentVersion, keys: list[Splice], tip: Oid
+    reader: DocumentReader, seen: DocumentVersion, keys: list[Splice], now: DocumentVersion
 ) -> tuple[DocumentVersion, list[Splice], list[Operation]] | None:
     """Return the tip's version with the keys, and the operations to it from tip and edit."""
     replica, pointer = reader.replica, keys[0].path
-    now = reader.read(tip, seen.path, as_text=seen.is_text)
-    if now.is_text != seen.is_text or not _is_prose(replica, now, pointer):
-        return None
     # The keys may continue a side of a new conflict, and then belong to that side.
-    if _conflict_files(replica, now) - _conflict_files(replica, seen):
+    if has_new_conflict(replica.store, seen, now.commit):
         return None
     operations = operations_between(reader, seen, now)
     if len(operations) > MAX_SPLICES or not _is_in_same_record(seen.value, now.value, pointer):
@@ -111,12 +139,6 @@ def _united(
     if value != patched(seen.value, [*keys, *from_own]):
         return None
     return now.with_value(value), crossed.ours, from_own
-
-
-def _conflict_files(replica: Replica, version: DocumentVersion) -> set[Oid]:
-    tree = replica.store.commit(version.commit).tree
-    files = conflict_files_about(replica.store, tree, [version.path])
-    return {entry.oid for entry in files.values()}
 
 
 def _is_prose(replica: Replica, version: DocumentVersion, pointer: str) -> bool:

@@ -118,13 +118,48 @@ def test_one_correction_by_two_makes_no_other_amount(api: httpx.Client, seed: in
     )
 
 
-@pytest.mark.xfail(reason="the canonical merge takes each group of digits for a word", strict=True)
-def test_two_groups_of_digits_after_blanks_make_no_other_amount(api: httpx.Client) -> None:
-    url = create(api, "m.md", "pay 5 euro")
-    ann, bob = Page(api, url, 5), Page(api, url, 5)
-    for page, keys in (ann, " 000"), (bob, " 00"), (bob, "0"):
+@pytest.mark.parametrize("seed", seed_range(24))
+def test_two_groups_of_digits_after_blanks_make_no_other_amount(
+    api: httpx.Client, seed: int
+) -> None:
+    groups = [(" 000", " 000"), (" 000", " 500"), (" 000", " 250 000")][seed % 3]
+    is_board = seed % 2
+    start = "pay 5 euro"
+    url = create(api, "m.json", {"text": start}) if is_board else create(api, "m.md", start)
+    keys = {Page(api, url, 5, "/text" if is_board else ""): group for group in groups}
+    for page, some in in_turns(keys, random.Random(seed)):
+        page.type(some)
+    now = api.get(url).json()
+    texts = [now["value"]["text"] if is_board else now["value"]]
+    for conflict in now["conflicts"]:
+        others = [side["value"] for side in conflict.get("others", ())]
+        texts += [conflict["ours"], conflict["theirs"], *others]
+    offered = {" ".join(text.split()) for text in texts}
+    on_the_way = {f"pay 5{group[:n].rstrip()} euro" for group in groups for n in range(12)}
+    assert {f"pay 5{group} euro" for group in groups} <= offered <= on_the_way
+
+
+def test_words_after_a_disputed_number_stay_with_it(api: httpx.Client) -> None:
+    url = create(api, "m.json", {"text": "pay 5 euro"})
+    ann, bob = Page(api, url, 5, "/text"), Page(api, url, 5, "/text")
+    for page, keys in (bob, " 250 g"), (ann, " 00"), (ann, "0"), (ann, " net"), (bob, "ross"):
         page.type(keys)
-    assert result(api, url) in ("conflict", "pay 5 000 euro")
+    [conflict] = api.get(url).json()["conflicts"]
+    assert {conflict["ours"], conflict["theirs"]} == {"pay 5 000 net euro", "pay 5 250 gross euro"}
+
+
+def test_a_conflict_about_a_number_names_its_authors_and_can_be_resolved(api: httpx.Client) -> None:
+    url = create(api, "m.md", "pay 5 euro\n\nEnd\n")
+    ann, bob, cleo = Page(api, url, 5), Page(api, url, 5), Page(api, url, 15)
+    for page, keys in (ann, " 000"), (cleo, "!"), (bob, " 500"):
+        page.type(keys)
+    [conflict] = api.get(url).json()["conflicts"]
+    assert conflict["ours_by"]
+    assert conflict["theirs_by"]
+    take = conflict["numbers"]["5 000" in conflict["ours"]]
+    answer = {"branch": "main", "fingerprint": conflict["fingerprint"], "take": take}
+    api.post("/conflicts", json=answer).raise_for_status()
+    assert result(api, url) == "pay 5 500 euro\n\nEnd!\n"
 
 
 @pytest.mark.parametrize(
@@ -142,6 +177,8 @@ def test_two_groups_of_digits_after_blanks_make_no_other_amount(api: httpx.Clien
         ("pay 5 euro", (5, ",000"), (5, ",000"), "pay 5,000 euro"),
         ("pay 5 euro", (5, ",50"), (5, ",50"), "pay 5,50 euro"),
         ("pay 500", (4, "1 "), (4, "1 "), "pay 1 500"),
+        ("buy 5", (5, ", tea"), (5, "<6"), "buy 6, tea"),
+        ("rooms 1", (7, ", 2"), (7, ", 3"), "rooms 1, 2, 3"),
         ("Do go", (2, " not"), (2, " not"), "Do not go"),
         ("Ann comes\nBob comes\n", (19, "<" * 10), (19, " not"), "conflict"),
         ("- a\n", (3, "\n  - b"), (3, "\n- c"), "- a\n  - b\n- c\n"),

@@ -1,0 +1,101 @@
+"""Report a conflict where a merge by words would join two typed numbers into a third one.
+
+To that merge, each group of digits is a word. If Ann types ` 000` after `5`, and Bob ` 500`, it
+keeps both. The server then merges the string without looking at its words, and commits the result.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from dataclasses import replace
+
+from pyvcs.conflicts.open_conflicts import conflicts_about
+from pyvcs.ext.live.document_version import DocumentVersion
+from pyvcs.merge.canonical import canonical_merge
+from pyvcs.merge.conflicts.find_files import conflict_files_about
+from pyvcs.merge.conflicts.value_hunks import encode_value
+from pyvcs.merge.json.pointer import join_pointer, resolve_pointer, split_pointer
+from pyvcs.merge.json.value_rules import ANY_STEPS, FileRules, PointerPattern
+from pyvcs.merge.rules.rules import WHOLE, PathRule, Rules
+from pyvcs.merge.tree.merge_trees import merge_trees
+from pyvcs.merge.tree.side import rules_in
+from pyvcs.merge.virtual_bases import History, side_of
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.object_store import ObjectReader
+from pyvcs.objects.store.overlay import OverlayStore
+from pyvcs.objects.store.tree_files import content_at
+
+_NUMBER = re.compile(rb"[0-9]+(?:(?:[,.]| +)[0-9]+)*")
+
+
+def tree_without_blend(
+    objects: OverlayStore,
+    history: History,
+    seen: DocumentVersion,
+    pointer: str,
+    *,
+    tip: Oid,
+    own: Oid,
+) -> Oid | None:
+    """Return the tree for a merge of `tip` and `own`, or None if the canonical merge will do.
+
+    `own` is a child of the version `seen`, and has only changed the string at `pointer`.
+    """
+    in_base, in_own, in_tip = (_numbers(objects, oid, seen.path) for oid in (seen.commit, own, tip))
+    if not in_own:
+        return None
+    # Both go on typing after such a conflict, and their keys must stay in their own sides.
+    is_committed = not objects.commit(tip).is_canonical
+    if not (is_committed and _continues_side(objects, seen, pointer, tip)):
+        written = in_base | in_own | in_tip | (in_own + in_tip - in_base)
+        if _numbers(objects, canonical_merge(objects, history, [tip, own]), seen.path) <= written:
+            return None
+    base, ours, theirs = (side_of(objects, oid) for oid in (seen.commit, own, tip))
+    rules = _without_words(rules_in(objects, objects.commit(tip).tree), seen, pointer)
+    return merge_trees(objects, base=base, ours=ours, theirs=theirs, rules=rules).tree
+
+
+def _continues_side(objects: ObjectReader, seen: DocumentVersion, pointer: str, tip: Oid) -> bool:
+    """Return whether the string that was edited has meanwhile become a side of a conflict."""
+    if not has_new_conflict(objects, seen, tip):
+        return False
+    text = seen.content if seen.is_text else encode_value(resolve_pointer(seen.value, pointer))
+    conflicts = conflicts_about(objects, tip, [seen.path])
+    return any(side and side in text for conflict in conflicts for side in conflict.hunk.contents)
+
+
+def has_new_conflict(objects: ObjectReader, seen: DocumentVersion, commit: Oid) -> bool:
+    """Return whether a commit has a conflict in a document that the version `seen` lacks."""
+    old, new = (_conflict_files(objects, oid, seen.path) for oid in (seen.commit, commit))
+    return bool(new - old)
+
+
+def _conflict_files(objects: ObjectReader, commit: Oid, path: bytes) -> set[Oid]:
+    files = conflict_files_about(objects, objects.commit(commit).tree, [path])
+    return {entry.oid for entry in files.values() if entry.mode.is_file}
+
+
+def _numbers(objects: OverlayStore, commit: Oid, path: bytes) -> Counter[bytes]:
+    """Count the numbers in a file. One that is only in its conflict files counts once."""
+    in_file = _numbers_in(content_at(objects, objects.commit(commit).tree, path) or b"")
+    in_conflicts = {
+        number
+        for oid in _conflict_files(objects, commit, path)
+        for number in _numbers_in(objects.blob(oid))
+    }
+    return Counter(in_file) | Counter(in_conflicts)
+
+
+def _numbers_in(content: bytes) -> list[bytes]:
+    return [b" ".join(number.split()) for number in _NUMBER.findall(content)]
+
+
+def _without_words(rules: Rules, seen: DocumentVersion, pointer: str) -> Rules:
+    """Return rules that merge a text by lines, or a string as a whole, even if it has moved."""
+    if seen.is_text:
+        coarser = FileRules(driver="text")
+    else:
+        anywhere = join_pointer([ANY_STEPS, *split_pointer(pointer)[-1:]])
+        coarser = FileRules(value_rules=((PointerPattern.parse(anywhere), WHOLE),))
+    return replace(rules, paths=(*rules.paths, PathRule(seen.path.__eq__, coarser)))
