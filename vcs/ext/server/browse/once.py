@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import threading
+from collections import deque
 from collections.abc import Callable
 from itertools import islice
 
@@ -43,3 +45,29 @@ def commit_once(
         if earlier := earlier_commit():  # The first attempt was still running when we looked.
             return earlier
         raise
+
+
+class OwnersAnswers:
+    """The latest responses to the owner. In a merge, no commit records which request was done."""
+
+    def __init__(self) -> None:
+        self._latest: deque[tuple[Json, Json]] = deque(maxlen=MAX_SEARCHED)
+        self._lock = threading.Lock()  # A repeated request waits for its first attempt.
+
+    def once(
+        self, resolve: Callable[[Documents, Json], Json], documents: Documents, request: Json
+    ) -> Json:
+        """Call `resolve`. If this request has resolved its conflict already, respond as before."""
+        if not documents.rights.is_owner:
+            return resolve(documents, request)
+        with self._lock:
+            try:
+                response = resolve(documents, request)
+            except NotFound:
+                for earlier, response in reversed(self._latest):
+                    if earlier == request:
+                        return response
+                raise
+            if isinstance(request, dict) and request.get("id"):
+                self._latest.append((request, response))
+            return response
