@@ -12,6 +12,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple, TypeAlias
 
 from pyvcs.conflicts.file_rules import is_table, key_of_table, rules_of_file
+from pyvcs.conflicts.moved_records import file_following_moves
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.conflicts.side_commits import SideCommits
 from pyvcs.errors import Refused
@@ -266,7 +267,7 @@ def _take_sides(
     if content is None:
         return False
     by_id = {conflict.hunk.id: sides[conflict] for conflict in group}
-    file = conflict_file_of(files, group[0])
+    file = file_following_moves(files, path, conflict_file_of(files, group[0]))
     like = versions_with(files, path, {conflict: sides[conflict] for conflict in group})
     key = key_of_table(files.replica, files.commit, path)
     result = take_sides(file, path, content, by_id, overwrite=overwrite, like=like, key=key)

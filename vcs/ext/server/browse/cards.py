@@ -8,10 +8,12 @@ from contextlib import suppress
 from pyvcs.conflicts import open_conflicts
 from pyvcs.conflicts.current_content import CurrentContents
 from pyvcs.conflicts.describe import ConflictDetails, describe_conflicts
+from pyvcs.conflicts.moved_records import following_moves
 from pyvcs.conflicts.plan_resolutions import chosen_content, conflict_file_of
-from pyvcs.conflicts.planned_files import CommittedFiles, PlannedFiles, TrialFiles
-from pyvcs.errors import InvalidObject, Refused, RevisionUnknown, Usage
-from pyvcs.ext.live.document_conflicts import in_file_json, side_excerpt, side_numbers
+from pyvcs.conflicts.planned_files import CommittedFiles, PlannedFiles
+from pyvcs.errors import RevisionUnknown
+from pyvcs.ext.live.choices import resolution_of_choice, side_numbers, still_fits
+from pyvcs.ext.live.document_conflicts import in_file_json, side_excerpt
 from pyvcs.ext.server.browse.files import file_changes, hunks, preview
 from pyvcs.ext.server.browse.merging import (
     UnmarkedFiles,
@@ -27,9 +29,6 @@ from pyvcs.merge.conflicts.value_hunks import decode_content
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.result import ConflictKind, Suggestion
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.resolve.on_branch import (
-    plan_resolution,
-)
 from pyvcs.queries.diff import diff_commits, with_renames
 from pyvcs.queries.pathspec import Pathspec
 
@@ -40,7 +39,8 @@ def cards_of(
     """Describe some conflicts of a commit, or else of the working tree."""
     replica = documents.replica
     files = UnmarkedFiles(replica) if commit is None else CommittedFiles(replica, commit)
-    described = zip(selected, describe_conflicts(replica, selected, commit), strict=True)
+    followed = [following_moves(files, conflict) for conflict in selected]
+    described = zip(selected, describe_conflicts(replica, followed, commit), strict=True)
     current = CurrentContents(files)
     return {
         conflict: _conflict(documents, files, current, details) for conflict, details in described
@@ -64,20 +64,9 @@ def resolution_of(
     files: PlannedFiles, details: ConflictDetails, take: Json
 ) -> bytes | Suggestion | None:
     """Return the resolution for the `take` of a request. Raises Usage if there is none."""
-    conflict = details.conflict
-    if type(take) is int and take in side_numbers(details):
-        return conflict.hunk.contents[take - 1]
-    if take == "current":
-        return None
-    if take == "base":
-        return chosen_content(files, conflict, "base", details.ours)
-    if take == "both" and (conflict.form is ConflictForm.LINES or details.is_about_lookalikes):
-        return chosen_content(files, conflict, "both", details.ours)
-    if take == "suggestion" and details.suggestion:
-        return details.suggestion
     if isinstance(take, dict) and isinstance(text := take.get("text"), str):
-        return typed_content(files, conflict, text, is_exact=take.get("exact") is True)
-    raise Usage(f"this conflict has no resolution {take!r}")
+        return typed_content(files, details.conflict, text, is_exact=take.get("exact") is True)
+    return resolution_of_choice(files, details, take)
 
 
 def _conflict(
@@ -91,7 +80,7 @@ def _conflict(
         return _content(files, file, conflict, header, details.to_show(content))
 
     def fits_json(take: Json) -> dict[str, Json]:
-        return {"fits": _fits(files, current, details, take)}
+        return {"fits": still_fits(files, current, details, take)}
 
     sides = [
         _side(documents, details, number)
@@ -142,22 +131,6 @@ def _conflict(
         suggested = _value(guess.value) | fits_json("suggestion")
         shape["suggestion"] = {"name": guess.name, "why": guess.why, **suggested}
     return shape
-
-
-def _fits(
-    files: PlannedFiles, current: CurrentContents, details: ConflictDetails, take: Json
-) -> bool:
-    """Return whether a choice still works after the edits since the merge, by trying it."""
-    conflict = details.conflict
-    if not isinstance(files, CommittedFiles) or files.commit is None:
-        return True
-    if current.of(conflict) is not None and not current.is_edited(conflict):
-        return True  # Each trial parses the file.
-    trial = TrialFiles(files.replica, files.commit)
-    try:
-        return plan_resolution(trial, conflict, resolution_of(trial, details, take))
-    except (Refused, Usage, InvalidObject):
-        return False
 
 
 def _edit_against_deletion(
