@@ -27,6 +27,7 @@ export class Draft extends LiveDocument {
   }
 
   edit(...ops) {
+    this.keepText();
     this.conflicts = followedConflicts(this.conflicts, this.value, ops);
     for (const op of ops) {
       const before = this.value;

@@ -65,8 +65,8 @@ let fieldCount = 0;
 export class Form {
   #rows = new WeakMap(); // by place
 
-  // `actions` has edit(op), hold(held), at(pointer), save(), history(place, row) and newItem(place);
-  // `editable` may be false.
+  // `actions` has edit(op), hold(held), at(pointer), save(), history(place, row), newItem(place) and
+  // added(value, row); `editable` may be false.
   constructor(actions, editable) {
     Object.assign(this, {actions, editable});
   }
@@ -213,8 +213,11 @@ export class Form {
       textContent: 'Add',
       onclick: () => {
         const value = this.actions.newItem(place);
+        this.actions.save(); // the new item may have to wait
         this.actions.edit({op: 'add', path: `${place.pointer}/-`, value});
-        focusOn(firstField(this.#rows.get(place.members.at(-1))));
+        const row = this.#rows.get(place.members.at(-1));
+        focusOn(firstField(row));
+        if (row?.contains(document.activeElement)) this.actions.added(value, row);
       },
     });
   }

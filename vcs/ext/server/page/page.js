@@ -16,7 +16,7 @@ import {
   withCode,
 } from './common.js';
 import {conflictsView, mergeProgress} from './conflicts.js';
-import {closeDocument, documentView, hasDraft, isEditing, mayLeave} from './editor.js';
+import {closeDocument, documentView, hasDraft, isEditing, mayLeave, sendStrandedEdits} from './editor.js';
 import {blameView, isText, treeView} from './files.js';
 import {element} from './form.js';
 import {branchesView, historyView} from './history.js';
@@ -280,6 +280,7 @@ async function start() {
     return hasDraft() ? undefined : fail(error);
   }
   if (!hasDraft()) await route(); // a new login must leave it as it is
+  sendStrandedEdits();
 }
 
 // A view opens without waiting for the menu. If the refs have moved meanwhile, it loads again,

@@ -90,12 +90,18 @@ export class Steady {
       direction = focused.selectionDirection;
     const hasCaret = change?.ops.length > 0 && pointer !== undefined && Boolean(direction);
     const selection = hasCaret && change.follow({pointer, ...selectionOf(focused)});
+    // `follow` knows only strings. If you have selected a number, no digit of its successor may remain.
+    const isWholeNumber =
+      hasCaret && 'number' in focused && selectedLength(focused) === focused.value.length;
     return () => {
       if (!focused.isConnected) return;
       if (document.activeElement !== focused) focused.focus({preventScroll: true});
-      if (selection) select(focused, selection, direction);
+      if (isWholeNumber) focused.select();
+      else if (selection) select(focused, selection, direction);
     };
   }
 }
+
+const selectedLength = field => field.selectionEnd - field.selectionStart;
 
 const CONTROLS = 'button, input[type="checkbox"]';

@@ -3,6 +3,9 @@
 // If you type "done" into a field while somebody else types "blocked", their letters must not replace
 // yours in mid-word, or you would go on in their word. So such news waits until you leave the field,
 // or pause. Your edits stay on your own line of commits meanwhile, and a conflict gets whole values.
+//
+// A new item without an id is known only by its content, so the blank ones of two people would become
+// one. It isn't sent until you leave it, or pause in your typing.
 
 import {applied, followed, splice, valueAt} from './live.js';
 import {selectionOf} from './text_field.js';
@@ -12,12 +15,23 @@ const PAUSE = 3000;
 export class Typist {
   #doc;
   #field;
+  #newItem; // its row
   #pause;
 
   constructor(doc, parent) {
     this.#doc = doc;
     parent.addEventListener('input', ({target}) => this.#type(target), {capture: true});
-    parent.addEventListener('focusout', () => this.#stop());
+    parent.addEventListener('focusout', ({relatedTarget}) => this.#stop(relatedTarget));
+  }
+
+  // Call this with the row of a new item without an id.
+  begin(row) {
+    clearTimeout(this.#pause);
+    this.#newItem = row;
+  }
+
+  get isInNewItem() {
+    return Boolean(this.#newItem?.isConnected);
   }
 
   // Return an edit of the field as a splice that ends at the caret. Without the caret, a space or a
@@ -39,10 +53,12 @@ export class Typist {
     const isNew = conflict => doc.conflicts.every(old => old.fingerprint !== conflict.fingerprint);
     const isHere = conflict => (doc.text ? !conflict.about_file : conflict.pointer === pointer);
     if (news.conflicts.some(conflict => isNew(conflict) && isHere(conflict))) return true;
-    if (news.from !== doc.rev || typeof text !== 'string') return false;
+    if (news.from !== doc.rev) return false;
     const caret = selectionOf(this.#field).end,
       after = followed({pointer, start: caret}, doc.value, news.ops);
     const now = after && valueAt(news.ops.reduce(applied, doc.value), after.pointer);
+    if (typeof text !== 'string')
+      return now !== undefined && JSON.stringify(now) !== JSON.stringify(text);
     return typeof now === 'string' && wordAt(text, caret) !== wordAt(now, after.end);
   }
 
@@ -53,12 +69,16 @@ export class Typist {
     this.#pause = setTimeout(() => this.#stop(), PAUSE);
   }
 
-  #stop() {
-    clearTimeout(this.#pause);
+  #stop(nextFocus = null) {
+    if (!this.#newItem?.contains(nextFocus)) this.#newItem = undefined;
     this.#field = undefined;
     setTimeout(() => this.#doc.showMissed()); // a field also loses the focus during an update
   }
 }
 
-const wordAt = (text, caret) =>
-  text.slice(0, caret).split(/\s/).at(-1) + text.slice(caret).split(/\s/, 1)[0];
+// Return the word at a caret, with the numbers next to it. In `5 000`, they are one with it.
+function wordAt(text, caret) {
+  const before = [...text.slice(0, caret).split('\n').at(-1)].reverse().join(''),
+    toEnd = side => side.match(/^\S*( +\d+)*/)[0];
+  return `${toEnd(before)}\n${toEnd(text.slice(caret))}`;
+}

@@ -91,12 +91,24 @@ function changesBetween(old, now, splices) {
   let result = old;
   const changes = splices.map(({at, remove, value}) => {
     const change = {start: units(result, at), end: units(result, at + remove), text: value};
+    const wide = withWholeWords(result, change);
     result = changed(result, change);
-    return change;
+    return wide;
   });
   if (result === now) return changes;
   const [start, end, text] = difference(old, now);
-  return [{start, end, text}];
+  return [withWholeWords(old, {start, end, text})];
+}
+
+// Let a change that removes letters replace their words. If somebody has made "blocked" of your
+// "done", its o and e are no longer yours.
+function withWholeWords(old, change) {
+  const isLetter = at => /[\p{L}\p{N}]/u.test(old[at] ?? '');
+  let {start, end, text} = change;
+  if (start === end) return change;
+  if (isLetter(start)) while (isLetter(start - 1)) text = old[--start] + text;
+  if (isLetter(change.end - 1)) while (isLetter(end)) text += old[end++];
+  return {start, end, text};
 }
 
 // Let a stack apply to the text after somebody else's change.
