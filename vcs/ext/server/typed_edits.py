@@ -76,7 +76,7 @@ def _commit_united(
 def _commit_unblended(
     replica: Replica, edit: DocumentEdit, pointer: str, tip: Oid, own: Oid
 ) -> Oid | None:
-    """Commit a merge with a conflict, if the canonical one would have a number that nobody wrote."""
+    """Commit a merge with a conflict, if the canonical one would invent a number."""
     overlay = OverlayStore(replica.store)
     tree = tree_without_blend(overlay, replica.history, edit.seen, pointer, tip=tip, own=own)
     if tree is None:

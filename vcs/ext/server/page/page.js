@@ -16,7 +16,14 @@ import {
   withCode,
 } from './common.js';
 import {conflictsView, mergeProgress} from './conflicts.js';
-import {closeDocument, documentView, hasDraft, isEditing, mayLeave, sendStrandedEdits} from './editor.js';
+import {
+  closeDocument,
+  documentView,
+  hasDraft,
+  isEditing,
+  mayLeave,
+  sendStrandedEdits,
+} from './editor.js';
 import {blameView, isText, treeView} from './files.js';
 import {element} from './form.js';
 import {branchesView, historyView} from './history.js';
