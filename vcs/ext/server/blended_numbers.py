@@ -77,14 +77,12 @@ def _conflict_files(objects: ObjectReader, commit: Oid, path: bytes) -> set[Oid]
 
 
 def _numbers(objects: OverlayStore, commit: Oid, path: bytes) -> Counter[bytes]:
-    """Count the numbers in a file. One that is only in its conflict files counts once."""
+    """Count the numbers in a file. One that is only in the sides of conflicts counts once."""
     in_file = _numbers_in(content_at(objects, objects.commit(commit).tree, path) or b"")
-    in_conflicts = {
-        number
-        for oid in _conflict_files(objects, commit, path)
-        for number in _numbers_in(objects.blob(oid))
-    }
-    return Counter(in_file) | Counter(in_conflicts)
+    sides = (
+        side for each in conflicts_about(objects, commit, [path]) for side in each.hunk.contents
+    )
+    return Counter(in_file) | Counter(set(_numbers_in(b"\n".join(sides))))
 
 
 def _numbers_in(content: bytes) -> list[bytes]:

@@ -139,6 +139,16 @@ def test_two_groups_of_digits_after_blanks_make_no_other_amount(
     assert {f"pay 5{group} euro" for group in groups} <= offered <= on_the_way
 
 
+def test_a_number_elsewhere_keeps_no_passing_conflict_open(api: httpx.Client) -> None:
+    url = create(api, "m.md", "Room 12: hel")
+    ann, bob = Page(api, url, 12), Page(api, url, 12)
+    ann.type("lo")
+    bob.type("l")
+    assert result(api, url) == "conflict"
+    bob.type("o")
+    assert result(api, url) == "Room 12: hello"
+
+
 def test_words_after_a_disputed_number_stay_with_it(api: httpx.Client) -> None:
     url = create(api, "m.json", {"text": "pay 5 euro"})
     ann, bob = Page(api, url, 5, "/text"), Page(api, url, 5, "/text")
