@@ -109,19 +109,19 @@ def identical_versions(a: Any, b: Any) -> bool:
     return all(identical_versions(x, y) for x, y in separate)
 
 
-def copy_repeated_items(items: list[Any]) -> None:
-    """Give a merged list a copy of each container that it has for the second time.
+def with_separate_items(items: list[Any]) -> list[Any]:
+    """Return a merged list with a copy of each container that it has for the second time.
 
     If a side duplicates a record, sharing can turn the two into one object. A program that then
     edits one of them would edit both.
     """
     if len(set(map(id, items))) == len(items):
-        return
-    seen = set()
-    for index, item in enumerate(items):
-        if id(item) in seen:
-            items[index] = _copy(item)
+        return items
+    seen, separate = set(), []
+    for item in items:
+        separate.append(_copy(item) if id(item) in seen else item)
         seen.add(id(item))
+    return separate
 
 
 def _copy(value: Any) -> Any:

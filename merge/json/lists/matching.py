@@ -27,6 +27,7 @@ from pyvcs.merge.json.lists.match_items import identity_of
 from pyvcs.merge.json.lists.name_items import ItemNames, name_items
 from pyvcs.merge.json.lists.sorted_lists import sort_key
 from pyvcs.merge.json.missed_migrations import missed_migrations, report_missed
+from pyvcs.merge.json.shared_parts import with_separate_items
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.json.value_conflict import orders_differ, with_disputed
 from pyvcs.merge.json.value_merge import ListOrigins, Triple, ValueMerge
@@ -326,7 +327,7 @@ def sorted_names(
 
 def as_list(merge: ValueMerge, matching: Matching, items: Items) -> list[Json]:
     """Return merged items as a list. Record where each came from, to keep its formatting."""
-    merged = list(items.values())
+    merged = with_separate_items(list(items.values()))
     merge.origins[id(merged)] = ListOrigins(merged, list(items), matching.naming.names)
     return merged
 

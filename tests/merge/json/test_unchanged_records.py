@@ -113,6 +113,13 @@ def test_a_duplicated_record_is_an_object_of_its_own(copier, index) -> None:
     assert lists == before
 
 
+def test_a_side_of_a_conflict_has_separate_objects_too() -> None:
+    merged = merge_json(base=[[0, 1]], ours=[None, [0, 1]], theirs=[[0, 1], [0, 1]])
+    _, first, second = merged.take("ours")
+    assert first == second
+    assert first is not second
+
+
 class Answers:
     """What `==` gives for an array of numpy: it is neither true nor false."""
 
