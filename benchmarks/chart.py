@@ -13,7 +13,7 @@ from pathlib import Path
 TITLE = "CPU time or space of pyvcs, divided by that of another program (less is better)"
 USES = {
     "Commit, merge and sync": re.compile(r"^(status of|commit 1 of|merge,) "),
-    "Merge JSON from Python": re.compile(r" JSON records|^diff3 "),
+    "Merge JSON from Python": re.compile(r" JSON records|^diff3 |^an edit of a .* KB: "),
     "Keep machines in sync": re.compile(r"^sync "),
 }
 """The uses that the README names, each with a pattern for the names of its rows."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import platform
+import shutil
 import sqlite3
 import sys
 import tempfile
@@ -15,7 +16,17 @@ from statistics import mean, median
 from measure import FLOORS, Row, run
 
 PROGRAMS = ("git", "rclone", "syncthing", "minio")
-LIBRARIES = ("mercurial", "dulwich", "merge3", "dictdiffer", "nbdime", "loro", "pygit2", "daff")
+LIBRARIES = (
+    "mercurial",
+    "dulwich",
+    "merge3",
+    "dictdiffer",
+    "nbdime",
+    "loro",
+    "pygit2",
+    "daff",
+    "jsonpatch",
+)
 
 PAGE = """\
 # Results
@@ -66,11 +77,12 @@ def describe_versions() -> list[str]:
     here = Path(__file__).parent
     commit = run(here, "sh", "-c", "git rev-parse --short HEAD || echo unknown").strip()
     file_system = run(here, "df", "--output=fstype", tempfile.gettempdir()).split()[-1]
+    installed = filter(shutil.which, PROGRAMS)
     return [
         f"{date.today()}, pyvcs at commit {commit}",
         f"pyvcs and its Python peers ran on `{Path(sys.executable).resolve()}`: {sys.version}",
         f"Linux on {platform.machine()}, {os.cpu_count()} cores, data on {file_system}",
-        *(run(here, program, "--version").splitlines()[0] for program in PROGRAMS),
+        *(run(here, program, "--version").splitlines()[0] for program in installed),
         f"SQLite {sqlite3.sqlite_version}",
         ", ".join(f"{library} {version(library)}" for library in LIBRARIES),
     ]

@@ -31,6 +31,7 @@ import replication
 import report
 import servers
 import sync_conflict
+import web_backend
 import wide_records
 from measure import BenchmarkFailed, Row, Scale, run
 
@@ -47,6 +48,7 @@ BENCHMARKS = {
     "sync_conflict": sync_conflict.benchmark,
     "wide_records": wide_records.benchmark,
     "json_merges": json_merges.benchmark,
+    "web_backend": web_backend.benchmark,
     "line_merges": line_merges.benchmark,
     "document_store": document_store.benchmark,
     "replication": replication.benchmark,
@@ -57,6 +59,9 @@ BENCHMARKS = {
     "idle_watch": idle_watch.benchmark,
 }
 
+NEED_NO_PROGRAMS = ("json_merges", "web_backend", "line_merges")
+"""These benchmarks only compare with Python libraries."""
+
 
 def main() -> None:
     """Run the benchmarks that the command line asks for."""
@@ -66,7 +71,8 @@ def main() -> None:
     options = parser.parse_args()
     names = [options.name] if options.name else list(BENCHMARKS)
     _require_optimised_python()
-    _require_programs()
+    if options.name not in NEED_NO_PROGRAMS:
+        _require_programs()
     versions = report.describe_versions()
 
     started = time.monotonic()
