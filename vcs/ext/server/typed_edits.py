@@ -113,7 +113,23 @@ def _typed_keys(edit: DocumentEdit) -> list[Splice]:
     size = sum(1 + each.remove + len(each.value) for each in splices)
     if may_span_words or size > MAX_KEYS or len({each.path for each in splices}) > 1:
         return []
-    return splices
+    return [_without_deleted(each, splices[index + 1 :]) for index, each in enumerate(splices)]
+
+
+def _without_deleted(splice: Splice, later: list[Splice]) -> Splice:
+    """Mask what later splices remove again. Other pages get the keys, but no commit has these."""
+
+    def stays(position: int) -> bool:
+        for each in later:
+            if each.at + each.remove <= position:
+                position += len(each.value) - each.remove
+            elif each.at <= position:
+                return False
+        return True
+
+    keys = enumerate(splice.value, start=splice.at)
+    masked = (key if key.isspace() or stays(position) else "?" for position, key in keys)
+    return replace(splice, value="".join(masked))
 
 
 def _united(

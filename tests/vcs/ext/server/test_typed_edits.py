@@ -331,6 +331,20 @@ def test_the_text_of_a_dropped_commit_reaches_nobody(tmp_path: Path) -> None:
     assert news["ops"] == [splice | {"value": " on"}]
 
 
+@pytest.mark.parametrize("is_alone", [True, False])
+def test_what_you_delete_before_it_is_saved_reaches_nobody(
+    api: httpx.Client, is_alone: bool
+) -> None:
+    url = create(api, "p.md", "Go")
+    ann, bob = Page(api, url, 2), Page(api, url, 0)
+    if not is_alone:
+        Page(api, url, 0).type("We ")
+    ann.type(" hunter<<<<<<on")
+    bob.edit("So ")
+    assert "hunter" not in api.post(url, json=bob.body).text
+    assert result(api, url).endswith("Go on")
+
+
 def test_the_response_to_an_edit_leads_to_the_new_name(tmp_path: Path) -> None:
     replica = new_repository(tmp_path)
     commit_changes(replica, "start", {".pyvcs.toml": RULES, "a.md": b"Go"}, author=ADA)
