@@ -5,7 +5,7 @@ Idea.        Rows with the same text match first, wherever they stand. The other
              differs. Without a key, rows match if at least half of their cells are equal.
 Invariant.   No row matches two others.
 Cost.        A diff of the changed parts. Only rows that differ are split into cells.
-Not handled. Below a stray quote in a large table, a row of several lines may count as several rows.
+Not handled. Below a stray quote, a row of several lines may count as several rows.
              A row whose key has changed together with another cell, or in a sort, counts as new.
 """
 
@@ -13,16 +13,27 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict, deque
 from collections.abc import Hashable, Iterable, Mapping, Sequence
+from contextlib import suppress
+from functools import cached_property
 from itertools import pairwise
 from typing import NamedTuple
 
+from pyvcs.errors import InvalidDocument
 from pyvcs.merge.display.bit_vector_lcs import quick_matched_runs
 from pyvcs.merge.display.changed_parts import Part, changed_parts, count_lines
 from pyvcs.merge.table.dialect import Cells, Rows, plain
 from pyvcs.merge.table.guess_key import has_renumbered_rows
 from pyvcs.merge.table.keyed_table import KeyedTable, match_rows
-from pyvcs.merge.table.named_rows import TableKey, cells_of, row_name, rows_with_lines
-from pyvcs.merge.table.preamble import split_preamble
+from pyvcs.merge.table.named_rows import (
+    TableKey,
+    Top,
+    cells_of,
+    first_lines,
+    row_name,
+    rows_of,
+    start_of_name,
+    top_of,
+)
 from pyvcs.merge.text.lines import LF
 
 
@@ -33,65 +44,124 @@ class EditedRow(NamedTuple):
     changed: frozenset[int]
 
 
-class RowOrigins(NamedTuple):
-    """How a table came from an earlier version. A row is known by its first line, from 1.
+class RowOrigins:
+    r"""How a table came from an earlier version. A row is known by its first line, from 1.
 
-    `same` has, at the index of each line, its old number, or None unless its row has the same text.
-    `columns` maps the indexes of columns to old ones, for the `edited` rows. An empty cell in a
-    new column is no change. `removed` has the names of the rows that are gone.
-    """
+    `key` is that of `after`, and `top` is the `top_of` `before`. Nothing is computed until you ask,
+    because most steps of a search only need to know that one row has stayed the same.
 
-    same: list[int | None]
-    edited: dict[int, EditedRow]
-    columns: dict[int, int]
-    removed: set[str]
-
-
-def row_origins(before: bytes, after: bytes, key: TableKey) -> RowOrigins:
-    r"""Compare two versions of a table. `key` is that of `after`.
-
-    >>> found = row_origins(b"id,n\na,1\nb,2\n", b"id,n\nb,5\na,1\n", TableKey(("id",)))
+    >>> found = RowOrigins(b"id,n\na,1\nb,2\n", b"id,n\nb,5\na,1\n", TableKey(("id",)))
     >>> found.same, found.edited
     ([None, 1, None, 2], {2: EditedRow(line=3, changed=frozenset({1}))})
     """
-    parts = _changed_rows(before, after)
-    same: list[int | None] = [None]
-    done = 0
-    for part in parts:
-        same += range(done + 1, part.old_lines.start + 1)
-        same += [None] * len(part.new_lines)
-        done = part.old_lines.stop
-    remaining = count_lines(before[parts[-1].old_bytes.stop :])
-    same += range(done + 1, done + remaining + 1)
-    if not (before and after):
-        return RowOrigins(same, {}, {}, set())
 
-    # A row may have moved from one part to another, so we compare all parts as one table.
-    old_text, new_text = b"".join(part.old for part in parts), b"".join(part.new for part in parts)
-    old = _Version(old_text, [index + 1 for part in parts for index in part.old_lines])
-    new = _Version(new_text, [index + 1 for part in parts for index in part.new_lines])
-    matches = _old_indexes(old.rows, new.rows)
-    for index, old_index in matches.items():
-        for line, old_line in zip(new.lines[index], old.lines[old_index], strict=True):
-            same[line] = old_line
-    if len(matches) == len(old.rows):
-        return RowOrigins(same, {}, {}, set())
+    def __init__(self, before: bytes, after: bytes, key: TableKey, top: Top | None = None) -> None:
+        self._before, self._after, self._key = before, after, key
+        self._top = top or top_of(before)
 
-    is_rank = not key.is_declared and has_renumbered_rows(old_text, new_text)
-    edits = _Edits(old, new, matches, () if is_rank else key.columns)
-    edited = {
-        new.lines[index][0]: EditedRow(old.lines[old_index][0], edits.changed(index, old_index))
-        for index, old_index in edits.find().items()
-    }
-    return RowOrigins(same, edited, edits.columns, edits.removed_names())
+    @cached_property
+    def _parts(self) -> _Parts:
+        parts = _changed_rows(self._before, self._after, self._top)
+        # A row may have moved from one part to another, so we compare all parts as one table.
+        return _Parts(
+            parts,
+            b"".join(part.old for part in parts),
+            b"".join(part.new for part in parts),
+            [index + 1 for part in parts for index in part.old_lines],
+            [index + 1 for part in parts for index in part.new_lines],
+        )
+
+    @cached_property
+    def same(self) -> list[int | None]:
+        """At the index of each line, its old number, or None unless its row has the same text."""
+        parts, old_text, new_text, old_numbers, new_numbers = self._parts
+        same: list[int | None] = [None]
+        done = 0
+        for part in parts:
+            same += range(done + 1, part.old_lines.start + 1)
+            same += [None] * len(part.new_lines)
+            done = part.old_lines.stop
+        remaining = count_lines(self._before[parts[-1].old_bytes.stop :])
+        same += range(done + 1, done + remaining + 1)
+        if not (old_text and new_text):
+            return same
+        old_rows, new_rows = map(self._top.dialect.rows, (old_text, new_text))
+        old_starts, new_starts = first_lines(old_rows), first_lines(new_rows)
+        for index, old_index in _old_indexes(old_rows, new_rows).items():
+            shift = old_starts[old_index] - new_starts[index]
+            for number in range(new_starts[index] - 1, new_starts[index + 1] - 1):
+                same[new_numbers[number]] = old_numbers[number + shift]
+        return same
+
+    def same_line(self, line: int) -> int | None:
+        """Return `same[line]` for a row. That needs no diff if both versions have its text once."""
+        *_, rest = self._after.split(LF, line - 1)
+        row = self._top.dialect.first_row(rest)
+        start = _only_start(row, self._before)
+        if start is None or _only_start(row, self._after) is None:
+            return self.same[line]
+        return self._before.count(LF, 0, start) + 1
+
+    @cached_property
+    def _edits(self) -> _Edits:
+        _, old_text, new_text, old_numbers, new_numbers = self._parts
+        has_same_top = self._after.startswith(self._top.preamble + self._top.header)
+        preamble = self._top.preamble if has_same_top else None
+        old = _Version(old_text, old_numbers, self._top.preamble)
+        new = _Version(new_text, new_numbers, preamble)
+        old_index = {line: index for index, line in enumerate(old.lines)}
+        matches = {
+            index: old_index[old_line]
+            for index, line in enumerate(new.lines)
+            if (old_line := self.same[line]) in old_index
+        }
+        edits = _Edits(old, new, matches, self._key.columns)
+        may_be_a_rank = not self._key.is_declared and edits.passes_values_between_keys()
+        with suppress(InvalidDocument):  # A header with a carriage return can't have a key.
+            if may_be_a_rank and has_renumbered_rows(old_text, new_text):
+                return _Edits(old, new, matches, key=())
+        return edits
+
+    @cached_property
+    def edited(self) -> dict[int, EditedRow]:
+        """The rows whose text differs. An empty cell in a new column is no change."""
+        return self._edits.find() if self._before and self._after else {}
+
+    @property
+    def columns(self) -> dict[int, int]:
+        """The old index of each column that isn't new."""
+        return self._edits.columns
+
+    def has_lost(self, name: str) -> bool:
+        """Return whether a row with this name is gone, or has another key now."""
+        if not self._before or start_of_name(name) not in self._before:
+            return False
+        return not self._after or name in self._edits.removed_names()
 
 
-def _changed_rows(before: bytes, after: bytes) -> list[Part]:
+def _only_start(row: bytes, text: bytes) -> int | None:
+    """Return where a row starts in a text, or None unless the text has it exactly once."""
+    lines = b"".join([LF, text, b"" if text.endswith(LF) else LF])
+    start = lines.find(LF + row)
+    return start if text and start >= 0 and lines.find(LF + row, start + 1) < 0 else None
+
+
+class _Parts(NamedTuple):
+    """The parts in which two tables differ, with their joined texts and their line numbers."""
+
+    parts: list[Part]
+    old_text: bytes
+    new_text: bytes
+    old_numbers: list[int]
+    new_numbers: list[int]
+
+
+def _changed_rows(before: bytes, after: bytes, top: Top) -> list[Part]:
     """Return the header and the changed parts, or else the whole tables as one part.
 
     All rows count if the header has changed, or if a part may begin or end within a quoted cell.
     """
-    preamble, _ = split_preamble(before)
+    preamble = top.preamble
     header = before[: before.find(LF, len(preamble)) + 1]
     parts = list(changed_parts(before, after))
     if parts and preamble and parts[0].old_bytes.start < len(header):
@@ -123,12 +193,12 @@ def _old_indexes(old: Rows, new: Rows) -> dict[int, int]:
 
 
 class _Version:
-    """Some rows of a table, with its header. `lines` has the line numbers of each."""
+    """Some rows of a table, with its header. `lines` has the first line of each."""
 
-    def __init__(self, text: bytes, numbers: Sequence[int]) -> None:
-        self.table = KeyedTable(text)
-        self.rows, starts = rows_with_lines(self.table)
-        self.lines = [numbers[start - 1 : end - 1] for start, end in pairwise(starts)]
+    def __init__(self, text: bytes, numbers: Sequence[int], preamble: bytes | None) -> None:
+        self.table = KeyedTable(text, preamble=preamble)
+        self.rows = rows_of(self.table)
+        self.lines = [numbers[start - 1] for start in first_lines(self.rows)[:-1]]
         self.header_index = len(self.rows) - len(self.table.body) - 1
 
 
@@ -149,8 +219,14 @@ class _Edits:
         indexes = map(self.columns.get, range(len(self._new.table.columns)))
         return tuple([b"" if index is None else old[index] for index in indexes])
 
-    def find(self) -> dict[int, int]:
-        """Map the edited rows to old ones."""
+    def passes_values_between_keys(self) -> bool:
+        """Return whether a changed row has the unique value of an old one with another key."""
+        old, new = _owners(self._before), _owners(self._added)
+        pairs = ((self._before[old[cell]], self._added[new[cell]]) for cell in old.keys() & new)
+        return any(before[n] != after[n] for before, after in pairs for n in self._key)
+
+    def find(self) -> dict[int, EditedRow]:
+        """Return the edited rows, by their lines."""
         unedited = set(self._matches)
         if self._new.header_index in self._added and self._old.header_index in self._gone:
             self._matches[self._new.header_index] = self._old.header_index
@@ -160,7 +236,11 @@ class _Edits:
         else:
             self._match_by(sorted(self.columns))
             self._match_similar()
-        return {new: old for new, old in self._matches.items() if new not in unedited}
+        return {
+            self._new.lines[new]: EditedRow(self._old.lines[old], self.changed(new, old))
+            for new, old in self._matches.items()
+            if new not in unedited
+        }
 
     def _rest(self) -> tuple[dict[int, Cells], dict[int, Cells]]:
         """Return the old and the new rows that have no match yet, both in the new columns."""
@@ -245,9 +325,12 @@ def _old_columns(old: KeyedTable, new: KeyedTable, key: Sequence[str]) -> dict[i
     """Map the indexes of columns to old ones: by name, by their values, and then by position."""
     own_names = new.columns
     if set(old.columns) - set(new.columns) and set(new.columns) - set(old.columns):
-        if set(key) <= set(old.names) & set(new.names):
+        try:
             old.set_key(key)
             new.set_key(key)
+        except InvalidDocument:  # The key's column may be the renamed one.
+            old.set_key(())
+            new.set_key(())
         match_rows(old, new)  # A renamed column gets its old name.
     old_names, new.columns = new.columns, own_names
     old_index = {column: index for index, column in enumerate(old.columns)}

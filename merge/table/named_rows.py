@@ -17,13 +17,15 @@ from typing import NamedTuple
 
 from pyvcs.merge.json.pointer import join_pointer, split_pointer
 from pyvcs.merge.json.value import Json
-from pyvcs.merge.table.dialect import Cells, row_ending, unquoted
+from pyvcs.merge.table.dialect import Cells, Dialect, dialect_of, row_ending, unquoted
 from pyvcs.merge.table.guess_key import key_for_diff
 from pyvcs.merge.table.keyed_table import KeyedTable
-from pyvcs.merge.table.preamble import index_of_name
+from pyvcs.merge.table.preamble import MAX_TITLE_ROWS, index_of_name, split_preamble
 from pyvcs.merge.text.lines import LF, split_lines
 
 _LINE_NAME = re.compile(r"#([1-9][0-9]{0,11})")
+
+_LINES_OF_EVIDENCE = MAX_TITLE_ROWS + 2
 
 _MAX_SEARCHES = 10
 """For more rows, naming all is quicker than searching for others with the same key."""
@@ -34,6 +36,18 @@ class TableKey(NamedTuple):
 
     columns: tuple[str, ...]
     is_declared: bool = False
+
+
+class Top(NamedTuple):
+    """The lines above the header of a table, the header, and the dialect that it shows.
+
+    Every table that starts with the `evidence` has this top.
+    """
+
+    preamble: bytes
+    header: bytes
+    dialect: Dialect
+    evidence: bytes
 
 
 class Address(NamedTuple):
@@ -52,10 +66,31 @@ def key_of_table(table: KeyedTable, declared: Sequence[str]) -> TableKey:
     return TableKey(key_for_diff(table))
 
 
-def rows_with_lines(table: KeyedTable) -> tuple[list[bytes], list[int]]:
-    """Return all rows, from the preamble on, and their first lines, with one more for the end."""
-    rows = [*split_lines(table.preamble), table.header, *table.body]
-    return rows, list(accumulate((row.count(LF) for row in rows), initial=1))
+def top_of(text: bytes) -> Top:
+    """Return the first lines of a table."""
+    preamble, table = split_preamble(text)
+    dialect = dialect_of([table])
+    header = dialect.first_row(table)
+    # The search for the header reads this many more lines. NUL stands for the end of a short text.
+    lines = table[len(header) :].split(LF, _LINES_OF_EVIDENCE)
+    rest = lines[-1] if len(lines) > _LINES_OF_EVIDENCE else None
+    evidence = text + b"\0" if rest is None else text.removesuffix(rest)
+    return Top(preamble, header, dialect, evidence)
+
+
+def rows_of(table: KeyedTable) -> list[bytes]:
+    """Return all rows of a table. Each line above its header counts as one."""
+    return [*split_lines(table.preamble), table.header, *table.body]
+
+
+def first_lines(rows: Iterable[bytes]) -> list[int]:
+    """Return the first line of each row, from 1, and of the row that would follow."""
+    return list(accumulate([row.count(LF) for row in rows], initial=1))
+
+
+def start_of_name(name: str) -> bytes:
+    """Return a text that a row with this name must contain, however it is quoted or encoded."""
+    return re.split('[,"\ufffd]', name, maxsplit=1)[0].encode(errors="replace")
 
 
 def cells_of(table: KeyedTable, row: bytes) -> Cells:
@@ -82,8 +117,9 @@ class NamedRows:
     def __init__(self, table: KeyedTable, key: Sequence[str]) -> None:
         self._table = table
         self.delimiter = table.dialect.delimiter
-        self._key = [table.names.index(name) for name in key]
-        self._rows, self._starts = rows_with_lines(table)
+        self._key = [table.names.index(name) for name in key if name in table.names]
+        self._rows = rows_of(table)
+        self._starts = first_lines(self._rows)
         self._first_index = len(self._rows) - len(table.body)
         self.columns = [
             f"{name}.{number}" if number else name  # as pandas numbers a repeated name
@@ -107,8 +143,7 @@ class NamedRows:
         return row_name([cells[index] for index in self._key if index < len(cells)])
 
     def _lines_named(self, name: str) -> list[int]:
-        # Only the rows that contain the start of the name are split into cells.
-        start = re.split('[,"\ufffd]', name, maxsplit=1)[0].encode(errors="replace")
+        start = start_of_name(name)  # Only the rows that contain it are split into cells.
         rows = zip(self.lines, self._table.body, strict=True)
         return [line for line, row in rows if start in row and self._name(row) == name]
 

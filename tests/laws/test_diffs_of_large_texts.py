@@ -20,7 +20,7 @@ from hypothesis import strategies as st
 
 from pyvcs.merge.display import bit_vector_lcs, changed_parts
 from pyvcs.merge.display.bit_vector_lcs import quick_shortest_edit
-from pyvcs.merge.display.row_origins import row_origins
+from pyvcs.merge.display.row_origins import RowOrigins
 from pyvcs.merge.display.unified_diff import diff_text, unified_lines
 from pyvcs.merge.sequence.diff import Hunk, patch
 from pyvcs.merge.sequence.myers import Run
@@ -100,7 +100,7 @@ def test_the_matcher_keeps_as_many_lines_at_its_real_sizes(swapped: int) -> None
 
 def old_line_numbers(old: bytes, new: bytes) -> list[int | None]:
     """Return the old line of each line whose row has the same values."""
-    origins = row_origins(old, new, TableKey(()))
+    origins = RowOrigins(old, new, TableKey(()))
     respelled = {line: row.line for line, row in origins.edited.items() if not row.changed}
     return [respelled.get(line, old_line) for line, old_line in enumerate(origins.same)]
 

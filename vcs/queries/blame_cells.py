@@ -61,7 +61,12 @@ class _RowParts:
         self, earlier: FileVersion, later: FileVersion, suspects: Suspects[_Cells]
     ) -> list[_Cells | None]:
         origins = self._table.origins(earlier, later)
-        same = origins.same
+        same: Sequence[int | None] | dict[int, int | None]
+        first, _ = suspects.positions[0]
+        if all(line == first for line, _ in suspects.positions):
+            same = {first: origins.same_line(first)}
+        else:
+            same = origins.same
         found = [
             (old, columns) if (old := same[line]) else None for line, columns in suspects.positions
         ]

@@ -7,14 +7,13 @@ from functools import lru_cache
 from typing import TypeAlias
 
 from pyvcs.errors import InvalidDocument, PathUnknown, Usage
-from pyvcs.merge.display.row_origins import RowOrigins, row_origins
+from pyvcs.merge.display.row_origins import RowOrigins
 from pyvcs.merge.file_format import is_binary
 from pyvcs.merge.json.pointer import split_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.rules.rules import declared_key, rules_for_path
 from pyvcs.merge.table.keyed_table import KeyedTable
-from pyvcs.merge.table.named_rows import Address, NamedRows, TableKey, key_of_table
-from pyvcs.merge.table.preamble import first_header
+from pyvcs.merge.table.named_rows import Address, NamedRows, TableKey, Top, key_of_table, top_of
 from pyvcs.merge.tree.side import rules_in
 from pyvcs.objects.oid import Oid
 from pyvcs.path_text import in_quotes, path_argument
@@ -45,7 +44,8 @@ class TableValues:
         """By header. Guessing for each version would be slow, and could rename all rows."""
         # The earlier version of one step is the later one of the next.
         self._read = lru_cache(maxsize=3)(versions.read)
-        self._header = lru_cache(maxsize=3)(lambda file: first_header(self._read(file)))
+        self._top = lru_cache(maxsize=3)(self._read_top)
+        self._latest_top = top_of(self._read(self.newest))
         self.rows = lru_cache(maxsize=3)(self._rows)
         self.origins = lru_cache(maxsize=2)(self._origins)
         if is_binary(self._read(self.newest)):
@@ -53,6 +53,16 @@ class TableValues:
                 f"{in_quotes(path)} in {commit.short()} is a binary file, so it has no rows",
                 hint=f"`pyvcs log -- {path_argument(path)}` lists the commits that changed it",
             )
+
+    def _read_top(self, file: FileVersion) -> Top:
+        # Finding the header takes longer than following a row, and it rarely changes.
+        text = self._read(file)
+        if not text.startswith(self._latest_top.evidence):
+            self._latest_top = top_of(text)
+        return self._latest_top
+
+    def _header(self, file: FileVersion) -> bytes:
+        return self._top(file).header
 
     def _key(self, file: FileVersion) -> TableKey:
         header = self._header(file)
@@ -65,7 +75,7 @@ class TableValues:
 
     def _origins(self, earlier: FileVersion, later: FileVersion) -> RowOrigins:
         key, new = self._key(later), self._read(later)  # while it is still in the cache
-        return row_origins(self._read(earlier), new, key)
+        return RowOrigins(self._read(earlier), new, key, self._top(earlier))
 
     def is_valid(self, file: FileVersion) -> bool:  # noqa: ARG002 - every text is a table
         """Return True."""
@@ -120,17 +130,14 @@ class TableValues:
     def _if_unchanged(
         self, earlier: FileVersion, later: FileVersion, position: Position
     ) -> Position | None:
+        if isinstance(position, Address):
+            line = self.origins(earlier, later).same_line(position.line)
+            if line is not None and self._header(earlier) == self._header(later):
+                return Address(line, position.column)
         before = self.follow(earlier, later, position)
-        if before is None:
+        if before is None or self.value(earlier, before) != self.value(later, position):
             return None
-        has_same_text = (
-            isinstance(position, Address)
-            and self._header(earlier) == self._header(later)
-            and self.origins(earlier, later).same[position.line] is not None
-        )
-        if has_same_text or self.value(earlier, before) == self.value(later, position):
-            return before
-        return None
+        return before
 
     def follow(
         self, earlier: FileVersion, later: FileVersion, position: Position
@@ -142,7 +149,7 @@ class TableValues:
         origins = self.origins(earlier, later)
         has_same_header = self._header(earlier) == self._header(later)
         if isinstance(position, str):
-            if has_same_header and split_pointer(position)[0] not in origins.removed:
+            if has_same_header and not origins.has_lost(split_pointer(position)[0]):
                 return position
             return self._by_key(earlier, position)
         found = _old_address(origins, position)
@@ -186,7 +193,7 @@ class TableValues:
 def _old_address(origins: RowOrigins, address: Address) -> Address | None:
     """Return where a row or cell was, or None if the row or its column is new."""
     line, column = address
-    if (old_line := origins.same[line]) is not None:
+    if (old_line := origins.same_line(line)) is not None:
         return Address(old_line, column)
     if line not in origins.edited:
         return None

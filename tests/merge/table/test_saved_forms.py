@@ -7,7 +7,7 @@ from collections.abc import Callable
 import pytest
 
 from pyvcs.merge import Merged, merge_file
-from pyvcs.merge.display.row_origins import row_origins
+from pyvcs.merge.display.row_origins import RowOrigins
 from pyvcs.merge.display.table_diff import compare_tables
 from pyvcs.merge.table.named_rows import TableKey
 from pyvcs.merge.table.preamble import MAX_TITLE_ROWS, split_preamble
@@ -96,7 +96,7 @@ def test_a_diff_and_blame_see_cells(form: Callable[[str], str]) -> None:
     assert diff is not None
     assert [(row.key, row.cells[0].title.lower()) for row in diff.rows] == [((b"2",), b"item")]
     last = after.count(b"\n")
-    origins = row_origins(before, after, TableKey(()))
+    origins = RowOrigins(before, after, TableKey(()))
     assert origins.same == [None, *range(1, last - 1), None, last]
     assert origins.edited == {last - 1: (last - 1, {1})}
 

@@ -252,6 +252,8 @@ def test_the_history_of_each_value_has_exactly_its_edits(store, path, seed) -> N
     def pointer(row, column):
         return f"/{rows.index(row) if path == 'a.json' else row}/{column}"
 
+    if path == "a.json":  # With so few values, a merge could suspect that the ids have moved.
+        store.set_rules(path, {"": {"identity": "id"}}, author=ADA)
     for number in range(10):
         for cell in rng.sample(list(edits), 3 if number else 0):
             edits[cell].insert(0, f"c{number}")

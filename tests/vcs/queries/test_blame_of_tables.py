@@ -11,7 +11,9 @@ from pyvcs.errors import PathUnknown
 from pyvcs.ext.live.document_version import DocumentReader
 from pyvcs.ext.server.documents import Documents
 from pyvcs.queries.blame import blame_lines, blame_table, blame_values
+from pyvcs.queries.value_history import value_history
 from pyvcs.sync.peer.push_rules import Rights
+from support.counted_work import counted_calls
 from support.generators.twins import Twins
 from support.sample_sizes import sweep
 
@@ -227,3 +229,35 @@ def test_each_cell_is_credited_to_its_writer_however_people_sort_and_merge(seed:
             save(
                 name, [ours], tables[ours] | dict.fromkeys(rng.sample(list(tables[ours]), 2), name)
             )
+
+
+def test_following_one_row_needs_no_diff_where_only_others_change() -> None:
+    twins = Twins()
+    commit(twins, "c0", [], BASE)
+    for number in range(1, 10):
+        commit(twins, f"c{number}", [f"c{number - 1}"], BASE.replace("1", f"1{number}"))
+    with counted_calls() as calls:
+        blame_values(twins.repository, "t.csv", "/b", twins.oids["c9"])
+        [_added] = value_history(twins.repository, twins.oids["c9"], "t.csv", "/b/qty")
+    assert (calls["same_line"], calls["changed_parts"]) == (18, 0)
+
+
+@pytest.mark.parametrize("seed", sweep(range(150), quick=5))
+def test_any_text_can_be_blamed_and_one_row_gets_the_same_answer_as_all(seed: int) -> None:
+    rng, twins = Random(seed), Twins()
+    pieces = ["a", "b", "1", "2", ",", ",", ",", "|", "|", '"', ";", "\r|", "#", "\ufeff", " "]
+    text = rng.choice(["", "id,n|", BASE, "Title||" + BASE])
+    has_quotes = False
+    for number in range(5):
+        start = rng.randint(0, len(text))
+        added = "".join(rng.choices(pieces, k=rng.randint(0, 6)))
+        text = text[:start] + added + text[start + rng.choice([0, 1, 5, 50]) :]
+        commit(twins, f"c{number}", [f"c{number - 1}"] if number else [], text)
+        has_quotes = has_quotes or '"' in text
+    replica, tip = twins.repository, twins.oids["c4"]
+    for number, line in enumerate(blame_table(replica, "t.csv", tip), start=1):
+        alone = blame_table(replica, "t.csv", tip, numbers=range(number, number + 1))
+        assert alone == [line] or has_quotes  # A stray one can make a row a part of a cell.
+    for pointer, value, _ in blame_values(replica, "t.csv", "", tip):
+        latest, *_ = value_history(replica, tip, "t.csv", pointer)
+        assert latest.after == value or has_quotes
