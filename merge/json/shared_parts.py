@@ -1,7 +1,7 @@
 """Let two versions of a value share the objects that they have in common.
 
 Idea.        Most of a document is the same in all its versions, but a program passes each one as
-             separate objects. We compare them once, at the speed of C, and use one object for both.
+             separate objects. We compare them once, and then use one object for both.
              From then on, a check or a comparison skips an unchanged part with a single `is`.
 Invariant.   A value is only ever replaced by an identical one. Its arguments are never changed.
 Cost.        Linear in the model, times its depth. So the other value needn't be checked first: it
@@ -86,8 +86,8 @@ def new_parts(model: Any, value: Any) -> Any:
     if not _are_versions(model, value):
         return value
     if type(value) is list:
-        shared = set(map(id, model))
-        return [item for item in value if id(item) not in shared]
+        unused = dict(zip(map(id, model), model, strict=True))  # A repeat has to be counted.
+        return [item for item in value if unused.pop(id(item), _MISSING) is _MISSING]
     return {
         key: new_parts(old, member)
         for key, member in value.items()

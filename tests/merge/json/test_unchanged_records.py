@@ -93,6 +93,13 @@ def test_a_large_dict_at_many_keys_is_not_copied_for_each() -> None:
         merge_json(base=small, ours=small, theirs=dict.fromkeys(keys, dict.fromkeys(keys, 1)))
 
 
+def test_repeats_of_an_item_of_another_version_count() -> None:
+    large = list(range(2_000))
+    ours = [large, *range(2_000)]
+    with pytest.raises(InvalidValue, match="theirs: shared objects"):
+        merge_json(base=ours, ours=ours, theirs=[large] * 2_000)
+
+
 def test_a_side_keeps_the_types_of_its_equal_values() -> None:
     unit = StrEnum("Unit", ["kg"]).kg
     old = {"unit": "kg", "amount": 1}
