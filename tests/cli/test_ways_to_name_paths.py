@@ -67,6 +67,7 @@ WAYS = [
     Way("resolve --theirs {}", "conflicted"),
     Way("restore {}", "edited"),
     Way("restore --staged {}", "staged"),
+    Way("revert HEAD -- {}", "deleted"),
     Way("rm {}", "committed"),
     Way("rm --cached {}", "committed"),
     Way("show -- {}", "deleted", only_reads=True),
