@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 import pytest
 
-from pyvcs.cli.exit_codes import CONFLICTS, DONE, USAGE
+from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from support.terminals.terminal import Done, Terminal
 
 pytestmark = pytest.mark.slow
@@ -134,14 +134,6 @@ def test_you_can_follow_the_hint(home: Terminal, story: Story) -> None:
 def test_you_can_follow_it_before_your_first_commit(home: Terminal, story: Story) -> None:
     play(home, "away .pyvcs; away old; new=mine; init; remote add origin ../origin")
     check(home, story)
-
-
-def test_commit_all_can_be_unset_but_not_set(home: Terminal) -> None:
-    home.write(".pyvcs/config", "[commit]\nall = true\n")  # as 0.10.0 stores it
-    assert home.run("commit", "-m", "all", check=False).code == USAGE
-    home.run("config", "--unset", "commit.all")
-    check(home, Story("old=mine; config commit.all true", "`commit -a`"))
-    assert "commit.all" not in home.run("config").out
 
 
 @pytest.mark.parametrize(

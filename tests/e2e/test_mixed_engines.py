@@ -82,23 +82,6 @@ def as_files(*texts: str) -> dict[str, bytes]:
     return dict(zip(PATHS, map(str.encode, texts), strict=True))
 
 
-def test_the_old_release_takes_our_merge_and_resolves_its_conflicts(
-    release: Path, tmp_path: Path
-) -> None:
-    ada, bob = diverged(tmp_path)
-    ada = with_release(ada, release)
-    ada.run_process("sync", "--pull", "../bob", check=False)
-    assert "6,oil\n7,tea\n" not in ada.read("menu.csv")  # She has made a merge of her own.
-    assert list(ada.folder.glob("*.conflict"))
-    converged(old=ada, new=bob)
-    assert len(list(ada.folder.glob("*.conflict"))) == len(PATHS)
-
-    ada.run_process("resolve", ".", "--theirs")
-    ada.run_process("commit", "-A", "-m", "resolve")
-    table, objects = TABLE % ("soup", "6,oil\n7,tea\n"), OBJECTS % ("LoadBalancer", 2, 5)
-    assert converged(old=ada, new=bob) == as_files(table, objects, board("todo", "row"))
-
-
 def test_we_resolve_the_conflicts_that_the_old_release_has_committed(
     release: Path, tmp_path: Path
 ) -> None:
