@@ -1,15 +1,26 @@
-# The tests on real Windows, macOS and Linux, with the oldest and the newest Python.
+# The checks, and the tests on real Windows, macOS and Linux, with the oldest and the newest Python.
 name: test
 
 on:
   push:
     branches: [main]
   pull_request:
+  workflow_dispatch:
 
 permissions:
   contents: read
 
 jobs:
+  check:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.11"
+      - run: make check
+
   test:
     strategy:
       fail-fast: false
