@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+import shlex
+from collections.abc import Collection, Sequence
 
 import click
 
@@ -11,12 +12,13 @@ from pyvcs.cli.output import info
 from pyvcs.cli.parser.parameters import CommandWithPaths, F, git_defaults, number
 from pyvcs.cli.pick_report import report_picks
 from pyvcs.cli.session import Session
-from pyvcs.errors import Usage
+from pyvcs.errors import RevisionUnknown, Usage
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.rewrite.cherry_pick import cherry_pick, revert
 from pyvcs.operations.rewrite.partial_revert import Files
 from pyvcs.queries.branches import head, list_branches
 from pyvcs.queries.commit_files import read_commit
+from pyvcs.queries.revision import resolve_range
 from pyvcs.replica import Replica
 
 _merging_options = merging_options("continue", "skip", "abort")
@@ -79,7 +81,8 @@ def revert_command(
 ) -> int:
     """Undo the changes of earlier commits, in new commits.
 
-    A range A..B is reverted newest first. A commit is skipped if its changes are already gone.
+    A range A..B is reverted newest first. A commit is skipped if its changes are already gone,
+    or if you have reverted it before.
 
     If there is a conflict, the command stops with exit code 1. Resolve it and use --continue, or
     give up with --abort.
@@ -97,6 +100,8 @@ def revert_command(
         return run_action(session.replica, action, has_arguments=has_arguments)
     if after == []:  # An empty variable in a script must not revert everything.
         raise Usage("no path follows `--`", hint="leave it out to revert the whole commit")
+    if after is None:
+        _check_no_paths(session, revisions)
     part = Files(session.paths(after), may_be_patterns=True) if after else None
     result = revert(session.replica, *revisions, parent=parent, part=part)
     code = report_picks(session.replica, result, as_json=as_json)
@@ -107,6 +112,17 @@ def revert_command(
             " for that, revert the new commit first"
         )
     return code
+
+
+def _check_no_paths(session: Session, words: Sequence[str]) -> None:
+    """Raise RevisionUnknown with a hint about `--` if a word after the first is no revision."""
+    for index, word in enumerate(words[1:], start=1):
+        try:
+            resolve_range(session.replica, word)
+        except RevisionUnknown as error:
+            command = shlex.join(["pyvcs", "revert", *words[:index], "--", *words[index:]])
+            error.set_hint(f"if it is a path, put `--` before it: `{command}`")
+            raise
 
 
 def _may_be_merged_again(replica: Replica, sources: Collection[Oid]) -> bool:

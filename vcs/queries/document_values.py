@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from pyvcs.errors import CannotWrite, InvalidDocument, PathUnknown, Usage
-from pyvcs.merge.documents.document import Document, replace_value
+from pyvcs.errors import InvalidDocument, PathUnknown, Usage
+from pyvcs.merge.documents.document import Document
 from pyvcs.merge.documents.read_document import parse_document
 from pyvcs.merge.file_format import RULES_PATH
 from pyvcs.merge.json.address import identities_at
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.json_diff import find_previous_paths
-from pyvcs.merge.json.pointer import join_pointer, resolve_pointer, set_pointer, split_pointer
+from pyvcs.merge.json.pointer import join_pointer, resolve_pointer, split_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.rules.rules import rules_for_path
 from pyvcs.merge.tree.side import rules_in
@@ -38,7 +38,7 @@ class DocumentValues:
         self.cache_key = ("values", path, versions.at(rules_from, RULES_PATH))
         self._versions = versions
         tree = replica.history.graph.tree(rules_from)
-        self._rules = rules_for_path(rules_in(replica.store, tree), path)
+        self.rules = rules_for_path(rules_in(replica.store, tree), path)
         self._documents: dict[Oid, Json | InvalidDocument] = {}
         self._latest: Document | None = None
         self._keys = ValueKeys()
@@ -100,7 +100,7 @@ class DocumentValues:
         document, steps = self._document(file), split_pointer(position)
         while resolve_pointer(document, join_pointer(steps)) is ABSENT:
             steps.pop()
-        return tuple(identities_at(document, tuple(steps), self._rules))
+        return tuple(identities_at(document, tuple(steps), self.rules))
 
     def find_unchanged(
         self, earlier: FileVersion, later: FileVersion, suspects: Suspects[str]
@@ -135,19 +135,6 @@ class DocumentValues:
             pointer += join_pointer([step])
         return pointer
 
-    def restored(
-        self, file: FileVersion, position: str, old: tuple[FileVersion, str] | None
-    ) -> bytes | None:
-        """Return the content of a version with one old value, or None if it has no room for it."""
-        document = parse_document(file.path, self._versions.read(file))
-        before = ABSENT if old is None else self.value(*old)
-        models = [] if old is None else [self._versions.read(old[0])]
-        try:
-            value = set_pointer(document.value, position, before)
-            return replace_value(document, value, like=models).content
-        except (KeyError, CannotWrite):
-            return None
-
     def _previous(
         self,
         earlier: FileVersion,
@@ -163,5 +150,5 @@ class DocumentValues:
             pointers,
             changed_too=changed_too,
             keys=self._keys,
-            rules=self._rules,
+            rules=self.rules,
         )

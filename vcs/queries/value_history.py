@@ -9,22 +9,20 @@ Not handled. The history of an item of a list starts where it was last added.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from dataclasses import dataclass
 from heapq import heappop, heappush
 from itertools import chain
 from typing import Any, Generic, NamedTuple, Protocol
 
 from pyvcs.arguments import FilePath
-from pyvcs.errors import PathUnknown, Refused
-from pyvcs.merge.documents.json_file import plain_value
+from pyvcs.errors import PathUnknown
 from pyvcs.merge.file_format import format_of
 from pyvcs.merge.json.equality import equal_values
 from pyvcs.merge.json.json_diff import find_previous_paths, leaf_pointers
 from pyvcs.merge.json.pointer import resolve_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.objects.oid import Oid
-from pyvcs.path_text import in_quotes, printable
 from pyvcs.queries.blame_search import (
     Blamed,
     BlameSearch,
@@ -42,7 +40,8 @@ class ValueChange:
     """How a commit changed a value. `before` or `after` is ABSENT if it added or removed it.
 
     `path` and `pointer` say where the value was in that commit. `records` has the ids and names of
-    the records that it is in, outermost first.
+    the records that it is in, outermost first. `source` is the former pointer of a value that only
+    moved; a history lists no such change.
     """
 
     commit: Oid
@@ -51,10 +50,13 @@ class ValueChange:
     before: SideValue
     after: SideValue
     records: tuple[dict[str, Json], ...]
+    source: str | None = None
 
 
 class Values(Elements[K], Protocol[K]):
     """The values in the versions of a file. See document_values.py and table_values.py."""
+
+    newest: FileVersion
 
     def position(self, pointer: str) -> K:
         """Return the position of a pointer in the newest version."""
@@ -74,14 +76,6 @@ class Values(Elements[K], Protocol[K]):
     def follow(self, earlier: FileVersion, later: FileVersion, position: K) -> K | None:
         """Return the earlier position of a value, even if it has changed, or None."""
 
-    def restored(
-        self, file: FileVersion, position: K, old: tuple[FileVersion, K] | None
-    ) -> bytes | None:
-        """Return the content of a version with one value as it was at an `old` position.
-
-        Without that, the value is removed. Returns None if other values would have to change, too.
-        """
-
 
 class _Origin(NamedTuple, Generic[K]):
     """A source of a commit, and where the value is or would be there."""
@@ -100,7 +94,7 @@ def value_history(
     has never been such a value, and InvalidDocument if the file is no document or table.
     """
     path, versions = replica.path(path), FileVersions(replica)
-    values = _values_of(versions, commit, path, rules_from=commit)
+    values = _values_of(versions, commit, path)
     changes = changes_of(versions, values, Blamed(commit, path, values.position(pointer)))
     newest = next(changes, None)
     if newest is None:
@@ -108,54 +102,15 @@ def value_history(
     return chain([newest], changes)
 
 
-def without_change(replica: Replica, change: ValueChange, parent: Oid | None) -> bytes:
-    """Return the content of a file in the commit of a change, with that value as in `parent`.
-
-    Raises PathUnknown if the commit made no such change; in another commit, the same index may
-    mean another record. Raises Refused if the value can't be restored alone, like a cell of a
-    deleted row.
-    """
-    commit, path, pointer = change.commit, change.path, change.pointer
-    versions = FileVersions(replica)
-    # The history that had this change knew records by later rules, or by another guessed key.
-    tip, key = replica.refs.current_tip or commit, [*change.records[0]] if change.records else []
-    values = _values_of(versions, commit, path, rules_from=tip, key=key)
-    file, position = versions.at(commit, path), values.position(pointer)
-    assert file is not None
-    earlier = None if parent is None else versions.before(parent, commit, path)
-    old = None
-    before: SideValue = ABSENT
-    after = values.value(file, position)
-    if earlier and (found := values.follow(earlier, file, position)) is not None:
-        before = values.value(earlier, found)
-        old = None if before is ABSENT else (earlier, found)
-    where = f"{in_quotes(path)} at {printable(pointer)}"
-    is_meant = [*map(plain_value, (before, after))] == [change.before, change.after]
-    if equal_values(before, after) or not is_meant:
-        raise PathUnknown(
-            f"{commit.short()} didn't make this change of {where}",
-            python="pass a commit and its change as `history` returns them",
-        )
-    content = values.restored(file, position, old)
-    if content is None:
-        raise Refused(
-            f"the change of {where} can't be reverted alone",
-            python="revert the change of the value around it, or pass the file in `paths`",
-        )
-    return content
-
-
-def _values_of(
-    versions: FileVersions, commit: Oid, path: bytes, *, rules_from: Oid, key: Sequence[str] = ()
-) -> Values[Any]:
+def _values_of(versions: FileVersions, commit: Oid, path: bytes) -> Values[Any]:
     # Each of the two formats needs only its own parser.
     if format_of(path) == "table":
         from pyvcs.queries.table_values import TableValues
 
-        return TableValues(versions, commit, path, key)
+        return TableValues(versions, commit, path)
     from pyvcs.queries.document_values import DocumentValues
 
-    return DocumentValues(versions, commit, path, rules_from=rules_from)
+    return DocumentValues(versions, commit, path, rules_from=commit)
 
 
 def changes_of(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import shlex
 from pathlib import Path
 
 import pytest
@@ -145,3 +146,46 @@ def test_an_old_file_does_not_replace_a_new_one_that_was_not_named(terminal) -> 
     assert "would also delete 'a'" in terminal.run("revert", "HEAD", "--", "a/x", check=False).err
     terminal.run("revert", "HEAD", "--", "a")
     assert terminal.read("a/x") == "one\n"
+
+
+def test_a_path_without_the_separator_gets_a_hint_that_works(terminal) -> None:
+    done = terminal.run("revert", "HEAD~1", "es.json", check=False)
+    [command] = re.findall("`pyvcs (.*?)`", done.err)
+    terminal.run(*shlex.split(command))
+    assert terminal.read("es.json") == '{"yes": "si"}'
+    assert "non" in terminal.read("fr.json")
+
+
+@pytest.fixture
+def paid(terminal) -> Terminal:
+    """The newest commit has added 50 to a counter, and changed a name."""
+    rules = 'version = 1\n[[file]]\npath = "o.json"\n'
+    rules += '[[file.place]]\npointer = "/paid"\nmerge = "counter"\n'
+    terminal.commit("order", {".pyvcs.toml": rules, "o.json": '{"paid": 0, "to": "A"}'})
+    terminal.commit("pay", {"o.json": '{"paid": 50, "to": "B"}'})
+    terminal.run("tag", "pay")
+    return terminal
+
+
+def test_a_commit_is_reverted_only_once(paid) -> None:
+    paid.run("revert", "pay", "pay")
+    for arguments in (["pay"], ["pay", "--", "o.json"]):
+        assert "already reverted" in paid.run("revert", *arguments, check=False).err
+    assert json.loads(paid.read("o.json")) == {"paid": 0, "to": "A"}
+
+
+def test_a_range_can_have_a_commit_and_its_revert(paid) -> None:
+    paid.run("revert", "pay")
+    paid.run("revert", "pay~..")
+    assert json.loads(paid.read("o.json")) == {"paid": 0, "to": "A"}
+
+
+@pytest.mark.parametrize("action", ["--continue", "--abort"])
+def test_a_revert_that_stopped_at_a_conflict_counts_only_if_it_was_finished(paid, action) -> None:
+    paid.commit("move", {"o.json": '{"paid": 50, "to": "C"}'})
+    arguments = ("revert", "pay", "--", "o.json")
+    paid.run(*arguments, check=False)
+    paid.run("resolve", "--theirs", "o.json")
+    paid.run("revert", action)
+    assert ("already reverted" in paid.run(*arguments, check=False).err) == (action == "--continue")
+    assert '"paid": 0' in paid.read("o.json")

@@ -1,0 +1,167 @@
+"""Find what earlier reverts have undone of a commit, so that a repeated one doesn't act again.
+
+Idea.        A merge can't tell: it would subtract from a counter each time. But the message of a
+             revert names its commit, as in git, and for a part, it lists the files and values.
+Invariant.   A revert stops counting for the files in which it was itself reverted.
+Cost.        Reads the commits since the reverted one.
+Not handled. A revert whose message was replaced, or whose commit got another id in a rebase.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections import defaultdict
+from collections.abc import Collection, Iterator
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from typing import NamedTuple
+
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import commit_differences
+from pyvcs.queries.id_in_git import id_for_message
+from pyvcs.replica import Replica
+
+_SENTENCE = re.compile(
+    r"^This reverts (?P<part>a part of )?commit (?P<commit>[0-9a-f]{40,64})"
+    r"(?:, reversing\nchanges made to (?P<parent>[0-9a-f]{40,64}))?\.$",
+    re.MULTILINE,
+)
+_PLACE = re.compile(r'^Reverted: (".*")$', re.MULTILINE)
+
+
+class Place(NamedTuple):
+    """A value in a file of the reverted commit. The empty pointer means the whole file."""
+
+    path: bytes
+    pointer: str = ""
+
+    def contains(self, other: Place) -> bool:
+        """Return whether another place is this one, or inside it."""
+        return self.path == other.path and f"{other.pointer}/".startswith(f"{self.pointer}/")
+
+
+@dataclass(frozen=True, slots=True)
+class Undone:
+    """A place that `revert` has undone. Unless that `is_certain`, only a part of it may be."""
+
+    revert: Oid
+    place: Place
+    is_certain: bool = True
+
+
+def revert_record(
+    replica: Replica, commit: Oid, parent: Oid | None, places: Collection[Place] | None
+) -> str:
+    """Return the body of the message of a revert. Without `places`, it undoes the whole commit."""
+    what = "commit" if places is None else "a part of commit"
+    sentence = f"This reverts {what} {id_for_message(replica, commit)}"
+    if parent is not None and parent != replica.store.commit(commit).parents[0]:
+        sentence += f", reversing\nchanges made to {id_for_message(replica, parent)}"
+    lines = "".join(f"Reverted: {_place_text(place)}\n" for place in sorted(places or ()))
+    return f"{sentence}.\n\n{lines}" if lines else f"{sentence}.\n"
+
+
+def _place_text(place: Place) -> str:
+    """Return the path, and any pointer, as JSON strings: they may contain any character."""
+    path = place.path.decode(errors="surrogateescape")
+    return ", ".join(json.dumps(text) for text in (path, place.pointer) if text)
+
+
+def _places_in(message: str) -> Iterator[Place]:
+    for text in _PLACE.findall(message):
+        with suppress(ValueError):  # People can edit a message.
+            path, *pointer = map(str, json.loads(f"[{text}]"))
+            yield Place(path.encode(errors="surrogateescape"), "".join(pointer))
+
+
+class _Revert(NamedTuple):
+    """A commit that says that it reverts another. `places` is None if it reverts all of it."""
+
+    oid: Oid
+    parent: str | None
+    places: list[Place] | None
+
+
+def undone_places(replica: Replica, commit: Oid, parent: Oid | None, *, tip: Oid) -> list[Undone]:
+    """Return what the history of `tip` has reverted of the changes from `parent` to `commit`."""
+    reverts: dict[str, list[_Revert]] = defaultdict(list)
+    twins = []  # A save that was merged is two commits, and you can revert either.
+    if (stored := replica.store.commit(commit)).is_merged_save:
+        twins.append(stored.parents[1])
+    for oid in replica.history.missing(wants=[tip], haves=[commit, *twins]):
+        later = replica.store.commit(oid)
+        if later.is_merged_save and later.parents[1] == commit:
+            twins.append(oid)
+        if said := _SENTENCE.search(later.message):
+            places = list(_places_in(later.message)) if said["part"] else None
+            reverts[said["commit"]].append(_Revert(oid, said["parent"], places))
+    if not reverts:
+        return []
+    undone: dict[Oid, list[Undone]] = {}
+    # Newest first, so that the reverts of each revert are known. A chain of them can be long.
+    is_revert = {each.oid for same in reverts.values() for each in same}
+    for oid in reversed(replica.history.missing(wants=is_revert, haves=[commit])):
+        if oid in is_revert:
+            undone[oid] = _undone_by(replica, reverts, undone, oid, _first_parent(replica, oid))
+    found = _undone_by(replica, reverts, undone, commit, parent)
+    for twin in twins if parent == _first_parent(replica, commit) else ():
+        for each in _undone_by(replica, reverts, undone, twin, _first_parent(replica, twin)):
+            # In the twin, a pointer may mean another item of a list.
+            is_certain = each.is_certain and not each.place.pointer
+            found.append(Undone(each.revert, Place(each.place.path), is_certain))
+    return found
+
+
+def _undone_by(
+    replica: Replica,
+    reverts: dict[str, list[_Revert]],
+    undone: dict[Oid, list[Undone]],
+    commit: Oid,
+    parent: Oid | None,
+) -> list[Undone]:
+    """Return what the `reverts` undo of a commit, given what is `undone` of each of them."""
+    parent_ids: set[str | None] = set() if parent is None else {*_ids(replica, parent)}
+    if parent == _first_parent(replica, commit):
+        parent_ids.add(None)
+    found = []
+    for revert in (each for name in _ids(replica, commit) for each in reverts.get(name, ())):
+        if revert.parent not in parent_ids:
+            continue
+        places = revert.places
+        if places is None:
+            places = [Place(path) for path in _changed_paths(replica, parent, commit)]
+        found += _not_redone(replica, revert.oid, places, undone.get(revert.oid, []))
+    return found
+
+
+def _not_redone(
+    replica: Replica, revert: Oid, places: list[Place], redone: list[Undone]
+) -> list[Undone]:
+    """Return the places of a revert, without those in which it was itself reverted."""
+    standing = [Undone(revert, place) for place in places]
+    if not redone:
+        return standing
+    changed = _changed_paths(replica, _first_parent(replica, revert), revert)
+    whole = {each.place.path for each in redone if each.is_certain and not each.place.pointer}
+    if changed <= whole:
+        return []
+    touched = {each.place.path for each in redone}
+    # A file that the revert didn't change under this name may have been renamed before it.
+    return [
+        replace(each, is_certain=each.place.path in changed - touched)
+        for each in standing
+        if each.place.path not in whole
+    ]
+
+
+def _ids(replica: Replica, commit: Oid) -> set[str]:
+    return {str(commit), id_for_message(replica, commit)}
+
+
+def _first_parent(replica: Replica, commit: Oid) -> Oid | None:
+    return next(iter(replica.history.graph.parents(commit)), None)
+
+
+def _changed_paths(replica: Replica, parent: Oid | None, commit: Oid) -> set[bytes]:
+    return {file.path for file in commit_differences(replica.store, parent, commit)}
