@@ -78,11 +78,13 @@ class Skipped(NamedTuple):
     """A warning that some files in a folder or bucket remote couldn't be read.
 
     `damage_by_file` maps each file name to an error message, or to None if its data has not arrived
-    yet, as when Dropbox is still copying it.
+    yet, as when Dropbox is still copying it. The files in `with_stubs` are intact, but an old
+    release has erased a blob in them.
     """
 
     storage: str
     damage_by_file: Mapping[str, str | None]
+    with_stubs: frozenset[str]
 
 
 class RolledBack(NamedTuple):

@@ -6,7 +6,7 @@ repository. The messages of exceptions are written where they are raised, not he
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator
 from shlex import quote
 from typing import assert_never
 
@@ -165,8 +165,8 @@ def remark_notes(remarks: Iterable[Remark]) -> Iterator[str]:
     """Format the warnings and hints that a sync has collected as messages for the user."""
     for remark in remarks:
         match remark:
-            case Skipped(storage, damage_by_file):
-                yield from _skipped_notes(storage, damage_by_file)
+            case Skipped():
+                yield from _skipped_notes(remark)
             case Said(text):
                 yield text
             case RolledBack(storage):
@@ -205,14 +205,24 @@ def _compare(tip: Oid) -> str:
     return f"`pyvcs show {tip.short()}` compares it with your own merge"
 
 
-def _skipped_notes(storage: str, damage_by_file: Mapping[str, str | None]) -> Iterator[str]:
-    for damage in filter(None, damage_by_file.values()):
-        yield f"{damage}; it was skipped. If this stays, {_REPACK}, then delete it"
+def _skipped_notes(skipped: Skipped) -> Iterator[str]:
+    storage, damage_by_file, with_stubs = skipped
+    for name, damage in damage_by_file.items():
+        if name in with_stubs:
+            yield f"{damage}. To remove that blob from the history, {filter_with_0_8_0(storage)}"
+        elif damage:
+            yield f"{damage}; it was skipped. If this stays, {_REPACK}, then delete it"
     if late := [name for name, damage in damage_by_file.items() if damage is None]:
         yield (
             f"files for {some_of(late)} have not arrived in {storage} yet: the next sync"
             f" tries again. If they are lost, {_REPACK}"
         )
+
+
+def filter_with_0_8_0(storage: str) -> str:
+    """Return a hint for a folder or bucket with the stub of an erased file, which we can't read."""
+    command = f"pyvcs filter --lost --replace {quote(storage)}"
+    return f"run `{command}` with pyvcs 0.8.0, in a new repository"
 
 
 def hint_for_moved_tag(name: str) -> str:

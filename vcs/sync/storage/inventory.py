@@ -42,6 +42,8 @@ class SegmentFile:
     """The name of the segment that replaces it."""
     damage: str | None = None
     """A message that says why it can't be read."""
+    has_stub: bool = False
+    """Whether it can't be read because an old release has erased a file in it."""
 
 
 class Inventory:
@@ -76,7 +78,7 @@ class Inventory:
         for name in segment.replaces:
             self.files[name].replaced_by = segment.name
 
-    def mark_damaged(self, name: str, *, reason: str) -> None:
+    def mark_damaged(self, name: str, *, reason: str, has_stub: bool = False) -> None:
         """Record that the segment file `name` can't be read.
 
         Any older segments that were compacted into it are needed again, unless the damaged segment
@@ -84,6 +86,7 @@ class Inventory:
         """
         damaged = self.files[name]
         damaged.damage = f"{name} can't be used: {reason}"
+        damaged.has_stub = has_stub
         damaged.is_whole = False
         for file in self.files.values():
             if file.replaced_by == name:
@@ -93,6 +96,7 @@ class Inventory:
         """Let the next pull retry the files that were damaged."""
         for file in self.files.values():
             file.damage = None
+            file.has_stub = False
 
     def is_whole(self, name: str) -> bool:
         """Return whether all files of the segment `name` are on the remote and seem intact."""
