@@ -6,7 +6,7 @@ the amount of a bill could leave it approved, which is a state that nobody has w
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 from typing import Any, NamedTuple
 
 from pyvcs.errors import CannotWrite, PathUnknown, Refused
@@ -19,7 +19,7 @@ from pyvcs.merge.json.json_diff import compare_json, with_old_position
 from pyvcs.merge.json.json_patch import PatchOperation
 from pyvcs.merge.json.pointer import join_pointer, resolve_pointer, set_pointer, split_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
-from pyvcs.merge.json.value_rules import FileRules
+from pyvcs.merge.json.value_rules import FileRules, Path
 from pyvcs.merge.rules.rules import rules_for_path
 from pyvcs.merge.table.named_rows import Address
 from pyvcs.merge.tree.side import rules_in
@@ -172,16 +172,14 @@ def _undo(
     document: _Document, change: ValueChange, operation: PatchOperation | None, rules: FileRules
 ) -> tuple[Json, list[str]]:
     """Return a document without a change, and what was undone. Raises KeyError if it can't."""
-    paths = [split_pointer(each) for each in (change.pointer, change.source) if each]
     new = document.new
-    for depth in range(len(paths[0])):
-        around = join_pointer(paths[0][:depth])
-        rule = rules.rule_for(tuple(paths[0][:depth]))
-        if rule.whole or rule.name == "register":
-            return set_pointer(new, around, document.old_at(around)), [around]
-        keys = {path[depth] for path in paths}
-        if any(keys.intersection(group) for group in rule.together):
-            return _with_old_members(document, around, _linked(keys, rule.together))
+    paths = [tuple(split_pointer(each)) for each in (change.pointer, change.source) if each]
+    if linked := [each for path in paths for each in _linked_paths(path, rules)]:
+        wanted = {*linked, *map(rules.loaded_path, paths)}  # A renamed key has two paths.
+        olds = dict(_old_values(document, (), document.old_at(""), wanted, rules))
+        for pointer, old in olds.items():
+            new = set_pointer(new, pointer, old)
+        return new, list(olds)
     if operation is None:
         return set_pointer(new, change.pointer, document.old_at(change.pointer)), [change.pointer]
     around = _parent_of(change.pointer)
@@ -191,22 +189,48 @@ def _undo(
     return set_pointer(new, around, restored), [f"{change.pointer} ({how})"]
 
 
+def _linked_paths(path: Path, rules: FileRules) -> list[Path]:
+    """Return the loaded paths of the values that can only change together with the one at `path`.
+
+    In TOML, a rule may be about a table that has no pointer of its own, like `a` in `[a.b]`.
+    """
+    loaded = rules.loaded_path(path)
+    spelled = {rules.loaded_path(path[:depth]): path[:depth] for depth in range(len(path))}
+    for depth, key in enumerate(loaded):
+        around = loaded[:depth]
+        rule = rules.rule_for(spelled.get(around, around))
+        if rule.whole or rule.name == "register":
+            return [around]
+        if any(key in group for group in rule.together):
+            return [(*around, each) for each in _linked({str(key)}, rule.together)]
+    return []
+
+
 def _linked(keys: set[str], groups: Collection[tuple[str, ...]]) -> set[str]:
     """Return some keys, and all that are linked to them, also through other groups."""
     more = keys.union(*(group for group in groups if keys.intersection(group)))
     return keys if more == keys else _linked(more, groups)
 
 
-def _with_old_members(document: _Document, around: str, keys: set[str]) -> tuple[Json, list[str]]:
-    old, value = document.old_at(around), document.new
-    pointers = []
-    for key in sorted(keys):
-        pointer = around + join_pointer([key])
-        before = old.get(key, ABSENT) if isinstance(old, dict) else ABSENT
-        if not equal_values(before, resolve_pointer(value, pointer)):
-            value = set_pointer(value, pointer, before)
-            pointers.append(pointer)
-    return value, pointers
+def _old_values(
+    document: _Document, path: Path, old: SideValue, wanted: set[Path], rules: FileRules
+) -> Iterator[tuple[str, SideValue]]:
+    """Yield the pointers and old values of what has changed at the `wanted` paths below `path`."""
+    pointer, loaded = join_pointer(path), rules.loaded_path(path)
+    new = resolve_pointer(document.new, pointer)
+    if any(loaded[: len(each)] == each for each in wanted):
+        if not equal_values(old, new):
+            yield pointer, old
+    elif isinstance(new, dict) and any(each[: len(loaded)] == loaded for each in wanted):
+        members = old if isinstance(old, dict) else {}
+        for key in members | new:
+            yield from _old_values(document, (*path, key), members.get(key, ABSENT), wanted, rules)
+    elif isinstance(new, list):
+        for index in {each[len(loaded)] for each in wanted if each[: len(loaded)] == loaded}:
+            item = (*path, index)
+            yield from _old_values(
+                document, item, document.old_at(join_pointer(item)), wanted, rules
+            )
 
 
 def _parent_of(pointer: str) -> str:

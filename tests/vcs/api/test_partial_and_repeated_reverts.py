@@ -85,6 +85,23 @@ def test_a_removal_inside_a_whole_value_is_undone_with_all_of_it(store) -> None:
     assert store.read_json("a.json") == {"order": old, "n": 2}
 
 
+@pytest.mark.parametrize(
+    ("rules", "form"),
+    [
+        ({"/a": {"whole": True}}, "n = {n}\n[a.b]\nx = {v}\n[a.c]\ny = {v}\n"),
+        ({"/a.b": {"whole": True}}, "[a.b]\nx = {v}\ny = {v}\n[a.c]\nn = {n}\n"),
+        ({"/a": {"together": ["x", "y"]}}, "a.x = {v}\na.y = {v}\na.n = {n}\n"),
+        ({"/a": {"together": ["x", "b"]}}, "[a]\nx = {v}\nn = {n}\n[a.b]\ny = {v}\n"),
+    ],
+)
+def test_linked_values_are_found_however_toml_spells_their_table(store, rules, form) -> None:
+    store.set_rules("a.toml", rules, author=ADA)
+    commit = save(store, *(form.format(v=v, n=v).encode() for v in (1, 2)), path="a.toml")
+    [change] = [each for each in store.changes(commit) if each.pointer.endswith("x")]
+    store.revert(commit, change=change, author=ADA)
+    assert store.read_bytes("a.toml").decode() == form.format(v=1, n=2)
+
+
 def menu(names):
     return [{"id": name} for name in names]
 
