@@ -2,7 +2,8 @@
 
 Idea.        A merge sees only versions, so it can't tell whose letter or blank is whose. Splices
              can: those of each side are moved past those of the other. At one position ours come
-             first, as the caret does, so each person's letters stay in one piece.
+             first, as the caret does, so each person's letters stay in one piece. If their words
+             would touch, a separator goes between them, until our own line break replaces it.
 Invariant.   The result has exactly the words and numbers that the sides wrote. None of them is in a
              line that the other side has joined or removed, or below another item than before.
 Cost.        The product of the numbers of splices. Words are compared only in the edited item.
@@ -26,6 +27,13 @@ MAX_SAME_KEYS = 3
 
 _BEFORE_ITEM = re.compile(r"\n(?=\S)")
 """An item is a line that isn't indented, with the indented and empty lines below it."""
+
+_EMPTY_LINE = re.compile(r"(\r?\n)(?=[\r\n]|\Z)")
+"""The line break before an empty line."""
+
+
+class _Separator(Splice):
+    """A blank or a line break that nobody typed. It comes first in the splices to its typist."""
 
 
 class Crossed(NamedTuple):
@@ -56,25 +64,51 @@ def unite_typing(*, base: str, ours: list[Splice], theirs: list[Splice]) -> Cros
     if _may_adopt(old, our_side, their_side) or _may_adopt(old, their_side, our_side):
         return None
     was_at_word = _is_before_word(our_side.whole, ours[-1])
-    for crossed in filter(None, _candidates(our_side.whole, ours, theirs)):
+    separator = _separator_at(base, ours[0].at)
+    for crossed in filter(None, _candidates(our_side.whole, ours, theirs, separator)):
         merged = their_side.after(crossed.ours)
         # Our next key must not become a part of their word.
-        is_apart = was_at_word or not _is_before_word(merged.whole, crossed.ours[len(ours) - 1])
+        last = crossed.ours[len(ours) - 1]
+        is_apart = was_at_word or _ends_line(last) or not _is_before_word(merged.whole, last)
         if is_apart and keeps_words(
             base=old.text, ours=our_side.text, theirs=their_side.text, merged=merged.text
         ):
-            return crossed
+            return _without_needless_separator(crossed)
     return None
 
 
-def _candidates(text: str, ours: list[Splice], theirs: list[Splice]) -> Iterator[Crossed | None]:
+def _separator_at(text: str, at: int) -> str:
+    """Return what keeps two texts apart. If they begin in an empty line, each gets its own line."""
+    before = _EMPTY_LINE.finditer(text, max(at - 2, 0), at + 1)
+    return next((found[0] for found in before if found.end() == at), " ")
+
+
+def _without_needless_separator(crossed: Crossed) -> Crossed:
+    """Let a line break that we have typed replace the separator behind it."""
+    last = crossed.ours[-1]
+    if not (_ends_line(last) and crossed.theirs and isinstance(crossed.theirs[0], _Separator)):
+        return crossed
+    separator, *rest = crossed.theirs
+    without = _crossed([Splice(separator.path, separator.at, len(separator.value), "")], rest)
+    if without is None or without.ours[0].at != _caret_after(last):
+        return crossed
+    if last.value.endswith(separator.value):  # To others, a removal would look like joined lines.
+        ending = [replace(last, value=last.value.removesuffix(separator.value))]
+    else:
+        ending = [last, *without.ours]
+    return Crossed([*crossed.ours[:-1], *ending], without.theirs)
+
+
+def _candidates(
+    text: str, ours: list[Splice], theirs: list[Splice], separator: str
+) -> Iterator[Crossed | None]:
     """Yield the ways to unite the splices, the best one first. `text` is our version."""
     yield _crossed(ours, theirs)
     caret = _caret_after(ours[-1])
     if not text[caret - 1 : caret].isdigit():  # Two rival numbers must not become a list.
-        blank = Splice(ours[-1].path, caret, 0, " ")
-        if apart := _crossed([*ours, blank], theirs):
-            yield Crossed(apart.ours, [blank, *apart.theirs])
+        between = ours[-1].path, caret, 0, separator
+        if apart := _crossed([*ours, Splice(*between)], theirs):
+            yield Crossed(apart.ours, [_Separator(*between), *apart.theirs])
     if swapped := _crossed(theirs, ours):  # They may have continued the word before our caret.
         yield Crossed(ours=swapped.theirs, theirs=swapped.ours)
 
@@ -105,6 +139,10 @@ def _growth(splice: Splice) -> int:
 
 def _caret_after(splice: Splice) -> int:
     return splice.at + len(splice.value)
+
+
+def _ends_line(splice: Splice) -> bool:
+    return splice.value.endswith("\n")
 
 
 def _is_before_word(text: str, last: Splice) -> bool:

@@ -10,6 +10,7 @@ import pytest
 from playwright.sync_api import Locator, expect
 
 from pyvcs.conflicts.open_conflicts import conflicts_in_commit
+from pyvcs.queries.blame import blame_lines
 from pyvcs.queries.commit_files import list_files, read_file
 from pyvcs.replica import Replica
 from support.browsers import ALSO_BEHIND_NGINX, Person, Proxy, two_visitors
@@ -217,3 +218,25 @@ def test_the_page_follows_a_rename(
     assert read_file(replica, "main", new).decode() == expected
     assert old not in list_files(replica)
     assert conflicts_in_commit(replica) == ()
+
+
+@pytest.mark.parametrize("more", [("", ""), ("", "- oil")])
+def test_two_people_add_a_line_each_and_get_nothing_else(
+    people: Pair, replica: Replica, start: Start, more: tuple[str, str]
+) -> None:
+    name = f"todo{len(more[1])}.md"
+    fields = start(name, "# Todo\n\n- milk\n")
+    for person, field in zip(people, fields, strict=True):
+        field.press("Control+End")
+        person.page.evaluate(NEVER_PAUSE)
+    for keys in ("-", "-"), (" eg", " ri"), ("gs", "ce"), ("\n", "\n"), more:
+        type_at_once(people, *keys)
+    for person, field in zip(people, fields, strict=True):
+        person.page.evaluate("void (window.setTimeout = usualTimeout)")
+        field.blur()
+    bobs = ["- rice", *filter(None, more)]
+    for field in fields:
+        expect(field).to_have_value("\n".join(["# Todo\n\n- milk", *bobs, "- eggs\n"]))
+    blamed = blame_lines(replica, f"live/{name}", "main")[3:]
+    authors = [replica.store.commit(each.commit).author.name for _, each in blamed]
+    assert authors == ["bob"] * len(bobs) + ["ada"]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import random
 from collections.abc import Iterator
-from itertools import count, pairwise
+from itertools import count, pairwise, permutations
 from pathlib import Path
 from typing import Any
 
@@ -92,6 +92,19 @@ def test_each_run_stays_in_one_piece(api: httpx.Client, seed: int) -> None:
     text = value["cards"][0]["text"] if isinstance(value, dict) else value
     assert all(run in text for run in RUNS), text
     assert sorted(text.split()) == sorted(" ".join([start, *RUNS]).split())
+
+
+@pytest.mark.parametrize("seed", seed_range(24))
+def test_whole_lines_get_nothing_between_them(api: httpx.Client, seed: int) -> None:
+    end = "\r\n" if seed % 4 == 3 else "\n"
+    start, rest = [("- milk\n", ""), ("# A\n\n", "\nEnd\n"), ("", "")][seed % 3]
+    runs = ["- eggs\n- oil\n", "- rice\n", "## Cleo\n"][: 2 + seed % 2]
+    start, rest, *runs = (text.replace("\n", end) for text in (start, rest, *runs))
+    url = create(api, "q.md", start + rest)
+    keys = {Page(api, url, len(start)): run.replace(end, "\n") for run in runs}
+    for page, some in in_turns(keys, random.Random(seed)):
+        page.type(some.replace("\n", end))
+    assert result(api, url) in [start + "".join(order) + rest for order in permutations(runs)]
 
 
 @pytest.mark.parametrize("name", ["n.md", "n.rst", "README"])
@@ -184,6 +197,8 @@ def test_a_conflict_about_a_number_names_its_authors_and_can_be_resolved(api: ht
         ("ech", (3, "o"), (3, " golf"), "echo golf"),
         ("is  euro", (3, "150"), (3, "200"), "conflict"),
         ("", (0, "tea"), (0, "rice"), "rice tea"),
+        ("- a\n", (4, "- tea"), (4, "- rice"), "- a\n- rice\n- tea"),
+        ("Go.", (3, " On"), (3, "\n"), "Go.\n On"),
         ("pay 5 euro", (5, ",000"), (5, ",000"), "pay 5,000 euro"),
         ("pay 5 euro", (5, ",50"), (5, ",50"), "pay 5,50 euro"),
         ("pay 500", (4, "1 "), (4, "1 "), "pay 1 500"),

@@ -4,13 +4,17 @@
 // yours in mid-word, or you would go on in their word. So such news waits until you leave the field,
 // or pause. Your edits stay on your own line of commits meanwhile, and a conflict gets whole values.
 //
+// If you both begin at one position, the server puts a separator behind your text, which your own
+// line break replaces. It can do so only while you haven't seen it, so that news waits, too.
+//
 // A new item without an id is known only by its content, so the blank ones of two people would become
 // one. It isn't sent until you leave it, or pause in your typing.
 
-import {applied, followed, splice, valueAt} from './live.js';
+import {applied, followed, splice, units, valueAt} from './live.js';
 import {selectionOf} from './text_field.js';
 
 const PAUSE = 3000;
+const MAX_UNSEEN = 100; // operations that wait because of a separator
 
 export class Typist {
   #doc;
@@ -59,6 +63,7 @@ export class Typist {
     const now = after && valueAt(news.ops.reduce(applied, doc.value), after.pointer);
     if (typeof text !== 'string')
       return now !== undefined && JSON.stringify(now) !== JSON.stringify(text);
+    if (separatesAt(news.ops, pointer, text, caret)) return true;
     return typeof now === 'string' && wordAt(text, caret) !== wordAt(now, after.end);
   }
 
@@ -74,6 +79,12 @@ export class Typist {
     this.#field = undefined;
     setTimeout(() => this.#doc.showMissed()); // a field also loses the focus during an update
   }
+}
+
+function separatesAt(ops, pointer, text, caret) {
+  const {op, path, at, value} = ops[0] ?? {};
+  const isSeparator = op === 'splice' && path === pointer && /^( |\r?\n)$/.test(value);
+  return isSeparator && units(text, at) === caret && ops.length < MAX_UNSEEN;
 }
 
 // Return the word at a caret, with the numbers next to it. In `5 000`, they are one with it.
