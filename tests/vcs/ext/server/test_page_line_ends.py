@@ -135,3 +135,16 @@ def test_a_new_version_that_is_pasted_over_a_text_keeps_its_line_ends(
     open_file(ada, replica, path, PRICES)
     ada.page.locator("textarea.whole").fill(with_lf(expected + more))
     assert saved(ada, replica, path) == expected + more
+
+
+def test_a_commit_shows_a_line_end_that_has_changed_in_a_cell(
+    ada: Person, replica: Replica
+) -> None:
+    all_crlf = with_lf(PRICES).replace("\n", "\r\n")
+    commit_changes(replica, "add", {"ends.csv": PRICES.encode()}, author=ADA)
+    note = "A line end has changed inside 1 cell, such as note of rope: LF → CRLF"
+    for price, is_noted in ("8", True), ("7", False):
+        content = all_crlf.replace("9", price).replace("4", price).encode()
+        commit_changes(replica, f"price {price}", {"ends.csv": content}, author=ADA)
+        ada.go(f"#/commit/{replica.rev(replica.refs.tips['main'])}")
+        assert (note in ada.page.locator(".table-changes").inner_text()) == is_noted

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+import re
+from collections.abc import Iterable, Iterator, Sequence
 
 from pyvcs.ext.server.browse.tables import MAX_BYTES, Row, read_table
 from pyvcs.merge.display.dropped_cells import DroppedCells
@@ -15,6 +16,8 @@ from pyvcs.queries.diff import FileDiff
 
 MAX_CELLS = 30_000
 """The most cells to show. A browser takes seconds to lay out a larger table."""
+
+_LINE_ENDS = {b"\n": "LF", b"\r\n": "CRLF", b"\r": "CR"}
 
 
 def whole_table(path: bytes, content: bytes, declared_key: Sequence[str] = ()) -> Json:
@@ -57,7 +60,9 @@ def diff_json(diff: TableDiff) -> Json:
     columns = list(new_names | old_names)
     rows = _first_rows(diff.rows, width=len(columns))
     listed = {cell.column for row in rows if row.sign == "~" for cell in row.cells}
+    line_ends = list(_changed_line_ends(old, new))
     return {
+        **({"line_ends": {"changed": len(line_ends), **line_ends[0]}} if line_ends else {}),
         "columns": [
             {"before": old_names.get(each), "after": new_names.get(each), "key": each in new.key}
             for each in columns
@@ -81,6 +86,26 @@ def dropped_json(rows: Iterable[DroppedCells]) -> Json:
         }
         for key, cells in rows
     ]
+
+
+def _changed_line_ends(old: KeyedTable, new: KeyedTable) -> Iterator[dict[str, Json]]:
+    """Yield the cells whose lines end in another way now. Their values don't show that."""
+    titles = dict(zip(new.columns, new.names, strict=True))
+    for name, row in new.rows.items():
+        old_row = old.rows.get(name, row)
+        if old_row == row or b'"' not in row:  # Only a quoted cell has lines.
+            continue
+        old_cells = old.cells(old_row)
+        for column, cell in new.cells(row).items():
+            before, after = _line_ends(old_cells.get(column, b"")), _line_ends(cell)
+            if before and after and before != after:
+                key: Json = [_text(part) for part in name.key]
+                yield {"column": titles[column], "key": key, "before": before, "after": after}
+
+
+def _line_ends(cell: bytes) -> str:
+    found = set(re.findall(rb"\r\n?|\n", cell))
+    return " and ".join(name for end, name in _LINE_ENDS.items() if end in found)
 
 
 def _bulk_json(change: BulkChange, shared_rows: int, listed: set[Column]) -> Json:

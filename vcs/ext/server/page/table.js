@@ -88,7 +88,7 @@ export function numberedTable({above, columns, key, rows}) {
 export const namesRows = (columns, key, n) => (key.length ? key.includes(columns[n]) : n === 0);
 
 // Return the changes of a table, given a TableChanges of openapi.json.
-export function tableChanges({columns, rows, bulk, moved, cut}) {
+export function tableChanges({columns, rows, bulk, moved, cut, line_ends: lineEnds}) {
   const edited = rows.filter(row => row.before && row.after);
   // Such a column would push the real edits off the screen.
   const isSummedUp = name => bulk.some(change => change.column === name && !change.has_others);
@@ -112,6 +112,7 @@ export function tableChanges({columns, rows, bulk, moved, cut}) {
     {className: 'table-changes'},
     ...bulk.map(change => note(...bulkText(change))),
     rows.length || mayFold ? table(shownColumns, shownRows) : null,
+    lineEnds ? note(...lineEndsText(lineEnds)) : null,
     ...moved.map(what => note(`The order of the ${what} has changed.`)),
     cut ? note('There are more changes than fit here.') : null,
   );
@@ -122,6 +123,11 @@ function bulkText({column, changed, of, key, before, after}) {
   const rows = `${changed.toLocaleString()} of ${counted(of, 'row')}`;
   const start = `The column ${column} has changed in ${rows}, such as ${key.join(', ')}: `;
   return [start, editedText(before, after)];
+}
+
+function lineEndsText({changed, column, key, before, after}) {
+  const start = `A line end has changed inside ${counted(changed, 'cell')}`;
+  return [`${start}, such as ${column} of ${key.join(', ')}: `, editedText(before, after)];
 }
 
 // Say what has happened to a row or a column. The version that lacks it has null.
