@@ -324,3 +324,38 @@ def test_a_message_is_optional_and_counts_for_one_save(ada: Person, replica: Rep
     ada.save()
     subjects = [replica.store.commit(step.oid).subject for step in log(replica)]
     assert subjects == ["update a.json", "Wait longer", "start"]
+
+
+LATE_NEWS = """async () => {
+  const gate = Promise.withResolvers();
+  window.sendNews = gate.resolve;
+  const transform = async (part, stream) => {
+    if (new TextDecoder().decode(part).includes('"error"') && window.isLate) await gate.promise;
+    stream.enqueue(part);
+  };
+  (await import('./live.js')).respondWith(async (url, options) => {
+    const response = await fetch(url, options);
+    if (!url.pathname.includes('/events/')) return response;
+    return new Response(response.body.pipeThrough(new TransformStream({transform})), response);
+  });
+}"""
+"""Once `isLate` is set, the news that a file is gone waits for `sendNews`."""
+
+
+@pytest.mark.parametrize("is_news_late", [False, True])
+def test_a_draft_follows_a_rename_when_you_save_it(
+    ada: Person, replica: Replica, is_news_late: bool
+) -> None:
+    ada.page.evaluate(LATE_NEWS)
+    ada.go("#/edit/a.yaml")
+    text = ada.page.locator("textarea")
+    text.fill("timeout: 120\nhost: dock\n")
+    commit_changes(replica, "rename", {"a.yaml": None, "b.yaml": FILES["a.yaml"]})
+    ada.page.evaluate("isLate => { window.isLate = isLate; }", is_news_late)
+    ada.save()
+    ada.page.evaluate("sendNews()")
+    expect(ada.page.locator("main h1")).to_have_text("b.yaml")
+    assert ada.page.title().startswith("b.yaml")
+    text.fill("timeout: 120\nhost: pier\n")
+    ada.save()
+    assert read_file(replica, "main", "b.yaml") == b"timeout: 120\nhost: pier\n"

@@ -321,6 +321,25 @@ def test_a_double_click_removes_one_card_and_two_clicks_remove_two(board: Board)
     board.is_saved_as({"cards": [card(4), card(5)], "later": [card(6)]})
 
 
+def test_undo_brings_back_the_card_that_you_have_just_removed(board: Board) -> None:
+    board.open(five_cards())
+    board.tool("/cards/2", "Remove").click()
+    board.shift(remove_first)
+    for _ in range(2):
+        board.page.keyboard.press("Control+z")
+    board.is_saved_as({"cards": [card(number) for number in range(2, 6)], "later": [card(6)]})
+
+
+def test_undo_does_not_double_a_card_that_is_back(board: Board) -> None:
+    board.open(five_cards())
+    board.tool("/cards/2", "Remove").click()
+    board.shift(lambda value: value["later"].append(card(3) | {"hours": 1}))
+    expected = board.value()
+    board.page.keyboard.press("Control+z")
+    board.shows(expected)
+    board.is_saved_as(expected)
+
+
 def test_a_row_without_an_id_keeps_its_half_typed_number(board: Board) -> None:
     board.open({"fees": [{"name": name, "fee": 1} for name in ("ada", "bob", "cleo")]})
     board.ada.field("/fees/1/fee").fill("2.")

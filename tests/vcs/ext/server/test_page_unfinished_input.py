@@ -188,6 +188,30 @@ def test_what_a_closed_tab_could_not_send_follows_a_rename(replica: Replica, vis
     assert list_files(replica) == [".pyvcs.toml", "live/new.md"]
 
 
+@pytest.mark.parametrize("is_renamed", [False, True])
+@pytest.mark.parametrize("has_crashed", [False, True])
+def test_any_page_sends_what_a_closed_tab_could_not(
+    replica: Replica, visit: Visit, is_renamed: bool, has_crashed: bool
+) -> None:
+    text = "We meet.\nBring food.\nBring maps.\n"
+    commit(replica, text, "live/old.md")
+    ada = visit()
+    tab = ada.open("#/edit/live/old.md")
+    tab.evaluate(USE_NETWORK, "loses edits")
+    with tab.expect_console_message(lambda message: message.text == "lost"):
+        tab.locator("textarea.whole").fill(text + "At noon.\n")
+    path = "live/new.md" if is_renamed else "live/old.md"
+    if is_renamed:
+        commit_changes(replica, "rename", {"live/old.md": None, path: text.encode()})
+    if has_crashed:  # Its edits then seem to be in use for some seconds.
+        tab.evaluate("void (Storage.prototype.setItem = () => {})")
+    tab.goto("about:blank")
+    if has_crashed:
+        ada.page.reload()
+    ada.page.wait_for_function("() => !Object.keys(localStorage).join().includes('unsent')")
+    assert read_file(replica, "main", path).decode() == text + "At noon.\n"
+
+
 def test_you_resolve_a_conflict_in_the_card_that_has_moved(replica: Replica, visit: Visit) -> None:
     def board(hours: int, column: str) -> Any:
         return {"todo": [], "done": []} | {column: [{"id": "a", "hours": hours}]}

@@ -80,9 +80,10 @@ export class Draft extends LiveDocument {
   }
 
   async #send() {
-    const {mine} = await sendCommit(this.#address('documents'), this.#unconfirmed);
+    const response = await sendCommit(this.#address('documents'), this.#unconfirmed);
     if (this.message.trim() === this.#unconfirmed.message) this.message = '';
-    [this.rev, this.branch, this.#unconfirmed] = [mine, this.#unconfirmed.branch, undefined];
+    [this.branch, this.#unconfirmed] = [this.#unconfirmed.branch, undefined];
+    this.continueFrom(response);
   }
 
   #address(name) {

@@ -65,8 +65,8 @@ let fieldCount = 0;
 export class Form {
   #rows = new WeakMap(); // by place
 
-  // `actions` has edit(op), hold(held), at(pointer), save(), history(place, row), newItem(place) and
-  // added(value, row); `editable` may be false.
+  // `actions` has edit(op), hold(held), at(pointer), save(), history(place, row), newItem(place),
+  // added(value, row) and remove(place, fieldset); `editable` may be false.
   constructor(actions, editable) {
     Object.assign(this, {actions, editable});
   }
@@ -175,7 +175,7 @@ export class Form {
       tool('∅', 'Set to null again', () => this.replace(row.querySelector('[data-kind]'), null));
     tool('◷', 'Who set this?', () => this.actions.history(place, row));
     if (isList && this.editable)
-      tool('✕', 'Remove', () => this.actions.edit({op: 'remove', path: place.pointer}), 'remove');
+      tool('✕', 'Remove', () => this.actions.remove(place, row.parentNode), 'remove');
     row.append(element('label', {className: 'name'}), tools);
     return row;
   }

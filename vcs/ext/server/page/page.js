@@ -13,17 +13,11 @@ import {
   link,
   loadShownId,
   session,
+  showTitle,
   withCode,
 } from './common.js';
 import {conflictsView, mergeProgress} from './conflicts.js';
-import {
-  closeDocument,
-  documentView,
-  hasDraft,
-  isEditing,
-  mayLeave,
-  sendStrandedEdits,
-} from './editor.js';
+import {closeDocument, documentView, hasDraft, isEditing, mayLeave} from './editor.js';
 import {blameView, isText, treeView} from './files.js';
 import {element} from './form.js';
 import {branchesView, historyView} from './history.js';
@@ -108,9 +102,7 @@ async function route() {
     if (!isCurrent()) return;
     fail(error);
   }
-  document.title = [$('main').querySelector('h1')?.textContent, $('name').textContent]
-    .filter(Boolean)
-    .join(' · ');
+  showTitle();
   if (visit > 1 && document.activeElement !== $('filter'))
     ((focused === 'revision' && $(focused)) || $('main')).focus({preventScroll: true});
   const heading =
@@ -287,7 +279,6 @@ async function start() {
     return hasDraft() ? undefined : fail(error);
   }
   if (!hasDraft()) await route(); // a new login must leave it as it is
-  sendStrandedEdits();
 }
 
 // A view opens without waiting for the menu. If the refs have moved meanwhile, it loads again,

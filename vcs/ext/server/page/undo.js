@@ -71,7 +71,7 @@ export class Undo {
   }
 }
 
-function commandOf({key = '', ctrlKey, metaKey, altKey, shiftKey}) {
+export function commandOf({key = '', ctrlKey, metaKey, altKey, shiftKey}) {
   if (!(ctrlKey || metaKey) || altKey) return undefined;
   if (key.toLowerCase() === 'z') return shiftKey ? 'redo' : 'undo';
   return ctrlKey && key === 'y' ? 'redo' : undefined;
