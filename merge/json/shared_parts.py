@@ -119,12 +119,36 @@ def with_separate_items(items: list[Any]) -> list[Any]:
         return items
     seen, separate = set(), []
     for item in items:
-        separate.append(_copy(item) if id(item) in seen else item)
+        separate.append(copy_containers(item) if id(item) in seen else item)
         seen.add(id(item))
     return separate
 
 
-def _copy(value: Any) -> Any:
+def with_separate_parts(model: Any, value: Any) -> Any:
+    """Return a merged value with a copy of each part that `model` doesn't have at that place.
+
+    A merge of versions that share parts can put one of the model's objects into two records.
+
+    >>> model = [{"tags": ["tea"]}]
+    >>> old, new = with_separate_parts(model, [model[0], model[0] | {"hot": True}])
+    >>> old is model[0], new["tags"] is old["tags"]
+    (True, False)
+    """
+    if value is model:
+        return value
+    if type(value) is dict and isinstance(model, dict):
+        return {key: with_separate_parts(model.get(key), member) for key, member in value.items()}
+    if type(value) is list and isinstance(model, list):
+        unused = dict(zip(map(id, model), model, strict=True))
+        return [
+            item if unused.pop(id(item), _MISSING) is item else copy_containers(item)
+            for item in value
+        ]
+    return copy_containers(value)
+
+
+def copy_containers(value: Any) -> Any:
+    """Return a value in new dicts and lists. Subclasses stay, as versions never share those."""
     if type(value) is dict:
-        return {key: _copy(member) for key, member in value.items()}
-    return list(map(_copy, value)) if type(value) is list else value
+        return {key: copy_containers(member) for key, member in value.items()}
+    return list(map(copy_containers, value)) if type(value) is list else value

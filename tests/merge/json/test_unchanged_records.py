@@ -127,6 +127,41 @@ def test_a_side_of_a_conflict_has_separate_objects_too() -> None:
     assert first is not second
 
 
+@pytest.mark.parametrize("has_conflict", [False, True])
+def test_a_merged_record_shares_no_list_with_its_duplicate(has_conflict) -> None:
+    old, copied = {"tags": [1], "size": 0}, {"size": 0, "tags": [1]}
+    documents = {
+        "base": {"a": [old], "n": 1},
+        "ours": {"a": [old | {"size": 5}, copied], "n": 2},
+        "theirs": {"a": [old, copied], "n": 3 if has_conflict else 1},
+    }
+    # With a counter anywhere, the merge also rebuilds the records that are equal on both sides.
+    merged = merge_json(**json.loads(json.dumps(documents)), rules={"/a/*/views": "counter"})
+    for result in (merged.shown, merged.take("theirs")):
+        assert len({id(record["tags"]) for record in result["a"]}) == len(result["a"]) == 3
+
+
+def test_a_result_is_not_copied_where_it_is_like_ours() -> None:
+    lists = versions()
+    assert merge_json(**lists).value[5] is lists["ours"][5]
+
+
+def test_a_function_that_changes_one_version_changes_no_other() -> None:
+    def add_up(*, base, ours, theirs):
+        for name in base:
+            ours[name]["sold"] += theirs[name]["sold"]
+            ours[name]["sold"] -= base[name]["sold"]
+        return ours
+
+    def stock(tea: int, jam: int) -> dict[str, Any]:
+        return {"stock": {"tea": {"sold": tea}, "jam": {"sold": jam}}}
+
+    documents = {"base": stock(1, 1), "ours": stock(2, 1), "theirs": stock(1, 5)}
+    before = copy.deepcopy(documents)
+    assert merge_json(**documents, rules={"/stock": add_up}).value == stock(2, 5)
+    assert documents == before
+
+
 class Answers:
     """What `==` gives for an array of numpy: it is neither true nor false."""
 
