@@ -248,6 +248,15 @@ def test_a_rule_without_effect_still_gets_a_warning(name: str, rule: dict[str, o
     assert "can't apply" in warning
 
 
+@pytest.mark.parametrize("identity", [{}, {"identity": "id"}])
+def test_the_warning_for_a_sorted_table_tells_whether_its_identity_is_ignored(identity) -> None:
+    text = BASE.encode()
+    rules = {"": {"order": "sorted", **identity}}
+    [warning] = merge_file(NAME, base=text, ours=text, theirs=text, rules=rules).warnings
+    assert "can't apply to a table" in warning
+    assert ("`identity` is ignored" in warning) == bool(identity)
+
+
 def test_whole_rows_keep_their_cells_together_without_a_warning() -> None:
     base = b"invoice,euros,approved\nr1,90,no\nr2,120,no\n"
     ours, theirs = base.replace(b"120", b"1200"), base.replace(b"120,no", b"120,yes")
