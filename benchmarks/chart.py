@@ -21,6 +21,7 @@ USES = {
 OTHER_WORK = "Other work"
 ROW = re.compile(r"^\| (?P<work>[^|]+) \|[^|]+\| (?P<ratios>[^|]+) \|", re.MULTILINE)
 RATIO = re.compile(r"(?P<ratio>\d[\d.,]*) x (?P<peer>[\w-]+)")
+REMARK = re.compile(r" \([^()]*\)$")  # The chart has no room for it.
 BLUE = "#2b7bba"
 ORANGE = "#d9772b"
 
@@ -63,7 +64,7 @@ def ratios(results: str) -> dict[str, list[Bar]]:
     """
     sections: dict[str, list[Bar]] = {heading: [] for heading in (*USES, OTHER_WORK)}
     for row in ROW.finditer(results):
-        work = row["work"].replace("`", "")
+        work = REMARK.sub("", row["work"]).replace("`", "")
         bars = [
             Bar(work, found["peer"], float(found["ratio"].replace(",", "")))
             for found in RATIO.finditer(row["ratios"])

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import filecmp
 import shutil
+from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from random import Random
@@ -95,7 +96,7 @@ def benchmark(folder: Path, scale: Scale) -> list[Row]:
     return [
         first_commit(folder, scale, files),
         space(folder, files),
-        *status_and_commit(folder, scale, files),
+        *status_and_commit(folder, scale, files, TOOLS),
         merge(folder, scale, files),
         large_file(folder, scale),
     ]
@@ -127,13 +128,13 @@ def space(folder: Path, files: Files) -> Row:
     return row
 
 
-def status_and_commit(folder: Path, scale: Scale, files: Files) -> list[Row]:
+def status_and_commit(folder: Path, scale: Scale, files: Files, tools: Sequence[Tool]) -> list[Row]:
     """Edit one file, ask for the status, and commit."""
     status = Row(f"status of {len(files):,} files")
     commit = Row(f"commit 1 of {len(files):,} files")
     for number in scale.runs(7):
         path = list(files)[number]
-        for tool in TOOLS:
+        for tool in tools:
             tree = folder / tool.name
             write_files(tree, {path: files[path] + b"one more line\n"})
             with status.cpu_time(tool.name):

@@ -26,7 +26,10 @@ IDLE_MS = 300_000
 def benchmark(folder: Path, scale: Scale) -> list[Row]:
     """Measure how long an edit takes to reach both other machines, and then the idle daemons."""
     files = text_files(scale.size(500))
-    delay = Row("sync an edit among 3 machines, no hub: elapsed time")
+    delay = Row(
+        "sync an edit among 3 machines, no hub: elapsed time"
+        " (Syncthing's delay lowered from 10 s to 1 s)"
+    )
     idle = Row("sync 3 machines, no hub: five idle minutes")
     for program in ("pyvcs", "Syncthing"):
         write_files(_notes(folder / program)[0], files)

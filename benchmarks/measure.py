@@ -55,11 +55,14 @@ class Row:
         after = _cpu_ms_of_children() + cpu_ms_of_daemons(daemons)
         self.add(program, after - before)
 
-    def cpu_time_and_memory(self, program: str, folder: Path, *command: str | Path) -> str:
+    def cpu_time_and_memory(
+        self, program: str, folder: Path, *command: str | Path, exit_code: int = 0
+    ) -> str:
         """Run a command, record its CPU time and peak memory, and return its output."""
         # A process inherits the peak of its parent, so the small GNU time has to start it.
         with tempfile.NamedTemporaryFile("r") as report, self.cpu_time(program):
-            output = run(folder, "time", "--format=%M", f"--output={report.name}", *command)
+            gnu_time = ["time", "--quiet", "--format=%M", f"--output={report.name}"]
+            output = run(folder, *gnu_time, *command, exit_code=exit_code)
             peak_mib = int(report.read()) / 1024
         self.peak_mib[program] = max(peak_mib, self.peak_mib.get(program, 0))
         return output

@@ -13,6 +13,7 @@ from pathlib import Path
 
 import chart
 import commands
+import conflict_memory
 import document_store
 import fleet
 import git_driver
@@ -27,6 +28,8 @@ import line_merges
 import lock_conflict
 import long_history
 import many_writers
+import newest_python
+import rebase
 import replication
 import report
 import servers
@@ -37,6 +40,8 @@ from measure import BenchmarkFailed, Row, Scale, run
 
 BENCHMARKS = {
     "commands": commands.benchmark,
+    "newest_python": newest_python.benchmark,
+    "rebase": rebase.benchmark,
     "history": history.benchmark,
     "long_history": long_history.benchmark,
     "large_blame": large_blame.benchmark,
@@ -46,6 +51,7 @@ BENCHMARKS = {
     "large_table": large_table.benchmark,
     "lock_conflict": lock_conflict.benchmark,
     "sync_conflict": sync_conflict.benchmark,
+    "conflict_memory": conflict_memory.benchmark,
     "wide_records": wide_records.benchmark,
     "json_merges": json_merges.benchmark,
     "web_backend": web_backend.benchmark,
