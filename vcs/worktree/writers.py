@@ -17,8 +17,6 @@ from functools import cached_property
 from glob import iglob
 from stat import S_IWUSR
 
-from pyvcs.worktree.mounts import mounts_of
-
 
 class Writers:
     """The programs that write to files. Make a new one for each update, because it caches them."""
@@ -67,5 +65,7 @@ def lease_error(path: bytes) -> OSError | None:
 
 
 def _is_on_local_disk(path: bytes) -> bool:
+    from pyvcs.worktree.mounts import mounts_of  # It loads pathlib, which would slow `status`.
+
     mounts = mounts_of(os.fsdecode(path))
     return bool(mounts) and not any(mount.is_shared for mount in mounts)
