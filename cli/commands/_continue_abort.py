@@ -6,12 +6,12 @@ from collections.abc import Callable
 
 import click
 
+from pyvcs.cli.commands._continue_after_conflict import resume_and_report
 from pyvcs.cli.commands.commit import continue_merging
 from pyvcs.cli.exit_codes import DONE
 from pyvcs.cli.output import write
 from pyvcs.cli.parser.parameters import F
-from pyvcs.cli.pick_report import report_dropped
-from pyvcs.cli.resume import resume_and_report
+from pyvcs.cli.reports.pick import report_dropped
 from pyvcs.errors import Usage
 from pyvcs.hooks import Hooks
 from pyvcs.operations.common.merge_in_progress import abort, in_progress, just_finished, skip

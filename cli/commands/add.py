@@ -39,7 +39,7 @@ def add_command(
         raise Usage("name a PATH, or use -A")
     choose = None
     if patch:
-        from pyvcs.cli.choose_changes import choose_changes  # loads the merge engine
+        from pyvcs.cli.dialogs.choose_changes import choose_changes  # loads the merge engine
 
         choose = partial(choose_changes, session.replica)
     resolved = add(

@@ -10,7 +10,7 @@ import click
 from pyvcs.cli.commands._continue_abort import merging_options, run_action
 from pyvcs.cli.output import info
 from pyvcs.cli.parser.parameters import CommandWithPaths, F, git_defaults, number
-from pyvcs.cli.pick_report import report_picks
+from pyvcs.cli.reports.pick import report_picks
 from pyvcs.cli.session import Session
 from pyvcs.errors import RevisionUnknown, Usage
 from pyvcs.objects.oid import Oid

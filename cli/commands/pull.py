@@ -17,9 +17,9 @@ from pyvcs.cli.parser.parameters import (
     remote_argument,
     unrelated_option,
 )
-from pyvcs.cli.pick_report import report_picks
+from pyvcs.cli.reports.pick import report_picks
+from pyvcs.cli.reports.sync import step_shape
 from pyvcs.cli.session import Session
-from pyvcs.cli.sync_report import step_shape
 from pyvcs.hooks import Hooks, deploy
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.queries.commit_files import some_commits

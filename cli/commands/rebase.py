@@ -9,12 +9,12 @@ from functools import partial
 import click
 
 from pyvcs.cli.commands._continue_abort import merging_options, run_action
-from pyvcs.cli.commit_message import reworded_message
+from pyvcs.cli.dialogs.commit_message import reworded_message
+from pyvcs.cli.dialogs.todo_list import choose_steps
 from pyvcs.cli.output import write
 from pyvcs.cli.parser.parameters import git_defaults, quiet_option
-from pyvcs.cli.pick_report import report_picks
+from pyvcs.cli.reports.pick import report_picks
 from pyvcs.cli.session import Session
-from pyvcs.cli.todo_list import choose_steps
 from pyvcs.errors import Usage, WouldOverwrite
 from pyvcs.hooks import Hooks
 from pyvcs.operations.branch import switch

@@ -6,10 +6,10 @@ from collections.abc import Iterable
 
 import click
 
-from pyvcs.cli.conflict_report import report_conflicts
 from pyvcs.cli.format.text import kept_note
 from pyvcs.cli.output import write_data
 from pyvcs.cli.parser.parameters import quiet_option
+from pyvcs.cli.reports.conflicts import report_conflicts
 from pyvcs.cli.session import Session
 from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.operations.restore import Restored, restore

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import click
 
-from pyvcs.cli.conflict_report import merged_edits_line
 from pyvcs.cli.format.text import kept_note
 from pyvcs.cli.output import info, write, write_data
 from pyvcs.cli.parser.parameters import quiet_option
+from pyvcs.cli.reports.conflicts import merged_edits_line
 from pyvcs.cli.session import Session
 from pyvcs.hooks import Hooks
 from pyvcs.operations.rm import must_untrack_now, remove, stage_removal, untrack

@@ -11,9 +11,9 @@ from pathlib import Path
 
 import click
 
-from pyvcs.cli.garbage_collector import collect_as_usual
 from pyvcs.cli.output import flush, info, write
-from pyvcs.cli.service_log import start_log, stop_on_signals
+from pyvcs.cli.python_gc import collect_as_usual
+from pyvcs.cli.reports.service_log import start_log, stop_on_signals
 from pyvcs.cli.session import Session
 from pyvcs.ext.server.limits import Limits
 from pyvcs.ext.server.serve import ClientPolicy, HttpServer

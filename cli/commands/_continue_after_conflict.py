@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from pyvcs.cli.commit_message import reworded_message
+from pyvcs.cli.dialogs.commit_message import reworded_message
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.text import conflict_lines
 from pyvcs.cli.output import info
@@ -38,7 +38,7 @@ def _pick_the_rest(replica: Replica, *, quiet: bool) -> int:
     if replica.refs.merging is None:
         return DONE
     # These load the merge engine, which most commits don't need.
-    from pyvcs.cli.pick_report import report_picks
+    from pyvcs.cli.reports.pick import report_picks
     from pyvcs.operations.rewrite.resume import resume
 
     picks = resume(replica, partial(reworded_message, replica, Hooks(replica)))

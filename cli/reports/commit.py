@@ -27,7 +27,7 @@ KEEP_FILE = "to keep a file as it is, run `pyvcs resolve FILE`, and commit"
 
 def print_dropped(replica: Replica, source: Oid, as_json: bool) -> None:
     """Report that the picked commit `source` is skipped, because your resolution made it empty."""
-    from pyvcs.cli.pick_report import report_dropped  # loads the merge engine
+    from pyvcs.cli.reports.pick import report_dropped  # loads the merge engine
 
     report_dropped(replica, source, "with your resolution, it changes nothing")
     if as_json:

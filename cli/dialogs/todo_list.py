@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from pyvcs.cli.commit_message import edited_todo_list
+from pyvcs.cli.dialogs.commit_message import edited_todo_list
 from pyvcs.errors import Usage
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.pack_list import MIN_PREFIX_DIGITS

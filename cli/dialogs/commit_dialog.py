@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from pyvcs.cli.commit_message import written_message
+from pyvcs.cli.dialogs.commit_message import written_message
 from pyvcs.errors import NothingToCommit
 from pyvcs.hooks import Hooks
 from pyvcs.operations.commit import CommitOptions, CommitPlan, planned_index
@@ -17,7 +17,7 @@ from pyvcs.worktree.skipped import skipped_warnings
 
 def ask_about_changes(replica: Replica, changes: list[ChangedFile]) -> Contents:
     """Return what `commit --patch` should record."""
-    from pyvcs.cli.choose_changes import choose_changes  # loads the merge engine
+    from pyvcs.cli.dialogs.choose_changes import choose_changes  # loads the merge engine
 
     contents = choose_changes(replica, changes)
     if changes and not contents:

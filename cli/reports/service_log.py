@@ -17,8 +17,8 @@ from shlex import quote
 from pyvcs.cli.format.attention import attention_lines
 from pyvcs.cli.format.status import sync_warnings
 from pyvcs.cli.format.text import counted
-from pyvcs.cli.garbage_collector import collect_as_usual
 from pyvcs.cli.output import flush, info, write
+from pyvcs.cli.python_gc import collect_as_usual
 from pyvcs.errors import PyvcsError
 from pyvcs.ext.server.repository_root import Survey
 from pyvcs.ext.server.serve import HttpServer

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyvcs.cli.conflict_report import report_conflicts
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.json import JsonObject, assumed_shape, conflict_shape, oid_shape
 from pyvcs.cli.output import info, write, write_json
+from pyvcs.cli.reports.conflicts import report_conflicts
 from pyvcs.objects.oid import Oid
 from pyvcs.queries.branches import head
 from pyvcs.queries.commit_files import read_commit
