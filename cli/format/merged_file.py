@@ -8,9 +8,9 @@ from collections.abc import Iterator
 from pyvcs.cli.format.suggestion import suggestion_line
 from pyvcs.merge.display.assumption_text import assumed_line
 from pyvcs.merge.display.times_of_saving import later_time_advice, patterns_of_times
-from pyvcs.merge.explain_conflict import CHANGES_OF_BOTH
+from pyvcs.merge.file.explain_conflict import CHANGES_OF_BOTH
+from pyvcs.merge.file.merged_file import FileConflict, MergedFile
 from pyvcs.merge.file_format import format_of
-from pyvcs.merge.merged_file import FileConflict, MergedFile
 from pyvcs.merge.result import TEXT_KINDS, ConflictKind
 from pyvcs.merge.text.conflict_markers import Text
 from pyvcs.path_text import some_of

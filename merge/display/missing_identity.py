@@ -13,6 +13,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 from typing import Any
 
+from pyvcs.merge.file.merged_file import FileConflict, MergedFile
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.lists.match_items import field_ids, item_ids
 from pyvcs.merge.json.lists.renumbered_records import are_renumbered
@@ -20,7 +21,6 @@ from pyvcs.merge.json.merge_json import merge_values
 from pyvcs.merge.json.pointer import join_pointer, resolve_pointer, split_pointer
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.json.value_rules import SAME_RECORDS, FileRules
-from pyvcs.merge.merged_file import FileConflict, MergedFile
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.table.guess_key import is_named_like_a_key
 

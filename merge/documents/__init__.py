@@ -1,6 +1,6 @@
 """Merge JSON, YAML, TOML and INI by value, and keep the text around the values.
 
-Start with `merge_by_value` in merge/merge_document.py, which merge/driver.py calls.
+Start with `merge_by_value` in merge/file/merge_document.py.
 
     choose   DocumentFormat   read_document.py lists the formats to try
     parse    Document, Node   json_text.py, read_yaml.py, read_toml.py, read_ini.py

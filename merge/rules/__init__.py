@@ -16,10 +16,10 @@ To add another kind of rule:
 - A built-in rule is a row of `_TABLE` in rules.py. See tests/merge/rules/test_builtin_rules.py
   and tests/support/pins/pinned_files.py.
 - A driver is a name in Driver and DRIVERS, in merge/json/value_rules.py, and a case in
-  merge/driver.py. List it in pinned_files.py, too.
+  merge/file/merge_file.py. List it in pinned_files.py, too.
 
 Describe each new rule in docs/reference/rules.md. It changes the results of merges, so raise ENGINE
-in merge/engine.py, and run `make pin`. What is only likely to be right, such as the higher of two
-versions, belongs in merge/suggestions/.
+in merge/engine_version.py, and run `make pin`. What is only likely to be right, such as the
+higher of two versions, belongs in merge/suggestions/.
 Tests: tests/merge/rules/.
 """

@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from pyvcs.merge.file.merged_file import FileConflict, MergedFile
 from pyvcs.merge.file_format import is_lock_file
-from pyvcs.merge.merged_file import FileConflict, MergedFile
 from pyvcs.merge.result import ConflictKind
 
 if TYPE_CHECKING:

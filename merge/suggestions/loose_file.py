@@ -8,9 +8,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from functools import partial
 
-from pyvcs.merge.driver import merge_versions
+from pyvcs.merge.file.merge_file import merge_versions
+from pyvcs.merge.file.merged_file import FileConflict, MergedFile
 from pyvcs.merge.json.value_rules import FileRules
-from pyvcs.merge.merged_file import FileConflict, MergedFile
 from pyvcs.merge.suggestions.checks import with_checks
 from pyvcs.merge.text.conflict_markers import Labels, Style
 

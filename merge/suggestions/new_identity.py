@@ -15,12 +15,12 @@ from typing import Any, TypeAlias
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.display.missing_identity import pattern_for
 from pyvcs.merge.documents.read_document import parse_document
-from pyvcs.merge.driver import merge_versions
+from pyvcs.merge.file.merge_file import merge_versions
+from pyvcs.merge.file.merged_file import MergedFile
 from pyvcs.merge.json.pointer import resolve_pointer
 from pyvcs.merge.json.rule_fit import misfit
 from pyvcs.merge.json.value import SideValue
 from pyvcs.merge.json.value_rules import FileRules, PointerPattern, ValueRule, trie_of
-from pyvcs.merge.merged_file import MergedFile
 from pyvcs.merge.rules.rules import declared_key, merge_format
 from pyvcs.merge.rules.write_rules import with_rules
 from pyvcs.merge.table.dialect import Cells, changed_columns

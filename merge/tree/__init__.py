@@ -9,7 +9,7 @@ Three `TreeSide`s (side.py) become a `MergedTree`, in these steps:
 
     renames/           a `RenamePlan` lines up the versions of each renamed file at one path
     open/              a file with unresolved conflicts merges together with its conflict files
-    merge_entries.py   an `EntryMerge` merges one file, and passes its contents to merge/driver.py
+    merge_entries.py   an `EntryMerge` merges one file, and passes its contents to merge/file
     merge_bases.py     after a criss-cross, tells it which moves in that file are real
     assign_names.py    if two entries of a folder have the same name, one of them is renamed
     new_conflicts.py   `NewConflicts` collects the hunks of all steps, and writes their files last

@@ -16,7 +16,7 @@ from collections.abc import Sequence
 from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, ConflictSide, Origin
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.names import ConflictName, short_id
-from pyvcs.merge.driver import merge_versions
+from pyvcs.merge.file.merge_file import merge_versions
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.sequence.diff3 import diff3_despite_moves
 from pyvcs.merge.text.lines import split_lines

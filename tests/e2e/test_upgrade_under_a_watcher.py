@@ -31,7 +31,7 @@ def upgrade(code: str) -> Callable[[Path], None]:
 
     def change(package: Path) -> None:
         append(package / "errors.py", "ADDED = 1\n")
-        append(package / "merge/driver.py", code)
+        append(package / "merge/file/merge_file.py", code)
 
     return change
 
@@ -93,6 +93,6 @@ def test_a_watcher_names_an_upgrade_and_its_successor_merges(
 
 
 def test_a_broken_import_without_an_upgrade_is_a_crash(package: Path, tmp_path: Path) -> None:
-    append(package / "merge/driver.py", NEEDS_A_NEW_NAME)
+    append(package / "merge/file/merge_file.py", NEEDS_A_NEW_NAME)
     done = merge_after(lambda _: None, package, Terminal(tmp_path / "ann"))
     assert (done.code, "crashed: ImportError" in done.err) == (INTERNAL, True)

@@ -13,9 +13,9 @@ from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.value_hunks import leaves_of, value_hunk
 from pyvcs.merge.display.editable_markers import with_markers, without_markers
 from pyvcs.merge.documents.read_document import read_document
-from pyvcs.merge.driver import merge_versions
+from pyvcs.merge.file.merge_file import merge_versions
+from pyvcs.merge.file.merged_file import MergedFile
 from pyvcs.merge.json.value_rules import NO_RULES
-from pyvcs.merge.merged_file import MergedFile
 from pyvcs.merge.tree.new_hunks import hunks_without_authors
 from support.generators.edited_documents import FAMILIES, Author
 from support.generators.true_merges import Node

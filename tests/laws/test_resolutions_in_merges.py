@@ -7,8 +7,8 @@ from random import Random
 
 import pytest
 
-from pyvcs.merge.canonical import canonical_merge
-from pyvcs.merge.virtual_bases import VirtualBases
+from pyvcs.merge.heads.canonical_merge import canonical_merge
+from pyvcs.merge.heads.virtual_bases import VirtualBases
 from pyvcs.objects.commit import RESOLVED
 from pyvcs.objects.oid import Oid
 from support.counted_work import counted_calls

@@ -10,19 +10,19 @@ from collections.abc import Callable
 import pytest
 
 from pyvcs.merge import merge_json
-from pyvcs.merge.canonical import MAX_HEADS
 from pyvcs.merge.conflicts import find_files
 from pyvcs.merge.conflicts.names import MAX_NAME, MAX_SUFFIX
 from pyvcs.merge.documents.read_yaml import MAX_DIRECTIVES_LENGTH
+from pyvcs.merge.file.merged_file import MergedFile
 from pyvcs.merge.file_format import BINARY_PROBE, MAX_MERGE_BYTES
+from pyvcs.merge.heads.canonical_merge import MAX_HEADS
+from pyvcs.merge.heads.virtual_bases import MAX_MERGE_BASES
 from pyvcs.merge.json.value import MAX_KEYS_LENGTH, MAX_NUMBER_LENGTH
 from pyvcs.merge.json.value_rules import FileRules
-from pyvcs.merge.merged_file import MergedFile
 from pyvcs.merge.rules.rules_file import MAX_RULES_BYTES
 from pyvcs.merge.sequence import myers
 from pyvcs.merge.text import conflict_markers
 from pyvcs.merge.text.merge_words import MAX_WORDS
-from pyvcs.merge.virtual_bases import MAX_MERGE_BASES
 from pyvcs.objects.oid import Oid
 from support.file_merges import merge_file
 from support.generators.drawn_trees import Files

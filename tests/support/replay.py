@@ -37,11 +37,11 @@ from urllib.parse import quote
 import yaml
 
 from pyvcs.merge.documents.read_document import parse_if_valid
-from pyvcs.merge.driver import merge_versions
+from pyvcs.merge.file.merge_file import merge_versions
+from pyvcs.merge.file.merged_file import FileConflict, MergedFile
 from pyvcs.merge.file_format import format_of, is_binary, is_lock_file
 from pyvcs.merge.json.pointer import resolve_pointer
 from pyvcs.merge.json.value_rules import FileRules
-from pyvcs.merge.merged_file import FileConflict, MergedFile
 from pyvcs.merge.rules.rules import BUILTIN, rules_for_path
 from pyvcs.merge.suggestions.checks import with_checks
 from pyvcs.merge.suggestions.suggest_file import accept_suggestions, with_suggestions

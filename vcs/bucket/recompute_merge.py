@@ -17,7 +17,7 @@ from dataclasses import replace
 
 from pyvcs.errors import RevisionUnknown
 from pyvcs.history.virtual_base_cache import VirtualBaseCache
-from pyvcs.merge.canonical import MAX_HEADS, canonical_merge, flatten
+from pyvcs.merge.heads.canonical_merge import MAX_HEADS, canonical_merge, flatten
 from pyvcs.objects.commit import MAX_ENGINE
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from pyvcs.merge.documents.document import Document
+from pyvcs.merge.file.merge_document import with_toml_keys
 from pyvcs.merge.file_format import format_of
 from pyvcs.merge.json.value_rules import NO_RULES, FileRules
-from pyvcs.merge.merge_document import with_toml_keys
 from pyvcs.merge.rules.rules import declared_key, rules_for_path
 from pyvcs.merge.tree.side import rules_in
 from pyvcs.objects.oid import Oid

@@ -33,13 +33,13 @@ from pyvcs.merge.conflicts.names import short_id
 from pyvcs.merge.conflicts.take_sides import take_sides
 from pyvcs.merge.conflicts.value_hunks import decode_value, document_value, locate_value, value_hunk
 from pyvcs.merge.display.missing_identity import missing_identities
-from pyvcs.merge.driver import merge_versions
+from pyvcs.merge.file.merge_file import merge_versions
+from pyvcs.merge.file.merged_file import FileConflict, MergedFile
 from pyvcs.merge.file_format import RULES_PATH
 from pyvcs.merge.json.address import Addresses
 from pyvcs.merge.json.pointer import join_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.json.value_rules import FileRules
-from pyvcs.merge.merged_file import FileConflict, MergedFile
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.rules.rules import declared_key, merge_format
 from pyvcs.merge.rules.rules_file import rules_from

@@ -36,7 +36,7 @@ from pyvcs.merge.conflicts.value_hunks import (
 )
 from pyvcs.merge.documents.check_quotes import quote_typed_texts
 from pyvcs.merge.documents.read_document import parse_document
-from pyvcs.merge.driver import is_valid_result
+from pyvcs.merge.file.merge_file import is_valid_result
 from pyvcs.merge.json.value import ABSENT
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.text.lines import LF, end_lines, line_ending

@@ -32,7 +32,7 @@ from pyvcs.git.git_objects import (
 from pyvcs.git.git_trees import TreeOverride, TreePair
 from pyvcs.history.notices import copy_field, is_notice
 from pyvcs.identity import Identity
-from pyvcs.merge.canonical import MESSAGE
+from pyvcs.merge.heads.canonical_merge import MESSAGE
 from pyvcs.objects import codec
 from pyvcs.objects.clock import ZERO, Clock, tick
 from pyvcs.objects.commit import Commit, subject_of

@@ -49,7 +49,7 @@ def cache_assumed(replica: Replica, merge: Oid, assumed: tuple[Assumption, ...])
 def _merge_again(replica: Replica, oid: Oid) -> tuple[Assumption, ...]:
     # Only a merge needs the merge engine.
     from pyvcs.history.virtual_base_cache import VirtualBaseCache
-    from pyvcs.merge.virtual_bases import merge_commits
+    from pyvcs.merge.heads.virtual_bases import merge_commits
 
     overlay = OverlayStore(replica.store)
     commit = replica.store.commit(oid)

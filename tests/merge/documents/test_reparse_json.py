@@ -122,7 +122,7 @@ def test_many_changes_deep_down_are_not_parsed_again_at_each_level() -> None:
 
 HOSTILE_MERGE = """
 import sys
-from pyvcs.merge.driver import merge_versions
+from pyvcs.merge.file.merge_file import merge_versions
 sys.setrecursionlimit(int(sys.argv[1]))
 base = str(list(range(2000))).encode()
 for opening in (b"[", b'{"a":'):

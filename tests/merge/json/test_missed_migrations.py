@@ -9,7 +9,7 @@ import pytest
 
 from pyvcs.errors import Unresolved
 from pyvcs.merge import Assumption, merge_file, merge_json
-from pyvcs.merge.virtual_bases import merge_commits
+from pyvcs.merge.heads.virtual_bases import merge_commits
 from support.generators.pasts import Past
 
 OLD, NEW = {"price": 1}, {"price": 1, "tax": 2}

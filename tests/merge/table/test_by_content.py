@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from pyvcs.merge.driver import merge_versions
+from pyvcs.merge.file.merge_file import merge_versions
 from pyvcs.merge.sequence.sort_order import CONTEXT
 from pyvcs.merge.text.conflict_markers import Labels
 from support.counted_work import at_most_steps, counted_calls

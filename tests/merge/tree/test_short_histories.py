@@ -15,8 +15,8 @@ from typing import Any
 import pytest
 
 from pyvcs.identity import Identity
+from pyvcs.merge.heads.virtual_bases import side_of
 from pyvcs.merge.tree.merge_trees import merge_trees
-from pyvcs.merge.virtual_bases import side_of
 from pyvcs.objects.oid import Oid
 from support.generators.drawn_trees import Files
 from support.generators.pasts import Past

@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 from itertools import product
 
-from pyvcs.merge.server_merge import server_merge
+from pyvcs.merge.heads.server_merge import server_merge
 from support.generators.pasts import Past
 from support.generators.stories import Story
 from support.pins.dice import Dice

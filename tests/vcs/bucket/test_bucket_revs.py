@@ -23,7 +23,7 @@ from pyvcs.ext.server.documents import Documents
 from pyvcs.ext.server.edit_together import EditRequest, edit_together
 from pyvcs.ext.server.listeners import Listener, Listeners
 from pyvcs.ext.server.tokens import add_token
-from pyvcs.merge.engine import ENGINE
+from pyvcs.merge.engine_version import ENGINE
 from pyvcs.objects import codec
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.rev import Rev

@@ -19,7 +19,7 @@ from pyvcs.api.conflicts import Choice
 from pyvcs.api.repository import replica_of
 from pyvcs.errors import WouldConflict
 from pyvcs.history.remerge import Remerger
-from pyvcs.merge.canonical import canonical_merge
+from pyvcs.merge.heads.canonical_merge import canonical_merge
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.tree_files import entry_at

@@ -6,11 +6,11 @@ from dataclasses import replace
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.documents.read_document import document_with
-from pyvcs.merge.driver import is_valid_result
+from pyvcs.merge.file.merge_file import is_valid_result
+from pyvcs.merge.file.merged_file import FileConflict, MergedFile
 from pyvcs.merge.json.value import ABSENT
 from pyvcs.merge.json.value_conflict import take
 from pyvcs.merge.json.value_rules import FileRules
-from pyvcs.merge.merged_file import FileConflict, MergedFile
 from pyvcs.merge.result import ConflictKind, SideName, Suggestion
 
 _POSITION = {"ours": 0, "theirs": 1}

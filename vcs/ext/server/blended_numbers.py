@@ -12,15 +12,15 @@ from dataclasses import replace
 
 from pyvcs.conflicts.open_conflicts import conflicts_about
 from pyvcs.ext.live.document_version import DocumentVersion
-from pyvcs.merge.canonical import canonical_merge
 from pyvcs.merge.conflicts.find_files import conflict_files_about
 from pyvcs.merge.conflicts.value_hunks import encode_value
+from pyvcs.merge.heads.canonical_merge import canonical_merge
+from pyvcs.merge.heads.virtual_bases import History, side_of
 from pyvcs.merge.json.pointer import join_pointer, resolve_pointer, split_pointer
 from pyvcs.merge.json.value_rules import ANY_STEPS, FileRules, PointerPattern
 from pyvcs.merge.rules.rules import WHOLE, PathRule, Rules
 from pyvcs.merge.tree.merge_trees import merge_trees
 from pyvcs.merge.tree.side import rules_in
-from pyvcs.merge.virtual_bases import History, side_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.overlay import OverlayStore

@@ -13,7 +13,7 @@ from dataclasses import replace
 from pyvcs.git.git_commits import SIGNED, MergedParent, message_of_merge, signed_bytes
 from pyvcs.git.git_hashes import hashes_to_sign
 from pyvcs.identity import Identity
-from pyvcs.merge.canonical import canonical_merge
+from pyvcs.merge.heads.canonical_merge import canonical_merge
 from pyvcs.objects.commit import SERVER_MERGE, Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore

@@ -22,7 +22,7 @@ from pyvcs.conflicts.ours.note_sides import note_merge
 from pyvcs.conflicts.stop import new_conflicts
 from pyvcs.errors import Refused
 from pyvcs.identity import Identity
-from pyvcs.merge.canonical import MAX_HEADS, flatten
+from pyvcs.merge.heads.canonical_merge import MAX_HEADS, flatten
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import warn_of_private_commits
 from pyvcs.operations.common.heads import publish_merge, with_heads

@@ -8,7 +8,7 @@ from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.conflicts.ours.note_sides import note_update
 from pyvcs.errors import Usage
 from pyvcs.identity import Identity
-from pyvcs.merge.canonical import MAX_HEADS
+from pyvcs.merge.heads.canonical_merge import MAX_HEADS
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.common.heads import with_ref
 from pyvcs.operations.common.note_assumed import note_move_to_tip

@@ -19,9 +19,9 @@ from pyvcs.conflicts.open_conflicts import (
 from pyvcs.conflicts.ours.uncommitted_side import uncommitted_origin
 from pyvcs.conflicts.stop import Stop, stop_at_edits, stop_at_tip
 from pyvcs.errors import PyvcsError
-from pyvcs.merge.canonical import MAX_HEADS
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.conflicts.names import parse_conflict_name
+from pyvcs.merge.heads.canonical_merge import MAX_HEADS
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import apply_changes
 from pyvcs.operations.common.note_assumed import note_move_to_tip

@@ -15,7 +15,7 @@ from contextlib import suppress
 
 from pyvcs.errors import IdentityUnknown
 from pyvcs.git.git_commits import MergedParent, author_of_merge, message_of_merge
-from pyvcs.merge.engine import ENGINE
+from pyvcs.merge.engine_version import ENGINE
 from pyvcs.objects.commit import SERVER_MERGE, Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
@@ -37,7 +37,7 @@ def next_tip(replica: Replica, *, ours: Collection[Oid], theirs: tuple[Oid, ...]
     if not replica.shared.compare.only_in(ours, theirs):
         return theirs[0]
     # Most pushes needn't load the engine.
-    from pyvcs.merge.virtual_bases import merge_commits
+    from pyvcs.merge.heads.virtual_bases import merge_commits
     from pyvcs.operations.common.signing import signed
     from pyvcs.queries.assumed import cache_assumed
 

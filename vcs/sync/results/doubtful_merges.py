@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from pyvcs.merge.engine import ENGINE
+from pyvcs.merge.engine_version import ENGINE
 from pyvcs.refs.ref import BranchUpdate
 from pyvcs.replica import Replica
 from pyvcs.sync.results.outcome import NewerMerge

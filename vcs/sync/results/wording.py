@@ -12,7 +12,7 @@ from typing import assert_never
 
 from pyvcs.conflicts.stop import Stop
 from pyvcs.errors import PyvcsError
-from pyvcs.merge.engine import ENGINE
+from pyvcs.merge.engine_version import ENGINE
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.remotes.tracking import lost_there
 from pyvcs.path_text import some_of

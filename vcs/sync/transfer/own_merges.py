@@ -11,8 +11,8 @@ Termination. We do so only if the remote lacks a commit of ours that is not a me
 from __future__ import annotations
 
 from pyvcs.errors import CannotSign, IdentityUnknown
-from pyvcs.merge.canonical import flatten
-from pyvcs.merge.engine import is_reproducible
+from pyvcs.merge.engine_version import is_reproducible
+from pyvcs.merge.heads.canonical_merge import flatten
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.common.heads import choose_tip, publish_object, with_heads
 from pyvcs.refs.ref import BranchUpdate, Ref, Refs, branch_updates

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
+from pyvcs.merge.file.merged_file import FileConflict
 from pyvcs.merge.file_format import REFRESH, is_lock_file
-from pyvcs.merge.merged_file import FileConflict
 from pyvcs.merge.suggestions.checks import failed_checks
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import File

@@ -16,9 +16,9 @@ from pyvcs.merge.conflicts.conflict import Origin
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.merge.conflicts.origins import Source
 from pyvcs.merge.file_format import MAX_MERGE_BYTES
+from pyvcs.merge.heads.virtual_bases import side_of
 from pyvcs.merge.tree.merge_trees import merge_trees
 from pyvcs.merge.tree.side import EMPTY_SIDE, TreeSide
-from pyvcs.merge.virtual_bases import side_of
 from pyvcs.objects.store.tree_files import Difference, File, apply_changes, differences, file_at
 from pyvcs.paths import is_within
 from pyvcs.refs.operation_log import FileChanges

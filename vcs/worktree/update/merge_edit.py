@@ -10,11 +10,11 @@ from typing import NamedTuple
 from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.conflicts.origins import Source
 from pyvcs.merge.file_format import MAX_MERGE_BYTES
+from pyvcs.merge.heads.virtual_bases import side_of
 from pyvcs.merge.rules.rules import BUILTIN, Rules, rules_for_path
 from pyvcs.merge.tree.merge_entries import EntryMerge
 from pyvcs.merge.tree.new_conflicts import NewConflicts
 from pyvcs.merge.tree.side import EMPTY_SIDE, SideSources, rules_of
-from pyvcs.merge.virtual_bases import side_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.tree_files import File

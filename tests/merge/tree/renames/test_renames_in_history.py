@@ -6,7 +6,7 @@ from itertools import permutations
 
 import pytest
 
-from pyvcs.merge.virtual_bases import merge_commits
+from pyvcs.merge.heads.virtual_bases import merge_commits
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import content_at
 from support.counted_work import counted_calls

@@ -10,7 +10,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from pyvcs.ext.git.markers.write import GitMarkers
-from pyvcs.merge.driver import merge_versions
+from pyvcs.merge.file.merge_file import merge_versions
 from pyvcs.merge.text.conflict_markers import Labels
 from support.generators.drawn_sources import drawn_source, edited_source
 

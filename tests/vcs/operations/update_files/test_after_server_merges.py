@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from pyvcs.errors import Refused
-from pyvcs.merge.server_merge import server_merge
+from pyvcs.merge.heads.server_merge import server_merge
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.operations.commit import amendable

@@ -19,7 +19,7 @@ from pyvcs import Repository
 from pyvcs.ext.watch.gossip import Gossip
 from pyvcs.git.git_commits import to_git
 from pyvcs.history.notices import DropPath, Notice
-from pyvcs.merge.engine import ENGINE
+from pyvcs.merge.engine_version import ENGINE
 from pyvcs.replica import Replica
 from pyvcs.state.location import MIRRORS
 from pyvcs.sync.peer.allowed_peers import allowed_addresses

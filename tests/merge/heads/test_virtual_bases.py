@@ -8,9 +8,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pyvcs.merge.canonical import canonical_merge
+from pyvcs.merge.heads.canonical_merge import canonical_merge
+from pyvcs.merge.heads.virtual_bases import VirtualBases
 from pyvcs.merge.tree.merge_trees import MergedTree
-from pyvcs.merge.virtual_bases import VirtualBases
 from pyvcs.objects.oid import Oid
 from support.generators.pasts import Past
 

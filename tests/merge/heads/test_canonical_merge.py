@@ -11,8 +11,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pyvcs.merge.canonical import best_merge, flatten
-from pyvcs.merge.engine import ENGINE
+from pyvcs.merge.engine_version import ENGINE
+from pyvcs.merge.heads.canonical_merge import best_merge, flatten
 from support.generators.pasts import Past
 
 

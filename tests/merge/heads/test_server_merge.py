@@ -8,8 +8,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pyvcs.merge.engine import ENGINE
-from pyvcs.merge.server_merge import engine_of, server_merge
+from pyvcs.merge.engine_version import ENGINE
+from pyvcs.merge.heads.server_merge import engine_of, server_merge
 from pyvcs.objects.oid import Oid
 from support.generators.pasts import Past
 

@@ -8,7 +8,7 @@ from functools import partial
 from typing import NamedTuple, Protocol, TypeAlias
 
 from pyvcs.merge.conflicts.origins import Source
-from pyvcs.merge.engine import is_reproducible
+from pyvcs.merge.engine_version import is_reproducible
 from pyvcs.merge.file_format import RULES_PATH
 from pyvcs.merge.rules.rules import Rules
 from pyvcs.merge.tree.merge_trees import MergedTree, merge_trees

@@ -6,9 +6,9 @@ import pytest
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge import ABSENT
+from pyvcs.merge.file.merge_document import merge_by_value
+from pyvcs.merge.file.merged_file import FileConflict, MergedFile
 from pyvcs.merge.json.value_rules import NO_RULES, FileRules
-from pyvcs.merge.merge_document import merge_by_value
-from pyvcs.merge.merged_file import FileConflict, MergedFile
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.text.conflict_markers import Labels
 from support.file_merges import merge_file

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable
 from typing import TYPE_CHECKING
 
-from pyvcs.merge.engine import ENGINE
+from pyvcs.merge.engine_version import ENGINE
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
 
 if TYPE_CHECKING:
     from pyvcs.merge.assumptions import Assumption
+    from pyvcs.merge.heads.virtual_bases import History, VirtualBases
     from pyvcs.merge.tree.side import MergeStore
-    from pyvcs.merge.virtual_bases import History, VirtualBases
 
 
 MAX_HEADS = 100
@@ -83,7 +83,7 @@ def canonical_merge(
     if len(real) == 1:
         return real[0]
     # Most branches have one head, so `status` and `commit` need not load the merge.
-    from pyvcs.merge.virtual_bases import merge_commits
+    from pyvcs.merge.heads.virtual_bases import merge_commits
 
     merged = merge_commits(objects, history, real, virtual_bases=virtual_bases)
     parents = [objects.commit(oid) for oid in real]

@@ -6,10 +6,10 @@ import re
 from collections.abc import Collection
 
 from pyvcs.identity import Identity
-from pyvcs.merge.canonical import MAX_HEADS, MESSAGE
-from pyvcs.merge.engine import ENGINE
+from pyvcs.merge.engine_version import ENGINE
+from pyvcs.merge.heads.canonical_merge import MAX_HEADS, MESSAGE
+from pyvcs.merge.heads.virtual_bases import History, VirtualBases, merge_commits
 from pyvcs.merge.tree.side import MergeStore
-from pyvcs.merge.virtual_bases import History, VirtualBases, merge_commits
 from pyvcs.objects.commit import SERVER_MERGE, Commit
 from pyvcs.objects.oid import Oid
 

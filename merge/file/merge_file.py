@@ -9,16 +9,16 @@ from functools import partial
 from pyvcs.errors import CannotWrite, InvalidDocument, MarkersTooLong
 from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.documents.read_document import stays_valid
-from pyvcs.merge.file_format import BY_VALUE, NOTE_DRIVERS, is_binary
-from pyvcs.merge.json.value_rules import Driver, FileRules
-from pyvcs.merge.merge_document import merge_by_value, with_conflict_if_invalid
-from pyvcs.merge.merged_file import FileConflict, MergedFile, trivial_merge
-from pyvcs.merge.obstacles import (
+from pyvcs.merge.file.merge_document import merge_by_value, with_conflict_if_invalid
+from pyvcs.merge.file.merged_file import FileConflict, MergedFile, trivial_merge
+from pyvcs.merge.file.obstacles import (
     anchor_obstacle,
     encoding_obstacle,
     obstacle_to_cells,
     why_unreadable,
 )
+from pyvcs.merge.file_format import BY_VALUE, NOTE_DRIVERS, is_binary
+from pyvcs.merge.json.value_rules import Driver, FileRules
 from pyvcs.merge.result import Chunk, ConflictKind, SideName
 from pyvcs.merge.rules.rules import BUILTIN, declared_key, merge_format, rules_for_path
 from pyvcs.merge.table.merge_table import match_by_key, merge_table, merge_without_key

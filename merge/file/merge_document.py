@@ -21,6 +21,7 @@ from pyvcs.merge.documents.json_text import JSON
 from pyvcs.merge.documents.read_document import first_valid, formats_of
 from pyvcs.merge.documents.read_toml import PACKAGES, TOML_SYNTAX, dotted_members
 from pyvcs.merge.documents.yaml_aliases import reviews_of_aliases
+from pyvcs.merge.file.merged_file import FileConflict, MergedFile
 from pyvcs.merge.file_format import JSON_FORMATS
 from pyvcs.merge.json.check_line_merge import has_both_edits
 from pyvcs.merge.json.equality import equal_values
@@ -33,7 +34,6 @@ from pyvcs.merge.json.toml_keys import TomlKeys
 from pyvcs.merge.json.value import ABSENT, Json
 from pyvcs.merge.json.value_conflict import ValueConflict
 from pyvcs.merge.json.value_rules import NO_RULE, FileRules, PointerPattern, ValueRule
-from pyvcs.merge.merged_file import FileConflict, MergedFile
 from pyvcs.merge.result import ConflictKind, SideName
 from pyvcs.merge.text.merge_text import merge_text
 
