@@ -14,7 +14,7 @@ from pyvcs.cli.parser.parameters import F
 from pyvcs.cli.reports.pick import report_dropped
 from pyvcs.errors import Usage
 from pyvcs.hooks import Hooks
-from pyvcs.operations.common.merge_in_progress import abort, in_progress, just_finished, skip
+from pyvcs.operations.steps.merge_in_progress import abort, in_progress, just_finished, skip
 from pyvcs.replica import Replica
 
 _HELP = {

@@ -374,7 +374,9 @@ def _declare_identity(
     if git_root is None:
         outcomes = resolve_by_identity(session.replica, *_selected(session, paths), key=key)
     else:
-        from pyvcs.ext.git.resolve_in_git import resolve_by_identity_in_git  # It loads the driver.
+        from pyvcs.ext.git_driver.resolve_in_git import (
+            resolve_by_identity_in_git,  # It loads the driver.
+        )
 
         show_paths_from(session.folder, os.fsencode(git_root))
         outcomes = resolve_by_identity_in_git(session.folder, paths, key)
@@ -411,7 +413,7 @@ def _accept_in_git(
         raise Usage(f"{option} doesn't work in a merge of git", hint="name only the file")
     show_paths_from(session.folder, os.fsencode(git_root))
     # Our own conflicts needn't load the merge driver.
-    from pyvcs.ext.git.resolve_in_git import accept_suggestions_in_git
+    from pyvcs.ext.git_driver.resolve_in_git import accept_suggestions_in_git
 
     side = None if options.suggested else _side_in_git(git_root, options)
     return accept_suggestions_in_git(session.folder, paths, side)

@@ -21,7 +21,7 @@ from pyvcs.path_text import path_text
 from pyvcs.queries.diff import FileDiff, diff_changes
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile
-from pyvcs.worktree.files import WorktreeEntry
+from pyvcs.worktree.worktree import WorktreeEntry
 
 _HELP = """\
 y  record this change

@@ -8,8 +8,8 @@ from pyvcs.cli.dialogs.commit_message import written_message
 from pyvcs.errors import NothingToCommit
 from pyvcs.hooks import Hooks
 from pyvcs.operations.commit import CommitOptions, CommitPlan, planned_index
-from pyvcs.operations.common.new_commit import nothing_to_commit
-from pyvcs.operations.common.recording import Contents
+from pyvcs.operations.steps.new_commit import nothing_to_commit
+from pyvcs.operations.steps.recording import Contents
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.skipped import skipped_warnings

@@ -1,6 +1,6 @@
 """Record in a merge commit which files had conflicts that its author resolved.
 
-A later merge needs to know which conflicts people have resolved (merge/tree/open/resolutions.py).
+A later merge must know which conflicts were resolved (merge/tree/unresolved/resolutions.py).
 For an ordinary commit, that is easy to see: its parent has a conflict file that the commit removes
 or changes. But if you resolve a merge before you commit it, no parent has its conflict files, and
 the only way to find them is to merge the parents again. That is slow, so the commit lists the files

@@ -19,8 +19,8 @@ from collections.abc import Sequence
 from pyvcs.merge.conflicts.find_files import conflict_files_about
 from pyvcs.merge.heads.virtual_bases import History, side_of
 from pyvcs.merge.tree.directory_cache import is_folder
-from pyvcs.merge.tree.open.resolutions import resolved_paths
 from pyvcs.merge.tree.side import MergeStore, rules_of
+from pyvcs.merge.tree.unresolved.resolutions import resolved_paths
 from pyvcs.merge.versions import Versions
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import entry_at, file_at

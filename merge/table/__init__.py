@@ -16,7 +16,7 @@ no side has replaced the row. guess_key.py and cell_text.py only name rows for p
 If step 1 or 5 objects, a table with a key merges without it, and needs a review. One without a key
 merges by lines, and moved_rows.py makes sure that choosing a side neither drops nor doubles a row.
 
-While conflicts are open, merge/conflicts/row_hunks.py finds their rows, and merge/tree/open/rows.py
-runs the same steps, but merges those rows with all their sides.
+While conflicts are open, merge/conflicts/row_hunks.py finds their rows, and
+merge/tree/unresolved/rows.py runs the same steps, but merges those rows with all their sides.
 Tests: tests/merge/table/, tests/laws/.
 """

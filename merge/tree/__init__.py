@@ -8,7 +8,7 @@ sides. Each entry of a conflict file is a *hunk*. See docs/formats/conflicts.md.
 Three `TreeSide`s (side.py) become a `MergedTree`, in these steps:
 
     renames/           a `RenamePlan` lines up the versions of each renamed file at one path
-    open/              a file with unresolved conflicts merges together with its conflict files
+    unresolved/        a file with unresolved conflicts merges together with its conflict files
     merge_entries.py   an `EntryMerge` merges one file, and passes its contents to merge/file
     merge_bases.py     after a criss-cross, tells it which moves in that file are real
     assign_names.py    if two entries of a folder have the same name, one of them is renamed

@@ -22,7 +22,7 @@ from pyvcs.merge.sequence.diff3 import diff3_despite_moves
 from pyvcs.merge.text.lines import split_lines
 from pyvcs.merge.tree.merge_entries import EntryMerge
 from pyvcs.merge.tree.new_conflicts import conflict_name
-from pyvcs.merge.tree.open.lines import join_conflict_files
+from pyvcs.merge.tree.unresolved.lines import join_conflict_files
 from pyvcs.merge.versions import Versions
 from pyvcs.objects.store.tree_files import File
 

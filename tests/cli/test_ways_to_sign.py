@@ -22,7 +22,7 @@ from pyvcs.errors import CannotSign, WouldConflict
 from pyvcs.git.git_commits import SIGNED
 from pyvcs.git.git_ids import GitIds
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.common.commit_contents import NewEdit, commit_together
+from pyvcs.operations.steps.commit_contents import NewEdit, commit_together
 from pyvcs.replica import Replica
 from support.replication.servers import new_token, serving
 from support.signers import SIGNING_MARKS, Team, commit_of, oid_of, run, statuses

@@ -13,8 +13,8 @@ import pytest
 
 from pyvcs.objects.commit import REQUEST, Commit
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.common.commit_contents import NewEdit, commit_together
-from pyvcs.operations.common.heads import publish_merge
+from pyvcs.operations.steps.commit_contents import NewEdit, commit_together
+from pyvcs.operations.steps.heads import publish_merge
 from pyvcs.replica import Replica
 from support.project_files import ROOT
 from support.replication.ports import reserved_ports

@@ -29,7 +29,7 @@ from pyvcs.ext.server.app import create_app
 from pyvcs.ext.server.limits import Limits
 from pyvcs.ext.watch.reporter import Reporter
 from pyvcs.ext.watch.watcher import Watcher, WatchOptions
-from pyvcs.operations.common.commit_contents import NewEdit, commit_together
+from pyvcs.operations.steps.commit_contents import NewEdit, commit_together
 from pyvcs.operations.update_files.update_worktree import follow_if_allowed
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica

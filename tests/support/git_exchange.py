@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from pyvcs.git.run_git import GitRepository
-from pyvcs.operations.common.heads import with_heads
+from pyvcs.operations.steps.heads import with_heads
 from pyvcs.refs.names import HEADS, TAGS
 from pyvcs.refs.ref import Ref
 from pyvcs.replica import Replica

@@ -10,7 +10,7 @@ from pyvcs.api.repository import replica_of
 from pyvcs.identity import Identity
 from pyvcs.objects.commit import Timestamp
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.common.commit_contents import (
+from pyvcs.operations.steps.commit_contents import (
     NewEdit,
     checked_contents,
     commit_one,

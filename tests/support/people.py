@@ -9,8 +9,8 @@ from pyvcs.identity import Identity
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import switch
 from pyvcs.operations.commit import commit_worktree
-from pyvcs.operations.common.heads import with_heads
 from pyvcs.operations.merge.branches import merge
+from pyvcs.operations.steps.heads import with_heads
 from pyvcs.refs.ref import Position
 from pyvcs.replica import Replica
 from pyvcs.transaction import transaction

@@ -11,7 +11,7 @@ import pytest
 
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.common.heads import publish_object
+from pyvcs.operations.steps.heads import publish_object
 from pyvcs.replica import Replica
 from support.terminals.terminal import Terminal
 

@@ -21,7 +21,7 @@ from pyvcs.merge.heads.canonical_merge import MAX_HEADS, canonical_merge, flatte
 from pyvcs.objects.commit import MAX_ENGINE
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
-from pyvcs.operations.common.heads import publish
+from pyvcs.operations.steps.heads import publish
 from pyvcs.refs.rev import Rev
 from pyvcs.replica import Replica
 

@@ -16,7 +16,7 @@ from collections.abc import Sequence
 from pyvcs.errors import ConnectionLost
 from pyvcs.objects.oid import Oid
 from pyvcs.sync.storage.bucket import BucketStorage
-from pyvcs.sync.storage.files import StorageFiles
+from pyvcs.sync.storage.file_codec import StorageFiles
 from pyvcs.sync.storage.segment import REQUESTS
 
 

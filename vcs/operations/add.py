@@ -13,22 +13,22 @@ from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import commit_differences
-from pyvcs.operations.common.commit_selection import (
+from pyvcs.operations.reset import check_tracks_no_local_only
+from pyvcs.operations.steps.commit_selection import (
     changes_at,
     check_confirmed,
     check_no_new_conflict,
     tracked_changes,
     unconfirmed_paths,
 )
-from pyvcs.operations.common.new_commit import store_files
-from pyvcs.operations.common.recording import (
+from pyvcs.operations.steps.new_commit import store_files
+from pyvcs.operations.steps.recording import (
     Contents,
     check_no_markers_left,
     follow_renames,
     update_cache,
     warn_of_secrets,
 )
-from pyvcs.operations.reset import check_tracks_no_local_only
 from pyvcs.path_text import in_quotes, some_in_quotes
 from pyvcs.paths import is_selected, is_within
 from pyvcs.queries.commit_files import find_entry

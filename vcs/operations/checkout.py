@@ -1,7 +1,7 @@
 """Restore files as `git checkout PATH` does.
 
 For `checkout --ours` and `--theirs`, git reads the sides of a conflict from its index. We read them
-from the commits that the merge in progress combines: see common/merge_in_progress.py.
+from the commits that the merge in progress combines: see steps/merge_in_progress.py.
 """
 
 from __future__ import annotations

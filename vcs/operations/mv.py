@@ -21,11 +21,11 @@ from pyvcs.refs.ref import Refs
 from pyvcs.refs.stage import with_staged
 from pyvcs.replica import Replica
 from pyvcs.transaction import transaction
-from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.held_files import base_file
 from pyvcs.worktree.unwanted_files import becomes_secret
 from pyvcs.worktree.update.plan_update import UpdatePlan, check_spellings
 from pyvcs.worktree.update.replace_files import Replacement
+from pyvcs.worktree.worktree import Worktree
 
 
 def move(

@@ -15,9 +15,9 @@ from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import commit_differences
 from pyvcs.operations.commit import CommitOptions, commit
-from pyvcs.operations.common.commit_contents import NewEdit, commit_one
-from pyvcs.operations.common.recording import Contents
 from pyvcs.operations.restore import Restored, describe_replaced
+from pyvcs.operations.steps.commit_contents import NewEdit, commit_one
+from pyvcs.operations.steps.recording import Contents
 from pyvcs.operations.update_files.update_worktree import (
     UP_TO_DATE,
     UpdateResult,
@@ -32,9 +32,9 @@ from pyvcs.refs.stage import staged_files, with_staged
 from pyvcs.replica import Replica
 from pyvcs.state.watcher import read_watcher
 from pyvcs.transaction import transaction
-from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.ignore_rules import Ignore, committed_ignore, worktree_ignore
 from pyvcs.worktree.local_deletions import is_ignored_only_here
+from pyvcs.worktree.worktree import Worktree
 
 
 def remove(

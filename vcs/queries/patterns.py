@@ -19,8 +19,8 @@ from pyvcs.queries.pathspec import parse_pathspec
 from pyvcs.queries.taken_changes import taken_changes
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
-from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.skipped import skipped_summaries
+from pyvcs.worktree.worktree import Worktree
 
 
 def expand(

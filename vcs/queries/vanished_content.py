@@ -20,7 +20,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.queries.renames import uncommitted_renames
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile
-from pyvcs.worktree.files import WorktreeEntry
+from pyvcs.worktree.worktree import WorktreeEntry
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,8 +10,8 @@ from pyvcs.path_text import in_quotes
 from pyvcs.paths import is_within
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile, ChangeKind, changes
-from pyvcs.worktree.files import WorktreeEntry
 from pyvcs.worktree.formerly_ignored import SkipTracker
+from pyvcs.worktree.worktree import WorktreeEntry
 
 
 class WorktreeScan:

@@ -9,7 +9,7 @@ Start with `Ref.join` in ref.py, which combines two replicas' versions of a bran
     SharedCommits     the commits that another replica may have, which must not be rewritten
 
 `Ref` and `Refs` are immutable: a command builds new ones, and passes them to its `Transaction`.
-operations/common/heads.py computes the tips. names.py and rev.py interpret the names of refs and
+operations/steps/heads.py computes the tips. names.py and rev.py interpret the names of refs and
 commits. removals.py finds the commits that a change removes from a branch. stage.py is the staging
 area.
 

@@ -2,7 +2,7 @@
 
 Start with changes.py, which reports each difference from the commit as a `ChangedFile`.
 
-    what is on the disk     files.py (`Worktree`), and disk.py for what it can't store
+    what is on the disk     worktree.py, and disk.py for what it can't store
     what was checked out    stat_cache.py, which stat_scan.py compares with the disk;
                             held_files.py has the files that stayed on an older commit, and
                             repeated_folders.py the folders that are too large to check out

@@ -38,10 +38,10 @@ from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.paths import base_name, folder_of, folders_above, is_within, path_prefixes
 from pyvcs.state.state_file import StateFile
 from pyvcs.worktree.birth import birth_ns
-from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.ignore_rules import Ignore, IgnoreRule, is_temporary, worktree_ignore
 from pyvcs.worktree.skipped import SkipReason
 from pyvcs.worktree.stat_scan import scan
+from pyvcs.worktree.worktree import Worktree
 
 _MAX_OUTDATED = 10_000
 """With more outdated inodes, a scan forgets them, since some machines never commit."""

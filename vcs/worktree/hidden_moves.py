@@ -11,11 +11,11 @@ from collections.abc import Collection, Iterator
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.paths import base_name
 from pyvcs.worktree.changes import ChangedFile, ChangeKind
-from pyvcs.worktree.files import Worktree, WorktreeEntry
 from pyvcs.worktree.ignore_rules import worktree_ignore
 from pyvcs.worktree.skipped import SkipReason
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.stat_scan import scan
+from pyvcs.worktree.worktree import Worktree, WorktreeEntry
 
 
 def hidden_move_targets(

@@ -23,8 +23,8 @@ from pyvcs.objects.store.tree_files import entry_at
 from pyvcs.objects.tree import is_own_folder
 from pyvcs.paths import base_name, folder_of, path_prefixes
 from pyvcs.state.trust import is_trusted
-from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.git_excludes import content_or_empty, global_excludes, repository_excludes_path
+from pyvcs.worktree.worktree import Worktree
 
 IGNORE_FILES = (b".gitignore", b".pyvcsignore")
 """The ignore files of a folder. Later ones take precedence."""

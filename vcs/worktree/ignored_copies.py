@@ -20,11 +20,11 @@ from pyvcs.objects.oid import Oid
 from pyvcs.paths import base_name, join, path_prefixes
 from pyvcs.worktree.birth import birth_ns
 from pyvcs.worktree.changes import ChangedFile, oid_if_readable
-from pyvcs.worktree.files import Worktree, WorktreeEntry
 from pyvcs.worktree.formerly_ignored import SkipTracker
 from pyvcs.worktree.ignore_rules import is_temporary, worktree_ignore
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.stat_scan import scan
+from pyvcs.worktree.worktree import Worktree, WorktreeEntry
 
 MAX_SEARCHED_FILES = 20_000
 """In an ignored folder with more files, the rest is not compared, or each new note would wait."""

@@ -17,8 +17,8 @@ from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.tree_files import Difference
 from pyvcs.paths import base_name, is_within, path_prefixes
 from pyvcs.worktree.changes import ChangedFile
-from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.stat_cache import StatCache
+from pyvcs.worktree.worktree import Worktree
 
 
 def links_to_moved_files(

@@ -13,9 +13,9 @@ from collections.abc import Collection
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.paths import is_within, path_prefixes
 from pyvcs.worktree.changes import ChangedFile
-from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.formerly_ignored import SkipTracker
 from pyvcs.worktree.ignore_rules import Ignore, worktree_ignore
+from pyvcs.worktree.worktree import Worktree
 
 
 def is_ignored_only_here(path: bytes, skips: SkipTracker, *, here: Ignore, shared: Ignore) -> bool:

@@ -10,7 +10,7 @@ from collections.abc import Iterable
 from pyvcs.paths import path_prefixes
 from pyvcs.state.location import FORMAT_KEY
 from pyvcs.state.private_folders import default_mode, is_own_home
-from pyvcs.worktree.files import Worktree
+from pyvcs.worktree.worktree import Worktree
 
 
 def private_among(worktree: Worktree, paths: Iterable[bytes]) -> list[bytes]:

@@ -15,7 +15,7 @@ from functools import cached_property
 from itertools import product
 
 from pyvcs.errors import Refused, Usage
-from pyvcs.worktree.files import Content
+from pyvcs.worktree.worktree import Content
 
 MIN_TEXT_BYTES = 4
 

@@ -9,8 +9,8 @@ from pyvcs.merge.text.lines import is_utf8
 from pyvcs.objects.kind import Mode
 from pyvcs.path_text import path_text
 from pyvcs.paths import folders_above, join
-from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.ignore_rules import IGNORE_FILES, local_excludes
+from pyvcs.worktree.worktree import Worktree
 
 
 class IgnoreProblem(Enum):

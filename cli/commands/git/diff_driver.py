@@ -39,6 +39,6 @@ def diff_driver_command(session: Session, words: tuple[str, ...], color: str | N
 
 
 def _rules_files(top: str) -> list[bytes | None]:
-    from pyvcs.ext.git.merge_driver import read_rules_file  # Only tables need it.
+    from pyvcs.ext.git_driver.merge_driver import read_rules_file  # Only tables need it.
 
     return [read_rules_file(top)]

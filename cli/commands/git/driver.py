@@ -15,7 +15,7 @@ from pyvcs.cli.output import info
 from pyvcs.cli.parser.groups import LazyGroup
 from pyvcs.cli.parser.parameters import number
 from pyvcs.cli.session import Session
-from pyvcs.ext.git.merge_driver import (
+from pyvcs.ext.git_driver.merge_driver import (
     IN_CONFLICT,
     MergedForGit,
     merge_for_git,

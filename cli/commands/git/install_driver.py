@@ -13,7 +13,7 @@ from pyvcs.cli.format.text import counted
 from pyvcs.cli.output import info, write, write_json
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
-from pyvcs.ext.git.driver_setup import (
+from pyvcs.ext.git_driver.driver_setup import (
     DriverStatus,
     install_merge_driver,
     merge_driver_status,

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 import yaml
 
-from pyvcs.ext.git.merge_driver import merge_for_git
+from pyvcs.ext.git_driver.merge_driver import merge_for_git
 from pyvcs.merge import merge_file
 from pyvcs.merge.text.conflict_markers import Style
 

@@ -11,7 +11,7 @@ from pyvcs.merge.conflicts.conflict import ConflictHunk, ConflictSide
 from pyvcs.merge.conflicts.conflict_file import parse_conflict_file
 from pyvcs.merge.conflicts.row_hunks import file_of_rows
 from pyvcs.merge.result import ConflictKind
-from pyvcs.merge.tree.open.cell_choices import ResolvedTable, contested_cells
+from pyvcs.merge.tree.unresolved.cell_choices import ResolvedTable, contested_cells
 from pyvcs.objects.oid import Oid
 from support.generators.pasts import Past
 

@@ -16,7 +16,7 @@ from pyvcs.ext.server import add_token
 from pyvcs.ext.server.limits import Limits
 from pyvcs.ext.server.serve import HttpServer
 from pyvcs.sync.storage.bucket import BucketStorage
-from pyvcs.sync.storage.files import MAX_FILE_BYTES
+from pyvcs.sync.storage.file_codec import MAX_FILE_BYTES
 from support.people import ADA
 
 

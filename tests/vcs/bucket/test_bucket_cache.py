@@ -15,7 +15,7 @@ from pyvcs.find_replica import open_replica
 from pyvcs.refs.ref import NO_REFS, Ref
 from pyvcs.sync.storage import remote
 from pyvcs.sync.storage.bucket import BucketStorage
-from pyvcs.sync.storage.files import StorageFiles
+from pyvcs.sync.storage.file_codec import StorageFiles
 from pyvcs.sync.storage.segment import MAX_INLINE_BYTES
 from pyvcs.sync.sync import SyncPolicy, sync
 from support.heads import commit_changes

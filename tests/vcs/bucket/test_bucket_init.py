@@ -12,7 +12,7 @@ from pyvcs import Repository
 from pyvcs.errors import LocationTaken, NotARepository, PyvcsError, Refused
 from pyvcs.ext.server import add_token
 from pyvcs.sync.storage.bucket import BucketStorage
-from pyvcs.sync.storage.files import new_key
+from pyvcs.sync.storage.file_codec import new_key
 from support.people import ADA
 from support.replication.moto_service import MotoBucket, moto_bucket
 

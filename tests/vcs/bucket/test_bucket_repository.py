@@ -26,7 +26,7 @@ from pyvcs.queries.branches import tip
 from pyvcs.queries.commit_files import list_files
 from pyvcs.replica import Replica
 from pyvcs.state.lock import lock
-from pyvcs.sync.storage.files import new_key
+from pyvcs.sync.storage.file_codec import new_key
 from pyvcs.sync.storage.open_storage import init_folder
 from pyvcs.sync.sync import SyncPolicy, sync
 from pyvcs.transaction import transaction

@@ -14,7 +14,7 @@ from pyvcs import Commit, Repository, Saved
 from pyvcs.api.repository import replica_of
 from pyvcs.errors import ConnectionLost, Refused, WouldConflict
 from pyvcs.replica import Replica, wall_clock_ms
-from pyvcs.sync.storage.files import new_key
+from pyvcs.sync.storage.file_codec import new_key
 from pyvcs.sync.storage.remote import ABANDONED_SECONDS, StorageRemote
 from pyvcs.sync.sync import SyncPolicy, sync
 from support.people import ADA

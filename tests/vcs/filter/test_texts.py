@@ -9,8 +9,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from pyvcs.errors import Usage
-from pyvcs.worktree.files import Content
 from pyvcs.worktree.removed_texts import Text
+from pyvcs.worktree.worktree import Content
 
 
 def few_letters(letters: bytes, max_size: int) -> st.SearchStrategy[bytes]:

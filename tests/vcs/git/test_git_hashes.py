@@ -15,8 +15,8 @@ from pyvcs.git.git_ids import GitIds
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import create_branch
-from pyvcs.operations.common.heads import publish_object
 from pyvcs.operations.merge.branches import merge
+from pyvcs.operations.steps.heads import publish_object
 from pyvcs.operations.tag import create_tag
 from pyvcs.queries.commit_files import read_commit, read_file
 from pyvcs.queries.revision import resolve_commit

@@ -23,7 +23,7 @@ from pyvcs.merge.heads.canonical_merge import canonical_merge
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.tree_files import entry_at
-from pyvcs.operations.common.heads import publish_object
+from pyvcs.operations.steps.heads import publish_object
 from pyvcs.queries.blame import blame_lines
 from pyvcs.queries.log import log
 from pyvcs.replica import Replica

@@ -11,7 +11,7 @@ import pytest
 from pyvcs.git.git_commits import RAW, SIGNED, signed_bytes
 from pyvcs.git.git_objects import read_commit
 from pyvcs.objects.commit import Commit, Timestamp
-from pyvcs.operations.common.heads import publish_merge
+from pyvcs.operations.steps.heads import publish_merge
 from pyvcs.replica import Replica
 from support.format_pages import format_example, format_page
 from support.signers import SIGNING_MARKS, Team, commit_of, oid_of, planted, run, statuses

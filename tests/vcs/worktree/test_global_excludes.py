@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.ignore_rules import worktree_ignore
+from pyvcs.worktree.worktree import Worktree
 
 pytestmark = pytest.mark.git
 

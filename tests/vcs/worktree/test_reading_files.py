@@ -9,7 +9,7 @@ import pytest
 
 from pyvcs.errors import ChangedWhileRead
 from pyvcs.replica import Replica
-from pyvcs.worktree.files import PIECE
+from pyvcs.worktree.worktree import PIECE
 
 
 def test_a_write_that_keeps_the_size_is_noticed(tmp_path: Path) -> None:

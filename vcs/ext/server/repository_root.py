@@ -13,7 +13,7 @@ from pyvcs.find_replica import open_replica
 from pyvcs.state.location import FORMAT_KEY, RepositoryLocation, is_plain_folder
 from pyvcs.state.remote import Bucket, parse_remote
 from pyvcs.sync.keys import key_for
-from pyvcs.sync.storage.files import MAX_FILE_BYTES
+from pyvcs.sync.storage.file_codec import MAX_FILE_BYTES
 from pyvcs.sync.storage.open_storage import open_files
 
 NAME_RULE = (

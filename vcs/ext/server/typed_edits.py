@@ -25,8 +25,8 @@ from pyvcs.merge.rules.rules import merge_format, rules_for_path
 from pyvcs.merge.tree.side import rules_in
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
-from pyvcs.operations.common.heads import publish
-from pyvcs.operations.common.new_commit import CommitInfo, new_commit, write_commit
+from pyvcs.operations.steps.heads import publish
+from pyvcs.operations.steps.new_commit import CommitInfo, new_commit, write_commit
 from pyvcs.queries.revision import is_included
 from pyvcs.replica import Replica
 

@@ -18,11 +18,11 @@ from watchdog.observers import Observer
 
 from pyvcs.replica import Replica
 from pyvcs.state.location import RepositoryLocation
-from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.git_excludes import content_or_empty, settings_paths
 from pyvcs.worktree.ignore_rules import local_excludes
 from pyvcs.worktree.mounts import Mount, mounts_of
 from pyvcs.worktree.stat_scan import QuietFolders
+from pyvcs.worktree.worktree import Worktree
 
 MAX_SCAN_AGE_MS = 60 * 1000
 

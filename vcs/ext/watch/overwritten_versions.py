@@ -18,7 +18,7 @@ from pyvcs.merge.versions import Versions
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.tree_files import File, file_at
-from pyvcs.operations.common.commit_contents import NewEdit, commit_one
+from pyvcs.operations.steps.commit_contents import NewEdit, commit_one
 from pyvcs.path_text import path_argument, path_text, some_paths
 from pyvcs.replica import Replica
 from pyvcs.transaction import transaction

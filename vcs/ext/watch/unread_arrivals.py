@@ -26,9 +26,9 @@ from pyvcs.objects.store.tree_files import Difference, File
 from pyvcs.refs.operation_log import LoggedOperation, OperationKind
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import oid_of_file
-from pyvcs.worktree.files import Worktree, WorktreeEntry
 from pyvcs.worktree.repeated_folders import checkout_differences
 from pyvcs.worktree.unread import is_unread
+from pyvcs.worktree.worktree import Worktree, WorktreeEntry
 
 MAX_OPEN_FILES = 200
 """How many unread files to follow. Each needs a descriptor, and the newest ones get them."""

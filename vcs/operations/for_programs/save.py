@@ -7,7 +7,7 @@ Invariant.   The first parent of the new tip is the old tip, so following first 
              versions that readers of the branch have seen. Our commit stays in the history, so a
              program can go on editing its own copy, and base its next save on it.
 Not handled. Live documents don't use this module. Their edits become further heads of the branch
-             (common/commit_contents.py), because all servers must make the same commit for an edit,
+             (steps/commit_contents.py), because all servers must make the same commit for an edit,
              whatever their tips are.
 """
 
@@ -25,17 +25,17 @@ from pyvcs.objects.commit import SAVE, Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import Changes, content_at, differences, entry_at
-from pyvcs.operations.common.commit_contents import (
+from pyvcs.operations.for_programs.idempotency import RequestIndex, request_key
+from pyvcs.operations.for_programs.other_authors import written_by_another
+from pyvcs.operations.steps.commit_contents import (
     NewEdit,
     checked_contents,
     existing_branch,
     put_edit,
 )
-from pyvcs.operations.common.heads import with_heads
-from pyvcs.operations.common.new_commit import CommitInfo, write_commit
-from pyvcs.operations.common.trial_merge import commit_trial, trial_merge
-from pyvcs.operations.for_programs.idempotency import RequestIndex, request_key
-from pyvcs.operations.for_programs.other_authors import written_by_another
+from pyvcs.operations.steps.heads import with_heads
+from pyvcs.operations.steps.new_commit import CommitInfo, write_commit
+from pyvcs.operations.steps.trial_merge import commit_trial, trial_merge
 from pyvcs.refs.operation_log import LoggedCommand, OperationKind
 from pyvcs.refs.ref import Ref, Refs
 from pyvcs.replica import Replica

@@ -13,8 +13,8 @@ from pyvcs.merge.rules.read_value_rule import rule_table, rules_of_mapping
 from pyvcs.merge.rules.rules_file import path_matcher
 from pyvcs.merge.rules.write_rules import RuleTable, with_rules
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.common.commit_contents import NewEdit, commit_one
-from pyvcs.operations.common.new_commit import warn_of_unfit_rules
+from pyvcs.operations.steps.commit_contents import NewEdit, commit_one
+from pyvcs.operations.steps.new_commit import warn_of_unfit_rules
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
 from pyvcs.transaction import transaction

@@ -3,10 +3,10 @@
 `_merge` has the steps, all in one transaction:
 
     1. Find the parents: your tip, and the named commits.
-    2. Merge their trees in memory, and store a merge commit (common/trial_merge.py), unless one
+    2. Merge their trees in memory, and store a merge commit (steps/trial_merge.py), unless one
        parent contains all others.
     3. Move the branch to the result, and check it out (`Transaction.move_head`). If an interactive
-       merge has conflicts, the branch waits for their resolution (common/merge_in_progress.py).
+       merge has conflicts, the branch waits for their resolution (steps/merge_in_progress.py).
 
 outcome.py then writes markers and runs the checks. For `pyvcs merge` without
 arguments, see own_heads.py.
@@ -25,9 +25,6 @@ from pyvcs.identity import Identity
 from pyvcs.merge.heads.canonical_merge import MAX_HEADS, flatten
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import warn_of_private_commits
-from pyvcs.operations.common.heads import publish_merge, with_heads
-from pyvcs.operations.common.merge_in_progress import begin, check_nothing_edited
-from pyvcs.operations.common.trial_merge import commit_merge, trial_merge
 from pyvcs.operations.merge.outcome import (
     MergeKind,
     MergeOutcome,
@@ -35,6 +32,9 @@ from pyvcs.operations.merge.outcome import (
     with_new_conflicts_marked,
 )
 from pyvcs.operations.merge.own_heads import on_no_branch, update_to_tip
+from pyvcs.operations.steps.heads import publish_merge, with_heads
+from pyvcs.operations.steps.merge_in_progress import begin, check_nothing_edited
+from pyvcs.operations.steps.trial_merge import commit_merge, trial_merge
 from pyvcs.operations.update_files.update_worktree import before_first_checkout
 from pyvcs.queries.id_in_git import id_for_message
 from pyvcs.queries.revision import Revision, resolve_revision, revision_text

@@ -10,15 +10,15 @@ from pyvcs.errors import Usage
 from pyvcs.identity import Identity
 from pyvcs.merge.heads.canonical_merge import MAX_HEADS
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.common.heads import with_ref
-from pyvcs.operations.common.note_assumed import note_move_to_tip
-from pyvcs.operations.common.trial_merge import commit_merge, trial_merge
 from pyvcs.operations.merge.outcome import (
     MergeKind,
     MergeOutcome,
     checked,
     with_our_conflicts_marked,
 )
+from pyvcs.operations.steps.heads import with_ref
+from pyvcs.operations.steps.note_assumed import note_move_to_tip
+from pyvcs.operations.steps.trial_merge import commit_merge, trial_merge
 from pyvcs.operations.update_files.update_worktree import plan_update_to_tip, update_worktree
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica

@@ -15,7 +15,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.common.heads import choose_tip, merge_branch
+from pyvcs.operations.steps.heads import choose_tip, merge_branch
 from pyvcs.queries.pushed_branches import PUSHED_SUFFIX, is_absorbed
 from pyvcs.refs.operation_log import LoggedCommand, OperationKind
 from pyvcs.refs.ref import Ref, Refs

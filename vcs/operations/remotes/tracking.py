@@ -8,10 +8,10 @@ from dataclasses import dataclass, replace
 
 from pyvcs.errors import Corrupt, MissingLibrary, PyvcsError, RemoteMismatch
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.common.heads import best_tip, choose_tip, merge_branch
 from pyvcs.operations.remotes.git_hosts import dropped_by_host
 from pyvcs.operations.remotes.pushed_branches import dropped_commits, has_rewritten
 from pyvcs.operations.remotes.settings import find_remote
+from pyvcs.operations.steps.heads import best_tip, choose_tip, merge_branch
 from pyvcs.queries.pushed_branches import shown_pushed
 from pyvcs.queries.remotes import known_states, remote_branches, upstream
 from pyvcs.refs.names import REMOTES

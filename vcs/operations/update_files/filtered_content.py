@@ -23,9 +23,9 @@ from pyvcs.objects.store.tree_files import commit_differences
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import oid_if_readable
-from pyvcs.worktree.files import WorktreeEntry
 from pyvcs.worktree.removed_texts import FILLER, MIN_TEXT_BYTES, REPLACEMENT, Text
 from pyvcs.worktree.skipped import SkipReason
+from pyvcs.worktree.worktree import WorktreeEntry
 
 MAX_GUESSES = 40
 """If none of these is a removed text, we assume that the folder doesn't have it."""

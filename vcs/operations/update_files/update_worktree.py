@@ -24,8 +24,8 @@ from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.merge.heads.canonical_merge import MAX_HEADS
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import apply_changes
-from pyvcs.operations.common.note_assumed import note_move_to_tip
-from pyvcs.operations.common.retry import retry_if_file_changes
+from pyvcs.operations.steps.note_assumed import note_move_to_tip
+from pyvcs.operations.steps.retry import retry_if_file_changes
 from pyvcs.operations.update_files.behind import Behind, BehindReason
 from pyvcs.paths import is_selected
 from pyvcs.refs.operation_log import FileChanges, LoggedCommand, OperationKind

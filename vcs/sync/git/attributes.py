@@ -21,7 +21,7 @@ from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import entry_at
-from pyvcs.operations.common.git_attributes import ATTRIBUTES
+from pyvcs.operations.steps.git_attributes import ATTRIBUTES
 from pyvcs.path_text import quoted_path
 from pyvcs.sync.git.mirror import Mirror
 

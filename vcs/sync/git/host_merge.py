@@ -19,7 +19,7 @@ from pyvcs.merge.engine_version import ENGINE
 from pyvcs.objects.commit import SERVER_MERGE, Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
-from pyvcs.operations.common.heads import publish
+from pyvcs.operations.steps.heads import publish
 from pyvcs.replica import Replica
 from pyvcs.state.config import SIGN_KEY, is_on
 from pyvcs.transaction import transaction
@@ -38,7 +38,7 @@ def next_tip(replica: Replica, *, ours: Collection[Oid], theirs: tuple[Oid, ...]
         return theirs[0]
     # Most pushes needn't load the engine.
     from pyvcs.merge.heads.virtual_bases import merge_commits
-    from pyvcs.operations.common.signing import signed
+    from pyvcs.operations.steps.signing import signed
     from pyvcs.queries.assumed import cache_assumed
 
     overlay = OverlayStore(replica.store)

@@ -16,7 +16,7 @@ from typing import Any
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import Refs
 from pyvcs.refs.ref_codec import decode_branches_and_tags, decode_count, encode_branches_and_tags
-from pyvcs.sync.storage.files import HASH
+from pyvcs.sync.storage.file_codec import HASH
 from pyvcs.sync.transfer.merge_refs import check_refs
 
 SEGMENTS = "segments"

@@ -14,7 +14,7 @@ from pyvcs.errors import CannotSign, IdentityUnknown
 from pyvcs.merge.engine_version import is_reproducible
 from pyvcs.merge.heads.canonical_merge import flatten
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.common.heads import choose_tip, publish_object, with_heads
+from pyvcs.operations.steps.heads import choose_tip, publish_object, with_heads
 from pyvcs.refs.ref import BranchUpdate, Ref, Refs, branch_updates
 from pyvcs.replica import Replica
 
@@ -77,8 +77,8 @@ def _commit_merge(replica: Replica, move: BranchUpdate, theirs: Ref) -> Oid:
     It reuses the tree of the automatic merge `move.after`.
     """
     # Most syncs merge nothing, and needn't load these.
-    from pyvcs.operations.common.new_commit import CommitInfo, new_commit
     from pyvcs.operations.merge.branches import concurrent_merge_message
+    from pyvcs.operations.steps.new_commit import CommitInfo, new_commit
     from pyvcs.queries.assumed import assumed_by
 
     assert move.before is not None

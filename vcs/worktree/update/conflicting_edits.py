@@ -23,12 +23,12 @@ from pyvcs.objects.store.tree_files import Difference, File, apply_changes, diff
 from pyvcs.paths import is_within
 from pyvcs.refs.operation_log import FileChanges
 from pyvcs.worktree.changes import ChangedFile, changes
-from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.held_files import TiedPaths, WorktreeBase, held_versions
 from pyvcs.worktree.linked_content import writes_behind_links
 from pyvcs.worktree.marked_files import unmarked_content
 from pyvcs.worktree.obstacles import local_only_test
 from pyvcs.worktree.update.plan_checkout import CheckoutPlan, OnEdit, plan_checkout
+from pyvcs.worktree.worktree import Worktree
 
 
 class _MergedEdits(NamedTuple):

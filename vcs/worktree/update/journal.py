@@ -19,9 +19,9 @@ from pyvcs.paths import path_prefixes
 from pyvcs.refs.operation_log import blobs_of
 from pyvcs.state.cache_file import read_cache, with_checksum
 from pyvcs.state.location import REPLACED_KEY
-from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.update.permissions import Permissions
 from pyvcs.worktree.update.replace_files import Replacement
+from pyvcs.worktree.worktree import Worktree
 
 _MAGIC = b"pyvcsRF\x04"
 

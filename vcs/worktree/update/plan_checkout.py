@@ -32,7 +32,6 @@ from pyvcs.paths import folder_of, is_within
 from pyvcs.refs.operation_log import NO_FILES, FileChanges, blobs_of
 from pyvcs.refs.ref import Held
 from pyvcs.worktree.changes import changes, version_of
-from pyvcs.worktree.files import Worktree, WorktreeEntry, file_mode
 from pyvcs.worktree.formerly_ignored import SkipTracker
 from pyvcs.worktree.held_files import WorktreeBase, base_differences
 from pyvcs.worktree.ignore_rules import committed_ignore, worktree_ignore
@@ -41,6 +40,7 @@ from pyvcs.worktree.marked_files import file_has_markers, unmarked_content
 from pyvcs.worktree.obstacles import local_only_test
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.update.replace_files import Replacement
+from pyvcs.worktree.worktree import Worktree, WorktreeEntry, file_mode
 
 if TYPE_CHECKING:
     from pyvcs.merge.assumptions import Assumption

@@ -18,13 +18,13 @@ from pyvcs.refs.operation_log import NO_FILES, FileChanges
 from pyvcs.refs.ref import Held
 from pyvcs.worktree.changes import changes, store_file, version_of
 from pyvcs.worktree.disk import Limit
-from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.held_files import WorktreeBase, base_file, still_held
 from pyvcs.worktree.ignore_rules import worktree_ignore
 from pyvcs.worktree.obstacles import local_only_test
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.update.plan_checkout import CheckoutPlan, OnEdit, plan_checkout
 from pyvcs.worktree.update.replace_files import Replacement, same_name
+from pyvcs.worktree.worktree import Worktree
 
 if TYPE_CHECKING:
     from pyvcs.merge.assumptions import Assumption

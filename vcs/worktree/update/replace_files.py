@@ -28,7 +28,6 @@ from pyvcs.objects.store.tree_files import File
 from pyvcs.path_text import in_quotes
 from pyvcs.paths import base_name, folder_of, path_prefixes
 from pyvcs.worktree.disk import IMPOSSIBLE, is_out_of_space, temporary_path
-from pyvcs.worktree.files import FileStat, Worktree, WorktreeEntry, entry_of_stat
 from pyvcs.worktree.unread import mark_unread
 from pyvcs.worktree.update.permissions import (
     EVERYONE,
@@ -38,6 +37,7 @@ from pyvcs.worktree.update.permissions import (
     Permissions,
     copy_permissions,
 )
+from pyvcs.worktree.worktree import FileStat, Worktree, WorktreeEntry, entry_of_stat
 
 HAS_DIR_FD = {os.open, os.mkdir, os.symlink, os.stat, os.unlink, os.rename} <= os.supports_dir_fd
 _ROOT = os.O_RDONLY | getattr(os, "O_DIRECTORY", 0) | getattr(os, "O_CLOEXEC", 0)

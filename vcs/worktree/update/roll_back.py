@@ -10,12 +10,12 @@ from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.tree_files import File
 from pyvcs.refs.operation_log import FileChanges, blobs_of
-from pyvcs.worktree.files import Worktree, WorktreeEntry
 from pyvcs.worktree.obstacles import can_be_replaced
 from pyvcs.worktree.update.journal import Journal
 from pyvcs.worktree.update.plan_checkout import save_files
 from pyvcs.worktree.update.plan_update import UpdatePlan, replacement_at
 from pyvcs.worktree.update.replace_files import FileWriter, Replacement
+from pyvcs.worktree.worktree import Worktree, WorktreeEntry
 from pyvcs.worktree.writers import Writers
 
 

@@ -29,7 +29,6 @@ from pyvcs.path_text import in_quotes, some_in_quotes, some_of
 from pyvcs.paths import base_name, is_within
 from pyvcs.refs.operation_log import FileChanges
 from pyvcs.worktree.changes import changes
-from pyvcs.worktree.files import Worktree, file_mode
 from pyvcs.worktree.formerly_ignored import SkipTracker
 from pyvcs.worktree.git_excludes import settings_paths
 from pyvcs.worktree.ignore_rules import IGNORE_FILES, local_excludes, worktree_ignore
@@ -40,6 +39,7 @@ from pyvcs.worktree.update.plan_checkout import CheckoutPlan
 from pyvcs.worktree.update.plan_update import UpdatePlan, UpdatePlanner
 from pyvcs.worktree.update.replace_files import FileWriter, rename_paths
 from pyvcs.worktree.update.roll_back import roll_back
+from pyvcs.worktree.worktree import Worktree, file_mode
 from pyvcs.worktree.writers import Writers
 
 

@@ -16,13 +16,13 @@ import pytest
 
 from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.operations.branch import switch
-from pyvcs.operations.common.merge_in_progress import abort
 from pyvcs.operations.merge.branches import merge
 from pyvcs.operations.merge.own_heads import merge_heads
 from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.operations.rewrite.cherry_pick import cherry_pick
 from pyvcs.operations.rewrite.rebase import rebase
 from pyvcs.operations.rewrite.stash import pop_stash, stash
+from pyvcs.operations.steps.merge_in_progress import abort
 from pyvcs.operations.undo import undo
 from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone

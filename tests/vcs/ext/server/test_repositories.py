@@ -29,7 +29,7 @@ from pyvcs.replica import Replica
 from pyvcs.state.config import user_config
 from pyvcs.sync.peer.transports.base import MEDIA_TYPE
 from pyvcs.sync.storage.bucket import BucketStorage, _client
-from pyvcs.sync.storage.files import new_key
+from pyvcs.sync.storage.file_codec import new_key
 from pyvcs.sync.storage.open_storage import init_folder
 from support.people import ADA
 from support.replication.moto_service import moto_bucket

@@ -19,7 +19,7 @@ from pyvcs.ext.server.edit_together import EditRequest, edit_together
 from pyvcs.ext.server.limits import Limits
 from pyvcs.merge.json.json_patch import Splice
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.common.heads import rewritten
+from pyvcs.operations.steps.heads import rewritten
 from pyvcs.sync.peer.push_rules import ALL_RIGHTS
 from pyvcs.transaction import transaction
 from support.heads import commit_changes

@@ -14,9 +14,9 @@ from pyvcs.merge.heads.server_merge import server_merge
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.operations.commit import amendable
-from pyvcs.operations.common.heads import publish_object
 from pyvcs.operations.fsck import check
 from pyvcs.operations.merge.own_heads import merge_heads
+from pyvcs.operations.steps.heads import publish_object
 from pyvcs.queries.branches import heads, tip
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica

@@ -16,7 +16,7 @@ from pyvcs.identity import Identity
 from pyvcs.objects.commit import RESOLVED
 from pyvcs.objects.tree import MAX_DEPTH
 from pyvcs.operations.branch import create_branch
-from pyvcs.operations.common.heads import publish_object
+from pyvcs.operations.steps.heads import publish_object
 from pyvcs.operations.tag import create_tag, tags
 from pyvcs.queries.branches import heads, tip
 from pyvcs.queries.commit_files import read_commit, read_file

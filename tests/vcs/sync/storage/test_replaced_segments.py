@@ -12,7 +12,7 @@ from pyvcs.queries.branches import tip
 from pyvcs.replica import Replica
 from pyvcs.sync.storage.contents import lacking
 from pyvcs.sync.storage.directory import DAY
-from pyvcs.sync.storage.files import StorageFiles
+from pyvcs.sync.storage.file_codec import StorageFiles
 from pyvcs.sync.storage.remote import StorageRemote
 from pyvcs.sync.storage.segment import MAX_INLINE_BYTES
 from pyvcs.sync.transfer.merge_refs import check_refs

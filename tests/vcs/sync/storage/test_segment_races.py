@@ -18,7 +18,7 @@ from pyvcs.operations.tag import create_tag
 from pyvcs.replica import Replica
 from pyvcs.sync.storage import contents, remote
 from pyvcs.sync.storage.base import FileInfo
-from pyvcs.sync.storage.files import StorageFiles
+from pyvcs.sync.storage.file_codec import StorageFiles
 from pyvcs.sync.transfer.merge_refs import heads_of
 from support.heads import commit_changes
 from support.memory_storage import MemoryStorage

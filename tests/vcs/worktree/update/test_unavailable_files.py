@@ -19,8 +19,8 @@ from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import files_of
 from pyvcs.objects.tree import Tree, TreeEntry
-from pyvcs.operations.common.heads import with_heads
 from pyvcs.operations.status import status
+from pyvcs.operations.steps.heads import with_heads
 from pyvcs.queries.branches import tip
 from pyvcs.queries.commit_files import list_files, read_file
 from pyvcs.queries.diff import diff_commits

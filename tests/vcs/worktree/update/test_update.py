@@ -17,12 +17,12 @@ from pyvcs.errors import ChangedWhileRead, PyvcsError, WouldOverwrite
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.tree_files import File, file_at
 from pyvcs.operations.branch import switch
-from pyvcs.operations.common.heads import publish_object
 from pyvcs.operations.gc import collect
 from pyvcs.operations.merge.branches import merge
 from pyvcs.operations.mv import move
 from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.operations.status import status
+from pyvcs.operations.steps.heads import publish_object
 from pyvcs.operations.tag import create_tag
 from pyvcs.operations.undo import undo
 from pyvcs.queries.diff import FileDiff

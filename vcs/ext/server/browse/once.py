@@ -15,7 +15,7 @@ from pyvcs.merge.json.value import Json
 from pyvcs.merge.json.write_json import dump_json
 from pyvcs.objects.commit import REQUEST
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.common.commit_contents import ExtraFields
+from pyvcs.operations.steps.commit_contents import ExtraFields
 
 MAX_SEARCHED = 200
 """The latest commits of a branch among which a repeated request finds its own."""

@@ -18,7 +18,7 @@ from dataclasses import dataclass
 from fnmatch import fnmatchcase
 
 from pyvcs.errors import NotARepository, Refused
-from pyvcs.ext.git.merge_driver import IN_CONFLICT
+from pyvcs.ext.git_driver.merge_driver import IN_CONFLICT
 from pyvcs.git.run_git import GitRepository, find_in_git, git_worktree
 from pyvcs.merge.file_format import NAMES, format_of
 from pyvcs.state.atomic_write import replace_file

@@ -8,8 +8,8 @@ from __future__ import annotations
 from pyvcs.merge.rules.rules import merge_format
 from pyvcs.merge.text.lines import LF
 from pyvcs.merge.tree.merge_entries import EntryMerge, FileEntries
-from pyvcs.merge.tree.open.resolutions import Sides
-from pyvcs.merge.tree.open.rows import MergedTable, merge_open_table
+from pyvcs.merge.tree.unresolved.resolutions import Sides
+from pyvcs.merge.tree.unresolved.rows import MergedTable, merge_open_table
 from pyvcs.merge.versions import Versions
 from pyvcs.objects.tree import TreeEntry
 

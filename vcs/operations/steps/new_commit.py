@@ -17,13 +17,13 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import Changes, File, apply_changes, entry_at, file_at
-from pyvcs.operations.common.git_attributes import ATTRIBUTES, warn_of_new_rules
+from pyvcs.operations.steps.git_attributes import ATTRIBUTES, warn_of_new_rules
 from pyvcs.path_text import in_quotes
 from pyvcs.replica import Replica
 from pyvcs.state.config import SIGN_KEY, is_on
 from pyvcs.state.machine import machine_name
 from pyvcs.worktree.changes import store_file
-from pyvcs.worktree.files import Worktree, WorktreeEntry
+from pyvcs.worktree.worktree import Worktree, WorktreeEntry
 
 NewFiles = Mapping[bytes, WorktreeEntry | File | bytes | None]
 
@@ -74,7 +74,7 @@ def new_commit(
     commit = finish(_unsigned_commit(replica, info, tree))
     if info.is_stash or not (replica.may_sign and is_on(replica.config, SIGN_KEY)):
         return commit
-    from pyvcs.operations.common import signing  # Most commits aren't signed.
+    from pyvcs.operations.steps import signing  # Most commits aren't signed.
 
     return signing.signed(replica, signing.with_signed_parents(replica, commit), unstored)
 
@@ -251,7 +251,7 @@ def warn_of_unfit_rules(replica: Replica, oid: Oid, changed: Iterable[bytes] | N
     if file_at(store, commit.tree, RULES_PATH) is None:
         return
     # Most repositories have no rules, and needn't load their parser.
-    from pyvcs.operations.common.unfit_rules import unfit_rules_warnings
+    from pyvcs.operations.steps.unfit_rules import unfit_rules_warnings
 
     for warning in unfit_rules_warnings(store, commit, changed):
         replica.warn(f".pyvcs.toml: {warning}")

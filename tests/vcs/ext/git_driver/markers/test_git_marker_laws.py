@@ -12,7 +12,7 @@ from typing import Any
 import nbformat
 import pytest
 
-from pyvcs.ext.git.merge_driver import MergedForGit, merge_for_git
+from pyvcs.ext.git_driver.merge_driver import MergedForGit, merge_for_git
 from pyvcs.merge import merge_file
 from pyvcs.merge.documents.read_document import read_document
 from pyvcs.merge.json.equality import canonical_text

@@ -44,9 +44,9 @@ from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.shown_head import HeadContents, choose_head
 from pyvcs.merge.tree.latest_sides import new_side, not_replaced
 from pyvcs.merge.tree.merge_entries import EntryMerge
-from pyvcs.merge.tree.open.choices import disputed, parts_of_leaves
-from pyvcs.merge.tree.open.document import OpenDocument, leaves_of_hunks, leaves_of_side
-from pyvcs.merge.tree.open.resolutions import ValueSide
+from pyvcs.merge.tree.unresolved.choices import disputed, parts_of_leaves
+from pyvcs.merge.tree.unresolved.document import OpenDocument, leaves_of_hunks, leaves_of_side
+from pyvcs.merge.tree.unresolved.resolutions import ValueSide
 from pyvcs.merge.tree.value_history import NewHunk, ValueHistory
 from pyvcs.merge.versions import Versions
 

@@ -35,7 +35,7 @@ from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.merge.file_format import RULES_PATH
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File, commit_differences
-from pyvcs.operations.common.heads import with_heads
+from pyvcs.operations.steps.heads import with_heads
 from pyvcs.path_text import some_in_quotes
 from pyvcs.queries.taken_changes import taken_changes
 from pyvcs.queries.worktree_scan import WorktreeScan

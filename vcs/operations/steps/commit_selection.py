@@ -23,8 +23,8 @@ from pyvcs.refs.ref import Refs
 from pyvcs.refs.stage import staged_files
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile
-from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.skipped import HOW_TO_SHARE, STOPS_COMMIT, Skipped, SkipReason, how_to_ignore
+from pyvcs.worktree.worktree import Worktree
 
 
 class Take(Enum):

@@ -2,5 +2,5 @@
 
 driver_setup.py installs the driver, markers/ shows its conflicts, and resolve_in_git.py accepts
 suggestions for them. For git repositories as remotes, see `pyvcs.sync.git`.
-Tests: tests/vcs/ext/git/.
+Tests: tests/vcs/ext/git_driver/.
 """

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from pyvcs.errors import InvalidDocument, NotFound, Refused
-from pyvcs.ext.git.merge_driver import (
+from pyvcs.ext.git_driver.merge_driver import (
     RULES_FILE,
     MergedForGit,
     conflict_style,

@@ -77,8 +77,8 @@ def merge_for_git(
         return MergedForGit(merged.content, merged, errors)
 
     # A clean merge doesn't pay for these imports.
-    from pyvcs.ext.git.markers.write import GitMarkers
-    from pyvcs.ext.git.take_side import take_side
+    from pyvcs.ext.git_driver.markers.write import GitMarkers
+    from pyvcs.ext.git_driver.take_side import take_side
     from pyvcs.merge.suggestions.suggest_file import with_suggestions
 
     merged = with_suggestions(name, merged)

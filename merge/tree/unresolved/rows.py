@@ -63,10 +63,10 @@ from pyvcs.merge.table.without_key import RowsByValues, match_without_key
 from pyvcs.merge.text.lines import LF, merge_setting
 from pyvcs.merge.text.merge_text import diff3_of_lines
 from pyvcs.merge.tree.merge_entries import EntryMerge
-from pyvcs.merge.tree.open.cell_choices import CellSide
-from pyvcs.merge.tree.open.layouts import layout_files
-from pyvcs.merge.tree.open.resolutions import Sides
-from pyvcs.merge.tree.open.undisputed_cells import with_undisputed_cells
+from pyvcs.merge.tree.unresolved.cell_choices import CellSide
+from pyvcs.merge.tree.unresolved.layouts import layout_files
+from pyvcs.merge.tree.unresolved.resolutions import Sides
+from pyvcs.merge.tree.unresolved.undisputed_cells import with_undisputed_cells
 from pyvcs.merge.versions import Versions
 
 _Files: TypeAlias = Versions[Sequence[ConflictFile]]

@@ -16,9 +16,9 @@ from pyvcs.path_text import some_paths
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile
-from pyvcs.worktree.files import WorktreeEntry
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.unwanted_files import new_secrets
+from pyvcs.worktree.worktree import WorktreeEntry
 
 Contents: TypeAlias = Mapping[bytes, WorktreeEntry | File | bytes | None]
 """What to record, by path: a file of the working tree, other content, or None for a deletion."""

@@ -24,15 +24,15 @@ from pyvcs.merge.rules.rules import merge_format
 from pyvcs.merge.text.lines import differ_in_encoding
 from pyvcs.merge.tree.merge_entries import EntryMerge, FileEntries
 from pyvcs.merge.tree.new_conflicts import conflict_name
-from pyvcs.merge.tree.open.document import OpenDocument
-from pyvcs.merge.tree.open.fallbacks import compare_resolutions, merge_unlocated
-from pyvcs.merge.tree.open.layouts import open_layouts
-from pyvcs.merge.tree.open.lines import OpenText, join_conflict_files
-from pyvcs.merge.tree.open.new_layouts import with_separate_layouts
-from pyvcs.merge.tree.open.open_file import INNER_FORMS, OpenFile, Question, resolved_by_both
-from pyvcs.merge.tree.open.resolutions import Sides, ValueSide
-from pyvcs.merge.tree.open.rows import merge_open_table
-from pyvcs.merge.tree.open.values import OpenValues
+from pyvcs.merge.tree.unresolved.document import OpenDocument
+from pyvcs.merge.tree.unresolved.fallbacks import compare_resolutions, merge_unlocated
+from pyvcs.merge.tree.unresolved.layouts import open_layouts
+from pyvcs.merge.tree.unresolved.lines import OpenText, join_conflict_files
+from pyvcs.merge.tree.unresolved.new_layouts import with_separate_layouts
+from pyvcs.merge.tree.unresolved.open_file import INNER_FORMS, OpenFile, Question, resolved_by_both
+from pyvcs.merge.tree.unresolved.resolutions import Sides, ValueSide
+from pyvcs.merge.tree.unresolved.rows import merge_open_table
+from pyvcs.merge.tree.unresolved.values import OpenValues
 from pyvcs.merge.versions import Versions
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.tree_files import File

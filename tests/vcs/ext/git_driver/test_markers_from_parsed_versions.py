@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pyvcs.ext.git.markers.write import GitMarkers
+from pyvcs.ext.git_driver.markers.write import GitMarkers
 from pyvcs.merge.file.merge_file import merge_versions
 from pyvcs.merge.text.conflict_markers import Labels
 from support.generators.drawn_sources import drawn_source, edited_source

@@ -22,7 +22,7 @@ from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.row_hunks import header_of
 from pyvcs.merge.table.dialect import Cells
 from pyvcs.merge.table.keyed_table import Column, KeyedTable
-from pyvcs.merge.tree.open.choices import disputed
+from pyvcs.merge.tree.unresolved.choices import disputed
 
 
 class CellSide(NamedTuple):

@@ -10,8 +10,8 @@ from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.heads.virtual_bases import merge_commits
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
-from pyvcs.operations.common.heads import publish, published_merge
-from pyvcs.operations.common.new_commit import CommitInfo, new_commit
+from pyvcs.operations.steps.heads import publish, published_merge
+from pyvcs.operations.steps.new_commit import CommitInfo, new_commit
 from pyvcs.queries.assumed import assumed_by, cache_assumed
 from pyvcs.replica import Replica
 

@@ -28,9 +28,9 @@ from pyvcs.merge.text.conflict_markers import Labels, Text
 from pyvcs.merge.text.lines import split_lines
 from pyvcs.merge.text.merge_sentences import continued_properties, dependent_lines, undisputed_edits
 from pyvcs.merge.tree.merge_entries import EntryMerge
-from pyvcs.merge.tree.open.choices import words_of_lines
-from pyvcs.merge.tree.open.regions import Region, cut_into_regions
-from pyvcs.merge.tree.open.resolutions import Sides
+from pyvcs.merge.tree.unresolved.choices import words_of_lines
+from pyvcs.merge.tree.unresolved.regions import Region, cut_into_regions
+from pyvcs.merge.tree.unresolved.resolutions import Sides
 from pyvcs.merge.versions import Versions
 
 

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from pyvcs.errors import InvalidDocument
-from pyvcs.ext.git.markers.notebooks import is_notebook, notebook_with_markers
+from pyvcs.ext.git_driver.markers.notebooks import is_notebook, notebook_with_markers
 from pyvcs.merge.display.item_chunks import item_chunks
 from pyvcs.merge.display.narrow import narrow
 from pyvcs.merge.documents.document import Document, replace_value

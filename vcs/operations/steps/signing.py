@@ -18,7 +18,7 @@ from pyvcs.objects.commit import SERVER_MERGE, Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.store_writer import StoreWriter
-from pyvcs.operations.common.heads import publish_object
+from pyvcs.operations.steps.heads import publish_object
 from pyvcs.replica import Replica
 from pyvcs.state.remote import has_git_remote
 from pyvcs.state.ssh_signature import sign

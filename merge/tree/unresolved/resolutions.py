@@ -29,8 +29,8 @@ from pyvcs.merge.conflicts.find_files import find_conflict_files
 from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.merge.conflicts.value_hunks import hides_sides, neutral_address
 from pyvcs.merge.file_format import MAX_MERGE_BYTES, format_of
-from pyvcs.merge.tree.open.open_file import INNER_FORMS, lists_deletion
 from pyvcs.merge.tree.side import MergeStore
+from pyvcs.merge.tree.unresolved.open_file import INNER_FORMS, lists_deletion
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.damage import reading_file
@@ -39,7 +39,7 @@ from pyvcs.objects.tree import TreeEntry
 
 if TYPE_CHECKING:
     from pyvcs.merge.conflicts.layout_hunks import LayoutQuestion
-    from pyvcs.merge.tree.open.cell_choices import CellSide
+    from pyvcs.merge.tree.unresolved.cell_choices import CellSide
 
 
 class ValueSide(NamedTuple):
@@ -303,7 +303,7 @@ def _contested_cells(
     objects: MergeStore, one: list[_Resolution], other: list[_Resolution], key: Sequence[str]
 ) -> frozenset[CellSide]:
     # Most merges need not load the readers of tables.
-    from pyvcs.merge.tree.open.cell_choices import ResolvedTable, contested_cells
+    from pyvcs.merge.tree.unresolved.cell_choices import ResolvedTable, contested_cells
 
     def tables(resolutions: Iterable[_Resolution]) -> Iterator[ResolvedTable]:
         for resolution in resolutions:
@@ -376,9 +376,9 @@ def _sides_inside(path: bytes, text: bytes, file: ConflictFile) -> Sides:
     """
     # Most merges find no resolutions, and so need not load the readers of documents.
     from pyvcs.merge.conflicts.layout_hunks import layout_question
-    from pyvcs.merge.tree.open.choices import disputed, words_of_lines
-    from pyvcs.merge.tree.open.document import OpenDocument
-    from pyvcs.merge.tree.open.regions import lines_at_hunks
+    from pyvcs.merge.tree.unresolved.choices import disputed, words_of_lines
+    from pyvcs.merge.tree.unresolved.document import OpenDocument
+    from pyvcs.merge.tree.unresolved.regions import lines_at_hunks
 
     if file.form is ConflictForm.VALUES:
         document = OpenDocument(path, text, file.format, file.hunks)

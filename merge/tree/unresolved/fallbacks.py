@@ -26,7 +26,7 @@ from pyvcs.merge.json.address import locate
 from pyvcs.merge.json.value import SideValue
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.tree.merge_entries import EntryMerge, FileEntries
-from pyvcs.merge.tree.open.open_file import INNER_FORMS, OpenFile, Question
+from pyvcs.merge.tree.unresolved.open_file import INNER_FORMS, OpenFile, Question
 from pyvcs.merge.versions import Versions
 from pyvcs.objects.tree import TreeEntry
 

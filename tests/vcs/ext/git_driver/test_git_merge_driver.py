@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 
-from pyvcs.ext.git.merge_driver import IN_CONFLICT
+from pyvcs.ext.git_driver.merge_driver import IN_CONFLICT
 from pyvcs.merge.file_format import format_of
 from support.generators.git_histories import ENVIRON, GitHistory
 from support.terminals.terminal import Terminal

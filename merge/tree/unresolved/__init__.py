@@ -24,7 +24,8 @@ merge/tree/merge_trees.py first gets the contested `Sides` from resolutions.py. 
 and three `OpenFile`s to `merge_open_file`, which returns tree entries.
 
     open_file.py     one version of a file, with its conflict files
-    files.py         start here: merges three versions, as whole files or with the modules below
+    merge_open_file.py
+                     start here: merges three versions, as whole files or with the modules below
     values.py        merges the conflicts between values in a document
     document.py      reads and writes the conflicting values
     lines.py         merges the conflicts between lines in a text file
