@@ -14,7 +14,7 @@ from unicodedata import ucd_3_2_0
 from pyvcs.errors import InvalidObject
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.paths import display
+from pyvcs.paths.tree_paths import display
 
 MAX_NAME_BYTES = 4096
 """Limit for names. No file system supports longer ones."""

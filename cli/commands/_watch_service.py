@@ -21,7 +21,7 @@ from pyvcs.ext.watch.service import (
 )
 from pyvcs.ext.watch.watched_folder import check_shares_only
 from pyvcs.operations.remotes.settings import remote_called
-from pyvcs.paths import shell_word
+from pyvcs.paths.tree_paths import shell_word
 from pyvcs.queries.remotes import remotes
 from pyvcs.replica import Replica
 from pyvcs.state.watcher import WATCHER

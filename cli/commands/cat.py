@@ -12,8 +12,8 @@ from pyvcs.cli.session import Session
 from pyvcs.errors import PathUnknown, RevisionUnknown
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.damage import reading_file
-from pyvcs.path_text import quoted_path
-from pyvcs.paths import shell_word
+from pyvcs.paths.path_text import quoted_path
+from pyvcs.paths.tree_paths import shell_word
 from pyvcs.queries.commit_files import cat, find_entry
 
 _TIME_IN_BRACES = re.compile(r"[^:]*@\{[^}]*\}")

@@ -15,7 +15,7 @@ from pyvcs.cli.parser.revisions_and_paths import commit_and_paths, is_path, is_r
 from pyvcs.cli.session import Session
 from pyvcs.errors import Ambiguous, Usage
 from pyvcs.operations.checkout import check_out_conflicts, check_out_files, check_out_side
-from pyvcs.paths import has_wildcards, shell_word
+from pyvcs.paths.tree_paths import has_wildcards, shell_word
 from pyvcs.queries.remotes import DEFAULT_REMOTE, remote_branches
 from pyvcs.refs.names import branch_named
 from pyvcs.replica import Replica

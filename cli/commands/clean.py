@@ -10,7 +10,7 @@ from pyvcs.cli.parser.parameters import quiet_option
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
 from pyvcs.operations.clean import clean, files_to_clean
-from pyvcs.path_text import path_text
+from pyvcs.paths.path_text import path_text
 
 
 @click.command("clean")

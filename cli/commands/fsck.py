@@ -13,7 +13,7 @@ from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
 from pyvcs.find_replica import find_replica
 from pyvcs.operations.fsck import CheckReport, FsckFinding, check
-from pyvcs.paths import shell_word
+from pyvcs.paths.tree_paths import shell_word
 from pyvcs.queries.remotes import remotes
 from pyvcs.sync.repair import repair
 from pyvcs.sync.storage.check import check_storage

@@ -8,7 +8,7 @@ from pyvcs.cli.format.json import path_shape
 from pyvcs.cli.output import write_data, write_json, write_pieces
 from pyvcs.cli.session import Session
 from pyvcs.objects.store.tree_files import commit_differences
-from pyvcs.path_text import from_here, path_text
+from pyvcs.paths.path_text import from_here, path_text
 from pyvcs.queries.pathspec import parse_pathspec
 
 

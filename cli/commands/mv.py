@@ -7,7 +7,7 @@ import click
 from pyvcs.cli.output import write_data
 from pyvcs.cli.session import Session
 from pyvcs.operations.mv import move
-from pyvcs.path_text import path_text
+from pyvcs.paths.path_text import path_text
 
 
 @click.command("mv")

@@ -44,8 +44,8 @@ from pyvcs.operations.resolve.by_identity import resolve_by_identity
 from pyvcs.operations.resolve.by_suggestion import Acceptance, accept_suggestions
 from pyvcs.operations.resolve.in_worktree import DroppedEdits, Resolved, edit_conflicts, resolve
 from pyvcs.operations.resolve.with_tool import resolve_with_tool
-from pyvcs.path_text import key_text, path_text, printable, show_paths_from
-from pyvcs.paths import base_name
+from pyvcs.paths.path_text import key_text, path_text, printable, show_paths_from
+from pyvcs.paths.tree_paths import base_name
 from pyvcs.replica import Replica
 from pyvcs.state.git_checkout import is_git_rebasing
 from pyvcs.state.programs import shell_command

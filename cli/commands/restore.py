@@ -13,7 +13,7 @@ from pyvcs.cli.reports.conflicts import report_conflicts
 from pyvcs.cli.session import Session
 from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.operations.restore import Restored, restore
-from pyvcs.path_text import path_text
+from pyvcs.paths.path_text import path_text
 from pyvcs.queries.patterns import expand_tracked
 from pyvcs.queries.revision import resolve_commit
 

@@ -11,7 +11,7 @@ from pyvcs.cli.reports.conflicts import merged_edits_line
 from pyvcs.cli.session import Session
 from pyvcs.hooks import Hooks
 from pyvcs.operations.rm import must_untrack_now, remove, stage_removal, untrack
-from pyvcs.path_text import path_text
+from pyvcs.paths.path_text import path_text
 from pyvcs.queries.patterns import expand_tracked
 
 

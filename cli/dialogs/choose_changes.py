@@ -17,7 +17,7 @@ from pyvcs.merge.json.merge_json import merge_checked
 from pyvcs.merge.json.value_rules import SAME_RECORDS
 from pyvcs.merge.sequence.diff import Hunk, diff, patch
 from pyvcs.merge.text.lines import split_lines
-from pyvcs.path_text import path_text
+from pyvcs.paths.path_text import path_text
 from pyvcs.queries.diff import FileDiff, diff_changes
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile

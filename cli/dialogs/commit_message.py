@@ -14,7 +14,7 @@ from pyvcs.errors import Usage
 from pyvcs.hooks import Hooks
 from pyvcs.merge.text.lines import decode_text, is_utf8
 from pyvcs.objects.backends.folder import Folder
-from pyvcs.paths import file_argument
+from pyvcs.paths.tree_paths import file_argument
 from pyvcs.queries.branches import head
 from pyvcs.queries.commit_files import read_commit
 from pyvcs.replica import Replica

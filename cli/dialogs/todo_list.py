@@ -9,7 +9,7 @@ from pyvcs.errors import Usage
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.pack_list import MIN_PREFIX_DIGITS
 from pyvcs.operations.rewrite.interactive import Step
-from pyvcs.path_text import printable
+from pyvcs.paths.path_text import printable
 from pyvcs.queries.commit_files import read_commit
 from pyvcs.queries.id_in_git import short_shown_id, shown_id
 from pyvcs.queries.revision import resolve_commit

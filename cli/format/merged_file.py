@@ -13,7 +13,7 @@ from pyvcs.merge.file.merged_file import FileConflict, MergedFile
 from pyvcs.merge.file_format import format_of
 from pyvcs.merge.result import TEXT_KINDS, ConflictKind
 from pyvcs.merge.text.conflict_markers import Text
-from pyvcs.path_text import some_of
+from pyvcs.paths.path_text import some_of
 
 _MAX_TABLE_SENTENCES = 5
 _SENTENCES = {kind: f"Both sides {change}" for kind, change in CHANGES_OF_BOTH.items()} | {

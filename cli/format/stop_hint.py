@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterable, Sequence
 from pyvcs.cli.format.suggestion import MAX_SUGGESTIONS
 from pyvcs.merge.file_format import REFRESH
 from pyvcs.merge.result import Suggestion
-from pyvcs.paths import base_name
+from pyvcs.paths.tree_paths import base_name
 
 
 def stop_hint(

@@ -10,7 +10,7 @@ from pyvcs.cli.format.text import MAX_SHOWN_LENGTH, excerpt
 from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, ConflictSide, OpenConflict
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.table.cell_text import cell_text
-from pyvcs.path_text import printable
+from pyvcs.paths.path_text import printable
 
 if TYPE_CHECKING:
     from pyvcs.merge.conflicts.conflict_file import ConflictFile

@@ -14,7 +14,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import commit_differences
 from pyvcs.operations.status import count_waiting, invalid_rules_warnings
 from pyvcs.operations.steps.new_commit import warn_of_unfit_rules
-from pyvcs.path_text import path_text, some_paths
+from pyvcs.paths.path_text import path_text, some_paths
 from pyvcs.queries.branches import branches_at, head
 from pyvcs.queries.commit_files import read_commit
 from pyvcs.queries.renames import stored_renames

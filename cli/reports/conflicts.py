@@ -17,7 +17,7 @@ from pyvcs.conflicts.ours.our_side import whose_versions
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.oid import Oid
-from pyvcs.path_text import some_paths
+from pyvcs.paths.path_text import some_paths
 from pyvcs.replica import Replica
 
 STOPPED = "Stopped at a conflict; nothing is committed yet"

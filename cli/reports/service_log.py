@@ -28,7 +28,7 @@ from pyvcs.find_replica import find_replica
 from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.objects.progress import Warn
 from pyvcs.operations.status import removed_by_syncs
-from pyvcs.path_text import path_text, some_of
+from pyvcs.paths.path_text import path_text, some_of
 from pyvcs.queries.branches import head, list_branches
 from pyvcs.refs.operation_log import FileChanges
 from pyvcs.replica import Replica

@@ -8,7 +8,7 @@ from pyvcs.cli.format.json import JsonObject, oid_shape
 from pyvcs.cli.format.text import FIX_UPSTREAM, counted, is_pull_only
 from pyvcs.cli.output import info, write
 from pyvcs.cli.session import Session
-from pyvcs.path_text import some_of
+from pyvcs.paths.path_text import some_of
 from pyvcs.refs.ref import BranchUpdate
 from pyvcs.state.remote import Remote
 from pyvcs.sync.results.outcome import Refusal, StepResult, TagUpdate

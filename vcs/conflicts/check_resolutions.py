@@ -10,8 +10,8 @@ from pyvcs.errors import InvalidDocument, Refused
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
 from pyvcs.merge.conflicts.names import has_markers
 from pyvcs.merge.file_format import WITHOUT_VALUES, format_of
-from pyvcs.path_text import in_quotes
-from pyvcs.paths import is_selected
+from pyvcs.paths.path_text import in_quotes
+from pyvcs.paths.tree_paths import is_selected
 from pyvcs.replica import Replica
 
 

@@ -13,7 +13,7 @@ from pyvcs.merge.conflicts.value_hunks import decode_value
 from pyvcs.merge.json.lists.renumbered_records import are_renumbered
 from pyvcs.merge.table.guess_key import has_renumbered_rows
 from pyvcs.objects.oid import Oid
-from pyvcs.path_text import in_quotes, key_text
+from pyvcs.paths.path_text import in_quotes, key_text
 from pyvcs.replica import Replica
 
 

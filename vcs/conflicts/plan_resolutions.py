@@ -44,8 +44,8 @@ from pyvcs.objects.clock import Clock
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File, content_at, file_at
 from pyvcs.objects.tree import check_path, folded
-from pyvcs.path_text import in_quotes
-from pyvcs.paths import folder_of, folders_above
+from pyvcs.paths.path_text import in_quotes
+from pyvcs.paths.tree_paths import folder_of, folders_above
 from pyvcs.queries.revision import commits_of_side
 from pyvcs.replica import Replica
 

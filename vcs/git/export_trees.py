@@ -27,7 +27,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.partial_decode import MAX_PIECES, entries_from, entry_of, tree_pieces
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.tree import TreeEntry
-from pyvcs.path_text import in_quotes
+from pyvcs.paths.path_text import in_quotes
 
 _OCTAL = re.compile(rb"[0-7]+")
 

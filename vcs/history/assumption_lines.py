@@ -17,7 +17,7 @@ from dataclasses import dataclass
 from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.display.assumption_text import assumed_line, worth_saying
 from pyvcs.objects.oid import Oid
-from pyvcs.path_text import path_text, some_of
+from pyvcs.paths.path_text import path_text, some_of
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,7 +15,7 @@ Git.         Anyone can put a notice in a pull request, so an import makes it an
              filtered history, with other ids. No store accepts both the copy and the notice.
 Cost.        Usually nothing. One pass over the commit graph at the first sync with a remote, when a
              root commit arrives, or when a filtered replica receives commits.
-Format.      docs/formats/filters.md. The folder vcs/filter/ has the code that rewrites a history.
+Format.      docs/formats/filters.md. vcs/ext/filter/ has the code that rewrites a history.
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ from pyvcs.objects.graph.commit_graph import CommitGraph
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.tree import Tree
-from pyvcs.path_text import quoted_path, some_of
+from pyvcs.paths.path_text import quoted_path, some_of
 from pyvcs.state.location import is_filtered, mark_as_filtered
 
 MAX_NUMBER = 2**32 - 1

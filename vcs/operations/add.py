@@ -29,8 +29,8 @@ from pyvcs.operations.steps.recording import (
     update_cache,
     warn_of_secrets,
 )
-from pyvcs.path_text import in_quotes, some_in_quotes
-from pyvcs.paths import is_selected, is_within
+from pyvcs.paths.path_text import in_quotes, some_in_quotes
+from pyvcs.paths.tree_paths import is_selected, is_within
 from pyvcs.queries.commit_files import find_entry
 from pyvcs.queries.pathspec import parse_pathspec
 from pyvcs.queries.patterns import expand_to_record, expand_tracked, expanded_by_shell

@@ -21,8 +21,8 @@ from pyvcs.objects.store.tree_files import File, file_at
 from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.operations.restore import Restored, describe_replaced, overlay
 from pyvcs.operations.rewrite.stash import stashes
-from pyvcs.path_text import in_quotes, path_argument, some_in_quotes
-from pyvcs.paths import is_selected, is_within
+from pyvcs.paths.path_text import in_quotes, path_argument, some_in_quotes
+from pyvcs.paths.tree_paths import is_selected, is_within
 from pyvcs.queries.patterns import expand, expand_tracked
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.refs.operation_log import command_text

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.operations.restore import Restored
-from pyvcs.paths import folder_of
+from pyvcs.paths.tree_paths import folder_of
 from pyvcs.queries.pathspec import parse_pathspec
 from pyvcs.queries.taken_changes import taken_changes
 from pyvcs.queries.worktree_scan import WorktreeScan

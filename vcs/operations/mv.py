@@ -13,8 +13,8 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File
 from pyvcs.objects.tree import check_path
 from pyvcs.operations.rm import without_local_deletions
-from pyvcs.path_text import in_quotes
-from pyvcs.paths import folder_of, is_within
+from pyvcs.paths.path_text import in_quotes
+from pyvcs.paths.tree_paths import folder_of, is_within
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.refs.operation_log import command_text
 from pyvcs.refs.ref import Refs

@@ -13,8 +13,8 @@ from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File, commit_differences
-from pyvcs.path_text import in_quotes, path_argument
-from pyvcs.paths import is_within
+from pyvcs.paths.path_text import in_quotes, path_argument
+from pyvcs.paths.tree_paths import is_within
 from pyvcs.queries.commit_files import find_entry
 from pyvcs.queries.log import last_commit_with
 from pyvcs.queries.revision import Revision, resolve_revision, revision_text

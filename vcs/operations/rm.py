@@ -24,8 +24,8 @@ from pyvcs.operations.update_files.update_worktree import (
     update_worktree,
     waiting_conflicts,
 )
-from pyvcs.path_text import in_quotes, path_argument, printable, quoted_path, some_of
-from pyvcs.paths import is_selected, is_within
+from pyvcs.paths.path_text import in_quotes, path_argument, printable, quoted_path, some_of
+from pyvcs.paths.tree_paths import is_selected, is_within
 from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
 from pyvcs.refs.operation_log import LoggedCommand, command_text
 from pyvcs.refs.stage import staged_files, with_staged

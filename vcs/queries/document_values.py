@@ -16,7 +16,7 @@ from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.rules.rules import rules_for_path
 from pyvcs.merge.tree.side import rules_in
 from pyvcs.objects.oid import Oid
-from pyvcs.path_text import in_quotes, path_argument
+from pyvcs.paths.path_text import in_quotes, path_argument
 from pyvcs.queries.blame_search import FileVersion, FileVersions, Suspects
 from pyvcs.queries.commit_files import file_in
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from dataclasses import dataclass
 
-from pyvcs.paths import is_within
+from pyvcs.paths.tree_paths import is_within
 from pyvcs.queries.pathspec import parse_pathspec
 from pyvcs.replica import Replica
 from pyvcs.worktree.ignore_rules import IgnoreRule, worktree_ignore

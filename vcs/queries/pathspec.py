@@ -13,7 +13,7 @@ from fnmatch import fnmatchcase
 
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import entry_at
-from pyvcs.paths import has_wildcards, is_selected, path_prefixes
+from pyvcs.paths.tree_paths import has_wildcards, is_selected, path_prefixes
 from pyvcs.replica import Replica
 
 

@@ -13,7 +13,7 @@ from contextlib import suppress
 
 from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.objects.oid import Oid
-from pyvcs.paths import base_name, folder_of, has_wildcards
+from pyvcs.paths.tree_paths import base_name, folder_of, has_wildcards
 from pyvcs.queries.commit_files import selected_files
 from pyvcs.queries.pathspec import parse_pathspec
 from pyvcs.queries.taken_changes import taken_changes

@@ -16,7 +16,7 @@ from pyvcs.merge.table.keyed_table import KeyedTable
 from pyvcs.merge.table.named_rows import Address, NamedRows, TableKey, Top, key_of_table, top_of
 from pyvcs.merge.tree.side import rules_in
 from pyvcs.objects.oid import Oid
-from pyvcs.path_text import in_quotes, path_argument
+from pyvcs.paths.path_text import in_quotes, path_argument
 from pyvcs.queries.blame_search import FileVersion, FileVersions, Suspects
 from pyvcs.queries.commit_files import file_in
 

@@ -25,7 +25,7 @@ from pyvcs.merge.table.named_rows import Address
 from pyvcs.merge.tree.side import rules_in
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import file_at
-from pyvcs.path_text import in_quotes, printable
+from pyvcs.paths.path_text import in_quotes, printable
 from pyvcs.queries.blame_search import FileVersion, FileVersions
 from pyvcs.queries.diff import diff_commits, with_renames
 from pyvcs.queries.document_values import DocumentValues

@@ -6,8 +6,8 @@ from collections.abc import Collection, Iterable
 
 from pyvcs.errors import PathUnknown, PyvcsError, WouldOverwrite
 from pyvcs.objects.oid import Oid
-from pyvcs.path_text import in_quotes
-from pyvcs.paths import is_within
+from pyvcs.paths.path_text import in_quotes
+from pyvcs.paths.tree_paths import is_within
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile, ChangeKind, changes
 from pyvcs.worktree.formerly_ignored import SkipTracker

@@ -6,7 +6,7 @@ import os
 import posixpath
 import re
 
-from pyvcs.paths import file_argument
+from pyvcs.paths.tree_paths import file_argument
 from pyvcs.state.address_secrets import without_secret
 from pyvcs.state.trust import ask_git
 

@@ -35,7 +35,7 @@ from typing import Any, TypeVar
 from pyvcs.arguments import path_str
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.backends.directory import DirectoryBackend
-from pyvcs.paths import base_name, folder_of, folders_above, is_within, path_prefixes
+from pyvcs.paths.tree_paths import base_name, folder_of, folders_above, is_within, path_prefixes
 from pyvcs.state.state_file import StateFile
 from pyvcs.worktree.birth import birth_ns
 from pyvcs.worktree.ignore_rules import Ignore, IgnoreRule, is_temporary, worktree_ignore

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.paths import base_name
+from pyvcs.paths.tree_paths import base_name
 from pyvcs.worktree.changes import ChangedFile, ChangeKind
 from pyvcs.worktree.ignore_rules import worktree_ignore
 from pyvcs.worktree.skipped import SkipReason

@@ -21,7 +21,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import entry_at
 from pyvcs.objects.tree import is_own_folder
-from pyvcs.paths import base_name, folder_of, path_prefixes
+from pyvcs.paths.tree_paths import base_name, folder_of, path_prefixes
 from pyvcs.state.trust import is_trusted
 from pyvcs.worktree.git_excludes import content_or_empty, global_excludes, repository_excludes_path
 from pyvcs.worktree.worktree import Worktree

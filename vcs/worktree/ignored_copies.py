@@ -17,7 +17,7 @@ from itertools import chain, islice
 from typing import NamedTuple
 
 from pyvcs.objects.oid import Oid
-from pyvcs.paths import base_name, join, path_prefixes
+from pyvcs.paths.tree_paths import base_name, join, path_prefixes
 from pyvcs.worktree.birth import birth_ns
 from pyvcs.worktree.changes import ChangedFile, oid_if_readable
 from pyvcs.worktree.formerly_ignored import SkipTracker

@@ -15,7 +15,7 @@ from contextlib import suppress
 
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.tree_files import Difference
-from pyvcs.paths import base_name, is_within, path_prefixes
+from pyvcs.paths.tree_paths import base_name, is_within, path_prefixes
 from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.worktree import Worktree

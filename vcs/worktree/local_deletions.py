@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from pyvcs.merge.conflicts.names import subject_of
-from pyvcs.paths import is_within, path_prefixes
+from pyvcs.paths.tree_paths import is_within, path_prefixes
 from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.formerly_ignored import SkipTracker
 from pyvcs.worktree.ignore_rules import Ignore, worktree_ignore

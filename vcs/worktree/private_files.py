@@ -7,7 +7,7 @@ import stat
 import sys
 from collections.abc import Iterable
 
-from pyvcs.paths import path_prefixes
+from pyvcs.paths.tree_paths import path_prefixes
 from pyvcs.state.location import FORMAT_KEY
 from pyvcs.state.private_folders import default_mode, is_own_home
 from pyvcs.worktree.worktree import Worktree

@@ -7,8 +7,8 @@ from enum import Enum
 
 from pyvcs.merge.text.lines import is_utf8
 from pyvcs.objects.kind import Mode
-from pyvcs.path_text import path_text
-from pyvcs.paths import folders_above, join
+from pyvcs.paths.path_text import path_text
+from pyvcs.paths.tree_paths import folders_above, join
 from pyvcs.worktree.ignore_rules import IGNORE_FILES, local_excludes
 from pyvcs.worktree.worktree import Worktree
 

@@ -24,8 +24,8 @@ from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File
 from pyvcs.objects.tree import folded, is_own_folder
-from pyvcs.path_text import in_quotes
-from pyvcs.paths import folder_of, is_within, join, path_prefixes
+from pyvcs.paths.path_text import in_quotes
+from pyvcs.paths.tree_paths import folder_of, is_within, join, path_prefixes
 from pyvcs.state.location import FOLDER, is_plain_folder, is_repository
 from pyvcs.state.private_folders import is_own_home
 from pyvcs.state.trust import REPOSITORY_FOLDERS

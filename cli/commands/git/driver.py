@@ -22,7 +22,7 @@ from pyvcs.ext.git_driver.merge_driver import (
     new_hints,
 )
 from pyvcs.merge.text.conflict_markers import STYLES, Style
-from pyvcs.path_text import git_argument, printable
+from pyvcs.paths.path_text import git_argument, printable
 from pyvcs.state.atomic_write import replace_file
 
 

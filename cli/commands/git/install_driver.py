@@ -19,8 +19,8 @@ from pyvcs.ext.git_driver.driver_setup import (
     merge_driver_status,
     uninstall_merge_driver,
 )
-from pyvcs.path_text import some_paths
-from pyvcs.paths import base_name
+from pyvcs.paths.path_text import some_paths
+from pyvcs.paths.tree_paths import base_name
 
 _global_option = click.option(
     "--global",

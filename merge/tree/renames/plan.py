@@ -21,7 +21,7 @@ from pyvcs.merge.tree.new_conflicts import NewConflicts
 from pyvcs.merge.tree.renames.moves import Moves
 from pyvcs.merge.versions import Versions
 from pyvcs.objects.tree import TreeEntry
-from pyvcs.paths import base_name, folders_above
+from pyvcs.paths.tree_paths import base_name, folders_above
 
 BASE, OURS, THEIRS = range(3)
 """The sides as indices into (base, ours, theirs)."""

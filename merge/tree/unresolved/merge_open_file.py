@@ -37,7 +37,7 @@ from pyvcs.merge.versions import Versions
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.tree_files import File
 from pyvcs.objects.tree import TreeEntry
-from pyvcs.paths import base_name
+from pyvcs.paths.tree_paths import base_name
 
 
 def merge_open_file(

@@ -25,7 +25,7 @@ from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.tree_files import File, entry_at, file_at
 from pyvcs.objects.tree import folded
-from pyvcs.paths import base_name, folder_of, join
+from pyvcs.paths.tree_paths import base_name, folder_of, join
 from pyvcs.refs.operation_log import FileChanges
 
 

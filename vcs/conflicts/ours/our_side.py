@@ -7,7 +7,7 @@ from collections.abc import Collection
 from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, OpenConflict
 from pyvcs.merge.conflicts.names import short_id
 from pyvcs.objects.store.tree_files import File
-from pyvcs.path_text import path_text
+from pyvcs.paths.path_text import path_text
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import version_of
 from pyvcs.worktree.conflict_notes import CONFLICT_NOTES

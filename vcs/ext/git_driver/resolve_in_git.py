@@ -33,7 +33,7 @@ from pyvcs.merge.text.merge_text import merge_text
 from pyvcs.merge.versions import Versions
 from pyvcs.operations.resolve.by_identity import Declared, rules_in_conflict, unfit_key
 from pyvcs.operations.resolve.by_suggestion import NO_SUGGESTION, UNFIT_SUGGESTION, Acceptance
-from pyvcs.path_text import git_argument
+from pyvcs.paths.path_text import git_argument
 from pyvcs.state.atomic_write import replace_file
 
 _FILE_MODES = (b"100644", b"100755")

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from pyvcs.history.private_paths import private_fields
 from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.operations.steps.commit_contents import NewEdit, commit_one
-from pyvcs.paths import join, path_prefixes
+from pyvcs.paths.tree_paths import join, path_prefixes
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
 from pyvcs.transaction import transaction

@@ -15,8 +15,8 @@ from typing import NamedTuple
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.tree_files import File
 from pyvcs.operations.commit import CommitOptions, commit
-from pyvcs.path_text import some_paths
-from pyvcs.paths import path_prefixes
+from pyvcs.paths.path_text import some_paths
+from pyvcs.paths.tree_paths import path_prefixes
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile

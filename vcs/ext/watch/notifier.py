@@ -19,7 +19,7 @@ from typing import TypeAlias
 from pyvcs.conflicts.open_conflicts import conflicts_without_pointers
 from pyvcs.errors import PyvcsError
 from pyvcs.hooks import Hooks
-from pyvcs.path_text import printable, some_paths
+from pyvcs.paths.path_text import printable, some_paths
 from pyvcs.replica import Replica
 from pyvcs.state.watcher import WATCHER
 

@@ -19,7 +19,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.tree_files import File, file_at
 from pyvcs.operations.steps.commit_contents import NewEdit, commit_one
-from pyvcs.path_text import path_argument, path_text, some_paths
+from pyvcs.paths.path_text import path_argument, path_text, some_paths
 from pyvcs.replica import Replica
 from pyvcs.transaction import transaction
 from pyvcs.worktree.update.merge_edit import rules_for_edits

@@ -23,8 +23,8 @@ from pathlib import Path
 from pyvcs.errors import Refused
 from pyvcs.ext.watch.watched_folder import holds_history
 from pyvcs.hooks import Hooks
-from pyvcs.path_text import printable
-from pyvcs.paths import shell_word
+from pyvcs.paths.path_text import printable
+from pyvcs.paths.tree_paths import shell_word
 from pyvcs.replica import Replica
 from pyvcs.state.atomic_write import replace_file
 from pyvcs.state.programs import command_line, find_program

@@ -21,7 +21,7 @@ from pyvcs.merge.suggestions.new_identity import IdentityRule
 from pyvcs.merge.tree.new_conflicts import conflict_name
 from pyvcs.objects.store.tree_files import content_at
 from pyvcs.operations.resolve.in_worktree import select_conflicts, with_resolutions_staged
-from pyvcs.path_text import in_quotes, key_text, printable
+from pyvcs.paths.path_text import in_quotes, key_text, printable
 from pyvcs.refs.operation_log import LoggedCommand, OperationKind
 from pyvcs.refs.stage import with_staged
 from pyvcs.replica import Replica

@@ -26,7 +26,7 @@ from pyvcs.objects.store.tree_files import (
 )
 from pyvcs.operations.rewrite.earlier_reverts import Place, Undone, revert_record, undone_places
 from pyvcs.operations.rewrite.pick import Patch
-from pyvcs.path_text import in_quotes, printable, some_in_quotes
+from pyvcs.paths.path_text import in_quotes, printable, some_in_quotes
 from pyvcs.queries.diff import FileDiff, diff_commits, with_renames
 from pyvcs.queries.pathspec import Pathspec, parse_pathspec
 from pyvcs.queries.value_history import ValueChange

@@ -12,7 +12,7 @@ from itertools import count
 
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.store.tree_files import File
-from pyvcs.paths import path_prefixes
+from pyvcs.paths.tree_paths import path_prefixes
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.worktree.held_files import base_file
 from pyvcs.worktree.linked_content import links_to_moved_files

@@ -26,7 +26,7 @@ from pyvcs.objects.store.tree_files import File, content_at, entry_at, files_of
 from pyvcs.objects.tree import is_too_deep
 from pyvcs.operations.steps.heads import with_heads
 from pyvcs.operations.steps.new_commit import CommitInfo, put_commit
-from pyvcs.paths import display, folder_of
+from pyvcs.paths.tree_paths import display, folder_of
 from pyvcs.queries.revision import is_included
 from pyvcs.refs.operation_log import LoggedCommand, OperationKind
 from pyvcs.refs.ref import Refs

@@ -15,8 +15,8 @@ from pyvcs.errors import NothingToCommit, Refused, UnconfirmedFiles
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.conflicts.names import parse_conflict_name, path_before_aside, subject_of
 from pyvcs.objects.store.tree_files import Changes
-from pyvcs.path_text import in_quotes, path_argument, path_text
-from pyvcs.paths import folders_above, is_selected, is_within
+from pyvcs.paths.path_text import in_quotes, path_argument, path_text
+from pyvcs.paths.tree_paths import folders_above, is_selected, is_within
 from pyvcs.queries.taken_changes import Selection, taken_changes
 from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
 from pyvcs.refs.ref import Refs

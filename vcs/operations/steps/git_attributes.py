@@ -6,7 +6,7 @@ import re
 
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File, commit_differences
-from pyvcs.path_text import quoted_path
+from pyvcs.paths.path_text import quoted_path
 from pyvcs.replica import Replica
 
 ATTRIBUTES = b".gitattributes"

@@ -36,7 +36,7 @@ from pyvcs.merge.file_format import RULES_PATH
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File, commit_differences
 from pyvcs.operations.steps.heads import with_heads
-from pyvcs.path_text import some_in_quotes
+from pyvcs.paths.path_text import some_in_quotes
 from pyvcs.queries.taken_changes import taken_changes
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.refs.operation_log import OperationKind

@@ -18,7 +18,7 @@ from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import Changes, File, apply_changes, entry_at, file_at
 from pyvcs.operations.steps.git_attributes import ATTRIBUTES, warn_of_new_rules
-from pyvcs.path_text import in_quotes
+from pyvcs.paths.path_text import in_quotes
 from pyvcs.replica import Replica
 from pyvcs.state.config import SIGN_KEY, is_on
 from pyvcs.state.machine import machine_name

@@ -12,7 +12,7 @@ from pyvcs.conflicts.open_conflicts import (
 )
 from pyvcs.merge.conflicts.names import moved_conflict_path, parse_conflict_name
 from pyvcs.objects.store.tree_files import Changes, File
-from pyvcs.path_text import some_paths
+from pyvcs.paths.path_text import some_paths
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile

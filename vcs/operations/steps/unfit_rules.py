@@ -22,7 +22,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.partial_decode import tree_entries
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import content_at, differences, entry_at, file_at, files_of
-from pyvcs.paths import folders_above
+from pyvcs.paths.tree_paths import folders_above
 
 
 def unfit_rules_warnings(

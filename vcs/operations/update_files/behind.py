@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from enum import Enum, auto
 
 from pyvcs.conflicts.stop import Stop, StopReason
-from pyvcs.path_text import some_paths
+from pyvcs.paths.path_text import some_paths
 
 
 class BehindReason(Enum):

@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 import shutil
 
-from pyvcs.path_text import in_quotes, some_of
+from pyvcs.paths.path_text import in_quotes, some_of
 from pyvcs.replica import Replica
 from pyvcs.worktree.held_files import WorktreeBase, base_differences, new_sizes
 from pyvcs.worktree.obstacles import Obstacle, find_obstacles

@@ -27,7 +27,7 @@ from pyvcs.objects.store.tree_files import apply_changes
 from pyvcs.operations.steps.note_assumed import note_move_to_tip
 from pyvcs.operations.steps.retry import retry_if_file_changes
 from pyvcs.operations.update_files.behind import Behind, BehindReason
-from pyvcs.paths import is_selected
+from pyvcs.paths.tree_paths import is_selected
 from pyvcs.refs.operation_log import FileChanges, LoggedCommand, OperationKind
 from pyvcs.refs.ref import Held, Position, Refs
 from pyvcs.refs.stage import unstaged_by

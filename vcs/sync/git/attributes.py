@@ -22,7 +22,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import entry_at
 from pyvcs.operations.steps.git_attributes import ATTRIBUTES
-from pyvcs.path_text import quoted_path
+from pyvcs.paths.path_text import quoted_path
 from pyvcs.sync.git.mirror import Mirror
 
 _MODULES = b".gitmodules"

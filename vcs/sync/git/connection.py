@@ -23,7 +23,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.operations.remotes.git_hosts import record_host
 from pyvcs.operations.remotes.tracking import record_remote, tag_targets
 from pyvcs.operations.steps.git_attributes import warn_of_new_rules
-from pyvcs.path_text import printable, quoted_path, some_of
+from pyvcs.paths.path_text import printable, quoted_path, some_of
 from pyvcs.refs.ref import NO_REFS, TAG_PREFIX, BranchUpdate, Position, Ref, Refs
 from pyvcs.replica import DEFAULT_BRANCH, Replica
 from pyvcs.state.remote import Remote

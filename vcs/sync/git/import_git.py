@@ -23,8 +23,8 @@ from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import entry_at
-from pyvcs.path_text import quoted_path
-from pyvcs.paths import folder_of, join
+from pyvcs.paths.path_text import quoted_path
+from pyvcs.paths.tree_paths import folder_of, join
 from pyvcs.refs.names import HEADS, TAGS
 from pyvcs.replica import Replica
 from pyvcs.state.location import is_filtered

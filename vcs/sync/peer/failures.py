@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from pyvcs.paths import shell_word
+from pyvcs.paths.tree_paths import shell_word
 from pyvcs.state.remote import Remote
 from pyvcs.sync.transfer.merge_refs import unrelated
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pyvcs.errors import FilterMismatch
-from pyvcs.paths import shell_word
+from pyvcs.paths.tree_paths import shell_word
 from pyvcs.replica import Replica
 from pyvcs.state.remote import Git, LocalPath, Remote
 

@@ -15,7 +15,7 @@ from pyvcs.errors import PyvcsError
 from pyvcs.merge.engine_version import ENGINE
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.remotes.tracking import lost_there
-from pyvcs.path_text import some_of
+from pyvcs.paths.path_text import some_of
 from pyvcs.refs.ref import BranchUpdate, Refs
 from pyvcs.state.config import PUSH_KEY
 from pyvcs.sync.results.outcome import (

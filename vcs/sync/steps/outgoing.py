@@ -50,7 +50,7 @@ from pyvcs.conflicts.stop import stop_at_unsent
 from pyvcs.errors import Refused
 from pyvcs.operations.remotes.git_hosts import has_seen_host
 from pyvcs.operations.update_files.update_worktree import find_stop
-from pyvcs.path_text import some_of
+from pyvcs.paths.path_text import some_of
 from pyvcs.refs.ref import NO_REFS, TAG_PREFIX, Ref, Refs
 from pyvcs.replica import Replica
 from pyvcs.state.config import ConflictPolicy

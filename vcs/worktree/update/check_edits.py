@@ -9,8 +9,8 @@ from pyvcs.merge.file_format import REFRESH, is_lock_file
 from pyvcs.merge.suggestions.checks import failed_checks
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import File
-from pyvcs.path_text import path_text, printable, some_of
-from pyvcs.paths import base_name
+from pyvcs.paths.path_text import path_text, printable, some_of
+from pyvcs.paths.tree_paths import base_name
 from pyvcs.worktree.update.plan_update import EditMerge
 
 

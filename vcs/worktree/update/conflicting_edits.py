@@ -20,7 +20,7 @@ from pyvcs.merge.heads.virtual_bases import side_of
 from pyvcs.merge.tree.merge_trees import merge_trees
 from pyvcs.merge.tree.side import EMPTY_SIDE, TreeSide
 from pyvcs.objects.store.tree_files import Difference, File, apply_changes, differences, file_at
-from pyvcs.paths import is_within
+from pyvcs.paths.tree_paths import is_within
 from pyvcs.refs.operation_log import FileChanges
 from pyvcs.worktree.changes import ChangedFile, changes
 from pyvcs.worktree.held_files import TiedPaths, WorktreeBase, held_versions

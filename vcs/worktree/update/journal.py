@@ -15,7 +15,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import Difference, File
 from pyvcs.objects.tree import check_path
-from pyvcs.paths import path_prefixes
+from pyvcs.paths.tree_paths import path_prefixes
 from pyvcs.refs.operation_log import blobs_of
 from pyvcs.state.cache_file import read_cache, with_checksum
 from pyvcs.state.location import REPLACED_KEY

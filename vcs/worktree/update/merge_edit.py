@@ -19,7 +19,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.tree_files import File
 from pyvcs.objects.tree import TreeEntry
-from pyvcs.paths import base_name
+from pyvcs.paths.tree_paths import base_name
 from pyvcs.worktree.marked_files import unmarked_content
 from pyvcs.worktree.update.replace_files import Replacement
 from pyvcs.worktree.worktree import Worktree, WorktreeEntry

@@ -27,8 +27,8 @@ from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import Difference, File
 from pyvcs.objects.tree import folded
-from pyvcs.path_text import some_in_quotes
-from pyvcs.paths import folder_of, is_within
+from pyvcs.paths.path_text import some_in_quotes
+from pyvcs.paths.tree_paths import folder_of, is_within
 from pyvcs.refs.operation_log import NO_FILES, FileChanges, blobs_of
 from pyvcs.refs.ref import Held
 from pyvcs.worktree.changes import changes, version_of

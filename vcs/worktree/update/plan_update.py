@@ -13,7 +13,7 @@ from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import File
 from pyvcs.objects.tree import folded
-from pyvcs.paths import in_the_way_of, path_prefixes
+from pyvcs.paths.tree_paths import in_the_way_of, path_prefixes
 from pyvcs.refs.operation_log import NO_FILES, FileChanges
 from pyvcs.refs.ref import Held
 from pyvcs.worktree.changes import changes, store_file, version_of

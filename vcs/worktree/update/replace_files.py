@@ -25,8 +25,8 @@ from pyvcs.objects.progress import Progress, quiet
 from pyvcs.objects.store.damage import reading_file
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import File
-from pyvcs.path_text import in_quotes
-from pyvcs.paths import base_name, folder_of, path_prefixes
+from pyvcs.paths.path_text import in_quotes
+from pyvcs.paths.tree_paths import base_name, folder_of, path_prefixes
 from pyvcs.worktree.disk import IMPOSSIBLE, is_out_of_space, temporary_path
 from pyvcs.worktree.unread import mark_unread
 from pyvcs.worktree.update.permissions import (

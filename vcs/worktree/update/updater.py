@@ -25,8 +25,8 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.progress import Progress, Warn
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.tree import check_name
-from pyvcs.path_text import in_quotes, some_in_quotes, some_of
-from pyvcs.paths import base_name, is_within
+from pyvcs.paths.path_text import in_quotes, some_in_quotes, some_of
+from pyvcs.paths.tree_paths import base_name, is_within
 from pyvcs.refs.operation_log import FileChanges
 from pyvcs.worktree.changes import changes
 from pyvcs.worktree.formerly_ignored import SkipTracker

@@ -20,7 +20,7 @@ from pyvcs.merge.tree.renames.similarity import (
     similarity,
     spans_of,
 )
-from pyvcs.paths import base_name
+from pyvcs.paths.tree_paths import base_name
 from support.counted_work import at_most_steps
 from support.generators.git_histories import GitHistory
 

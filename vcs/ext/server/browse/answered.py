@@ -12,7 +12,7 @@ from pyvcs.conflicts.planned_files import CommittedFiles
 from pyvcs.errors import NotFound
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict, file_of_fingerprint
 from pyvcs.objects.oid import Oid
-from pyvcs.path_text import in_quotes, printable
+from pyvcs.paths.path_text import in_quotes, printable
 from pyvcs.replica import Replica
 
 MAX_SEARCHED = 200

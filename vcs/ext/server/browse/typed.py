@@ -16,7 +16,7 @@ from pyvcs.merge.conflicts.take_sides import take_sides
 from pyvcs.merge.json.parse_json import parse_value
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.text.lines import LF, encode_merged, line_ending
-from pyvcs.path_text import in_quotes
+from pyvcs.paths.path_text import in_quotes
 
 
 def accepts_text(file: ConflictFile, conflict: OpenConflict) -> bool:

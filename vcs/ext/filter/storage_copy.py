@@ -17,12 +17,12 @@ from collections.abc import Collection, Iterable, Iterator
 from contextlib import contextmanager, suppress
 
 from pyvcs.errors import Refused
-from pyvcs.filter.rewrite import notices_below
+from pyvcs.ext.filter.rewrite import notices_below
 from pyvcs.history.notices import Notice, NoticeGuard
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.pack import WAS_ERASED
-from pyvcs.path_text import some_of
+from pyvcs.paths.path_text import some_of
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
 from pyvcs.sync.results.wording import filter_with_0_8_0

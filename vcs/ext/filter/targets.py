@@ -13,8 +13,8 @@ from contextlib import ExitStack, suppress
 from dataclasses import replace
 
 from pyvcs.errors import Corrupt, ObjectMissing, Refused
-from pyvcs.filter.local_files import DroppedFile, WorktreePlan, apply_to_worktree, plan_worktree
-from pyvcs.filter.rewrite import (
+from pyvcs.ext.filter.local_files import DroppedFile, WorktreePlan, apply_to_worktree, plan_worktree
+from pyvcs.ext.filter.rewrite import (
     Filters,
     FiltersByHistory,
     Rewrite,
@@ -24,7 +24,7 @@ from pyvcs.filter.rewrite import (
     stored_content,
     versions_in,
 )
-from pyvcs.filter.storage_copy import StorageCopy
+from pyvcs.ext.filter.storage_copy import StorageCopy
 from pyvcs.history.notices import Notice
 from pyvcs.objects.backends.base import overwrite
 from pyvcs.objects.kind import Kind

@@ -20,14 +20,14 @@ from dataclasses import dataclass
 from functools import partial
 
 from pyvcs.errors import Corrupt, ObjectMissing
-from pyvcs.filter.rewrite import Filters, is_at_paths, notices_below, stored_content
+from pyvcs.ext.filter.rewrite import Filters, is_at_paths, notices_below, stored_content
 from pyvcs.history.notices import DropPath
 from pyvcs.objects.backends.flush import flush_paths
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import file_at
-from pyvcs.paths import base_name, is_within
+from pyvcs.paths.tree_paths import base_name, is_within
 from pyvcs.queries.renames import uncommitted_renames
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica

@@ -17,8 +17,8 @@ from itertools import product
 from typing import TypeAlias
 
 from pyvcs.errors import Corrupt, ObjectMissing, Refused
-from pyvcs.filter.rewrite import FiltersByHistory, commits_of, is_at_paths, versions_in
-from pyvcs.filter.targets import StorageTarget, Target
+from pyvcs.ext.filter.rewrite import FiltersByHistory, commits_of, is_at_paths, versions_in
+from pyvcs.ext.filter.targets import StorageTarget, Target
 from pyvcs.history.notices import (
     MAX_NUMBER,
     DropVersions,
@@ -32,7 +32,7 @@ from pyvcs.merge.file_format import is_binary
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.store_writer import MAX_CHUNK
-from pyvcs.path_text import in_quotes, path_argument
+from pyvcs.paths.path_text import in_quotes, path_argument
 from pyvcs.queries.pushed_branches import with_pushed_as_branches
 from pyvcs.replica import Replica
 from pyvcs.state.remote_state import recorded_heads

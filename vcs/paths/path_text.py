@@ -6,7 +6,7 @@ import os
 import posixpath
 from collections.abc import Iterable, Sequence
 
-from pyvcs.paths import file_argument, has_wildcards, shell_word
+from pyvcs.paths.tree_paths import file_argument, has_wildcards, shell_word
 
 _LETTERS = {7: "a", 8: "b", 9: "t", 10: "n", 11: "v", 12: "f", 13: "r", 34: '"', 92: "\\"}
 

@@ -13,5 +13,5 @@ filters what it has, whenever its owner likes, and then they sync as before.
 
 The rest of pyvcs knows only how to refuse a replica that hasn't followed (vcs/history/notices.py),
 and how to recognize a removed text in a folder that joins (vcs/worktree/removed_texts.py).
-Tests: tests/vcs/filter/.
+Tests: tests/vcs/ext/filter/.
 """

@@ -11,8 +11,8 @@ import pytest
 from pyvcs import Repository
 from pyvcs.cli.exit_codes import REFUSED
 from pyvcs.errors import PyvcsError
-from pyvcs.filter.choose_filters import Apply
-from pyvcs.filter.filter_history import filter_history
+from pyvcs.ext.filter.choose_filters import Apply
+from pyvcs.ext.filter.filter_history import filter_history
 from pyvcs.history.notices import DropPath
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import Position, Ref, Refs

@@ -45,7 +45,7 @@ from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import FolderVisits
 from pyvcs.objects.tree import Tree, TreeEntry, check_depth
-from pyvcs.paths import is_within, join
+from pyvcs.paths.tree_paths import is_within, join
 from pyvcs.refs.ref import Epochs, Ref, Refs, Stage
 from pyvcs.replica import Replica
 from pyvcs.worktree.removed_texts import Text, Texts, has_nul, is_utf8

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from pyvcs.cli.exit_codes import REFUSED, USAGE
-from pyvcs.filter.targets import OUTDATED
+from pyvcs.ext.filter.targets import OUTDATED
 from pyvcs.history.notices import DropPath, Notice, ReplaceText, decode_notices, encode_notices
 from pyvcs.objects import codec
 from pyvcs.objects.commit import Commit

@@ -9,17 +9,17 @@ from collections.abc import Callable, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass, replace
 
-from pyvcs.filter.choose_filters import (
+from pyvcs.ext.filter.choose_filters import (
     Request,
     applied_filters,
     has_been_through,
     new_filters,
     with_new_filters,
 )
-from pyvcs.filter.local_files import DroppedFile, WorktreePlan, set_aside
-from pyvcs.filter.rewrite import Changes
-from pyvcs.filter.storage_copy import copy_of_storage, remove_copy
-from pyvcs.filter.targets import RepositoryTarget, StorageTarget, Target
+from pyvcs.ext.filter.local_files import DroppedFile, WorktreePlan, set_aside
+from pyvcs.ext.filter.rewrite import Changes
+from pyvcs.ext.filter.storage_copy import copy_of_storage, remove_copy
+from pyvcs.ext.filter.targets import RepositoryTarget, StorageTarget, Target
 from pyvcs.replica import Replica
 from pyvcs.sync.storage.file_codec import StorageFiles
 from pyvcs.transaction import recover_checkout, transaction
