@@ -10,6 +10,7 @@ from pyvcs.cli.exit_codes import DONE, NEEDS_ATTENTION
 from pyvcs.cli.output import info
 from pyvcs.cli.session import Session
 from pyvcs.ext.watch.machines import ALONE
+from pyvcs.ext.watch.prepare.scope import check_shares_only
 from pyvcs.ext.watch.service import (
     Service,
     add_notify_hook,
@@ -19,7 +20,6 @@ from pyvcs.ext.watch.service import (
     service_of,
     starts_at_boot,
 )
-from pyvcs.ext.watch.watched_folder import check_shares_only
 from pyvcs.operations.remotes.settings import remote_called
 from pyvcs.paths.tree_paths import shell_word
 from pyvcs.queries.remotes import remotes

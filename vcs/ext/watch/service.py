@@ -21,7 +21,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from pyvcs.errors import Refused
-from pyvcs.ext.watch.watched_folder import holds_history
+from pyvcs.ext.watch.prepare.new_storage import holds_history
 from pyvcs.hooks import Hooks
 from pyvcs.paths.path_text import printable
 from pyvcs.paths.tree_paths import shell_word

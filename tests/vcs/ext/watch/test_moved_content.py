@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from pyvcs.ext.watch import late_links
+from pyvcs.ext.watch.guards import late_links
 from support.terminals.terminal import Terminal
 from support.terminals.watched_machines import Machine, two_machines
 

@@ -13,7 +13,7 @@ import os
 from contextlib import suppress
 
 from pyvcs.conflicts.open_conflicts import conflicts_in_worktree
-from pyvcs.ext.watch.watched_folder import is_home_without_rules
+from pyvcs.ext.watch.prepare.scope import is_home_without_rules
 from pyvcs.paths.tree_paths import base_name, folder_of, is_within
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.worktree.changes import new_files

@@ -19,7 +19,7 @@ from io import FileIO
 from itertools import islice, takewhile
 
 from pyvcs.errors import ChangedWhileRead, PyvcsError
-from pyvcs.ext.watch.stale_saves import MAX_OPERATIONS, UnseenVersion, base_changes
+from pyvcs.ext.watch.guards.stale_saves import MAX_OPERATIONS, UnseenVersion, base_changes
 from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import Difference, File
@@ -90,7 +90,7 @@ class UnreadArrivals:
         if not overwritten:
             return save
         # It loads the merge engine, which most runs of a watcher don't need.
-        from pyvcs.ext.watch.overwritten_versions import keep_as_conflicts
+        from pyvcs.ext.watch.guards.overwritten_versions import keep_as_conflicts
 
         try:
             return keep_as_conflicts(replica, save, overwritten)

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from pyvcs.ext.watch import overwritten_versions, unread_arrivals
+from pyvcs.ext.watch.guards import overwritten_versions, unread_arrivals
 from pyvcs.replica import Replica
 from pyvcs.worktree import unread
 from support.terminals.watched_machines import Machine, two_machines

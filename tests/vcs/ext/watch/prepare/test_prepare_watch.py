@@ -14,7 +14,8 @@ import pytest
 from pyvcs.conflicts.open_conflicts import conflicts_in_commit
 from pyvcs.errors import NotARepository, Refused
 from pyvcs.ext.watch.background import new_gossip
-from pyvcs.ext.watch.watched_folder import global_excludes_notes, prepare_watch
+from pyvcs.ext.watch.prepare.advice import global_excludes_notes
+from pyvcs.ext.watch.prepare.prepare_watch import prepare_watch
 from pyvcs.identity import Identity
 from pyvcs.operations.commit import commit_worktree
 from pyvcs.operations.remotes.settings import add_remote

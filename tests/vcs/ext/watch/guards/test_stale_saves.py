@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from pyvcs.ext.watch.stale_saves import Edit, count_lines, is_stale
+from pyvcs.ext.watch.guards.stale_saves import Edit, count_lines, is_stale
 
 PARAGRAPH = "We leave on Monday, and take the night train to Rome."
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from pyvcs.conflicts.open_conflicts import conflicts_without_pointers
-from pyvcs.ext.watch.stale_saves import UnseenVersion
+from pyvcs.ext.watch.guards.stale_saves import UnseenVersion
 from pyvcs.merge.conflicts.conflict import ConflictForm, Origin
 from pyvcs.merge.conflicts.conflict_file import load_conflict_file
 from pyvcs.merge.conflicts.origins import Source, commit_origin, find_origins

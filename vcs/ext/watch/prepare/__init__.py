@@ -1,0 +1,10 @@
+"""Get a folder ready for its first round. Start with prepare_watch.py.
+
+    scope.py               is this the folder that was meant?
+    first_contact.py       does the address work, and has it a history for us?
+    new_storage.py         if nothing is there, may we create a folder to sync through?
+    check_same_folder.py   if both sides have files, are they copies of one folder?
+    advice.py              what should the user know before the first sync?
+
+Tests: tests/vcs/ext/watch/prepare/, tests/vcs/ext/watch/.
+"""

@@ -1,0 +1,63 @@
+"""Refuse to watch more than was meant: a repository further up, or a whole home folder."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+from pyvcs.arguments import FilePath
+from pyvcs.errors import (
+    Refused,
+)
+from pyvcs.operations.remotes.settings import (
+    shares_more_than,
+)
+from pyvcs.paths.tree_paths import file_argument
+from pyvcs.replica import Replica
+from pyvcs.state.remote import Remote
+from pyvcs.sync.guards.receivers import watched_remotes
+from pyvcs.worktree.git_excludes import content_or_empty
+from pyvcs.worktree.ignore_rules import has_rules
+
+
+def check_shares_only(replica: Replica, folder: FilePath, remote: Remote | None) -> None:
+    """Raise Refused if `folder` is inside a repository that you may not mean to watch.
+
+    You may start in a subfolder of a repository that already syncs. But a folder that you name, as
+    with `-C`, means just that folder, and so does any folder inside a repository of dotfiles.
+    """
+    name = os.fsdecode(folder)
+    if replica.root is None or os.path.samefile(name, replica.root):
+        return
+    receivers = watched_remotes(replica) if remote is None else [remote]
+    is_new_address = any(shares_more_than(replica, folder, each) for each in receivers)
+    if is_new_address or name != os.curdir or _contains_home(replica.root):
+        init = f"pyvcs init {file_argument(os.path.abspath(name))}"
+        raise Refused(
+            f"this folder is inside the repository {replica.root}, and all of that would sync",
+            hint=f"to sync only this folder, give it a repository of its own with `{init}`, and"
+            f" try again; to sync everything, run this command in {replica.root}",
+        )
+
+
+def check_home_has_ignore_file(folder: FilePath) -> None:
+    """Raise Refused for your home folder and its parents, until you have said what should sync."""
+    path = Path(os.fsdecode(folder)).resolve()
+    if is_home_without_rules(path):
+        raise Refused(
+            f"watching {path} would send your whole home folder, with its passwords and tokens",
+            hint="change to the folder that should sync; to sync dotfiles, first choose them in"
+            f" {path / '.pyvcsignore'}",
+        )
+
+
+def is_home_without_rules(folder: str | Path) -> bool:
+    """Return whether a folder contains your home folder, and has no `.pyvcsignore` with a rule."""
+    ignore_file = os.path.join(folder, ".pyvcsignore")
+    return _contains_home(folder) and not has_rules(content_or_empty(ignore_file))
+
+
+def _contains_home(folder: str | Path) -> bool:
+    """Return whether a folder is your home folder, or one above it."""
+    home = Path(os.path.expanduser("~"))
+    return home.is_dir() and home.resolve().is_relative_to(Path(folder).resolve())
