@@ -183,11 +183,11 @@ def _still_to_undo(
             # Any other value that is undone twice is just the same change on both sides of a merge.
             overlaps = place.contains(each.place) or each.place.contains(place)
             if overlaps and current_rules(replica, commit, place.path, tip).has_counters:
-                revert = each.revert.short()
+                revert = each.revert
                 raise Refused(
-                    f"{revert} has already reverted a part of {commit.short()} in"
+                    f"{revert.short()} has already reverted a part of {commit.short()} in"
                     f" {in_quotes(place.path)}, so a counter could be subtracted twice",
-                    hint=f"run `pyvcs revert {revert}` first",
-                    python=f"revert {revert} first, or revert the other changes one by one",
+                    hint=f"run `pyvcs revert {revert.short()}` first",
+                    python=f"revert {revert.short()} first, or the other changes one by one",
                 )
     return remaining
