@@ -16,6 +16,7 @@ from support.terminals.terminal import Terminal
 pytestmark = pytest.mark.posix
 
 SECRET = "salary: 1000\n"
+KEY = f"-----BEGIN PRIVATE KEY-----\n{'A' * 64}\n"
 
 
 class Folder(Terminal):
@@ -289,18 +290,52 @@ def test_an_edit_stays_out_if_you_have_ignored_its_file_since_the_last_commit(an
     assert "hunter2" not in ann.run("cat", "main:list").out
 
 
-@known_bug("only the first 16 KiB of a file are searched")
-def test_a_private_key_at_the_end_of_a_long_file_stays_out(ann: Folder) -> None:
-    key = f"-----BEGIN PRIVATE KEY-----\n{'A' * 64}\n"
-    ann.write("short", key)
-    ann.write("long", "a line of notes\n" * 1024 + key)
-    ann.then("true")
-    assert ann.files == set()
-
-
 def test_a_commit_by_hand_takes_a_copy_as_git_does(ann: Folder) -> None:
     ann.commit("all", {".pyvcsignore": "pay\n", "pay": SECRET, "copy": SECRET})
     assert ann.files == {"copy"}
+
+
+# -- private keys --------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-16"])
+@pytest.mark.parametrize("offset", [16 * 1024 - 20, 64 * 1024 - 40, 3 << 20])
+def test_a_private_key_at_the_end_of_a_long_file_stays_out(
+    ann: Folder, offset: int, encoding: str
+) -> None:
+    (ann.folder / "long").write_bytes(("é\n" + "." * offset + KEY).encode(encoding))
+    (ann.folder / "harmless").write_bytes(("é\n" + "." * offset + KEY[:28]).encode(encoding))
+    assert "long (may contain passwords or private keys)" in ann.then("true")
+    assert ann.files == {"harmless"}
+
+
+@pytest.mark.parametrize(("offset", "stops"), [((1 << 20) - 200, True), (1 << 20, False)])
+def test_a_commit_by_hand_searches_the_first_mebibyte(
+    ann: Folder, offset: int, stops: bool
+) -> None:
+    ann.write("long", "." * offset + KEY)
+    ann.run("commit", "-Am", "all", check=False)
+    assert ann.files == (set() if stops else {"long"})
+
+
+def test_a_long_file_with_a_key_can_be_renamed_once_you_have_shared_it(ann: Folder) -> None:
+    ann.write("long", "." * 100_000 + KEY)
+    assert ann.then("pyvcs commit -Am add long", "mv long longer") == ""
+    ann.run("mv", "longer", "longest")
+    assert ann.then("true") == ""
+    assert ann.files == {"longest"}
+
+
+@known_bug("only the start of a binary file is searched, and only for keys in a text format")
+@pytest.mark.parametrize(
+    "content",
+    [bytes(100_000) + KEY.encode(), bytes.fromhex("302e020100300506032b657004220420")],
+    ids=["archive", "DER"],
+)
+def test_a_private_key_in_a_binary_file_stays_out(ann: Folder, content: bytes) -> None:
+    (ann.folder / "backup").write_bytes(content + bytes(32))
+    ann.then("true")
+    assert ann.files == set()
 
 
 # -- emptied ignore files ------------------------------------------------------------------------
