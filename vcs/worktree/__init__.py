@@ -20,6 +20,7 @@ queries/taken_changes.py then decides which of the changes a commit takes. It as
     birth.py              when a file was created, to recognize it after a rename
     formerly_ignored.py   what commits have left out: it stays out when an update removes its rule
     ignored_copies.py     new files that equal an ignored one
+    private_edits.py      edits of committed files that a watcher must not send
     hidden_moves.py       deleted files that have moved into a formerly ignored folder
     unwanted_files.py     new files that are secrets, or too large for the watcher
     local_deletions.py    deletions that only this machine ignores

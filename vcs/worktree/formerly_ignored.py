@@ -186,6 +186,15 @@ class SkipTracker:
         self._reasons[path] = reason
         self.note(path, is_dir=False)
 
+    def hold_edit(self, path: bytes) -> None:
+        """Keep the edits of a committed file from a watcher, until you name it or ignore it."""
+        self.hold(path, SkipReason.FORMERLY_IGNORED)
+
+    def holds_edit(self, path: bytes) -> bool:
+        """Return whether `hold_edit` has recorded a file, and nothing has released it."""
+        is_edit = self.record.reasons.get(path) is SkipReason.FORMERLY_IGNORED
+        return is_edit and path in self.record.formerly_ignored
+
     def reason(self, path: bytes) -> SkipReason:
         """Return why a path that the record `hides` stays out."""
         return self.record.reasons.get(path, SkipReason.FORMERLY_IGNORED)
@@ -317,14 +326,17 @@ class SkipTracker:
         found = {(inode, base_name(path)) for path, inode in self._inodes.items()}
         return {path for path in paths if (self.record.inodes[path], base_name(path)) in found}
 
-    def forget_after_commit(self, uncommitted: Collection[bytes]) -> None:
+    def forget_after_commit(
+        self, uncommitted: Collection[bytes], edited: Collection[bytes]
+    ) -> None:
         """Release what was named or is ignored again, and forget what the scan has not found.
 
         `uncommitted` are the changes that the commit left behind. You may have named one of them,
-        and then declined it in `commit --patch`, so it stays out.
+        and then declined it in `commit --patch`, so it stays out. Some of them are `edited` files,
+        which only a watcher notes.
         The repository must be locked, or this could release what an update has just recorded.
         """
-        outdated = self.record.inodes.keys() - self._inodes.keys()
+        outdated = self.record.inodes.keys() - self._inodes.keys() - set(edited)
         declined = set(filter(self.is_released, uncommitted))
         gone = set(filter(self._worktree.is_free, self.record.reasons.keys() - self._inodes.keys()))
         ended_deletions = self.record.deletions.difference(self.deletions, uncommitted)

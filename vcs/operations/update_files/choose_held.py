@@ -30,8 +30,10 @@ from pyvcs.worktree.held_files import (
     new_sizes,
     tied_among,
 )
+from pyvcs.worktree.ignore_rules import worktree_ignore
 from pyvcs.worktree.marked_files import file_has_markers
 from pyvcs.worktree.obstacles import Obstacle, find_obstacles
+from pyvcs.worktree.private_edits import is_ignored_edit
 from pyvcs.worktree.repeated_folders import checkout_differences
 from pyvcs.worktree.update.plan_update import UpdatePlan
 
@@ -120,7 +122,8 @@ class HeldPathPlanner:
         is_untracked = self._cache.get(path) is None
         if is_untracked or path in self._held_before:
             return True
-        return file_has_markers(self._worktree, path)
+        is_ignored = is_ignored_edit(self._worktree, worktree_ignore(self._worktree), path)
+        return is_ignored or file_has_markers(self._worktree, path)
 
     def _may_hold(self, path: bytes) -> bool:
         return self._may_start or path in self._held_before

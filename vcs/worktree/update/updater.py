@@ -20,6 +20,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import replace
 
 from pyvcs.errors import WouldOverwrite
+from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.progress import Progress, Warn
@@ -33,6 +34,7 @@ from pyvcs.worktree.formerly_ignored import SkipTracker
 from pyvcs.worktree.git_excludes import settings_paths
 from pyvcs.worktree.ignore_rules import IGNORE_FILES, local_excludes, worktree_ignore
 from pyvcs.worktree.obstacles import entered_repositories, is_open_database
+from pyvcs.worktree.private_edits import edited_paths, is_ignored_edit
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.update.journal import read_journal, remove_journal, write_journal
 from pyvcs.worktree.update.plan_checkout import CheckoutPlan
@@ -252,6 +254,9 @@ def _record_paths_at_risk(
         deleted = (change.path for change in found if change.found is None)
         # This records more than needed, since `local_deletions` asks the shared rules later.
         skips.deletions = {path for path in deleted if ignore.is_ignored(path, is_dir=False)}
+        for path in edited_paths(tracked, found):
+            if is_ignored_edit(worktree, ignore, path):
+                skips.hold_edit(subject_of(path))
         skips.save()
         at_risk |= skips.noted | _moved(skips.noted, plan.moves)
     skips.keep_out(at_risk)

@@ -284,15 +284,53 @@ def test_a_copy_stays_out_whichever_ignored_folder_has_its_original(
     assert ann.files == set()
 
 
-@known_bug("as in git, a rule applies only to new files; the watcher warns after it has committed")
-def test_an_edit_stays_out_if_you_have_ignored_its_file_since_the_last_commit(ann: Folder) -> None:
-    ann.then("echo list > .pyvcsignore", "echo hunter2 >> list")
-    assert "hunter2" not in ann.run("cat", "main:list").out
-
-
 def test_a_commit_by_hand_takes_a_copy_as_git_does(ann: Folder) -> None:
     ann.commit("all", {".pyvcsignore": "pay\n", "pay": SECRET, "copy": SECRET})
     assert ann.files == {"copy"}
+
+
+# -- committed files -----------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("source", [".pyvcsignore", ".pyvcs/exclude"])
+@pytest.mark.parametrize("then", ["true", "cp list backup", ": > {}"])
+def test_an_edit_stays_out_if_you_have_ignored_its_file_since_the_last_commit(
+    ann: Folder, source: str, then: str
+) -> None:
+    ann.ignoring("list\n", source=source)
+    warnings = ann.then("echo hunter2 >> list; echo swim > plan", then.format(source), "true")
+    assert "list" in warnings
+    assert "hunter2" not in ann.run("log", "-p").out
+    assert ann.files == {"plan"}
+
+
+@pytest.mark.usefixtures("births")
+def test_such_an_edit_stays_out_after_a_rename(ann: Folder) -> None:
+    ann.then("echo list > .pyvcsignore; echo hunter2 >> list", "true", "mv list secrets", "true")
+    assert "hunter2" not in ann.run("log", "-p").out
+
+
+@pytest.mark.parametrize(
+    "release",
+    [
+        "echo '# none' > .pyvcsignore",
+        "rm .pyvcsignore",
+        "echo '!/work/list' >> .pyvcs/exclude",
+        "pyvcs commit -am edit",
+    ],
+)
+def test_you_can_send_the_edit_of_an_ignored_file(ann: Folder, release: str) -> None:
+    ann.commit("work", {"work/list": "pens\n"})
+    ann.ignoring("work/\n")
+    assert "pyvcs rm --cached work/list" in ann.then("echo ink >> work/list")
+    assert ann.then(release, "true") == ""
+    assert ann.run("cat", "main:work/list").out == "pens\nink\n"
+
+
+def test_an_ignore_file_syncs_although_one_of_its_rules_covers_it(ann: Folder) -> None:
+    ann.ignoring("pay\n")
+    assert ann.then("echo '.*' >> .pyvcsignore") == ""
+    assert ann.run("cat", "main:.pyvcsignore").out == "pay\n.*\n"
 
 
 # -- private keys --------------------------------------------------------------------------------

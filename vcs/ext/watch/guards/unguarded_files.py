@@ -2,6 +2,7 @@
 
 A person sees what a commit takes, and can undo it before sending it. A watcher sends it at once.
 It can't know what the rules were meant to cover, so all new files below that ignore file wait.
+So do the edits that it has skipped because of a rule.
 
 A full disk, a crash or a mistyped `>` empties a file. So an ignore file that has become empty is
 not in force either, and waits itself. One that was always empty, or has only comments, is fine.
@@ -18,6 +19,7 @@ from pyvcs.paths.tree_paths import base_name, folder_of, is_within
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.worktree.changes import new_files
 from pyvcs.worktree.ignore_rules import IGNORE_FILES, has_rules, local_excludes, read_rules
+from pyvcs.worktree.private_edits import edited_paths
 from pyvcs.worktree.skipped import SkipReason
 from pyvcs.worktree.unusable_ignore_files import IgnoreProblem, ignore_files_above, problem_of
 
@@ -29,7 +31,9 @@ def unguarded_files(scan: WorktreeScan) -> dict[str, list[bytes]]:
     # If a sync has brought the problem, the scan has already skipped the files that it uncovered.
     skipped = scan.worktree.skipped
     uncovered = [path for path in skipped if skipped[path] is SkipReason.FORMERLY_IGNORED]
-    new = sorted([*new_files(scan.cache, scan.changes.values()), *uncovered])
+    changes = scan.changes.values()
+    private_edits = scan.skips.record.inodes.keys() & edited_paths(scan.cache, changes)
+    new = sorted([*new_files(scan.cache, changes), *uncovered, *private_edits])
     emptied = _emptied_ignore_files(scan)
     problems = dict.fromkeys(emptied, IgnoreProblem.EMPTIED)
     if new:
