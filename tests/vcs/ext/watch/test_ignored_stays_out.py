@@ -364,6 +364,26 @@ def test_a_long_file_with_a_key_can_be_renamed_once_you_have_shared_it(ann: Fold
     assert ann.files == {"longest"}
 
 
+@pytest.mark.parametrize("before", ["", "my server\n", "." * 200_000], ids=len)
+def test_a_key_that_you_paste_into_a_committed_file_stays_out_until_you_name_it(
+    ann: Folder, before: str
+) -> None:
+    ann.commit("server", {"login": before})
+    ann.write("login", before + KEY)
+    assert "login (may contain passwords or private keys)" in ann.then("echo swim > plan")
+    assert ann.run("cat", "main:login").out == before
+    assert ann.files == {"login", "plan"}
+    assert ann.then("pyvcs commit -Am add login", "echo more >> login") == ""
+    assert ann.run("cat", "main:login").out == f"{before}{KEY}more\n"
+
+
+@pytest.mark.parametrize("release", ["echo soup > list", "echo '!/list' >> .pyvcs/exclude"])
+def test_a_file_syncs_again_without_its_key_or_if_you_allow_it(ann: Folder, release: str) -> None:
+    ann.write("list", KEY)
+    assert ann.then("true", release) == ""
+    assert ann.run("cat", "main:list").out == ann.read("list")
+
+
 @known_bug("only the start of a binary file is searched, and only for keys in a text format")
 @pytest.mark.parametrize(
     "content",
