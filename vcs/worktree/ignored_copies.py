@@ -46,6 +46,8 @@ _TOOL_FOLDERS = frozenset(
 _TOOL_MARKERS = (b"pyvenv.cfg", b"CACHEDIR.TAG")
 """The files that mark such a folder under any name."""
 
+_ANY_NAME = rb"[*?/. ]+"
+
 _LICENSE = rb"(?i)((un)?licen[cs]e|copying)(-\w+)?(\.md|\.txt|\.rst)?"
 
 
@@ -125,9 +127,10 @@ def _may_be_private(entry: WorktreeEntry) -> bool:
 def _originals(
     worktree: Worktree, skips: SkipTracker, *, in_folders: bool = True
 ) -> Iterator[WorktreeEntry]:
-    """Yield the files that are left out, and those in the folders that a rule names in full.
+    """Yield the files that are left out, and those in ignored folders.
 
-    Other folders don't count, because a wildcard can cover most of a home folder.
+    A rule for any name, such as `/*` or `.*`, says nothing about a folder: it can cover most
+    of a home folder. All folders that other wildcards cover count as one for MAX_SEARCHED_FILES.
     """
     # A second scan of this working tree would add to what it has `skipped`.
     searched = Worktree(worktree.root, worktree.repository_folder)
@@ -137,14 +140,20 @@ def _originals(
         is_marked = any(searched.look(join(folder, marker)) for marker in _TOOL_MARKERS)
         return base_name(folder) not in _TOOL_FOLDERS and not is_marked
 
-    for path in skips.noted:
+    by_wildcard = []
+    for path in sorted(skips.noted):
         if not all(map(is_yours, path_prefixes(path)[:-1])):
             continue
         if entry := searched.look(path):
             if not is_temporary(path, is_dir=False):
                 yield entry
-        elif in_folders and skips.is_private(path) and is_yours(path):
-            yield from islice(scan(searched, is_yours, path), MAX_SEARCHED_FILES)
+        elif in_folders and is_yours(path) and not is_temporary(path, is_dir=True):
+            if skips.is_private(path):
+                yield from islice(scan(searched, is_yours, path), MAX_SEARCHED_FILES)
+            elif (rule := skips.rules.get(path)) and not re.fullmatch(_ANY_NAME, rule.text):
+                by_wildcard.append(path)
+    files = (file for folder in by_wildcard for file in scan(searched, is_yours, folder))
+    yield from islice(files, MAX_SEARCHED_FILES)
 
 
 def _came_first(worktree: Worktree, original: Original, copy: WorktreeEntry) -> bool:

@@ -275,13 +275,46 @@ def test_a_copy_stays_out_if_it_or_its_original_is_edited_at_once(ann: Folder, e
 
 
 @known_bug("such folders usually belong to a tool, and searching them would delay each new file")
-@pytest.mark.parametrize(("rule", "folder"), [("dist/", "dist"), ("*.own/", "pay.own")])
-def test_a_copy_stays_out_whichever_ignored_folder_has_its_original(
-    ann: Folder, rule: str, folder: str
-) -> None:
-    ann.ignoring(f"{rule}\n", f"{folder}/may")
-    ann.then(f"cp {folder}/may backup")
+def test_a_copy_stays_out_whichever_ignored_folder_has_its_original(ann: Folder) -> None:
+    ann.ignoring("dist/\n", "dist/may")
+    ann.then("cp dist/may backup")
     assert ann.files == set()
+
+
+@pytest.mark.parametrize("rule", ["*.own/", "pay.own/*", "pay.own/**", "pay*"])
+def test_a_copy_from_a_folder_that_a_wildcard_ignores_stays_out(ann: Folder, rule: str) -> None:
+    ann.ignoring(f"{rule}\n", "pay.own/2026/may")
+    assert "backup (a copy" in ann.then("cp pay.own/2026/may backup")
+    assert ann.files == set()
+
+
+def test_you_can_copy_a_file_into_a_list_of_what_syncs(ann: Folder) -> None:
+    ann.ignoring("/*\n!/.pyvcsignore\n!/.vimrc\n", "Downloads/vimrc")
+    assert ann.then("cp Downloads/vimrc .vimrc") == ""
+    assert ann.files == {".vimrc"}
+
+
+@pytest.mark.usefixtures("births")
+@pytest.mark.parametrize("command", ["cp", "mv"])
+def test_a_secret_stays_out_under_another_name_until_you_name_it(ann: Folder, command: str) -> None:
+    ann.write(".pgpass", SECRET)
+    ann.then("true", f"{command} .pgpass .pgpass.bak; echo swim > plan", "true")
+    assert ann.files == {"plan"}
+    ann.run("commit", "-Am", "add", ".pgpass.bak")
+    assert ann.files == {"plan", ".pgpass.bak"}
+
+
+def test_a_secret_that_you_have_shared_can_be_renamed(ann: Folder) -> None:
+    ann.write("old.kdbx", SECRET)
+    assert ann.then("true", "pyvcs commit -Am add old.kdbx", "mv old.kdbx new.kdbx") == ""
+    assert ann.files == {"new.kdbx"}
+
+
+def test_a_template_syncs_although_a_secret_was_copied_from_it(ann: Folder) -> None:
+    ann.write(".env.example", "TOKEN=\n")
+    os.utime(ann.folder / ".env.example", (1_700_000_000, 1_700_000_000))
+    ann.then("cp .env.example .env")
+    assert ann.files == {".env.example"}
 
 
 def test_a_commit_by_hand_takes_a_copy_as_git_does(ann: Folder) -> None:
