@@ -17,7 +17,7 @@ CONSTANTS = {
     "the keys that lead to one value": "merge.json.value.MAX_KEYS_LENGTH",
     "what the aliases": "merge.documents.load_yaml.MAX_ALIASED_VALUES",
     "a renamed file": "merge.tree.renames.similarity.MAX_BYTES",
-    "concurrent commits": "merge.canonical.MAX_HEADS",
+    "concurrent commits": "merge.heads.canonical_merge.MAX_HEADS",
     "a new message": "arguments.MAX_MESSAGE_LENGTH",
     "`.pyvcs.toml`": "merge.rules.rules_file.MAX_RULES_BYTES",
     "nested folders": "objects.tree.MAX_DEPTH",
