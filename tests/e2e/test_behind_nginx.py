@@ -26,7 +26,8 @@ pytestmark = NGINX_MARKS
 BYTES_EACH = 3_000_000
 MAX_ATTEMPTS = 8
 
-GUARDED = """\
+LOCATIONS = """\
+location / {{ proxy_pass {server}; }}
 location /guarded/ {{
     auth_basic home;
     auth_basic_user_file {folder}/passwords;
@@ -52,8 +53,8 @@ def token(store: Repository) -> str:
 def url(store: Repository, tmp_path: Path) -> Iterator[str]:
     """The address of nginx."""
     with Server(tmp_path / "store") as server:
-        guarded = GUARDED.format(folder=tmp_path, server=server.url)
-        with running_nginx(tmp_path, server.url, guarded) as port:
+        locations = LOCATIONS.format(folder=tmp_path, server=server.url)
+        with running_nginx(tmp_path, locations) as port:
             yield f"http://127.0.0.1:{port}/"
 
 

@@ -31,7 +31,6 @@ http {{
     proxy_temp_path {folder}/responses;
     server {{
         listen 127.0.0.1:{port} {listen};
-        location / {{ proxy_pass {server}; }}
         {directives}
     }}
 }}
@@ -39,14 +38,12 @@ http {{
 
 
 @contextmanager
-def running_nginx(folder: Path, server: str, directives: str, *, listen: str = "") -> Iterator[int]:
-    """Start nginx in front of the URL `server`, and yield its port."""
+def running_nginx(folder: Path, directives: str, *, listen: str = "") -> Iterator[int]:
+    """Start nginx with the directives of its `server` block, and yield its port."""
     with reserved_ports(1) as [port]:
         config = folder / "nginx.conf"
         config.write_text(
-            CONFIG.format(
-                folder=folder, port=port, listen=listen, server=server, directives=directives
-            )
+            CONFIG.format(folder=folder, port=port, listen=listen, directives=directives)
         )
         with subprocess.Popen([NGINX, "-e", "stderr", "-c", config]) as nginx:
             try:
@@ -68,5 +65,6 @@ def nginx_with_tls(server: str) -> Iterator[str]:
         pem = Path(folder, "server.pem")
         trustme.CA().issue_cert("127.0.0.1").private_key_and_cert_chain_pem.write_to_path(pem)
         directives = f"ssl_certificate {pem}; ssl_certificate_key {pem};"
-        with running_nginx(Path(folder), server, directives, listen="ssl http2") as port:
+        directives += f"location / {{ proxy_pass {server}; }}"
+        with running_nginx(Path(folder), directives, listen="ssl http2") as port:
             yield f"https://127.0.0.1:{port}/"
