@@ -94,5 +94,7 @@ def test_the_old_key_does_not_open_the_new_remote(desktop: Terminal, tmp_path: P
 
     assert nas.read("todo.md") == "tea\n"
     laptop.run("remote", "set-url", "origin", new)
-    assert "is wrong" in laptop.run("sync", check=False).err
+    refusal = laptop.run("sync", check=False).err
+    assert "is wrong" in refusal
+    assert "hint: if a key is stored, `pyvcs config remote.NAME.key KEY` replaces it" in refusal
     assert laptop.run("cat", "main:todo.md").out == "milk\n"

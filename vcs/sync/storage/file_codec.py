@@ -41,6 +41,9 @@ MAX_FILE_BYTES = 16 * 1024 * 1024
 
 HASH = "[0-9a-f]{32}"
 KEY_HINT = "set PYVCS_KEY; in a repository, `pyvcs config remote.NAME.key KEY` stores the key"
+_WRONG_KEY_HINT = (
+    "if a key is stored, `pyvcs config remote.NAME.key KEY` replaces it; else correct PYVCS_KEY"
+)
 
 _ID_BYTES = 16
 _KEY_CONTEXT = "pyvcs 2026-12 key of a storage"
@@ -219,7 +222,7 @@ class StorageFiles:
         if self._key is None:
             return RemoteMismatch(f"{self.name} is encrypted, and you gave no key", hint=KEY_HINT)
         if is_encrypted:
-            return RemoteMismatch(f"the key for {self.name} is wrong", hint=KEY_HINT)
+            return RemoteMismatch(f"the key for {self.name} is wrong", hint=_WRONG_KEY_HINT)
         return RemoteMismatch(
             f"{self.name} is not encrypted, but you gave a key",
             hint="if it should be, check the address; else unset PYVCS_KEY or remote.NAME.key",
@@ -372,7 +375,7 @@ def parse_key(key: str, name: str) -> bytes:
     if match is None:
         raise Usage(
             f"the key for {name} is not valid: a key is `pyvcs-key-` and 64 hex digits",
-            hint=KEY_HINT,
+            hint=_WRONG_KEY_HINT,
         )
     secret = bytes.fromhex(match[1])
     _cipher(secret, b"")  # fail before anything is written
