@@ -12,7 +12,7 @@ from pyvcs.queries.commit_files import list_files, read_commit, read_file
 from pyvcs.queries.log import log
 from pyvcs.replica import Replica
 from pyvcs.sync.peer.push_rules import READ_ONLY
-from support.browsers import Person
+from support.browsers import USE_NETWORK, Person
 from support.heads import commit_changes
 from support.replication.servers import new_token
 from support.served_pages import Visit, replica, visit
@@ -199,6 +199,54 @@ def test_you_sign_out_of_all_tabs_and_keep_their_drafts(replica: Replica, visit:
     expect(ada.page.locator("#account")).to_contain_text("Signed in as bob.")
     ada.save()
     assert read_file(replica, "main", "a.txt") == b"unsaved"
+
+
+def with_unsent_edit(replica: Replica, visit: Visit) -> Person:
+    rules = b'version = 1\nlive = ["/a.txt"]\n'
+    commit_changes(replica, "start", {"a.txt": b"", ".pyvcs.toml": rules})
+    ada = visit()
+    ada.page.evaluate(USE_NETWORK, "loses edits")
+    with ada.page.expect_console_message(lambda message: message.text == "lost"):
+        type_text(ada, "a.txt", "by ada")
+    return ada
+
+
+@pytest.mark.parametrize("is_in_other_tab", [False, True])
+def test_the_next_person_sends_none_of_your_edits(
+    replica: Replica, visit: Visit, is_in_other_tab: bool
+) -> None:
+    ada = with_unsent_edit(replica, visit)
+    tab = ada.open("#/") if is_in_other_tab else ada.page
+    tab.get_by_role("button", name="Sign out").click()
+    for page in (tab, ada.page):
+        expect(page.get_by_label("Token")).to_be_visible()
+    assert ada.questions == ["Your last edits of a.txt are not saved. Discard them, and sign out?"]
+    assert stored_tokens(ada) == []
+    ada.page.evaluate(USE_NETWORK, "good")
+    ada.page.get_by_label("Token").fill(new_token(replica, "bob"))
+    click(ada, "Open")
+    expect(ada.page.locator("#account")).to_contain_text("Signed in as bob.")
+    expect(ada.page.locator("textarea")).to_have_value("")
+    ada.page.locator("textarea").fill("by bob")
+    wait_until(lambda: read_file(replica, "main", "a.txt") == b"by bob", "Bob's edit")
+
+
+def test_you_can_stay_signed_in_until_your_edits_are_saved(replica: Replica, visit: Visit) -> None:
+    ada = with_unsent_edit(replica, visit)
+    ada.says_yes = False
+    with ada.page.expect_event("dialog"):
+        click(ada, "Sign out")
+    ada.page.evaluate(USE_NETWORK, "good")
+    wait_until(lambda: read_file(replica, "main", "a.txt") == b"by ada", "Ada's edit")
+
+
+def test_signing_out_saves_your_last_edits(replica: Replica, visit: Visit) -> None:
+    ada = with_unsent_edit(replica, visit)
+    ada.page.evaluate(USE_NETWORK, "good")
+    click(ada, "Sign out")
+    expect(ada.page.get_by_label("Token")).to_be_visible()
+    wait_until(lambda: read_file(replica, "main", "a.txt") == b"by ada", "Ada's edit")
+    assert stored_tokens(ada) == []
 
 
 def test_a_reader_learns_why_nothing_can_be_edited(replica: Replica, visit: Visit) -> None:

@@ -1,7 +1,7 @@
 // Signing in and out. A token is stored only after the server has accepted it.
 
 import {$, session} from './common.js';
-import {closeDocument, mayLeave, useToken} from './editor.js';
+import {closeDocument, discardUnsent, mayLeave, saveEverything, useToken} from './editor.js';
 import {request} from './live.js';
 
 // One origin may have many repositories, each below its own path and with its own tokens.
@@ -55,8 +55,12 @@ export function showAccount({owner, name, branch, may_edit: mayEdit}) {
   $('sign').textContent = isSignedIn ? 'Sign out' : 'Sign in';
 }
 
-function signOut() {
+async function signOut() {
+  const paths = (await saveEverything()).join(', ');
+  if (paths && !confirm(`Your last edits of ${paths} are not saved. Discard them, and sign out?`))
+    return;
   if (!mayLeave()) return;
+  discardUnsent();
   closeDocument();
   localStorage.removeItem(KEY);
   location.reload();
@@ -78,6 +82,7 @@ $('login').querySelector('form').onsubmit = async event => {
 // You have signed out in another tab. This one may have a draft, so it isn't loaded again.
 addEventListener('storage', ({key, newValue}) => {
   if (key !== KEY || newValue !== null) return;
+  discardUnsent();
   use('');
   showAccount(session.status ?? {});
   session.dispatchEvent(new Event('account'));
