@@ -55,6 +55,11 @@ def missing_identities_in(merged: MergedFile, rules: FileRules) -> dict[str, str
     return missing_identities(merged.conflicts, (each.value for each in merged.parsed), rules)
 
 
+def about_renumbering(conflicts: Iterable[FileConflict]) -> Iterator[FileConflict]:
+    """Yield the conflicts about lists of records that a side may have renumbered."""
+    return (each for each in conflicts if are_renumbered([each.base, each.ours, each.theirs]))
+
+
 def pattern_for(document: Any, pointer: str) -> str:
     """Return the pointer of an existing value, with `*` for each position in a list.
 

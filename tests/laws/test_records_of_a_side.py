@@ -7,6 +7,7 @@ it whatever happens to its id.
 from __future__ import annotations
 
 from itertools import permutations
+from operator import attrgetter
 from random import Random
 from typing import Any, Literal, TypeAlias
 
@@ -118,10 +119,10 @@ def test_a_renumbering_drops_only_the_edits_of_the_records_that_it_shifts(index:
     titles = [*TITLES[:index], "oil", *TITLES[index:]]
     ours, theirs = numbered(titles), numbered(TITLES, sold=True)
     merged = merge_json(base=numbered(TITLES), ours=ours, theirs=theirs)
-    assert merged.take("ours") == theirs[:index] + ours[index:]
+    assert merged.take(attrgetter("ours")) == theirs[:index] + ours[index:]
     # To insert a record before the last one looks like copying that one, and the copy stays.
     copies = ours[-1:] if index == len(TITLES) - 1 else []
-    assert merged.take("theirs") == theirs + copies
+    assert merged.take(attrgetter("theirs")) == theirs + copies
 
 
 @pytest.mark.parametrize(
@@ -133,7 +134,7 @@ def test_two_insertions_in_a_numbered_list_lose_and_double_no_record(
     ours = numbered([*TITLES[:our_index], "oil", *TITLES[our_index:]])
     theirs = numbered([*TITLES[:their_index], "fig", *TITLES[their_index:]])
     merged = merge_json(base=numbered(TITLES), ours=ours, theirs=theirs)
-    assert (merged.take("ours"), merged.take("theirs")) == (ours, theirs)
+    assert (merged.take(attrgetter("ours")), merged.take(attrgetter("theirs"))) == (ours, theirs)
 
 
 def test_a_card_that_moved_out_of_a_deleted_list_can_be_there_twice() -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 
-from pyvcs.merge import merge_file, merge_json
+from pyvcs.merge import merge_file
 from support.generators.pasts import Past
 from support.generators.stories import Story
 from support.known_bugs import known_bug
@@ -16,16 +16,6 @@ def test_a_side_keeps_the_undisputed_edits_if_the_encodings_differ() -> None:
     ours, theirs = base.replace("Ayr", "Ulm").encode("cp1252"), f"{base}Zoë,Bath\n".encode()
     merged = merge_file("a.csv", base=base.encode(), ours=ours, theirs=theirs)
     assert b"Ulm" in merged.take("theirs")
-
-
-@known_bug("only commands and pages look for a field that would keep both sides' edits")
-def test_the_library_drops_no_edit_of_a_renumbered_record() -> None:
-    def tasks(**minutes: int) -> list[dict[str, object]]:
-        return [{"id": n, "task": task, "minutes": minutes[task]} for n, task in enumerate(minutes)]
-
-    base, ours = tasks(lint=4, test=5, ship=8), tasks(sign=2, lint=4, test=5, ship=8)
-    merged = merge_json(base=base, ours=ours, theirs=tasks(lint=4, test=60, ship=8))
-    assert merged.take("ours") == tasks(sign=2, lint=4, test=60, ship=8)
 
 
 @known_bug("a conflict of several rows is followed by lines")

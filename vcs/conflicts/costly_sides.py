@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from pyvcs.conflicts.file_rules import key_of_table
 from pyvcs.conflicts.identity_rules import proposed_keys
 from pyvcs.conflicts.open_conflicts import command_to_declare
 from pyvcs.conflicts.plan_resolutions import Resolutions
@@ -11,7 +12,8 @@ from pyvcs.errors import Refused
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
 from pyvcs.merge.conflicts.value_hunks import decode_value
 from pyvcs.merge.json.lists.renumbered_records import are_renumbered
-from pyvcs.merge.table.guess_key import has_renumbered_rows
+from pyvcs.merge.table.renumbered_rows import is_about_renumbered_rows
+from pyvcs.merge.versions import Versions
 from pyvcs.objects.oid import Oid
 from pyvcs.paths.path_text import in_quotes, key_text
 from pyvcs.replica import Replica
@@ -25,12 +27,15 @@ def check_no_key_is_better(replica: Replica, chosen: Resolutions, commit: Oid | 
     decided = [each for each, content in chosen.items() if content in each.hunk.contents]
     paths = {conflict.path for conflict in decided if _is_about_renumbering(conflict)}
     files = PlannedFiles(replica) if commit is None else CommittedFiles(replica, commit)
-    long = {each.file: each for each in decided if _has_several_lines(each)}
-    for name, file in conflict_files_of_tables(files, long.values()).items():
+    path_of = {conflict.file: conflict.path for conflict in decided}
+    for name, file in conflict_files_of_tables(files, decided).items():
         base = file.text_with({hunk.id: hunk.base for hunk in file.hunks})
-        texts = base, file.text_with_side(0), file.text_with_side(1)
-        if all(texts) and has_renumbered_rows(*texts):
-            paths.add(long[name].path)
+        texts = Versions(base, file.text_with_side(0), file.text_with_side(1))
+        declared = key_of_table(replica, files.commit, path_of[name])
+        # With a key, the renumbered rows are separate conflicts, and the page asks about each.
+        hunks = file.hunks if declared else [each.hunk for each in decided if each.file == name]
+        if is_about_renumbered_rows(texts, declared, [(h.base, *h.contents) for h in hunks]):
+            paths.add(path_of[name])
     if not paths:
         return
     for path, (key, *_) in proposed_keys(replica, paths, commit).items():
@@ -39,11 +44,9 @@ def check_no_key_is_better(replica: Replica, chosen: Resolutions, commit: Oid | 
             " side's unrelated edits",
             hint=f"if {key_text(key)} identifies the records, `{command_to_declare(path, key)}`"
             " keeps the edits of both; otherwise edit the file until it has what you want",
+            python=f"if {key_text(key)} identifies the records, declare it as their `identity`;"
+            " for now, save a version that has the edits of both sides",
         )
-
-
-def _has_several_lines(conflict: OpenConflict) -> bool:
-    return any(text.count(b"\n") > 1 for text in (conflict.hunk.base, *conflict.hunk.contents))
 
 
 def _is_about_renumbering(conflict: OpenConflict) -> bool:

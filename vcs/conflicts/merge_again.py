@@ -50,11 +50,9 @@ from pyvcs.merge.suggestions.new_identity import (
     list_with_key,
     settles_cells,
 )
-from pyvcs.merge.table.by_key import RowsByKey
 from pyvcs.merge.table.dialect import Cells
-from pyvcs.merge.table.guess_key import key_to_propose
 from pyvcs.merge.table.keyed_table import KeyedTable
-from pyvcs.merge.table.take_apart import take_apart
+from pyvcs.merge.table.renumbered_rows import is_renumbered_by, stable_key
 from pyvcs.merge.tree.new_hunks import hunks_without_authors
 from pyvcs.merge.versions import Versions
 
@@ -195,13 +193,12 @@ class FileInConflict:
                 conflicts = map(_with_values, group)
                 fields = missing_identities(conflicts, self._values(group), self._rules)
                 yield from ((field,) for field in fields.values())
-            elif key := declared_key(self._path, self._rules):
-                yield key  # The conflict may be older than the rule.
-            else:
-                texts = self._versions(self._sides(group))
-                key = key_to_propose(*filter(None, texts))
-                if key and not RowsByKey(take_apart(texts, key).tables, key).is_renumbered:
-                    yield key
+                continue
+            declared = declared_key(self._path, self._rules)
+            yield declared  # The conflict may be older than the rule.
+            texts = self._versions(self._sides(group))
+            if not declared or is_renumbered_by(texts, declared):
+                yield stable_key(texts)
 
     def _values(self, group: Sequence[OpenConflict]) -> Iterator[Json]:
         for text in self._versions(self._sides(group)):

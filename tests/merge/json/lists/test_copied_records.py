@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import json
+from operator import attrgetter
 from pathlib import Path
 from typing import Any
 
 import pytest
 
 from pyvcs.merge import merge_json
-from support.known_bugs import known_bug
 from support.terminals.terminal import Terminal
 
 
@@ -44,8 +44,8 @@ def test_a_renumbering_leaves_the_records_out_that_it_has_not_shifted() -> None:
     theirs = [base[0] | {"owner": "ben"}, base[1], base[2] | {"minutes": 60}, base[3]]
     merged = merge_json(base=base, ours=ours, theirs=theirs)
     first = ours[0] | {"owner": "ben"}
-    assert merged.take("ours") == [first, *ours[1:]]
-    assert merged.take("theirs") == [first, *theirs[1:], ours[-1]]
+    assert merged.take(attrgetter("ours")) == [first, *ours[1:]]
+    assert merged.take(attrgetter("theirs")) == [first, *theirs[1:], ours[-1]]
 
 
 def in_conflict(folder: Path, *versions: Any) -> Terminal:
@@ -108,7 +108,6 @@ def test_a_side_of_renumbered_rows_is_refused_if_a_key_keeps_both(
     assert ann.read("tasks.csv").split()[1:] == ours.replace("test,5", "test,60").split()
 
 
-@known_bug("only a table without a declared key is searched for a better one")
 def test_a_side_of_renumbered_rows_drops_no_edit_if_their_number_is_the_declared_key(
     tmp_path: Path,
 ) -> None:
@@ -118,8 +117,10 @@ def test_a_side_of_renumbered_rows_drops_no_edit_if_their_number_is_the_declared
     rule = '[[file]]\npath = "tasks.csv"\n[[file.place]]\npointer = ""\nidentity = "nr"\n'
     ann.commit("key", {".pyvcs.toml": f"version = 1\n{rule}"})
     ann.run("merge", "topic", check=False)
-    ann.run("resolve", "--ours", "tasks.csv", check=False)
-    assert "test,60" in ann.read("tasks.csv")
+    refusal = ann.run("resolve", "--ours", "tasks.csv", check=False)
+    assert "`pyvcs resolve tasks.csv --identity task`" in refusal.err
+    ann.run("resolve", "tasks.csv", "--identity", "task")
+    assert ann.read("tasks.csv").split()[1:] == ours.replace("test,5", "test,60").split()
 
 
 @pytest.mark.parametrize(
@@ -135,3 +136,11 @@ def test_a_side_of_other_rows_is_taken(tmp_path: Path, base: str, ours: str, the
     ann = table_in_conflict(tmp_path, base, ours, theirs)
     ann.run("resolve", "--theirs", "tasks.csv")
     assert theirs.split()[1] in ann.read("tasks.csv").split()
+
+
+def test_a_side_is_taken_if_no_key_can_apply_to_the_table(tmp_path: Path) -> None:
+    base = "nr,task,minutes\n1,lint,4\n2,test,5\n3,ship,8\n"
+    ours = base.replace("lint,4", "lint,6")
+    ann = files_in_conflict(tmp_path, "t.csv", base, ours, base.replace("\n", "\r") + "4,tell,1\r")
+    ann.run("resolve", "--ours", "t.csv")
+    assert "1,lint,6" in ann.read("t.csv")
