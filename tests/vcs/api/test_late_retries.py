@@ -142,3 +142,19 @@ def test_a_retry_counts_once_after_its_commit_was_squashed(tmp_path: Path) -> No
         terminal.run("rebase", "-i", "HEAD~2")
         pay(store, "food")
         assert paid(store) == 2
+
+
+@known_bug("the message of a revert keeps the id that its commit had before the rebase")
+def test_a_revert_counts_once_after_a_rebase(tmp_path: Path) -> None:
+    rules = 'version = 1\n[[file]]\npath = "a.json"\n'
+    rules += 'place = [{pointer = "/paid", merge = "counter"}]\n'
+    terminal = Terminal.init(tmp_path)
+    terminal.commit("start", {".pyvcs.toml": rules, "a.json": '{"paid": 0}'})
+    terminal.run("branch", "topic")
+    terminal.commit("other", {"b.txt": "b\n"})
+    terminal.run("switch", "topic")
+    terminal.commit("pay", {"a.json": '{"paid": 50}'})
+    terminal.run("revert", "HEAD")
+    terminal.run("rebase", "main")
+    terminal.run("revert", "HEAD~1", check=False)
+    assert terminal.read("a.json") == '{"paid": 0}'
