@@ -14,8 +14,7 @@ from pyvcs.conflicts.open_conflicts import conflicts_about
 from pyvcs.ext.live.document_version import DocumentVersion
 from pyvcs.merge.conflicts.find_files import conflict_files_about
 from pyvcs.merge.conflicts.value_hunks import encode_value
-from pyvcs.merge.heads.canonical_merge import canonical_merge
-from pyvcs.merge.heads.virtual_bases import History, side_of
+from pyvcs.merge.heads.virtual_bases import side_of
 from pyvcs.merge.json.pointer import join_pointer, resolve_pointer, split_pointer
 from pyvcs.merge.json.value_rules import ANY_STEPS, FileRules, PointerPattern
 from pyvcs.merge.rules.rules import WHOLE, PathRule, Rules
@@ -29,40 +28,47 @@ from pyvcs.objects.store.tree_files import content_at
 _NUMBER = re.compile(rb"[0-9]+(?:(?:[,.]| +)[0-9]+)*")
 
 
-def tree_without_blend(
-    objects: OverlayStore,
-    history: History,
-    seen: DocumentVersion,
-    pointer: str,
-    *,
-    tip: Oid,
-    own: Oid,
-) -> Oid | None:
-    """Return the tree for a merge of `tip` and `own`, or None if the canonical merge will do.
+def has_numbers(objects: ObjectReader, commit: Oid, path: bytes) -> bool:
+    """Return whether a file or a side of its conflicts has a number."""
+    return bool(_numbers(objects, commit, path))
+
+
+def invents_number(
+    objects: ObjectReader, seen: DocumentVersion, *, tip: Oid, own: Oid, merged: Oid
+) -> bool:
+    """Return whether a merge of `tip` and `own`, a child of `seen`, has a number nobody wrote."""
+    in_base, in_own, in_tip, in_merged = (
+        _numbers(objects, oid, seen.path) for oid in (seen.commit, own, tip, merged)
+    )
+    written = in_base | in_own | in_tip | (in_own + in_tip - in_base)
+    return not in_merged <= written
+
+
+def merge_without_words(
+    objects: OverlayStore, seen: DocumentVersion, pointer: str, *, tip: Oid, own: Oid
+) -> Oid:
+    """Return the tree for a merge of `tip` and `own` that can't join their numbers.
 
     `own` is a child of the version `seen`, and has only changed the string at `pointer`.
     """
-    in_base, in_own, in_tip = (_numbers(objects, oid, seen.path) for oid in (seen.commit, own, tip))
-    if not in_own:
-        return None
-    # Both go on typing after such a conflict, and their keys must stay in their own sides.
-    is_committed = not objects.commit(tip).is_canonical
-    if not (is_committed and _continues_side(objects, seen, pointer, tip)):
-        written = in_base | in_own | in_tip | (in_own + in_tip - in_base)
-        if _numbers(objects, canonical_merge(objects, history, [tip, own]), seen.path) <= written:
-            return None
     base, ours, theirs = (side_of(objects, oid) for oid in (seen.commit, own, tip))
     rules = _without_words(rules_in(objects, objects.commit(tip).tree), seen, pointer)
     return merge_trees(objects, base=base, ours=ours, theirs=theirs, rules=rules).tree
 
 
-def _continues_side(objects: ObjectReader, seen: DocumentVersion, pointer: str, tip: Oid) -> bool:
-    """Return whether the string that was edited has meanwhile become a side of a conflict."""
+def continues_side(objects: ObjectReader, seen: DocumentVersion, pointer: str, tip: Oid) -> bool:
+    """Return whether the edited string has meanwhile become a side of a committed conflict."""
+    commit = objects.commit(tip)
+    if commit.is_canonical:  # A conflict between its heads may end with the next key.
+        return any(continues_side(objects, seen, pointer, head) for head in commit.parents)
     if not has_new_conflict(objects, seen, tip):
         return False
     text = seen.content if seen.is_text else encode_value(resolve_pointer(seen.value, pointer))
     conflicts = conflicts_about(objects, tip, [seen.path])
-    return any(side and side in text for conflict in conflicts for side in conflict.hunk.contents)
+    # The side may have blanks that the others had typed before their first digit.
+    sides = (_with_single_blanks(side) for each in conflicts for side in each.hunk.contents)
+    edited = _with_single_blanks(text)
+    return any(side and side in edited for side in sides)
 
 
 def has_new_conflict(objects: ObjectReader, seen: DocumentVersion, commit: Oid) -> bool:
@@ -76,7 +82,7 @@ def _conflict_files(objects: ObjectReader, commit: Oid, path: bytes) -> set[Oid]
     return {entry.oid for entry in files.values() if entry.mode.is_file}
 
 
-def _numbers(objects: OverlayStore, commit: Oid, path: bytes) -> Counter[bytes]:
+def _numbers(objects: ObjectReader, commit: Oid, path: bytes) -> Counter[bytes]:
     """Count the numbers in a file. One that is only in the sides of conflicts counts once."""
     in_file = _numbers_in(content_at(objects, objects.commit(commit).tree, path) or b"")
     sides = (
@@ -86,7 +92,11 @@ def _numbers(objects: OverlayStore, commit: Oid, path: bytes) -> Counter[bytes]:
 
 
 def _numbers_in(content: bytes) -> list[bytes]:
-    return [b" ".join(number.split()) for number in _NUMBER.findall(content)]
+    return [_with_single_blanks(number) for number in _NUMBER.findall(content)]
+
+
+def _with_single_blanks(text: bytes) -> bytes:
+    return re.sub(rb" +", b" ", text)
 
 
 def _without_words(rules: Rules, seen: DocumentVersion, pointer: str) -> Rules:

@@ -16,7 +16,13 @@ from pyvcs.ext.live.document_version import DocumentReader, DocumentVersion
 from pyvcs.ext.live.edit_document import DocumentEdit
 from pyvcs.ext.live.typed_steps import Operation, Step
 from pyvcs.ext.live.unite_typing import unite_typing
-from pyvcs.ext.server.blended_numbers import has_new_conflict, tree_without_blend
+from pyvcs.ext.server.blended_numbers import (
+    continues_side,
+    has_new_conflict,
+    has_numbers,
+    invents_number,
+    merge_without_words,
+)
 from pyvcs.ext.server.splices import MAX_SPLICES, operations_between
 from pyvcs.merge.json.json_patch import Splice, patched
 from pyvcs.merge.json.pointer import resolve_pointer, split_pointer
@@ -25,13 +31,14 @@ from pyvcs.merge.rules.rules import merge_format, rules_for_path
 from pyvcs.merge.tree.side import rules_in
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
-from pyvcs.operations.steps.heads import publish
+from pyvcs.operations.steps.commit_contents import existing_branch
+from pyvcs.operations.steps.heads import publish, with_heads
 from pyvcs.operations.steps.new_commit import CommitInfo, new_commit, write_commit
 from pyvcs.queries.revision import is_included
 from pyvcs.replica import Replica
 
 MAX_KEYS = 100
-"""An edit with more splices and characters than this was not typed just now."""
+"""An edit with more splices and characters than this was not typed just now, and isn't united."""
 
 
 def merge_typed(reader: DocumentReader, edit: DocumentEdit, tip: Oid, own: Oid) -> Oid | None:
@@ -40,19 +47,21 @@ def merge_typed(reader: DocumentReader, edit: DocumentEdit, tip: Oid, own: Oid) 
     This runs in the transaction, or it could bring back a tip that a reset has just dropped.
     """
     replica, seen = reader.replica, edit.seen
-    keys = _typed_keys(edit)
+    splices = _typed_splices(edit)
     # Another server may have committed this request while we were waiting for the lock.
-    if not keys or is_included(replica, own, tips=[tip]):
+    if not splices or is_included(replica, own, tips=[tip]):
         return None
+    pointer, keys = splices[0].path, _recent_keys(splices)
     _span_other_commits(reader, tip)
     if tip == seen.commit:
-        reader.steps.add(tip, Step(own, seen.path, seen.is_text, keys, is_all=True))
+        if keys:
+            reader.steps.add(tip, Step(own, seen.path, seen.is_text, keys, is_all=True))
         return own
     with suppress(PyvcsError):  # For example, the tip no longer has the file.
         now = reader.read(tip, seen.path, as_text=seen.is_text)
-        if now.is_text == seen.is_text and _is_prose(replica, now, keys[0].path):
-            united = _commit_united(reader, edit, keys, now, own)
-            return united or _commit_unblended(replica, edit, keys[0].path, tip, own)
+        if now.is_text == seen.is_text and _is_prose(replica, now, pointer):
+            united = _commit_united(reader, edit, keys, now, own) if keys else None
+            return united or _commit_unblended(replica, edit, pointer, tip, own)
     return None
 
 
@@ -76,11 +85,20 @@ def _commit_united(
 def _commit_unblended(
     replica: Replica, edit: DocumentEdit, pointer: str, tip: Oid, own: Oid
 ) -> Oid | None:
-    """Commit a merge with a conflict, if the canonical one would invent a number."""
-    overlay = OverlayStore(replica.store)
-    tree = tree_without_blend(overlay, replica.history, edit.seen, pointer, tip=tip, own=own)
-    if tree is None:
+    """Return the automatic merge, or commit one with a conflict if that invents a number."""
+    store, seen = replica.store, edit.seen
+    if not has_numbers(store, own, seen.path):
         return None
+    # Both go on typing after such a conflict, and their keys must stay in their own sides.
+    if not continues_side(store, seen, pointer, tip):
+        # The canonical merge is no forecast of this: a server first joins the heads that merge
+        # cleanly, and `5 000` does so with `5 250`, even if a third head conflicts with both.
+        branch = existing_branch(replica.refs, edit.branch)
+        automatic = with_heads(replica, replica.refs, branch, [tip, own]).tips[branch]
+        if not invents_number(store, seen, tip=tip, own=own, merged=automatic):
+            return automatic  # The next edit of a batch has to be compared with this one, too.
+    overlay = OverlayStore(store)
+    tree = merge_without_words(overlay, seen, pointer, tip=tip, own=own)
     info = _merge_info(replica, edit, tip, own)
     merge = overlay.put(new_commit(replica, info, tree, unstored=overlay))
     publish(replica, overlay, merge)
@@ -103,15 +121,21 @@ def _span_other_commits(reader: DocumentReader, tip: Oid) -> None:
             reader.steps.add(last, Step(tip))
 
 
-def _typed_keys(edit: DocumentEdit) -> list[Splice]:
-    """Return the splices of an edit if it is only a few keys in one string, or else nothing."""
+def _typed_splices(edit: DocumentEdit) -> list[Splice]:
+    """Return the splices of an edit if it is only typing in one string, or else nothing."""
     splices = [each for each in edit.operations if isinstance(each, Splice)]
     if edit.message or edit.resolved or len(splices) < len(edit.operations):
         return []
     # A program sends one splice for all its changes, with the unchanged words between them.
     may_span_words = any(each.remove > 1 and len(each.value.split()) > 1 for each in splices)
-    size = sum(1 + each.remove + len(each.value) for each in splices)
-    if may_span_words or size > MAX_KEYS or len({each.path for each in splices}) > 1:
+    if may_span_words or len({each.path for each in splices}) > 1:
+        return []
+    return splices
+
+
+def _recent_keys(splices: list[Splice]) -> list[Splice]:
+    """Return the splices as other pages may see them, or nothing if they exceed MAX_KEYS."""
+    if sum(1 + each.remove + len(each.value) for each in splices) > MAX_KEYS:
         return []
     return [_without_deleted(each, splices[index + 1 :]) for index, each in enumerate(splices)]
 

@@ -1,0 +1,154 @@
+"""People type groups of digits after one number, in a given order, and with fixed commit ids."""
+
+from __future__ import annotations
+
+import pytest
+
+from pyvcs.ext.live.document_version import DocumentReader
+from pyvcs.ext.server.documents import Documents
+from pyvcs.ext.server.edit_together import EditRequest, edit_together
+from pyvcs.ext.server.typed_edits import MAX_KEYS
+from pyvcs.sync.peer.push_rules import ALL_RIGHTS
+from support.known_bugs import known_bug
+from support.people import new_repository
+
+ANN, BOB, CLEO = "Ann", "Bob", "Cleo"
+
+
+class Typing:
+    """Everyone types after the 5, and stays on their own line of commits, as a busy page does."""
+
+    def __init__(self, folder, name, *, salt=0, text="pay 5 euro"):
+        replica = new_repository(folder)
+        replica.makes_server_merges = True
+        self.reader, self.path = DocumentReader(replica), name.encode()
+        self.pointer = "/text" if name.endswith(".json") else ""
+        value = {"text": text} if self.pointer else text
+        body = {"id": str(salt), "time": 1_000_000, "value": value}
+        request = EditRequest(self.documents(ANN), self.path, body, method="PUT")
+        [created] = edit_together(self.reader, [request])
+        self.revs = dict.fromkeys([ANN, BOB, CLEO], created["mine"])
+        self.carets = dict.fromkeys(self.revs, len("pay 5"))
+
+    def documents(self, person):
+        return Documents(self.reader, ALL_RIGHTS, person)
+
+    def in_one_batch(self, *turns):
+        requests = []
+        for person, keys in turns:
+            splice = {"op": "splice", "path": self.pointer, "at": self.carets[person], "remove": 0}
+            body = {"id": person, "rev": self.revs[person], "ops": [splice | {"value": keys}]}
+            requests.append(EditRequest(self.documents(person), self.path, body))
+            self.carets[person] += len(keys)
+        for (person, _), news in zip(turns, edit_together(self.reader, requests), strict=True):
+            self.revs[person] = news["mine"]
+
+    def in_turns(self, *turns):
+        for turn in turns:
+            self.in_one_batch(turn)
+
+    def offered(self):
+        """Return the text and the sides of its conflicts, with single blanks."""
+        now = self.documents(ANN).read(self.path, "", as_text=False)
+        texts = [now["value"]["text"] if self.pointer else now["value"]]
+        for conflict in now["conflicts"]:
+            others = [side["value"] for side in conflict.get("others", ())]
+            texts += [conflict["ours"], conflict["theirs"], *others]
+        return {" ".join(text.split()) for text in texts}
+
+
+def assert_unblended(typing, *runs):
+    """Each run is offered, and nothing else that its typist didn't have on the way."""
+    on_the_way = {f"pay 5{run[:n].rstrip()} euro" for run in runs for n in range(len(run) + 1)}
+    assert {f"pay 5{run} euro" for run in runs} <= typing.offered() <= on_the_way
+
+
+in_text_and_string = pytest.mark.parametrize("name", ["m.md", "m.json"])
+in_any_order_of_heads = pytest.mark.parametrize("salt", range(4))
+"""The salt changes the ids of all commits, and heads are merged in the order of their ids."""
+
+
+@in_text_and_string
+@in_any_order_of_heads
+def test_the_last_digits_of_two_people_stay_in_their_sides(tmp_path, name, salt):
+    typing = Typing(tmp_path, name, salt=salt)
+    typing.in_turns((BOB, " "), (ANN, " 00"), (BOB, "250 "), (BOB, "00"), (ANN, "0"), (BOB, "0"))
+    assert_unblended(typing, " 000", " 250 000")
+
+
+@in_any_order_of_heads
+def test_a_server_joins_no_numbers_of_two_heads_that_conflict_with_a_third(tmp_path, salt):
+    typing = Typing(tmp_path, "m.md", salt=salt)
+    typing.in_turns((ANN, " "), (BOB, " 2"), (ANN, "000"), (BOB, "50 "), (BOB, "000"))
+    assert_unblended(typing, " 000", " 250 000")
+
+
+@in_text_and_string
+@in_any_order_of_heads
+def test_numbers_that_arrive_in_one_batch_are_not_joined(tmp_path, name, salt):
+    typing = Typing(tmp_path, name, salt=salt)
+    typing.in_one_batch((BOB, " "), (ANN, " "))
+    typing.in_one_batch((BOB, "250"), (ANN, "000"))
+    assert_unblended(typing, " 000", " 250")
+
+
+@in_text_and_string
+@in_any_order_of_heads
+def test_a_word_stays_with_your_side_if_that_has_a_blank_of_somebody_else(tmp_path, name, salt):
+    typing = Typing(tmp_path, name, salt=salt)
+    typing.in_turns((ANN, " "), (BOB, " 250"), (BOB, " "), (ANN, "000 "))
+    typing.in_turns((BOB, "gross"), (ANN, "net"))
+    assert_unblended(typing, " 000 net", " 250 gross")
+
+
+@in_text_and_string
+@in_any_order_of_heads
+def test_a_word_stays_with_your_side_while_a_third_person_types(tmp_path, name, salt):
+    typing = Typing(tmp_path, name, salt=salt)
+    typing.in_turns((ANN, " 00 "), (BOB, " "), (CLEO, " "), (BOB, "2"), (ANN, "net"))
+    typing.in_turns((CLEO, "75 "), (BOB, " "), (BOB, "gro"), (CLEO, "tax"), (BOB, "ss"))
+    assert_unblended(typing, " 00 net", " 2 gross", " 75 tax")
+
+
+LONG_RUN = " 000" + " net" * (MAX_KEYS // 4)
+
+
+@in_text_and_string
+@pytest.mark.parametrize("is_first", [True, False])
+def test_a_long_edit_joins_no_numbers(tmp_path, name, is_first):
+    typing = Typing(tmp_path, name)
+    turns = [(ANN, LONG_RUN), (BOB, " 250")]
+    typing.in_turns(*(turns if is_first else reversed(turns)))
+    assert_unblended(typing, LONG_RUN, " 250")
+
+
+@in_text_and_string
+def test_a_long_edit_still_merges_with_another_word_of_its_line(tmp_path, name):
+    typing = Typing(tmp_path, name, text="pay 5 euro by May")
+    typing.carets[BOB] = len("pay 5 euro by May")
+    typing.in_turns((BOB, " 12"), (ANN, LONG_RUN))
+    assert typing.offered() == {f"pay 5{LONG_RUN} euro by May 12"}
+
+
+@in_text_and_string
+def test_typing_in_another_paragraph_stays_out_of_the_conflict(tmp_path, name):
+    typing = Typing(tmp_path, name, text="pay 5 euro\n\nEnd")
+    typing.carets[CLEO] = len("pay 5 euro\n\nEnd")
+    typing.in_turns((BOB, " "), (ANN, " 00"), (BOB, "250 "), (CLEO, " here"))
+    assert typing.offered() == {"pay 5 00 euro End here", "pay 5 250 euro End here"}
+
+
+@known_bug("the side has Bob's blank, so the merge doesn't see that Ann has continued it")
+@in_text_and_string
+def test_a_conflict_offers_no_half_typed_number(tmp_path, name):
+    typing = Typing(tmp_path, name)
+    typing.in_turns((BOB, " "), (ANN, " 00"), (BOB, "500"), (BOB, " "), (ANN, "0"))
+    assert typing.offered() == {"pay 5 000 euro", "pay 5 500 euro"}
+
+
+@known_bug("Bob's first digit was united with Ann's text before his number was in conflict")
+@in_text_and_string
+def test_a_side_has_no_digit_of_somebody_else(tmp_path, name):
+    typing = Typing(tmp_path, name)
+    typing.in_turns((ANN, " 000 net"), (BOB, " "), (BOB, "5"), (BOB, "00"))
+    assert_unblended(typing, " 000 net", " 500")
