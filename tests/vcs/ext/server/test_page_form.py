@@ -271,14 +271,6 @@ def test_an_action_stays_with_its_card(
     steps = action(board)
     next(steps)
     board.shift(shift)
-    if (action, shift) == (keep_a_side, move_to_other_list):
-        # A conflict belongs to a card in one list, so its buttons leave the card, and do nothing.
-        unchanged = board.value()
-        expect(board.page.locator(".member .conflict")).to_have_count(0)
-        next(steps)
-        board.is_saved_as(unchanged)
-        assert board.has_conflict()
-        return
     members = next(steps)
     expected = five_cards()
     shift(expected)
