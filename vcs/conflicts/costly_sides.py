@@ -12,7 +12,7 @@ from pyvcs.errors import Refused
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
 from pyvcs.merge.conflicts.value_hunks import decode_value
 from pyvcs.merge.json.lists.renumbered_records import are_renumbered
-from pyvcs.merge.table.renumbered_rows import is_about_renumbered_rows
+from pyvcs.merge.table.renumbered_rows import is_about_renumbered_rows, is_renumbered_by
 from pyvcs.merge.versions import Versions
 from pyvcs.objects.oid import Oid
 from pyvcs.paths.path_text import in_quotes, key_text
@@ -28,6 +28,7 @@ def check_no_key_is_better(replica: Replica, chosen: Resolutions, commit: Oid | 
     paths = {conflict.path for conflict in decided if _is_about_renumbering(conflict)}
     files = PlannedFiles(replica) if commit is None else CommittedFiles(replica, commit)
     path_of = {conflict.file: conflict.path for conflict in decided}
+    unstable_keys = {}
     for name, file in conflict_files_of_tables(files, decided).items():
         base = file.text_with({hunk.id: hunk.base for hunk in file.hunks})
         texts = Versions(base, file.text_with_side(0), file.text_with_side(1))
@@ -36,9 +37,15 @@ def check_no_key_is_better(replica: Replica, chosen: Resolutions, commit: Oid | 
         hunks = file.hunks if declared else [each.hunk for each in decided if each.file == name]
         if is_about_renumbered_rows(texts, declared, [(h.base, *h.contents) for h in hunks]):
             paths.add(path_of[name])
+            if declared and is_renumbered_by(texts, declared):
+                unstable_keys[path_of[name]] = tuple(declared)
     if not paths:
         return
-    for path, (key, *_) in proposed_keys(replica, paths, commit).items():
+    for path, keys in proposed_keys(replica, paths, commit).items():
+        # A conflict that is older than the declared key may get that very key proposed.
+        key = next((each for each in keys if each != unstable_keys.get(path)), None)
+        if key is None:
+            continue
         raise Refused(
             f"the records in {in_quotes(path)} were renumbered, so a side would drop the other"
             " side's unrelated edits",
