@@ -127,7 +127,7 @@ def _doubtful_ids(merge: RowMerge, disputed: Tokens) -> set[str]:
     if not merge.location.key and writes_in_a_lost_column(merge):
         return merge.ids  # The table merges by lines, where a new header may well be clean.
     if merge.location.key == WORDS:
-        return _doubtful_strings(merge)
+        return _doubtful_strings(merge) | _replacements_of_kept_rows(merge, disputed)
     doubtful = _possible_replacements(merge) | _replacements_of_kept_rows(merge, disputed)
     doubtful |= {row_id for row_id in merge.ids if _may_be_another_thing(merge, row_id)}
     doubtful |= _possible_rewrites(merge)
