@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from pyvcs.merge import merge_file, merge_json
+from pyvcs.merge.json.merge_json import merge_values
 
 WEB = {"name": "web", "image": "nginx", "port": 8080}
 DB = {"name": "db", "image": "postgres", "port": 5432}
@@ -182,3 +183,10 @@ def test_no_side_gives_a_day_the_hours_of_another_day(weeks: tuple[str, ...]) ->
     merged = merge_json(base=base, ours=ours, theirs=theirs)
     for taken in merged.take("ours"), merged.take("theirs"):
         assert all(day in written for day, *written in zip(taken, ours, theirs, strict=True))
+
+
+@pytest.mark.xfail(raises=AssertionError, strict=True, reason="known bug: it looks like an edit")
+def test_a_record_that_both_add_stays_single_if_one_deletes_its_neighbour() -> None:
+    tea, jam, pie = ({"sku": sku, "count": count} for count, sku in enumerate(["T1", "J4", "P7"]))
+    merged = merge_values(base=[tea, jam], ours=[tea, pie], theirs=[tea, jam, pie])
+    assert merged.value.count(pie) == 1
