@@ -64,3 +64,23 @@ def test_an_open_conflict_follows_a_card_to_another_list() -> None:
     moved = past.go_on(root, board("milk", "done"))
     merged = past.files(past.merge(past.go_on(disputed), moved))
     assert '"address": ["done"' in merged["b.json.conflict"]
+
+
+@known_bug("the column may have been replaced, so the table merges by lines")
+def test_your_side_lacks_a_row_that_you_deleted_while_you_renamed_a_column() -> None:
+    base = b"id,tree,age\n2,ash,20\n3,elm,30\n4,fig,40\n1,oak,10\n5,yew,50\n6,box,60\n"
+    ours = b"id,kind,age\n2,ash,20\n3,elm,30\n4,Fig,40\n5,yew,50\n6,box,60\n"
+    theirs = b"id,tree,age\n2,ash,20\n1,oak,10\n3,elm,30\n4,fig,40\n5,yew,50\n6,Box,60\n"
+    assert b"oak" not in merge_file("t.csv", base=base, ours=ours, theirs=theirs).take("ours")
+
+
+@known_bug("the file is no longer similar to the one in which the choices were made")
+def test_a_choice_stays_if_its_file_is_renamed_and_then_mostly_rewritten() -> None:
+    story = Story("t.json", '{\n"v": "%s",\n"notes": "' + "old " * 20 + '"\n}\n')
+    base = story.meet(*map(story.write, ["tea", "soup"]))
+    moved = story.commit({"u" + path[1:]: text for path, text in story.files(base).items()}, base)
+    reopened = story.meet(story.resolve("tea", base), story.resolve("soup", base), moved)
+    text = story.files(reopened)["u.json"]
+    rewritten = story.go_on(reopened, {"u.json": text.replace("old", "new")})
+    cid = story.commit({"u.json": story.template % "soup"}, moved)
+    assert story.words(rewritten, cid) == {"tea", "soup"}
