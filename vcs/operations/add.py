@@ -30,7 +30,7 @@ from pyvcs.operations.steps.recording import (
     warn_of_secrets,
 )
 from pyvcs.paths.path_text import in_quotes, some_in_quotes
-from pyvcs.paths.tree_paths import is_selected, is_within
+from pyvcs.paths.tree_paths import is_selected, is_within, path_prefixes
 from pyvcs.queries.commit_files import find_entry
 from pyvcs.queries.pathspec import parse_pathspec
 from pyvcs.queries.patterns import expand_to_record, expand_tracked, expanded_by_shell
@@ -81,7 +81,9 @@ def add(
     check_no_new_conflict(changes, resolved=in_conflict)
     if new_files:
         check_confirmed(replica, paths, named, skipped, staging=True)
-        for summary in skipped_summaries(skipped):
+        overridden = {path for file in ignored for path in path_prefixes(file)}
+        not_staged = {path: reason for path, reason in skipped.items() if path not in overridden}
+        for summary in skipped_summaries(not_staged):
             replica.warn(f"not staged: {summary}")
     with replica.ref_store.one_command(command_text("add", typed)):
         resolved: Sequence[OpenConflict] = ()

@@ -61,6 +61,13 @@ def test_the_star_of_a_shell_releases_nothing(here: Terminal) -> None:
     assert here.run("ls-files").out == "app/main.py\n"
 
 
+def test_add_force_does_not_deny_that_it_has_staged_a_file(here):
+    receive(here, "rm", ".gitignore")
+    done = here.run("add", "-f", "app/cache/a", "app/cache/b")
+    assert "app/cache/a" in here.run("ls-files").out
+    assert "not staged" not in done.err
+
+
 def test_you_can_name_one_file_of_a_formerly_ignored_folder(here: Terminal) -> None:
     receive(here, "rm", ".gitignore")
     assert "1 file added" in here.run("commit", "-m", "one file", "app/cache/a").out
