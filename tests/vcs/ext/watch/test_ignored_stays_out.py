@@ -410,6 +410,21 @@ def test_a_key_that_you_paste_into_a_committed_file_stays_out_until_you_name_it(
     assert ann.run("cat", "main:login").out == f"{before}{KEY}more\n"
 
 
+@pytest.mark.parametrize(
+    ("edit", "is_sent"),
+    [("cat ../key", False), ("echo list > .pyvcsignore; echo AAAA", False), ("echo AAAA", True)],
+)
+def test_an_edit_that_comes_after_the_poll_meets_the_same_guards(ann, edit, is_sent):
+    (ann.folder.parent / "key").write_text(KEY)
+    # The hook fails once, so the watcher reads its files again, to commit each one alone.
+    hook = f"#!/bin/sh\ngrep -q AAAA list && exit\n({edit}) >> list\nexit 1\n"
+    ann.write(".pyvcs/hooks/pre-commit", hook)
+    (ann.folder / ".pyvcs/hooks/pre-commit").chmod(0o755)
+    ann.then("echo soup >> list; echo swim > plan")
+    assert ("AAAA" in ann.run("cat", "main:list").out) == is_sent
+    assert ann.files == {"plan"}
+
+
 @pytest.mark.parametrize("release", ["echo soup > list", "echo '!/list' >> .pyvcs/exclude"])
 def test_a_file_syncs_again_without_its_key_or_if_you_allow_it(ann: Folder, release: str) -> None:
     ann.write("list", KEY)
