@@ -343,6 +343,24 @@ def test_such_an_edit_stays_out_after_a_rename(ann: Folder) -> None:
     assert "hunter2" not in ann.run("log", "-p").out
 
 
+@pytest.mark.parametrize("target", ["dist/new", "site/new"])
+def test_such_an_edit_stays_out_after_pyvcs_mv_until_you_name_it(ann, target):
+    ann.commit("build", {"dist/old": "pens\n" * 9, "site/index": "hello\n"})
+    ann.ignoring("dist/\n")
+    assert target in ann.then("echo hunter2 >> dist/old", f"pyvcs mv dist/old {target}")
+    assert "hunter2" not in ann.run("log", "-p").out
+    assert ann.run("cat", "main:dist/old").out == "pens\n" * 9
+    assert ann.then(f"pyvcs commit -Am add {target}") == ""
+    assert "hunter2" in ann.run("cat", f"main:{target}").out
+
+
+def test_pyvcs_mv_of_an_ignored_file_without_edits_syncs(ann):
+    ann.commit("build", {"dist/old": "pens\n"})
+    ann.ignoring("dist/\n")
+    assert ann.then("pyvcs mv dist/old dist/new") == ""
+    assert ann.run("cat", "main:dist/new").out == "pens\n"
+
+
 @pytest.mark.parametrize(
     "release",
     [
