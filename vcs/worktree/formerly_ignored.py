@@ -33,6 +33,7 @@ from functools import cached_property
 from typing import Any, TypeVar
 
 from pyvcs.arguments import path_str
+from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.paths.tree_paths import base_name, folder_of, folders_above, is_within, path_prefixes
@@ -338,7 +339,8 @@ class SkipTracker:
         """
         outdated = self.record.inodes.keys() - self._inodes.keys() - set(edited)
         declined = set(filter(self.is_released, uncommitted))
-        gone = set(filter(self._worktree.is_free, self.record.reasons.keys() - self._inodes.keys()))
+        unseen = self.record.reasons.keys() - self._inodes.keys()
+        gone = set(filter(self._worktree.is_free, unseen)).difference(map(subject_of, uncommitted))
         ended_deletions = self.record.deletions.difference(self.deletions, uncommitted)
         # A path that is on disk, and no longer new, has been committed or ignored.
         not_new = self.record.ignored_outside.difference(*map(path_prefixes, uncommitted))

@@ -245,10 +245,13 @@ def _record_paths_at_risk(
     written = (file.path for file in plan.replacements if file.after is not None)
     at_risk = entered_repositories(worktree, tracked, written)
     may_change_rules = bool(plan.moves) or _writes_ignore_file(worktree, plan)
-    if not (at_risk or may_change_rules):
+    moved_edits = _new_paths_of_private_edits(worktree, plan)
+    if not (at_risk or may_change_rules or moved_edits):
         return None
     skips = SkipTracker(worktree)
-    if may_change_rules:
+    for path in moved_edits:
+        skips.hold_edit(path)
+    if may_change_rules or moved_edits:
         found = changes(Worktree(worktree.root, worktree.repository_folder), tracked, skips)
         ignore = worktree_ignore(worktree)
         deleted = (change.path for change in found if change.found is None)
@@ -261,6 +264,24 @@ def _record_paths_at_risk(
         at_risk |= skips.noted | _moved(skips.noted, plan.moves)
     skips.keep_out(at_risk)
     return skips
+
+
+def _new_paths_of_private_edits(worktree: Worktree, plan: UpdatePlan) -> set[bytes]:
+    """Return the paths to which an incoming rename may move an edit that a watcher skips.
+
+    The merge doesn't say which edit has moved where, so all that move in this update count.
+    """
+    if plan.checkout is None:
+        return set()
+    merged = plan.checkout.merged_edits
+    old = {subject_of(path) for path, (before, after) in merged.items() if before and not after}
+    new = {subject_of(path) for path, (before, after) in merged.items() if after and not before}
+    if not (old and new):
+        return set()
+    ignore, skips = worktree_ignore(worktree), SkipTracker(worktree)
+    if not any(is_ignored_edit(worktree, ignore, path) or skips.holds_edit(path) for path in old):
+        return set()
+    return {path for path in new if worktree.look(path) is None}
 
 
 def _writes_ignore_file(worktree: Worktree, plan: UpdatePlan) -> bool:
