@@ -123,6 +123,14 @@ class _Service:
     policy: RetryPolicy
 
 
+@dataclass(frozen=True, slots=True)
+class _Clients:
+    """The clients of a service. obstore counts the time of an upload against the read timeout."""
+
+    usual: ObjectStore
+    for_large_uploads: ObjectStore
+
+
 class BucketStorage:
     """A `Storage` that keeps its files under a prefix in a cloud bucket.
 
@@ -145,7 +153,8 @@ class BucketStorage:
         self._service = service
         self._has_conditional_writes = True
         """False once the service has said so, because obstore repeats such a write for seconds."""
-        _client(service, policy.idle_seconds)  # Report invalid settings now.
+        # obstore reads the environment, which a program may change to open another bucket.
+        self._clients = _clients_for(service)
 
     def get(self, name: str, *, limit: int) -> bytes | None:
         """Download a file, or return None if it is missing. Raises Corrupt above `limit` bytes."""
@@ -249,9 +258,10 @@ class BucketStorage:
             )
         service = self._service
         if service.aws:  # Temporary keys are replaced while a program runs.
-            service = self._service = replace(service, aws=service.aws.with_renewed_keys())
-        # obstore counts the time of an upload against the read timeout.
-        store = _client(service, (PATIENT if is_large_upload else service.policy).idle_seconds)
+            renewed = replace(service, aws=service.aws.with_renewed_keys())
+            if renewed != service:
+                self._clients, self._service = _clients_for(renewed), renewed
+        store = self._clients.for_large_uploads if is_large_upload else self._clients.usual
         with self._breaker.attempt():
             try:
                 yield store
@@ -289,6 +299,13 @@ def _service_of(url: str, policy: RetryPolicy) -> _Service:
 @lru_cache(maxsize=1_000)  # A server opens its repository for each request.
 def _breaker_for(address: str, endpoint: str, policy: RetryPolicy) -> CircuitBreaker:  # noqa: ARG001
     return CircuitBreaker(policy.pause_seconds)
+
+
+def _clients_for(service: _Service) -> _Clients:
+    return _Clients(
+        usual=_client(service, service.policy.idle_seconds),
+        for_large_uploads=_client(service, PATIENT.idle_seconds),
+    )
 
 
 @lru_cache(maxsize=256)  # Each takes 200 KB, and renewed keys need a new one.

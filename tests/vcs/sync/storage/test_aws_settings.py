@@ -10,7 +10,13 @@ import pytest
 from pyvcs import Repository
 from pyvcs.errors import InvalidConfig, Refused
 from pyvcs.sync.storage.aws_settings import AwsKeys, read_aws_settings
-from pyvcs.sync.storage.bucket import BucketStorage, RetryPolicy
+from pyvcs.sync.storage.bucket import (
+    FAIL_FAST,
+    MAX_SMALL_UPLOAD,
+    BucketStorage,
+    RetryPolicy,
+    _client,
+)
 from support.environment import NOWHERE
 from support.replication.moto_service import SERVICES, moto_bucket, new_s3_prefix
 from support.replication.storage_services import KEYS
@@ -162,3 +168,17 @@ def test_a_program_may_open_buckets_of_several_accounts(
     for storage in storages:
         storage.put("format", b"1")
     assert bucket.key_ids == ["ann", "bob", "cid", "dan"]
+
+
+@pytest.mark.parametrize("has_opened_many", [False, True])
+@pytest.mark.parametrize("size", [1, MAX_SMALL_UPLOAD + 1])
+def test_an_open_bucket_takes_no_settings_that_are_meant_for_the_next(
+    monkeypatch: pytest.MonkeyPatch, size: int, has_opened_many: bool
+) -> None:
+    bucket = moto_bucket()
+    storage = BucketStorage(bucket.address(f"{os.urandom(8).hex()}/notes"), FAIL_FAST)
+    monkeypatch.setenv("AWS_SESSION_TOKEN", "of-another-account")
+    if has_opened_many:
+        _client.cache_clear()
+    storage.put("format", bytes(size))
+    assert (bucket.key_ids, bucket.session_tokens) == ([KEY_ID], [])
