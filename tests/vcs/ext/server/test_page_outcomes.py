@@ -172,6 +172,7 @@ def test_only_a_token_that_works_is_stored(replica: Replica, visit: Visit) -> No
     click(ada, "Open")
     expect(page.locator("#account")).to_contain_text("Signed in as bob.")
     page.goto(f"{ada.url}#token=pyvcs_wrong")
+    expect(page.locator("#login")).to_be_visible()  # Until the reload, it has its old text.
     expect(page.locator("#login")).to_contain_text("unknown")
     assert stored_tokens(ada) == [token]
 
@@ -229,6 +230,42 @@ def test_the_next_person_sends_none_of_your_edits(
     expect(ada.page.locator("textarea")).to_have_value("")
     ada.page.locator("textarea").fill("by bob")
     wait_until(lambda: read_file(replica, "main", "a.txt") == b"by bob", "Bob's edit")
+
+
+def test_signing_out_in_another_tab_leaves_you_the_edits_that_were_refused(
+    replica: Replica, visit: Visit
+) -> None:
+    ada = with_unsent_edit(replica, visit)
+    ada.go("#/history")
+    ada.page.route("**/api/documents/a.txt*", lambda route: route.fulfill(status=409, json={}))
+    ada.page.evaluate(USE_NETWORK, "good")
+    expect(ada.page.locator("#refused")).to_contain_text("Your edits of a.txt were not saved")
+    ada.open("#/").get_by_role("button", name="Sign out").click()
+    ada.page.get_by_label("Token").fill(new_token(replica, "ada-again"))
+    click(ada, "Open")
+    expect(ada.page.locator("#account")).to_contain_text("Signed in as ada-again.")
+    ada.go("#/edit/a.txt?text=1")
+    expect(ada.page.locator("section:has-text('Not saved')")).to_contain_text("by ada")
+    assert read_file(replica, "main", "a.txt") == b""
+
+
+def test_the_late_response_to_a_discarded_edit_drops_no_other(
+    replica: Replica, visit: Visit
+) -> None:
+    ada = with_unsent_edit(replica, visit)
+    delayed: list[Any] = []
+    ada.page.route("**/api/documents/a.txt*", lambda route: delayed.append(route), times=1)
+    with ada.page.expect_request("**/api/documents/a.txt*"):
+        ada.page.evaluate(USE_NETWORK, "good")
+    ada.open("#/").get_by_role("button", name="Sign out").click()
+    ada.page.get_by_label("Token").fill(new_token(replica, "bob"))
+    click(ada, "Open")
+    expect(ada.page.locator("#account")).to_contain_text("Signed in as bob.")
+    expect(ada.page.locator("textarea")).to_have_value("")
+    ada.page.locator("textarea").fill("by bob")
+    delayed[0].fulfill(json={"mine": "late"})
+    ada.sees_state("Saved")
+    assert read_file(replica, "main", "a.txt") == b"by bob"
 
 
 def test_you_can_stay_signed_in_until_your_edits_are_saved(replica: Replica, visit: Visit) -> None:

@@ -1,7 +1,14 @@
 // Signing in and out. A token is stored only after the server has accepted it.
 
 import {$, session} from './common.js';
-import {closeDocument, discardUnsent, mayLeave, saveEverything, useToken} from './editor.js';
+import {
+  closeDocument,
+  discardRefused,
+  discardUnsent,
+  mayLeave,
+  saveEverything,
+  useToken,
+} from './editor.js';
 import {request} from './live.js';
 
 // One origin may have many repositories, each below its own path and with its own tokens.
@@ -60,6 +67,7 @@ async function signOut() {
   if (paths && !confirm(`Your last edits of ${paths} are not saved. Discard them, and sign out?`))
     return;
   if (!mayLeave()) return;
+  discardRefused();
   discardUnsent();
   closeDocument();
   localStorage.removeItem(KEY);
