@@ -45,14 +45,16 @@ def invents_number(
 
 
 def merge_without_words(
-    objects: OverlayStore, seen: DocumentVersion, pointer: str, *, tip: Oid, own: Oid
+    objects: OverlayStore, seen: DocumentVersion, pointers: list[str], *, tip: Oid, own: Oid
 ) -> Oid:
     """Return the tree for a merge of `tip` and `own` that can't join their numbers.
 
-    `own` is a child of the version `seen`, and has only changed the string at `pointer`.
+    `own` is a child of the version `seen`, and has changed the strings at `pointers`.
     """
     base, ours, theirs = (side_of(objects, oid) for oid in (seen.commit, own, tip))
-    rules = _without_words(rules_in(objects, objects.commit(tip).tree), seen, pointer)
+    rules = rules_in(objects, objects.commit(tip).tree)
+    for pointer in pointers:
+        rules = _without_words(rules, seen, pointer)
     return merge_trees(objects, base=base, ours=ours, theirs=theirs, rules=rules).tree
 
 

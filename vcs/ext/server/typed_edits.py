@@ -51,7 +51,7 @@ def merge_typed(reader: DocumentReader, edit: DocumentEdit, tip: Oid, own: Oid) 
     # Another server may have committed this request while we were waiting for the lock.
     if not splices or is_included(replica, own, tips=[tip]):
         return None
-    pointer, keys = splices[0].path, _recent_keys(splices)
+    keys = _recent_keys(splices) if _is_only_typing(edit) else []
     _span_other_commits(reader, tip)
     if tip == seen.commit:
         if keys:
@@ -59,9 +59,11 @@ def merge_typed(reader: DocumentReader, edit: DocumentEdit, tip: Oid, own: Oid) 
         return own
     with suppress(PyvcsError):  # For example, the tip no longer has the file.
         now = reader.read(tip, seen.path, as_text=seen.is_text)
-        if now.is_text == seen.is_text and _is_prose(replica, now, pointer):
+        edited = dict.fromkeys(each.path for each in splices)
+        pointers = [pointer for pointer in edited if _is_prose(replica, now, pointer)]
+        if now.is_text == seen.is_text and pointers:
             united = _commit_united(reader, edit, keys, now, own) if keys else None
-            return united or _commit_unblended(replica, edit, pointer, tip, own)
+            return united or _commit_unblended(replica, edit, pointers, tip, own)
     return None
 
 
@@ -83,14 +85,14 @@ def _commit_united(
 
 
 def _commit_unblended(
-    replica: Replica, edit: DocumentEdit, pointer: str, tip: Oid, own: Oid
+    replica: Replica, edit: DocumentEdit, pointers: list[str], tip: Oid, own: Oid
 ) -> Oid | None:
     """Return the automatic merge, or commit one with a conflict if that invents a number."""
     store, seen = replica.store, edit.seen
     if not has_numbers(store, own, seen.path):
         return None
     # Both go on typing after such a conflict, and their keys must stay in their own sides.
-    if not continues_side(store, seen, pointer, tip):
+    if not (_is_only_typing(edit) and continues_side(store, seen, pointers[0], tip)):
         # The canonical merge is no forecast of this: a server first joins the heads that merge
         # cleanly, and `5 000` does so with `5 250`, even if a third head conflicts with both.
         branch = existing_branch(replica.refs, edit.branch)
@@ -98,7 +100,7 @@ def _commit_unblended(
         if not invents_number(store, seen, tip=tip, own=own, merged=automatic):
             return automatic  # The next edit of a batch has to be compared with this one, too.
     overlay = OverlayStore(store)
-    tree = merge_without_words(overlay, seen, pointer, tip=tip, own=own)
+    tree = merge_without_words(overlay, seen, pointers, tip=tip, own=own)
     info = _merge_info(replica, edit, tip, own)
     merge = overlay.put(new_commit(replica, info, tree, unstored=overlay))
     publish(replica, overlay, merge)
@@ -122,15 +124,23 @@ def _span_other_commits(reader: DocumentReader, tip: Oid) -> None:
 
 
 def _typed_splices(edit: DocumentEdit) -> list[Splice]:
-    """Return the splices of an edit if it is only typing in one string, or else nothing."""
-    splices = [each for each in edit.operations if isinstance(each, Splice)]
-    if edit.message or edit.resolved or len(splices) < len(edit.operations):
+    """Return the splices of an edit. If it does more than typing, only those with digits matter."""
+    if edit.resolved:
         return []
+    splices = [each for each in edit.operations if isinstance(each, Splice)]
+    if _is_only_typing(edit):
+        return splices
+    return [each for each in splices if any(map(str.isdigit, each.value))]
+
+
+def _is_only_typing(edit: DocumentEdit) -> bool:
+    """Return whether an edit is nothing but typing in one string."""
+    splices = [each for each in edit.operations if isinstance(each, Splice)]
+    if edit.message or len(splices) < len(edit.operations):
+        return False
     # A program sends one splice for all its changes, with the unchanged words between them.
     may_span_words = any(each.remove > 1 and len(each.value.split()) > 1 for each in splices)
-    if may_span_words or len({each.path for each in splices}) > 1:
-        return []
-    return splices
+    return not may_span_words and len({each.path for each in splices}) == 1
 
 
 def _recent_keys(splices: list[Splice]) -> list[Splice]:

@@ -9,8 +9,9 @@ from pyvcs.ext.server.documents import Documents
 from pyvcs.ext.server.edit_together import EditRequest, edit_together
 from pyvcs.ext.server.typed_edits import MAX_KEYS
 from pyvcs.sync.peer.push_rules import ALL_RIGHTS
+from support.heads import commit_changes
 from support.known_bugs import known_bug
-from support.people import new_repository
+from support.people import ADA, new_repository
 
 ANN, BOB, CLEO = "Ann", "Bob", "Cleo"
 
@@ -136,6 +137,81 @@ def test_typing_in_another_paragraph_stays_out_of_the_conflict(tmp_path, name):
     typing.carets[CLEO] = len("pay 5 euro\n\nEnd")
     typing.in_turns((BOB, " "), (ANN, " 00"), (BOB, "250 "), (CLEO, " here"))
     assert typing.offered() == {"pay 5 00 euro End here", "pay 5 250 euro End here"}
+
+
+def splice(pointer, at, value, *, remove=0):
+    return {"op": "splice", "path": pointer, "at": at, "remove": remove, "value": value}
+
+
+def card_after(folder, ann, bob, *, in_one_batch=False):
+    """Return the card and its conflicts after two edits of its first version."""
+    replica = new_repository(folder)
+    replica.makes_server_merges = True
+    reader = DocumentReader(replica)
+
+    def request(person, body, method="POST"):
+        documents = Documents(reader, ALL_RIGHTS, person)
+        return EditRequest(documents, b"m.json", {"id": person, **body}, method=method)
+
+    card = {"text": "pay 5 euro now by May", "title": "Rent", "done": False, "notes": []}
+    [created] = edit_together(reader, [request(ANN, {"value": card}, "PUT")])
+    base = {"rev": created["mine"]}
+    edits = [request(ANN, base | ann), request(BOB, base | bob)]
+    for batch in [edits] if in_one_batch else [edits[:1], edits[1:]]:
+        assert all("mine" in news for news in edit_together(reader, batch))
+    now = Documents(reader, ALL_RIGHTS, ANN).read(b"m.json", "", as_text=False)
+    return now["value"], now["conflicts"]
+
+
+DIGITS = splice("/text", 5, " 500")
+DONE = {"op": "replace", "path": "/done", "value": True}
+NEW_NOTE = [
+    {"op": "add", "path": "/notes/-", "value": {"text": ""}},
+    splice("/notes/0/text", 0, "2"),
+]
+
+
+@pytest.mark.parametrize("in_one_batch", [False, True])
+@pytest.mark.parametrize("is_first", [False, True])
+@pytest.mark.parametrize(
+    ("edit", "kept"),
+    [
+        ({"ops": [DIGITS], "message": "raise it"}, {}),
+        ({"ops": [DIGITS, DONE]}, {"done": True}),
+        ({"ops": [splice("/title", 4, " due"), DIGITS]}, {"title": "Rent due"}),
+        ({"ops": [*NEW_NOTE, DIGITS]}, {"notes": [{"text": "2"}]}),
+        ({"ops": [DIGITS, splice("/text", 15, "now or by", remove=6)]}, {}),
+    ],
+    ids=["message", "checkbox", "two fields", "new item", "several words"],
+)
+def test_an_edit_with_more_than_typing_joins_no_numbers(
+    tmp_path, edit, kept, is_first, in_one_batch
+):
+    """While a page is offline, all that you do becomes one edit."""
+    typed = {"ops": [splice("/text", 5, " 000")]}
+    edits = (edit, typed) if is_first else (typed, edit)
+    card, [conflict] = card_after(tmp_path, *edits, in_one_batch=in_one_batch)
+    amounts = {conflict[side].partition(" euro")[0] for side in ("ours", "theirs")}
+    assert amounts == {"pay 5 000", "pay 5 500"}
+    assert kept.items() <= card.items()
+
+
+@pytest.mark.parametrize("in_one_batch", [False, True])
+def test_such_an_edit_still_merges_with_other_words_of_its_strings(tmp_path, in_one_batch):
+    ann = {"ops": [splice("/text", 21, " 12"), splice("/title", 0, "The ")]}
+    bob = {"ops": [DIGITS, DONE, splice("/title", 4, " due")]}
+    card, conflicts = card_after(tmp_path, ann, bob, in_one_batch=in_one_batch)
+    assert (card["text"], card["title"]) == ("pay 5 500 euro now by May 12", "The Rent due")
+    assert (card["done"], conflicts) == (True, [])
+
+
+@known_bug("only a server looks for such numbers, and only in the splices that it is sent")
+def test_numbers_from_two_replicas_are_not_joined(tmp_path):
+    typing = Typing(tmp_path, "m.md")
+    typing.in_turns((ANN, " 000"))
+    synced = {"m.md": b"pay 5 500 euro"}
+    commit_changes(typing.reader.replica, "edit", synced, onto=typing.revs[BOB], author=ADA)
+    assert_unblended(typing, " 000", " 500")
 
 
 @known_bug("the side has Bob's blank, so the merge doesn't see that Ann has continued it")
