@@ -315,6 +315,14 @@ def with_conflict_if_invalid(
         formats = iter([PACKAGES])
     elif name == "toml":
         formats = iter([*formats, TOML_SYNTAX])
+    _, ours, theirs = contents
+    content = lines.content
+    if name in (
+        "ini",
+        "yaml",
+    ):  # Java's properties are often in Latin-1, and can repeat a key, too.
+        old = contents[0] and _escaped(contents[0])
+        contents, content = (old, _escaped(ours), _escaped(theirs)), _escaped(content)
     try:
         versions = first_valid(
             (form for form in formats if not form.is_strict), lambda form: _read(form, *contents)
@@ -323,14 +331,19 @@ def with_conflict_if_invalid(
         return lines  # a version is invalid itself
     base = versions.base.value if versions.base else {}
     try:
-        merged = versions.ours.read_like(lines.content).value
+        merged = versions.ours.read_like(content).value
         keys = new_duplicate_keys(base, versions.ours.value, versions.theirs.value, merged)
     except InvalidDocument as error:
         problem = f"the merge is invalid, so the file has only one side: {error}"
-        lines = replace(lines, content=max(versions.ours.content, versions.theirs.content))
+        lines = replace(lines, content=max(ours, theirs))
     else:
         if not keys:
             return lines
         problem = f"the merge contains {keys[0]!r} twice"
     note = f"{lines.note}; {problem}".removeprefix("; ")
     return replace(lines, conflicts=(FileConflict(ConflictKind.KEY),), note=note)
+
+
+def _escaped(content: bytes) -> bytes:
+    """Return a text in UTF-8 to check its syntax. Other bytes become escapes, and stay distinct."""
+    return content.decode(errors="backslashreplace").encode()

@@ -140,6 +140,9 @@ def in_one_form(texts: Versions[bytes]) -> Versions[bytes]:
 
     def rewritten(sheet: _Sheet, done: Container[bytes]) -> bytes:
         old_marks = {column: mark for column, mark in all_marks.items() if column not in done}
+        for old, new in _successors(base, sheet):  # A column under a new name has old fractions.
+            if old in old_marks and _has_marks(base.values(old) & sheet.values(new)):
+                old_marks[new] = old_marks[old]
         return sheet.written_in(_Form(separator, all_names, old_marks))
 
     return Versions(*map(rewritten, sheets, [(), *marks]))

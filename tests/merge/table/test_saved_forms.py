@@ -324,3 +324,25 @@ def test_a_column_can_be_renamed_while_it_gets_decimal_commas(key: str | None) -
 def test_other_numbers_under_another_name_get_no_edit_of_the_old_column(key: str | None) -> None:
     ours = "id;item;kg;shelf|1;tea;0,1;A|2;salt;0,5;B|3;oil;0,9;C|"
     assert merge(STOCK, ours, STOCK.replace("1.25", "1.45"), key=key).conflicts
+
+
+@each_key
+def test_a_column_that_the_other_side_renames_keeps_its_decimal_commas(key: str | None) -> None:
+    edited = STOCK.replace("1.25", "1.45") + "4,jam,5.25,D|"
+    merged = merge(STOCK, in_german(edited), STOCK.replace("price", "cost"), key=key)
+    assert merged.value == as_file(in_german(edited).replace("price", "cost"))
+
+
+@each_key
+def test_versions_in_the_place_of_a_column_with_decimal_commas_stay(key: str | None) -> None:
+    theirs = "id,item,version,shelf|1,tea,3.10,A|2,salt,2.4,B|3,oil,1.1,C|"
+    merged = merge(STOCK, in_german(STOCK), theirs, key=key)
+    assert merged.take("theirs") == as_file(theirs.replace(",", ";"))
+
+
+@pytest.mark.xfail(strict=True, reason="only old fractions show the decimal mark of a column")
+def test_the_first_fractions_of_a_column_get_one_decimal_mark() -> None:
+    base = "id,price,kg|1,2.50,1|2,7.25,2|"
+    ours, theirs = base + "3,1.10,0.5|", base + "4,3.75,1.5|"
+    merged = merge(base, in_german(ours), theirs)
+    assert merged.conflicts or merged.value == as_file(in_german(ours + "4,3.75,1.5|"))

@@ -90,11 +90,28 @@ def _unclear_forms(_dice: Dice) -> str:
     return " ".join([*results, merged_as_written("a.yml", [old, dumped, old + "d: *id2\n"])])
 
 
+def _renamed_decimals(_dice: Dice) -> str:
+    """Let one side save decimal commas, while the other renames their column."""
+    texts = _BASE, _OURS.replace(",", ";").replace(".", ","), _BASE.replace("price", "cost")
+    return " ".join(merged_as_written("a.csv", texts, rules) for rules in _RULES)
+
+
+def _keys_in_latin_1(_dice: Dice) -> str:
+    """Let both sides add one key to a document that merges by lines."""
+    old = b"town: F\xf6hr\ntide: 1\n"
+    return " ".join(
+        result_of(path, "", base=old, ours=b"port: 1\n" + old, theirs=old + b"port: 2\n")
+        for path in ("a.properties", "a.yaml")
+    )
+
+
 FAMILIES: dict[str, tuple[Family, int]] = {
     "saved forms of tables": (_tables, 1),
     "open conflicts below a title": (_open_conflict_below_a_title, 1),
     "formatted amounts and dates": (_amounts_and_dates, 1),
     "encodings and blank lines": (_encodings, 1),
     "unclear numbers and anchors": (_unclear_forms, 1),
+    "decimal commas in a renamed column": (_renamed_decimals, 1),
+    "a key twice in Latin-1": (_keys_in_latin_1, 1),
 }
 """Each family, with its number of merges."""
