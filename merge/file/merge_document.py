@@ -317,10 +317,8 @@ def with_conflict_if_invalid(
         formats = iter([*formats, TOML_SYNTAX])
     _, ours, theirs = contents
     content = lines.content
-    if name in (
-        "ini",
-        "yaml",
-    ):  # Java's properties are often in Latin-1, and can repeat a key, too.
+    # Java's properties are often in Latin-1, and can repeat a key, too.
+    if name in ("ini", "yaml"):
         old = contents[0] and _escaped(contents[0])
         contents, content = (old, _escaped(ours), _escaped(theirs)), _escaped(content)
     try:
