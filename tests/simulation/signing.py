@@ -15,6 +15,7 @@ from cryptography.hazmat.primitives.serialization import (
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import STASH_FIELD
 from simulation.leaks import is_notice
+from simulation.server import CLIENT
 from simulation.versions import ancestors
 from simulation.world import World
 
@@ -41,6 +42,8 @@ def check_signature(world: World, name: str, oid: Oid) -> None:
     may_be_unsigned = (
         commit.is_automatic
         or STASH_FIELD in dict(commit.extra)
+        # A server does not sign the edits of its clients.
+        or (commit.author is not None and commit.author.name == CLIENT)
         # A filter drops the signatures of the commits that it rewrites.
         or any(is_notice(commits[each]) for each in ancestors(world.versions, [oid]))
     )
