@@ -95,6 +95,7 @@ def update_to_tip(
         update = plan_update_to_tip(replica, checked_out, tip)
     else:
         update = replica.planner.plan_checkout(checked_out, tip)
+    tx.check_keeps_staged(tip)
     tx.commit(replace(moved, position=Position(branch, tip)), command, update)
     note_update(replica, update, before=checked_out, theirs=[tip])
     if update.merged_paths:
