@@ -21,6 +21,7 @@ from pyvcs.merge.table.dialect import (
     is_respelled,
     read_rows,
 )
+from pyvcs.merge.table.keyed_table import KeyedTable
 from pyvcs.merge.table.preamble import first_header
 from pyvcs.merge.table.row_order import merge_row_order
 from pyvcs.merge.table.take_apart import without_preambles
@@ -46,6 +47,8 @@ class TableCauses:
         return TableProblem(self._cause(base, sides))
 
     def _why_columns_differ(self) -> TableProblem:
+        if not _agree_in_shared_columns(*map(KeyedTable, self._texts.heads)):
+            return TableProblem(TableCause.COLUMNS)  # A side decides more than the columns.
         base, *sides = self._headers
         if sorted(sides[0]) == sorted(sides[1]):
             return TableProblem(TableCause.COLUMN_ORDER)
@@ -59,9 +62,7 @@ class TableCauses:
         self, hunk: ConflictHunk, base: Table, sides: Sequence[Table]
     ) -> TableProblem | None:
         """Return the problem if one side's change is small enough to be overlooked."""
-        ours, theirs = ([row[0] for row in side] for side in sides)
-        is_reordered = sorted(sides[0]) == sorted(sides[1]) and sides[0] != sides[1]
-        if is_reordered or (ours != theirs and sorted(ours) == sorted(theirs) == sorted({*ours})):
+        if sorted(sides[0]) == sorted(sides[1]) and sides[0] != sides[1]:
             return TableProblem(TableCause.ROW_ORDER)
         for actor, (side, other) in enumerate(permutations(sides)):
             if base and len(other) > len(base) and _are_rearranged(base, side, len(self._header)):
@@ -182,6 +183,12 @@ class TableCauses:
     def _count_values(self, columns: tuple[int, ...]) -> Counter[Cells]:
         rows = self._rows(self._text_with({}))
         return Counter(tuple(row[n] for n in columns if n < len(row)) for row in rows)
+
+
+def _agree_in_shared_columns(ours: KeyedTable, theirs: KeyedTable) -> bool:
+    shared = [column for column in ours.columns if column in theirs.columns]
+    one, other = ([table.values(row, shared) for row in table.body] for table in (ours, theirs))
+    return one == other
 
 
 def _are_rearranged(old: Table, new: Table, width: int) -> bool:

@@ -79,6 +79,21 @@ def test_the_sentence_says_what_happened(tmp_path: Path, cause: str) -> None:
     assert [each for each in CAUSES if each in printed] == [cause]
 
 
+TASKS = "id,name,n|1,lint,4|2,test,5|3,ship,6|"
+WHOLE_TABLES = {
+    "columns": ("id,n,name|1,4,lint|2,6,ship|3,5,test|", TASKS.replace("lint,4", "lint,9")),
+    "dropped column": ("id,name|1,lint|2,ship|3,test|", TASKS.replace("test,5", "check,9")),
+    "rows": ("id,name,n|1,ship,6|2,lint,4|3,test,5|", "id,name,n|3,ship,9|2,test,5|1,lint,4|"),
+}
+
+
+@pytest.mark.parametrize("change", WHOLE_TABLES)
+def test_a_sentence_is_about_a_layout_only_if_no_cell_is_at_stake(tmp_path, change):
+    printed = merge(tmp_path, {"t.csv": (TASKS, *WHOLE_TABLES[change])})
+    assert "choose one order" not in printed
+    assert "keep it, or lose" not in printed
+
+
 @pytest.mark.parametrize("cause", ["used the same id", "would break a running balance"])
 def test_no_key_is_proposed_that_would_not_help(tmp_path: Path, cause: str) -> None:
     assert "--identity" not in merge(tmp_path, {"t.csv": CAUSES[cause]})
