@@ -16,7 +16,8 @@ from pyvcs.paths.path_text import quoted_path
 from pyvcs.paths.tree_paths import shell_word
 from pyvcs.queries.commit_files import cat, find_entry
 
-_TIME_IN_BRACES = re.compile(r"[^:]*@\{[^}]*\}")
+_TIME_OF_DAY = r"\d{4}-\d\d-\d\d[T ]\d\d(:\d\d){1,2}([+-]\d\d:\d\d)?"
+_UP_TO_A_TIME = re.compile(r"[^:]*@(\{[^}]*\}|" + _TIME_OF_DAY + r"(?=[Z:~^+-]|$))")
 
 
 @click.command("cat")
@@ -40,8 +41,8 @@ def names_a_file(word: str) -> bool:
 
 
 def _colon_before_path(word: str) -> int:
-    """Return the index of the colon in REV:PATH, or -1. A time in `@{...}` may have colons, too."""
-    time = _TIME_IN_BRACES.match(word)
+    """Return the index of the colon in REV:PATH, or -1. A time after `@` may have colons, too."""
+    time = _UP_TO_A_TIME.match(word)
     return word.find(":", time.end() if time else 0)
 
 
