@@ -3,7 +3,11 @@
 from __future__ import annotations
 
 import json
+from contextlib import suppress
 
+import pytest
+
+from pyvcs.errors import Refused
 from pyvcs.merge import merge_file
 from support.generators.pasts import Past
 from support.generators.stories import Story
@@ -16,6 +20,22 @@ def test_a_side_keeps_the_undisputed_edits_if_the_encodings_differ() -> None:
     ours, theirs = base.replace("Ayr", "Ulm").encode("cp1252"), f"{base}Zoë,Bath\n".encode()
     merged = merge_file("a.csv", base=base.encode(), ours=ours, theirs=theirs)
     assert b"Ulm" in merged.take("theirs")
+
+
+@known_bug("one shifted row isn't taken for a renumbering, and a moved name disqualifies a key")
+@pytest.mark.parametrize(
+    "theirs",
+    [
+        "1,docs,ed,8 2,ship,flo,6 3,sing,cy,9 4,test,bo,7 5,sign,al,4",
+        "1,docs,flo,8 2,sing,cy,9 3,sign,al,4",
+    ],
+)
+def test_a_side_of_renumbered_rows_is_refused_or_keeps_the_other_edit(theirs):
+    base = "1,docs,ed,8 2,ship,flo,6 3,sing,cy,9 4,sign,al,4"
+    rows = {"base": base, "ours": base.replace("al,4", "al,44"), "theirs": theirs}
+    texts = {name: f"id,task,owner,n {rows[name]} ".replace(" ", "\n").encode() for name in rows}
+    with suppress(Refused):
+        assert b"sign,al,44" in merge_file("t.csv", **texts).take("theirs")
 
 
 @known_bug("a conflict of several rows is followed by lines")
