@@ -51,7 +51,10 @@ def collide_with_stash(world: World, name: str) -> None:
         return
     token = world.random.choice(choices)
     replace_token(world, name, token)
-    checked(world, name, "stash")
+    state = world.state(name)
+    # Without -u, a stash has only the deletion of a renamed file, which would look like a loss.
+    may_have_renamed = state.index.files.keys() - state.files.keys()
+    checked(world, name, "stash", *(["-u"] if may_have_renamed else []))
     replace_token(world, name, token)
     commit(world, name)
     stash_pop(world, name)
