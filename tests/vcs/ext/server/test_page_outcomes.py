@@ -202,6 +202,15 @@ def test_you_sign_out_of_all_tabs_and_keep_their_drafts(replica: Replica, visit:
     assert read_file(replica, "main", "a.txt") == b"unsaved"
 
 
+FILL_STORAGE = """() => {
+  const {setItem} = Storage.prototype;
+  Storage.prototype.setItem = function (key, value) {
+    if (key.startsWith('pyvcs:unsent:')) throw new DOMException('full', 'QuotaExceededError');
+    setItem.call(this, key, value);
+  };
+}"""
+
+
 def with_unsent_edit(replica: Replica, visit: Visit) -> Person:
     rules = b'version = 1\nlive = ["/a.txt"]\n'
     commit_changes(replica, "start", {"a.txt": b"", ".pyvcs.toml": rules})
@@ -246,6 +255,28 @@ def test_signing_out_in_another_tab_leaves_you_the_edits_that_were_refused(
     expect(ada.page.locator("#account")).to_contain_text("Signed in as ada-again.")
     ada.go("#/edit/a.txt?text=1")
     expect(ada.page.locator("section:has-text('Not saved')")).to_contain_text("by ada")
+    assert read_file(replica, "main", "a.txt") == b""
+
+
+@pytest.mark.parametrize("is_open", [False, True])
+def test_signing_out_in_another_tab_leaves_you_the_edits_that_the_browser_could_not_store(
+    replica: Replica, visit: Visit, is_open: bool
+) -> None:
+    ada = with_unsent_edit(replica, visit)
+    ada.page.evaluate(FILL_STORAGE)
+    ada.page.locator("textarea").fill("by ada, at length")
+    if not is_open:
+        ada.go("#/history")
+    ada.open("#/").get_by_role("button", name="Sign out").click()
+    expect(ada.page.get_by_label("Token")).to_be_visible()
+    assert ada.questions == []
+    ada.page.evaluate(USE_NETWORK, "good")
+    ada.page.get_by_label("Token").fill(new_token(replica, "ada-again"))
+    click(ada, "Open")
+    expect(ada.page.locator("#account")).to_contain_text("Signed in as ada-again.")
+    ada.go("#/edit/a.txt?text=1")
+    expect(ada.page.locator("textarea")).to_have_value("")
+    expect(ada.page.locator("section:has-text('Not saved')")).to_contain_text("by ada, at length")
     assert read_file(replica, "main", "a.txt") == b""
 
 

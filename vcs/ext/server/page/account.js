@@ -67,8 +67,8 @@ async function signOut() {
   if (paths && !confirm(`Your last edits of ${paths} are not saved. Discard them, and sign out?`))
     return;
   if (!mayLeave()) return;
-  discardRefused();
   discardUnsent();
+  discardRefused();
   closeDocument();
   localStorage.removeItem(KEY);
   location.reload();
@@ -90,8 +90,8 @@ $('login').querySelector('form').onsubmit = async event => {
 // You have signed out in another tab. This one may have a draft, so it isn't loaded again.
 addEventListener('storage', ({key, newValue}) => {
   if (key !== KEY || newValue !== null) return;
-  discardUnsent();
   use('');
+  discardUnsent();
   showAccount(session.status ?? {});
   session.dispatchEvent(new Event('account'));
 });
