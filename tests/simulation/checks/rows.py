@@ -114,7 +114,8 @@ def _restored_strings(merge: RowMerge, questions: list[Question]) -> Tokens:
     Known bug: the merge drops such a string if the other side has resolved that conflict, too.
     Remove this excuse together with `BASE_LOSES` in merge/tree/test_opposed_choices.py.
     """
-    bases = (each.base for each in questions if each.kind == "value" and len(each.base) == 1)
+    kinds = ("value", "value/delete")
+    bases = (each.base for each in questions if each.kind in kinds and len(each.base) == 1)
     return Tokens().union(*bases) & merge.new_ids
 
 
@@ -154,6 +155,7 @@ def _doubtful_strings(merge: RowMerge) -> set[str]:
     if merge.deleted_ids - ids_of(ours, theirs):
         # Both lack a string. A side may have replaced it, perhaps together with its neighbours.
         doubtful |= merge.deleted_ids | merge.new_ids
+    doubtful |= _replaced_with_a_disputed_string(merge)
     if merge.new_ids & ids_of(ours) & ids_of(theirs):
         doubtful |= merge.new_ids  # The additions are partly equal.
     without_place = _between_deleted_items(merge, ours) | _between_deleted_items(merge, theirs)
@@ -161,6 +163,18 @@ def _doubtful_strings(merge: RowMerge) -> set[str]:
         if ordered & without_place:  # It may go before or after what has replaced its neighbours.
             doubtful |= ordered & merge.new_ids
     return doubtful
+
+
+def _replaced_with_a_disputed_string(merge: RowMerge) -> set[str]:
+    """Return the deleted and new strings in a conflict about one that a merge base disputes.
+
+    pyvcs compares the sides with the base of that earlier conflict, which both of them lack. So
+    the side that has deleted the string may have replaced it together with its neighbours.
+    """
+    earlier = (each for base in merge.bases for each in base.questions_at(merge.location))
+    disputed = Tokens().union(*(each.about for each in earlier if len(each.base) == 1))
+    again = (each.about for each in merge.questions if each.about & disputed & merge.deleted_ids)
+    return (merge.deleted_ids | merge.new_ids) & Tokens().union(*again)
 
 
 def _between_deleted_items(merge: RowMerge, side: list[Row]) -> set[str]:
