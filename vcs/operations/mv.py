@@ -21,7 +21,7 @@ from pyvcs.refs.ref import Refs
 from pyvcs.refs.stage import with_staged
 from pyvcs.replica import Replica
 from pyvcs.transaction import transaction
-from pyvcs.worktree.held_files import base_file
+from pyvcs.worktree.held_files import base_file, check_not_held
 from pyvcs.worktree.unwanted_files import becomes_secret
 from pyvcs.worktree.update.plan_update import UpdatePlan, check_spellings
 from pyvcs.worktree.update.replace_files import Replacement
@@ -38,8 +38,9 @@ def move(
     with their folder, but `undo` doesn't move them back.
 
     Raises WouldOverwrite if a new path exists, and PathUnknown if a source is missing or ignored.
-    Raises Refused if a folder would be moved into itself, or if a file can't be checked out on this
-    system. After an error, nothing has been moved.
+    Raises Refused if a folder would be moved into itself, if a file can't be checked out on this
+    system, or if a newer version of it is waiting to be written. After an error, nothing has been
+    moved.
     """
     selected = replica.paths(sources)
     target = replica.path(target, "target")
@@ -62,6 +63,7 @@ def move(
         update = _plan_moves(
             replica, refs.position.commit, [*moves, *following.items()], [*paths, *following]
         )
+        check_not_held(refs.held, (each.path for each in update.replacements))
         refs = _with_moves(scan, refs, [*moves, *following.items()])
         tx.commit(refs, command_text("mv", (*selected, target)), update)
     return moves

@@ -32,6 +32,7 @@ from pyvcs.refs.stage import staged_files, with_staged
 from pyvcs.replica import Replica
 from pyvcs.state.watcher import read_watcher
 from pyvcs.transaction import transaction
+from pyvcs.worktree.held_files import check_not_held
 from pyvcs.worktree.ignore_rules import Ignore, committed_ignore, worktree_ignore
 from pyvcs.worktree.local_deletions import is_ignored_only_here
 from pyvcs.worktree.worktree import Worktree
@@ -46,7 +47,7 @@ def remove(
 
     Raises PathUnknown if a path is not tracked, and WouldOverwrite if a file has uncommitted
     changes. Nothing is removed in either case. With `force`, the changes are saved as blobs
-    instead.
+    instead. Raises Refused if a newer version of a file is waiting to be written.
     """
     selected = replica.paths(paths)
     with transaction(replica, "rm") as tx:
@@ -55,6 +56,7 @@ def remove(
         wanted = {
             file for path in selected for file in _files_to_remove(scan, path, recursive=recursive)
         }
+        check_not_held(refs.held, sorted(wanted))
         edited = set(filter(scan.is_edited, wanted))
         edited.update(
             filter(scan.worktree.look, wanted.intersection(staged_files(replica.store, refs)))
