@@ -126,6 +126,8 @@ class Step:
     written: set[str]
     removed: set[str]
     hidden: set[str]
+    undecided: set[str]
+    """The words that a resolved conflict offered, and that an open one still offers."""
 
 
 class Team:
@@ -176,6 +178,7 @@ class Team:
             written=after.shown.keys() - before.held,
             removed=offered.difference(after.shown).union(before.shown - after.shown),
             hidden=before.listed.difference(before.shown),
+            undecided=offered & after.listed,
         )
         self.tips[person], self.heads[person] = tip, {tip}
         self.known[person] |= {step}
@@ -195,7 +198,9 @@ class Team:
             if not any(word in step.removed or self._may_overwrite(step, word) for step in steps):
                 yield f"{word} is lost"
         for word in view.shown.keys() - view.listed:
-            removals = [step for step in steps if word in step.removed - step.shown]
+            removals = [
+                step for step in steps if word in step.removed - step.shown - step.undecided
+            ]
             choices = {step for step in steps if step.is_resolution and word in step.shown}
             if removals and not choices.difference(*(step.earlier for step in removals)):
                 yield f"{word} is back without a conflict"
