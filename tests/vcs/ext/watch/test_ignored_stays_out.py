@@ -439,6 +439,8 @@ def test_an_edit_that_comes_after_the_poll_meets_the_same_guards(ann, edit, is_s
     ann.write(".pyvcs/hooks/pre-commit", hook)
     (ann.folder / ".pyvcs/hooks/pre-commit").chmod(0o755)
     ann.then("echo soup >> list; echo swim > plan")
+    assert "AAAA" not in ann.run("cat", "main:list").out  # No poll has seen that edit.
+    ann.then("true")
     assert ("AAAA" in ann.run("cat", "main:list").out) == is_sent
     assert ann.files == {"plan"}
 
