@@ -43,7 +43,6 @@ from pyvcs.state.programs import hook_variable
 from pyvcs.state.watcher import read_watcher
 from pyvcs.transaction import recover_checkout, transaction
 from pyvcs.worktree.changes import ChangedFile
-from pyvcs.worktree.held_files import check_not_held
 from pyvcs.worktree.skipped import skipped_summaries
 
 
@@ -169,7 +168,6 @@ def _stage_contents(replica: Replica, scan: WorktreeScan, contents: Contents) ->
     with transaction(replica, "add") as tx:
         if tx.refs.index != scan.cache.commit:
             raise Refused("another command has changed what is staged", hint="try again")
-        check_not_held(tx.refs.held, contents)
         check_no_markers_left(replica, contents)
         moves = follow_renames(replica, scan, changes)
         files = store_files(replica, tx.refs.index, {**contents, **moves}, scan.worktree)

@@ -21,7 +21,7 @@ from pyvcs.refs.ref import Refs
 from pyvcs.refs.stage import with_staged
 from pyvcs.replica import Replica
 from pyvcs.transaction import transaction
-from pyvcs.worktree.held_files import base_file, check_not_held
+from pyvcs.worktree.held_files import base_file
 from pyvcs.worktree.unwanted_files import becomes_secret
 from pyvcs.worktree.update.plan_update import UpdatePlan, check_spellings
 from pyvcs.worktree.update.replace_files import Replacement
@@ -63,7 +63,6 @@ def move(
         update = _plan_moves(
             replica, refs.position.commit, [*moves, *following.items()], [*paths, *following]
         )
-        check_not_held(refs.held, (each.path for each in update.replacements))
         refs = _with_moves(scan, refs, [*moves, *following.items()])
         tx.commit(refs, command_text("mv", (*selected, target)), update)
     return moves

@@ -32,7 +32,6 @@ from pyvcs.refs.stage import staged_files, with_staged
 from pyvcs.replica import Replica
 from pyvcs.state.watcher import read_watcher
 from pyvcs.transaction import transaction
-from pyvcs.worktree.held_files import check_not_held
 from pyvcs.worktree.ignore_rules import Ignore, committed_ignore, worktree_ignore
 from pyvcs.worktree.local_deletions import is_ignored_only_here
 from pyvcs.worktree.worktree import Worktree
@@ -56,7 +55,6 @@ def remove(
         wanted = {
             file for path in selected for file in _files_to_remove(scan, path, recursive=recursive)
         }
-        check_not_held(refs.held, sorted(wanted))
         edited = set(filter(scan.is_edited, wanted))
         edited.update(
             filter(scan.worktree.look, wanted.intersection(staged_files(replica.store, refs)))
