@@ -11,7 +11,8 @@ Start with changes.py, which reports each difference from the commit as a `Chang
     what a hook stages      hook_index.py, while a pre-commit hook runs
     what must not change    obstacles.py, such as an open database; writers.py finds the programs
                             that write to a file, with the help of mounts.py
-    what a filter removes   removed_texts.py finds and replaces a text in any content
+    what a filter removes   removed_texts.py finds and replaces a text in any content;
+                            filtered_content.py holds the files that have one when you join
     what only you may read  private_files.py
 
 queries/taken_changes.py then decides which of the changes a commit takes. It asks these:

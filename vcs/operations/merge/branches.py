@@ -35,7 +35,6 @@ from pyvcs.operations.merge.own_heads import on_no_branch, update_to_tip
 from pyvcs.operations.steps.heads import publish_merge, with_heads
 from pyvcs.operations.steps.merge_in_progress import begin, check_nothing_edited
 from pyvcs.operations.steps.trial_merge import commit_merge, trial_merge
-from pyvcs.operations.update_files.update_worktree import before_first_checkout
 from pyvcs.queries.id_in_git import id_for_message
 from pyvcs.queries.revision import Revision, resolve_revision, revision_text
 from pyvcs.refs.names import branch_named, full_name
@@ -133,7 +132,6 @@ def _merge(replica: Replica, request: _Request, log_as: OperationKind) -> MergeO
             outcome = _begin(replica, tx, commit, request.command)
         else:
             here = refs.position
-            before_first_checkout(replica, refs, tip)
             logged = LoggedCommand(request.command, log_as)
             edits = tx.move_head(moved, Position(here.branch, tip), logged)
             note_merge(

@@ -33,7 +33,6 @@ from pyvcs.refs.ref import Held, Position, Refs
 from pyvcs.refs.stage import unstaged_by
 from pyvcs.replica import Replica
 from pyvcs.state.config import ConflictPolicy, unattended_policy
-from pyvcs.state.location import is_filtered
 from pyvcs.transaction import Transaction, transaction
 from pyvcs.worktree.held_files import TiedPaths
 from pyvcs.worktree.obstacles import local_only_test
@@ -165,15 +164,6 @@ def waiting_conflicts(replica: Replica, paths: Collection[bytes]) -> list[OpenCo
     ]
 
 
-def before_first_checkout(replica: Replica, refs: Refs, tip: Oid) -> None:
-    """If `tip` is the first commit to be checked out here, hold what its filters have removed."""
-    if refs.position.commit is None and replica.has_worktree and is_filtered(replica.backend):
-        # Most repositories never need it.
-        from pyvcs.operations.update_files.filtered_content import hold_filtered_content
-
-        hold_filtered_content(replica, tip)
-
-
 def plan_update_to_tip(
     replica: Replica, before: Oid | None, tip: Oid, *, held: Held | None = None
 ) -> UpdatePlan:
@@ -224,7 +214,7 @@ def _follow(
     # A sync that brings nothing needn't load the planner.
     from pyvcs.operations.update_files.choose_held import HeldPathPlanner, hold_old_copies
 
-    before_first_checkout(replica, refs, tip)
+    tx.hold_filtered_content(tip)  # The plan depends on it.
     if hold and refs.position.commit is None:
         hold_old_copies(replica, tx, tip)
     planner = HeldPathPlanner(replica, tip, may_start=hold)

@@ -90,6 +90,19 @@ def test_a_pull_by_hand_holds_it_too(tmp_path: Path) -> None:
     assert not has_history_with(old, PASSWORD)
 
 
+@pytest.mark.parametrize(
+    "command", ["checkout main", "switch -c mine origin/main", "reset --hard origin/main"]
+)
+def test_every_first_checkout_holds_it(tmp_path: Path, command: str) -> None:
+    old = filtered(tmp_path, {"home": NOTE}).at(tmp_path / "old")
+    old.write("copy", NOTE)
+    old.write("plan", "swim\n")
+    for line in ("init", "remote add origin ../ann", "fetch", command):
+        old.run(*line.split())
+    assert "copy (has content that a filter" in old.run("commit", "-Am", "all").err
+    assert not has_history_with(old, PASSWORD)
+
+
 def test_a_copy_without_the_text_syncs(tmp_path: Path) -> None:
     ann = filtered(tmp_path, {"home": NOTE})
     old = old_folder(ann, {"home": "# Home\nwifi: ask Ben\n", "office": "wifi: guest\n"})

@@ -17,15 +17,17 @@ from contextlib import suppress
 from itertools import chain
 
 from pyvcs.errors import ChangedWhileRead, Usage
-from pyvcs.history.notices import DropVersions, ReplaceText
+from pyvcs.history.commit_history import CommitHistory
+from pyvcs.history.notices import DropVersions, NoticeGuard, ReplaceText
 from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import commit_differences
-from pyvcs.queries.worktree_scan import WorktreeScan
-from pyvcs.replica import Replica
-from pyvcs.worktree.changes import oid_if_readable
+from pyvcs.worktree.changes import changes, oid_if_readable
+from pyvcs.worktree.formerly_ignored import SkipTracker
 from pyvcs.worktree.removed_texts import FILLER, MIN_TEXT_BYTES, REPLACEMENT, Text
 from pyvcs.worktree.skipped import SkipReason
-from pyvcs.worktree.worktree import WorktreeEntry
+from pyvcs.worktree.stat_cache import StatCache
+from pyvcs.worktree.worktree import Worktree, WorktreeEntry
 
 MAX_GUESSES = 40
 """If none of these is a removed text, we assume that the folder doesn't have it."""
@@ -41,35 +43,36 @@ _CONTEXT_BYTES = 16
 _WORD = rb"""[^\s"'`=:,;<>()]{%d,}""" % MIN_TEXT_BYTES
 
 
-def hold_filtered_content(replica: Replica, tip: Oid) -> None:
+def hold_filtered_content(
+    store: ObjectStore, history: CommitHistory, notices: NoticeGuard, worktree: Worktree, tip: Oid
+) -> None:
     """Before the first checkout of `tip`, hold the files that have what its filters removed."""
     filters = [
         each
-        for root, notice in replica.notice_guard.stored().items()
-        if replica.history.is_ancestor(root, tip)
+        for root, notice in notices.stored().items()
+        if history.is_ancestor(root, tip)
         for each in notice.filters
     ]
     hashes = {each.text_hash for each in filters if isinstance(each, ReplaceText)}
     dropped = {oid for each in filters if isinstance(each, DropVersions) for oid in each.oids}
     if not (hashes or dropped):
         return
-    scan = WorktreeScan(replica, None)
-    entries = [each.found for each in scan.changes.values() if each.found]
-    oids = {entry: oid_if_readable(scan.worktree, entry) for entry in entries if entry.mode.is_file}
-    versions = _versions(replica, tip) if oids else {}
+    skips, nothing = SkipTracker(worktree), StatCache.for_commit(store, None, {})
+    entries = [each.found for each in changes(worktree, nothing, skips) if each.found]
+    oids = {entry: oid_if_readable(worktree, entry) for entry in entries if entry.mode.is_file}
+    versions = _versions(store, history, tip) if oids else {}
     unknown = [entry for entry, oid in oids.items() if oid and oid not in versions]
-    texts = _confirmed(_guesses(scan, unknown, versions), hashes) if unknown else []
+    texts = _confirmed(_guesses(store, worktree, unknown, versions), hashes) if unknown else []
     for entry in unknown:
-        if oids[entry] in dropped or _has_any(scan, entry, texts):
-            scan.skips.hold(entry.path, SkipReason.FILTERED_CONTENT)
-    scan.skips.save()
+        if oids[entry] in dropped or _has_any(worktree, entry, texts):
+            skips.hold(entry.path, SkipReason.FILTERED_CONTENT)
+    skips.save()
 
 
-def _versions(replica: Replica, tip: Oid) -> dict[Oid, set[bytes]]:
+def _versions(store: ObjectStore, history: CommitHistory, tip: Oid) -> dict[Oid, set[bytes]]:
     """Return each version of a file in the history, with its paths."""
-    store = replica.store
     versions: dict[Oid, set[bytes]] = {}
-    for commit in replica.history.latest_first([tip]):
+    for commit in history.latest_first([tip]):
         parent = next(iter(store.commit(commit).parents), None)
         for path, _, file in commit_differences(store, parent, commit):
             if file and file.mode.is_file:
@@ -77,8 +80,8 @@ def _versions(replica: Replica, tip: Oid) -> dict[Oid, set[bytes]]:
     return versions
 
 
-def _has_any(scan: WorktreeScan, entry: WorktreeEntry, texts: Iterable[Text]) -> bool:
-    pieces = scan.worktree.stream(entry).pieces
+def _has_any(worktree: Worktree, entry: WorktreeEntry, texts: Iterable[Text]) -> bool:
+    pieces = worktree.stream(entry).pieces
     return any(text.is_in(pieces()) or text.is_in_utf16(pieces()) for text in texts)
 
 
@@ -107,21 +110,24 @@ def _values_of(spelling: bytes) -> set[bytes]:
 
 
 def _guesses(
-    scan: WorktreeScan, entries: Iterable[WorktreeEntry], versions: Mapping[Oid, set[bytes]]
+    store: ObjectStore,
+    worktree: Worktree,
+    entries: Iterable[WorktreeEntry],
+    versions: Mapping[Oid, set[bytes]],
 ) -> Iterator[bytes]:
     """Yield what the files have in the place of a removed text, the most likely first."""
     small = {entry.path: entry for entry in entries if entry.stat.size <= MAX_COMPARED_BYTES}
 
     def read(path: bytes) -> bytes:
         with suppress(OSError, ChangedWhileRead):
-            return scan.worktree.content(small[path])
+            return worktree.content(small[path])
         return b""
 
     old_lines: set[bytes] = set()
     filtered_paths: set[bytes] = set()
     for oid, paths in versions.items():
         ours = paths & small.keys()
-        old = scan.store.blob_up_to(oid, MAX_COMPARED_BYTES if ours else MAX_OTHER_BYTES) or b""
+        old = store.blob_up_to(oid, MAX_COMPARED_BYTES if ours else MAX_OTHER_BYTES) or b""
         if b"\0" in old:
             for path in ours:
                 yield from _at_fillers(old, read(path))
