@@ -26,7 +26,7 @@ Cost.        An ignored folder takes one entry, and one `lstat`. A scan only wri
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property
@@ -73,6 +73,8 @@ class Record:
     """The files and folders that an enclosing repository ignored before our first commit."""
     rule_files: frozenset[bytes] = frozenset()
     """The uncommitted ignore files whose rules a watcher has seen at work. Some are absolute."""
+    ties: Mapping[bytes, frozenset[bytes]] = field(default_factory=dict)
+    """For each path that a watcher skips, the deletions that turned up together with it."""
     is_new: bool = False
     """True from `init` until the first commit of these files. A pull or a save doesn't end it."""
 
@@ -87,6 +89,7 @@ def _to_json(record: Record) -> dict[str, Any]:
         "large": sorted(map(path_str, record.large)),
         "ignored_outside": sorted(map(path_str, record.ignored_outside)),
         "rule_files": sorted(map(path_str, record.rule_files)),
+        "ties": {path_str(path): sorted(map(path_str, old)) for path, old in record.ties.items()},
         "new": record.is_new,
     }
 
@@ -94,6 +97,7 @@ def _to_json(record: Record) -> dict[str, Any]:
 def _from_json(document: dict[str, Any]) -> Record:
     """Parse the record. Older versions write only some of its fields."""
     inodes, births = dict(document.get("inodes", {})), dict(document.get("births", {}))
+    ties = dict(document.get("ties", {}))
     reasons, known = dict(document.get("reasons", {})), SkipReason.__members__
     return Record(
         formerly_ignored=frozenset(map(_path_of, document["paths"])),
@@ -104,6 +108,7 @@ def _from_json(document: dict[str, Any]) -> Record:
         large=frozenset(map(_path_of, document.get("large", ()))),
         ignored_outside=frozenset(map(_path_of, document.get("ignored_outside", ()))),
         rule_files=frozenset(map(_path_of, document.get("rule_files", ()))),
+        ties={_path_of(path): frozenset(map(_path_of, old)) for path, old in ties.items()},
         is_new=document.get("new") is True,
     )
 
@@ -280,6 +285,14 @@ class SkipTracker:
         """Replace the `rule_files` of the record."""
         if self.record.rule_files != frozenset(paths):
             self._update(lambda record: replace(record, rule_files=frozenset(paths)))
+
+    def tie(self, skipped: Iterable[bytes], deleted: frozenset[bytes]) -> set[bytes]:
+        """Return the `deleted` files that were already gone when a `skipped` path turned up."""
+        ties = {path: deleted & self.record.ties.get(path, deleted) for path in skipped}
+        if ties != self.record.ties:
+            with suppress(OSError):  # On a full disk, all deletions wait.
+                self._update(lambda record: replace(record, ties=ties))
+        return set().union(*ties.values())
 
     def note_births(self) -> None:
         """Note how to recognize the `noted` paths after a rename, unless it may publish them."""

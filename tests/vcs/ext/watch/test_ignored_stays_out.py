@@ -60,6 +60,21 @@ def births(ann: Folder) -> None:
         pytest.skip("this disk doesn't record when a file was created")
 
 
+# -- deletions -----------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    "move", ["mv app shop; mkdir shop/.git", "rm -r app; echo TOKEN=1 > shop.kdbx"]
+)
+def test_a_deletion_waits_with_what_may_replace_it(ann: Folder, move: str) -> None:
+    ann.then("mkdir app; echo code > app/main; echo 1 > one; echo 2 > two")
+    assert "app/main (may be the old name" in ann.then(move)
+    ann.then("rm one")
+    assert ann.files == {"app/main", "two"}
+    ann.then("rm -r shop*")
+    assert ann.files == {"two"}
+
+
 # -- renames -------------------------------------------------------------------------------------
 
 
