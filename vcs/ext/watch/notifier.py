@@ -4,13 +4,15 @@ Idea.        Each problem belongs to a topic, such as "sync". After each round, 
              that have problems with those that were reported, and run the hook for the difference.
              The reported topics are stored, because a service manager may restart a failing
              watcher every few seconds, and because people often restart it to fix a problem.
+             A file can wait for years, so each file counts by itself, as "commit PATH" or
+             "conflict PATH". With a further file, its topic begins again.
 Invariant.   No round waits for the hook, which may need a click, or the network that is down.
 """
 
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from threading import Thread
@@ -19,7 +21,7 @@ from typing import TypeAlias
 from pyvcs.conflicts.open_conflicts import conflicts_without_pointers
 from pyvcs.errors import PyvcsError
 from pyvcs.hooks import Hooks
-from pyvcs.paths.path_text import printable, some_paths
+from pyvcs.paths.path_text import path_text, printable, some_of, some_paths
 from pyvcs.replica import Replica
 from pyvcs.state.watcher import WATCHER
 
@@ -37,7 +39,7 @@ Problems: TypeAlias = Mapping[str, Sequence[str]]
 
 
 class Notifier:
-    """Reports each topic once, however its text changes. A round takes about `every` seconds."""
+    """Reports each topic and file once, not each new text. A round takes about `every` seconds."""
 
     def __init__(
         self, replica: Replica, every: float, clock: Callable[[], float] = time.monotonic
@@ -46,33 +48,38 @@ class Notifier:
         self._clock = clock
         self._due_at: dict[str, float] = {}
         self._notified = WATCHER.read(replica.backend).notified
+        self._current: dict[str, frozenset[str]] = {}
         self._thread: Thread | None = None
 
-    def poll(self, replica: Replica, problems: Problems) -> None:
+    def poll(self, replica: Replica, problems: Problems, waiting: Collection[bytes] = ()) -> None:
         """Start the hook if the `problems` of this round call for it, unless it is still running.
 
-        This adds the topics "conflict" and "exit". A beginning that the hook fails to report is
-        retried after the same delay.
+        The `waiting` paths are not committed. This adds the topics "conflict" and "exit". A
+        beginning that the hook fails to report is retried after the same delay.
         """
         if Hooks(replica).find("notify") is None:
             return
         problems = dict(problems)
+        files = {"commit": waiting}
         with suppress(PyvcsError, OSError):  # A damaged repository must not hide the other topics.
-            problems["conflict"] = _conflict_lines(replica)
+            files["conflict"] = _conflict_paths(replica)
+            problems["conflict"] = _conflict_lines(files["conflict"])
         if not problems["sync"]:  # Until a sync works, the watcher may well exit again.
             problems["exit"] = []
         now = self._clock()
         later = now + self._delay
+        current = {each: _keys(each, files.get(each, ())) for each in problems if problems[each]}
         self._due_at = {
-            topic: self._due_at.get(topic, later) for topic, lines in problems.items() if lines
+            key: self._due_at.get(key, later) for keys in current.values() for key in keys
         }
         if self._thread and self._thread.is_alive():
             return
-        begun = {topic for topic, due_at in self._due_at.items() if due_at <= now} - self._notified
+        begun = {key for key, due_at in self._due_at.items() if due_at <= now} - self._notified
         ended = {topic for topic, lines in problems.items() if not lines} & self._notified
         self._due_at.update(dict.fromkeys(begun, later))
-        if begun or ended:
-            self._start(replica, {topic: problems[topic] for topic in sorted(begun | ended)})
+        self._current = current
+        if topics := ended | {topic for topic in current if current[topic] & begun}:
+            self._start(replica, {topic: problems[topic] for topic in sorted(topics)})
 
     def report_exit(self, replica: Replica, failure: str) -> None:
         """Report at once that an error stops the watcher, even if an earlier hook still hangs."""
@@ -98,18 +105,29 @@ class Notifier:
     def _run_hook(self, hooks: Hooks, topic: str, lines: Sequence[str]) -> None:
         if hooks.find("notify") is None:
             return
+        keys = self._current.get(topic, {topic})
+        others = frozenset(key for key in self._notified if key.partition(" ")[0] != topic)
+        if lines and topic in self._notified:  # A notification shows only the first lines.
+            new = sorted(key.partition(" ")[2] for key in keys - self._notified)
+            lines = [f"new: {some_of(new)}", *lines]
         reason = "".join(f"{printable(line)}\n" for line in lines)
         if not reason:
             hooks.after("notify", topic, "end")
-            self._notified -= {topic}
+            self._notified = others
         elif hooks.after("notify", topic, "begin", stdin=reason):
-            self._notified |= {topic}
+            self._notified = others | keys
 
 
-def _conflict_lines(replica: Replica) -> list[str]:
+def _keys(topic: str, paths: Collection[bytes]) -> frozenset[str]:
+    return frozenset([topic, *(f"{topic} {path_text(path)}" for path in paths)])
+
+
+def _conflict_paths(replica: Replica) -> set[bytes]:
     tip = replica.refs.current_tip
-    conflicts = conflicts_without_pointers(replica, tip) if tip else ()
-    if not conflicts:
+    return {each.path for each in conflicts_without_pointers(replica, tip)} if tip else set()
+
+
+def _conflict_lines(paths: Collection[bytes]) -> list[str]:
+    if not paths:
         return []
-    paths = some_paths(sorted({conflict.path for conflict in conflicts}))
-    return [f"there are conflicts in {paths}; `pyvcs conflicts` shows them"]
+    return [f"there are conflicts in {some_paths(sorted(paths))}; `pyvcs conflicts` shows them"]

@@ -74,6 +74,14 @@ def test_a_restart_neither_repeats_a_problem_nor_loses_its_end(ann: Terminal) ->
     assert ann.read("../told") == "sync begin away\nsync end\n"
 
 
+def test_each_further_file_is_reported_once(ann: Terminal, replica: Replica) -> None:
+    notifier = Notifier(replica, every=0)
+    for waiting in ([b"a"], [b"a"], [b"a", b"b"], [b"a", b"b"], [b"b"], []):
+        notifier.poll(replica, {"sync": [], "commit": ["held"] if waiting else []}, waiting)
+        notifier.wait()
+    assert ann.read("../told") == "commit begin held\ncommit begin new: b\ncommit end\n"
+
+
 def test_a_conflict_is_reported_until_it_is_resolved(ann: Terminal) -> None:
     ann.commit("base", {"todo": "milk\n"})
     ann.run("clone", ".", "../bob")
