@@ -95,7 +95,7 @@ def _configured_paths(root: bytes) -> list[str]:
 
 def _chosen_by_condition(root: str) -> list[str]:
     """Return the file that git would use if `root`, which is in no git project, became one."""
-    if _git_top(root):
+    if git_top(root):
         return []
     directory = os.path.join(root, ".pyvcs")
     urls = []
@@ -115,10 +115,10 @@ def _config_files(root: str) -> list[str]:
     personal = [os.path.join(_user_folder(), "config"), os.path.expanduser("~/.gitconfig")]
     if chosen := os.environ.get("GIT_CONFIG_GLOBAL"):
         personal = [chosen]
-    return [system, *personal, os.path.join(_git_folder(_git_top(root) or root), "config")]
+    return [system, *personal, os.path.join(_git_folder(git_top(root) or root), "config")]
 
 
-def _git_top(folder: str) -> str | None:
+def git_top(folder: str) -> str | None:
     """Return the top of the git project that has this folder, or None."""
     for top in upwards(os.path.realpath(os.fsencode(folder))):
         if os.path.lexists(os.path.join(top, b".git")):
