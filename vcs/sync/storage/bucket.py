@@ -198,10 +198,14 @@ class BucketStorage:
         """Make a conditional write, and repeat it if it gets no response. obstore doesn't do that.
 
         MinIO closes a connection after it has refused such a write, so the next one may fail.
+        S3 asks for a retry if two writes collide, which obstore reports as an existing file.
         """
         for attempt in range(1, MAX_CREATE_ATTEMPTS + 1):
             try:
                 obstore.put(store, self._key(name), content, mode="create")
+            except exceptions.AlreadyExistsError as error:
+                if attempt == MAX_CREATE_ATTEMPTS or "ConditionalRequestConflict" not in str(error):
+                    raise
             except exceptions.GenericError as error:
                 if attempt == MAX_CREATE_ATTEMPTS or _STATUS.search(str(error)):
                     raise
