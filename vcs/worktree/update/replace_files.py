@@ -35,7 +35,9 @@ from pyvcs.worktree.update.permissions import (
     OWNER_ONLY,
     OWNER_ONLY_FILE,
     Permissions,
+    copy_access_list,
     copy_permissions,
+    create_as_if_in,
 )
 from pyvcs.worktree.worktree import FileStat, Worktree, WorktreeEntry, entry_of_stat
 
@@ -226,16 +228,19 @@ class FileWriter:
             # The record comes first, because a rename is only guessed from the content. When two
             # equal files with the modes 600 and 644 move back, both would get the same mode.
             permissions = self._recorded.get(path) or self._permissions_for(path, predecessors)
-            self._staged[path] = b"%s-%d" % (self._temporary_prefix, number)
+            staged = self._staged[path] = b"%s-%d" % (self._temporary_prefix, number)
+            folder = self._existing_folder(folder_of(path))
             try:
                 with reading_file(path):
-                    _create_file(
-                        self._staged[path], mode, self._store.blob_stream(blob), permissions
-                    )
+                    _create_file(staged, mode, self._store.blob_stream(blob), permissions, folder)
             except OSError as error:
                 if is_out_of_space(error):
                     error.filename = self._worktree.absolute(path)
                 raise
+            name = parse_conflict_name(path)
+            model = self._worktree.look(name.subject) if name else predecessors[path]
+            if model and model.mode.is_file and mode.is_file:
+                copy_access_list(self._worktree.absolute(model.path), staged)
         mark_unread(self._staged.values())
         flush_paths(self._staged.values())
 
@@ -440,9 +445,12 @@ def _remove_empty(name: bytes, directory: int | None) -> None:
 
 
 def _create_file(
-    staged: bytes, mode: Mode, content: Iterable[bytes], old: Permissions | None
+    staged: bytes, mode: Mode, content: Iterable[bytes], old: Permissions | None, folder: bytes
 ) -> None:
-    """Create a file or symlink at a free path. A file gets the permissions of `old`, if given."""
+    """Create a file or symlink at a free path, from which it will move to `folder`.
+
+    A file gets the permissions of `old`, if given, and otherwise those of a new file there.
+    """
     if mode is Mode.SYMLINK:
         os.symlink(b"".join(content), staged)
         return
@@ -451,7 +459,7 @@ def _create_file(
     bits = EVERYONE if old is None else OWNER_ONLY
     if not is_executable:
         bits &= ~EXECUTE
-    descriptor = os.open(staged, flags, bits)
+    descriptor = create_as_if_in(folder, staged, bits) or os.open(staged, flags, bits)
     try:
         if old is not None:
             copy_permissions(old, descriptor, is_executable=is_executable)
