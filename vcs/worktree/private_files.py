@@ -6,11 +6,15 @@ import os
 import stat
 import sys
 from collections.abc import Iterable
+from struct import iter_unpack
 
 from pyvcs.paths.tree_paths import path_prefixes
 from pyvcs.state.location import FORMAT_KEY
 from pyvcs.state.private_folders import default_mode, is_own_home
 from pyvcs.worktree.worktree import Worktree
+
+_NOTHING_FOR_THE_GROUP = (4, 0)
+"""The tag and the rights of that entry in an access control list."""
 
 
 def private_among(worktree: Worktree, paths: Iterable[bytes]) -> list[bytes]:
@@ -38,6 +42,11 @@ def umask_closes_files(folder: bytes) -> bool:
 
 def _is_closed(path: bytes) -> bool:
     try:
-        return not os.lstat(path).st_mode & (stat.S_IRWXG | stat.S_IRWXO)
+        mode = os.lstat(path).st_mode
+        if sys.platform == "linux" and mode & stat.S_IRWXG and not mode & stat.S_IRWXO:
+            # With an access control list, the group's bits are only a limit for its entries.
+            entries = os.getxattr(path, "system.posix_acl_access", follow_symlinks=False)[4:]
+            return _NOTHING_FOR_THE_GROUP in (each[:2] for each in iter_unpack("<HHI", entries))
+        return not mode & (stat.S_IRWXG | stat.S_IRWXO)
     except OSError:
         return False
