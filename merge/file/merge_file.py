@@ -180,6 +180,7 @@ def merge_lines_as(
         return merge(diff3=merge_lock_entries)
     if file_format == "union":
         return merge(resolve=join_patterns)
+    merge = partial(merge, doubts_moves=True)
     if file_format == "words":
         return merge(resolve=resolve_by_words, check=check_of(file_format))
     if file_format == "sentences":

@@ -33,7 +33,6 @@ def test_a_new_comment_at_the_top_stays_with_its_entry() -> None:
     assert b"# draft\npie" in merge_file("a.yml", base=b"tea: 1\n", ours=ours, theirs=theirs).shown
 
 
-@known_bug("as in git: equal lines are too common in text to take one for a moved line")
 def test_a_moved_line_does_not_survive_its_deletion() -> None:
     base, ours, theirs = b"a\nb\nc\nd\n", b"b\nc\nd\na\n", b"b\nc\nd\n"
     assert not merge_file("a.txt", base=base, ours=ours, theirs=theirs).is_clean

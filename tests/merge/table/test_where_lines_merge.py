@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pyvcs.merge import Merged, merge_file
+from pyvcs.merge.text.merge_text import merge_text
 
 
 def merge(*texts: str, name: str = "a.csv") -> Merged[bytes]:
@@ -17,7 +18,8 @@ def merge(*texts: str, name: str = "a.csv") -> Merged[bytes]:
 
 def sides(*texts: str) -> list[str]:
     """Return the table with each side, and check that the lines merge."""
-    assert merge(*texts, name="a.txt").is_clean
+    base, ours, theirs = (f"{text} ".replace(" ", "\n").encode() for text in texts)
+    assert merge_text(base=base, ours=ours, theirs=theirs).is_clean
     merged = merge(*texts)
     return [
         " ".join(text.decode().split()) for text in (merged.take("ours"), merged.take("theirs"))
