@@ -99,6 +99,8 @@ def merge_line_edits(*, base: str, ours: str, theirs: str, resolve: MergeStrings
     merged = merge_edits(base=base, ours=our_edits, theirs=their_edits, resolve=resolve)
     if merged is None or repeats(_lines_with_text, merged, ours=ours, theirs=theirs):
         return None
+    if set(_lines_with_text(ours)).intersection(_lines_with_text(theirs)) - {*LINE.findall(merged)}:
+        return None  # Both sides have written a line, and a finer merge has changed it.
     return merged if is_ended else merged.removesuffix(newline)
 
 

@@ -289,11 +289,6 @@ def test_words_follow_an_item_that_was_reworded_beside_a_new_one() -> None:
     assert merge_note(*notes, driver="words") == "- jam/- get milk today/  - low fat/"
 
 
-@pytest.mark.xfail(
-    raises=AssertionError,
-    strict=True,
-    reason="the diff by words takes `## d` for the new text of `## b`",
-)
 def test_words_keep_a_new_heading_apart_from_the_one_that_both_sides_extended() -> None:
     notes = "# A/## b/", "# A now/# C/## b now/## d/", "# A now/# E/## f/## b now/"
     assert merge_note(*notes, driver="words") is None
