@@ -19,7 +19,6 @@ def test_an_object_of_another_api_group_inherits_no_edit() -> None:
     assert not merge_json(base=base, ours=ours, theirs=theirs).is_clean
 
 
-@known_bug("new records often share an item with a deleted one, such as a tag")
 def test_an_item_that_both_sides_move_out_of_a_deleted_record_is_not_doubled() -> None:
     item = {"task": "call"}
     base = {"monday": {"tasks": [item]}, "soon": [], "later": []}

@@ -12,7 +12,8 @@ Idea.        If Ann moves a card to one list and Bob moves it to another, the me
 Result.      A conflict at each path where a side has put such a value. A value that only came along
              inside another one gets no conflict of its own. Examples are the contents of a moved
              value, and the tags of a new item. Nor does an item without an id from a record that
-             both sides deleted. A row can't do without a cell, so a doubled one gets a review.
+             both sides deleted, unless it is a record that each has put into an old list.
+             A row can't do without a cell, so a doubled one gets a review.
 Not handled. A moved value that has no identity and was also edited. We don't match by similarity,
              because similar values are too often unrelated, such as the outputs of two notebook
              cells.
@@ -33,7 +34,7 @@ from pyvcs.merge.json.lists.match_items import (
     permanent_ids,
 )
 from pyvcs.merge.json.lists.moved_items import is_inside_any
-from pyvcs.merge.json.pointer import join_pointer
+from pyvcs.merge.json.pointer import join_pointer, resolve_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, all_values, members_of
 from pyvcs.merge.json.value_merge import ValueAt, ValueMerge, is_list_item
 from pyvcs.merge.json.value_rules import Path
@@ -66,7 +67,11 @@ def report_doubled(merge: ValueMerge, root: Path, *, base: Json, ours: Json, the
 
     in_both = by_ours.keys() & by_theirs.keys()
     arrived = {name: part for name, part in (by_ours | by_theirs).items() if name in removed}
-    arrived = _without_deleted_items(merge, arrived, versions)
+    arrived = _without_deleted_items(merge, arrived, versions) | {
+        name: arrived[name]
+        for name in in_both & arrived.keys()
+        if all(_is_record_in_old_list(each[name], root, base) for each in (by_ours, by_theirs))
+    }
     # Rows share values by chance, so a cell only counts as moved if the result has it twice.
     cells = _cells(arrived, removed, versions)
     by_chance = cells - in_both
@@ -126,6 +131,11 @@ def _without_deleted_items(
         for name, part in arrived.items()
         if name not in deleted or merge.rule_at(part.path[:-1]).moves
     }
+
+
+def _is_record_in_old_list(part: ValueAt, root: Path, base: Json) -> bool:
+    old = resolve_pointer(base, join_pointer(part.path[len(root) : -1]))
+    return isinstance(part.value, dict) and isinstance(old, list)
 
 
 def _items_of_deleted(base: Json, side: SideValue, keys: ValueKeys) -> set[Hashable]:
