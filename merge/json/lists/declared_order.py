@@ -65,7 +65,9 @@ def with_replacements_checked(merge: ValueMerge, path: Path, naming: ItemNames) 
     doubts = rivals = rival_replacements(naming.names)
     if not removed.isdisjoint(naming.ambiguous):  # A side may have edited what the other deleted.
         doubts = rivals | naming.ambiguous
-    if doubts and not naming.may_guess:
+    # A side has as many records as before, and all look new. It may have translated them.
+    is_rewritten = any(len(s) == len(base) > 1 and set(base).isdisjoint(s) for s in (ours, theirs))
+    if doubts and (not naming.may_guess or (is_rewritten and not rivals)):
         return naming.with_untraced(doubts | removed)
     # A list without positions gets no review of its ambiguous items.
     in_conflict = naming.ambiguous if rule.has_positions else naming.untraced

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from pyvcs.merge import merge_json
 
 ENGLISH = [
@@ -23,7 +21,6 @@ def test_a_deletion_conflicts_with_the_translation() -> None:
     assert not merge_json(base=ENGLISH, ours=GERMAN, theirs=ENGLISH[::2]).is_clean
 
 
-@pytest.mark.xfail(raises=AssertionError, strict=True, reason="known limit: all count as new")
 def test_a_deletion_conflicts_with_the_translation_if_the_order_is_free() -> None:
     assert not merge_json(base=ENGLISH, ours=GERMAN, theirs=ENGLISH[::2], rules=FREE).is_clean
 
@@ -31,3 +28,8 @@ def test_a_deletion_conflicts_with_the_translation_if_the_order_is_free() -> Non
 def test_ids_reveal_the_conflict_if_the_order_is_free() -> None:
     base, ours = ([{"id": n, **row} for n, row in enumerate(rows)] for rows in (ENGLISH, GERMAN))
     assert not merge_json(base=base, ours=ours, theirs=base[::2], rules=FREE).is_clean
+
+
+def test_a_queue_that_one_side_has_emptied_and_refilled_merges_with_a_deletion() -> None:
+    mop, iron, dust = ({"task": task, "room": task.upper()} for task in ("mop", "iron", "dust"))
+    assert merge_json(base=[mop, iron], ours=[dust], theirs=[iron], rules=FREE).value == [dust]
