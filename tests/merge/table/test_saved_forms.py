@@ -340,7 +340,6 @@ def test_versions_in_the_place_of_a_column_with_decimal_commas_stay(key: str | N
     assert merged.take("theirs") == as_file(theirs.replace(",", ";"))
 
 
-@pytest.mark.xfail(strict=True, reason="only old fractions show the decimal mark of a column")
 def test_the_first_fractions_of_a_column_get_one_decimal_mark() -> None:
     base = "id,price,kg|1,2.50,1|2,7.25,2|"
     ours, theirs = base + "3,1.10,0.5|", base + "4,3.75,1.5|"
