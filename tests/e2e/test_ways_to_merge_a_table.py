@@ -249,12 +249,11 @@ def test_a_rule_without_effect_still_gets_a_warning(name: str, rule: dict[str, o
 
 
 @pytest.mark.parametrize("identity", [{}, {"identity": "id"}])
-def test_the_warning_for_a_sorted_table_tells_whether_its_identity_is_ignored(identity) -> None:
+def test_a_sorted_table_gets_a_warning(identity) -> None:
     text = BASE.encode()
     rules = {"": {"order": "sorted", **identity}}
     [warning] = merge_file(NAME, base=text, ours=text, theirs=text, rules=rules).warnings
     assert "can't apply to a table" in warning
-    assert ("`identity` is ignored" in warning) == bool(identity)
 
 
 def test_whole_rows_keep_their_cells_together_without_a_warning() -> None:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from pyvcs.arguments import check_message
 from pyvcs.errors import InvalidRules, NothingToCommit
@@ -25,9 +24,6 @@ from pyvcs.state.config import SIGN_KEY, is_on
 from pyvcs.state.machine import machine_name
 from pyvcs.worktree.changes import store_file
 from pyvcs.worktree.worktree import Worktree, WorktreeEntry
-
-if TYPE_CHECKING:
-    from pyvcs.merge.rules.rules import Rules
 
 NewFiles = Mapping[bytes, WorktreeEntry | File | bytes | None]
 
@@ -212,7 +208,7 @@ def put_files(
             # if a merge or a newer pyvcs has left it invalid.
             is_changed = tree is None or files[path] != file_at(replica.store, tree, path)
             if is_changed:
-                _check_new_rules(replica, content, tree)
+                _check_new_rules(replica, content)
     return files
 
 
@@ -226,8 +222,8 @@ def _in_place_of_merge(replica: Replica, commit: Commit, merge: Commit, files: C
     return with_resolved_paths(trees, commit, conflicted=merge.tree, earlier=merge.resolved_paths)
 
 
-def _check_new_rules(replica: Replica, content: WorktreeEntry | bytes, tree: Oid | None) -> None:
-    """Raise InvalidRules if the `.pyvcs.toml` that replaces the one in `tree` is invalid."""
+def _check_new_rules(replica: Replica, content: WorktreeEntry | bytes) -> None:
+    """Raise InvalidRules if a new `.pyvcs.toml` is invalid."""
     # Most commits change no rules, and needn't load their parser.
     from pyvcs.merge.rules.rules_file import MAX_RULES_BYTES, read_rules
 
@@ -236,31 +232,12 @@ def _check_new_rules(replica: Replica, content: WorktreeEntry | bytes, tree: Oid
             if not content.mode.is_file or content.stat.size > MAX_RULES_BYTES:
                 raise InvalidRules(f"it is not a file, or has more than {MAX_RULES_BYTES:,} bytes")
             content = replica.worktree.content(content)
-        rules = read_rules(content)
+        read_rules(content)
     except InvalidRules as error:
         raise InvalidRules(
             f"cannot commit {in_quotes(RULES_PATH)}: {error.message}",
             hint="correct the file; `pyvcs help rules` shows an example",
         ) from None
-    _check_keys_of_tables(replica, rules, tree)
-
-
-def _check_keys_of_tables(replica: Replica, rules: Rules, tree: Oid | None) -> None:
-    """Raise InvalidRules if a rule turns off the key of a table, unless it did so in `tree`."""
-    # Most commits change no rules, and needn't load the engine.
-    from pyvcs.merge.rules.rules import RULES_OF_TABLES, tables_with_ignored_keys
-
-    patterns = set(tables_with_ignored_keys(rules))
-    if patterns and tree is not None:
-        from pyvcs.merge.tree.side import rules_in
-
-        patterns.difference_update(tables_with_ignored_keys(rules_in(replica.store, tree)))
-    if patterns:
-        raise InvalidRules(
-            f"cannot commit {in_quotes(RULES_PATH)}: {min(patterns)} has a rule that a table"
-            " can't follow, so merges would ignore its `identity`",
-            hint=f"in all sections that match this table, {RULES_OF_TABLES}",
-        )
 
 
 def warn_of_unfit_rules(replica: Replica, oid: Oid, changed: Iterable[bytes] | None = None) -> None:
