@@ -109,7 +109,6 @@ def test_a_copy_is_recognized_among_the_most_files() -> None:
     assert follow_edit_beside_a_copy(files_before_the_original=others) == "conflict"
 
 
-@pytest.mark.xfail(raises=AssertionError, strict=True, reason="known limit: the original is unread")
 def test_a_copy_is_recognized_among_more_files() -> None:
     others = of_side.MAX_COMPARED
     assert follow_edit_beside_a_copy(files_before_the_original=others) == "conflict"
