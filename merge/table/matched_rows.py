@@ -88,21 +88,20 @@ class MatchedRows:
         """Yield the new rows that may have the old order of columns, so that the merge can ask.
 
         If the first line is a title, like "Stock 2026", and not the header, moved columns look like
-        edited rows. So we yield each new row next to one that only the other side changed, if that
-        side has rearranged its rows, or changed the width of the top row or of one below a title.
+        edited rows. So we yield all new rows if the other side has rearranged its rows, or changed
+        the width of the top row. Below a title, we yield those next to a row with another width.
         """
         base = self.tables.base
         for side, other in permutations(self.tables.heads):
             new = side.keys() - base.keys() - other.keys()
-            has_moved_cells = new and (self._rearranges_the_top_row(other) or self._permutes(other))
+            if new and (self._rearranges_the_top_row(other) or self._permutes(other)):
+                yield from new
             for pair in pairwise(side if new else ()):
                 for name, beside in (pair, pair[::-1]):
                     if name in new and side[beside] == base.get(beside) != other.get(beside):
                         rows = side[beside], other.get(beside, side[beside])
                         has_two_widths = len({len(self.cells(row)) for row in rows}) > 1
-                        if has_moved_cells or (
-                            has_two_widths and any(map(self._has_unnamed_value, rows))
-                        ):
+                        if has_two_widths and any(map(self._has_unnamed_value, rows)):
                             yield name
 
     def _has_unnamed_value(self, row: bytes) -> bool:

@@ -112,11 +112,12 @@ def merge_without_key(
     (b'2,elm\n', b'3,oak\n')
     """
     by_lines = diff3_of_lines(texts, diff3_despite_moves)
-    if by_lines.is_clean and not _may_miscount(by_lines.chunks):
+    do_lines_fit = by_lines.is_clean and not _may_move_cells(by_lines.chunks, texts)
+    if do_lines_fit and not _may_miscount(by_lines.chunks):
         return by_lines.chunks
     texts = _texts_of(by_lines.chunks)  # If a side converted the line endings, all have these now.
     dialect = dialect_of(texts)
-    if not by_lines.is_clean and may_merge_neighbours(rules):
+    if not do_lines_fit and may_merge_neighbours(rules):
         with suppress(InvalidDocument):
             matching = match_without_key(texts, dialect, rules)
             check_assumptions(matching, rules)
@@ -147,6 +148,7 @@ def _recounted(
     if shifts_a_grid(matching) and counts.total() == len(split_lines(texts.base)):
         return by_lines
     matching.oppose(new_rows_with_one_number(matching))
+    matching.doubt(list(matching.new_rows_beside_changes()))
     order = merge_row_order(matching)
     doubt_deleted_moves(matching, rules)
     rows = _merged_rows(matching, order)
@@ -219,6 +221,17 @@ def _texts_of(chunks: _Chunks) -> Versions[bytes]:
         ours=b"".join(line for chunk in chunks for line in chunk.ours),
         theirs=b"".join(line for chunk in chunks for line in chunk.theirs),
     )
+
+
+def _may_move_cells(clean: _Chunks, texts: Versions[bytes]) -> bool:
+    """Return whether a side has changed the width of the header, or the order of a row's cells."""
+    dialect = dialect_of(texts)
+    changed = [chunk for chunk in clean if chunk.kind is not ChunkKind.STABLE]
+    old = {dialect.cells(line) for chunk in changed for line in chunk.base}
+    new = {dialect.cells(line) for chunk in changed for line in chunk.result}
+    before, after = ({(*sorted(row),) for row in rows} for rows in (old - new, new - old))
+    widths = {len(dialect.cells(dialect.first_row(text))) for text in texts if text}
+    return len(widths) > 1 or not before.isdisjoint(after)
 
 
 def _may_miscount(chunks: _Chunks) -> bool:

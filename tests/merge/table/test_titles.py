@@ -30,12 +30,18 @@ def test_below_a_title_as_wide_as_the_table_a_new_row_conflicts(title: str, move
     assert merge(base, f"{title} {moved}", f"{base} Cy,Orr").conflicts
 
 
-@pytest.mark.xfail(raises=AssertionError, strict=True, reason="the lines merge, as in git")
 def test_below_such_a_title_it_also_conflicts_if_the_row_above_it_has_stayed_the_same() -> None:
     base = "Staff,2026 Source,HR first,last Ann,Lee Li,Li"
     moved = "Staff,2026 Source,HR last,first Lee,Ann Li,Li"
     merged = merge(base, moved, f"{base} Cy,Orr")
     assert merged.conflicts or merged.value.endswith(b"Orr,Cy\n")
+
+
+@pytest.mark.parametrize("last", ["salt,0,0", "salt,,", "", "#end"])
+def test_a_new_row_gets_the_new_columns_if_the_line_above_it_has_stayed_the_same(last: str) -> None:
+    base, moved = f"item,in,out tea,5,1 oil,7,2 {last}", f"item,out,in tea,1,5 oil,2,7 {last}"
+    merged = merge(base, moved, f"{base} rice,9,3")
+    assert merged.conflicts or merged.value.endswith(b"rice,3,9\n")
 
 
 @pytest.mark.parametrize("title", ["", "Stock, "])
