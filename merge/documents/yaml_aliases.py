@@ -8,13 +8,14 @@ Idea.        The merge takes an alias for a word. That is right while both sides
 Invariant.   This only adds reviews, because Ann may have meant to keep the old value.
 Cost.        Nothing without aliases. If a side has changed some, or no other value, each version
              is parsed once more.
-Not handled. A side changes data, and also moves or renumbers anchors, writes out an alias below
-             a renamed key, or uses it elsewhere in the same list.
-             A side writes out the items of an aliased list as items of the list around it.
+Not handled. A side changes data, and also moves or renumbers anchors. Where no review can show a
+             copy with an old value, `check_copies` makes it a conflict of the whole file.
 """
 
 from __future__ import annotations
 
+import re
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from functools import partial
 from typing import TypeAlias
@@ -25,11 +26,15 @@ from pyvcs.merge.json.aliases import MERGE_KEY, aliases_in, is_alias
 from pyvcs.merge.json.equality import ValueKeys, equal_values
 from pyvcs.merge.json.merge_json import merge_values
 from pyvcs.merge.json.pointer import join_pointer, resolve_pointer
-from pyvcs.merge.json.value import ABSENT, Json, SideValue
+from pyvcs.merge.json.value import ABSENT, Json, SideValue, members_of
 from pyvcs.merge.json.value_conflict import ValueConflict, ValueConflicts, take
+from pyvcs.merge.ledger import surplus
 from pyvcs.merge.result import ConflictKind
 
 _Path: TypeAlias = tuple[str, ...]
+
+_WITH_ALIAS = re.compile(r"(?m)^(?:.*[ ,\[{])?\*[^ \t\r\n*/]")
+"""A line up to its last alias, roughly."""
 
 
 def reviews_of_aliases(
@@ -59,6 +64,40 @@ def reviews_of_aliases(
         for other, editor in ((our_data, their_data), (their_data, our_data))
     )
     return _reviews(by_us, by_them, loaded, base=base, result=result)
+
+
+def check_copies(content: bytes, *, base: Document, ours: Document, theirs: Document) -> None:
+    """Raise CannotWrite if a clean merge loads the old value of an edited anchor."""
+    versions = base, ours, theirs
+    if base.format.name != "yaml":
+        return
+    old, *sides = (Counter(_WITH_ALIAS.findall(each.text)) for each in versions)
+    if all(old <= side for side in sides):
+        return
+    documents = [*versions, ours.read_like(content, parsed=[theirs])]
+    # Without aliases, such counts are chance: both delete a section, and one adds a similar one.
+    stale = _surplus([_load(each) for each in documents]) - _surplus([d.value for d in documents])
+    if stale:
+        raise CannotWrite("one side has written out an alias, and the other has edited its anchor")
+
+
+def _surplus(values: Sequence[Json]) -> set[tuple[str, str]]:
+    """Return the scalars that a side has removed, and that the result has too often.
+
+    Others rightly multiply, if one side adds an alias, and the other adds to its anchor.
+    """
+    base, ours, theirs, result = (Counter(_scalars(value)) for value in values)
+    removed = base - (ours & theirs)
+    return surplus(base=base, ours=ours, theirs=theirs, result=result) & removed.keys()
+
+
+def _scalars(value: Json, key: str = "") -> Iterator[tuple[str, str]]:
+    """Yield each scalar with the nearest key above it."""
+    if not isinstance(value, (dict, list)):
+        yield key, repr(value)
+        return
+    for step, member in members_of(value):
+        yield from _scalars(member, step if isinstance(step, str) else key)
 
 
 def _reviews(

@@ -20,7 +20,7 @@ from pyvcs.merge.documents.duplicate_keys import duplicate_keys, new_duplicate_k
 from pyvcs.merge.documents.json_text import JSON
 from pyvcs.merge.documents.read_document import first_valid, formats_of
 from pyvcs.merge.documents.read_toml import PACKAGES, TOML_SYNTAX, dotted_members
-from pyvcs.merge.documents.yaml_aliases import reviews_of_aliases
+from pyvcs.merge.documents.yaml_aliases import check_copies, reviews_of_aliases
 from pyvcs.merge.file.merged_file import FileConflict, MergedFile
 from pyvcs.merge.file_format import JSON_FORMATS
 from pyvcs.merge.json.check_line_merge import has_both_edits
@@ -117,6 +117,8 @@ def _with_reviews_of_aliases(
     ]
     if reviews and not _has_pointers(ours, merged.value):
         raise CannotWrite("one side has changed aliases, and the other has edited their anchors")
+    if not (reviews or merged.conflicts):
+        check_copies(content, base=base, ours=ours, theirs=theirs)
     return replace(merged, conflicts=(*merged.conflicts, *reviews))
 
 

@@ -37,7 +37,6 @@ def test_a_moved_line_does_not_survive_its_deletion() -> None:
     assert not merge_file("a.txt", base=base, ours=ours, theirs=theirs).is_clean
 
 
-@known_bug("only the aliases that are values are followed")
 def test_an_edit_of_an_anchor_reaches_a_key_that_a_side_has_written_out() -> None:
     base = b"town: &home Ayr\nsize: 1\nstock:\n  *home : 5\n"
     ours, theirs = base.replace(b"*home ", b"Ayr"), base.replace(b"Ayr", b"Ely")

@@ -85,13 +85,11 @@ def test_a_comment_or_a_renamed_anchor_merges_with_an_edit() -> None:
     assert yaml.safe_load(renamed.value) == yaml.safe_load(edited)
 
 
-@pytest.mark.xfail(reason="the items of a flattened list look like any other edit", strict=True)
 def test_an_edit_reaches_a_list_that_a_side_has_written_out_flat() -> None:
     base = "setup: &setup\n- fetch\nname: x\nscript:\n- *setup\n- test\n"
     assert merge(base, base.replace("*setup", "fetch"), base.replace("fetch", "pull")).conflicts
 
 
-@pytest.mark.xfail(reason="a side's new values aren't traced back to aliases", strict=True)
 @pytest.mark.parametrize(
     "ours",
     [
@@ -216,3 +214,11 @@ def test_aliases_that_stand_for_too_much_are_left_to_a_person(levels: int, is_cl
     texts = (base, base.replace("last: *l0", "last: x"), base.replace("name: a", "name: b"))
     old, ours, theirs = (text.encode() for text in texts)
     assert merge_file("a.yml", base=old, ours=ours, theirs=theirs).is_clean == is_clean
+
+
+@pytest.mark.parametrize("dropped", ["", "test:\n  <<: *job\n"])
+def test_new_aliases_merge_with_a_value_that_moves_into_their_anchor(dropped: str) -> None:
+    base = ".job: &job\n  image: py\nlint:\n  <<: *job\n  retry: 2\ntest:\n  <<: *job\nend: 1\n"
+    ours = base.replace(dropped, "") + "docs: {<<: *job}\nship: {<<: *job}\n"
+    theirs = base.replace("  retry: 2\n", "").replace("py\n", "py\n  retry: 2\n")
+    assert yaml.safe_load(merge(base, ours, theirs).value)["docs"] == {"image": "py", "retry": 2}
