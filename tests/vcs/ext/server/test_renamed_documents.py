@@ -36,6 +36,5 @@ def test_a_document_stays_live_if_its_pattern_covers_the_new_name(tmp_path):
     assert dropped_words(tmp_path, pattern="*.json") == []
 
 
-@known_bug("`live` still has the old name, while open pages follow the rename")
 def test_no_typed_word_is_dropped_after_a_rename(tmp_path):
     assert dropped_words(tmp_path, pattern="/old.json") == []
