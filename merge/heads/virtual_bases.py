@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Generator, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
+from graphlib import TopologicalSorter
 from typing import NamedTuple, Protocol, TypeAlias
 
 from pyvcs.merge.conflicts.origins import Source
@@ -165,16 +166,16 @@ class _CommitMerger:
         return merged
 
     def _merge_step(self, step: tuple[Oid, ...], before: MergedTree, rules: Rules | None) -> _Task:
-        """Run `_merge_last`, and once more if it has needed older merges.
+        """Run `_merge_last`, and again whenever it has needed older merges.
 
         Which ones it needs depends on renames, so only the merge of the trees can find that out.
         """
-        try:
-            return self._merge_last(step, before, rules)
-        except _NotCached as stop:
-            needed = stop.merges
-        yield from needed
-        return self._merge_last(step, before, rules)
+        while True:
+            try:
+                return self._merge_last(step, before, rules)
+            except _NotCached as stop:
+                needed = stop.merges
+            yield from needed
 
     def _merge_last(
         self, step: tuple[Oid, ...], before: MergedTree, rules: Rules | None
@@ -188,9 +189,8 @@ class _CommitMerger:
         if len(earlier) > 1:
             heads = partial(_heads, objects, self._history, earlier, bases.commits, base)
             ours = replace(ours, heads=heads)
-        since_base = partial(self._history.missing, haves=bases.commits)
-        ours = replace(ours, own_commits=partial(since_base, wants=earlier))
-        theirs = replace(side_of(objects, last), own_commits=partial(since_base, wants=[last]))
+        ours = self._with_history(ours, bases.commits)
+        theirs = self._with_history(side_of(objects, last), bases.commits)
         merged = merge_trees(
             objects,
             base=base,
@@ -202,6 +202,19 @@ class _CommitMerger:
         )
         conflict_files = sorted({*before.new_conflict_files, *merged.new_conflict_files})
         return MergedTree(merged.tree, tuple(conflict_files), merged.assumed)
+
+    def _with_history(self, side: TreeSide, bases: tuple[Oid, ...]) -> TreeSide:
+        own_commits = partial(self._history.missing, wants=side.source.commits, haves=bases)
+
+        def base_as_met() -> Oid | None:
+            met = _shared_parents(self._objects, own_commits())
+            if met == bases or not (set(bases) <= set(met) and 1 < len(met) <= MAX_MERGE_BASES):
+                return None
+            if merged := self._cache.get(met):
+                return merged.tree
+            raise _NotCached([met])
+
+        return replace(side, own_commits=own_commits, base_as_met=base_as_met)
 
     def _merged_parents(self, merges: Collection[Oid]) -> dict[Oid, Oid]:
         """Return the merged tree of each commit's parents from the cache, or raise _NotCached."""
@@ -277,6 +290,13 @@ def _stored_merge(
     commits = map(objects.commit, history.missing(wants=heads, haves=bases))
     trees = {merge.tree for merge in commits if merge.parents == bases and is_reproducible(merge)}
     return MergedTree(trees.pop()) if len(trees) == 1 else None
+
+
+def _shared_parents(objects: ObjectReader, commits: Collection[Oid]) -> tuple[Oid, ...]:
+    """Return the other commits that these have merged or continued, from the first to the last."""
+    parents = {oid: sorted(objects.commit(oid).parents) for oid in sorted(commits)}
+    own = filter(parents.__contains__, TopologicalSorter(parents).static_order())
+    return tuple(dict.fromkeys(p for oid in own for p in parents[oid] if p not in parents))
 
 
 def _rules_differ(objects: MergeStore, commits: Sequence[Oid]) -> bool:

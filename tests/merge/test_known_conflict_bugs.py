@@ -50,7 +50,6 @@ def test_no_row_is_doubled_if_you_sort_a_table_during_a_conflict_of_several_rows
     assert past.files(past.merge(by_tree, edited))["t.csv"].count("9,") == 1
 
 
-@known_bug("the bystander's conflicts have other borders, so it seems to have edited the text")
 def test_a_resolution_stays_if_three_have_edited_adjacent_lines() -> None:
     story = Story("t.txt")
     root = story.write("a\nb")

@@ -18,11 +18,7 @@ COMMITS = 7
 
 
 def bystander_histories(world: World, random: Random) -> Iterator[Verdict]:
-    """Judge one history for each way in which someone who saw all edits can resolve the file.
-
-    Resolutions that leave a conflict open are skipped. They can meet the known bug in
-    tests/merge/tree/test_open_files.py.
-    """
+    """Judge one history for each way in which someone who saw all edits can resolve the file."""
     steps = [world.root]
 
     def possible(kind: Kind, seen: Sequence[Step]) -> list[tuple[Turn, Action]]:
@@ -38,6 +34,4 @@ def bystander_histories(world: World, random: Random) -> Iterator[Verdict]:
         edits.append(commit(Kind.EDIT, random.choice([world.root, *edits, *edits])))
     commit(Kind.ELSEWHERE, commit(Kind.ELSEWHERE, *edits[:2]), *edits)
     for turn, action in possible(Kind.RESOLUTION, edits):
-        resolution = world.take(turn, action)
-        if not resolution.after.conflict_files:
-            yield world.judge([*steps, resolution])
+        yield world.judge([*steps, world.take(turn, action)])

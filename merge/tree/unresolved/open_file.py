@@ -8,11 +8,13 @@ from typing import NamedTuple
 
 from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk
 from pyvcs.merge.conflicts.conflict_file import ConflictFile, load_conflict_file
+from pyvcs.merge.conflicts.find_files import conflict_files_about
 from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.merge.tree.renames.plan import RenamePlan
-from pyvcs.merge.tree.side import MergeStore
+from pyvcs.merge.tree.side import MergeStore, TreeSide
 from pyvcs.merge.versions import Versions
 from pyvcs.objects.store.damage import reading_file
+from pyvcs.objects.store.tree_files import entry_at
 from pyvcs.objects.tree import TreeEntry
 
 INNER_FORMS = (ConflictForm.VALUES, ConflictForm.LINES, ConflictForm.FILES)
@@ -112,6 +114,28 @@ def load_open_file(
             if entry in parsed:
                 files[entry] = parsed[entry]
     return Versions(*map(OpenFile, plan.entries_at(path), loaded))
+
+
+def base_as_met(
+    objects: MergeStore, path: bytes, versions: Versions[OpenFile], heads: Iterable[TreeSide]
+) -> OpenFile:
+    """Return the base, or its commits as a head has merged them, if that explains its conflicts.
+
+    Ann merges three edits at once, and resolves their conflict. Bob merges them one by one, so his
+    conflict has other borders and sides. That is no change of his, and must not undo her choice.
+    """
+    if any(head.questions == versions.base.questions for head in versions.heads):
+        return versions.base
+    fitting = []
+    for side, head in zip(heads, versions.heads, strict=True):
+        if head.questions and (tree := side.base_as_met()):
+            files: dict[TreeEntry, ConflictFile] = {}
+            for name, entry in conflict_files_about(objects, tree, [path]).items():
+                files |= _parse_all(objects, name, [entry])
+            met = OpenFile(entry_at(objects, tree, path), files)
+            if met.questions and met.questions <= head.questions:
+                fitting.append(met)
+    return fitting[0] if len(fitting) == 1 else versions.base
 
 
 def _parse_all(
