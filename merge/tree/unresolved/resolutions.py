@@ -97,6 +97,12 @@ class Sides:
         """Whether any of these conflicts was about the lines of a text or a table."""
         return bool(self.lines or self.cells or self.layouts)
 
+    def meets(self, hunk: ConflictHunk) -> bool:
+        """Return whether a conflict lists one of these values or lines."""
+        if hunk.address:
+            return any(ValueSide.of(hunk, side) in self.values for side in hunk.contents)
+        return not all(map(self.lines.isdisjoint, map(bytes.splitlines, hunk.contents)))
+
     def __or__(self, other: Sides) -> Sides:
         return Sides(
             self.files | other.files,
@@ -289,7 +295,9 @@ def _contested_between(
     results = {resolution.after for resolution in one + other}
     all_agree = len(results) == 1 and None not in results
     in_one, in_other = (Sides() if all_agree else _decided(objects, each) for each in (one, other))
-    sides = in_one & in_other
+    # Two conflicts that share a side are versions of one question, so all their sides count.
+    shared = in_one & in_other
+    sides = shared | _decided(objects, one + other, sharing=shared) if shared else shared
     if key and in_one.lines and in_other.lines:
         sides = replace(sides, cells=_contested_cells(objects, one, other, key))
     by_one = _closed_only_by(objects, one, others=other)
@@ -330,11 +338,15 @@ def _taken_copies(resolutions: Iterable[_Resolution]) -> set[File]:
     }
 
 
-def _decided(objects: MergeStore, resolutions: Iterable[_Resolution]) -> Sides:
-    """Return all sides, whether chosen or rejected, of the conflicts that were resolved."""
+def _decided(
+    objects: MergeStore, resolutions: Iterable[_Resolution], sharing: Sides | None = None
+) -> Sides:
+    """Return all sides of the resolved conflicts, or of those that are `sharing` one of some."""
     sides = Sides()
     for resolution in resolutions:
         closed = _closed_hunks(objects, resolution)
+        if closed and sharing:
+            closed = closed.without({hunk.id for hunk in closed.hunks if not sharing.meets(hunk)})
         if closed is None or not closed.hunks:
             continue
         file, entry = resolution.before, resolution.entry
