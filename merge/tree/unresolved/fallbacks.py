@@ -17,15 +17,16 @@ from pyvcs.merge.conflicts.take_sides import indices_in, lookalikes_in, take_sid
 from pyvcs.merge.conflicts.value_hunks import (
     KINDS_THAT_HIDE_NOTHING,
     decode_value,
-    document_value,
+    hides_sides,
+    is_about_an_item,
     leaves_of,
     shared_by_lookalikes,
 )
 from pyvcs.merge.file_format import MAX_MERGE_BYTES
-from pyvcs.merge.json.address import locate
 from pyvcs.merge.json.value import SideValue
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.tree.merge_entries import EntryMerge, FileEntries
+from pyvcs.merge.tree.unresolved.document import OpenDocument
 from pyvcs.merge.tree.unresolved.open_file import INNER_FORMS, OpenFile, Question
 from pyvcs.merge.versions import Versions
 from pyvcs.objects.tree import TreeEntry
@@ -101,6 +102,12 @@ def compare_resolutions(
         fewer, more = sorted(kept, key=len)
         if fewer < more:
             merge.conflicts.add_values(merge.path, [hunk])
+    elif hunk.base and hides_sides(hunk) and is_about_an_item(hunk):
+        near = [_document(merge, entry, hunk).contents_near(hunk) for entry in entries.heads]
+        if sum(hunk.base in items for items in near) == 1:  # That choice would be no change.
+            if not any(hunk.shown in items for items in near):
+                return entries
+            merge.conflicts.add_values(merge.path, [hunk])
     shown = merge.objects.blob_up_to(entries.base.oid, MAX_MERGE_BYTES)
     before = None if shown is None else take_sides(file, merge.path, shown, {hunk.id: hunk.base})
     if before is None:
@@ -114,8 +121,11 @@ def _relative_order(merge: EntryMerge, entry: TreeEntry | None, hunk: ConflictHu
     return sorted(range(len(indices)), key=indices.__getitem__)
 
 
+def _document(merge: EntryMerge, entry: TreeEntry | None, hunk: ConflictHunk) -> OpenDocument:
+    content = entry and merge.objects.blob_up_to(entry.oid, MAX_MERGE_BYTES)
+    return OpenDocument(merge.path, content or b"", hunk.format)
+
+
 def _value_at(merge: EntryMerge, entry: TreeEntry | None, hunk: ConflictHunk) -> SideValue:
     """Return the value that one version of a document has at a conflict, or ABSENT."""
-    content = entry and merge.objects.blob_up_to(entry.oid, MAX_MERGE_BYTES)
-    document = document_value(merge.path, content, hunk.format)
-    return locate(document, decode_value(hunk.address)).value
+    return _document(merge, entry, hunk).locate(hunk).value
