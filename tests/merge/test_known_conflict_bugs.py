@@ -93,7 +93,6 @@ def test_your_side_lacks_a_row_that_you_deleted_while_you_renamed_a_column() -> 
     assert b"oak" not in merge_file("t.csv", base=base, ours=ours, theirs=theirs).take("ours")
 
 
-@known_bug("the file is no longer similar to the one in which the choices were made")
 def test_a_choice_stays_if_its_file_is_renamed_and_then_mostly_rewritten() -> None:
     story = Story("t.json", '{\n"v": "%s",\n"notes": "' + "old " * 20 + '"\n}\n')
     base = story.meet(*map(story.write, ["tea", "soup"]))
