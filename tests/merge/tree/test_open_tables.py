@@ -477,14 +477,9 @@ def test_a_choice_counts_in_the_commit_that_renames_its_table_a_second_time(rule
     assert past.sides(past.merge(overruled, agreed)) == [{"c,tea", "c,soup"}]
 
 
-_SEEMS_NEW = pytest.mark.xfail(
-    raises=AssertionError, strict=True, reason="the moved row seems new, and the old one deleted"
-)
-
-
 @pytest.mark.parametrize(
     "rules",
-    [pytest.param(KEY, id="key"), pytest.param("version = 1", id="no key", marks=_SEEMS_NEW)],
+    [pytest.param(KEY, id="key"), pytest.param("version = 1", id="no key")],
 )
 def test_an_id_in_the_last_column_stays_single_if_three_edit_its_row(rules: str) -> None:
     for one, other in permutations("5678", 2):  # This varies the ids, and so the order of merges.
