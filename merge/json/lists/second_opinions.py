@@ -275,12 +275,12 @@ def _review_beside_conflicts(
     them, whichever you resolve first. But they find them by their values, so no side may add or
     remove a copy of one.
 
-    Ann replaces all rows with x, while Bob deletes a and replaces c with x. The conflict about c
-    shows his x. His side of a review would remove hers, which looks the same, so there is none:
+    Ann replaces all rows with x, while Bob deletes each a and replaces c with x. The conflict about
+    c shows his x. His side of a review would remove hers, which looks the same, so there is none:
 
     >>> from pyvcs.merge import merge_json
     >>> a, b, c, x = ["a", 1], ["b", 1], ["c", 1], ["x", 9]
-    >>> merged = merge_json(base=[a, b, c], ours=[x], theirs=[b, x])
+    >>> merged = merge_json(base=[a, a, b, c], ours=[x], theirs=[b, x])
     >>> [conflict.kind.value for conflict in merged.conflicts]
     ['value']
 

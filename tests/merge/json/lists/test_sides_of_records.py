@@ -185,7 +185,6 @@ def test_no_side_gives_a_day_the_hours_of_another_day(weeks: tuple[str, ...]) ->
         assert all(day in written for day, *written in zip(taken, ours, theirs, strict=True))
 
 
-@pytest.mark.xfail(raises=AssertionError, strict=True, reason="known bug: it looks like an edit")
 def test_a_record_that_both_add_stays_single_if_one_deletes_its_neighbour() -> None:
     tea, jam, pie = ({"sku": sku, "count": count} for count, sku in enumerate(["T1", "J4", "P7"]))
     merged = merge_values(base=[tea, jam], ours=[tea, pie], theirs=[tea, jam, pie])
