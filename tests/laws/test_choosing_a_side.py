@@ -125,7 +125,6 @@ def test_one_side_drops_and_doubles_no_row_of_a_table(row: str, name: str, merge
             assert set(taken.values()) <= {1}, (base, ours, theirs)
 
 
-@pytest.mark.xfail(raises=AssertionError, strict=True, reason="known limit: it needs `moves`")
 def test_a_card_that_moved_into_a_deleted_list_stays() -> None:
     check_sides(SHAPES["id"], [[("tea", 0)], []], [[], [("tea", 0)]], [[("tea", 0)]])
 

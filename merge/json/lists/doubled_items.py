@@ -175,12 +175,12 @@ def _moved_and_edited(merge: ValueMerge, changed: _ByName) -> _ByName:
     for old in merge.changes.deleted_in_conflict:
         name = _name_of(old.path, old.value, merge.keys)
         new = changed.get(name)
-        if new and new.path[:-1] != old.path[:-1] and _is_copy(old.value, new.value, merge.keys):
+        if new and new.path[:-1] != old.path[:-1] and is_copy(old.value, new.value, merge.keys):
             moved[name] = old
     return moved
 
 
-def _is_copy(old: Json, new: Json, keys: ValueKeys) -> bool:
+def is_copy(old: Json, new: Json, keys: ValueKeys) -> bool:
     """Return whether two records with one name have enough in common to be the same record.
 
     Without an id, they have to be equal, because many containers have a variable named HOST. Even
