@@ -38,7 +38,6 @@ def test_a_side_of_renumbered_rows_is_refused_or_keeps_the_other_edit(theirs):
         assert b"sign,al,44" in merge_file("t.csv", **texts).take("theirs")
 
 
-@known_bug("a conflict of several rows is followed by lines")
 def test_no_row_is_doubled_if_you_sort_a_table_during_a_conflict_of_several_rows() -> None:
     past = Story("t.csv", "id,tree\n%s\n")
     root = past.write("1,ash\n2,elm\n3,oak\n4,yew\n9,fig")

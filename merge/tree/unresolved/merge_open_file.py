@@ -266,6 +266,8 @@ class _OpenFileMerge:
             self._agree_on_lines(Versions(table.text, table.text, table.text), table.rows)
             self._line_conflicts += table.layouts
             return True
+        if files.base == files.ours == files.theirs and not self._contested:
+            return True  # The conflicts stay as they are. Lines wouldn't follow a sorted row.
         if self._contested.layouts:  # By lines, any difference may be somebody's answer.
             ours, theirs = (frozenset(text.splitlines()) for text in texts.heads)
             self._contested |= Sides(lines=ours ^ theirs)
