@@ -10,8 +10,9 @@ Not handled. A row that a side repeats, and an edited row whose first cell is ne
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
+from itertools import permutations
 
 from pyvcs.merge.result import Chunk, ChunkKind
 from pyvcs.merge.table.dialect import Cells, Dialect, Rows
@@ -23,12 +24,24 @@ def spread_conflicts(chunks: Sequence[Chunk[bytes]], dialect: Dialect) -> Sequen
         return chunks
     links = _linked_chunks(chunks, dialect)
     todo = [a for a in links for b in links[a] if chunks[a].kind is not chunks[b].kind]
+    todo += _with_deleted_rows(chunks, dialect)
     result = list(chunks)
     while todo:
         index = todo.pop()
         result[index] = replace(chunks[index], kind=ChunkKind.CONFLICT)
         todo += links.pop(index, ())
     return result
+
+
+def _with_deleted_rows(chunks: Sequence[Chunk[bytes]], dialect: Dialect) -> Iterator[int]:
+    """Yield the chunks to which a side has moved a row that the other side has deleted."""
+    old = _positions(((index, chunk.base) for index, chunk in enumerate(chunks)), dialect)
+    for side, other in permutations(([c.ours for c in chunks], [c.theirs for c in chunks])):
+        kept = {name for rows in other for row in rows for name in _names(row, dialect)}
+        for index, rows in enumerate(side):
+            for names in (_names(row, dialect) for row in rows):
+                if kept.isdisjoint(names) and any(old.get(n, index) != index for n in names):
+                    yield index
 
 
 def _linked_chunks(chunks: Sequence[Chunk[bytes]], dialect: Dialect) -> dict[int, set[int]]:
