@@ -21,11 +21,12 @@ from pyvcs.merge.file_format import BY_VALUE, NOTE_DRIVERS, is_binary
 from pyvcs.merge.json.value_rules import Driver, FileRules
 from pyvcs.merge.result import Chunk, ConflictKind, SideName
 from pyvcs.merge.rules.rules import BUILTIN, declared_key, merge_format, rules_for_path
+from pyvcs.merge.table.encodings import in_utf8
 from pyvcs.merge.table.merge_table import match_by_key, merge_table, merge_without_key
 from pyvcs.merge.table.take_apart import take_apart
 from pyvcs.merge.text.conflict_markers import Labels, Style, Text, as_text, write_blocks
 from pyvcs.merge.text.join_insertions import join_patterns
-from pyvcs.merge.text.lines import mixes_encodings
+from pyvcs.merge.text.lines import is_utf8, mixes_encodings
 from pyvcs.merge.text.lock_entries import merge_lock_entries
 from pyvcs.merge.text.merge_sentences import (
     must_merge_by_lines,
@@ -105,6 +106,11 @@ def merge_versions(
         content = write_blocks(text, style=style)
     except MarkersTooLong as error:
         return _whole_file_conflict(ConflictKind.UNMERGED, ours, theirs, str(error))
+    if file_format == "table" and mixes_encodings(content, ours, theirs):
+        utf8 = in_utf8(versions)
+        if all(map(is_utf8, utf8)):
+            again = partial(merge_versions, path, rules=rules, labels=labels, style=style)
+            return again(base=base and utf8.base, ours=utf8.ours, theirs=utf8.theirs)
     file = MergedFile(content, (), "text", note, assumed=tuple(assumed), text=text)
     has_conflict_blocks = not all(isinstance(part, bytes) for part in text)
     if has_conflict_blocks:

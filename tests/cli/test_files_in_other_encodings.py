@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -46,7 +47,6 @@ def edits(text: str, encoding: str) -> list[bytes]:
         ("a.md", edits(YAML, "utf-16"), "it is in UTF-16; save it in UTF-8"),
         ("a.txt", edits("{} {}\n", "utf-16-le"), "it has NUL bytes"),
         ("a.yaml", edits(YAML, "cp1252"), "it is not in UTF-8"),
-        ("a.csv", [*edits(TABLE, "utf-8")[:2], edits(TABLE, "cp1252")[2]], "not in UTF-8"),
         ("a.csv", edits(TABLE.replace("\n", "\r"), "utf-8"), "a carriage return alone"),
         ("a.jsonl", edits('"{}"\r"{}"\r', "utf-8"), "a carriage return alone"),
         ("a.csv", [b"a,b\n1,2\n", b"a;b\n1;3\n", b"a\tb\n4\t2\n"], "semicolons and tabs"),
@@ -80,7 +80,15 @@ def test_an_encoding_that_is_not_the_cause_is_not_named(
     assert "UTF" not in merge(ann, name, *versions) + ann.run("diff", "main~", "main").out
 
 
-@pytest.mark.parametrize("name", ["a.csv", "a.yaml", "a.txt"])
+def test_a_table_is_converted_only_if_its_words_prove_the_code_page() -> None:
+    base = "id,town\n1,Föhr\n2,Ayr\n3,Rye\n"
+    merge_with = partial(merge_file, "a.csv", base=base.encode(), theirs=f"{base}4,Læsø\n".encode())
+    proven, unproven = (base.replace("Ayr", town) for town in ("Köln", "Sète"))  # or Sčte
+    assert merge_with(ours=proven.encode("cp1252")).value == f"{proven}4,Læsø\n".encode()
+    assert "one version is not in UTF-8" in merge_with(ours=unproven.encode("cp1252")).warnings[0]
+
+
+@pytest.mark.parametrize("name", ["a.yaml", "a.txt"])
 def test_a_clean_merge_never_mixes_two_encodings(name: str) -> None:
     base = "id,town: Föhr\n1,a: Ayr\n2,b: Rye\n"
     ours, theirs = base.encode("cp1252"), f"{base}3,c: Læsø\n".encode()

@@ -14,8 +14,10 @@ from support.generators.stories import Story
 from support.known_bugs import known_bug
 
 
-@known_bug("a file with two encodings is in conflict as a whole")
-def test_a_side_keeps_the_undisputed_edits_if_the_encodings_differ() -> None:
+@pytest.mark.parametrize(
+    "name", ["t.csv", pytest.param("t.txt", marks=known_bug("a text may declare its encoding"))]
+)
+def test_a_side_keeps_the_undisputed_edits_if_the_encodings_differ(name: str) -> None:
     base = "name,town\nAnn,Köln\nBob,Ayr\nCy,Rye\n"
     ours, theirs = base.replace("Ayr", "Ulm").encode("cp1252"), f"{base}Zoë,Bath\n".encode()
     merged = merge_file("a.csv", base=base.encode(), ours=ours, theirs=theirs)
@@ -35,7 +37,7 @@ def test_a_side_of_renumbered_rows_is_refused_or_keeps_the_other_edit(theirs):
     rows = {"base": base, "ours": base.replace("al,4", "al,44"), "theirs": theirs}
     texts = {name: f"id,task,owner,n {rows[name]} ".replace(" ", "\n").encode() for name in rows}
     with suppress(Refused):
-        assert b"sign,al,44" in merge_file("t.csv", **texts).take("theirs")
+        assert b"sign,al,44" in merge_file(name, **texts).take("theirs")
 
 
 def test_no_row_is_doubled_if_you_sort_a_table_during_a_conflict_of_several_rows() -> None:
