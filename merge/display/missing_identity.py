@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from itertools import islice
 from typing import Any
 
@@ -53,6 +54,12 @@ def missing_identities(
 def missing_identities_in(merged: MergedFile, rules: FileRules) -> dict[str, str]:
     """Return the `missing_identities` of a file that has just been merged."""
     return missing_identities(merged.conflicts, (each.value for each in merged.parsed), rules)
+
+
+def stable_fields(merged: MergedFile, rules: FileRules) -> dict[str, str]:
+    """Return the `missing_identities` of those lists that a side may have renumbered."""
+    renumbered = replace(merged, conflicts=tuple(about_renumbering(merged.conflicts)))
+    return missing_identities_in(renumbered, rules)
 
 
 def about_renumbering(conflicts: Iterable[FileConflict]) -> Iterator[FileConflict]:

@@ -13,7 +13,6 @@ Without a key, rows match by their values in the columns that all versions have:
 the equal ones, and edited_rows.py the edited ones. Before cells merge, same_row.py makes sure that
 no side has replaced the row. guess_key.py and cell_text.py only name rows for people.
 If the result would mix two encodings, encodings.py converts the versions for a second try.
-renumbered_rows.py tells those who take a side that a better key would keep more edits.
 
 If step 1 or 5 objects, a table with a key merges without it, and needs a review. One without a key
 merges by lines, and moved_rows.py makes sure that choosing a side neither drops nor doubles a row.

@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Callable, Hashable
-from operator import itemgetter
+from operator import attrgetter, itemgetter
 from random import Random
 from typing import Any, NamedTuple, TypeAlias
 
@@ -120,13 +120,17 @@ def test_one_side_drops_and_doubles_no_row_of_a_table(row: str, name: str, merge
         boards = old, *(edited(rng, old, ["oil", "rye", "nut"]) for _ in range(2))
         base, ours, theirs = (table(board, rng.choice(["\n", "\n", ""])) for board in boards)
         merged = merge_file("a.csv", base=base, ours=ours, theirs=theirs)
-        for taken in map(count, (merged.take("ours"), merged.take("theirs"))):
+        for taken in (count(merged.take(attrgetter(side))) for side in ("ours", "theirs")):
             assert count(base) & count(ours) & count(theirs) <= taken, (base, ours, theirs)
             assert set(taken.values()) <= {1}, (base, ours, theirs)
 
 
 def test_a_card_that_moved_into_a_deleted_list_stays() -> None:
     check_sides(SHAPES["id"], [[("tea", 0)], []], [[], [("tea", 0)]], [[("tea", 0)]])
+
+
+def test_a_card_that_moved_out_of_a_deleted_list_stays_single() -> None:
+    check_sides(SHAPES["id"], [[], [("tea", 0)]], [[], [("tea", 0), ("jam", 1)]], [[("tea", 0)]])
 
 
 def test_a_small_edited_record_without_an_id_stays() -> None:

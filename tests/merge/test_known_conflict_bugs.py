@@ -20,11 +20,10 @@ from support.known_bugs import known_bug
 def test_a_side_keeps_the_undisputed_edits_if_the_encodings_differ(name: str) -> None:
     base = "name,town\nAnn,Köln\nBob,Ayr\nCy,Rye\n"
     ours, theirs = base.replace("Ayr", "Ulm").encode("cp1252"), f"{base}Zoë,Bath\n".encode()
-    merged = merge_file("a.csv", base=base.encode(), ours=ours, theirs=theirs)
+    merged = merge_file(name, base=base.encode(), ours=ours, theirs=theirs)
     assert b"Ulm" in merged.take("theirs")
 
 
-@known_bug("one shifted row isn't taken for a renumbering, and a moved name disqualifies a key")
 @pytest.mark.parametrize(
     "theirs",
     [
@@ -37,7 +36,7 @@ def test_a_side_of_renumbered_rows_is_refused_or_keeps_the_other_edit(theirs):
     rows = {"base": base, "ours": base.replace("al,4", "al,44"), "theirs": theirs}
     texts = {name: f"id,task,owner,n {rows[name]} ".replace(" ", "\n").encode() for name in rows}
     with suppress(Refused):
-        assert b"sign,al,44" in merge_file(name, **texts).take("theirs")
+        assert b"sign,al,44" in merge_file("t.csv", **texts).take("theirs")
 
 
 def test_no_row_is_doubled_if_you_sort_a_table_during_a_conflict_of_several_rows() -> None:
@@ -86,12 +85,12 @@ def test_an_open_conflict_follows_a_card_to_another_list() -> None:
     assert '"address": ["done"' in merged["b.json.conflict"]
 
 
-@known_bug("the column may have been replaced, so the table merges by lines")
 def test_your_side_lacks_a_row_that_you_deleted_while_you_renamed_a_column() -> None:
     base = b"id,tree,age\n2,ash,20\n3,elm,30\n4,fig,40\n1,oak,10\n5,yew,50\n6,box,60\n"
     ours = b"id,kind,age\n2,ash,20\n3,elm,30\n4,Fig,40\n5,yew,50\n6,box,60\n"
     theirs = b"id,tree,age\n2,ash,20\n1,oak,10\n3,elm,30\n4,fig,40\n5,yew,50\n6,Box,60\n"
-    assert b"oak" not in merge_file("t.csv", base=base, ours=ours, theirs=theirs).take("ours")
+    merged = merge_file("t.csv", base=base, ours=ours, theirs=theirs)
+    assert b"oak" not in merged.take(lambda each: each.ours)
 
 
 def test_a_choice_stays_if_its_file_is_renamed_and_then_mostly_rewritten() -> None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from pyvcs.conflicts.file_rules import key_of_table
 from pyvcs.conflicts.identity_rules import proposed_keys
 from pyvcs.conflicts.open_conflicts import command_to_declare
 from pyvcs.conflicts.plan_resolutions import Resolutions
@@ -12,7 +11,7 @@ from pyvcs.errors import Refused
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
 from pyvcs.merge.conflicts.value_hunks import decode_value
 from pyvcs.merge.json.lists.renumbered_records import are_renumbered
-from pyvcs.merge.table.renumbered_rows import is_about_renumbered_rows, is_renumbered_by
+from pyvcs.merge.suggestions.better_key import may_need_a_key
 from pyvcs.merge.versions import Versions
 from pyvcs.objects.oid import Oid
 from pyvcs.paths.path_text import in_quotes, key_text
@@ -28,27 +27,16 @@ def check_no_key_is_better(replica: Replica, chosen: Resolutions, commit: Oid | 
     paths = {conflict.path for conflict in decided if _is_about_renumbering(conflict)}
     files = PlannedFiles(replica) if commit is None else CommittedFiles(replica, commit)
     path_of = {conflict.file: conflict.path for conflict in decided}
-    unstable_keys = {}
     for name, file in conflict_files_of_tables(files, decided).items():
         base = file.text_with({hunk.id: hunk.base for hunk in file.hunks})
         texts = Versions(base, file.text_with_side(0), file.text_with_side(1))
-        declared = key_of_table(replica, files.commit, path_of[name])
-        # With a key, the renumbered rows are separate conflicts, and the page asks about each.
-        hunks = file.hunks if declared else [each.hunk for each in decided if each.file == name]
-        if is_about_renumbered_rows(texts, declared, [(h.base, *h.contents) for h in hunks]):
+        if may_need_a_key(texts, [(hunk.base, *hunk.contents) for hunk in file.hunks]):
             paths.add(path_of[name])
-            if declared and is_renumbered_by(texts, declared):
-                unstable_keys[path_of[name]] = tuple(declared)
     if not paths:
         return
-    for path, keys in proposed_keys(replica, paths, commit).items():
-        # A conflict that is older than the declared key may get that very key proposed.
-        key = next((each for each in keys if each != unstable_keys.get(path)), None)
-        if key is None:
-            continue
+    for path, [key, *_] in proposed_keys(replica, paths, commit, must_save=True).items():
         raise Refused(
-            f"the records in {in_quotes(path)} were renumbered, so a side would drop the other"
-            " side's unrelated edits",
+            f"in {in_quotes(path)}, a side would drop the other side's unrelated edits",
             hint=f"if {key_text(key)} identifies the records, `{command_to_declare(path, key)}`"
             " keeps the edits of both; otherwise edit the file until it has what you want",
             python=f"if {key_text(key)} identifies the records, declare it as their `identity`;"

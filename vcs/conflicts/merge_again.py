@@ -41,18 +41,19 @@ from pyvcs.merge.json.pointer import join_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.result import ConflictKind
-from pyvcs.merge.rules.rules import declared_key, merge_format
+from pyvcs.merge.rules.rules import merge_format
 from pyvcs.merge.rules.rules_file import rules_from
+from pyvcs.merge.suggestions.better_key import stable_key
 from pyvcs.merge.suggestions.new_identity import (
     IdentityRule,
     Key,
     identity_rule,
     list_with_key,
+    saves_rows,
     settles_cells,
 )
 from pyvcs.merge.table.dialect import Cells
 from pyvcs.merge.table.keyed_table import KeyedTable
-from pyvcs.merge.table.renumbered_rows import is_renumbered_by, stable_key
 from pyvcs.merge.tree.new_hunks import hunks_without_authors
 from pyvcs.merge.versions import Versions
 
@@ -68,6 +69,8 @@ class MergedAgain:
     content: bytes
     closed: tuple[OpenConflict, ...]
     opened: tuple[ConflictFile, ...]
+    saves_edits: bool
+    """False if a table can only get rows that one of the old sides has offered, too."""
 
 
 class FileInConflict:
@@ -92,12 +95,16 @@ class FileInConflict:
         self._open = [conflict for conflict in conflicts if conflict not in by_hand]
         self._mergeable = list(filter(self._is_mergeable, self._open))
 
-    def helpful_keys(self) -> Iterator[Key]:
-        """Yield the guessed keys with which `merge_by` resolves or narrows a conflict."""
+    def helpful_keys(self, *, must_save: bool = False) -> Iterator[Key]:
+        """Yield the guessed keys with which `merge_by` resolves or narrows a conflict.
+
+        With `must_save`, a key must also lead to a result that no side has offered.
+        """
         with suppress(InvalidDocument):
             for key in dict.fromkeys(filter(None, self._guessed_keys())):
                 with suppress(InvalidDocument, InvalidRules):
-                    if self._is_progress(self.merge_by(key)):
+                    again = self.merge_by(key)
+                    if self._is_progress(again) and (again.saves_edits or not must_save):
                         yield key
 
     def _is_progress(self, again: MergedAgain) -> bool:
@@ -121,6 +128,7 @@ class FileInConflict:
         content = self._content
         rule.check(content, rules)
         opened: list[ConflictFile] = []
+        saves_edits = not self._is_table
         for group in self._groups(closed):
             sides = self._sides(group)
             versions = self._versions(sides)
@@ -128,6 +136,7 @@ class FileInConflict:
             if self._is_table:
                 file = _conflicts_of_rows(merged, _rows_of(sides, versions, key), key)
                 result = file.text_with({})
+                saves_edits |= saves_rows(versions.heads, merged)
             else:
                 file = _conflicts_of_values(merged, sides, rules)
                 result = merged.content
@@ -135,7 +144,7 @@ class FileInConflict:
             content = _with_later_edits(rule, rules, Versions(shown, content, result))
             if file.hunks:
                 opened.append(file)
-        again = MergedAgain(rule, content, tuple(closed), tuple(opened))
+        again = MergedAgain(rule, content, tuple(closed), tuple(opened), saves_edits)
         self._check_remaining(again)
         return again
 
@@ -193,12 +202,8 @@ class FileInConflict:
                 conflicts = map(_with_values, group)
                 fields = missing_identities(conflicts, self._values(group), self._rules)
                 yield from ((field,) for field in fields.values())
-                continue
-            declared = declared_key(self._path, self._rules)
-            yield declared  # The conflict may be older than the rule.
-            texts = self._versions(self._sides(group))
-            if not declared or is_renumbered_by(texts, declared):
-                yield stable_key(texts)
+            else:  # The conflict may be older than a declared key.
+                yield stable_key(self._path, self._versions(self._sides(group)), self._rules)
 
     def _values(self, group: Sequence[OpenConflict]) -> Iterator[Json]:
         for text in self._versions(self._sides(group)):

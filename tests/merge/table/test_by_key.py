@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from pyvcs.errors import Refused
 from pyvcs.merge import Merged, merge_file
 
 BASE = "id,en,de|a,yes,|b,no,|"
@@ -165,8 +166,8 @@ def test_either_side_keeps_a_copy_under_a_new_key(rows: str) -> None:
     assert text_of(merged.take("theirs")) == table("1,ash,6|")
 
 
-@pytest.mark.xfail(raises=AssertionError, strict=True, reason="the copy passes for the original")
 def test_either_side_keeps_a_copy_if_no_key_is_declared() -> None:
     base = b"id,name,age\n1,ash,4\n2,elm,5\n"
     ours, theirs = base.replace(b"ash,4", b"oak,9") + b"7,ash,4\n", base.replace(b"4", b"6")
-    assert b"7,ash,4" in merge_file("a.csv", base=base, ours=ours, theirs=theirs).take("theirs")
+    with pytest.raises(Refused, match="unrelated edits"):
+        merge_file("a.csv", base=base, ours=ours, theirs=theirs).take("theirs")

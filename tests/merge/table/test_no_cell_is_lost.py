@@ -6,6 +6,7 @@ In these tables, `|` ends a line.
 
 from __future__ import annotations
 
+from operator import attrgetter
 from typing import NamedTuple
 
 import pytest
@@ -18,7 +19,7 @@ def merge(*versions: str, key: str | None = None) -> Merged[bytes]:
     rules = {"": {"identity": key}} if key else None
     merged = merge_file("a.csv", base=base, ours=ours, theirs=theirs, rules=rules)
     mirrored = merge_file("a.csv", base=base, ours=theirs, theirs=ours, rules=rules)
-    assert merged.take("ours") == mirrored.take("theirs")
+    assert merged.take(lambda each: each.ours) == mirrored.take(lambda each: each.theirs)
     return merged
 
 
@@ -232,15 +233,15 @@ def test_a_first_cell_that_passes_to_another_row_does_not_pair_the_two(
 
     merged = merge(tasks(before), tasks(before, hours=6), tasks(after))
     for side in ("ours", "theirs"):
-        rows = text_of(merged.take(side)).split("|")[1:-1]
+        rows = text_of(merged.take(attrgetter(side))).split("|")[1:-1]
         assert [row.split(",")[1] for row in rows] == ["T1", "T2", "T3"]
-    assert "T1,dig,6" in text_of(merged.take("ours"))
+    assert "T1,dig,6" in text_of(merged.take(attrgetter("ours")))
 
 
 def test_a_status_does_not_outweigh_an_id_in_a_table_of_two_columns() -> None:
     tasks = "status,id|{},T1|todo,T2|{},T3|".format
     merged = merge(tasks("doing", "todo"), tasks("stuck", "todo"), tasks("done", "doing"))
-    assert text_of(merged.take("ours")) == tasks("stuck", "doing")
+    assert text_of(merged.take(attrgetter("ours"))) == tasks("stuck", "doing")
 
 
 def test_a_column_below_a_title_takes_no_edit_of_the_one_that_was_in_its_place() -> None:

@@ -25,7 +25,8 @@ def merge(*texts: str, rule: dict[str, Any], strict: bool = False) -> Merged[byt
         merge_file("a.csv", base=base, ours=ours, theirs=theirs, rules={"": rule}, strict=strict)
         for ours, theirs in (sides, sides[::-1])
     )
-    assert (merged.take("ours"), merged.assumed) == (swapped.take("theirs"), swapped.assumed)
+    assert merged.take(lambda each: each.ours) == swapped.take(lambda each: each.theirs)
+    assert merged.assumed == swapped.assumed
     return merged
 
 

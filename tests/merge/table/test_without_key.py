@@ -16,7 +16,7 @@ def merge(*versions: str) -> Merged[bytes]:
     base, ours, theirs = (text.replace("|", "\n").encode() for text in versions)
     merged = merge_file("a.csv", base=base, ours=ours, theirs=theirs)
     mirrored = merge_file("a.csv", base=base, ours=theirs, theirs=ours)
-    assert merged.take("ours") == mirrored.take("theirs")
+    assert merged.take(lambda each: each.ours) == mirrored.take(lambda each: each.theirs)
     return merged
 
 

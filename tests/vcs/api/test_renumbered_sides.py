@@ -47,7 +47,7 @@ def merge(path, rules=None, **changed):
 )
 def test_take_refuses_a_side_and_its_hint_keeps_both_edits(path, rules, side):
     for merged in (merge(path, rules), pickle.loads(pickle.dumps(merge(path, rules)))):
-        with pytest.raises(Refused, match="renumbered") as refusal:
+        with pytest.raises(Refused, match="unrelated edits") as refusal:
             merged.take(side)
         hinted = ast.literal_eval(re.search(r"rules=(.*});", refusal.value.hint)[1])
         assert merge(path, hinted).value == written(path, BOTH)
@@ -82,7 +82,7 @@ def test_resolve_refuses_a_side(save_ours):
     save(on_conflict="store")
     [conflict] = repository.conflicts()
     for side in conflict.sides:
-        with pytest.raises(Refused, match="renumbered"):
+        with pytest.raises(Refused, match="unrelated edits"):
             repository.resolve(conflict, side=side)
     repository.save({path: written(path, BOTH)}, "both", onto="main")
     for conflict in repository.conflicts():
@@ -94,6 +94,19 @@ def test_a_save_refuses_to_choose_a_side(save_ours):
     repository, path, save = save_ours
     with pytest.raises(WouldConflict) as refusal:
         save(on_conflict="raise")
-    with pytest.raises(Refused, match="renumbered"):
+    with pytest.raises(Refused, match="unrelated edits"):
         save(choices={each.fingerprint: "ours" for each in refusal.value.conflicts})
     assert repository.read_bytes(path) == written(path, VERSIONS["theirs"])
+
+
+def test_no_side_is_refused_if_a_key_would_only_regroup_the_conflicts():
+    base = b"time,temp\n10:00,5\n10:05,6\n"
+    ours, theirs = base + b"10:10,7\n10:15,8\n", base + b"10:10,9\n10:15,8\n10:20,3\n"
+    assert merge_file("a.csv", base=base, ours=ours, theirs=theirs).take("theirs") == theirs
+
+
+def test_no_key_is_demanded_that_would_put_an_edit_into_another_column():
+    base = b"Cup,May,June\nteam,won,lost\nowls,3,3\nbees,4,4\n"
+    ours = b"Cup,May,June,\nteam,tied,won,lost\nowls,3,3,3\nbees,4,4,4\n"
+    merged = merge_file("a.csv", base=base, ours=ours, theirs=base.replace(b"bees,4", b"bees,9"))
+    assert merged.take("ours") == ours

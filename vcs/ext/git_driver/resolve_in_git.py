@@ -15,6 +15,7 @@ from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
+from pyvcs.conflicts.open_conflicts import command_to_declare
 from pyvcs.errors import InvalidDocument, NotFound, Refused
 from pyvcs.ext.git_driver.merge_driver import (
     RULES_FILE,
@@ -24,10 +25,13 @@ from pyvcs.ext.git_driver.merge_driver import (
     read_rules_file,
 )
 from pyvcs.git.run_git import GitRepository, git_worktree
+from pyvcs.merge.display.missing_identity import stable_fields
 from pyvcs.merge.file.merge_file import merge_versions
 from pyvcs.merge.file.merged_file import MergedFile
 from pyvcs.merge.result import ConflictKind, SideName
 from pyvcs.merge.rules.rules_file import rules_from
+from pyvcs.merge.suggestions.better_key import better_key
+from pyvcs.merge.suggestions.loose_file import LooseFile
 from pyvcs.merge.suggestions.new_identity import IdentityRule, Key, identity_rule
 from pyvcs.merge.text.merge_text import merge_text
 from pyvcs.merge.versions import Versions
@@ -84,6 +88,9 @@ def _resolve(
     if obstacle := _obstacle(git, name, stages):
         return obstacle
     versions = _versions(git, stages)
+    if side and (key := _better_key(git, path, Versions(*versions))):
+        command = command_to_declare(path, key)
+        return f"a side would drop the other side's unrelated edits; try `{command}`"
     result = merge_for_git(versions, path=name, top=git.folder, accept_all=not side, side=side)
     if side and not (result.accepted or result.is_clean):
         command = f"git checkout --{side} -- {git_argument(path)}"
@@ -91,6 +98,12 @@ def _resolve(
     if result.content is None or not (result.accepted or result.is_clean):
         return result
     return _write(git, path, versions, result) or result
+
+
+def _better_key(git: GitRepository, path: bytes, texts: Versions[bytes]) -> Key:
+    rules = rules_from(read_rules_file(git.folder), path)
+    merged = LooseFile(path, texts.base or None, *texts.heads, rules).merge()
+    return better_key(path, texts, rules, merged) or (*stable_fields(merged, rules).values(),)[:1]
 
 
 def _versions(git: GitRepository, stages: Stages) -> list[bytes]:

@@ -7,7 +7,6 @@ from pathlib import Path
 
 import pytest
 
-from support.known_bugs import known_bug
 from support.terminals.terminal import Done, Terminal
 
 pytestmark = [pytest.mark.git, pytest.mark.posix]
@@ -102,7 +101,6 @@ def test_a_conflict_about_a_folder_is_not_staged(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-@known_bug("in a git repository, `resolve` doesn't look for a field that keeps both edits")
 def test_a_side_of_renumbered_rows_drops_no_edit_in_git(tmp_path):
     base = "nr,task,minutes\n1,lint,4\n2,test,5\n3,ship,8\n"
     renumbered = "nr,task,minutes\n1,sign,2\n2,lint,4\n3,test,5\n4,ship,8\n"

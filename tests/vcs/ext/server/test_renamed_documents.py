@@ -7,7 +7,6 @@ from pyvcs.ext.server.documents import Documents
 from pyvcs.ext.server.edit_together import EditRequest, edit_together
 from pyvcs.sync.peer.push_rules import ALL_RIGHTS
 from support.heads import commit_changes
-from support.known_bugs import known_bug
 from support.people import ADA, new_repository
 
 
