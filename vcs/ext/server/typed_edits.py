@@ -3,7 +3,7 @@
 The server commits such an edit on its base, as it does any other. It then unites the keys with what
 others have typed, and commits the result as a merge. That is an ordinary commit, so no replica has
 to compute it again. In any doubt, the server leaves the edit to the canonical merge, which is also
-where the typing on two servers meets. blended_numbers.py has the one exception.
+where the typing on two servers meets.
 """
 
 from __future__ import annotations
@@ -16,24 +16,15 @@ from pyvcs.ext.live.document_version import DocumentReader, DocumentVersion
 from pyvcs.ext.live.edit_document import DocumentEdit
 from pyvcs.ext.live.typed_steps import Operation, Step
 from pyvcs.ext.live.unite_typing import unite_typing
-from pyvcs.ext.server.blended_numbers import (
-    continues_side,
-    has_new_conflict,
-    has_numbers,
-    invents_number,
-    merge_without_words,
-)
 from pyvcs.ext.server.splices import MAX_SPLICES, operations_between
+from pyvcs.merge.conflicts.find_files import conflict_files_about
 from pyvcs.merge.json.json_patch import Splice, patched
 from pyvcs.merge.json.pointer import resolve_pointer, split_pointer
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.rules.rules import merge_format, rules_for_path
 from pyvcs.merge.tree.side import rules_in
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.store.overlay import OverlayStore
-from pyvcs.operations.steps.commit_contents import existing_branch
-from pyvcs.operations.steps.heads import publish, with_heads
-from pyvcs.operations.steps.new_commit import CommitInfo, new_commit, write_commit
+from pyvcs.operations.steps.new_commit import CommitInfo, write_commit
 from pyvcs.queries.revision import is_included
 from pyvcs.replica import Replica
 
@@ -47,23 +38,18 @@ def merge_typed(reader: DocumentReader, edit: DocumentEdit, tip: Oid, own: Oid) 
     This runs in the transaction, or it could bring back a tip that a reset has just dropped.
     """
     replica, seen = reader.replica, edit.seen
-    splices = _typed_splices(edit)
+    keys = _recent_keys([each for each in edit.operations if isinstance(each, Splice)])
     # Another server may have committed this request while we were waiting for the lock.
-    if not splices or is_included(replica, own, tips=[tip]):
+    if not (keys and _is_only_typing(edit)) or is_included(replica, own, tips=[tip]):
         return None
-    keys = _recent_keys(splices) if _is_only_typing(edit) else []
     _span_other_commits(reader, tip)
     if tip == seen.commit:
-        if keys:
-            reader.steps.add(tip, Step(own, seen.path, seen.is_text, keys, is_all=True))
+        reader.steps.add(tip, Step(own, seen.path, seen.is_text, keys, is_all=True))
         return own
     with suppress(PyvcsError):  # For example, the tip no longer has the file.
         now = reader.read(tip, seen.path, as_text=seen.is_text)
-        edited = dict.fromkeys(each.path for each in splices)
-        pointers = [pointer for pointer in edited if _is_prose(replica, now, pointer)]
-        if now.is_text == seen.is_text and pointers:
-            united = _commit_united(reader, edit, keys, now, own) if keys else None
-            return united or _commit_unblended(replica, edit, pointers, tip, own)
+        if now.is_text == seen.is_text and _is_prose(replica, now, keys[0].path):
+            return _commit_united(reader, edit, keys, now, own)
     return None
 
 
@@ -84,29 +70,6 @@ def _commit_united(
     return merge
 
 
-def _commit_unblended(
-    replica: Replica, edit: DocumentEdit, pointers: list[str], tip: Oid, own: Oid
-) -> Oid | None:
-    """Return the automatic merge, or commit one with a conflict if that invents a number."""
-    store, seen = replica.store, edit.seen
-    if not has_numbers(store, own, seen.path):
-        return None
-    # Both go on typing after such a conflict, and their keys must stay in their own sides.
-    if not (_is_only_typing(edit) and continues_side(store, seen, pointers[0], tip)):
-        # The canonical merge is no forecast of this: a server first joins the heads that merge
-        # cleanly, and `5 000` does so with `5 250`, even if a third head conflicts with both.
-        branch = existing_branch(replica.refs, edit.branch)
-        automatic = with_heads(replica, replica.refs, branch, [tip, own]).tips[branch]
-        if not invents_number(store, seen, tip=tip, own=own, merged=automatic):
-            return automatic  # The next edit of a batch has to be compared with this one, too.
-    overlay = OverlayStore(store)
-    tree = merge_without_words(overlay, seen, pointers, tip=tip, own=own)
-    info = _merge_info(replica, edit, tip, own)
-    merge = overlay.put(new_commit(replica, info, tree, unstored=overlay))
-    publish(replica, overlay, merge)
-    return merge
-
-
 def _merge_info(replica: Replica, edit: DocumentEdit, tip: Oid, own: Oid) -> CommitInfo:
     like = edit.commit_of(replica, edit.seen)
     author = edit.author or replica.identity()
@@ -123,20 +86,10 @@ def _span_other_commits(reader: DocumentReader, tip: Oid) -> None:
             reader.steps.add(last, Step(tip))
 
 
-def _typed_splices(edit: DocumentEdit) -> list[Splice]:
-    """Return the splices of an edit. If it does more than typing, only those with digits matter."""
-    if edit.resolved:
-        return []
-    splices = [each for each in edit.operations if isinstance(each, Splice)]
-    if _is_only_typing(edit):
-        return splices
-    return [each for each in splices if any(map(str.isdigit, each.value))]
-
-
 def _is_only_typing(edit: DocumentEdit) -> bool:
     """Return whether an edit is nothing but typing in one string."""
     splices = [each for each in edit.operations if isinstance(each, Splice)]
-    if edit.message or len(splices) < len(edit.operations):
+    if edit.message or edit.resolved or len(splices) < len(edit.operations):
         return False
     # A program sends one splice for all its changes, with the unchanged words between them.
     may_span_words = any(each.remove > 1 and len(each.value.split()) > 1 for each in splices)
@@ -172,7 +125,8 @@ def _united(
     """Return the tip's version with the keys, and the operations to it from tip and edit."""
     replica, pointer = reader.replica, keys[0].path
     # The keys may continue a side of a new conflict, and then belong to that side.
-    if has_new_conflict(replica.store, seen, now.commit):
+    old, new = (_conflict_files(replica, oid, seen.path) for oid in (seen.commit, now.commit))
+    if new - old:
         return None
     operations = operations_between(reader, seen, now)
     if len(operations) > MAX_SPLICES or not _is_in_same_record(seen.value, now.value, pointer):
@@ -189,6 +143,11 @@ def _united(
     if value != patched(seen.value, [*keys, *from_own]):
         return None
     return now.with_value(value), crossed.ours, from_own
+
+
+def _conflict_files(replica: Replica, commit: Oid, path: bytes) -> set[Oid]:
+    files = conflict_files_about(replica.store, replica.store.commit(commit).tree, [path])
+    return {entry.oid for entry in files.values() if entry.mode.is_file}
 
 
 def _is_prose(replica: Replica, version: DocumentVersion, pointer: str) -> bool:
