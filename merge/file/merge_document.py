@@ -209,7 +209,7 @@ def _write(merged: MergedValue, versions: _Documents) -> bytes:
         return write()
     if _has_pointers(ours, merged.value):
         with suppress(CannotWrite):
-            return write(is_clean=False, has_copies=merged.has_rival_moves)
+            return write(is_clean=False)
     pointers = ", ".join(join_pointer(conflict.path) or "/" for conflict in merged.conflicts[:3])
     raise CannotWrite(f"only lines can show the changes of both sides at {pointers}")
 
