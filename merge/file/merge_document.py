@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import cache, partial
-from typing import NamedTuple
+from typing import NamedTuple, cast
 
 from pyvcs.errors import CannotWrite, DuplicateKey, InvalidDocument
 from pyvcs.merge.assumptions import Assumption
@@ -32,10 +32,11 @@ from pyvcs.merge.json.pointer import join_pointer
 from pyvcs.merge.json.pointer_map import PointerMap
 from pyvcs.merge.json.toml_keys import TomlKeys
 from pyvcs.merge.json.value import ABSENT, Json
-from pyvcs.merge.json.value_conflict import ValueConflict
+from pyvcs.merge.json.value_conflict import ValueConflict, take
 from pyvcs.merge.json.value_rules import NO_RULE, FileRules, PointerPattern, ValueRule
 from pyvcs.merge.result import ConflictKind, SideName
 from pyvcs.merge.text.merge_text import merge_text
+from pyvcs.merge.versions import Versions
 
 
 class _Documents(NamedTuple):
@@ -98,6 +99,17 @@ def merge_by_value(
         value_conflicts=merged.conflicts,
         parsed=tuple(filter(None, versions)),
     )
+
+
+def sides_by_value(
+    name: str, texts: Versions[bytes], rules: FileRules
+) -> tuple[Versions[Document], Versions[Json]]:
+    """Return the versions, and for each the merged value in which it wins all conflicts."""
+    versions = first_valid(formats_of(name, lenient=True), lambda form: _read(form, *texts))
+    documents = Versions(*filter(None, versions))
+    merged = _merge_values(versions, with_toml_keys(rules, documents), None)
+    choices = ([(c, (c.base, *c.sides)[n]) for c in merged.conflicts] for n in range(3))
+    return documents, Versions(*(cast("Json", take(merged.value, own)) for own in choices))
 
 
 def _with_reviews_of_aliases(

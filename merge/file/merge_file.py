@@ -9,6 +9,7 @@ from functools import partial
 from pyvcs.errors import CannotWrite, InvalidDocument, MarkersTooLong
 from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.documents.read_document import stays_valid
+from pyvcs.merge.file.disputed_lines import disputed_lines
 from pyvcs.merge.file.merge_document import merge_by_value, with_conflict_if_invalid
 from pyvcs.merge.file.merged_file import FileConflict, MergedFile, trivial_merge
 from pyvcs.merge.file.obstacles import (
@@ -33,7 +34,7 @@ from pyvcs.merge.text.merge_sentences import (
     narrow_conflicts,
     resolve_by_sentences,
 )
-from pyvcs.merge.text.merge_text import Check, merge_blocks
+from pyvcs.merge.text.merge_text import Check, merge_blocks, split_conflicts
 from pyvcs.merge.text.merge_words import resolve_by_words
 from pyvcs.merge.text.outline import keep_lines_under_parents
 from pyvcs.merge.versions import Versions
@@ -100,6 +101,8 @@ def merge_versions(
         assumed = apart.renumbered(assumed)
         if not (note or key) and any(chunk.is_conflict for chunk in chunks):
             note = obstacle_to_cells(tables.heads)
+    elif needs_person and base and (lines := disputed_lines(file_format, versions, rules)):
+        text = as_text(split_conflicts(lines, style), labels or Labels())
     else:
         text = _merge_whole_text(file_format, versions, labels or Labels(), style)
     try:
