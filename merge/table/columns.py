@@ -165,20 +165,28 @@ def names_all_columns(table: KeyedTable) -> bool:
     return len(set(names)) == len(names) and all(names[1:])
 
 
-def check_guessed_renames(tables: Versions[KeyedTable]) -> None:
-    """Raise InvalidDocument if a side wrote in a column that the other may have replaced.
+def undo_doubtful_renames(tables: Versions[KeyedTable]) -> None:
+    """Take a rename for a new column, if it may be one, and the other side wrote in the old one.
 
     Ann drops `newsletter` and adds `admin`, which are both 0 in most rows. If that passed for a
-    rename, Bob's subscription would make him an admin. So a column must keep all its values.
+    rename, Bob's subscription would make him an admin. So a column must keep all its values, or
+    mostly distinct ones. Otherwise, disputes.py asks about the dropped column.
     """
-    base = tables.base
-    for side, other in permutations(tables.heads):
-        if renamed := sorted(_renamed(side) - _renamed(other)):
-            old, new = values_by_column(base, renamed, side), values_by_column(side, renamed, base)
-            doubtful = {c for c in renamed if old[c] != new[c] or len(set(new[c])) == 1}
-            doubtful.intersection_update(other.columns)
-            if doubtful and _written(doubtful, base=base, side=other):
-                raise InvalidDocument("a side wrote in a column that the other may have replaced")
+    base, renamed = tables.base, tables.map(_renamed)
+    for (side, other), (own, shared) in zip(
+        permutations(tables.heads), permutations(renamed.heads), strict=True
+    ):
+        columns = sorted((own - shared).intersection(other.columns))
+        old, new = values_by_column(base, columns, side), values_by_column(side, columns, base)
+        if doubtful := {c for c in columns if not _is_same_column(old[c], new[c])}:
+            written = _written(doubtful, base=base, side=other)
+            named = zip(side.columns, KeyedTable(side.header, preamble=b"").columns, strict=True)
+            side.columns = [name if column in written else column for column, name in named]
+
+
+def _is_same_column(old: Cells, new: Cells) -> bool:
+    kept = {value for value, now in zip(old, new, strict=True) if value == now}
+    return len(kept) != 1 if old == new else 2 * len(kept) > len(old)
 
 
 def _check_names(old: KeyedTable, new: KeyedTable) -> None:

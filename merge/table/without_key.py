@@ -24,9 +24,9 @@ from pyvcs.merge.table.by_content import RowsByContent
 from pyvcs.merge.table.cells import RowsAndColumns
 from pyvcs.merge.table.columns import (
     check_guessed_header,
-    check_guessed_renames,
     check_moved_names,
     names_all_columns,
+    undo_doubtful_renames,
 )
 from pyvcs.merge.table.dialect import Dialect, Rows, bare, plain, read_rows
 from pyvcs.merge.table.keyed_table import (
@@ -72,7 +72,6 @@ class RowsByValues(RowsAndColumns):
         check_guessed_header(tables)
         check_moved_names(tables)
         self._shared = shared = _match_rows_and_columns(tables, known)
-        check_guessed_renames(tables)
         super().__init__(tables)
         self.doubtful |= shared.doubtful
         self.replaced = shared.replaced
@@ -154,6 +153,7 @@ def _match_rows_and_columns(tables: Versions[KeyedTable], known: Container[bytes
     supposed = tables.map(lambda table: _as_if_renamed(tables.base, table))
     matching = _match_rows(tables, supposed, known)
     rename_columns(*tables)
+    undo_doubtful_renames(tables)
     columns = tables.map(lambda table: table.columns)
     return matching if columns == supposed else _match_rows(tables, columns, known)
 
