@@ -29,6 +29,7 @@ from pyvcs.merge.table.columns import (
     in_merged_order,
     merge_columns,
     new_values_in_dropped_columns,
+    rows_in_unclear_columns,
     saved_columns,
 )
 from pyvcs.merge.table.dialect import (
@@ -55,6 +56,7 @@ class RowsAndColumns(MatchedRows):
         self.sources = tables
         super().__init__(tables.base.dialect)
         self.columns = merge_columns(tables)
+        self.doubtful.update(rows_in_unclear_columns(tables))
         names = tables.map(lambda table: table.columns)
         self.loses_a_column_move = bool(
             has_three_orders(names)

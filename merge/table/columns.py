@@ -1,15 +1,15 @@
 """Merge the columns of a table. They match by name, or by their values if a side renamed them.
 
 Idea.        The result has the columns that no side dropped. Two things can go wrong. A name may
-             mean another column in each version, which the checks here object to. And a dropped
-             column may take a new value along, which disputes.py asks about.
+             mean another column in each version, which puts the rows with new values in it
+             in conflict. And a dropped column may take a new value along: see disputes.py.
 Cost.        Nothing if the headers are equal, and otherwise a few passes over the rows.
 """
 
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Iterator
 from itertools import permutations
 
 from pyvcs.errors import InvalidDocument
@@ -34,8 +34,6 @@ def merge_columns(tables: Versions[KeyedTable]) -> list[Column]:
     dropped = set(base) - (set(ours) & set(theirs))
     if dropped.difference(ours, theirs) and (set(ours) ^ set(theirs)).difference(base):
         raise InvalidDocument("both sides removed or replaced a column")
-    for side in tables.heads:
-        _check_names(tables.base, side)
     columns = in_merged_order(tables, {*ours, *theirs} - dropped)
     if any(table.columns != columns and table.has_surplus_cells() for table in tables.heads):
         raise InvalidDocument("the columns changed, and a row has more cells than the header")
@@ -189,20 +187,34 @@ def _is_same_column(old: Cells, new: Cells) -> bool:
     return len(kept) != 1 if old == new else 2 * len(kept) > len(old)
 
 
-def _check_names(old: KeyedTable, new: KeyedTable) -> None:
-    """Raise InvalidDocument if a name that both versions have may mean another column in each."""
+def rows_in_unclear_columns(tables: Versions[KeyedTable]) -> Iterator[RowName]:
+    """Yield the rows in which a side wrote under a name that may mean another column to the other.
+
+    Raises InvalidDocument if it has changed the columns itself.
+    """
+    base = tables.base
+    for side, other in permutations(tables.heads):
+        if unclear := _unclear_columns(base, side):
+            if other.names != base.names:
+                raise InvalidDocument("a side gave the name of one column to another")
+            shared = unclear.intersection(base.columns, side.columns)
+            own, rival = (_written(shared, base=base, side=each) for each in (side, other))
+            for column in shared:  # Cells that both have written are in conflict anyway.
+                yield from rival[column] - own[column]
+
+
+def _unclear_columns(old: KeyedTable, new: KeyedTable) -> set[Column]:
+    """Return the columns whose name may mean another column in each version."""
     shared = set(old.columns) & set(new.columns)
-    if any((name, 0) in shared for name, _ in set(old.columns) ^ set(new.columns)):
-        raise InvalidDocument("a side added or removed one of several columns with the same name")
-    if all(before == after for before, after in zip(old.columns, new.columns, strict=False)):
-        return
-    is_moved = [c for c in old.columns if c in shared] != [c for c in new.columns if c in shared]
-    if is_moved and any(number for _, number in shared):
-        raise InvalidDocument("a side moved columns, and several have the same name")
-    owners = by_unique_values(values_by_column(old, old.columns, new))
-    for values, column in by_unique_values(values_by_column(new, new.columns, old)).items():
-        if owners.get(values, column) != column:
-            raise InvalidDocument("a side gave the name of one column to another")
+    names = {name for name, _ in set(old.columns) ^ set(new.columns) if (name, 0) in shared}
+    if any(before != after for before, after in zip(old.columns, new.columns, strict=False)):
+        if [c for c in old.columns if c in shared] != [c for c in new.columns if c in shared]:
+            names |= {name for name, number in shared if number}
+        owners = by_unique_values(values_by_column(old, old.columns, new))
+        for values, column in by_unique_values(values_by_column(new, new.columns, old)).items():
+            if owners.get(values, column) != column:
+                names |= {column[0], owners[values][0]}
+    return {column for column in (*old.columns, *new.columns) if column[0] in names}
 
 
 def _written(
