@@ -18,6 +18,7 @@ from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.layout_hunks import layout_question
 from pyvcs.merge.conflicts.siblings import Siblings, merge_sets, merge_siblings
+from pyvcs.merge.conflicts.take_sides import disputes_the_columns
 from pyvcs.merge.conflicts.value_hunks import hides_sides, merge_hunks, neutral_address
 from pyvcs.merge.file_format import BY_VALUE, format_of, is_binary
 from pyvcs.merge.rules.rules import merge_format
@@ -274,7 +275,9 @@ class _OpenFileMerge:
         return False
 
     def _is_about_layout(self, file: ConflictFile) -> bool:
-        return format_of(self._merge.path) == "table" and layout_question(file) is not None
+        """Return whether a conflict stays by itself. Later rows wouldn't fit its hidden side."""
+        is_table = format_of(self._merge.path) == "table"
+        return is_table and (layout_question(file) is not None or disputes_the_columns(file))
 
     def _agree_on_lines(self, texts: Versions[bytes], file: ConflictFile) -> None:
         self._entries = Versions(*map(self._with_content, self._entries, texts))
