@@ -293,12 +293,19 @@ class RowsAndColumns(MatchedRows):
             yield Assumption("independent-cells", row=1)
 
     def _merge_header(self) -> bytes:
-        ours, theirs = self.merge_cells(self.sources.map(lambda table: table.header))
-        names = self.dialect.cells(ours)
-        is_doubled = len(set(names)) < len({name for name, _ in self.columns})
-        if is_doubled or names != self.dialect.cells(theirs):
-            raise InvalidDocument("the sides disagree about the name of a column")
-        return merge_setting(*self.sources.map(lambda table: table.bom)) + max(ours, theirs)
+        headers = self.sources.map(lambda table: table.header)
+        heads = self.merge_cells(headers)
+        ours, theirs = map(self.dialect.cells, heads)
+        if min(len(set(ours)), len(set(theirs))) < len({name for name, _ in self.columns}):
+            raise InvalidDocument("the sides gave one name to two columns")
+        bom = merge_setting(*self.sources.map(lambda table: table.bom))
+        if ours != theirs:
+            old = self.sources.base.cells(headers.base)
+            pairs = zip(self.columns, *map(self.dialect.spelled_cells, heads), strict=True)
+            names = (one if one == other else old.get(c, one) for c, one, other in pairs)
+            base = self.dialect.delimiter.join(names) + row_ending(max(heads))
+            self.rival_headers = [bom + header for header in (base, *heads)]
+        return bom + max(heads)
 
     def _with_merged_columns(self, table: KeyedTable) -> NamedRows:
         if table.columns == self.columns:

@@ -170,11 +170,13 @@ def undo_doubtful_renames(tables: Versions[KeyedTable]) -> None:
     rename, Bob's subscription would make him an admin. So a column must keep all its values, or
     mostly distinct ones. Otherwise, disputes.py asks about the dropped column.
     """
-    base, renamed = tables.base, tables.map(_renamed)
-    for (side, other), (own, shared) in zip(
-        permutations(tables.heads), permutations(renamed.heads), strict=True
-    ):
-        columns = sorted((own - shared).intersection(other.columns))
+    base = tables.base
+    names = {side: dict(zip(side.columns, side.names, strict=True)) for side in tables.heads}
+    for side, other in permutations(tables.heads):
+        own, rival = names[side], names[other]
+        columns = sorted(c for c in _renamed(side) & set(other.columns) if own[c] != rival[c])
+        if not columns:
+            continue
         old, new = values_by_column(base, columns, side), values_by_column(side, columns, base)
         if doubtful := {c for c in columns if not _is_same_column(old[c], new[c])}:
             written = _written(doubtful, base=base, side=other)

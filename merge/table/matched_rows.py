@@ -25,6 +25,8 @@ class MatchedRows:
     header: bytes
     tables: Versions[NamedRows]
     loses_a_column_move = False
+    rival_headers: Sequence[bytes] = ()
+    """If both sides gave a column another name, the header with that of base, ours and theirs."""
 
     def __init__(self, dialect: Dialect) -> None:
         self.dialect = dialect

@@ -63,6 +63,8 @@ def merge_table(
     doubt_deleted_moves(matching, rules)
     rows = _merged_rows(matching, order)
     if not rules.is_resolution and (disputed := Dispute(matching, rows, rules).as_one_conflict()):
+        if matching.rival_headers:
+            raise InvalidDocument("the sides disagree about the name of a column")
         return _as_lines(disputed, texts)
     if assumed is not None:
         assumed += dict.fromkeys(numbered_assumptions(matching, rows, rules))
@@ -176,7 +178,9 @@ def _chunks(
 ) -> Iterator[Chunk[bytes]]:
     """Yield a chunk for each conflict, and one for the merged rows between them."""
     runs = _runs_of_rivals(matching, merged, rivals) if rivals else {}
-    settled = [matching.header]
+    settled = [] if matching.rival_headers else [matching.header]
+    if matching.rival_headers:
+        yield Chunk(ChunkKind.CONFLICT, *((header,) for header in matching.rival_headers))
     for name, (ours, theirs) in merged.items():
         if name in runs:
             conflict = runs[name]

@@ -167,6 +167,8 @@ class _OpenRows(Generic[_Matching]):
     def __init__(
         self, merge: EntryMerge, matching: _Matching, files: _Files, contested: Sides
     ) -> None:
+        if matching.rival_headers:
+            raise InvalidDocument("the sides disagree about the name of a column")
         self._merge, self._matching, self._contested = merge, matching, contested
         self._result = KeyedTable(matching.header)
         order = order_and_check(matching)

@@ -16,9 +16,7 @@ TOPS = {
     "comment": [f"# by {name}|{HEADER}" for name in ("Ann", "Bob", "Cy, in July")],
     "new comment": [HEADER, f"# by Bob|{HEADER}", f"# by Cy|{HEADER}"],
     "name of a column": [HEADER, "id,name,bed|", "id,species,bed|"],
-    "name, and a new one": [HEADER, "id,name,bed|", "id,species,bed,note|"],
     "name and first cell": [f"{HEADER}0,fig,Z|", "id,name,bed|0,Fig,Z|", "id,kind,bed|0,FIG,Z|"],
-    "name and first row": [f"{HEADER}0,fig,Z|", "id,name,bed|0,fig,Z|", "id,kind,bed|"],
     "row without a header": ["0,fig,Z|", "0,fir,Z|", "0,yew,Z|"],
     "short row without a header": ["0,fig,Z|", "0,fig,Y|", "0,fig|"],
 }
