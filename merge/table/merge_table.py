@@ -228,14 +228,14 @@ def _texts_of(chunks: _Chunks) -> Versions[bytes]:
 
 
 def _may_move_cells(clean: _Chunks, texts: Versions[bytes]) -> bool:
-    """Return whether a side has changed the width of the header, or the order of a row's cells."""
+    """Return whether a side has changed the header, or the order of a row's cells."""
     dialect = dialect_of(texts)
     changed = [chunk for chunk in clean if chunk.kind is not ChunkKind.STABLE]
     old = {dialect.cells(line) for chunk in changed for line in chunk.base}
     new = {dialect.cells(line) for chunk in changed for line in chunk.result}
     before, after = ({(*sorted(row),) for row in rows} for rows in (old - new, new - old))
-    widths = {len(dialect.cells(dialect.first_row(text))) for text in texts if text}
-    return len(widths) > 1 or not before.isdisjoint(after)
+    headers = {dialect.cells(dialect.first_row(text)) for text in texts if text}
+    return len(headers) > 1 or not before.isdisjoint(after)
 
 
 def _may_miscount(chunks: _Chunks) -> bool:
