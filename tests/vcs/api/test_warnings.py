@@ -78,7 +78,7 @@ def test_only_the_failure_of_a_watcher_never_expires() -> None:
     assert state.recent(MAX_AGE_MS + 1) == WatcherState(stopped_ms=0, failure="wrong key")
 
 
-def test_status_shows_each_stale_save(tmp_path: Path) -> None:
+def test_status_shows_each_warning_of_a_watcher(tmp_path: Path) -> None:
     here = Terminal.init(tmp_path)
     replica = Replica.open(tmp_path)
     past = tuple(WatcherWarning(replica.now_ms(), text) for text in ("oldest", "older", "newest"))

@@ -2,7 +2,6 @@
 
     unread_arrivals.py        notices a save over a version that no program has read
     overwritten_versions.py   keeps that version in a conflict
-    stale_saves.py            warns of other saves that look stale
     own_writes.py             tells what a sync merged in from a further edit
     late_links.py             undoes a deletion that turns out to be a move
     closed_files.py           commits that a file has become private

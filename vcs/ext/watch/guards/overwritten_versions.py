@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from pyvcs.conflicts.open_conflicts import conflicts_without_pointers
-from pyvcs.ext.watch.guards.stale_saves import UnseenVersion
 from pyvcs.merge.conflicts.conflict import ConflictForm, Origin
 from pyvcs.merge.conflicts.conflict_file import load_conflict_file
 from pyvcs.merge.conflicts.origins import Source, commit_origin, find_origins
@@ -22,6 +21,7 @@ from pyvcs.operations.steps.commit_contents import NewEdit, commit_one
 from pyvcs.paths.path_text import path_argument, path_text, some_paths
 from pyvcs.replica import Replica
 from pyvcs.transaction import transaction
+from pyvcs.worktree.unread import UnseenVersion
 from pyvcs.worktree.update.merge_edit import rules_for_edits
 
 MAX_SIDES = 10

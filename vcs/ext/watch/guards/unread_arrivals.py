@@ -4,34 +4,39 @@ Idea.        A stale save can have the same bytes as a deliberate deletion. But 
              arrived, a program must first read the file (worktree/unread.py). If none has, the
              save is committed as it is, and the next commit adds a conflict with what it overwrote.
              Many editors save by renaming a new file over the old one, so we keep the old one open.
-Not handled. After any read, even that of a backup, only stale_saves.py warns. So it does if the
-             file was replaced while no watcher was running.
+Not handled. After any read, even that of a backup, a save counts as an ordinary edit. So it
+             does if the file was replaced while no watcher was running.
 """
 
 from __future__ import annotations
 
 import os
 import weakref
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from io import FileIO
 from itertools import islice, takewhile
+from typing import Any
 
 from pyvcs.errors import ChangedWhileRead, PyvcsError
-from pyvcs.ext.watch.guards.stale_saves import MAX_OPERATIONS, UnseenVersion, base_changes
 from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import Difference, File
 from pyvcs.refs.operation_log import LoggedOperation, OperationKind
+from pyvcs.refs.ref_codec import decode_held, decode_position
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import oid_of_file
+from pyvcs.worktree.held_files import WorktreeBase, base_differences
 from pyvcs.worktree.repeated_folders import checkout_differences
-from pyvcs.worktree.unread import is_unread
+from pyvcs.worktree.unread import UnseenVersion, is_unread
 from pyvcs.worktree.worktree import Worktree, WorktreeEntry
 
 MAX_OPEN_FILES = 200
 """How many unread files to follow. Each needs a descriptor, and the newest ones get them."""
+
+MAX_OPERATIONS = 200
+"""How far to look back in the operation log."""
 
 _ARRIVALS = (OperationKind.FOLLOW, OperationKind.MERGE)  # by a sync, or by a `pull`
 
@@ -112,7 +117,7 @@ class UnreadArrivals:
         self, replica: Replica, operation: LoggedOperation, new: dict[bytes, UnseenVersion]
     ) -> None:
         """Add the arrivals of an operation to `new`, and drop those that it has made obsolete."""
-        changes = {change.path: change for change in base_changes(replica, operation)}
+        changes = {change.path: change for change in _base_changes(replica, operation)}
         on_disk_before = operation.files_before()  # These had uncommitted edits.
         for change in changes.values():
             earlier = self._overwritten.pop(change.path, None)
@@ -159,6 +164,20 @@ class UnreadArrivals:
         for path in paths:
             if arrival := self._arrivals.pop(path, None):
                 arrival.file.close()
+
+
+def _base_changes(replica: Replica, operation: LoggedOperation) -> Sequence[Difference]:
+    """Return how an operation has changed the unedited files, unless it is the first checkout."""
+    if "head" not in operation.before:
+        return []
+    before = _base(operation.before["head"])
+    if before.commit is None:
+        return []
+    return base_differences(replica.store, before, _base(operation.after["head"])).found
+
+
+def _base(head: Mapping[str, Any]) -> WorktreeBase:
+    return WorktreeBase(decode_position(head).commit, decode_held(head))
 
 
 def _is_still_unseen(replica: Replica, arrival: _Arrival) -> bool:

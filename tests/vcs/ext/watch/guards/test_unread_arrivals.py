@@ -248,20 +248,20 @@ def test_a_watcher_that_was_off_can_only_judge_a_save_in_place(
     laptop.once()
     desktop.once()
     save(desktop, "trip.md", STALE)
-    assert ("overwrote lines" in desktop.once().err) != is_kept
+    desktop.once()
     assert has_conflict(desktop) == is_kept
 
 
 @pytest.mark.slow
-def test_an_earlier_arrival_that_was_read_still_gets_the_warning(pair: Pair) -> None:
+def test_only_what_has_arrived_since_the_last_read_is_kept(pair: Pair) -> None:
     _, desktop = pair
     arrive(pair)
     desktop.read("trip.md")
     arrive(pair, "Maps\n\n" + ARRIVED)
     desktop.write("trip.md", STALE)
     desktop.round()
-    assert "Maps" in desktop.run("conflicts", check=False).out
-    assert "overwrote lines" in desktop.warnings[-1]
+    desktop.run("resolve", "--theirs", "trip.md")
+    assert desktop.read("trip.md") == "Maps\n\n" + STALE
 
 
 # -- whom it must not hurt -----------------------------------------------------------------------
@@ -363,7 +363,7 @@ def test_a_large_arrival_takes_few_descriptors_and_edited_files_get_them(
 
 @pytest.mark.slow
 @pytest.mark.root
-def test_a_disk_that_records_no_reads_gets_only_the_warning(tmp_path: Path) -> None:
+def test_a_disk_that_records_no_reads_gets_no_needless_conflict(tmp_path: Path) -> None:
     subprocess.run(["mount", "-t", "tmpfs", "-o", "noatime", "tmpfs", tmp_path], check=True)
     try:
         with two_machines(tmp_path, {"trip.md": OLD}) as pair:
@@ -372,7 +372,6 @@ def test_a_disk_that_records_no_reads_gets_only_the_warning(tmp_path: Path) -> N
             desktop.write("trip.md", desktop.read("trip.md").replace("passports\n", ""))
             desktop.round()
             assert not has_conflict(desktop)
-            assert "overwrote lines" in desktop.warnings[0]
     finally:
         subprocess.run(["umount", "--lazy", tmp_path], check=True)
 
