@@ -49,8 +49,13 @@ async def main(name: str, port: str, *others: str) -> None:
         print(*news.values(), sep="\n", flush=True)
 
     chat: Reducer[str, Messages] = Reducer(map=message, reduce=add_new, initial={}, on_change=show)
-    server = await asyncio.start_server(chat.replicate, "127.0.0.1", int(port))
     calls = [asyncio.create_task(stay_connected(chat, int(other))) for other in others]
+
+    def answer(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        # Some versions of Python log an error if a task of the server itself is cancelled.
+        calls.append(asyncio.create_task(chat.replicate(reader, writer)))
+
+    server = await asyncio.start_server(answer, "127.0.0.1", int(port))
     while line := await asyncio.to_thread(sys.stdin.readline):
         chat.update(line.rstrip("\n"))
     for call in calls:
