@@ -30,7 +30,7 @@ from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
 from pyvcs.refs.operation_log import LoggedCommand, command_text
 from pyvcs.refs.stage import staged_files, with_staged
 from pyvcs.replica import Replica
-from pyvcs.state.watcher import read_watcher
+from pyvcs.state.watcher import is_watched
 from pyvcs.transaction import transaction
 from pyvcs.worktree.ignore_rules import Ignore, committed_ignore, worktree_ignore
 from pyvcs.worktree.local_deletions import is_ignored_only_here
@@ -109,7 +109,7 @@ def must_untrack_now(replica: Replica, paths: Sequence[bytes]) -> bool:
         return False
     commit = replica.refs.position.commit
     return bool(
-        read_watcher(replica.backend, replica.directory).has_run
+        is_watched(replica.backend)
         or any(is_selected(path, paths) for path in returned_files(replica))
         or (commit and conflicts_about(replica.store, commit, paths))
         or waiting_conflicts(replica, paths)

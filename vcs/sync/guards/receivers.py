@@ -22,7 +22,7 @@ from pyvcs.queries.remotes import DEFAULT_REMOTE, remotes, upstream
 from pyvcs.replica import Replica
 from pyvcs.state.location import is_same_location
 from pyvcs.state.remote import LocalPath, Remote, remote_urls
-from pyvcs.state.watcher import WATCHER
+from pyvcs.state.watcher import WATCHER, is_watched
 
 
 def default_remote(
@@ -68,14 +68,14 @@ def _watched_hint(replica: Replica, command: str) -> str:
 
 def watched_remotes(replica: Replica) -> list[Remote]:
     """Return the remotes that watchers and servers sync with, if you name none."""
-    return [remote for remote in remotes(replica) if _is_watched(replica, remote)]
+    return [remote for remote in remotes(replica) if _is_watched_remote(replica, remote)]
 
 
 def unwatched_warnings(replica: Replica) -> list[str]:
     """Return a warning for each remote that watchers skip, unless you have excluded it yourself."""
     warnings = []
     for remote in remotes(replica):
-        if _is_watched(replica, remote) or replica.config.get(_key(remote)) is False:
+        if _is_watched_remote(replica, remote) or replica.config.get(_key(remote)) is False:
             continue
         if _is_removed_peer(replica, remote):
             warnings.append(
@@ -98,7 +98,7 @@ def keep_watching(replica: Replica, name: str) -> None:
     if remote is None or replica.config.get(_key(remote)) is True:
         return
     # On origin, a needless setting would override a later `push -u`, and survive a rename.
-    if name != DEFAULT_REMOTE or not _is_watched(replica, remote):
+    if name != DEFAULT_REMOTE or not _is_watched_remote(replica, remote):
         replica.config.set(_key(remote), True)
 
 
@@ -108,8 +108,8 @@ def leave_clone_source(replica: Replica, chosen: Collection[Remote], *, commits:
     That source may be a public template. Returns a note for a person if anything has changed.
     The first watcher that `commits` also counts, because earlier ones may have only pulled.
     """
-    state = WATCHER.read(replica.backend)
-    is_first = not (state.has_committed if commits else state.has_run)
+    backend = replica.backend
+    is_first = not (is_watched(backend) if commits else WATCHER.read(backend).has_run)
     if not is_first or all(map(_seems_mistyped, chosen)):
         return []
     unchosen = [
@@ -151,7 +151,7 @@ def _key(remote: Remote) -> str:
     return f"remote.{remote.name}.watch"
 
 
-def _is_watched(replica: Replica, remote: Remote) -> bool:
+def _is_watched_remote(replica: Replica, remote: Remote) -> bool:
     if _is_removed_peer(replica, remote):
         return False
     setting = replica.config.get(_key(remote))

@@ -26,7 +26,7 @@ from pyvcs.replica import Replica
 from pyvcs.state.address_secrets import check_no_secret
 from pyvcs.state.location import is_same_location
 from pyvcs.state.remote import Git, LocalPath, Remote, Ssh
-from pyvcs.state.watcher import WATCHER
+from pyvcs.state.watcher import is_watched
 from pyvcs.sync.clone import choose_branch
 from pyvcs.sync.connect import connect, probe
 from pyvcs.sync.connection import ConnectOptions
@@ -46,9 +46,8 @@ def connect_remote(
     remote = identify_remote(replica, remote)
     if not remote.name:
         prepare_storage(replica, remote, notes)
-    has_run = WATCHER.read(replica.backend).has_committed
     is_routine = remote in watched_remotes(replica) and was_reached(replica, remote.address)
-    if not (has_run and is_routine):  # cron would mail it after each run
+    if not (is_routine and is_watched(replica.backend)):  # cron would mail it after each run
         notes += open_remote_notes(replica, remote)
     if not replica.refs.tips:
         _join(replica, remote, options, notes, partial(check_join, replica, remote, confirm))

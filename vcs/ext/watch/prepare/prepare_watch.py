@@ -46,7 +46,7 @@ from pyvcs.state.location import RepositoryLocation
 from pyvcs.state.machine import machine_name
 from pyvcs.state.private_folders import close_unless_opened, is_open_to_all, is_own_home
 from pyvcs.state.remote import Remote, Ssh
-from pyvcs.state.watcher import WATCHER
+from pyvcs.state.watcher import is_watched
 from pyvcs.sync.clone import choose_branch
 from pyvcs.sync.connect import probe
 from pyvcs.sync.connection import ConnectOptions
@@ -143,7 +143,7 @@ def prepare_watch(
         replica.check_may_send()  # before it commits the files of a host, or creates a storage
         replica.progress = progress
         replica.warn = Reporter(root).warn
-        is_first_run = not WATCHER.read(replica.backend).has_committed
+        is_first_run = not is_watched(replica.backend)
         if is_first_run:
             check_home_has_ignore_file(root)
         _ignore_litter(replica)
