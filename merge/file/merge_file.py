@@ -62,6 +62,8 @@ def merge_versions(
     contents = base, ours, theirs
     if (trivial := trivial_merge(*contents, rules)) is not None:
         return MergedFile(trivial, (), "same")
+    if rules.driver == "always-review" and base in (ours, theirs):
+        rules = replace(rules, driver="auto")  # Only a rule such as `max` needs this merge.
     file_format = merge_format(path, rules, *contents)
     needs_person = False
     note = ""

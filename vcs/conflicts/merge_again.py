@@ -74,7 +74,7 @@ class MergedAgain:
 
 
 class FileInConflict:
-    """A file's `content` without markers, and all its `conflicts`. Raises InvalidRules.
+    """A file's `content` without markers, and all its `conflicts`.
 
     Those in `by_hand` are not merged again, because the user has decided them in an editor.
     """

@@ -11,14 +11,13 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 
-from pyvcs.errors import InvalidRules
 from pyvcs.merge.file.merged_file import FileConflict, MergedFile
 from pyvcs.merge.file_format import RULES_PATH
 from pyvcs.merge.json.value_conflict import ValueConflict, ValueConflicts
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.result import TEXT_KINDS, SideName
-from pyvcs.merge.rules.rules import BUILTIN, rules_for_path
-from pyvcs.merge.rules.rules_file import read_known_rules
+from pyvcs.merge.rules.rules import rules_for_path
+from pyvcs.merge.rules.rules_file import rules_in_effect
 from pyvcs.merge.suggestions.loose_file import LooseFile
 from pyvcs.merge.text.conflict_markers import Labels, Style
 
@@ -134,14 +133,8 @@ def read_rules_file(top: str) -> bytes | None:
 
 
 def _rules_for(name: bytes, rules_file: bytes | None) -> tuple[FileRules, tuple[str, ...]]:
-    """Return the merge rules for a file, and what is wrong with `rules_file`.
-
-    If there are none, or they are invalid, the built-in rules apply.
-    """
-    try:
-        rules = BUILTIN if rules_file is None else read_known_rules(rules_file)
-    except InvalidRules as invalid:
-        return rules_for_path(BUILTIN, name), (f"{RULES_FILE} is ignored: {invalid}",)
+    """Return the merge rules for a file, and what is wrong with `rules_file`."""
+    rules = rules_in_effect(rules_file)
     return rules_for_path(rules, name), tuple(rules.warnings())
 
 

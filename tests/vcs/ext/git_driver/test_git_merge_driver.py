@@ -481,13 +481,13 @@ def test_one_line_says_what_rules_resolved(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-def test_a_broken_rules_file_does_not_stop_a_merge(tmp_path: Path) -> None:
+def test_a_broken_rules_file_asks_for_a_review(tmp_path: Path) -> None:
     git = two_branches(tmp_path / "git")
     install(git)
     (git.folder / ".pyvcs.toml").write_text("this is not TOML [")
     code, said = attempt(git, "merge", "topic", "-m", "merged")
-    assert code == 0, said
-    assert "pyvcs: .pyvcs.toml is ignored: " in said
+    assert code == 1, said
+    assert "pyvcs: .pyvcs.toml is invalid: " in said
 
 
 @pytest.mark.slow
