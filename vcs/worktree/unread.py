@@ -11,20 +11,10 @@ import os
 from collections.abc import Iterable
 from contextlib import suppress
 from stat import S_ISREG
-from typing import NamedTuple
-
-from pyvcs.objects.store.tree_files import File
 
 _NOATIME = getattr(os, "O_NOATIME", 0)
 _SECOND_NS = 1_000_000_000
 _FRACTION_NS = 123_456_789
-
-
-class UnseenVersion(NamedTuple):
-    """A `version` of a file that no program has read, and the last one that a program may know."""
-
-    base: File | None
-    version: File
 
 
 def open_unnoticed(path: str | bytes, flags: int) -> int:

@@ -54,7 +54,7 @@ from pyvcs.worktree.removed_texts import Texts
 OUTDATED = (
     "message.txt", "partial", "damaged", "virtual-bases", "checked-merges",
     "conflict-listing", "stat-cache", "stat-cache-recent", "storages", "git-ids", "git-hashes",
-    "git-mirrors", "private-paths", "closed-paths", "changed-paths", "requests",
+    "git-mirrors", "private-paths", "closed-paths", "changed-paths", "requests", "unread",
 )  # fmt: skip
 """The files and folders of a repository that a filter deletes: they have old ids or content."""
 

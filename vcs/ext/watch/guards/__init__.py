@@ -1,6 +1,7 @@
 """Keep the commits of a watcher, which no person reviews, from losing or leaking files.
 
     unread_arrivals.py        notices a save over a version that no program has read
+    unread_record.py          hands those versions over to the next watcher
     overwritten_versions.py   keeps that version in a conflict
     own_writes.py             tells what a sync merged in from a further edit
     late_links.py             undoes a deletion that turns out to be a move

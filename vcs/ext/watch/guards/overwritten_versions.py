@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from pyvcs.conflicts.open_conflicts import conflicts_without_pointers
+from pyvcs.ext.watch.guards.unread_record import UnseenVersion
 from pyvcs.merge.conflicts.conflict import ConflictForm, Origin
 from pyvcs.merge.conflicts.conflict_file import load_conflict_file
 from pyvcs.merge.conflicts.origins import Source, commit_origin, find_origins
@@ -21,7 +22,6 @@ from pyvcs.operations.steps.commit_contents import NewEdit, commit_one
 from pyvcs.paths.path_text import path_argument, path_text, some_paths
 from pyvcs.replica import Replica
 from pyvcs.transaction import transaction
-from pyvcs.worktree.unread import UnseenVersion
 from pyvcs.worktree.update.merge_edit import rules_for_edits
 
 MAX_SIDES = 10
@@ -31,25 +31,33 @@ Programs on two machines may keep overwriting a status file, and would add one e
 """
 
 
-def keep_as_conflicts(replica: Replica, save: Oid, unseen: Mapping[bytes, UnseenVersion]) -> Oid:
-    """Add conflict files to the commit `save`, and return the new commit, or else `save` itself.
+def keep_as_conflicts(
+    replica: Replica, unseen: Mapping[bytes, UnseenVersion], *, parent: Oid | None, save: Oid | None
+) -> list[bytes]:
+    """Add conflict files to the commit `save`, and return the paths that they are about.
 
+    It must be a child of `parent`, unlike the result of a reset.
     The next update writes these files to the working tree, as if they had arrived.
     """
+    head = replica.refs.position.commit
+    if save is None or head is None or replica.store.commit(save).parents != (parent,):
+        return []
+    if not replica.history.is_ancestor(save, head):  # It was undone, or is on another branch.
+        return []
     by_path = {path: _conflict_files(replica, save, path, unseen[path]) for path in sorted(unseen)}
     paths = [path for path, files in by_path.items() if files]
     if not paths:
-        return save
+        return []
     changed = {name: content for path in paths for name, content in by_path[path].items()}
     edit = NewEdit(f"Keep what was overwritten in {some_paths(paths)}", changed, onto=save)
     with transaction(replica, "commit") as tx:
-        commit = commit_one(replica, tx, edit)
+        commit_one(replica, tx, edit)
     for path in paths:
         replica.warn(
             f"{path_text(path)} was saved without the changes that had just arrived, so they are in"
             f" a conflict; `pyvcs conflicts {path_argument(path)}` shows them"
         )
-    return commit
+    return paths
 
 
 def _conflict_files(

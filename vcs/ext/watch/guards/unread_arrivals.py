@@ -4,15 +4,21 @@ Idea.        A stale save can have the same bytes as a deliberate deletion. But 
              arrived, a program must first read the file (worktree/unread.py). If none has, the
              save is committed as it is, and the next commit adds a conflict with what it overwrote.
              Many editors save by renaming a new file over the old one, so we keep the old one open.
+             The operation log says what else happens to the file until then: more may be merged
+             into it, and it may be renamed. A record hands all that over to the next watcher.
+Invariant.   An arrival is followed until a program reads it, a command replaces it, or a commit
+             overwrites it, unless it is beyond the limits of open files.
 Not handled. After any read, even that of a backup, a save counts as an ordinary edit. So it
-             does if the file was replaced while no watcher was running.
+             does if the file was replaced while no watcher was running, except right after a crash.
 """
 
 from __future__ import annotations
 
 import os
+import sys
+import threading
 import weakref
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from io import FileIO
@@ -20,23 +26,32 @@ from itertools import islice, takewhile
 from typing import Any
 
 from pyvcs.errors import ChangedWhileRead, PyvcsError
-from pyvcs.merge.conflicts.names import parse_conflict_name
-from pyvcs.objects.oid import Oid
+from pyvcs.ext.watch.guards.unread_record import UNREAD, UnreadRecord, UnseenVersion
+from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
+from pyvcs.merge.file_format import MAX_MERGE_BYTES
 from pyvcs.objects.store.tree_files import Difference, File
-from pyvcs.refs.operation_log import LoggedOperation, OperationKind
+from pyvcs.queries.renames import stored_renames
+from pyvcs.refs.operation_log import FileChanges, LoggedOperation, OperationKind
 from pyvcs.refs.ref_codec import decode_held, decode_position
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import oid_of_file
 from pyvcs.worktree.held_files import WorktreeBase, base_differences
-from pyvcs.worktree.repeated_folders import checkout_differences
-from pyvcs.worktree.unread import UnseenVersion, is_unread
-from pyvcs.worktree.worktree import Worktree, WorktreeEntry
+from pyvcs.worktree.unread import is_unread, open_unnoticed
+from pyvcs.worktree.worktree import WorktreeEntry
 
-MAX_OPEN_FILES = 200
-"""How many unread files to follow. Each needs a descriptor, and the newest ones get them."""
+MAX_EDITED_FILES = 3000
+"""How many unread edits to follow. Each needs a descriptor, and the newest ones get them."""
+
+MAX_NEW_FILES = 200
+"""The same for new files. They count apart, because no editor can have an old copy of them."""
 
 MAX_OPERATIONS = 200
 """How far to look back in the operation log."""
+
+MAX_RESTART_MS = 2 * 60 * 1000
+"""For this long, what a killed watcher found unread counts as unread, even if it is replaced."""
+
+_OTHER_DESCRIPTORS = 800
 
 _ARRIVALS = (OperationKind.FOLLOW, OperationKind.MERGE)  # by a sync, or by a `pull`
 
@@ -44,126 +59,249 @@ _ARRIVALS = (OperationKind.FOLLOW, OperationKind.MERGE)  # by a sync, or by a `p
 @dataclass(slots=True)
 class _Arrival:
     unseen: UnseenVersion
-    file: FileIO
-    found: WorktreeEntry
     is_overwritten: bool = False
     """From then on, a read no longer counts: it would see the save, and not what had arrived."""
+    file: FileIO | None = None
+    found: WorktreeEntry | None = None
+    """What was at its path when we last looked."""
 
     @property
-    def is_unread(self) -> bool:
-        return self.is_overwritten or is_unread(os.fstat(self.file.fileno()))
+    def was_read(self) -> bool:
+        """Whether we know of a read. We don't, if the file was replaced before we could open it."""
+        if self.is_overwritten or self.file is None:
+            return False
+        return not is_unread(os.fstat(self.file.fileno()))
+
+    def close(self) -> None:
+        if self.file is not None:
+            self.file.close()
+        self.file = None
 
 
 class UnreadArrivals:
     """The files that syncs have written, and that no program has read since."""
 
     def __init__(self) -> None:
+        self.is_running = False
+        """Whether this belongs to a watcher that goes on, unless it is killed."""
         self._arrivals: dict[bytes, _Arrival] = {}
-        self._overwritten: dict[bytes, UnseenVersion] = {}
-        """What uncommitted saves have overwritten, if more has been merged into them since."""
         self._last_operation = -1
+        self._recorded: UnreadRecord | None = None
+        self._follows_crash = False
+        self._lock = threading.Lock()  # A slow sync has a thread of its own.
         weakref.finalize(self, _close_all, self._arrivals)
 
     def update(self, replica: Replica) -> None:
-        """Follow what has arrived since the last call, and forget what was read or replaced."""
-        with suppress(PyvcsError, OSError):  # A damaged log must not stop commits.
-            new = self._new_arrivals(replica)
-            # An editor is more likely to have an old copy of a file that isn't new.
-            for path in sorted(new, key=lambda path: new[path].base is not None)[-MAX_OPEN_FILES:]:
-                self._follow(replica.worktree, path, new[path])
-        for path, arrival in list(self._arrivals.items()):
-            if not _is_still_unseen(replica, arrival):
-                self._forget([path])
+        """Follow what has arrived, and commit conflicts for what commits have overwritten unread.
 
-    def keep_overwritten(self, replica: Replica, save: Oid, *, resolved: Collection[bytes]) -> Oid:
-        """Record what a new commit has overwritten unread, and return the commit with the record.
-
-        Call `update` just before making that commit. A person chose the `resolved` files.
+        Call this after each sync, and both before and after each commit.
         """
-        parents = replica.store.commit(save).parents
-        if not ((self._arrivals or self._overwritten) and parents):
-            return save
-        changes = checkout_differences(replica.store, parents[0], save).found
-        committed = {change.after for change in changes}  # A version may also have been renamed.
-        unseen = {path: each.unseen for path, each in self._arrivals.items()} | self._overwritten
-        overwritten = {
-            path: unseen[path]
-            for path, _, after in changes
-            if path in unseen and unseen[path].version not in committed
-            if _is_file(after) and path not in resolved
-        }
-        if not overwritten:
-            return save
-        # It loads the merge engine, which most runs of a watcher don't need.
-        from pyvcs.ext.watch.guards.overwritten_versions import keep_as_conflicts
+        # A damaged log must not stop commits. After a full disk, the next call goes on from here.
+        with self._lock, suppress(PyvcsError, OSError):
+            if self._recorded is None:
+                self._resume(replica)
+            for operation in self._new_operations(replica):
+                try:
+                    self._apply(replica, operation)
+                except PyvcsError:  # `gc` may have removed its commits.
+                    self._forget(list(self._arrivals))
+                self._last_operation = operation.number
+            self._keep_to_limits()
+            for path, arrival in list(self._arrivals.items()):
+                if not self._is_still_unseen(replica, path, arrival):
+                    self._forget([path])
+            self._follows_crash = False
+            self._record(replica)
 
-        try:
-            return keep_as_conflicts(replica, save, overwritten)
-        except (PyvcsError, OSError):  # The save is committed, so a warning is all that is left.
-            return save
+    def _resume(self, replica: Replica) -> None:
+        self._recorded = record = UNREAD.read(replica.backend)
+        self._last_operation = record.operation
+        for path, unseen in record.unseen.items():
+            self._arrivals[path] = _Arrival(unseen, path in record.overwritten)
+        if self.is_running and record.running_ms is not None:
+            self._follows_crash = 0 <= replica.now_ms() - record.running_ms < MAX_RESTART_MS
 
-    def _new_arrivals(self, replica: Replica) -> dict[bytes, UnseenVersion]:
-        new: dict[bytes, UnseenVersion] = {}
-        if replica.refs.operation == self._last_operation:
-            return new
-        log = islice(replica.ref_store.operations(), MAX_OPERATIONS)
-        operations = list(takewhile(lambda each: each.number > self._last_operation, log))
-        for operation in reversed(operations):
-            self._last_operation = operation.number
-            self._apply(replica, operation, new)
-        return new
+    def _record(self, replica: Replica) -> None:
+        assert self._recorded is not None
+        record = UnreadRecord(
+            self._last_operation,
+            {path: each.unseen for path, each in self._arrivals.items()},
+            frozenset(path for path, each in self._arrivals.items() if each.is_overwritten),
+            self._recorded.running_ms if self.is_running else None,
+        )
+        if record != self._recorded:
+            record = record._replace(running_ms=replica.now_ms() if self.is_running else None)
+            UNREAD.write_cache(replica.backend, record)
+            self._recorded = record
 
-    def _apply(
-        self, replica: Replica, operation: LoggedOperation, new: dict[bytes, UnseenVersion]
-    ) -> None:
-        """Add the arrivals of an operation to `new`, and drop those that it has made obsolete."""
-        changes = {change.path: change for change in _base_changes(replica, operation)}
-        on_disk_before = operation.files_before()  # These had uncommitted edits.
-        for change in changes.values():
-            earlier = self._overwritten.pop(change.path, None)
-            if operation.kind in _ARRIVALS and change.path in on_disk_before:
-                self._note_overwritten(change, earlier)
-        for path, after in operation.files_after().items():
-            changes[path] = Difference(path, on_disk_before.get(path), after)
-        for path, before, after in changes.values():
-            known = new.get(path) or (path in self._arrivals and self._arrivals[path].unseen)
-            if known and known.version == after and operation.kind is OperationKind.COMMIT:
-                continue  # The update had merged your edits into it, which are committed now.
-            new.pop(path, None)
-            is_arrival = operation.kind in _ARRIVALS and not parse_conflict_name(path)
-            if is_arrival and after is not None and after.mode.is_file:
-                new[path] = UnseenVersion(before if _is_file(before) else None, after)
+    def _new_operations(self, replica: Replica) -> list[LoggedOperation]:
+        """Return the operations since the last call, oldest first. After a gap, start anew."""
+        missed = replica.refs.operation - self._last_operation
+        if not missed:
+            return []
+        log = list(islice(takewhile(self._is_new, replica.ref_store.operations()), MAX_OPERATIONS))
+        if len(log) < missed or missed < 0:
+            self._forget(list(self._arrivals))
+            self._last_operation = replica.refs.operation
+        return log[::-1]
+
+    def _is_new(self, operation: LoggedOperation) -> bool:
+        return operation.number > self._last_operation
+
+    def _apply(self, replica: Replica, operation: LoggedOperation) -> None:
+        if operation.kind not in _ARRIVALS and not self._arrivals:
+            return
+        committed = {path: (old, new) for path, old, new in _base_changes(replica, operation)}
+        before = operation.files_before()
+        edited = {path: (before.get(path), new) for path, new in operation.files_after().items()}
+        if operation.kind in _ARRIVALS:
+            self._apply_update(replica, committed, edited)
+        elif operation.kind is OperationKind.COMMIT and committed:
+            self._apply_commit(replica, operation, committed)
+        else:
+            self._forget([*committed, *edited])
+
+    def _apply_update(self, replica: Replica, committed: FileChanges, edited: FileChanges) -> None:
+        """Follow what an update has written. The `edited` files had uncommitted changes."""
+        written = {**committed, **edited}
+        old_paths = self._renames(replica, written)
+        new = {}
+        for path, (_, after) in written.items():
+            if after is None or not after.mode.is_file or parse_conflict_name(path):
+                continue
+            source = old_paths.get(path, path)
+            before, _ = written[source]
+            earlier = self._arrivals.get(source)
+            has_save = earlier and source in edited and before != earlier.unseen.version
+            if earlier and has_save and self._is_unseen(earlier):
+                _, theirs = committed.get(path, (None, None))  # It has all that the save lacks.
+                version = _if_file(theirs) or earlier.unseen.version
+                new[path] = _Arrival(earlier.unseen._replace(version=version), is_overwritten=True)
+            elif earlier and not has_save and not earlier.was_read:
+                new[path] = _Arrival(earlier.unseen._replace(version=after))
             else:
-                self._forget([path])
+                new[path] = _Arrival(UnseenVersion(_if_file(before), after))
+        self._forget(written)
+        self._arrivals.update(new)
 
-    def _note_overwritten(self, change: Difference, earlier: UnseenVersion | None) -> None:
-        """Remember what a save lacks, although a new arrival has been merged into it."""
-        arrival = self._arrivals.get(change.path)
-        if (
-            not earlier
-            and arrival
-            and arrival.is_unread
-            and arrival.unseen.version == change.before
-        ):
-            earlier = arrival.unseen
-        if earlier and change.after is not None and change.after.mode.is_file:
-            self._overwritten[change.path] = earlier._replace(version=change.after)
+    def _apply_commit(
+        self, replica: Replica, operation: LoggedOperation, committed: FileChanges
+    ) -> None:
+        """Keep what a commit has overwritten, and go on following what it has only added to."""
+        old_paths = self._renames(replica, committed)
+        versions = {after for _, after in committed.values()}
+        resolved = _resolved(committed)
+        extended, overwritten = {}, {}
+        for path, (_, after) in committed.items():
+            source = old_paths.get(path, path)
+            arrival = self._arrivals.get(source)
+            if arrival is None or arrival.was_read or after is None or not after.mode.is_file:
+                continue
+            unseen = arrival.unseen
+            if _begins_with(replica, after, unseen.version):  # as after `chmod`, `mv` or `>>`
+                extended[path] = _Arrival(unseen._replace(version=after))
+            is_saved = arrival.is_overwritten or (source != path and self._is_unseen(arrival))
+            is_still_there = unseen.version in versions or unseen.version.oid == after.oid
+            if is_saved and not is_still_there and path not in resolved:
+                overwritten[path] = unseen
+        if overwritten:
+            # It loads the merge engine, which most runs of a watcher don't need.
+            from pyvcs.ext.watch.guards.overwritten_versions import keep_as_conflicts
 
-    def _follow(self, worktree: Worktree, path: bytes, unseen: UnseenVersion) -> None:
-        earlier = self._arrivals.get(path)
-        if earlier and earlier.unseen.version == unseen.base and earlier.is_unread:
-            unseen = unseen._replace(base=earlier.unseen.base)
-        self._forget([path])
-        with suppress(OSError):
-            found = worktree.look(path)
-            if found is not None and found.mode.is_file:
-                self._arrivals[path] = _Arrival(unseen, FileIO(worktree.absolute(path)), found)
-        self._forget(list(self._arrivals)[:-MAX_OPEN_FILES])
+            parent = _base(operation.before["head"]).commit
+            save = _base(operation.after["head"]).commit
+            for path in keep_as_conflicts(replica, overwritten, parent=parent, save=save):
+                extended.pop(path, None)
+        self._forget(committed)
+        self._arrivals.update(extended)
+
+    def _renames(self, replica: Replica, changes: FileChanges) -> dict[bytes, bytes]:
+        """Return the old paths by new path, if a file that we follow may be among them."""
+        is_any_gone = any(path in self._arrivals and not new for path, (_, new) in changes.items())
+        return stored_renames(replica, changes) if is_any_gone else {}
+
+    def _is_unseen(self, arrival: _Arrival) -> bool:
+        """Return whether we have reason to believe that no program has read it."""
+        if arrival.is_overwritten or arrival.file is not None:
+            return not arrival.was_read
+        return self._follows_crash
+
+    def _is_still_unseen(self, replica: Replica, path: bytes, arrival: _Arrival) -> bool:
+        """Return whether no program knows the version, and note it if one has overwritten it."""
+        try:
+            now = replica.worktree.look(path)  # A read just before that write must still count.
+            if arrival.was_read:
+                return False
+            if now is None or not now.mode.is_file:  # It may be on its way to another name.
+                return self._is_unseen(arrival) and replica.store.has(arrival.unseen.version.oid)
+            if now == arrival.found:
+                return True
+            if not (self._is_unseen(arrival) or _open_unread(replica, path, arrival)):
+                return False
+            arrival.is_overwritten = not _has_version(replica, now, arrival.unseen.version)
+            arrival.found = now
+            # After `chmod`, it is still unread. If a generator has renamed the very same bytes
+            # over it, the new file can't tell us.
+            return arrival.is_overwritten or _open_unread(replica, path, arrival)
+        except ChangedWhileRead:
+            return True
+        except (PyvcsError, OSError):
+            return False
+
+    def _keep_to_limits(self) -> None:
+        waiting = {path: each for path, each in self._arrivals.items() if not each.is_overwritten}
+        new = [path for path, each in waiting.items() if each.unseen.base is None]
+        edited = [path for path, each in waiting.items() if each.unseen.base is not None]
+        limit = _descriptors_for(min(len(edited), MAX_EDITED_FILES))
+        self._forget([*new[:-MAX_NEW_FILES], *edited[: len(edited) - limit]])
 
     def _forget(self, paths: Iterable[bytes]) -> None:
         for path in paths:
             if arrival := self._arrivals.pop(path, None):
-                arrival.file.close()
+                arrival.close()
+
+
+def _open_unread(replica: Replica, path: bytes, arrival: _Arrival) -> bool:
+    """Keep the file at `path` open if it is unread, and return whether it is."""
+    absolute = replica.worktree.absolute(path)
+    if not is_unread(os.lstat(absolute)):
+        return False
+    file = FileIO(absolute, opener=open_unnoticed)
+    arrival.close()
+    arrival.file = file
+    return True
+
+
+def _descriptors_for(files: int) -> int:
+    """Return how many of `files` we may open. Raise the soft limit, often 1,024, if necessary."""
+    if sys.platform != "linux" or files <= MAX_NEW_FILES:
+        return files
+    import resource  # Windows has none.
+
+    others = MAX_NEW_FILES + _OTHER_DESCRIPTORS
+    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
+    limit = max(soft, min(files + others, hard))
+    resource.setrlimit(resource.RLIMIT_NOFILE, (limit, hard))
+    return min(files, max(limit - others, MAX_NEW_FILES))
+
+
+def _has_version(replica: Replica, found: WorktreeEntry, version: File) -> bool:
+    has_same_size = found.stat.size == replica.store.blob_size(version.oid)
+    return has_same_size and oid_of_file(replica.worktree, found) == version.oid
+
+
+def _begins_with(replica: Replica, file: File, start: File) -> bool:
+    if file.oid == start.oid:
+        return True
+    whole, part = (replica.store.blob_up_to(each.oid, MAX_MERGE_BYTES) for each in (file, start))
+    return whole is not None and part is not None and whole.startswith(part)
+
+
+def _resolved(changes: FileChanges) -> set[bytes]:
+    """Return the files whose conflict files are gone. An update may only have renamed them."""
+    conflict_files = {path: new for path, (_, new) in changes.items() if parse_conflict_name(path)}
+    removed = {subject_of(path) for path, new in conflict_files.items() if new is None}
+    return removed - {subject_of(path) for path, new in conflict_files.items() if new is not None}
 
 
 def _base_changes(replica: Replica, operation: LoggedOperation) -> Sequence[Difference]:
@@ -180,29 +318,10 @@ def _base(head: Mapping[str, Any]) -> WorktreeBase:
     return WorktreeBase(decode_position(head).commit, decode_held(head))
 
 
-def _is_still_unseen(replica: Replica, arrival: _Arrival) -> bool:
-    """Return whether no program knows the version, and note it if one has overwritten it."""
-    worktree, version = replica.worktree, arrival.unseen.version
-    try:
-        now = worktree.look(arrival.found.path)  # A read just before that write must still count.
-        if not arrival.is_unread:
-            return False
-        if now is None or now.stat == arrival.found.stat:
-            return True
-        arrival.is_overwritten = True
-        # A generator may write the very same bytes, and then no commit follows.
-        has_same_size = now.stat.size == replica.store.blob_size(version.oid)
-        return not (has_same_size and oid_of_file(worktree, now) == version.oid)
-    except ChangedWhileRead:
-        return True
-    except (PyvcsError, OSError):
-        return False
-
-
 def _close_all(arrivals: Mapping[bytes, _Arrival]) -> None:
     for arrival in arrivals.values():
-        arrival.file.close()
+        arrival.close()
 
 
-def _is_file(version: File | None) -> bool:
-    return version is not None and version.mode.is_file
+def _if_file(version: File | None) -> File | None:
+    return version if version is not None and version.mode.is_file else None

@@ -12,6 +12,7 @@ from pathlib import Path
 
 import pytest
 
+from pyvcs.ext.watch.auto_commit import AutoCommitter
 from pyvcs.ext.watch.guards import overwritten_versions, unread_arrivals
 from pyvcs.replica import Replica
 from pyvcs.worktree import unread
@@ -107,6 +108,7 @@ def test_either_machine_can_take_either_side(
     ("name", "old", "arrived", "saved", "resolved"),
     [
         ("a.txt", "a\nb\n", "a\nb\nc\n", "a\nb\n", "a\nb\nc\n"),
+        ("a.txt", "a\nb\nc\n", "a\nb\n", "a\nb\nc\n", "a\nb\n"),
         ("a.txt", "a\nb\nc\nd\n", "a\nb\nc\n", "A\nb\nc\nd\n", "A\nb\nc\n"),
         ("a.txt", "a\n\nx=1\n", "a\n\nx=2\n", "A\n\nx=3\n", "A\n\nx=2\n"),
         ("a.txt", "a\n\nb", "a\n\nb\nc", "A\n\nb", "A\n\nb\nc"),
@@ -189,8 +191,7 @@ def test_more_may_arrive_before_the_save_is_committed(
         laptop.write("trip.md", ARRIVED.replace("Packing", title))
         laptop.once()
         desktop.run("sync")
-        with desktop.inside(), Replica.open(desktop.folder) as replica:
-            desktop.committer.unread.update(replica)
+        follow(desktop)
     desktop.round()
     assert has_conflict(desktop) != has_read
     assert desktop.read("trip.md") == STALE.replace("Packing", "Luggage")
@@ -264,6 +265,161 @@ def test_only_what_has_arrived_since_the_last_read_is_kept(pair: Pair) -> None:
     assert desktop.read("trip.md") == "Maps\n\n" + STALE
 
 
+# -- whatever else happens before the save is committed ------------------------------------------
+
+
+def follow(machine: Machine) -> None:
+    """Let the running watcher look at what has arrived, but commit nothing."""
+    with machine.inside(), Replica.open(machine.folder) as replica:
+        machine.committer.unread.update(replica)
+
+
+def restart(machine: Machine, *, was_killed: bool = False) -> None:
+    machine.committer.unread.is_running = was_killed
+    follow(machine)
+    machine.committer = AutoCommitter()
+    machine.committer.unread.is_running = True
+
+
+def shown_conflicts(machine: Machine) -> str:
+    return machine.run("conflicts", check=False).out
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("save", [Machine.write, by_rename])
+@pytest.mark.parametrize(
+    "command",
+    [
+        "chmod +x trip.md",
+        "chmod 600 trip.md",
+        "ln trip.md ../link",
+        "echo maps >> trip.md",
+        "mv trip.md ../away && mv ../away trip.md",
+    ],
+)
+def test_an_arrival_stays_unread_through(pair: Pair, command: str, save: Save) -> None:
+    _, desktop = pair
+    arrive(pair)
+    assert desktop.type_line(command).code == 0
+    desktop.round()
+    save(desktop, "trip.md", STALE)
+    desktop.round()
+    assert "passports" in shown_conflicts(desktop)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("where", [0, 1])
+@pytest.mark.parametrize("is_saved_first", [False, True])
+def test_the_file_may_be_renamed(pair: Pair, where: int, *, is_saved_first: bool) -> None:
+    laptop, desktop = pair
+    arrive(pair)
+    if is_saved_first:
+        by_rename(desktop, "trip.md", STALE.replace(" and pegs", "s"))
+    (pair[where].folder / "trip.md").rename(pair[where].folder / "june.md")
+    laptop.once()
+    desktop.run("sync")
+    desktop.round()
+    if not is_saved_first:
+        by_rename(desktop, "june.md", STALE.replace(" and pegs", "s"))
+        desktop.round()
+    desktop.run("resolve", "--theirs", "june.md")
+    assert desktop.read("june.md") == ARRIVED.replace("tent", "tents")
+
+
+@pytest.mark.slow
+def test_an_update_that_renames_a_conflict_file_resolves_nothing(pair: Pair) -> None:
+    laptop, desktop = pair
+    desktop.write("trip.md", OLD.replace("Packing", "Bags"))
+    arrive(pair, OLD.replace("Packing", "Luggage"))
+    laptop.once()
+    old = desktop.read("trip.md")
+    assert has_conflict(desktop)
+    arrive(pair, old + "passports\n")
+    desktop.write("trip.md", old.replace("tent", "tarp"))
+    laptop.write("trip.md", old.replace("tent", "hut") + "passports\n")
+    laptop.once()
+    desktop.run("sync", check=False)
+    desktop.round()
+    assert all(text in shown_conflicts(desktop) for text in ("passports", "hut", "tarp", "Bags"))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("are_new", [False, True])
+def test_many_other_files_may_arrive(pair: Pair, *, are_new: bool) -> None:
+    laptop, desktop = pair
+    names = [f"z/{number}.md" for number in range(unread_arrivals.MAX_NEW_FILES + 50)]
+    if not are_new:
+        for name in names:
+            laptop.write(name, name)
+    arrive(pair)
+    for name in names:
+        if not are_new:
+            desktop.read(name)
+        laptop.write(name, f"{name} is newer\n")
+    laptop.once()
+    desktop.round()
+    by_rename(desktop, "trip.md", STALE)
+    desktop.round()
+    assert "passports" in shown_conflicts(desktop)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("was_killed", [False, True])
+def test_the_watcher_may_restart_after_two_arrivals(pair: Pair, *, was_killed: bool) -> None:
+    _, desktop = pair
+    arrive(pair)
+    arrive(pair, "Maps\n\n" + ARRIVED)
+    restart(desktop, was_killed=was_killed)
+    desktop.round()
+    by_rename(desktop, "trip.md", STALE)
+    desktop.round()
+    desktop.run("resolve", "--theirs", "trip.md")
+    assert desktop.read("trip.md") == "Maps\n\n" + BOTH
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_committed", [False, True])
+def test_the_watcher_may_end_after_it_has_seen_the_save(pair: Pair, *, is_committed: bool) -> None:
+    _, desktop = pair
+    arrive(pair)
+    by_rename(desktop, "trip.md", STALE)
+    restart(desktop)
+    if is_committed:
+        desktop.run("commit", "-am", "the last act of that watcher")
+    desktop.round()
+    assert "passports" in shown_conflicts(desktop)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("gap", ["short crash", "long crash", "stop"])
+def test_a_save_by_rename_between_two_watchers_counts_only_right_after_a_crash(
+    pair: Pair, monkeypatch: pytest.MonkeyPatch, gap: str
+) -> None:
+    _, desktop = pair
+    desktop.committer.unread.is_running = True
+    arrive(pair)
+    restart(desktop, was_killed=gap != "stop")
+    if gap == "long crash":
+        monkeypatch.setattr(unread_arrivals, "MAX_RESTART_MS", 0)
+    by_rename(desktop, "trip.md", STALE)
+    desktop.round()
+    assert has_conflict(desktop) == (gap == "short crash")
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(sys.platform != "linux", reason="only Linux marks unread files")
+def test_the_soft_limit_of_open_files_is_raised_as_far_as_allowed() -> None:
+    program = (
+        "from resource import *\n"
+        "from pyvcs.ext.watch.guards.unread_arrivals import _descriptors_for\n"
+        "setrlimit(RLIMIT_NOFILE, (1024, 2000))\n"
+        "for files in (10, 500, 3000):\n"
+        "    print(_descriptors_for(files), getrlimit(RLIMIT_NOFILE)[0])"
+    )
+    shown = subprocess.check_output([sys.executable, "-c", program], text=True)
+    assert shown.splitlines() == ["10 1024", "500 1500", "1000 2000"]
+
+
 # -- whom it must not hurt -----------------------------------------------------------------------
 
 
@@ -299,6 +455,46 @@ def test_a_change_that_loses_nothing_unseen_is_no_conflict(pair: Pair, command: 
     assert desktop.type_line(command).code == 0
     desktop.round()
     assert not has_conflict(desktop)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("command", ["echo maps >> trip.md", "chmod +x trip.md", "true"])
+def test_you_can_delete_a_line_that_you_have_seen_before_a_crash(pair: Pair, command: str) -> None:
+    _, desktop = pair
+    arrive(pair)
+    desktop.type_line(command)
+    desktop.round()
+    desktop.read("trip.md")
+    restart(desktop, was_killed=True)
+    by_rename(desktop, "trip.md", STALE)
+    desktop.round()
+    assert not has_conflict(desktop)
+
+
+@pytest.mark.slow
+def test_a_save_that_you_have_committed_on_a_private_branch_stays_there(pair: Pair) -> None:
+    laptop, desktop = pair
+    arrive(pair)
+    desktop.write("trip.md", STALE)
+    follow(desktop)
+    for command in ("switch -c diary", "commit -am private", "switch main"):
+        desktop.run(*command.split())
+    desktop.round()
+    laptop.once()
+    assert laptop.read("trip.md") == ARRIVED
+    assert "private" not in laptop.run("log", "--all").out
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("content", ["", "{", '{"format": 1, "files": [[1, 2, 3, 4]]}'])
+def test_a_damaged_record_does_no_harm(pair: Pair, content: str) -> None:
+    _, desktop = pair
+    arrive(pair)
+    restart(desktop)
+    desktop.write(".pyvcs/unread", content)
+    desktop.write("trip.md", STALE)
+    desktop.round()
+    assert "passports" in shown_conflicts(desktop)
 
 
 @pytest.mark.slow
@@ -349,7 +545,7 @@ def test_programs_that_keep_overwriting_a_status_file_do_not_pile_up_conflicts(
 def test_a_large_arrival_takes_few_descriptors_and_edited_files_get_them(
     pair: Pair, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(unread_arrivals, "MAX_OPEN_FILES", 2)
+    monkeypatch.setattr(unread_arrivals, "MAX_NEW_FILES", 1)
     laptop, desktop = pair
     for number in range(5):
         laptop.write(f"z{number}.md", "new\n")
