@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from pyvcs.worktree import unwanted_files
+from pyvcs.worktree import credentials, unwanted_files
 from pyvcs.worktree.unwanted_files import is_secret
 from support.project_files import ROOT
 from support.terminals.terminal import Terminal
@@ -107,12 +107,18 @@ def test_the_names_of_secrets_are_those_of_the_code():
     env, variant, *templates = listed.pop("the start of the name")
     assert is_secret(env, b"")
     assert is_secret(variant, b"")
+    for name in listed.pop("the name and the content"):
+        assert is_secret(name, b"password=hunter2")
+        assert not is_secret(name, b"port=80")
+    vendors = table("Files that count as secrets")["a token in the content"].partition(" of ")[2]
+    assert re.split(", | or ", vendors) == list(credentials._TOKENS)
     assert set(templates) == set(unwanted_files._TEMPLATES)
     assert {what: set(names) for what, names in listed.items()} == {
         "the whole name": unwanted_files._NAMES,
         "the ending": set(unwanted_files._ENDINGS),
         "the ending and the content": set(unwanted_files._KEY_ENDINGS),
         "the content": set(),
+        "a token in the content": set(),
     }
 
 
@@ -137,8 +143,9 @@ def test_the_formats_of_keys_are_those_of_the_code():
 
 @pytest.mark.slow
 def test_a_secret_syncs_once_you_have_committed_it_by_name(laptop):
-    unrecognized = {"prod.env": "TOKEN=sesame\n", "credentials.json": '{"token": "sesame"}\n'}
-    for name, text in {**unrecognized, "passwords.kdbx": "first"}.items():
+    unrecognized = {"door.md": "password: sesame\n"}
+    laptop.write("door.md", unrecognized["door.md"])
+    for name, text in {"prod.env": "TOKEN=sesame\n", "passwords.kdbx": "first"}.items():
         assert name in section("Choose what syncs")
         laptop.write(name, text)
     sync_once(laptop, "../usb")

@@ -23,7 +23,8 @@ queries/taken_changes.py then decides which of the changes a commit takes. It as
     ignored_copies.py     new files that equal an ignored one
     private_edits.py      edits of committed files that a watcher must not send
     hidden_moves.py       deleted files that have moved into a formerly ignored folder
-    unwanted_files.py     new files that are secrets, or too large for the watcher
+    unwanted_files.py     new files that are secrets, or too large for the watcher;
+                          credentials.py recognizes tokens and passwords
     local_deletions.py    deletions that only this machine ignores
     linked_content.py     symlinks to files that have moved out of the working tree
     skipped.py            a `SkipReason` for each path that stays out, and what to tell a person

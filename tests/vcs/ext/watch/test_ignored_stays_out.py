@@ -11,6 +11,7 @@ from pyvcs.ext.watch.auto_commit import AutoCommitter
 from pyvcs.replica import Replica
 from pyvcs.worktree.birth import birth_ns
 from support.known_bugs import known_bug
+from support.made_up_tokens import made_up_token
 from support.terminals.terminal import Terminal
 
 pytestmark = pytest.mark.posix
@@ -467,16 +468,29 @@ def test_a_file_syncs_again_without_its_key_or_if_you_allow_it(ann: Folder, rele
     assert ann.run("cat", "main:list").out == ann.read("list")
 
 
-@known_bug("only the start of a binary file is searched, and only for keys in a text format")
-@pytest.mark.parametrize(
-    "content",
-    [bytes(100_000) + KEY.encode(), bytes.fromhex("302e020100300506032b657004220420")],
-    ids=["archive", "DER"],
-)
-def test_a_private_key_in_a_binary_file_stays_out(ann: Folder, content: bytes) -> None:
-    (ann.folder / "backup").write_bytes(content + bytes(32))
+@pytest.mark.parametrize("first", ["a", "ab", "photo.jpg"])
+@pytest.mark.parametrize("size", [10, 200_000])
+def test_a_private_key_in_a_tar_file_stays_out(ann: Folder, first: str, size: int) -> None:
+    (ann.folder.parent / first).write_bytes(bytes(size))
+    (ann.folder.parent / "key").write_text(KEY)
+    ann.then(f"tar -C .. -cf backup {first} key; tar -C .. -cf harmless {first}")
+    assert ann.files == {"harmless"}
+
+
+def test_a_private_key_in_the_der_format_stays_out(ann: Folder) -> None:
+    (ann.folder / "key").write_bytes(bytes.fromhex("302e020100300506032b657004220420") + bytes(32))
+    (ann.folder / "public").write_bytes(bytes.fromhex("302a300506032b6570032100") + bytes(32))
     ann.then("true")
-    assert ann.files == set()
+    assert ann.files == {"public"}
+
+
+@pytest.mark.parametrize("offset", [0, 64 * 1024 - 20, 2 << 20])
+def test_a_pasted_token_waits_and_to_share_it_shares_no_later_key(ann: Folder, offset: int) -> None:
+    ann.write("list", f"{'.' * offset} {made_up_token('ghp_', 36)}\n")
+    assert "list (may contain passwords" in ann.then("true")
+    assert ann.then("pyvcs commit -Am add list", "echo soup >> list") == ""
+    ann.write("list", ann.read("list") + KEY)
+    assert "list (may contain passwords" in ann.then("true")
 
 
 # -- emptied ignore files ------------------------------------------------------------------------
