@@ -20,6 +20,7 @@ queries/taken_changes.py then decides which of the changes a commit takes. It as
     ignore_rules.py       which new files are ignored; git_excludes.py adds git's own lists
     birth.py              when a file was created, to recognize it after a rename
     formerly_ignored.py   what commits have left out: it stays out when an update removes its rule
+    ignored_moves.py      where a watcher has seen ignored files, to recognize them after a move
     ignored_copies.py     new files that equal an ignored one
     private_edits.py      edits of committed files that a watcher must not send
     hidden_moves.py       deleted files that have moved into a formerly ignored folder

@@ -9,18 +9,18 @@ file is still private after an edit.
 Idea.        Before an update, we record all ignored paths as formerly ignored. Afterwards, we
              remove those from the record that a rule still ignores. So if a path is no longer
              ignored, has not moved, and is not in the record, you must have removed its rule.
-             To detect moves, each scan also notes the topmost ignored paths, each with the inode of
-             the nearest folder. If the same name and inode turn up at another path, the folder was
-             moved. We can't use a file's own inode, because editors replace files when they save.
-             The name alone is ambiguous: `.venv` has a `lib`, too.
-             A watcher also notes the inode and birth of each path that a rule names in full, to
-             recognize it under another name. Wildcards and temporary names don't count:
-             `a.part` is to become `a.pdf`.
+             To detect moves, each scan also notes the topmost ignored paths, each with the inode
+             and birth of the nearest folder. If these and the name turn up at another path, the
+             folder was moved. We can't use a file's own inode, because editors replace files when
+             they save. The name alone is ambiguous: `.venv` has a `lib`, too.
+             Some moves make a copy, as on overlayfs. Then the old folder is gone, and the file is
+             older than the one that it is in now.
+             A watcher also follows the ignored files themselves: see ignored_moves.py.
 Invariant.   A formerly ignored path stays in the record until you commit it by name, or a rule
              ignores it again. That holds even while its file is missing, or if the disk changes its
              inodes.
-Cost.        An ignored folder takes one entry, and one `lstat`. A scan only writes the record if it
-             has changed.
+Cost.        An ignored folder takes one entry, and two system calls. A scan only writes the record
+             if it has changed.
 """
 
 from __future__ import annotations
@@ -40,6 +40,7 @@ from pyvcs.paths.tree_paths import base_name, folder_of, folders_above, is_withi
 from pyvcs.state.state_file import StateFile
 from pyvcs.worktree.birth import birth_ns
 from pyvcs.worktree.ignore_rules import Ignore, IgnoreRule, is_temporary, worktree_ignore
+from pyvcs.worktree.ignored_moves import IgnoredMoves
 from pyvcs.worktree.skipped import SkipReason
 from pyvcs.worktree.stat_scan import scan
 from pyvcs.worktree.worktree import Worktree
@@ -64,7 +65,9 @@ class Record:
     inodes: Mapping[bytes, int] = field(default_factory=dict)
     """For each path that is or was ignored, the inode of that folder, or of the file's folder."""
     births: Mapping[bytes, tuple[int, int]] = field(default_factory=dict)
-    """For those of them that a watcher follows through a rename, their own inode and birth."""
+    """The own inode and birth of those that a watcher of 1.0.0rc6 has followed through a rename."""
+    folder_births: Mapping[bytes, int] = field(default_factory=dict)
+    """When the folders of the `inodes` were created, by their path, if that is known."""
     deletions: frozenset[bytes] = frozenset()
     """The files that were ignored here when they were found to be deleted."""
     large: frozenset[bytes] = frozenset()
@@ -85,6 +88,7 @@ def _to_json(record: Record) -> dict[str, Any]:
         "reasons": {path_str(path): reason.name for path, reason in record.reasons.items()},
         "inodes": {path_str(path): inode for path, inode in record.inodes.items()},
         "births": {path_str(path): birth for path, birth in record.births.items()},
+        "folder_births": {path_str(path): ns for path, ns in record.folder_births.items()},
         "deletions": sorted(map(path_str, record.deletions)),
         "large": sorted(map(path_str, record.large)),
         "ignored_outside": sorted(map(path_str, record.ignored_outside)),
@@ -98,12 +102,14 @@ def _from_json(document: dict[str, Any]) -> Record:
     """Parse the record. Older versions write only some of its fields."""
     inodes, births = dict(document.get("inodes", {})), dict(document.get("births", {}))
     ties = dict(document.get("ties", {}))
+    folder_births = dict(document.get("folder_births", {}))
     reasons, known = dict(document.get("reasons", {})), SkipReason.__members__
     return Record(
         formerly_ignored=frozenset(map(_path_of, document["paths"])),
         reasons={_path_of(path): known[name] for path, name in reasons.items() if name in known},
         inodes={_path_of(path): int(inode) for path, inode in inodes.items()},
         births={_path_of(path): (int(inode), int(ns)) for path, (inode, ns) in births.items()},
+        folder_births={_path_of(path): int(ns) for path, ns in folder_births.items()},
         deletions=frozenset(map(_path_of, document.get("deletions", ()))),
         large=frozenset(map(_path_of, document.get("large", ()))),
         ignored_outside=frozenset(map(_path_of, document.get("ignored_outside", ()))),
@@ -155,14 +161,20 @@ class SkipTracker:
         self._reasons: dict[bytes, SkipReason] = {}
         self._released: set[bytes] = set()
         self._inodes: dict[bytes, int] = {}
-        self._births: dict[bytes, tuple[int, int]] = {}
+        self._folder_births: dict[bytes, int] = {}
         self._folder_inodes: dict[bytes, int] = {}
+        self._moves = IgnoredMoves(worktree, self._backend, self.record.inodes, self.record.births)
+        self._has_moved: dict[bytes, bool] = {}
+        self._follows_moves = False
 
     # -- during a scan ---------------------------------------------------------------------------
 
     def note(self, path: bytes, *, is_dir: bool) -> None:
         """Note where an ignored file or folder is, to recognize it after a move."""
         self._inodes[path] = self._nearest_inode(path, is_dir=is_dir)
+        folder = path if is_dir else folder_of(path)
+        if folder and folder not in self._folder_births:  # The top folder is never another one.
+            self._folder_births[folder] = birth_ns(self._worktree.absolute(folder))
 
     def hides(self, path: bytes, *, is_dir: bool) -> bool:
         """Return whether a new file or folder stays out without a rule, and note it if so."""
@@ -197,7 +209,13 @@ class SkipTracker:
         self.hold(path, SkipReason.FORMERLY_IGNORED)
 
     def holds_edit(self, path: bytes) -> bool:
-        """Return whether `hold_edit` has recorded a file, and nothing has released it."""
+        """Return whether `hold_edit` has recorded a file, and nothing has released it.
+
+        An ignored file that was moved over a committed one is held like such an edit.
+        """
+        if self._moves.has_moved_to(path):
+            self.hold_edit(path)
+            return True
         is_edit = self.record.reasons.get(path) is SkipReason.FORMERLY_IGNORED
         return is_edit and path in self.record.formerly_ignored
 
@@ -222,33 +240,38 @@ class SkipTracker:
     def _is_formerly_ignored(self, path: bytes, *, is_dir: bool) -> bool:
         if path in self.record.formerly_ignored:
             return True
-        inode = self._nearest_inode(path, is_dir=is_dir)
-        known_paths = self._paths_by_inode_and_name.get((inode, base_name(path)))
-        has_moved = known_paths is not None and path not in known_paths
-        return has_moved or self._was_renamed(path)
+        if path not in self._has_moved:
+            self._has_moved[path] = self._has_moved_with_folder(path, is_dir=is_dir)
+            if self._moves.has_moved_to(path, also_by_name=True):
+                self._has_moved[path] = True
+                if not is_dir:  # Its name is free again once it is gone, as that of a copy.
+                    self._reasons[path] = SkipReason.FORMERLY_IGNORED
+        return self._has_moved[path]
 
-    def _was_renamed(self, path: bytes) -> bool:
-        if not self.record.births:
+    def _has_moved_with_folder(self, path: bytes, *, is_dir: bool) -> bool:
+        namesakes = self._paths_by_name.get(base_name(path))
+        if namesakes is None:
             return False
-        absolute = self._worktree.absolute(path)
-        with suppress(OSError):
-            known = self._births_by_inode.get(os.lstat(absolute).st_ino, {})
-            return bool(known) and path not in known and birth_ns(absolute) in known.values()
-        return False
+        inode = self._nearest_inode(path, is_dir=is_dir)
+        if self.record.inodes.get(path) == inode:
+            return False
+        birth = birth_ns(self._worktree.absolute(path if is_dir else folder_of(path)))
+        for old in namesakes.get(inode, ()) if inode != _NO_INODE else ():
+            old_birth = self.record.folder_births.get(old if is_dir else folder_of(old))
+            if not (birth and old_birth) or birth == old_birth:
+                return True
+        status = self._worktree.listed_status(path)
+        if status is None or status.st_mtime_ns >= birth:
+            return False
+        old_folders = (folder_of(old) for paths in namesakes.values() for old in paths)
+        return not all(map(self._worktree.is_folder, old_folders))
 
     @cached_property
-    def _births_by_inode(self) -> dict[int, dict[bytes, int]]:
-        births: dict[int, dict[bytes, int]] = {}
-        for path, (inode, ns) in self.record.births.items():
-            births.setdefault(inode, {})[path] = ns
-        return births
-
-    @cached_property
-    def _paths_by_inode_and_name(self) -> dict[tuple[int, bytes], set[bytes]]:
-        paths: dict[tuple[int, bytes], set[bytes]] = {}
+    def _paths_by_name(self) -> dict[bytes, dict[int, list[bytes]]]:
+        """The recorded paths by their last name, and then by the inode of their nearest folder."""
+        paths: dict[bytes, dict[int, list[bytes]]] = {}
         for path, inode in self.record.inodes.items():
-            if inode != _NO_INODE:
-                paths.setdefault((inode, base_name(path)), set()).add(path)
+            paths.setdefault(base_name(path), {}).setdefault(inode, []).append(path)
         return paths
 
     def _nearest_inode(self, path: bytes, *, is_dir: bool) -> int:
@@ -295,16 +318,8 @@ class SkipTracker:
         return set().union(*ties.values())
 
     def note_births(self) -> None:
-        """Note how to recognize the `noted` paths after a rename, unless it may publish them."""
-        for path in self._inodes:
-            is_new = path not in self.record.inodes  # `pay` stays private as `pay.bak`.
-            if not (self.is_private(path) or (is_new and self._was_renamed(path))):
-                continue
-            absolute = self._worktree.absolute(path)
-            with suppress(OSError):
-                inode, ns = os.lstat(absolute).st_ino, birth_ns(absolute)
-                if inode != _NO_INODE and ns:  # Without a birth, a new file could pass for it.
-                    self._births[path] = inode, ns
+        """Let `save` note how to recognize the `noted` paths after any move, as a watcher must."""
+        self._follows_moves = True
 
     def save(self) -> None:
         """Add what the scan has learned to the record, and drop the deletions that were undone.
@@ -316,12 +331,17 @@ class SkipTracker:
         restored = set(filter(self._worktree.look, self.record.deletions - self.deletions))
 
         def updated(record: Record) -> Record:
+            inodes = {**_without(record.inodes, forgotten), **self._inodes}
+            folder_births = {**record.folder_births, **self._folder_births}
             return replace(
                 record,
                 formerly_ignored=record.formerly_ignored | self._formerly_ignored,
                 reasons={**record.reasons, **self._reasons},
-                inodes={**_without(record.inodes, forgotten), **self._inodes},
-                births={**_without(record.births, forgotten), **self._births},
+                inodes=inodes,
+                births={} if self._follows_moves else record.births,
+                folder_births=_of_nearest_folders(folder_births, inodes)
+                if forgotten
+                else folder_births,
                 deletions=(record.deletions - restored) | self.deletions,
                 large=record.large | self.large,
                 ignored_outside=record.ignored_outside | self.ignored_outside,
@@ -329,6 +349,8 @@ class SkipTracker:
 
         if updated(self.record) != self.record:
             self._update(updated)
+        if self._follows_moves:  # Only now, because it forgets the moves that we have recorded.
+            self._moves.follow(self._inodes, self.rules)
 
     def _found_elsewhere(self, paths: set[bytes]) -> set[bytes]:
         """Return those recorded paths whose file or folder the scan has found at another path.
@@ -363,11 +385,13 @@ class SkipTracker:
             released = self.named.union(filter(self.is_released, record.formerly_ignored))
             ignored = self._ignored(record.formerly_ignored)
             formerly_ignored = (record.formerly_ignored - released - ignored - gone) | declined
+            inodes = _without(record.inodes, outdated - formerly_ignored)
             return replace(
                 record,
                 formerly_ignored=formerly_ignored,
                 reasons=_without(record.reasons, record.reasons.keys() - formerly_ignored),
-                inodes=_without(record.inodes, outdated - formerly_ignored),
+                inodes=inodes,
+                folder_births=_of_nearest_folders(record.folder_births, inodes),
                 births=_without(record.births, outdated - formerly_ignored),
                 deletions=record.deletions - ended_deletions,
                 large=record.large - (self.record.large - self.large),
@@ -376,6 +400,10 @@ class SkipTracker:
             )
 
         self._update(updated)
+        for path in self.named.difference(uncommitted):
+            self._moves.has_moved_to(path)
+        with suppress(OSError):  # At worst, you have to name a file again.
+            self._moves.forget_found()
 
     # -- around an update ------------------------------------------------------------------------
 
@@ -415,6 +443,13 @@ def has_unignored_file(worktree: Worktree, ignore: Ignore, path: bytes) -> bool:
         return worktree.look(path) is not None and not ignore.is_ignored(path, is_dir=False)
     files = scan(worktree, lambda folder: not ignore.is_ignored(folder, is_dir=True), path)
     return any(not ignore.is_ignored(file.path, is_dir=False) for file in files)
+
+
+def _of_nearest_folders(
+    births: Mapping[bytes, int], paths: Collection[bytes]
+) -> Mapping[bytes, int]:
+    """Return the `births` of those folders that are among the `paths`, or contain one."""
+    return _without(births, births.keys() - {*paths, *map(folder_of, paths)})
 
 
 def _without(inodes: Mapping[bytes, _Value], paths: Collection[bytes]) -> Mapping[bytes, _Value]:

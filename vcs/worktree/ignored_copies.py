@@ -17,11 +17,12 @@ from itertools import chain, islice
 from typing import NamedTuple
 
 from pyvcs.objects.oid import Oid
-from pyvcs.paths.tree_paths import base_name, join, path_prefixes
+from pyvcs.paths.tree_paths import base_name, path_prefixes
 from pyvcs.worktree.birth import birth_ns
 from pyvcs.worktree.changes import ChangedFile, oid_if_readable
 from pyvcs.worktree.formerly_ignored import SkipTracker
 from pyvcs.worktree.ignore_rules import is_temporary, worktree_ignore
+from pyvcs.worktree.ignored_moves import is_tool_folder
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.stat_scan import scan
 from pyvcs.worktree.worktree import Worktree, WorktreeEntry
@@ -36,15 +37,6 @@ _MAX_REMEMBERED_BYTES = 1 << 20
 
 _MAX_UNPACKING_NS = 300 * 10**9
 """Old files that were created here within this time of each other have come as one tree."""
-
-_TOOL_FOLDERS = frozenset(
-    b"node_modules bower_components vendor .venv venv site-packages .tox .nox __pycache__"
-    b" build _build dist out target site _site public .next .nuxt .cache cache".split()
-)
-"""Where packages and the results of builds are."""
-
-_TOOL_MARKERS = (b"pyvenv.cfg", b"CACHEDIR.TAG")
-"""The files that mark such a folder under any name."""
 
 _ANY_NAME = rb"[*?/. ]+"
 
@@ -137,8 +129,7 @@ def _originals(
 
     @cache
     def is_yours(folder: bytes) -> bool:
-        is_marked = any(searched.look(join(folder, marker)) for marker in _TOOL_MARKERS)
-        return base_name(folder) not in _TOOL_FOLDERS and not is_marked
+        return not is_tool_folder(searched, folder)
 
     by_wildcard = []
     for path in sorted(skips.noted):

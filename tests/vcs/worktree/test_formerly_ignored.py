@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import json
+import os
 import shutil
 from pathlib import Path
 
 import pytest
 
 from pyvcs.replica import Replica
+from pyvcs.worktree.birth import birth_ns
 from pyvcs.worktree.stat_cache import UNKNOWN
 from support.terminals.terminal import Terminal
 from support.waiting import wait_until
@@ -145,6 +148,33 @@ def test_a_renamed_folder_exposes_nothing_and_keeps_its_namesakes(here: Terminal
     (here.folder / "app").rename(here.folder / "shop")
     assert "not committed: shop/cache (" in here.run("commit", "-A", "-m", "rename").err
     assert here.run("cat", "main:shop/code/cache/lru.py").out == "2\n"
+
+
+@pytest.mark.parametrize("edit", ["secret\n", "a later secret\n"])
+def test_a_folder_that_is_moved_by_copying_exposes_nothing(here: Terminal, edit: str) -> None:
+    """`mv` does that between two disks, and with a folder of a container's image."""
+    if not birth_ns(os.fsencode(here.folder)):
+        pytest.skip("this disk doesn't record when a file was created")
+    here.commit("rule", {".gitignore": "/app/cache/\n/app/pay\n", "app/pay": "secret\n"})
+    here.write("app/pay", edit)
+    here.run("status")
+    shutil.copytree(here.folder / "app", here.folder / "shop")
+    shutil.rmtree(here.folder / "app")
+    here.run("commit", "-A", "-m", "rename")
+    assert "shop/main.py" in here.run("ls-files").out
+    assert "secret" not in here.run("log", "-p").out
+
+
+def test_a_new_folder_with_the_inode_of_a_deleted_one_is_new(here: Terminal) -> None:
+    if not birth_ns(os.fsencode(here.folder)):
+        pytest.skip("this disk doesn't record when a file was created")
+    here.commit("rule", {".gitignore": "/app/cache/\n/old/notes\n", "old/notes": "secret\n"})
+    shutil.rmtree(here.folder / "old")
+    here.write("trip/notes", "tent\n")
+    record = json.loads(here.read(".pyvcs/kept-ignored"))  # ext4 does this by itself.
+    record["inodes"]["old/notes"] = (here.folder / "trip").stat().st_ino
+    here.write(".pyvcs/kept-ignored", json.dumps(record))
+    assert new_files(here).startswith("?? trip/")
 
 
 def test_the_files_of_an_ignored_folder_count_as_new_if_you_rename_that_folder_itself(

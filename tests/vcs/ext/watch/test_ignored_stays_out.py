@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import json
 import os
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
 from pyvcs.ext.watch.auto_commit import AutoCommitter
 from pyvcs.replica import Replica
+from pyvcs.worktree import birth, ignored_moves
 from pyvcs.worktree.birth import birth_ns
 from support.known_bugs import known_bug
 from support.made_up_tokens import made_up_token
@@ -137,13 +140,6 @@ def test_a_finished_download_or_export_syncs(
     assert SECRET in ann.run("log", "-p").out
 
 
-@pytest.mark.parametrize(("rule", "path"), [("*.draft", "post.draft"), ("drafts/", "drafts/post")])
-def test_you_publish_a_draft_by_moving_it(ann: Folder, rule: str, path: str) -> None:
-    ann.ignoring(f"{rule}\n", path)
-    assert ann.then(f"mv {path} post.md") == ""
-    assert ann.files == {"post.md"}
-
-
 def test_a_new_folder_may_get_the_inode_of_an_ignored_one(ann: Folder) -> None:
     ann.ignoring("pay/\n", "pay/may")
     assert ann.then("rm -r pay; mkdir food; echo lentils > food/soup") == ""
@@ -154,6 +150,138 @@ def test_a_file_syncs_once_you_remove_its_rule_and_also_after_a_rename(ann: Fold
     ann.ignoring("pay\n*.log\n", "pay")
     assert ann.then("echo '*.log' > .pyvcsignore", "mv pay wages") == ""
     assert ann.files == {"wages"}
+
+
+# -- moves ---------------------------------------------------------------------------------------
+
+
+@pytest.mark.usefixtures("births")
+@pytest.mark.parametrize(
+    ("rule", "path", "move"),
+    [
+        ("own/", "own/diary", "mkdir .trash; mv own/diary .trash/old"),
+        ("own/", "own/a/b/temp-notes", "mkdir .trash; mv own/a/b .trash"),
+        ("own/*", "own/a/diary", "mv own/a/diary diary"),
+        (".*", ".own/diary", "mv .own/diary diary"),
+        ("/site/own/", "site/own/diary", "mv site/own/diary diary"),
+        ("own/", "own/diary", "mv own/diary list"),
+        (
+            "own/",
+            "own/diary",
+            "sed -i s/1/11/ own/diary; pyvcs status; mv own/diary diary",
+        ),
+        ("*.local", "app.local", "sed -i.mine s/1/2/ app.local"),
+        ("*.local", "app.local", "sed -i s/y/i/ app.local; sed -i.bak s/1/2/ app.local"),
+        ("*.log", "app.log", "echo more >> app.log; mv app.log yesterday; : > app.log"),
+        ("*.log", "app.log", "echo more >> app.log; cp app.log app.log.1; : > app.log"),
+        ("*.log", "app.log", "mv app.log app.log-20270101; gzip app.log-20270101"),
+        ("*.sql", "dump.sql", "gzip dump.sql"),
+        # As between two disks, or within overlayfs.
+        ("own/", "own/a/diary", "cp -a own/a b; rm -r own/a"),
+        ("/pay", "pay", "cp -p pay wages; rm pay"),
+    ],
+)
+def test_no_move_publishes_an_ignored_file(ann, rule, path, move):
+    ann.ignoring(f"{rule}\n", path)
+    assert "(was ignored" in ann.then(f"{move}; echo swim > plan")
+    ann.then("echo run >> plan", "true", "true")
+    assert ann.files == {"plan"}
+    assert "salar" not in ann.run("log", "-p").out
+
+
+def test_a_file_waits_while_it_is_being_compressed(ann):
+    ann.ignoring("*.sql\n", "dump.sql")
+    with (ann.folder / "dump.sql.xz").open("w") as output:
+        output.write("a header")
+        output.flush()
+        ann.then("true")
+    assert ann.files == set()
+
+
+@pytest.mark.parametrize("has_polled", [True, False])
+@pytest.mark.parametrize(("rule", "path"), [("*.draft", "post.draft"), ("drafts/", "drafts/post")])
+def test_you_publish_a_draft_by_naming_it_once(ann, rule, path, has_polled):
+    ann.ignoring(f"{rule}\n", path)
+    (ann.folder / path).rename(ann.folder / "post.md")
+    if has_polled:
+        assert "post.md (was ignored" in ann.then("true")
+    assert ann.then("pyvcs commit -Am add post.md; echo more >> post.md", "mv post.md blog") == ""
+    assert ann.run("cat", "main:blog").out == f"{SECRET}more\n"
+
+
+@pytest.mark.parametrize(
+    ("rule", "path", "action"),
+    [
+        ("dist/", "dist/paper", "mv dist/paper done"),
+        ("dist/*", "dist/paper", "mv dist/paper done"),
+        ("own/", "own/build/paper", "mv own/build/paper done"),
+        ("own/", "own/film.part", "mv own/film.part done"),
+        ("*.crswap", "done.crswap", "mv done.crswap done"),
+        (".done*", ".done.x7Kq2a", "mv .done.x7Kq2a done"),
+        ("own/", "own/done", "rm -r own; echo lentils > done"),
+        ("own/", "own/done", "rm -r own; echo lentils > done; touch -t 202001010000 done"),
+    ],
+)
+def test_builds_downloads_and_namesakes_sync(ann, rule, path, action):
+    ann.ignoring(f"{rule}\n", path)
+    assert ann.then(action) == ""
+    assert ann.files == {"done"}
+
+
+def test_the_name_of_a_moved_file_is_free_again_once_it_is_gone(ann):
+    ann.ignoring("own/\n", "own/may")
+    assert ann.then("mv own/may new", "rm new", "echo swim > plan", "echo run > new") == ""
+    assert ann.files == {"plan", "new"}
+
+
+def test_a_manual_syncs_beside_its_ignored_program(ann):
+    ann.ignoring("/tool\n", "tool")
+    assert ann.then("echo NAME > tool.1", "echo built > tool; echo USAGE >> tool.1") == ""
+    assert ann.run("cat", "main:tool.1").out == "NAME\nUSAGE\n"
+
+
+@pytest.mark.usefixtures("births")
+def test_a_poll_lists_only_the_ignored_folders_that_have_changed(ann, monkeypatch):
+    ann.ignoring("own/\n", "own/a/may", "own/b/may")
+    for folder in ("own", "own/a", "own/b"):
+        os.utime(ann.folder / folder, (1_700_000_000, 1_700_000_000))
+    ann.then("true")
+    listed, listdir = set(), os.listdir
+    monkeypatch.setattr(os, "listdir", lambda path: listed.add(path) or listdir(path))
+    ann.then("echo 2000 > own/a/june")
+    assert os.fsencode(ann.folder / "own/a") in listed
+    assert os.fsencode(ann.folder / "own/b") not in listed
+    ann.then("mv own/a/june one; mv own/b/may two")
+    assert ann.files == set()
+
+
+def test_beyond_the_limit_of_a_rule_the_deepest_files_are_not_followed(ann, monkeypatch):
+    monkeypatch.setattr(ignored_moves, "MAX_FOLLOWED_FILES", 2)
+    ann.write("own/deep/june", "salary: 20000\n")
+    ann.write("other/deep/july", "salary: 300000\n")
+    ann.ignoring("own/\nother/\n", "own/may")
+    ann.then("mv own/may own/deep/june other/deep/july .")
+    assert ann.files == {"june"}
+
+
+@pytest.mark.usefixtures("births")
+def test_a_rename_since_the_last_poll_of_1_0_0rc6_is_noticed(ann):
+    ann.commit("rule", {".pyvcsignore": "pay\n", "pay": SECRET})
+    pay = ann.folder / "pay"
+    births = {"pay": [pay.stat().st_ino, birth_ns(os.fsencode(pay))]}
+    inodes = {"pay": ann.folder.stat().st_ino}
+    record = {"format": 1, "paths": [], "inodes": inodes, "births": births}
+    ann.write(".pyvcs/kept-ignored", json.dumps(record))
+    ann.then("mv pay wages")
+    assert ann.files == set()
+
+
+def test_windows_has_the_birth_in_the_time_of_change_before_python_3_12(monkeypatch):
+    """With a stand-in for the result of `lstat` on Windows."""
+    windows = SimpleNamespace(lstat=lambda _: SimpleNamespace(st_ctime_ns=7))
+    monkeypatch.setattr(birth, "os", windows)
+    monkeypatch.setattr(birth, "sys", SimpleNamespace(platform="win32"))
+    assert birth_ns(b"pay") == 7
 
 
 # -- copies --------------------------------------------------------------------------------------
@@ -198,10 +326,10 @@ def test_a_held_copy_may_still_be_private_after_a_rewrite_or_without_its_origina
     assert ann.files == {"plan"}
 
 
-def test_a_running_watcher_lets_you_publish_a_draft_or_remove_a_rule(ann: Folder) -> None:
+def test_a_running_watcher_lets_you_remove_a_rule(ann: Folder) -> None:
     ann.ignoring("pay\n*.draft\n", "pay")
-    assert ann.then("echo Welcome > a.draft", "mv a.draft a; echo '*.draft' > .pyvcsignore") == ""
-    assert ann.files == {"a", "pay"}
+    assert ann.then("true", "echo '*.draft' > .pyvcsignore") == ""
+    assert ann.files == {"pay"}
 
 
 @pytest.mark.usefixtures("births")

@@ -1,0 +1,273 @@
+"""Recognize an ignored file or folder after a move, so that a watcher doesn't send it.
+
+Programs move files, too: to a trash folder, to a backup name, or to rotate a log. So no move
+publishes a file, except from a temporary name or from the folder of a build.
+
+Idea.        Each poll notes the stat of what is left out, also inside ignored folders. A file has
+             moved if it has left its path, and its stat turns up at another one. The inode alone
+             proves nothing: ext4 reuses it at once, and a move to another disk, or within
+             overlayfs, makes a copy. So it must either belong to a file that existed when we saw
+             it, or size and modification time must be equal.
+             A file that was rewritten on its way, as by `gzip`, is recognized by its name.
+Invariant.   What one poll no longer finds is kept for the next, which may be the first to see it
+             at its new path.
+Cost.        For each poll, one `lstat` for each ignored folder, and for each ignored file outside
+             of these. A folder is listed only if it has changed. Other commands read the stats only
+             if there is a new file, and only a watched folder has any.
+Format.      The cache file `ignored-files` has the three fields of `_Sightings`.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import time
+from collections import Counter, deque
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from contextlib import suppress
+from functools import cached_property
+from stat import S_ISDIR
+from typing import NamedTuple, TypeAlias
+
+from pyvcs.objects.backends.base import Backend
+from pyvcs.paths.tree_paths import base_name, folders_above, join, path_prefixes
+from pyvcs.state.cache_file import read_cache, with_checksum
+from pyvcs.worktree.birth import birth_ns
+from pyvcs.worktree.ignore_rules import IgnoreRule, is_temporary, worktree_ignore
+from pyvcs.worktree.worktree import FileStat, Worktree, belongs_to_repository, stat_numbers
+from pyvcs.worktree.writers import Writers
+
+MAX_FOLLOWED_FILES = 20_000
+"""If the folders of one rule have more files, the deepest are not followed, or polls get slow."""
+
+_KEY = "ignored-files"
+_MAGIC = b"pyvcsIF\x01"
+
+_FOLDER_SIZE = -1
+_RACY_NS = 2 * 10**9
+"""A folder that has changed this recently can change again without getting another time."""
+
+_TOOL_FOLDERS = frozenset(
+    b"node_modules bower_components vendor .venv venv site-packages .tox .nox __pycache__"
+    b" build _build dist out target site _site public .next .nuxt .cache cache".split()
+)
+_TOOL_MARKERS = (b"pyvenv.cfg", b"CACHEDIR.TAG")
+
+_UNFINISHED = rb"(?i)[^/]\.(te?mp|(file)?part|partial|\w*download(ing)?|incomplete|!qb|crswap)$"
+_HIDDEN_WHILE_WRITTEN = rb"\.%b\.(\w{6}|sw.)"
+"""rsync and some editors write `.NAME.x7Kq2a`, and then rename it to NAME."""
+
+_BACKUP_ENDING = rb"(?i)([._-](bak|backup|old|orig|save|\d+)|\.(gz|bz2|xz|zst|lz4|lzma|zip|7z))$"
+
+_Numbers: TypeAlias = tuple[int, int, int, int]
+"""Those of a `FileStat`, which `marshal` can't write. A folder has the size `_FOLDER_SIZE`."""
+
+
+class _Sightings(NamedTuple):
+    seen: dict[bytes, _Numbers]
+    """What the last poll has found, by path."""
+    listings: dict[bytes, list[bytes]]
+    """The paths in each folder. They are valid while the folder has the stat in `seen`."""
+    lost: dict[bytes, _Numbers]
+    """What an earlier poll has found, and the last one hasn't."""
+
+
+def is_tool_folder(worktree: Worktree, folder: bytes) -> bool:
+    """Return whether a folder has packages, or the results of a build, by its name or a marker."""
+    if base_name(folder) in _TOOL_FOLDERS:
+        return True
+    return any(worktree.listed_status(join(folder, marker)) for marker in _TOOL_MARKERS)
+
+
+class IgnoredMoves:
+    """Where the watcher has seen ignored files, as one scan reads it.
+
+    Only what is at or below a path that is `left_out` counts, so a commit of a file ends that.
+    `births` has the inode and birth of the paths that 1.0.0rc6 has followed.
+    """
+
+    def __init__(
+        self,
+        worktree: Worktree,
+        backend: Backend,
+        left_out: Collection[bytes],
+        births: Mapping[bytes, tuple[int, int]],
+    ) -> None:
+        self._worktree = worktree
+        self._backend = backend
+        self._left_out = left_out
+        self._births = births
+        self._found: set[bytes] = set()
+        """The old paths of what has turned up elsewhere."""
+
+    # -- recognizing -----------------------------------------------------------------------------
+
+    def has_moved_to(self, path: bytes, *, also_by_name: bool = False) -> bool:
+        """Return whether the file or folder at `path` was ignored at another one."""
+        now = self._stat(path) if self._by_trait else None
+        if now is None:
+            return False
+        origins = list(self._origins_by_stat(path, now))
+        if also_by_name and now.size != _FOLDER_SIZE:
+            origins += self._origins_by_name(path, now)
+        unfinished = _HIDDEN_WHILE_WRITTEN % re.escape(base_name(path)) if origins else b""
+        origins = [old for old in origins if not re.fullmatch(unfinished, base_name(old))]
+        self._found.update(origins)
+        return bool(origins)
+
+    def _origins_by_stat(self, path: bytes, now: FileStat) -> Iterator[bytes]:
+        for old, then in self._candidates(now.inode, but=path):
+            if self._has_left(old, then):
+                existed = 0 < birth_ns(self._worktree.absolute(path)) <= then.changed
+                if existed:
+                    yield old
+        for old, then in self._candidates((now.size, now.modified), but=path):
+            if now.size > 0 and self._has_left(old, then):
+                yield old
+
+    def _origins_by_name(self, path: bytes, now: FileStat) -> Iterator[bytes]:
+        # An editor has saved it as a new file, which was then moved, all between two polls.
+        if now.changed > now.modified:
+            for old, then in self._candidates(base_name(path), but=path):
+                if then.changed <= now.modified and self._stat(old) is None:
+                    yield old
+        # `tool.1` is a manual while `tool` stays the same. `xz` removes its input only at the end.
+        stem = path
+        while ending := re.search(_BACKUP_ENDING, stem):
+            stem = stem[: ending.start()]
+            for old, then in self._candidates(base_name(stem), but=path):
+                if old == stem and (self._stat(old) != then or self._is_being_written(path)):
+                    yield old
+
+    def _is_being_written(self, path: bytes) -> bool:
+        return Writers().have_open(self._worktree.absolute(path))
+
+    def _has_left(self, old: bytes, then: FileStat) -> bool:
+        now = self._stat(old)
+        return now is None or now.inode != then.inode
+
+    def _candidates(self, trait: object, *, but: bytes) -> Iterator[tuple[bytes, FileStat]]:
+        for path, numbers in self._by_trait.get(trait, ()):
+            if path != but and any(part in self._left_out for part in path_prefixes(path)):
+                yield path, FileStat._make(numbers)
+
+    @cached_property
+    def _by_trait(self) -> dict[object, list[tuple[bytes, _Numbers]]]:
+        """The sightings by inode, and those of files also by name, and by size and time."""
+        seen, _, lost = self._stored
+        older = {path: (0, ns, _FOLDER_SIZE, inode) for path, (inode, ns) in self._births.items()}
+        index: dict[object, list[tuple[bytes, _Numbers]]] = {}
+        for sighting in (*seen.items(), *lost.items(), *older.items()):
+            path, (modified, _changed, size, inode) = sighting
+            if inode:  # Some disks report 0 for everything.
+                index.setdefault(inode, []).append(sighting)
+            if size != _FOLDER_SIZE:
+                index.setdefault((size, modified), []).append(sighting)
+                index.setdefault(base_name(path), []).append(sighting)
+        return index
+
+    @cached_property
+    def _stored(self) -> _Sightings:
+        return _Sightings._make(read_cache(self._backend, _KEY, _MAGIC) or ({}, {}, {}))
+
+    def _stat(self, path: bytes) -> FileStat | None:
+        with suppress(OSError):
+            if status := self._worktree.status(path):
+                stat = FileStat._make(stat_numbers(status))
+                return stat._replace(size=_FOLDER_SIZE) if S_ISDIR(status.st_mode) else stat
+        return None
+
+    # -- noting ----------------------------------------------------------------------------------
+
+    def follow(self, topmost: Collection[bytes], rules: Mapping[bytes, IgnoreRule]) -> None:
+        """Note what is left out now: the `topmost` paths, some by `rules`, and what is in them."""
+        old = self._stored
+        new = _Sightings({}, {}, {})
+        entered = {folder for path in topmost for folder in folders_above(path)}
+        builds = self._build_folders(entered)
+        folders: list[tuple[bytes, object]] = []
+        for path in topmost:
+            if (stat := self._stat(path)) is None:
+                continue
+            is_dir = stat.size == _FOLDER_SIZE
+            is_built = path in rules and not builds.isdisjoint(folders_above(path))
+            may_publish = is_built or is_temporary(path, is_dir=is_dir) or _is_unfinished(path)
+            if not may_publish or self._was_private(path, stat):
+                new.seen[path] = _numbers(stat)
+            if is_dir and not may_publish and path not in entered:
+                folders.append((path, rules.get(path, path)))
+        self._follow_inside(folders, new)
+        if new.seen != old.seen:
+            new.lost.update(self._not_found(old.seen.items() - new.seen.items()))
+        away = [each for each in old.lost.items() if each[0] in self._left_out]
+        new.lost.update(self._not_found(each for each in away if each[0] not in topmost))
+        if new != old:
+            self._write(new)
+
+    def _build_folders(self, entered: Iterable[bytes]) -> set[bytes]:
+        """Return those whose files are ignored one by one, as with the rule `dist/*`."""
+        ignore = worktree_ignore(self._worktree)
+        return {
+            folder
+            for folder in entered
+            if base_name(folder) in _TOOL_FOLDERS
+            if ignore.is_ignored(join(folder, b"\0\0"), is_dir=False)
+        }
+
+    def _was_private(self, path: bytes, stat: FileStat) -> bool:
+        """Return whether a temporary name is only a stop, as on the way from `pay` to `wages`."""
+        if path in self._stored.seen:
+            return FileStat._make(self._stored.seen[path]).inode == stat.inode
+        return path not in self._left_out and self.has_moved_to(path)
+
+    def _follow_inside(self, folders: Iterable[tuple[bytes, object]], new: _Sightings) -> None:
+        """Add what is in the `folders`, each with its rule, to `new`. Upper levels come first."""
+        old = self._stored
+        counts: Counter[object] = Counter()
+        waiting = deque(folders)
+        while waiting:
+            folder, rule = waiting.popleft()
+            room = MAX_FOLLOWED_FILES - counts[rule]
+            if room <= 0 or (stat := self._stat(folder)) is None:
+                continue
+            new.seen[folder] = _numbers(stat)
+            if old.seen.get(folder) == stat and folder in old.listings:
+                found = {path: old.seen[path] for path in old.listings[folder] if path in old.seen}
+            else:
+                found = self._list(folder, room)
+            if time.time_ns() - stat.modified > _RACY_NS:
+                new.listings[folder] = list(found)
+            new.seen.update(found)
+            counts[rule] += len(found)
+            waiting += ((path, rule) for path, (*_, size, _) in found.items() if size < 0)
+
+    def _list(self, folder: bytes, limit: int) -> dict[bytes, _Numbers]:
+        with suppress(OSError):  # It may be unreadable, or gone by now.
+            if not is_tool_folder(self._worktree, folder):
+                names = os.listdir(self._worktree.absolute(folder))[:limit]
+                paths = (join(folder, name) for name in names if not belongs_to_repository(name))
+                stats = ((path, self._stat(path)) for path in paths if not _is_unfinished(path))
+                return {path: _numbers(stat) for path, stat in stats if stat}
+        return {}
+
+    def forget_found(self) -> None:
+        """Forget the old paths of what has turned up, now that it is committed, or on record."""
+        if self._found:
+            seen, listings, lost = self._stored
+            seen, lost = self._not_found(seen.items()), self._not_found(lost.items())
+            self._write(_Sightings(seen, listings, lost))
+
+    def _not_found(self, sightings: Iterable[tuple[bytes, _Numbers]]) -> dict[bytes, _Numbers]:
+        found = self._found
+        return {path: stat for path, stat in sightings if found.isdisjoint(path_prefixes(path))}
+
+    def _write(self, sightings: _Sightings) -> None:
+        self._backend.append(_KEY, with_checksum(_MAGIC, tuple(sightings)), at=0, durable=False)
+
+
+def _is_unfinished(path: bytes) -> bool:
+    return re.search(_UNFINISHED, path) is not None
+
+
+def _numbers(stat: FileStat) -> _Numbers:
+    return stat.modified, stat.changed, stat.size, stat.inode
