@@ -20,7 +20,7 @@ from pyvcs.merge.file.obstacles import (
 )
 from pyvcs.merge.file_format import BY_VALUE, NOTE_DRIVERS, is_binary
 from pyvcs.merge.json.value_rules import Driver, FileRules
-from pyvcs.merge.result import Chunk, ConflictKind, SideName
+from pyvcs.merge.result import ConflictKind, SideName
 from pyvcs.merge.rules.rules import BUILTIN, declared_key, merge_format, rules_for_path
 from pyvcs.merge.table.encodings import in_utf8
 from pyvcs.merge.table.merge_table import match_by_key, merge_table, merge_without_key
@@ -30,8 +30,8 @@ from pyvcs.merge.text.join_insertions import join_patterns
 from pyvcs.merge.text.lines import is_utf8, mixes_encodings
 from pyvcs.merge.text.lock_entries import merge_lock_entries
 from pyvcs.merge.text.merge_sentences import (
+    check_and_narrow,
     must_merge_by_lines,
-    narrow_conflicts,
     resolve_by_sentences,
 )
 from pyvcs.merge.text.merge_text import Check, merge_blocks, split_conflicts
@@ -195,19 +195,8 @@ def merge_lines_as(
     if file_format == "words":
         return merge(resolve=resolve_by_words, check=check_of(file_format))
     if file_format == "sentences":
-        return merge(resolve=resolve_by_sentences, check=_check_and_narrow)
+        return merge(resolve=resolve_by_sentences, check=check_and_narrow)
     return merge()
-
-
-def _check_and_narrow(
-    chunks: Sequence[Chunk[bytes]], resolved: Sequence[Chunk[bytes]]
-) -> Sequence[Chunk[bytes]]:
-    """Check the outline of a note, and then take undisputed edits out of its conflicts."""
-    checked = keep_lines_under_parents(chunks, resolved, edited_parent_is_same=False)
-    base = [line for chunk in chunks for line in chunk.base]
-    ours = [line for chunk in chunks for line in chunk.ours]
-    theirs = [line for chunk in chunks for line in chunk.theirs]
-    return narrow_conflicts(checked, (base, ours, theirs))
 
 
 def check_of(driver: Driver) -> Check | None:

@@ -14,9 +14,9 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
-from itertools import accumulate
+from itertools import accumulate, pairwise
 from typing import NamedTuple, TypeAlias
 
 from pyvcs.merge.sequence.matching import matched_runs
@@ -29,6 +29,10 @@ CHECKBOX = re.compile(r"^([-*+>0-9.) \t]*+)\[[^\]0-9]\](?![^ \t\r\n])")
 _EMPTY_ITEM = re.compile(r"[ \t]*+[-*+]? ?(?:\[ \])?[ \t\r\n]*+")
 _HEADING = re.compile(r"#{1,6}(?=[ \t])")
 _HEADING_LEVELS = 6
+_UNDERLINE = re.compile(r"(?:==++|--++)[ \t\r\n]*+")
+"""Makes the line above it a heading: of level 1 with `=`, and of level 2 with `-`."""
+_NO_TITLE = re.compile(r"[ \t>|]|(?:[-*+]|[0-9]++[.)]|#++)[ \t]|```|~~~")
+"""The start of a line below which `---` is only a horizontal rule."""
 
 MergeStrings: TypeAlias = Callable[[str, str, str], str | None]
 """Takes base, ours and theirs. Returns the merged text, or None for a conflict."""
@@ -97,9 +101,9 @@ def merge_line_edits(*, base: str, ours: str, theirs: str, resolve: MergeStrings
             edits.remove(edit)
             edits.update(_split_into_tasks(base, edit))
     merged = merge_edits(base=base, ours=our_edits, theirs=their_edits, resolve=resolve)
-    if merged is None or repeats(_lines_with_text, merged, ours=ours, theirs=theirs):
+    if merged is None or repeats(lines_with_text, merged, ours=ours, theirs=theirs):
         return None
-    if set(_lines_with_text(ours)).intersection(_lines_with_text(theirs)) - {*LINE.findall(merged)}:
+    if set(lines_with_text(ours)).intersection(lines_with_text(theirs)) - {*LINE.findall(merged)}:
         return None  # Both sides have written a line, and a finer merge has changed it.
     return merged if is_ended else merged.removesuffix(newline)
 
@@ -137,18 +141,31 @@ def has_text(line: str) -> bool:
     return not _EMPTY_ITEM.fullmatch(line)
 
 
-def depth_of(line: str) -> int:
-    """Return the indentation of a line, or a negative number for a heading.
+def depths_of(lines: Sequence[str]) -> list[int]:
+    """Return the indentation of each line, or a negative number for a heading.
 
     A line is under the nearest line above it that has a lower depth.
 
-    >>> [depth_of(line) for line in ("# Trip", "## Bags", "- [ ] pack", "  - socks")]
-    [-6, -5, 0, 2]
+    >>> depths_of(["# Trip", "## Bags", "- [ ] pack", "  - socks", "Food", "----"])
+    [-6, -5, 0, 2, -5, 0]
     """
-    if heading := _HEADING.match(line):
-        return len(heading[0]) - _HEADING_LEVELS - 1
-    indentation = line.removesuffix(line.lstrip(" \t"))
-    return len(indentation.expandtabs(4))
+    depths = []
+    in_front_matter = bool(lines) and lines[0].strip(BLANKS) == "---"
+    for line, below in pairwise([*lines, ""]):
+        is_underlined = _UNDERLINE.fullmatch(below) and not in_front_matter
+        in_front_matter &= below.strip(BLANKS) != "---"
+        if heading := _HEADING.match(line):
+            depths.append(len(heading[0]) - _HEADING_LEVELS - 1)
+        elif is_underlined and _may_be_title(line):
+            depths.append(-_HEADING_LEVELS if below.startswith("=") else 1 - _HEADING_LEVELS)
+        else:
+            indentation = line.removesuffix(line.lstrip(" \t"))
+            depths.append(len(indentation.expandtabs(4)))
+    return depths
+
+
+def _may_be_title(line: str) -> bool:
+    return has_text(line) and not (_NO_TITLE.match(line) or _UNDERLINE.fullmatch(line))
 
 
 @dataclass(slots=True)
@@ -226,7 +243,8 @@ def _end_last_line(text: str, newline: str) -> str:
     return text + newline if text and not text.endswith("\n") else text
 
 
-def _lines_with_text(text: str) -> list[str]:
+def lines_with_text(text: str) -> list[str]:
+    """Return the lines of a text, without blank lines and empty items."""
     return [line for line in LINE.findall(text) if has_text(line)]
 
 
@@ -265,6 +283,8 @@ def _insertion_order(text: str) -> tuple[int, int, bool, str]:
 
     Otherwise, your new task would be under the heading that I added at the same position.
     """
-    depths = [depth_of(line) for line in _lines_with_text(text)] or [0]
+    lines = LINE.findall(text)
+    with_depths = zip(lines, depths_of(lines), strict=True)
+    depths = [depth for line, depth in with_depths if has_text(line)] or [0]
     begins_paragraph = text.startswith(("\n", "\r\n"))
     return -min(depths), -depths[0], begins_paragraph, text

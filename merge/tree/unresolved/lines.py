@@ -14,6 +14,8 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from collections.abc import Set as AbstractSet
+from functools import partial
+from itertools import takewhile
 from typing import NamedTuple
 
 from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, ConflictSide
@@ -25,8 +27,14 @@ from pyvcs.merge.result import ConflictKind, SideName
 from pyvcs.merge.rules.rules import merge_format
 from pyvcs.merge.shown_head import choose_head
 from pyvcs.merge.text.conflict_markers import Labels, Text
-from pyvcs.merge.text.lines import split_lines
-from pyvcs.merge.text.merge_sentences import continued_properties, dependent_lines, undisputed_edits
+from pyvcs.merge.text.lines import LF, end_lines, line_ending, split_lines
+from pyvcs.merge.text.merge_sentences import (
+    continued_properties,
+    dependent_lines,
+    resolve_by_sentences,
+    undisputed_edits,
+)
+from pyvcs.merge.text.neighbouring_lines import Piece, cut_into_pieces
 from pyvcs.merge.tree.merge_entries import EntryMerge
 from pyvcs.merge.tree.unresolved.choices import words_of_lines
 from pyvcs.merge.tree.unresolved.regions import Region, cut_into_regions
@@ -57,7 +65,10 @@ class OpenText:
         file_format = merge_format(merge.path, merge.rules, *texts)
         if file_format == "sentences":
             skipped = dependent_lines(texts.map(split_lines)) | contested.lines
-            self._regions = [_with_undisputed_edits(region, skipped) for region in self._regions]
+            self._regions = [
+                _with_undisputed_edits(_with_edits_of_neighbours(region, skipped), skipped)
+                for region in self._regions
+            ]
         self._by_diff3: dict[Versions[bytes], Text] = {
             region.texts: merge_lines_as(file_format, region.texts, Labels(), "diff3")
             for region in self._regions
@@ -250,6 +261,44 @@ def _with_undisputed_edits(region: Region, skipped: AbstractSet[bytes]) -> Regio
 
     hunks = region.hunks.map(lambda version: [hunk.with_contents(edit) for hunk in version])
     return Region(region.texts.map(edit), hunks)
+
+
+def _with_edits_of_neighbours(region: Region, skipped: AbstractSet[bytes]) -> Region:
+    """Do the same for the edits of the lines above and below those that the sides dispute."""
+    if region.hunks is None or region.texts.base in region.texts.heads:
+        return region
+    disputed = set(skipped)
+    for version in _siblings(region):
+        for side in version.sides:
+            disputed |= set(version.now.splitlines()) ^ set(side.splitlines())
+    for step in (1, -1):  # from the top, and then from the bottom
+        pieces = cut_into_pieces(region.texts.map(split_lines), resolve_by_sentences, disputed)
+        region = _with_merged_edge(region, pieces, step)
+    return region
+
+
+def _with_merged_edge(region: Region, pieces: Sequence[Piece], step: int) -> Region:
+    """Write the merged `pieces` at one end of a region into each side, if all have their lines."""
+    assert region.hunks is not None
+    edge = list(takewhile(lambda piece: piece.merged is not None, pieces[::step]))[::step]
+    merged = [line for piece in edge for line in piece.merged or ()]
+    newline = line_ending(region.texts.base) or LF
+
+    def with_edge(old: Sequence[bytes], content: bytes) -> bytes:
+        lines = split_lines(content)[::step]
+        if lines[: len(old)] != old[::step]:
+            return content
+        return b"".join(end_lines((merged[::step] + lines[len(old) :])[::step], newline))
+
+    texts, hunks = [], []
+    for index, version in enumerate(_siblings(region)):
+        old = [line for piece in edge for line in piece.versions[index]]
+        if any(split_lines(side)[::step][: len(old)] != old[::step] for side in version.sides):
+            return region
+        edit = partial(with_edge, old)
+        texts.append(edit(region.texts[index]))
+        hunks.append([hunk.with_contents(edit) for hunk in region.hunks[index]])
+    return Region(Versions(*texts), Versions(*hunks))
 
 
 def _siblings(region: Region) -> Versions[Siblings[bytes]]:
