@@ -69,6 +69,16 @@ def test_a_side_that_both_merges_have_rejected_is_gone(path: str) -> None:
     assert menu.held_after_rice(menu.choose("tea"), menu.choose("tea")) == {"tea", "rice"}
 
 
+@pytest.mark.parametrize("path", TEMPLATES)
+@pytest.mark.parametrize(("other", "kept"), [("soup", WORDS), ("tea", {"tea", "rice"})])
+def test_a_resolution_counts_in_a_merge_that_git_has_made(
+    path: str, other: str, kept: set[str]
+) -> None:
+    menu = Menu(path)
+    by_git = replace(menu.objects.commit(menu.choose("tea")), extra=(), replica=None)
+    assert menu.held_after_rice(menu.objects.put(by_git), menu.choose(other)) == kept
+
+
 @pytest.mark.parametrize("is_moved_in_merge", [False, True])
 def test_a_resolution_in_a_merge_follows_a_rename(is_moved_in_merge: bool) -> None:
     menu = Menu()

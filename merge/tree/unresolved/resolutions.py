@@ -9,12 +9,12 @@ Idea.        A merge drops each side of an old conflict that either head has dro
              side, neither head holds it, so it can't come back.
 Invariant.   Only commits between the merge bases and the heads are read, so all replicas agree. A
              merge commit lists the paths that it has resolved, but that only tells us where to
-             look. Listing a path that it hasn't resolved has no effect.
+             look. Listing a path that it hasn't resolved has no effect. A merge made by git lists
+             nothing, so we look at the files whose conflicts the present merge has to combine.
 Cost.        One comparison of trees for each commit of the shorter history. The longer history is
              searched only if the shorter one has a resolution. We read files, and merge the parents
              of a merge commit again, only if both histories have resolved the same file.
-Not handled. Merge commits that list no paths, such as those made by git. Rebases and stashes, whose
-             sides have no history.
+Not handled. Rebases and stashes, whose sides have no history.
 """
 
 from __future__ import annotations
@@ -175,15 +175,17 @@ def contested_sides(
     theirs: OwnHistory,
     merge_again: MergeAgain,
     key_of: Callable[[bytes], Sequence[str]],
+    in_conflict: Collection[bytes],
 ) -> dict[bytes, Sides]:
     """Find the conflicts that both heads resolved independently, and return their sides by path.
 
     The merge protects these sides, so that two opposite resolutions don't cancel each other out.
-    `key_of(path)` returns the columns of a table's declared key, or nothing.
+    `key_of(path)` returns the columns of a table's declared key, or nothing. `in_conflict` are the
+    files whose conflict files differ between the base and the heads.
     """
     shorter, longer = sorted((ours, theirs), key=lambda history: len(history.commits))
-    in_shorter = _resolved_by_merged_path(objects, shorter)
-    in_longer = _resolved_by_merged_path(objects, longer) if in_shorter else {}
+    in_shorter = _resolved_by_merged_path(objects, shorter, in_conflict)
+    in_longer = _resolved_by_merged_path(objects, longer, in_conflict) if in_shorter else {}
     in_both = sorted(in_shorter.keys() & in_longer.keys())
     commits = {file.commit for path in in_both for file in in_shorter[path] + in_longer[path]}
     resolutions = _read_resolutions(objects, commits, merge_again)
@@ -221,19 +223,28 @@ def displaced_copies(
 
 
 def _resolved_by_merged_path(
-    objects: MergeStore, history: OwnHistory
+    objects: MergeStore, history: OwnHistory, in_conflict: Collection[bytes]
 ) -> dict[bytes, list[_ResolvedFile]]:
     """Find the commits that resolved conflicts, grouped by the file's path after any renames."""
     found: dict[bytes, list[_ResolvedFile]] = {}
     for oid in history.commits:
         commit = objects.commit(oid)
-        for path in sorted(resolved_paths(objects, commit)):
+        paths = resolved_paths(objects, commit) or _merged_by_git(objects, commit, in_conflict)
+        for path in sorted(paths):
             # If the commit has also renamed the file, only its parent has it at this path.
             is_there = file_at(objects, commit.tree, path) is not None
             tree = commit.tree if is_there else objects.commit(commit.parents[0]).tree
             merged_path = history.merged_path(tree, path)
             found.setdefault(merged_path, []).append(_ResolvedFile(oid, path))
     return found
+
+
+def _merged_by_git(objects: MergeStore, commit: Commit, paths: Collection[bytes]) -> list[bytes]:
+    """Return the `paths` at which the parents of a merge differ, if no replica has made it."""
+    if len(commit.parents) < 2 or commit.replica or commit.is_canonical:
+        return []
+    trees = [objects.commit(parent).tree for parent in commit.parents]
+    return [path for path in paths if len({file_at(objects, tree, path) for tree in trees}) > 1]
 
 
 def resolved_paths(objects: MergeStore, commit: Commit) -> Collection[bytes]:
