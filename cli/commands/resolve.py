@@ -69,6 +69,7 @@ class _ResolveOptions:
     value: str | None
     tool: str | None
     edit: bool
+    force: bool
     as_json: bool
 
     def check(self) -> None:
@@ -144,6 +145,7 @@ def _number_or_name(word: str) -> int | Writer:
 @click.option("--value", metavar="JSON", help="Set the value in conflict to this one.")
 @click.option("--tool", metavar="CMD", help="Run a merge tool on $BASE $OURS $THEIRS $MERGED.")
 @click.option("--edit", is_flag=True, help="Write markers into the file.")
+@click.option("--force", is_flag=True, help="Take a side even if it drops undisputed edits.")
 @click.option("--json", "as_json", is_flag=True, help="Print the resolved conflicts as JSON.")
 @click.pass_obj
 def resolve_command(session: Session, /, paths: tuple[str, ...], **typed: Any) -> int:
@@ -152,6 +154,9 @@ def resolve_command(session: Session, /, paths: tuple[str, ...], **typed: Any) -
     First run `pyvcs conflicts` to see the sides. Taking a side changes only the part in conflict,
     and keeps the rest of the file. If the conflict is about the order of items, you keep the items
     of both sides. Your next commit records the resolution.
+
+    If a data file had to merge by lines, a side can lack edits that nobody disputes. pyvcs then
+    refuses that side and lists those edits. Edit the file instead, or drop them with --force.
 
     The exit code is 1 if a conflict stays open. That happens if you have edited that part of the
     file, or if the side is ambiguous, as --theirs is among three sides.
@@ -209,7 +214,13 @@ def _resolve(replica: Replica, paths: Sequence[bytes], options: _ResolveOptions)
         return resolve_with_tool(replica, *paths, pointer=pointer, hunk_id=hunk_id, tool=tool)
     value = None if options.value is None else options.value.encode("utf-8", "surrogateescape")
     return resolve(
-        replica, *paths, pointer=pointer, hunk_id=hunk_id, take=options.side_to_take, value=value
+        replica,
+        *paths,
+        pointer=pointer,
+        hunk_id=hunk_id,
+        take=options.side_to_take,
+        value=value,
+        force=options.force,
     )
 
 
@@ -416,7 +427,7 @@ def _accept_in_git(
     from pyvcs.ext.git_driver.resolve_in_git import accept_suggestions_in_git
 
     side = None if options.suggested else _side_in_git(git_root, options)
-    return accept_suggestions_in_git(session.folder, paths, side)
+    return accept_suggestions_in_git(session.folder, paths, side, force=options.force)
 
 
 def _side_in_git(git_root: str, options: _ResolveOptions) -> SideName:

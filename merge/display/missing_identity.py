@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import replace
 from itertools import islice
 from typing import Any
 
@@ -40,12 +39,9 @@ def missing_identities(
     documents = list(versions) if pointers else []
     fields = {}
     for pointer, own in pointers.items():
-        path = tuple(split_pointer(pointer))
         lists = [_value_at(document, pointer) for document in documents]
-        rule = rules.rule_for(path)
-        has_rule = rule.identity or rule.content or rule.fixed or rule.whole or rule.merger
         are_lists = len(lists) == 3 and all(isinstance(items, list) and items for items in lists)
-        field = _best_field(lists) if are_lists and not has_rule else None
+        field = _best_field(lists) if are_lists and not _has_rule(rules, pointer) else None
         if field and any(_may_resolve(field, conflict) for conflict in own):
             fields[pattern_for(documents[0], pointer)] = field
     return fields
@@ -56,15 +52,18 @@ def missing_identities_in(merged: MergedFile, rules: FileRules) -> dict[str, str
     return missing_identities(merged.conflicts, (each.value for each in merged.parsed), rules)
 
 
-def stable_fields(merged: MergedFile, rules: FileRules) -> dict[str, str]:
-    """Return the `missing_identities` of those lists that a side may have renumbered."""
-    renumbered = replace(merged, conflicts=tuple(about_renumbering(merged.conflicts)))
-    return missing_identities_in(renumbered, rules)
+def stable_field(conflict: FileConflict, rules: FileRules) -> str | None:
+    """Return a field that identifies the records of a conflict, if a side has renumbered them."""
+    lists = [conflict.base, conflict.ours, conflict.theirs]
+    if not are_renumbered(lists) or _has_rule(rules, conflict.pointer or ""):
+        return None
+    return _best_field(lists)
 
 
-def about_renumbering(conflicts: Iterable[FileConflict]) -> Iterator[FileConflict]:
-    """Yield the conflicts about lists of records that a side may have renumbered."""
-    return (each for each in conflicts if are_renumbered([each.base, each.ours, each.theirs]))
+def _has_rule(rules: FileRules, pointer: str) -> bool:
+    """Return whether a rule already says how the items of a list match."""
+    rule = rules.rule_for(tuple(split_pointer(pointer)))
+    return bool(rule.identity or rule.content or rule.fixed or rule.whole or rule.merger)
 
 
 def pattern_for(document: Any, pointer: str) -> str:

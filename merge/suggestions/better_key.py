@@ -1,7 +1,7 @@
 """Find a key with which a table would merge more finely. This never changes a merge.
 
-A conflict covers whole rows if the merge can't tell which rows are the same, so taking a side drops
-the other side's edits in them. Only a person can confirm a key, so we refuse the side, and name it.
+A conflict covers whole rows if the merge can't tell which rows are the same. Only a person can
+confirm a key, so side_cost.py names it when it refuses a side.
 """
 
 from __future__ import annotations
@@ -13,13 +13,11 @@ from dataclasses import replace
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.file.merged_file import MergedFile
 from pyvcs.merge.json.value_rules import FileRules, PointerPattern, ValueRule
-from pyvcs.merge.rules.rules import declared_key, merge_format
+from pyvcs.merge.rules.rules import declared_key
 from pyvcs.merge.suggestions.new_identity import (
     IdentityRule,
     Key,
-    saves_rows,
     settles_cells,
-    tables_on_offer,
 )
 from pyvcs.merge.table.by_key import RowsByKey
 from pyvcs.merge.table.guess_key import has_renumbered_rows, key_to_propose
@@ -28,32 +26,37 @@ from pyvcs.merge.table.take_apart import take_apart
 from pyvcs.merge.versions import Versions
 
 
-def better_key(path: bytes, texts: Versions[bytes], rules: FileRules, merged: MergedFile) -> Key:
-    """Return a key that leaves fewer conflicts or disputed cells than a table has `merged` to."""
-    blocks = (part for part in merged.text if not isinstance(part, bytes))
-    conflicts = [
-        (b"".join(each.base.lines) if each.base else b"", *each.contents) for each in blocks
-    ]
-    if merge_format(path, rules) != "table" or not may_need_a_key(texts, conflicts):
-        return ()
-    with suppress(InvalidDocument):
-        if key := stable_key(path, texts, rules):
-            rule = PointerPattern.parse(""), ValueRule(identity=key, is_declared=True)
-            with_key = replace(rules, value_rules=(*rules.value_rules, rule))
-            again = IdentityRule(path, ("",), key).merge(texts, with_key)
-            is_finer = settles_cells(texts.ours, before=_sides(merged), after=_sides(again))
-            if is_finer and saves_rows(tables_on_offer(merged), again):
-                return key
-    return ()
-
-
-def may_need_a_key(texts: Versions[bytes], conflicts: Sequence[Sequence[bytes]]) -> bool:
-    """Return whether some `conflicts`, each given as its versions, are about several rows.
-
-    If the header has changed, the doubt may be about the columns. A key would then only hide it.
-    """
-    if all(len(b"".join(rows).splitlines()) < 2 for rows in zip(*conflicts, strict=False)):
+def is_better_key(
+    path: bytes,
+    key: Key,
+    texts: Versions[bytes],
+    rules: FileRules,
+    conflicts: Sequence[Versions[bytes]],
+) -> bool:
+    """Return whether a `key` leaves a table fewer `conflicts` or disputed cells than it has."""
+    if not key or not _may_need_a_key(texts):
         return False
+    rule = PointerPattern.parse(""), ValueRule(identity=key, is_declared=True)
+    with_key = replace(rules, value_rules=(*rules.value_rules, rule))
+    try:
+        again = IdentityRule(path, ("",), key).merge(texts, with_key)
+    except InvalidDocument:
+        return False
+    after = [part.contents for part in again.text if not isinstance(part, bytes)]
+    is_finer = settles_cells(texts.ours, before=[each.heads for each in conflicts], after=after)
+    return is_finer and _saves_rows(texts.heads, again)
+
+
+def _saves_rows(before: Sequence[bytes], merged: MergedFile) -> bool:
+    """Return whether a side of a new merge has other rows than each table on offer `before`."""
+    parts = [(each, each) if isinstance(each, bytes) else each.contents for each in merged.text]
+    after = [b"".join(part[side] for part in parts) if parts else merged.content for side in (0, 1)]
+    offered = [set(table.splitlines()) for table in before]
+    return any(set(table.splitlines()) not in offered for table in after)
+
+
+def _may_need_a_key(texts: Versions[bytes]) -> bool:
+    """Return False if the doubt may be about changed columns. A key would then only hide it."""
     with suppress(InvalidDocument):
         tables = [*filter(None, texts)]
         headers = {(*KeyedTable(table).names,) for table in tables}
@@ -72,7 +75,3 @@ def stable_key(path: bytes, texts: Versions[bytes], rules: FileRules) -> Key:
         rejected += key
         key = key_to_propose(*filter(None, texts), without=rejected)
     return key
-
-
-def _sides(merged: MergedFile) -> list[Sequence[bytes]]:
-    return [part.contents for part in merged.text if not isinstance(part, bytes)]

@@ -7,12 +7,18 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from functools import partial
+from typing import TYPE_CHECKING
 
 from pyvcs.merge.file.merge_file import merge_versions
 from pyvcs.merge.file.merged_file import FileConflict, MergedFile
 from pyvcs.merge.json.value_rules import FileRules
+from pyvcs.merge.result import SideName
 from pyvcs.merge.suggestions.checks import with_checks
 from pyvcs.merge.text.conflict_markers import Labels, Style
+from pyvcs.merge.versions import Versions
+
+if TYPE_CHECKING:
+    from pyvcs.merge.suggestions.side_cost import SideCost
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,3 +48,10 @@ class LooseFile:
 
         remaining, accepted = accept_suggestions(self.path, merged, like=(self.ours, self.theirs))
         return self.checked(remaining), accepted
+
+    def cost_of_side(self, merged: MergedFile, side: SideName) -> SideCost | None:
+        """Return why a side of a result must be refused, or None if it may be taken."""
+        from pyvcs.merge.suggestions.side_cost import choice_in, side_cost  # late, as in `accept`
+
+        texts = Versions(self.base or b"", self.ours, self.theirs)
+        return side_cost(choice_in(self.path, self.rules, merged, texts, side))

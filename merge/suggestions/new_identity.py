@@ -157,15 +157,3 @@ def settles_cells(table: bytes, *, before: Iterable[_Sides], after: Iterable[_Si
 
     old, new = list(before), list(after)
     return len(new) < len(old) or count_disputed(new) < count_disputed(old)
-
-
-def saves_rows(before: Iterable[bytes], merged: MergedFile) -> bool:
-    """Return whether a side of a new merge has other rows than each table on offer `before`."""
-    offered = [set(table.splitlines()) for table in before]
-    return any(set(table.splitlines()) not in offered for table in tables_on_offer(merged))
-
-
-def tables_on_offer(merged: MergedFile) -> list[bytes]:
-    """Return a merged table with our side of each conflict, and with theirs."""
-    parts = [(each, each) if isinstance(each, bytes) else each.contents for each in merged.text]
-    return [b"".join(part[side] for part in parts) if parts else merged.content for side in (0, 1)]

@@ -1,50 +1,141 @@
-"""Refuse a side that would drop undisputed edits, if a merge by some key would keep them."""
+"""Refuse a side of stored conflicts that would drop undisputed edits. `side_cost` decides that."""
 
 from __future__ import annotations
 
-from pyvcs.conflicts.identity_rules import proposed_keys
-from pyvcs.conflicts.open_conflicts import command_to_declare
-from pyvcs.conflicts.plan_resolutions import Resolutions
-from pyvcs.conflicts.planned_files import CommittedFiles, PlannedFiles
-from pyvcs.conflicts.resulting_rows import conflict_files_of_tables
+from collections.abc import Iterator, Mapping
+
+from pyvcs.conflicts.describe import with_copy_origins
+from pyvcs.conflicts.file_rules import rules_of_file
+from pyvcs.conflicts.open_conflicts import command_to_declare, command_to_resolve
+from pyvcs.conflicts.planned_files import PlannedFiles
+from pyvcs.conflicts.side_commits import SideCommits
 from pyvcs.errors import Refused
-from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
-from pyvcs.merge.conflicts.value_hunks import decode_value
+from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, OpenConflict
+from pyvcs.merge.conflicts.conflict_file import ConflictFile
+from pyvcs.merge.conflicts.layout_hunks import layout_question
+from pyvcs.merge.conflicts.value_hunks import decode_value, document_value
+from pyvcs.merge.file.merged_file import FileConflict
+from pyvcs.merge.file_format import MAX_MERGE_BYTES, format_of
 from pyvcs.merge.json.lists.renumbered_records import are_renumbered
-from pyvcs.merge.suggestions.better_key import may_need_a_key
+from pyvcs.merge.result import ConflictKind
+from pyvcs.merge.suggestions.side_cost import Choice, Parts, SideCost, side_cost
 from pyvcs.merge.versions import Versions
-from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import File, file_at
 from pyvcs.paths.path_text import in_quotes, key_text
-from pyvcs.replica import Replica
 
 
-def check_no_key_is_better(replica: Replica, chosen: Resolutions, commit: Oid | None) -> None:
-    """Raise Refused for a side of renumbered records that a field of theirs could merge.
+def check_sides(
+    files: PlannedFiles, file: ConflictFile, chosen: Mapping[OpenConflict, bytes]
+) -> None:
+    """Raise Refused if the sides that were `chosen` in one conflict `file` drop unrelated edits."""
+    sides = {
+        conflict: content
+        for conflict, content in chosen.items()
+        if content in conflict.hunk.contents and conflict.kind is not ConflictKind.ADD_ADD
+    }
+    for choice in _choices(files, file, sides) if sides else ():
+        if cost := side_cost(choice):
+            # `resolve --identity` can only merge two sides again.
+            raise _refusal(choice.path, cost if file.max_sides == 2 else cost._replace(keys={}))
 
-    The files are read from `commit`, or if that is None, from the working tree.
-    """
-    decided = [each for each, content in chosen.items() if content in each.hunk.contents]
-    paths = {conflict.path for conflict in decided if _is_about_renumbering(conflict)}
-    files = PlannedFiles(replica) if commit is None else CommittedFiles(replica, commit)
-    path_of = {conflict.file: conflict.path for conflict in decided}
-    for name, file in conflict_files_of_tables(files, decided).items():
-        base = file.text_with({hunk.id: hunk.base for hunk in file.hunks})
-        texts = Versions(base, file.text_with_side(0), file.text_with_side(1))
-        if may_need_a_key(texts, [(hunk.base, *hunk.contents) for hunk in file.hunks]):
-            paths.add(path_of[name])
-    if not paths:
+
+def _choices(
+    files: PlannedFiles, file: ConflictFile, sides: Mapping[OpenConflict, bytes]
+) -> Iterator[Choice]:
+    """Yield the chosen sides against the first of the rejected ones, against the second, etc."""
+    first = next(iter(sides))
+    choice = Choice(first.path, rules_of_file(files.replica, files.commit, first.path))
+    if first.form is ConflictForm.COPY:
+        yield choice._replace(parts=_whole_versions(files, first, sides[first]))
         return
-    for path, [key, *_] in proposed_keys(replica, paths, commit, must_save=True).items():
-        raise Refused(
-            f"in {in_quotes(path)}, a side would drop the other side's unrelated edits",
-            hint=f"if {key_text(key)} identifies the records, `{command_to_declare(path, key)}`"
-            " keeps the edits of both; otherwise edit the file until it has what you want",
-            python=f"if {key_text(key)} identifies the records, declare it as their `identity`;"
-            " for now, save a version that has the edits of both sides",
-        )
+    if first.form is ConflictForm.PATHS or _is_about_layout(first.path, file):
+        return
+    for rank in range(max(len(conflict.hunk.sides) for conflict in sides) - 1):
+        versions = {each: _against(each.hunk, content, rank) for each, content in sides.items()}
+        if first.form is ConflictForm.VALUES:
+            yield _with_values(choice, files, file, versions)
+        else:
+            by_id = {conflict.hunk.id: texts for conflict, texts in versions.items()}
+            index = first.hunk.contents.index(sides[first])
+            others = {
+                hunk.id: _against(hunk, hunk.content_or_last(index), rank) for hunk in file.hunks
+            }
+            yield choice._replace(
+                parts=_parts(file, by_id), everywhere=_parts(file, others | by_id)
+            )
 
 
-def _is_about_renumbering(conflict: OpenConflict) -> bool:
-    contents = conflict.hunk.base, *conflict.hunk.contents
-    is_about_values = conflict.form is ConflictForm.VALUES
-    return is_about_values and are_renumbered([decode_value(content) for content in contents])
+def _parts(file: ConflictFile, by_id: Mapping[str, Versions[bytes]]) -> Parts:
+    return [
+        part if isinstance(part, bytes) else by_id.get(part.id, part.shown) for part in file.parts
+    ]
+
+
+def _is_about_layout(path: bytes, file: ConflictFile) -> bool:
+    """Return whether a side only answers a question about columns or order, and keeps all rows."""
+    return format_of(path) == "table" and layout_question(file) is not None
+
+
+def _against(hunk: ConflictHunk, taken: bytes, rank: int) -> Versions[bytes]:
+    rejected = list(hunk.contents)
+    rejected.remove(taken)
+    return Versions(hunk.base, taken, rejected[min(rank, len(rejected) - 1)])
+
+
+def _with_values(
+    choice: Choice,
+    files: PlannedFiles,
+    file: ConflictFile,
+    versions: Mapping[OpenConflict, Versions[bytes]],
+) -> Choice:
+    decoded = {conflict: texts.map(decode_value) for conflict, texts in versions.items()}
+    values = [
+        FileConflict(conflict.kind, conflict.pointer, *sides)
+        for conflict, sides in decoded.items()
+        if are_renumbered(sides)  # Otherwise, we needn't parse the document.
+    ]
+    if not values:
+        return choice
+    document = document_value(choice.path, files.read(choice.path) or b"", file.format)
+    return choice._replace(values=values, document=document)
+
+
+def _whole_versions(files: PlannedFiles, copy: OpenConflict, taken: bytes) -> Parts:
+    """Return the versions of a file that has a conflict copy, or nothing if one is unknown.
+
+    A copy records no base, so we look for that in the history.
+    """
+    replica, store = files.replica, files.replica.store
+    if files.commit is None:
+        return []
+    commits = SideCommits(replica, files.commit, copy.path)
+    first, second = map(commits.writers, with_copy_origins(replica, copy, files.commit).hunk.sides)
+    bases = replica.history.merge_bases(first, second) if first and second else ()
+    if not bases:
+        return []
+
+    def read(file: File | None) -> bytes:
+        is_file = file is not None and file.mode.is_file
+        return (file and is_file and store.blob_up_to(file.oid, MAX_MERGE_BYTES)) or b""
+
+    base = file_at(store, store.commit(bases[0]).tree, copy.path)
+    rejected = copy.file if taken == copy.path else copy.path
+    texts = Versions(base, files.file(taken), files.file(rejected)).map(read)
+    return [texts] if all(texts) else []
+
+
+def _refusal(path: bytes, cost: SideCost) -> Refused:
+    hint = (
+        f"edit the file until it has what you want, and run `{command_to_resolve(path)}`;"
+        " to drop these edits, repeat the side with --force"
+    )
+    python = (
+        "save a version that has the edits of both sides, and `resolve` without a side;"
+        " to drop these edits, pass force=True to `resolve`"
+    )
+    if cost.keys:
+        key = next(iter(cost.keys.values()))
+        condition = f"if {key_text(key)} identifies the records"
+        hint = f"{condition}, `{command_to_declare(path, key)}` keeps both; otherwise {hint}"
+        python = f"{condition}, declare it as their `identity`; for now, {python}"
+    return Refused(f"in {in_quotes(path)}, {cost.message}", hint=hint, python=python)

@@ -49,7 +49,6 @@ from pyvcs.merge.suggestions.new_identity import (
     Key,
     identity_rule,
     list_with_key,
-    saves_rows,
     settles_cells,
 )
 from pyvcs.merge.table.dialect import Cells
@@ -69,8 +68,6 @@ class MergedAgain:
     content: bytes
     closed: tuple[OpenConflict, ...]
     opened: tuple[ConflictFile, ...]
-    saves_edits: bool
-    """False if a table can only get rows that one of the old sides has offered, too."""
 
 
 class FileInConflict:
@@ -95,16 +92,12 @@ class FileInConflict:
         self._open = [conflict for conflict in conflicts if conflict not in by_hand]
         self._mergeable = list(filter(self._is_mergeable, self._open))
 
-    def helpful_keys(self, *, must_save: bool = False) -> Iterator[Key]:
-        """Yield the guessed keys with which `merge_by` resolves or narrows a conflict.
-
-        With `must_save`, a key must also lead to a result that no side has offered.
-        """
+    def helpful_keys(self) -> Iterator[Key]:
+        """Yield the guessed keys with which `merge_by` resolves or narrows a conflict."""
         with suppress(InvalidDocument):
             for key in dict.fromkeys(filter(None, self._guessed_keys())):
                 with suppress(InvalidDocument, InvalidRules):
-                    again = self.merge_by(key)
-                    if self._is_progress(again) and (again.saves_edits or not must_save):
+                    if self._is_progress(self.merge_by(key)):
                         yield key
 
     def _is_progress(self, again: MergedAgain) -> bool:
@@ -128,7 +121,6 @@ class FileInConflict:
         content = self._content
         rule.check(content, rules)
         opened: list[ConflictFile] = []
-        saves_edits = not self._is_table
         for group in self._groups(closed):
             sides = self._sides(group)
             versions = self._versions(sides)
@@ -136,7 +128,6 @@ class FileInConflict:
             if self._is_table:
                 file = _conflicts_of_rows(merged, _rows_of(sides, versions, key), key)
                 result = file.text_with({})
-                saves_edits |= saves_rows(versions.heads, merged)
             else:
                 file = _conflicts_of_values(merged, sides, rules)
                 result = merged.content
@@ -144,7 +135,7 @@ class FileInConflict:
             content = _with_later_edits(rule, rules, Versions(shown, content, result))
             if file.hunks:
                 opened.append(file)
-        again = MergedAgain(rule, content, tuple(closed), tuple(opened), saves_edits)
+        again = MergedAgain(rule, content, tuple(closed), tuple(opened))
         self._check_remaining(again)
         return again
 

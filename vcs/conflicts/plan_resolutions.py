@@ -8,7 +8,7 @@ to move to a path that another file occupies, that other file is renamed to make
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple, TypeAlias
 
 from pyvcs.conflicts.file_rules import is_table, key_of_table, rules_of_file
@@ -160,18 +160,27 @@ def missing_sides(
 
 
 def plan_resolutions(
-    files: PlannedFiles, chosen: Resolutions, *, overwrite: bool = False
+    files: PlannedFiles,
+    chosen: Resolutions,
+    *,
+    overwrite: bool = False,
+    force: bool = False,
+    in_file: Collection[OpenConflict] = (),
 ) -> set[OpenConflict]:
     """Apply the `chosen` resolutions to `files`, and return the conflicts that got resolved.
 
     The working tree is not changed yet. A conflict stays open if its file is gone, or if the
     conflicting part has been edited since. With `overwrite`, values in data files are set
-    regardless of such edits.
+    regardless of such edits. For the conflicts `in_file`, the file has the chosen side already.
 
     Raises Refused if a file is ignored, or if the chosen lines would make a data file invalid.
+    Without `force`, it also refuses a side that would drop edits that nobody disputes.
     """
-    resolved = {conflict for conflict, content in chosen.items() if content is None}
     sides = {conflict: content for conflict, content in chosen.items() if content is not None}
+    if sides and not force:
+        _check_sides(files, sides)
+    resolved = (chosen.keys() - sides.keys()) | set(in_file)
+    sides = {conflict: content for conflict, content in sides.items() if conflict not in resolved}
     for group in by_conflict_file(files.replica, sides):
         path = group[0].path
         is_checked = group[0].form is ConflictForm.LINES
@@ -187,6 +196,15 @@ def plan_resolutions(
     close_hunks(files, resolved)
     _take_paths(files, about_paths)
     return resolved
+
+
+def _check_sides(files: PlannedFiles, sides: Mapping[OpenConflict, bytes]) -> None:
+    from pyvcs.conflicts.costly_sides import (
+        check_sides,  # A commit that closes conflicts takes none.
+    )
+
+    for group in by_conflict_file(files.replica, sides):
+        check_sides(files, conflict_file_of(files, group[0]), {each: sides[each] for each in group})
 
 
 def _plan_group(

@@ -15,7 +15,7 @@ def merge(*versions: str, key: str | list[str] = "id") -> Merged[bytes]:
     rules = {"": {"identity": key}}
     merged = merge_file("a.csv", base=base, ours=ours, theirs=theirs, rules=rules)
     mirrored = merge_file("a.csv", base=base, ours=theirs, theirs=ours, rules=rules)
-    assert merged.take("ours") == mirrored.take("theirs")
+    assert merged.take(lambda each: each.ours) == mirrored.take(lambda each: each.theirs)
     return merged
 
 
@@ -136,7 +136,8 @@ def test_the_rows_of_a_repeated_key_merge_as_whole_rows() -> None:
 def test_renumbered_rows_come_from_one_side(ours: str, theirs: str) -> None:
     ours, theirs = "id,name|" + ours, "id,name|1,ash|2,elm|" + theirs
     merged = merge("id,name|1,ash|2,elm|3,oak|4,fir|", ours, theirs)
-    assert (text_of(merged.take("ours")), text_of(merged.take("theirs"))) == (ours, theirs)
+    taken = merged.take(lambda each: each.ours), merged.take(lambda each: each.theirs)
+    assert tuple(map(text_of, taken)) == (ours, theirs)
 
 
 def test_a_count_that_another_row_had_is_no_renumbering() -> None:

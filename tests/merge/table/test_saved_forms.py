@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from operator import attrgetter
 
 import pytest
 
@@ -27,7 +28,7 @@ def merge(*versions: str, key: str | None = None) -> Merged[bytes]:
     rules = {"": {"identity": key}} if key else None
     merged = merge_file("a.csv", base=base, ours=ours, theirs=theirs, rules=rules)
     mirrored = merge_file("a.csv", base=base, ours=theirs, theirs=ours, rules=rules)
-    assert merged.take("ours") == mirrored.take("theirs")
+    assert merged.take(lambda each: each.ours) == mirrored.take(lambda each: each.theirs)
     return merged
 
 
@@ -221,7 +222,7 @@ def test_a_side_in_the_old_form_may_change_every_fraction(key: str | None) -> No
 def test_a_table_without_a_header_gets_no_row_that_nobody_wrote(ours: str, theirs: str) -> None:
     merged = merge("elm,tall,1.5|elm,tall,2.5|oak,low,3.5|", ours, theirs)
     for side in ("ours", "theirs"):
-        assert set(merged.take(side).split()) <= set(as_file(ours + theirs).split())
+        assert set(merged.take(attrgetter(side)).split()) <= set(as_file(ours + theirs).split())
 
 
 @each_key

@@ -109,4 +109,6 @@ def test_no_key_is_demanded_that_would_put_an_edit_into_another_column():
     base = b"Cup,May,June\nteam,won,lost\nowls,3,3\nbees,4,4\n"
     ours = b"Cup,May,June,\nteam,tied,won,lost\nowls,3,3,3\nbees,4,4,4\n"
     merged = merge_file("a.csv", base=base, ours=ours, theirs=base.replace(b"bees,4", b"bees,9"))
-    assert merged.take("ours") == ours
+    with pytest.raises(Refused, match="bees,9") as refusal:
+        merged.take("ours")
+    assert "identity" not in refusal.value.hint

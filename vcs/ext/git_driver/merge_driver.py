@@ -10,6 +10,7 @@ import os
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
+from typing import TYPE_CHECKING
 
 from pyvcs.merge.file.merged_file import FileConflict, MergedFile
 from pyvcs.merge.file_format import RULES_PATH
@@ -20,6 +21,9 @@ from pyvcs.merge.rules.rules import rules_for_path
 from pyvcs.merge.rules.rules_file import rules_in_effect
 from pyvcs.merge.suggestions.loose_file import LooseFile
 from pyvcs.merge.text.conflict_markers import Labels, Style
+
+if TYPE_CHECKING:
+    from pyvcs.merge.suggestions.side_cost import SideCost
 
 IN_CONFLICT = 10
 """Exit code for a conflict. Not 1, because Python exits with 1 if it can't import pyvcs."""
@@ -34,13 +38,15 @@ class MergedForGit:
     """The new content for OURS (None: unchanged), and the result of the merge.
 
     `merged` has the conflicts that are left, with their suggestions, and `accepted` those that a
-    suggestion resolved. `errors` say which rules were ignored, and why.
+    suggestion resolved. `errors` say which rules were ignored, and why. A side that has a `cost`
+    was refused.
     """
 
     content: bytes | None
     merged: MergedFile
     errors: tuple[str, ...] = ()
     accepted: tuple[FileConflict, ...] = ()
+    cost: SideCost | None = None
 
     @property
     def is_clean(self) -> bool:
@@ -58,11 +64,13 @@ def merge_for_git(
     style: Style | None = None,
     accept_all: bool = False,
     side: SideName | None = None,
+    force: bool = False,
     rules_file: bytes | None = None,
 ) -> MergedForGit:
     """Merge base, ours and theirs by the rules of the working tree `top`, or of `rules_file`.
 
-    With `accept_all`, it accepts the suggestions. A `side` resolves what is left.
+    With `accept_all`, it accepts the suggestions. A `side` resolves what is left, but needs
+    `force` if it drops undisputed edits.
     Conflicts look as in git: they have markers, by default in the style of `merge.conflictStyle`.
     A file that failed a check has none, and neither has one that only needs a look at new entries.
     """
@@ -83,6 +91,8 @@ def merge_for_git(
     merged = with_suggestions(name, merged)
     remaining, accepted = file.accept(merged) if accept_all else (merged, ())
     if side and not accepted:
+        if not force and (cost := file.cost_of_side(merged, side)):
+            return MergedForGit(None, merged, errors, cost=cost)
         remaining, accepted = take_side(name, merged, rules, side, ours=ours, theirs=theirs)
         remaining = file.checked(remaining)
     if remaining.is_clean or remaining.fails_a_check:

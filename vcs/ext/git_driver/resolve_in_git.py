@@ -25,14 +25,12 @@ from pyvcs.ext.git_driver.merge_driver import (
     read_rules_file,
 )
 from pyvcs.git.run_git import GitRepository, git_worktree
-from pyvcs.merge.display.missing_identity import stable_fields
 from pyvcs.merge.file.merge_file import merge_versions
 from pyvcs.merge.file.merged_file import MergedFile
 from pyvcs.merge.result import ConflictKind, SideName
 from pyvcs.merge.rules.rules_file import rules_from
-from pyvcs.merge.suggestions.better_key import better_key
-from pyvcs.merge.suggestions.loose_file import LooseFile
 from pyvcs.merge.suggestions.new_identity import IdentityRule, Key, identity_rule
+from pyvcs.merge.suggestions.side_cost import SideCost
 from pyvcs.merge.text.merge_text import merge_text
 from pyvcs.merge.versions import Versions
 from pyvcs.operations.resolve.by_identity import Declared, rules_in_conflict, unfit_key
@@ -81,17 +79,18 @@ def _git_pathspec(folder: str, path: str) -> str:
 
 
 def _resolve(
-    git: GitRepository, path: bytes, stages: Stages, side: SideName | None
+    git: GitRepository, path: bytes, stages: Stages, side: SideName | None, *, force: bool
 ) -> MergedForGit | str:
     """Accept the suggestions for a file. Return its new merge, or why it was left alone."""
     name = os.fsdecode(path)
     if obstacle := _obstacle(git, name, stages):
         return obstacle
     versions = _versions(git, stages)
-    if side and (key := _better_key(git, path, Versions(*versions))):
-        command = command_to_declare(path, key)
-        return f"a side would drop the other side's unrelated edits; try `{command}`"
-    result = merge_for_git(versions, path=name, top=git.folder, accept_all=not side, side=side)
+    result = merge_for_git(
+        versions, path=name, top=git.folder, accept_all=not side, side=side, force=force
+    )
+    if result.cost:
+        return _why_refused(path, result.cost)
     if side and not (result.accepted or result.is_clean):
         command = f"git checkout --{side} -- {git_argument(path)}"
         return f"pyvcs can't take a part of that side; `{command}` takes the whole file"
@@ -100,10 +99,10 @@ def _resolve(
     return _write(git, path, versions, result) or result
 
 
-def _better_key(git: GitRepository, path: bytes, texts: Versions[bytes]) -> Key:
-    rules = rules_from(read_rules_file(git.folder), path)
-    merged = LooseFile(path, texts.base or None, *texts.heads, rules).merge()
-    return better_key(path, texts, rules, merged) or (*stable_fields(merged, rules).values(),)[:1]
+def _why_refused(path: bytes, cost: SideCost) -> str:
+    ways = [f"try `{command_to_declare(path, key)}`" for key in cost.keys.values()][:1]
+    ways += ["edit the file and `git add` it", "or add --force to drop these edits"]
+    return f"{cost.message}; {', '.join(ways)}"
 
 
 def _versions(git: GitRepository, stages: Stages) -> list[bytes]:
@@ -169,17 +168,18 @@ def _without_labels(content: bytes) -> bytes:
 
 
 def accept_suggestions_in_git(
-    folder: str, paths: Sequence[str] = (), side: SideName | None = None
+    folder: str, paths: Sequence[str] = (), side: SideName | None = None, *, force: bool = False
 ) -> Iterator[Acceptance]:
     """Accept the suggestions for the conflicts of git's merge, rebase or cherry-pick.
 
     `paths` start at `folder`; by default, all files count. Yields the outcome of each conflict.
     Files without conflicts are staged, and files that you have edited stay as they are. Raises
     NotFound if git has no conflict at a path. A `side`, as git calls it, replaces the suggestions.
+    If it would drop undisputed edits, the file stays in conflict, unless you `force` it.
     """
     top = git_worktree(folder) or folder
     for path, stages in _selected_files(folder, paths, top).items():
-        yield from _outcomes(path, _resolve(GitRepository(top), path, stages, side))
+        yield from _outcomes(path, _resolve(GitRepository(top), path, stages, side, force=force))
 
 
 def resolve_by_identity_in_git(

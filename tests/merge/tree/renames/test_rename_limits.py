@@ -97,16 +97,18 @@ def test_the_number_of_path_components_that_tell_files_apart(beyond: int) -> Non
 
 def follow_edit_beside_a_copy(*, files_before_the_original: int) -> str:
     """Delete a file that the other side edits, and add an edited copy of another file."""
-    kept = {f"hosts/{name}": lines(name, range(9)) for name in names(files_before_the_original)}
+    kept = {f"hosts/{n}": lines(str(n), range(9)) for n in range(files_before_the_original)}
     kept["hosts/original"] = "name = original\nrack = 7\n" + PAGE
     base = kept | {"hosts/retired": "name = retired\nrack = 2\n" + PAGE}
     ours = kept | {"hosts/copy": "name = copy\nrack = 7\n" + PAGE}
     return follow_edit(base, ours, "hosts/retired")
 
 
-def test_a_copy_is_recognized_among_the_most_files() -> None:
-    others = of_side.MAX_COMPARED - 1
-    assert follow_edit_beside_a_copy(files_before_the_original=others) == "conflict"
+@pytest.mark.slow
+@pytest.mark.parametrize(("beyond", "expected"), [(0, "conflict"), (1, "hosts/copy")])
+def test_the_number_of_files_among_which_a_copy_is_recognized(beyond: int, expected: str) -> None:
+    others = of_side.MAX_COMPARISONS - 1 + beyond
+    assert follow_edit_beside_a_copy(files_before_the_original=others) == expected
 
 
 def test_a_copy_is_recognized_among_more_files() -> None:

@@ -1,0 +1,241 @@
+"""Name the edits of the other side that nobody disputes, but that the chosen side lacks.
+
+In all `Versions` of this module, ours is the side that you take, and theirs the one you reject.
+
+Idea.        Compare the versions as finely as their format allows: by values, by cells, or by
+             lines. An edit is undisputed if the chosen side has left that part as it was.
+Invariant.   The result is only shown to people. So rows may be paired by a guess that is too weak
+             for a merge.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import partial
+from operator import eq
+from typing import TypeAlias
+
+from pyvcs.errors import InvalidDocument
+from pyvcs.merge.documents.read_document import first_valid, formats_of
+from pyvcs.merge.json.equality import ValueKeys, equal_values
+from pyvcs.merge.json.merge_json import merge_values
+from pyvcs.merge.json.pointer import join_pointer
+from pyvcs.merge.json.value import ABSENT, Json, SideValue, all_values
+from pyvcs.merge.json.value_conflict import take
+from pyvcs.merge.json.value_rules import FileRules
+from pyvcs.merge.table.dialect import Cells
+from pyvcs.merge.table.encodings import in_utf8
+from pyvcs.merge.table.keyed_table import Column, KeyedTable
+from pyvcs.merge.table.take_apart import take_apart
+from pyvcs.merge.text.lines import is_utf8
+from pyvcs.merge.versions import Versions
+
+_Rows: TypeAlias = Mapping[int, Cells]
+"""Some rows of a table, by their index."""
+
+_COMMENT_LINE = re.compile(rb"(?m)^[ \t]*+(?:#|//).*")
+_MAX_QUOTED = 40
+"""How many characters of a row, line or item its name has."""
+
+
+def in_one_encoding(texts: Versions[bytes]) -> Versions[bytes]:
+    """Convert texts to UTF-8. If nothing shows the code page of one, we assume Latin-1."""
+
+    def from_utf16(text: bytes) -> bytes:
+        is_utf16 = json.detect_encoding(text) == "utf-16"
+        return text.decode("utf-16", "replace").encode() if is_utf16 else text
+
+    converted = in_utf8(texts.map(from_utf16))
+    return converted.map(lambda text: text if is_utf8(text) else text.decode("latin-1").encode())
+
+
+def dropped_lines(texts: Versions[bytes]) -> list[str]:
+    r"""Name the lines that only theirs has changed, and those that it has added.
+
+    >>> dropped_lines(Versions(b"a\nb\n", b"x\nb\n", b"y\nB\nc\n"))
+    ['the change of the line "b"', 'the new line "c"']
+    """
+    base, ours, theirs = texts.map(lambda text: Counter(map(bytes.strip, text.splitlines())))
+    removed = base - theirs
+    names = [f"the change of the line {_quoted(line)}" for line in removed - (base - ours) if line]
+    new = [*(theirs - base).elements()][removed.total() :]
+    return names + [f"the new line {_quoted(line)}" for line in new if line and line not in ours]
+
+
+def dropped_from_document(name: str, texts: Versions[bytes], rules: FileRules) -> list[str]:
+    """Name the dropped values of a document in the format `name`. There are none if it is invalid.
+
+    The lines of a rejected side may not fit those that have merged. Then only lines can be named.
+    """
+    load = partial(_loaded, name)
+    try:
+        ours = load(texts.ours)
+    except InvalidDocument:
+        return []
+    try:
+        return dropped_values(Versions(load(texts.base), ours, load(texts.theirs)), rules)
+    except InvalidDocument:
+        return dropped_lines(texts.map(partial(_COMMENT_LINE.sub, b"")))
+
+
+def _loaded(name: str, text: bytes) -> Json:
+    """Return the data that a program gets, in which an alias is the value of its anchor."""
+    document = first_valid(formats_of(name, lenient=True), lambda form: form.read(text))
+    if name != "yaml":
+        return document.value
+    from pyvcs.merge.documents.load_yaml import load_yaml  # Other formats don't load PyYAML.
+
+    return load_yaml(document.text)
+
+
+def dropped_values(values: Versions[Json], rules: FileRules, pointer: str = "") -> list[str]:
+    """Name what a merge by value would add to ours, if ours won all its conflicts.
+
+    >>> dropped_values(Versions({"a": 1, "b": 1}, {"a": 2, "b": 1}, {"a": 3, "b": 4}), FileRules())
+    ['the change of /b']
+    """
+    merged = merge_values(base=values.base, ours=values.ours, theirs=values.theirs, rules=rules)
+    wanted = take(merged.value, [(conflict, conflict.sides[0]) for conflict in merged.conflicts])
+    return list(_differences(pointer, values.ours, wanted))
+
+
+def _differences(pointer: str, own: SideValue, wanted: SideValue) -> Iterator[str]:
+    if isinstance(own, dict) and isinstance(wanted, dict):
+        for key in own | wanted:
+            inner = pointer + join_pointer([key.partition("\0")[0]])  # A repeated key has a number.
+            yield from _differences(inner, own.get(key, ABSENT), wanted.get(key, ABSENT))
+    elif isinstance(own, list) and isinstance(wanted, list):
+        yield from _differences_of_lists(pointer, own, wanted)
+    elif own is ABSENT:
+        yield f"the new key {pointer}"
+    elif wanted is ABSENT:
+        yield f"the deletion of {pointer}"
+    elif not equal_values(own, wanted):
+        yield f"the change of {pointer or 'the document'}"
+
+
+def _differences_of_lists(pointer: str, own: list[Json], wanted: list[Json]) -> Iterator[str]:
+    keys = ValueKeys()
+    in_own, in_wanted = set(map(keys.of, own)), set(map(keys.of, wanted))
+    removed = [index for index, item in enumerate(own) if keys.of(item) not in in_wanted]
+    added = [item for item in wanted if keys.of(item) not in in_own]
+    if len(removed) == len(added):
+        for index, item in zip(removed, added, strict=True):
+            yield from _differences(f"{pointer}/{index}", own[index], item)
+        return
+    what = "the new item" if not removed else "the change of the item"
+    if not added:
+        what, added = "the deletion of the item", [own[index] for index in removed]
+    for item in added:
+        label = next((each for each in all_values(item) if isinstance(each, str)), str(item))
+        yield f"{what} {_quoted(label.encode(errors='replace'))} in {pointer or 'the list'}"
+
+
+def dropped_from_table(texts: Versions[bytes], key: Sequence[str] = ()) -> list[str]:
+    r"""Name the dropped columns, rows and cells of a table.
+
+    >>> texts = Versions(b"ash,1\nelm,1\n", b"ash,2\nelm,1\n", b"ash,3\nelm,4\n")
+    >>> dropped_from_table(texts.map(lambda rows: b"tree,n\n" + rows), ["tree"])
+    ['the cell "n" of the row "elm,4"']
+    """
+    if texts.base == texts.theirs:
+        return []
+    try:
+        tables = take_apart(texts, key).tables.map(KeyedTable)
+    except InvalidDocument:
+        return dropped_lines(texts)
+    old = tables.base
+    own, other = (_columns_by_old_name(old, side) for side in tables.heads)
+    shared = [column for column in old.columns if column in own and column in other]
+    names = [
+        f"the column {_quoted(column[0])}"
+        for old_name, column in other.items()
+        if column not in (*old.columns, *tables.ours.columns)
+        and own.get(old_name, old_name) == old_name
+    ]
+    rows = Versions(
+        _cells(old, shared),
+        _cells(tables.ours, [own[column] for column in shared]),
+        _cells(tables.theirs, [other[column] for column in shared]),
+    )
+    if len({table.dialect.delimiter for table in tables}) > 1:  # The decimal mark changes with it.
+        rows = rows.map(_with_decimal_points)
+    key_indexes = [
+        index for index, (name, _) in enumerate(shared) if name.decode(errors="replace") in key
+    ]
+    in_ours, in_theirs = (_pair(rows.base, side, key_indexes) for side in rows.heads)
+    for index, our_index in in_ours.items():
+        before, ours = rows.base[index], rows.ours[our_index]
+        if index not in in_theirs:
+            if ours == before:
+                names.append(f"the deletion of the row {_quoted(old.body[index])}")
+            continue
+        row = _quoted(tables.theirs.body[in_theirs[index]])
+        cells = zip(shared, before, ours, rows.theirs[in_theirs[index]], strict=True)
+        names += (
+            f"the cell {_quoted(column[0])} of the row {row}"
+            for column, old_cell, our_cell, their_cell in cells
+            if our_cell == old_cell != their_cell
+        )
+    their_new = _without(rows.theirs, in_theirs.values())
+    rivals = _pair(their_new, _without(rows.ours, in_ours.values()), key_indexes)
+    new = _without(their_new, rivals)
+    return names + [f"the new row {_quoted(tables.theirs.body[index])}" for index in new]
+
+
+def _columns_by_old_name(old: KeyedTable, side: KeyedTable) -> dict[Column, Column]:
+    """Return the columns of a side. One that stands in place of an old column has that name."""
+    renamed = {
+        new: before
+        for before, new in zip(old.columns, side.columns, strict=False)
+        if before not in side.columns and new not in old.columns
+    }
+    return {renamed.get(column, column): column for column in side.columns}
+
+
+def _cells(table: KeyedTable, columns: Sequence[Column]) -> _Rows:
+    rows = enumerate(table.body)
+    return {index: table.values(row, columns) for index, row in rows if bytes.strip(row)}
+
+
+def _with_decimal_points(rows: _Rows) -> _Rows:
+    return {index: tuple(cell.replace(b",", b".") for cell in row) for index, row in rows.items()}
+
+
+def _without(rows: _Rows, indexes: Iterable[int]) -> _Rows:
+    return {index: rows[index] for index in sorted(rows.keys() - indexes)}
+
+
+def _pair(old: _Rows, new: _Rows, key: Sequence[int]) -> dict[int, int]:
+    """Return the index in `new` for each `old` row that seems to live on there.
+
+    We pair equal rows, then renumbered ones, then those with the same `key`, and then those that
+    share a cell and are at least half equal. Without a key, the first cell is the last resort.
+    """
+    pairs: dict[int, int] = {}
+    every_column = range(max(map(len, old.values()), default=0))
+    beside_key = [column for column in every_column if column not in key]
+    attempts: list[tuple[Sequence[int], float]] = [(every_column, 1), (beside_key, 0.6), (key, 0)]
+    attempts += [([column], 0.5) for column in every_column]
+    attempts.append((key or every_column[:1], 0))
+    for columns, min_share in attempts:
+        if not (columns and old and new):
+            continue
+        waiting: dict[Cells, list[int]] = {}
+        for index in reversed(list(new)):
+            waiting.setdefault(tuple(new[index][n] for n in columns), []).append(index)
+        for index, row in old.items():
+            found = waiting.get(tuple(row[n] for n in columns))
+            if found and sum(map(eq, row, new[found[-1]])) >= min_share * len(row):
+                pairs[index] = found.pop()
+        old, new = _without(old, pairs), _without(new, pairs.values())
+    return dict(sorted(pairs.items()))
+
+
+def _quoted(content: bytes) -> str:
+    text = content.decode(errors="replace").strip()
+    short = text if len(text) <= _MAX_QUOTED else text[:_MAX_QUOTED] + "..."
+    return json.dumps(short, ensure_ascii=False)

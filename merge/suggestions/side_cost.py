@@ -1,0 +1,183 @@
+"""Decide whether you may take a side. The commands, the library and the pages all ask here.
+
+Idea.        Some conflicts are wider than the dispute: a data file has fallen back to lines or to
+             one conflict for the whole file, or a side has renumbered its records. A side of such a
+             conflict can lack edits that nobody disputes. Then it is refused, unless you insist.
+Not handled. A conflict about one value or one row is narrow already, and you can see all that it
+             covers. Neither a text nor a file that both sides added has undisputed parts in its
+             conflicts, a lock file is generated again, and `always-review` disputes every edit.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from typing import NamedTuple, TypeAlias
+
+from pyvcs.errors import InvalidDocument
+from pyvcs.merge.display.dropped_edits import (
+    dropped_from_document,
+    dropped_from_table,
+    dropped_lines,
+    dropped_values,
+    in_one_encoding,
+)
+from pyvcs.merge.display.missing_identity import pattern_for, stable_field
+from pyvcs.merge.file.merged_file import FileConflict, MergedFile
+from pyvcs.merge.file_format import BY_VALUE, is_binary, is_lock_file
+from pyvcs.merge.json.value import ABSENT, SideValue
+from pyvcs.merge.json.value_rules import FileRules, PointerPattern, ValueRule
+from pyvcs.merge.result import ConflictKind, SideName
+from pyvcs.merge.rules.rules import merge_format
+from pyvcs.merge.suggestions.better_key import is_better_key, stable_key
+from pyvcs.merge.suggestions.new_identity import Key
+from pyvcs.merge.table.assumed import is_cautious
+from pyvcs.merge.table.dialect import dialect_of
+from pyvcs.merge.text.lines import differ_in_encoding
+from pyvcs.merge.versions import Versions
+
+Parts: TypeAlias = Sequence[bytes | Versions[bytes]]
+"""The merged lines of a file, and its conflicts between them."""
+
+_MAX_NAMED = 5
+"""How many dropped edits a message names."""
+
+
+class Choice(NamedTuple):
+    """The conflicts of a file in which you take a side. In each, that side is called ours.
+
+    A file has either `parts`, or conflicts between `values` of its merged `document`. If you
+    choose in only some conflicts, `everywhere` has the parts with that side in all of them.
+    """
+
+    path: bytes
+    rules: FileRules
+    parts: Parts = ()
+    everywhere: Parts = ()
+    values: Sequence[FileConflict] = ()
+    document: SideValue = ABSENT
+
+
+class SideCost(NamedTuple):
+    """The names of the edits that a side drops, and by pointer the `keys` that would keep them."""
+
+    dropped: Sequence[str]
+    keys: Mapping[str, Key]
+
+    @property
+    def message(self) -> str:
+        """Why the side is refused."""
+        named = ", ".join(self.dropped[:_MAX_NAMED])
+        if len(self.dropped) > _MAX_NAMED:
+            named += f", and {len(self.dropped) - _MAX_NAMED} more"
+        return f"this side would drop the other side's unrelated edits: {named}"
+
+
+def side_cost(choice: Choice) -> SideCost | None:
+    r"""Return why a side must be refused, or None if it may be taken.
+
+    >>> texts = Versions(b'{"a": 1, "b": 1}', b'{"a": 2, "b": 1}', b'{"a": 3, "b": 4}')
+    >>> side_cost(Choice(b"n.json", FileRules(), [texts])).dropped
+    ['the change of /b']
+    """
+    cost = _cost_of_lines(choice) if choice.parts else _cost_of_renumbering(choice)
+    return cost if cost.dropped else None
+
+
+def choice_in(
+    path: bytes, rules: FileRules, merged: MergedFile, texts: Versions[bytes], side: SideName
+) -> Choice:
+    """Return the choice of one side throughout a file that has just been `merged` from `texts`."""
+    if merged.value_conflicts:
+        return choice_of_values(merged.conflicts, merged.value, rules, side)
+    if merged.is_clean or merged.fails_a_check or not texts.base:
+        return Choice(path, rules)
+
+    def oriented(base: bytes, ours: bytes, theirs: bytes) -> Versions[bytes]:
+        return Versions(base, ours, theirs) if side == "ours" else Versions(base, theirs, ours)
+
+    if all(isinstance(part, bytes) for part in merged.text):
+        return Choice(path, rules, [oriented(*texts)])
+    parts = [
+        part
+        if isinstance(part, bytes)
+        else oriented(b"".join(part.base.lines) if part.base else b"", *part.contents)
+        for part in merged.text
+    ]
+    return Choice(path, rules, parts)
+
+
+def choice_of_values(
+    conflicts: Iterable[FileConflict], document: SideValue, rules: FileRules, side: SideName
+) -> Choice:
+    """Return the choice of one side in all conflicts of a merged document."""
+    if side == "theirs":
+        conflicts = (replace(each, ours=each.theirs, theirs=each.ours) for each in conflicts)
+    return Choice(b"", rules, values=list(conflicts), document=document)
+
+
+def _cost_of_renumbering(choice: Choice) -> SideCost:
+    dropped: list[str] = []
+    keys = {}
+    for conflict in choice.values:
+        if conflict.pointer is None or conflict.kind is ConflictKind.ORDER:
+            continue
+        if field := stable_field(conflict, choice.rules):
+            by_field = PointerPattern.parse(""), ValueRule(identity=field, is_declared=True)
+            lists = Versions(conflict.base, conflict.ours, conflict.theirs)
+            dropped += dropped_values(lists, FileRules(value_rules=(by_field,)), conflict.pointer)
+            keys[pattern_for(choice.document, conflict.pointer)] = (field,)
+    return SideCost(dropped, keys)
+
+
+def _cost_of_lines(choice: Choice) -> SideCost:
+    path, rules = choice.path, choice.rules
+    texts = _joined(choice.parts)
+    readable = in_one_encoding(texts)
+    file_format = merge_format(path, rules)
+    is_exempt = rules.driver in ("always-review", "binary") or is_lock_file(path)
+    if is_exempt or any(map(is_binary, readable)):
+        return SideCost([], {})
+    if file_format == "table":
+        return _cost_of_rows(choice)
+    if file_format in BY_VALUE:
+        return SideCost(dropped_from_document(file_format, readable, rules), {})
+    is_whole_file = len(choice.parts) == 1
+    has_two_encodings = differ_in_encoding(texts) or any(map(is_binary, texts))
+    return SideCost(dropped_lines(readable) if is_whole_file and has_two_encodings else [], {})
+
+
+def _cost_of_rows(choice: Choice) -> SideCost:
+    """Look at all conflicts if a key would do better, since a renumbering can cause many."""
+    everywhere = choice.everywhere or choice.parts
+    conflicts = [part for part in everywhere if isinstance(part, Versions)]
+    if _is_narrow(_joined(conflicts), choice.rules):
+        return SideCost([], {})
+    texts = _joined(everywhere)
+    key: Key = ()
+    with suppress(InvalidDocument):
+        key = stable_key(choice.path, texts, choice.rules)
+    if is_better_key(choice.path, key, texts, choice.rules, conflicts):
+        return SideCost(dropped_from_table(in_one_encoding(texts), key), {"": key})
+    wide = [
+        part.ours if isinstance(part, Versions) and _is_narrow(part, choice.rules) else part
+        for part in choice.parts
+    ]
+    return SideCost(dropped_from_table(in_one_encoding(_joined(wide)), key), {})
+
+
+def _is_narrow(rows: Versions[bytes], rules: FileRules) -> bool:
+    """Return whether a conflict is about one old row, or asks which new rows to keep.
+
+    The new rows of two sides only dispute each other if the rules say so, as `strict` does.
+    """
+    if not rows.base:
+        return not all(rows.heads) or is_cautious(rules)
+    dialect = dialect_of(rows)
+    return all(len(dialect.rows(text)) <= 1 for text in rows)
+
+
+def _joined(parts: Parts) -> Versions[bytes]:
+    versions = [Versions(part, part, part) if isinstance(part, bytes) else part for part in parts]
+    return Versions(*map(b"".join, zip(*versions, strict=True)))
