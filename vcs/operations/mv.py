@@ -20,6 +20,7 @@ from pyvcs.refs.operation_log import command_text
 from pyvcs.refs.ref import Refs
 from pyvcs.refs.stage import with_staged
 from pyvcs.replica import Replica
+from pyvcs.state.moved_paths import record_moves
 from pyvcs.transaction import transaction
 from pyvcs.worktree.held_files import base_file
 from pyvcs.worktree.unwanted_files import becomes_secret
@@ -35,7 +36,7 @@ def move(
 
     If `target` is a folder, the sources are moved into it. Otherwise, the single source is renamed
     to `target`. Files keep their uncommitted edits and unresolved conflicts. Ignored files move
-    with their folder, but `undo` doesn't move them back.
+    with their folder.
 
     Raises WouldOverwrite if a new path exists, and PathUnknown if a source is missing or ignored.
     Raises Refused if a folder would be moved into itself, if a file can't be checked out on this
@@ -64,7 +65,9 @@ def move(
             replica, refs.position.commit, [*moves, *following.items()], [*paths, *following]
         )
         refs = _with_moves(scan, refs, [*moves, *following.items()])
-        tx.commit(refs, command_text("mv", (*selected, target)), update)
+        command = command_text("mv", (*selected, target))
+        record_moves(replica.backend, tx.refs.operation + 1, command, moves)
+        tx.commit(refs, command, update.carrying(worktree, moves))
     return moves
 
 

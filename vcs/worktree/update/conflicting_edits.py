@@ -47,7 +47,9 @@ def with_conflicting_edits(worktree: Worktree, plan: CheckoutPlan, origin: Origi
     merged, assumed = result
     # The merge may move files and add conflict files, so all paths are planned again.
     target = WorktreeBase(plan.commit, plan.held)
-    new = plan_checkout(plan.overlay, worktree, plan.cache, target, OnEdit.MERGE_INCOMING, merged)
+    new = plan_checkout(
+        plan.overlay, worktree, plan.cache, target, OnEdit.MERGE_INCOMING, merged, plan.arriving
+    )
     writes_all_results = all(
         new.merged_edits.get(path) == versions for path, versions in merged.items()
     )

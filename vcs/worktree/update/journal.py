@@ -15,10 +15,11 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import Difference, File
 from pyvcs.objects.tree import check_path
-from pyvcs.paths.tree_paths import path_prefixes
+from pyvcs.paths.tree_paths import base_name, folder_of, path_prefixes
 from pyvcs.refs.operation_log import blobs_of
 from pyvcs.state.cache_file import read_cache, with_checksum
 from pyvcs.state.location import REPLACED_KEY
+from pyvcs.worktree.update.move_paths import Moves
 from pyvcs.worktree.update.permissions import Permissions
 from pyvcs.worktree.update.replace_files import Replacement
 from pyvcs.worktree.worktree import Worktree
@@ -37,10 +38,16 @@ class Journal:
     files: Sequence[Difference]
     permissions: Mapping[bytes, Permissions]
     """Those of the removed files and of their folders, which a rollback must create again."""
+    carried: Moves = ()
+    """The ignored files that move with their folder. The journals of 1.0.0rc6 lack them."""
 
 
 def write_journal(
-    store: ObjectStore, worktree: Worktree, replacements: Sequence[Replacement], last_operation: int
+    store: ObjectStore,
+    worktree: Worktree,
+    replacements: Sequence[Replacement],
+    last_operation: int,
+    carried: Moves = (),
 ) -> None:
     """Record the files that are about to change, and flush the record to disk."""
     rows = [
@@ -53,7 +60,7 @@ def write_journal(
     for path in {part for file in removed for part in path_prefixes(file)}:
         if status := worktree.listed_status(path):
             permissions[path] = tuple(Permissions.of(status))
-    record = last_operation, rows, permissions
+    record = last_operation, rows, permissions, *carried
     store.backend.append(REPLACED_KEY, with_checksum(_MAGIC, record), at=0)
 
 
@@ -62,14 +69,15 @@ def read_journal(store: ObjectStore) -> Journal | None:
     record = read_cache(store.backend, REPLACED_KEY, _MAGIC)
     if record is None:
         return None
-    last_operation, rows, encoded_permissions = record
+    last_operation, rows, encoded_permissions, *moves = record
     files = [
         Difference(path, _decode(before), _decode(after))
         for path, before, after in rows
         if _is_in_worktree(path)
     ]
     permissions = {path: Permissions(*numbers) for path, numbers in encoded_permissions.items()}
-    return Journal(last_operation, files, permissions)
+    carried = [move for move in moves if all(map(_is_in_a_subfolder, move))]
+    return Journal(last_operation, files, permissions, carried)
 
 
 def remove_journal(store: ObjectStore) -> None:
@@ -92,6 +100,11 @@ def _is_in_worktree(path: bytes) -> bool:
     except InvalidObject:
         return False
     return True
+
+
+def _is_in_a_subfolder(path: bytes) -> bool:
+    """Return whether a path may have moved with its folder. Its own name may be `.git`."""
+    return _is_in_worktree(folder_of(path)) and base_name(path) not in (b"", b".", b"..")
 
 
 def _encode(file: File | None) -> _EncodedFile | None:

@@ -29,7 +29,7 @@ from pyvcs.objects.store.tree_files import Difference, File
 from pyvcs.objects.tree import folded
 from pyvcs.paths.path_text import some_in_quotes
 from pyvcs.paths.tree_paths import folder_of, is_within
-from pyvcs.refs.operation_log import NO_FILES, FileChanges, blobs_of
+from pyvcs.refs.operation_log import FileChanges, blobs_of
 from pyvcs.refs.ref import Held
 from pyvcs.worktree.changes import changes, version_of
 from pyvcs.worktree.formerly_ignored import SkipTracker
@@ -40,6 +40,7 @@ from pyvcs.worktree.marked_files import file_has_markers, unmarked_content
 from pyvcs.worktree.obstacles import local_only_test
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.update.replace_files import Replacement
+from pyvcs.worktree.update.untracked_files import untracked_files
 from pyvcs.worktree.worktree import Worktree, WorktreeEntry, file_mode
 
 if TYPE_CHECKING:
@@ -95,6 +96,10 @@ class CheckoutPlan:
     resolved_by_both: tuple[bytes, ...]
     """Conflict files that you and the new commit changed alike, usually by deleting them. The two
     resolutions may still differ."""
+    untracked_paths: tuple[bytes, ...]
+    """The files that stay after a `rm --cached`, although the new commit doesn't ignore them."""
+    arriving: Callable[[], Sequence[Oid]]
+    """Returns the commits that lead from the old commit to the new one, parents first."""
 
     overlay: OverlayStore
     """Has the content of the `merged_edits`, until that is saved."""
@@ -118,14 +123,15 @@ def plan_checkout(
     cache: StatCache,
     target: WorktreeBase,
     on_edit: OnEdit,
-    known: FileChanges = NO_FILES,
+    known: FileChanges,
+    arriving: Callable[[], Sequence[Oid]],
 ) -> CheckoutPlan:
     """Plan how to get from the cache's commit to `target`. Merged files go into `overlay`.
 
     `known` has edits whose result is known already, as versions before and after. A file that is
     the first version becomes the second, without a merge.
     """
-    return _CheckoutPlanner(overlay, worktree, cache, target, on_edit, known).plan()
+    return _CheckoutPlanner(overlay, worktree, cache, target, on_edit, known, arriving).plan()
 
 
 class _CheckoutPlanner:
@@ -143,7 +149,9 @@ class _CheckoutPlanner:
         target: WorktreeBase,
         on_edit: OnEdit,
         known: FileChanges,
+        arriving: Callable[[], Sequence[Oid]],
     ) -> None:
+        self._arriving = arriving
         self._overlay = overlay
         self._worktree = worktree
         self._cache = cache
@@ -176,6 +184,7 @@ class _CheckoutPlanner:
         self._merged_edits: dict[bytes, tuple[File | None, File | None]] = {}
         self._redundant_edits: dict[bytes, tuple[File | None, File | None]] = {}
         self._unmarked_paths: list[bytes] = []
+        self._untracked_paths: list[bytes] = []
         self._assumed: list[Assumption] = []
 
     def plan(self) -> CheckoutPlan:
@@ -195,6 +204,8 @@ class _CheckoutPlanner:
             redundant_edits=self._redundant_edits,
             unmarked_paths=tuple(self._unmarked_paths),
             resolved_by_both=tuple(filter(self._is_tracked_conflict_file, self._redundant_edits)),
+            untracked_paths=tuple(self._untracked_paths),
+            arriving=self._arriving,
             overlay=self._overlay,
             cache=self._cache,
         )
@@ -290,6 +301,8 @@ class _CheckoutPlanner:
             return self._replace_missing(difference)
         ours = self._version_on_disk(entry, base, theirs)
         if theirs is None and self._stays_as_ignored(path):
+            if not self._ignore_afterwards.is_ignored(path, is_dir=False):
+                self._untracked_paths.append(path)
             return Replacement(path, entry, ours, ours)
         is_incoming = self._on_edit is OnEdit.MERGE_INCOMING
         if is_incoming and base is None and self._is_local_only_if_equal(path):
@@ -367,16 +380,21 @@ class _CheckoutPlanner:
     def _stays_as_ignored(self, path: bytes) -> bool:
         """Return whether to keep a file that the new commit removes.
 
-        If that commit also ignores it, someone stopped tracking it, but you still need it. It does
-        go if it comes back in another spelling: a commit may rename `readme.md` to `README.md` and
-        ignore the old name, and some disks can't have both.
+        If that commit also ignores it, or the one that removed it did, someone stopped tracking it,
+        but you still need it. It does go if it comes back in another spelling: a commit may rename
+        `readme.md` to `README.md` and ignore the old name, and some disks can't have both.
 
         The conflict file of a tracked file goes, too, or else its conflict would open again.
         """
         if self._cache.tracks_subject_of(path):
             return False
         is_ignored = self._ignore_afterwards.is_ignored(path, is_dir=False)
-        return is_ignored and folded(path) not in self._folded_written_paths
+        is_untracked = is_ignored or path in self._untracked_on_the_way
+        return is_untracked and folded(path) not in self._folded_written_paths
+
+    @functools.cached_property
+    def _untracked_on_the_way(self) -> set[bytes]:
+        return untracked_files(self._overlay, self._arriving(), self._removed_paths)
 
     @functools.cached_property
     def _folded_written_paths(self) -> set[str]:

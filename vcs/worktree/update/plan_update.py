@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import TYPE_CHECKING
 
 from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
@@ -22,13 +23,18 @@ from pyvcs.worktree.held_files import WorktreeBase, base_file, still_held
 from pyvcs.worktree.ignore_rules import worktree_ignore
 from pyvcs.worktree.obstacles import local_only_test
 from pyvcs.worktree.stat_cache import StatCache
+from pyvcs.worktree.update.move_paths import Moves, carried_paths
 from pyvcs.worktree.update.plan_checkout import CheckoutPlan, OnEdit, plan_checkout
 from pyvcs.worktree.update.replace_files import Replacement, same_name
 from pyvcs.worktree.worktree import Worktree
 
 if TYPE_CHECKING:
+    from pyvcs.history.commit_history import CommitHistory
     from pyvcs.merge.assumptions import Assumption
     from pyvcs.merge.conflicts.conflict import Origin
+
+MAX_FOLLOWED_COMMITS = 1000
+"""`switch` looks for a `rm --cached` in only so many of the newest commits; a sync, in all."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,6 +66,8 @@ class UpdatePlan:
     """The edits that were merged without a conflict. The update warns if one fails a check."""
     assumed: Sequence[Assumption] = ()
     """What the merges of edits have assumed."""
+    carried: Moves = ()
+    """The ignored files that move with their folder. No replacement has them."""
 
     @classmethod
     def of_edits(
@@ -79,6 +87,11 @@ class UpdatePlan:
             merges=list(_clean_merges(checkout, known)),
             assumed=checkout.assumed,
         )
+
+    def carrying(self, worktree: Worktree, moves: Moves) -> UpdatePlan:
+        """Return a plan that also moves whatever else is in the folders among `moves`."""
+        files = {file.path for file in self.replacements}
+        return replace(self, carried=carried_paths(worktree, moves, files))
 
     @property
     def blocking_paths(self) -> tuple[bytes, ...]:
@@ -143,8 +156,13 @@ class UpdatePlanner:
     """
 
     def __init__(
-        self, store: ObjectStore, worktree: Worktree, stat_cache: Callable[[Oid | None], StatCache]
+        self,
+        store: ObjectStore,
+        worktree: Worktree,
+        stat_cache: Callable[[Oid | None], StatCache],
+        history: Callable[[], CommitHistory],
     ) -> None:
+        self._history = history
         self._store = store
         self._worktree = worktree
         self._stat_cache = stat_cache
@@ -248,7 +266,14 @@ class UpdatePlanner:
         if held is None:
             held = still_held(overlay, cache.base, after)
         target = WorktreeBase(after, held)
-        return plan_checkout(overlay, self._worktree, cache, target, on_edit, known)
+        arriving = partial(self._commits_between, before, after, on_edit)
+        return plan_checkout(overlay, self._worktree, cache, target, on_edit, known, arriving)
+
+    def _commits_between(self, before: Oid | None, after: Oid | None, on_edit: OnEdit) -> list[Oid]:
+        if before is None or after is None:
+            return []
+        commits = self._history().missing(wants=[after], haves=[before])
+        return commits if on_edit is OnEdit.MERGE_INCOMING else commits[-MAX_FOLLOWED_COMMITS:]
 
     def _plan_displacing(
         self,

@@ -20,6 +20,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import replace
 
 from pyvcs.errors import WouldOverwrite
+from pyvcs.history.commit_history import CommitHistory
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
@@ -27,7 +28,7 @@ from pyvcs.objects.progress import Progress, Warn
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.tree import check_name
 from pyvcs.paths.path_text import in_quotes, some_in_quotes, some_of
-from pyvcs.paths.tree_paths import base_name, is_within
+from pyvcs.paths.tree_paths import base_name, folders_above, path_prefixes
 from pyvcs.refs.operation_log import FileChanges
 from pyvcs.worktree.changes import changes
 from pyvcs.worktree.formerly_ignored import SkipTracker
@@ -37,9 +38,10 @@ from pyvcs.worktree.obstacles import entered_repositories, is_open_database
 from pyvcs.worktree.private_edits import edited_paths, is_ignored_edit
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.update.journal import read_journal, remove_journal, write_journal
+from pyvcs.worktree.update.move_paths import Moves, backwards, carry, move_paths
 from pyvcs.worktree.update.plan_checkout import CheckoutPlan
 from pyvcs.worktree.update.plan_update import UpdatePlan, UpdatePlanner
-from pyvcs.worktree.update.replace_files import FileWriter, rename_paths
+from pyvcs.worktree.update.replace_files import FileWriter
 from pyvcs.worktree.update.roll_back import roll_back
 from pyvcs.worktree.worktree import Worktree, file_mode
 from pyvcs.worktree.writers import Writers
@@ -56,10 +58,11 @@ class WorktreeUpdater:
         store: ObjectStore,
         worktree: Worktree,
         stat_cache: Callable[[Oid | None], StatCache],
+        history: Callable[[], CommitHistory],
         progress: Progress,
         warn: Warn,
     ) -> None:
-        self.planner = UpdatePlanner(store, worktree, stat_cache)
+        self.planner = UpdatePlanner(store, worktree, stat_cache, history)
         self._store = store
         self._worktree = worktree
         self._progress = progress
@@ -126,6 +129,7 @@ class WorktreeUpdater:
             files = [file for file in journal.files if file.path not in untouched]
             journal = replace(journal, files=files)
             leftovers = roll_back(self._store, self._worktree, journal, self._record_ignored)
+            self._carry(backwards(journal.carried))
             if versions := leftovers.merged | leftovers.stayed:
                 log(versions)
             if leftovers.stayed:
@@ -167,13 +171,22 @@ class WorktreeUpdater:
         if not plan.replacements:
             return
         if plan.moves:
-            write_journal(self._store, self._worktree, plan.replacements, last_operation)
-            rename_paths(self._worktree, plan.moves)
+            write_journal(
+                self._store, self._worktree, plan.replacements, last_operation, plan.carried
+            )
+            move_paths(self._worktree, plan.moves)
             return
         with writer:
             writer.stage(plan.replacements, self._progress)
-            write_journal(self._store, self._worktree, plan.replacements, last_operation)
+            write_journal(
+                self._store, self._worktree, plan.replacements, last_operation, plan.carried
+            )
+            self._carry(plan.carried)
             writer.put_all(plan.replacements)
+
+    def _carry(self, moves: Moves) -> None:
+        if stayed := carry(self._worktree, moves):
+            self._warn(f"could not move {some_in_quotes(stayed)} along with its folder")
 
     def _save_stat_cache(self, checkout: CheckoutPlan) -> None:
         """Turn the stat cache of the old commit into that of the new one, and save it."""
@@ -244,7 +257,8 @@ def _record_paths_at_risk(
     """
     written = (file.path for file in plan.replacements if file.after is not None)
     at_risk = entered_repositories(worktree, tracked, written)
-    may_change_rules = bool(plan.moves) or _writes_ignore_file(worktree, plan)
+    at_risk.update(plan.checkout.untracked_paths if plan.checkout else ())
+    may_change_rules = bool(plan.moves or plan.carried) or _writes_ignore_file(worktree, plan)
     moved_edits = _new_paths_of_private_edits(worktree, plan)
     if not (at_risk or may_change_rules or moved_edits):
         return None
@@ -261,7 +275,9 @@ def _record_paths_at_risk(
             if is_ignored_edit(worktree, ignore, path):
                 skips.hold_edit(subject_of(path))
         skips.save()
-        at_risk |= skips.noted | _moved(skips.noted, plan.moves)
+        noted = skips.noted
+        at_risk |= noted | _moved(noted, [*plan.moves, *plan.carried])
+        at_risk |= {new for old, new in plan.carried if not noted.isdisjoint(folders_above(old))}
     skips.keep_out(at_risk)
     return skips
 
@@ -293,11 +309,12 @@ def _writes_ignore_file(worktree: Worktree, plan: UpdatePlan) -> bool:
 
 def _moved(paths: Iterable[bytes], moves: Sequence[tuple[bytes, bytes]]) -> set[bytes]:
     """Return the new names of those paths that move."""
+    targets = dict(moves)
     return {
-        target + path.removeprefix(source)
+        targets[source] + path.removeprefix(source)
         for path in paths
-        for source, target in moves
-        if is_within(path, source)
+        for source in path_prefixes(path)
+        if source in targets
     }
 
 

@@ -261,8 +261,9 @@ def test_the_ignored_files_of_a_killed_move_are_neither_lost_nor_committed(
     commit(repository, {**rules, "d/own": "password"})
     move_and_die(repository, here / "d", here / "moved")
     latest = commit(repository, {"a": "an edit"})
-    assert file_at(repository.store, repository.store.commit(latest).tree, b"moved/own") is None
-    assert (here / "moved/own").read_text() == "password"
+    assert file_at(repository.store, repository.store.commit(latest).tree, b"d/own") is None
+    assert not (here / "moved").exists()
+    assert (here / "d/own").read_text() == "password"
 
 
 @CAN_FORK
