@@ -29,7 +29,7 @@ def add_command(
     """Stage changes for the next commit, as in git.
 
     `pyvcs commit` records what you have staged, and `pyvcs commit -A` everything. Adding a file in
-    conflict marks it as resolved.
+    conflict marks it as resolved. If a watcher holds a PATH back, this lets it send that PATH.
 
     \b
     Example:

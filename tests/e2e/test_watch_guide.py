@@ -142,7 +142,7 @@ def test_the_formats_of_keys_are_those_of_the_code():
 
 
 @pytest.mark.slow
-def test_a_secret_syncs_once_you_have_committed_it_by_name(laptop):
+def test_a_secret_syncs_once_you_have_added_it(laptop):
     unrecognized = {"door.md": "password: sesame\n"}
     laptop.write("door.md", unrecognized["door.md"])
     for name, text in {"prod.env": "TOKEN=sesame\n", "passwords.kdbx": "first"}.items():
@@ -162,15 +162,26 @@ def test_a_secret_syncs_once_you_have_committed_it_by_name(laptop):
 
 @pytest.mark.slow
 @pytest.mark.posix
-@pytest.mark.parametrize(("action", "result"), table("Rename or copy an ignored file").items())
-def test_an_ignored_file_is_sent_only_where_the_table_says_so(laptop, action, result):
+@pytest.mark.parametrize(
+    "command",
+    [
+        "mv private personal",
+        "cp private/diary.md diary.md",
+        "mv private/diary.md diary.md",
+        "mv post.draft post.md",
+    ],
+)
+def test_an_ignored_file_waits_under_a_new_name_until_you_add_it(laptop, command):
     laptop.write(".pyvcsignore", re.search(r"(?s)```text\n(.*?)```", PAGE)[1])
     laptop.write("private/diary.md", "Dear diary, the boat leaks.\n")
     laptop.write("post.draft", "How to fix a boat.\n")
     sync_once(laptop, "../usb")
     before = laptop.run("ls-files").out
 
-    program = "cp" if action.startswith("copy") else "mv"
-    assert laptop.type_line(" ".join([program, *spans(action)])).code == 0
+    assert laptop.type_line(command).code == 0
     sync_once(laptop)
-    assert (laptop.run("ls-files").out != before) == result.startswith("**sent**")
+    assert laptop.run("ls-files").out == before
+    new_name = command.split()[-1]
+    laptop.run("add", new_name)
+    sync_once(laptop)
+    assert new_name in laptop.run("diff", "--name-only", "origin/main~1", "origin/main").out

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 
 from pyvcs.conflicts.open_conflicts import conflicts_in_worktree
 from pyvcs.conflicts.removed_markers import edited_conflicts
@@ -14,6 +14,7 @@ from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import commit_differences
 from pyvcs.operations.reset import check_tracks_no_local_only
+from pyvcs.operations.steps.accepted_links import held_behind_links
 from pyvcs.operations.steps.commit_selection import (
     changes_at,
     check_confirmed,
@@ -29,7 +30,8 @@ from pyvcs.operations.steps.recording import (
     update_cache,
     warn_of_secrets,
 )
-from pyvcs.paths.path_text import in_quotes, some_in_quotes
+from pyvcs.operations.steps.released_paths import record_release, related_names
+from pyvcs.paths.path_text import in_quotes, some_in_quotes, some_paths
 from pyvcs.paths.tree_paths import is_selected, is_within, path_prefixes
 from pyvcs.queries.commit_files import find_entry
 from pyvcs.queries.pathspec import parse_pathspec
@@ -40,7 +42,7 @@ from pyvcs.refs.operation_log import command_text
 from pyvcs.refs.stage import with_staged
 from pyvcs.replica import Replica
 from pyvcs.state.programs import hook_variable
-from pyvcs.state.watcher import read_watcher
+from pyvcs.state.watcher import WATCHER, is_watched
 from pyvcs.transaction import recover_checkout, transaction
 from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.skipped import skipped_summaries
@@ -58,7 +60,7 @@ def add(
 
     `force` also stages ignored files listed in `paths`, and new files that normally need
     confirmation, such as private keys. The `choose` callback can select parts of the changes, as in
-    `git add -p`.
+    `git add -p`. In a watched folder, the watcher then sends the paths that it has held back.
 
     Raises PathUnknown if a path doesn't exist or is ignored. The errors of `resolve` and
     `prepare_commit` can also occur.
@@ -86,10 +88,13 @@ def add(
             replica.warn(f"not staged: {summary}")
     with replica.ref_store.one_command(command_text("add", typed)):
         resolved: Sequence[OpenConflict] = ()
+        if links := set(held_behind_links(scan, [change.path for change in changes]).values()):
+            _commit_links(replica, links)
         if in_conflict:
             from pyvcs.operations.resolve.in_worktree import resolve  # loads the merge engine
 
             resolved = resolve(replica, *sorted(in_conflict)).done
+        if links or in_conflict:
             scan = WorktreeScan(replica, replica.refs.index, named, forced)
             changes, _ = changes_at(replica, scan, paths)
         if not new_files:
@@ -101,10 +106,28 @@ def add(
             ]
         contents = choose(changes) if choose else {each.path: each.found for each in changes}
         _stage_contents(replica, scan, {**contents, **ignored})
-    watcher = read_watcher(replica.backend, replica.directory)
-    if watcher.has_run and watcher.commits and not hook_variable("PYVCS_HOOK", replica.directory):
-        replica.warn("the watcher of this folder commits all changes, whether staged or not")
+    if not hook_variable("PYVCS_HOOK", replica.directory):
+        _tell_watcher(replica, scan)
     return resolved
+
+
+def _commit_links(replica: Replica, links: Collection[bytes]) -> None:
+    """Commit the symlinks behind which newer files wait. Only a commit can move those aside."""
+    from pyvcs.operations.commit import commit_worktree  # `add` rarely needs it
+
+    commit_worktree(replica, f"Replace {some_paths(sorted(links))} by a symlink", links)
+
+
+def _tell_watcher(replica: Replica, scan: WorktreeScan) -> None:
+    """Release the named paths from the watcher's list. Warn if that was not your purpose."""
+    skips, named = scan.skips, scan.skips.named
+    needed_name = scan.overruled or skips.named_projects or any(map(skips.is_released, named))
+    # An ordinary `add` in an ordinary repository writes no record.
+    if needed_name or is_watched(replica.backend):
+        record_release(replica, named)
+        watcher = WATCHER.read(replica.backend)
+        if watcher.commits and not (needed_name or related_names(named, watcher.skipped)):
+            replica.warn("the watcher of this folder commits all changes, whether staged or not")
 
 
 def _check_no_pattern(replica: Replica, paths: Sequence[bytes]) -> None:

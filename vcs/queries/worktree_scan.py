@@ -33,6 +33,8 @@ class WorktreeScan:
         self.cache = replica.stat_cache(commit)
         self.skips = SkipTracker(self.worktree, named)
         self.forced = frozenset(forced)
+        self.overruled: set[bytes] = set()
+        """The changes that a guard would have held, had you not named them."""
         changed = changes(
             self.worktree, self.cache, self.skips, forced, quiet=replica.quiet_folders
         )

@@ -65,7 +65,7 @@ def hold_filtered_content(
     texts = _confirmed(_guesses(store, worktree, unknown, versions), hashes) if unknown else []
     for entry in unknown:
         if oids[entry] in dropped or _has_any(worktree, entry, texts):
-            skips.hold(entry.path, SkipReason.FILTERED_CONTENT)
+            skips.hold(entry.path, SkipReason.FILTERED)
     skips.save()
 
 

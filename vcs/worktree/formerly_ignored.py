@@ -74,6 +74,8 @@ class Record:
     """The files and folders that the watcher has skipped for their size."""
     ignored_outside: frozenset[bytes] = frozenset()
     """The files and folders that an enclosing repository ignored before our first commit."""
+    git_projects: frozenset[bytes] = frozenset()
+    """The folders with a `.git` that you have named, so that commits take their files."""
     rule_files: frozenset[bytes] = frozenset()
     """The uncommitted ignore files whose rules a watcher has seen at work. Some are absolute."""
     ties: Mapping[bytes, frozenset[bytes]] = field(default_factory=dict)
@@ -92,6 +94,7 @@ def _to_json(record: Record) -> dict[str, Any]:
         "deletions": sorted(map(path_str, record.deletions)),
         "large": sorted(map(path_str, record.large)),
         "ignored_outside": sorted(map(path_str, record.ignored_outside)),
+        "git_projects": sorted(map(path_str, record.git_projects)),
         "rule_files": sorted(map(path_str, record.rule_files)),
         "ties": {path_str(path): sorted(map(path_str, old)) for path, old in record.ties.items()},
         "new": record.is_new,
@@ -113,6 +116,7 @@ def _from_json(document: dict[str, Any]) -> Record:
         deletions=frozenset(map(_path_of, document.get("deletions", ()))),
         large=frozenset(map(_path_of, document.get("large", ()))),
         ignored_outside=frozenset(map(_path_of, document.get("ignored_outside", ()))),
+        git_projects=frozenset(map(_path_of, document.get("git_projects", ()))),
         rule_files=frozenset(map(_path_of, document.get("rule_files", ()))),
         ties={_path_of(path): frozenset(map(_path_of, old)) for path, old in ties.items()},
         is_new=document.get("new") is True,
@@ -154,6 +158,7 @@ class SkipTracker:
         self.record = _RECORD.read(self._backend)
         self.deletions: set[bytes] = set()
         """The deletions to record, with any new files in their place."""
+        self.named_projects = {path for path in self.named if path and worktree.has_git(path)}
         self.large: set[bytes] = set()
         """What this scan skips for its size."""
         self.ignored_outside: set[bytes] = set()
@@ -311,7 +316,11 @@ class SkipTracker:
 
     def tie(self, skipped: Iterable[bytes], deleted: frozenset[bytes]) -> set[bytes]:
         """Return the `deleted` files that were already gone when a `skipped` path turned up."""
-        ties = {path: deleted & self.record.ties.get(path, deleted) for path in skipped}
+        ties, old = {}, self.record.ties
+        for path in skipped:
+            # Once you commit a file of a skipped folder, the others are listed, but are not new.
+            known = (old[each] for each in (path, *folders_above(path)) if each in old)
+            ties[path] = deleted & next(known, deleted)
         if ties != self.record.ties:
             with suppress(OSError):  # On a full disk, all deletions wait.
                 self._update(lambda record: replace(record, ties=ties))
@@ -344,6 +353,7 @@ class SkipTracker:
                 else folder_births,
                 deletions=(record.deletions - restored) | self.deletions,
                 large=record.large | self.large,
+                git_projects=record.git_projects | self.named_projects,
                 ignored_outside=record.ignored_outside | self.ignored_outside,
             )
 

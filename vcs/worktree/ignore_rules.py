@@ -201,10 +201,13 @@ def local_excludes(worktree: Worktree) -> dict[bytes, bytes]:
     return global_excludes(worktree.root) | {path: content_or_empty(path) for path in paths}
 
 
-def ignored_outside(worktree: Worktree, files: Iterable[bytes]) -> set[bytes]:
+def ignored_outside(
+    worktree: Worktree, files: Iterable[bytes], committed: Iterable[bytes]
+) -> set[bytes]:
     """Return the `files`, or their topmost folders, that a working tree around this one ignores.
 
     A rule for our whole folder, such as `data/` or `data/*`, says nothing about what is private.
+    Nor does one that covers a `committed` file: that project leaves such files to us.
     """
     root = top = os.path.realpath(worktree.root)
     while top == root or not _is_working_tree(os.fsdecode(top)):
@@ -214,13 +217,18 @@ def ignored_outside(worktree: Worktree, files: Iterable[bytes]) -> set[bytes]:
     inner = os.path.relpath(root, top).replace(os.fsencode(os.sep), b"/")
     excludes = partial(local_excludes, Worktree(top, os.path.join(top, b".pyvcs")))
     ignore = Ignore(lambda path: content_or_empty(os.path.join(top, path)), excludes, inner)
-    found = set()
+    found: dict[IgnoreRule, set[bytes]] = {}
     for file in files:
         for path in path_prefixes(file):
-            if ignore.rule_for(inner + b"/" + path, is_dir=path != file):
-                found.add(path)
+            if rule := ignore.rule_for(inner + b"/" + path, is_dir=path != file):
+                found.setdefault(rule, set()).add(path)
                 break
-    return found
+    for file in committed:
+        if not found:
+            break
+        if rule := ignore.rule_for(inner + b"/" + file, is_dir=False):
+            found.pop(rule, None)
+    return set().union(*found.values())
 
 
 def _is_working_tree(folder: str) -> bool:

@@ -41,7 +41,9 @@ def committed(ann: Terminal) -> set[str]:
 def test_the_first_commit_stops(tmp_path: Path, source: str, rules: str, listed: str) -> None:
     ann = inside(tmp_path, rules, source)
     refused = ann.run("commit", "-A", "-m", "all", check=False)
-    assert f"  {listed} (ignored by the repository around this folder)" in refused.err
+    assert (
+        f"  {listed} (an ignore rule of this or an enclosing repository covers it)" in refused.err
+    )
     ann.run("commit", "-A", "-m", "all", ".", listed)
     assert committed(ann) == set(FILES)
 
@@ -61,12 +63,24 @@ def test_your_own_rule_can_allow_a_file(tmp_path: Path, source: str) -> None:
 
 
 @pytest.mark.parametrize("rules", ["*.csv", "hr/"])
-def test_later_the_outer_rules_mean_nothing(tmp_path: Path, rules: str) -> None:
+def test_a_rule_that_covers_a_committed_file_means_nothing(tmp_path: Path, rules: str) -> None:
     ann = inside(tmp_path, rules)
     ann.run("commit", "-A", "-m", "all", "--force")
     (ann.folder / "hr/pay.csv").rename(ann.folder / "hr/wages.csv")
     ann.commit("more", {"hr/new.csv": "new\n"})
     assert committed(ann) == {"plan", "hr/wages.csv", "hr/new.csv"}
+
+
+def test_the_other_rules_go_on_applying(tmp_path: Path) -> None:
+    ann = inside(tmp_path, "*.csv *.secret")
+    ann.run("commit", "-A", "-m", "all", "--force")
+    later = {"new.csv": "1\n", "one.secret": "1\n", "two.secret": "2\n"}
+    assert ann.commit("later", later, check=False).code == 10
+    ann.run("watch", "--once", "--every=0.01", "../share", check=False)
+    assert committed(ann) == {*FILES, "new.csv"}
+    ann.run("add", "one.secret")
+    ann.run("watch", "--once", "--every=0.01", check=False)
+    assert committed(ann) == {*FILES, "new.csv", "one.secret"}
 
 
 def test_what_the_watcher_left_out_stays_out(tmp_path: Path) -> None:

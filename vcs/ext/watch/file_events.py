@@ -16,6 +16,7 @@ from threading import Event
 from watchdog import events
 from watchdog.observers import Observer
 
+from pyvcs.operations.steps.released_paths import released_paths
 from pyvcs.replica import Replica
 from pyvcs.state.location import RepositoryLocation
 from pyvcs.worktree.git_excludes import content_or_empty, settings_paths
@@ -79,7 +80,7 @@ class FileEvents(events.FileSystemEventHandler):
             self._scanned_ms = -MAX_SCAN_AGE_MS  # Nobody listened for a moment.
 
         refs = replica.refs
-        inputs = (location, refs.position, refs.held)
+        inputs = (location, refs.position, refs.held, refs.stage, released_paths(replica))
         now_ms = replica.now_ms()
         is_recent = 0 <= now_ms - self._scanned_ms < MAX_SCAN_AGE_MS
         is_listening = any(emitter.is_alive() for emitter in self._observer.emitters)

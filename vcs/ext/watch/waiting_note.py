@@ -8,22 +8,20 @@ in a git project gets no note.
 from __future__ import annotations
 
 import os
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 
 from pyvcs.paths.path_text import path_text, printable
 from pyvcs.replica import Replica
 from pyvcs.worktree.git_excludes import git_top
-from pyvcs.worktree.skipped import WAITING_NOTE
+from pyvcs.worktree.skipped import WAITING_NOTE, Skipped
 
 _TITLE = "# These changes are only on this machine\n\npyvcs removes this note when none waits.\n"
 
 
-def write_waiting_note(
-    replica: Replica, waiting: Mapping[bytes, str], warnings: Sequence[str]
-) -> None:
+def write_waiting_note(replica: Replica, waiting: Skipped, warnings: Sequence[str]) -> None:
     """Bring the note up to date, or remove it if no path is `waiting`. Raises OSError."""
-    lines = [f"- {path_text(path)}: {why}" for path, why in sorted(waiting.items())]
+    lines = [f"- {path_text(path)}: {why.value}" for path, why in sorted(waiting.items())]
     lines += ["", "## What to do", "", *(f"- {warning}" for warning in warnings)]
     worktree = replica.worktree
     is_wanted = waiting and git_top(os.fsdecode(worktree.root)) is None

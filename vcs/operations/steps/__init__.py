@@ -5,6 +5,7 @@
     commit_contents.py     commits contents that the caller supplies, without a working tree
     commit_selection.py    selects the staged and unstaged changes that go into a commit
     recording.py           checks the files that `commit` or `add` is about to record
+    released_paths.py      remembers what you have named in `add`, so that a watcher sends it
     git_attributes.py      warns when a commit adds `.gitattributes` rules that pyvcs ignores
     unfit_rules.py         finds merge rules that don't match the committed documents
     trial_merge.py         merges commits in memory, before anything is stored

@@ -16,15 +16,15 @@ from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.conflicts.names import parse_conflict_name, path_before_aside, subject_of
 from pyvcs.objects.store.tree_files import Changes
 from pyvcs.paths.path_text import in_quotes, path_argument, path_text
-from pyvcs.paths.tree_paths import folders_above, is_selected, is_within
+from pyvcs.paths.tree_paths import base_name, folders_above, is_selected, is_within, join
 from pyvcs.queries.taken_changes import Selection, taken_changes
 from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
 from pyvcs.refs.ref import Refs
 from pyvcs.refs.stage import staged_files
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile
-from pyvcs.worktree.skipped import HOW_TO_SHARE, STOPS_COMMIT, Skipped, SkipReason, how_to_ignore
-from pyvcs.worktree.worktree import Worktree
+from pyvcs.worktree.skipped import GUESSES, HOW_TO_SHARE, Skipped, SkipReason, how_to_ignore
+from pyvcs.worktree.worktree import BARE_MARKERS, Worktree, belongs_to_repository
 
 
 class Take(Enum):
@@ -155,6 +155,20 @@ def check_no_new_conflict(changes: Iterable[ChangedFile], *, resolved: Collectio
             )
 
 
+def stopping_paths(worktree: Worktree, skipped: Skipped) -> dict[bytes, SkipReason]:
+    """Return the skipped paths that only look unwanted, so that a person must decide."""
+
+    def is_guess(path: bytes, reason: SkipReason) -> bool:
+        if reason is SkipReason.NESTED:  # A bare repository may be a fixture for tests.
+            is_bare = any(worktree.marks_bare_folder(join(path, name)) for name in BARE_MARKERS)
+            return is_bare and not belongs_to_repository(base_name(path))
+        if reason is SkipReason.FILTERED:  # Removed content is certain, but a removed path is not.
+            return worktree.was_filtered(path)
+        return reason in GUESSES
+
+    return {path: reason for path, reason in skipped.items() if is_guess(path, reason)}
+
+
 def unconfirmed_paths(
     replica: Replica, paths: Collection[bytes], named: Collection[bytes]
 ) -> Skipped:
@@ -166,8 +180,8 @@ def unconfirmed_paths(
     while True:  # The next scan looks into a large folder or bare repository, which may have a key.
         scan = WorktreeScan(replica, replica.refs.index, named, forced=found)
         skipped = changes_at(replica, scan, paths).skipped
-        new = {path: reason for path, reason in skipped.items() if reason in STOPS_COMMIT}
-        if not new:
+        new = stopping_paths(scan.worktree, skipped)
+        if new.keys() <= found.keys():
             return found
         found |= new
 
@@ -181,7 +195,7 @@ def check_confirmed(
     staging: bool = False,
 ) -> None:
     """Raise UnconfirmedFiles if a skipped path, such as a private key, needs confirmation."""
-    if STOPS_COMMIT.isdisjoint(skipped.values()):
+    if not stopping_paths(replica.worktree, skipped):
         return
     reasons = unconfirmed_paths(replica, paths, named)
     lines = [f"  {path_text(path)} ({reasons[path].value})" for path in sorted(reasons)]
@@ -277,7 +291,9 @@ def _check_none_is_left_out(scan: WorktreeScan, paths: Collection[bytes]) -> Non
                 raise NothingToCommit(
                     f"nothing to commit: {in_quotes(path)} is in {in_quotes(folder)},"
                     f" which commits leave out ({reason.value})",
-                    hint="to commit it here, move it out of that folder",
+                    hint=f"`pyvcs add {path_argument(folder)}` includes all files of that project"
+                    if scan.worktree.has_git(folder)
+                    else "to commit it here, move it out of that folder",
                 )
     if ignored := [path for path in new if scan.worktree.look(path)]:
         raise NothingToCommit(

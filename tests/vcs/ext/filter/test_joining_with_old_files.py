@@ -86,7 +86,9 @@ def test_a_pull_by_hand_holds_it_too(tmp_path: Path) -> None:
     old = old_folder(ann, {"home": NOTE})
     old.run("init")
     old.run("pull", "../ann", "main")
-    assert "home (has content that a filter" in old.run("commit", "-Am", "all").err
+    assert (
+        "home (a filter has removed this path or its content" in old.run("commit", "-Am", "all").err
+    )
     assert not has_history_with(old, PASSWORD)
 
 
@@ -99,7 +101,9 @@ def test_every_first_checkout_holds_it(tmp_path: Path, command: str) -> None:
     old.write("plan", "swim\n")
     for line in ("init", "remote add origin ../ann", "fetch", command):
         old.run(*line.split())
-    assert "copy (has content that a filter" in old.run("commit", "-Am", "all").err
+    assert (
+        "copy (a filter has removed this path or its content" in old.run("commit", "-Am", "all").err
+    )
     assert not has_history_with(old, PASSWORD)
 
 
@@ -118,5 +122,7 @@ def test_a_dropped_version_is_held(tmp_path: Path) -> None:
     ann.run("rm", "photo")
     ann.run("commit", "-m", "delete")
     ann.run("filter", "--yes", "--before", "2100-01-01")
-    assert "photo (has content that a filter" in watch(old_folder(ann, {"photo": photo}))
+    assert "photo (a filter has removed this path or its content" in watch(
+        old_folder(ann, {"photo": photo})
+    )
     assert ann.run("cat", "main:photo", check=False).code

@@ -13,7 +13,6 @@ from pyvcs.ext.watch.auto_commit import AutoCommitter
 from pyvcs.replica import Replica
 from pyvcs.worktree import birth, ignored_moves
 from pyvcs.worktree.birth import birth_ns
-from support.known_bugs import known_bug
 from support.made_up_tokens import made_up_token
 from support.terminals.terminal import Terminal
 
@@ -410,19 +409,17 @@ def test_an_unpacked_source_syncs_although_its_result_was_unpacked_first(ann: Fo
     assert ann.files == {"page"}
 
 
-@known_bug("a copy is recognized by equal content")
 @pytest.mark.parametrize("edited", ["backup", "pay/may"])
-def test_a_copy_stays_out_if_it_or_its_original_is_edited_at_once(ann: Folder, edited: str) -> None:
+def test_a_copy_that_differs_before_any_poll_is_a_new_file(ann: Folder, edited: str) -> None:
     ann.ignoring("pay/\n", "pay/may")
     ann.then(f"cp pay/may backup; echo more >> {edited}")
-    assert ann.files == set()
+    assert ann.files == {"backup"}
 
 
-@known_bug("such folders usually belong to a tool, and searching them would delay each new file")
-def test_a_copy_stays_out_whichever_ignored_folder_has_its_original(ann: Folder) -> None:
+def test_a_copy_out_of_a_build_folder_syncs(ann: Folder) -> None:
     ann.ignoring("dist/\n", "dist/may")
     ann.then("cp dist/may backup")
-    assert ann.files == set()
+    assert ann.files == {"backup"}
 
 
 @pytest.mark.parametrize("rule", ["*.own/", "pay.own/*", "pay.own/**", "pay*"])

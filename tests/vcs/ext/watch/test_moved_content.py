@@ -9,7 +9,6 @@ from pathlib import Path
 
 import pytest
 
-from pyvcs.ext.watch.guards import late_links
 from support.terminals.terminal import Terminal
 from support.terminals.watched_machines import Machine, two_machines
 
@@ -61,8 +60,8 @@ def test_the_others_keep_the_files_until_you_run_the_hint(pair: Pair, path: str)
     desktop.write("a.md", FILES["a.md"])
     assert has_all_files(desktop)
 
-    assert f"not committed: {path} (a symlink has replaced it" in said
-    [command] = re.findall(r"`(pyvcs commit .*?)`", said)
+    assert f"not committed: {path} (moved behind a symlink" in said
+    [command] = re.findall(r"`(pyvcs add .*?)`", said)
     assert laptop.type_line(command).code == 0
     assert laptop.once().code == 0
     desktop.once()
@@ -102,7 +101,7 @@ def test_a_link_that_moves_deletes_nothing_until_you_run_the_hint(
     desktop.once()
     assert (desktop.folder / path).exists()
 
-    [hint] = re.findall(r"`(pyvcs commit .*?)`", said)
+    hint = re.findall(r"`(pyvcs add (?!PATH).*?)`", said)[0]
     assert laptop.type_line(hint).code == 0
     assert laptop.once().code == 0
     desktop.once()
@@ -246,7 +245,7 @@ def test_a_link_that_you_commit_keeps_what_waits_behind_it(
 ) -> None:
     laptop, desktop = pair
     wait_behind_link(pair, moved, *kept)
-    [command] = set(re.findall(r"`(pyvcs commit -m .*?)`", laptop.run("status").out))
+    [command] = set(re.findall(r"`(pyvcs add .*?)`", laptop.run("status").out))
     done = laptop.type_line(command)
     assert done.code == 0, done.err
     assert "(arrived)" in done.err
@@ -283,39 +282,44 @@ def test_a_link_that_another_machine_has_committed_ends_the_wait(pair: Pair) -> 
     assert laptop.once().code == 0
 
 
-@pytest.mark.parametrize("path", ["photos", pytest.param("film.mp4", marks=pytest.mark.slow)])
-def test_a_link_that_comes_after_the_deletion_takes_it_back(pair: Pair, path: str) -> None:
-    laptop, desktop = pair
-    laptop.type_line(f"mv {path} ../disk")
-    laptop.round()
-    desktop.once()
-    assert not (desktop.folder / path).exists()
-    (laptop.folder / path).symlink_to(f"../disk/{path}")
-    laptop.round()
-    desktop.once()
-    assert has_all_files(desktop)
-    assert (laptop.folder / path).is_symlink()
-    assert "a symlink has replaced it" in laptop.committer.warnings[0]
-
-
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    ("deletion", "is_long_ago"),
-    [
-        ("mv photos ../disk", True),
-        ("mv photos ../disk && pyvcs commit -am delete", False),
-        ("rm -r photos && mkdir ../disk/photos && echo a poodle > ../disk/photos/dog.jpg", False),
-    ],
-)
-def test_a_deletion_that_you_meant_stays(
-    pair: Pair, monkeypatch: pytest.MonkeyPatch, deletion: str, *, is_long_ago: bool
-) -> None:
+def test_a_link_that_comes_after_the_deletion_loses_nothing(pair: Pair) -> None:
     laptop, desktop = pair
-    assert laptop.type_line(deletion).code == 0
+    laptop.type_line("mv photos ../disk")
     laptop.round()
-    if is_long_ago:
-        monkeypatch.setattr(late_links, "MAX_DELAY_MS", 0)
     (laptop.folder / "photos").symlink_to("../disk/photos")
     laptop.round()
     desktop.once()
-    assert (desktop.folder / "photos").is_symlink()
+    assert laptop.read("photos/dog.jpg") == "a dog"
+    desktop.run("restore", "--source", "main~2", "photos")
+    assert has_all_files(desktop)
+
+
+@pytest.mark.parametrize("path", ["photos", pytest.param("film.mp4", marks=pytest.mark.slow)])
+def test_the_deletion_goes_on_waiting_without_the_link(pair: Pair, path: str) -> None:
+    laptop, desktop = pair
+    move_and_link(laptop, path)
+    laptop.once()
+    (laptop.folder / path).unlink()
+    said = laptop.once().err
+    desktop.once()
+    assert has_all_files(desktop)
+
+    [hint] = re.findall(r"`(pyvcs add .*?)`", said)
+    assert laptop.type_line(hint).code == 0
+    assert laptop.once().code == 0
+    desktop.once()
+    assert not (desktop.folder / path).exists()
+
+
+@pytest.mark.slow
+def test_files_that_have_come_back_can_be_deleted_as_usual(pair: Pair) -> None:
+    laptop, desktop = pair
+    move_and_link(laptop, "photos")
+    laptop.once()
+    laptop.type_line("rm photos && mv ../disk/moved photos")
+    assert laptop.once().code == 0
+    (laptop.folder / "photos/dog.jpg").unlink()
+    assert laptop.once().code == 0
+    desktop.once()
+    assert not (desktop.folder / "photos/dog.jpg").exists()

@@ -8,6 +8,7 @@ import pytest
 
 from pyvcs.ext.watch.waiting_note import write_waiting_note
 from pyvcs.replica import Replica
+from pyvcs.worktree.skipped import SkipReason
 from support.terminals.terminal import Terminal
 
 NOTE = "pyvcs-not-synced.md"
@@ -15,13 +16,13 @@ NOTE = "pyvcs-not-synced.md"
 
 def write_note(ann: Terminal, *paths: bytes) -> None:
     with Replica.open(ann.folder) as replica:
-        write_waiting_note(replica, dict.fromkeys(paths, "a secret"), ["ignore it"])
+        write_waiting_note(replica, dict.fromkeys(paths, SkipReason.SECRET), ["ignore it"])
 
 
 def test_no_commit_takes_the_note_and_it_goes_when_nothing_waits(tmp_path: Path) -> None:
     ann = Terminal.init(tmp_path / "ann")
     write_note(ann, b"diary.key")
-    assert "- diary.key: a secret" in ann.read(NOTE)
+    assert "- diary.key: may contain passwords" in ann.read(NOTE)
     ann.write("plan", "swim\n")
     ann.run("commit", "-Am", "all")
     assert ann.run("ls-files").out == "plan\n"

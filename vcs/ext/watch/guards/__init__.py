@@ -4,7 +4,8 @@
     unread_record.py          hands those versions over to the next watcher
     overwritten_versions.py   keeps that version in a conflict
     own_writes.py             tells what a sync merged in from a further edit
-    late_links.py             undoes a deletion that turns out to be a move
+    settling.py               holds back a file that is still being written
+    private_changes.py        holds back ignored edits, pasted secrets, and copies of ignored files
     closed_files.py           commits that a file has become private
     unguarded_files.py        holds back new files while an ignore file is not in force
 

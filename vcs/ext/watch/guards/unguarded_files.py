@@ -11,23 +11,26 @@ not in force either, and waits itself. One that was always empty, or has only co
 from __future__ import annotations
 
 import os
+from collections.abc import Iterator
 from contextlib import suppress
 
 from pyvcs.conflicts.open_conflicts import conflicts_in_worktree
 from pyvcs.ext.watch.prepare.scope import is_home_without_rules
 from pyvcs.paths.tree_paths import base_name, folder_of, is_within
+from pyvcs.queries.taken_changes import Review
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.worktree.changes import new_files
 from pyvcs.worktree.ignore_rules import IGNORE_FILES, has_rules, local_excludes, read_rules
 from pyvcs.worktree.private_edits import edited_paths
-from pyvcs.worktree.skipped import SkipReason
+from pyvcs.worktree.skipped import HOW_TO_SHARE_ANYWAY, Hold, SkipReason
 from pyvcs.worktree.unusable_ignore_files import IgnoreProblem, ignore_files_above, problem_of
 
 _HOME_IGNORE_FILE = b".pyvcsignore"
 
 
-def unguarded_files(scan: WorktreeScan) -> dict[str, list[bytes]]:
-    """Return the new files and folders of a scan that must wait, by the sentence that says why."""
+def unguarded_files(review: Review) -> Iterator[Hold]:
+    """Hold what is below each ignore file that is not in force, and say what is wrong with it."""
+    scan = review.scan
     # If a sync has brought the problem, the scan has already skipped the files that it uncovered.
     skipped = scan.worktree.skipped
     uncovered = [path for path in skipped if skipped[path] is SkipReason.FORMERLY_IGNORED]
@@ -38,15 +41,16 @@ def unguarded_files(scan: WorktreeScan) -> dict[str, list[bytes]]:
     problems = dict.fromkeys(emptied, IgnoreProblem.EMPTIED)
     if new:
         problems |= _problems(scan, ignore_files_above(new))
-    waiting = {}
+    # For these, the ignore file is the better explanation.
+    vague = SkipReason.FORMERLY_IGNORED, SkipReason.BROKEN_RULES
     for path, problem in problems.items():
         folder = b"" if os.path.isabs(path) else folder_of(path)
         files = {file for file in new if is_within(file, folder)}
         if path in emptied and path in scan.changes:
             files.add(path)
-        if files:
-            waiting[problem.sentence(path)] = sorted(files)
-    return waiting
+        held = [file for file in files if file in review.taken or review.skipped.get(file) in vague]
+        advice = f"{problem.sentence(path)}; {HOW_TO_SHARE_ANYWAY}"
+        yield Hold(SkipReason.BROKEN_RULES, held, advice=advice)
 
 
 def _emptied_ignore_files(scan: WorktreeScan) -> list[bytes]:

@@ -121,9 +121,12 @@ def test_a_running_watcher_waits_until_the_file_is_repaired(ann: Terminal) -> No
     save_it_as_utf16(ann, ".pyvcsignore")
     ann.write("plan", "swim\n")
     assert committed() == []
-    assert committer.warnings == [
-        "not committed: diary, plan: .pyvcsignore is not in UTF-8; save it in that encoding"
-    ]
+    [warning] = committer.warnings
+    assert warning == (
+        "not committed: diary, plan (an ignore file that applies to it is not in force);"
+        " .pyvcsignore is not in UTF-8; save it in that encoding;"
+        " `pyvcs add PATH` shares a file anyway"
+    )
     ann.write(".pyvcsignore", RULES)
     assert committed() == ["plan"]
     assert not committer.warnings
@@ -143,7 +146,10 @@ def test_a_machine_that_receives_a_link_says_so(ann: Terminal) -> None:
     ben.run("watch", "--once", "--every", "0.01", check=False)
 
     said = ben.run("watch", "--once", "--every", "0.01", check=False).err
-    assert "not committed: diary: .pyvcsignore is a symlink" in said
+    assert (
+        "diary (an ignore file that applies to it is not in force); .pyvcsignore is a symlink"
+        in said
+    )
     assert "share it" not in said
 
 

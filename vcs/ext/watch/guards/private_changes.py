@@ -1,0 +1,79 @@
+"""Hold the changes that may be private, although a commit by hand would take them, as git does."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from pyvcs.merge.conflicts.names import subject_of
+from pyvcs.queries.taken_changes import Review
+from pyvcs.worktree.changes import oid_if_readable
+from pyvcs.worktree.ignore_rules import committed_ignore, worktree_ignore
+from pyvcs.worktree.ignored_copies import Original, copies_of_ignored
+from pyvcs.worktree.private_edits import edited_paths, is_ignored_edit
+from pyvcs.worktree.skipped import Hold, SkipReason, as_arguments
+from pyvcs.worktree.unwanted_files import edits_that_add_a_secret
+
+
+def ignored_edits(review: Review) -> Iterator[Hold]:
+    """Hold the edits of ignored files, and note them, so that copies and renames stay out, too.
+
+    A committed rule counts until its removal is committed, which waits if its file was emptied.
+    """
+    scan = review.scan
+    edited = edited_paths(scan.cache, review.changes)
+    if not edited:
+        return
+    rules = worktree_ignore(scan.worktree), committed_ignore(scan.store, scan.cache.commit)
+    ignored = [
+        path for path in edited if any(is_ignored_edit(scan.worktree, each, path) for each in rules)
+    ]
+    for path in ignored:
+        scan.skips.note(path, is_dir=False)
+    names = as_arguments(sorted(set(map(subject_of, ignored))))
+    advice = (
+        f"to stop syncing it, run `pyvcs rm --cached {names}`; `pyvcs add PATH` shares this edit,"
+        " and the line `!/PATH` in .pyvcs/exclude shares all"
+    )
+    yield Hold(SkipReason.IGNORED, ignored, advice=advice)
+
+
+def uncovered_edits(review: Review) -> Iterator[Hold]:
+    """Hold the edits whose rule an update has removed, and note them, as `ignored_edits` does.
+
+    A conflict file counts even if its file is no longer committed, because it may quote the edit.
+    """
+    skips = review.scan.skips
+    edited = (change.path for change in review.changes if change.found)
+    held = [path for path in edited if skips.holds_edit(subject_of(path))]
+    for path in held:
+        skips.note(path, is_dir=False)
+    yield Hold(SkipReason.FORMERLY_IGNORED, held)
+
+
+def pasted_secrets(review: Review) -> Iterator[Hold]:
+    """Hold the edits that turn a committed file into a secret."""
+    scan = review.scan
+    pasted = edits_that_add_a_secret(scan.store, scan.worktree, scan.cache, review.changes)
+    yield Hold(SkipReason.SECRET, pasted)
+
+
+def copies(review: Review, remembered: Iterable[Original]) -> Iterator[Hold]:
+    """Hold the copies of ignored files and of new secrets, and record them for all commits."""
+    scan = review.scan
+    for path, reason in review.skipped.items():
+        is_new = path in scan.changes and scan.changes[path].before is None
+        if is_new and reason in (SkipReason.SECRET, SkipReason.FILTERED):
+            scan.skips.note(path, is_dir=False)  # Its copy may be called `.netrc.bak`.
+    found = copies_of_ignored(scan.worktree, scan.cache, scan.skips, review.changes, remembered)
+    for path in found:
+        scan.skips.hold(path, SkipReason.COPY)
+    yield Hold(SkipReason.COPY, found)
+
+
+def moved_edits(review: Review) -> Iterator[Hold]:
+    """Hold the ignored files that `pyvcs mv` has moved with an uncommitted edit."""
+    scan = review.scan
+    if moved := review.moved_in.keys() & review.taken.keys():
+        committed = {change.before.oid for change in scan.changes.values() if change.before}
+        oids = {path: oid_if_readable(scan.worktree, review.moved_in[path]) for path in moved}
+        yield Hold(SkipReason.COPY, [path for path in moved if oids[path] not in committed])

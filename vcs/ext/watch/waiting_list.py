@@ -1,0 +1,109 @@
+"""Make the list of what a watcher doesn't commit, and find what `pyvcs add` has released from it.
+
+The list is a `Review`, with the guards of every commit and those of this module. The watcher's
+commit, its log, `status`, the notification and the note in the folder all come from it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from typing import NamedTuple
+
+from pyvcs.ext.watch.guards import private_changes
+from pyvcs.ext.watch.guards.unguarded_files import unguarded_files
+from pyvcs.merge.conflicts.names import subject_of
+from pyvcs.objects.store.tree_files import Changes
+from pyvcs.operations.steps.released_paths import related_names, released_paths
+from pyvcs.paths.tree_paths import path_prefixes
+from pyvcs.queries.renames import uncommitted_renames
+from pyvcs.queries.taken_changes import Review
+from pyvcs.queries.worktree_scan import WorktreeScan
+from pyvcs.refs.ref import Position
+from pyvcs.refs.stage import staged_files
+from pyvcs.replica import Replica
+from pyvcs.worktree.changes import ChangedFile
+from pyvcs.worktree.held_files import TiedPaths
+from pyvcs.worktree.ignored_copies import Original, originals_to_remember
+from pyvcs.worktree.skipped import Hold, SkipReason
+
+_REPLACES_NOTHING = SkipReason.DELETION, SkipReason.TIED
+
+
+class Release(NamedTuple):
+    """The `changes` that waited until you added the `names`."""
+
+    names: frozenset[bytes]
+    position: Position
+    changes: tuple[ChangedFile, ...]
+    files: Changes
+    """Their contents as you have added them. A later edit has to pass the guards again."""
+    unnamed: list[ChangedFile]
+    """All that a commit could take now, except for the deletions that you have named."""
+
+
+class WatcherGuards:
+    """The guards of one watcher, which remember the ignored files from one poll to the next."""
+
+    def __init__(self) -> None:
+        self._originals: list[Original] = []
+
+    def review(self, replica: Replica, named: Collection[bytes] = ()) -> Review:
+        """Scan the working tree, and apply all guards."""
+        scan = WorktreeScan(replica, replica.refs.position.commit, named)
+        guards = (
+            private_changes.ignored_edits,
+            private_changes.uncovered_edits,
+            private_changes.pasted_secrets,
+            self._copies,
+            private_changes.moved_edits,
+            unguarded_files,
+        )
+        review = Review(replica, scan, guards)
+        review.apply(_deleted_together(review))
+        return review
+
+    def release(self, review: Review, busy: Collection[bytes]) -> Release | None:
+        """Return what you have added of the list, or of the `busy` files of the previous poll."""
+        replica = review.replica
+        names = related_names(released_paths(replica), {*review.skipped, *busy})
+        if not names:
+            return None
+        refs = replica.refs
+        staged = staged_files(replica.store, refs)
+        taken = self.review(replica, names).changes
+        freed = [each for each in taken if each.path in busy or each.path not in review.taken]
+        added = {each.path for each in freed if names & set(path_prefixes(subject_of(each.path)))}
+        files = {path: staged[path] for path in added if path in staged}
+        if files.keys() == added:  # Otherwise, a deletion may belong to a file that came later.
+            files |= {each.path: None for each in freed if not (each.found or each.path in added)}
+        changes = tuple(change for change in freed if change.path in files)
+        unnamed = [change for change in taken if change.path not in added or not change.before]
+        return Release(names, refs.position, changes, files, unnamed) if changes else None
+
+    def _copies(self, review: Review) -> Iterator[Hold]:
+        yield from private_changes.copies(review, self._originals)
+        scan = review.scan
+        self._originals = originals_to_remember(scan.worktree, scan.skips, self._originals)
+        scan.skips.note_births()  # Nobody would see that a renamed file is about to be sent.
+
+
+def not_updated_yet(review: Review) -> Iterator[Hold]:
+    """Hold the edits of files whose newer version a sync could not write. It reports them."""
+    tied = TiedPaths(review.replica.refs.held)
+    yield Hold(
+        SkipReason.OWN_FILE, [path for path in review.taken if path in tied], is_listed=False
+    )
+
+
+def _deleted_together(review: Review) -> Iterator[Hold]:
+    """Hold the deletions that turned up together with an entry of the list, which may replace them.
+
+    Its content proves nothing: it may be encrypted, converted, or in a folder that no scan enters.
+    """
+    deleted = {change.path for change in review.changes if change.found is None}
+    arrivals = [path for path, reason in review.skipped.items() if reason not in _REPLACES_NOTHING]
+    if arrivals and deleted:
+        deleted.difference_update(uncommitted_renames(review.replica, review.changes).values())
+    # To delete only a conflict file is a resolution.
+    files = frozenset(path for path in deleted if subject_of(path) in deleted)
+    yield Hold(SkipReason.TIED, review.scan.skips.tie(arrivals, files))
