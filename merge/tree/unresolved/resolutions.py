@@ -30,7 +30,7 @@ from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.merge.conflicts.value_hunks import hides_sides, neutral_address
 from pyvcs.merge.file_format import MAX_MERGE_BYTES, format_of
 from pyvcs.merge.tree.side import MergeStore
-from pyvcs.merge.tree.unresolved.open_file import INNER_FORMS, lists_deletion
+from pyvcs.merge.tree.unresolved.open_file import INNER_FORMS, OpenFile, lists_deletion
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.damage import reading_file
@@ -57,6 +57,23 @@ class ValueSide(NamedTuple):
         return cls(neutral_address(hunk) if content else hunk.address, content)
 
 
+class Agreement(NamedTuple):
+    """What both heads have done: remove the same `conflict_files`, and write the same file."""
+
+    conflict_files: frozenset[TreeEntry]
+    before: File
+    after: File
+
+    def applied_to(self, base: OpenFile) -> OpenFile:
+        """Return the resolved file as the merge base, if `base` is just what both have resolved."""
+        entry = base.entry
+        if entry is None or File(entry.mode, entry.oid) != self.before:
+            return base
+        if base.conflict_files.keys() != self.conflict_files:
+            return base
+        return OpenFile(TreeEntry(entry.name, *self.after), {})
+
+
 @dataclass(frozen=True, slots=True)
 class Sides:
     """The competing contents of the conflicts that people have resolved in one file.
@@ -77,6 +94,7 @@ class Sides:
             head rejected.
         cells: In a table with a key, the cells that one head chose and the other rejected.
         layouts: In a table, the questions about its columns or an order.
+        agreement: The resolution, if both heads have made the same one. `bool()` ignores it.
     """
 
     files: frozenset[File | None] = frozenset()
@@ -88,6 +106,7 @@ class Sides:
     is_copy_disputed: bool = False
     cells: frozenset[CellSide] = frozenset()
     layouts: frozenset[LayoutQuestion] = frozenset()
+    agreement: Agreement | None = None
 
     def __bool__(self) -> bool:
         return bool(self.files or self.has_lines or self.deletions or self.values)
@@ -199,7 +218,8 @@ def contested_sides(
             continue  # A merge commit names a file that it hasn't resolved.
         with reading_file(path):
             sides = _contested_between(objects, by_shorter, by_longer, key_of(path))
-        if sides or sides.unopposed:
+        sides = replace(sides, agreement=_agreement(by_shorter, by_longer))
+        if sides or sides.unopposed or sides.agreement:
             contested[path] = sides
     return contested
 
@@ -316,6 +336,15 @@ def _contested_between(
     taken_by_one_only = _taken_copies(one) ^ _taken_copies(other)
     is_copy_disputed = not sides.files.isdisjoint(taken_by_one_only)
     return replace(sides, unopposed=by_one | by_other, is_copy_disputed=is_copy_disputed)
+
+
+def _agreement(one: list[_Resolution], other: list[_Resolution]) -> Agreement | None:
+    """Return what the resolutions of two heads have done, if they are equal and complete."""
+    closed, closed_by_other = (frozenset(each.entry for each in own) for own in (one, other))
+    (before, after), *other_changes = {(each.before, each.after) for each in one + other}
+    if closed != closed_by_other or other_changes or any(each.written for each in one + other):
+        return None
+    return Agreement(closed, before, after) if before and after else None
 
 
 def _contested_cells(

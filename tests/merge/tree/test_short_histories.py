@@ -181,15 +181,14 @@ def test_equal_resolutions_close_the_conflict(history: History, a: str, b: str, 
     assert not history.sides(history.resolve(a, *heads), history.resolve_in_merge(a, *heads))
 
 
-@pytest.mark.xfail(raises=AssertionError, strict=True, reason="known limit: you are asked again")
 @in_files(TEXT, DOCUMENT, BINARY)
 def test_an_edit_after_equal_resolutions_merges_cleanly(
     history: History, a: str, b: str, c: str
 ) -> None:
     heads = history.fork("milk", a, b)
-    assert not history.sides(
-        history.resolve(a, *heads), history.edit(c, history.resolve(a, *heads))
-    )
+    resolved = history.resolve(a, *heads), history.edit(c, history.resolve(a, *heads))
+    assert not history.sides(*resolved)
+    assert history.words(*resolved) == {c}
 
 
 @in_files(TEXT, DOCUMENT, BINARY)
