@@ -22,7 +22,8 @@ def merge(base: str, ours: str, theirs: str) -> Any:
     old, one, other = base.encode(), ours.encode(), theirs.encode()
     merged = merge_file("app.yml", base=old, ours=one, theirs=other)
     swapped = merge_file("app.yml", base=old, ours=other, theirs=one)
-    assert (swapped.shown, swapped.take("ours")) == (merged.shown, merged.take("theirs"))
+    assert swapped.shown == merged.shown
+    assert swapped.take(lambda each: each.ours) == merged.take(lambda each: each.theirs)
     return merged
 
 

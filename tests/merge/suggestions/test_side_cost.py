@@ -1,0 +1,69 @@
+"""What a side of a whole-file conflict drops, and what only looks like an undisputed edit."""
+
+from __future__ import annotations
+
+import pytest
+
+from pyvcs.merge.json.value_rules import FileRules
+from pyvcs.merge.suggestions.side_cost import Choice, side_cost
+from pyvcs.merge.versions import Versions
+
+
+def dropped(path: str, *texts: str, rules: FileRules | None = None) -> list[str]:
+    """Name what ours lacks of theirs. In the texts, `|` ends a line."""
+    versions = Versions(*(f"{text}|".replace("|", "\n").encode() for text in texts))
+    cost = side_cost(Choice(path.encode(), rules or FileRules(), [versions]))
+    return list(cost.dropped) if cost else []
+
+
+BASE = "id,tree,age|1,ash,10|2,elm,20|3,oak,30"
+OURS = BASE.replace("10", "11")
+
+
+@pytest.mark.parametrize(
+    ("ours", "theirs", "names"),
+    [
+        (OURS, BASE.replace("10", "12"), []),
+        (OURS, BASE.replace("1,ash,10|", ""), []),
+        (BASE.replace("1,ash,10|", ""), OURS, []),
+        (BASE.replace("1,", "7,"), BASE.replace("1,", "8,"), []),
+        (BASE + "|4,yew,40", BASE + "|4,fir,50", []),
+        (OURS, "id,tree,age|3,oak,30|2,elm,20|1,ash,10", []),
+        (OURS, BASE.replace(",", ";"), []),
+        (OURS, BASE.replace("20", "21"), ['the cell "age" of the row "2,elm,21"']),
+        (BASE.replace("age", "years"), OURS, ['the cell "age" of the row "1,ash,11"']),
+        (OURS, BASE + "|4,yew,40", ['the new row "4,yew,40"']),
+        (OURS, BASE.replace("2,elm,20|", ""), ['the deletion of the row "2,elm,20"']),
+        (OURS, BASE.replace("age", "age,town").replace("0", "0,Ayr"), ['the column "town"']),
+    ],
+)
+def test_a_side_of_a_table(ours: str, theirs: str, names: list[str]) -> None:
+    assert dropped("a.csv", BASE, ours, theirs) == names
+
+
+@pytest.mark.parametrize(
+    ("theirs", "names"),
+    [
+        ("a: 3|b: [x]", []),
+        ("# new|b: [x]|a: 1", []),
+        ("a: 3|b: [x]|c: 1", ["the new key /c"]),
+        ("a: 3", ["the deletion of /b"]),
+        ("a: 3|b: [x, y]", ['the new item "y" in /b']),
+        ("a: 3|b: []", ['the deletion of the item "x" in /b']),
+        ("a: 3|b: [x]|c: [", ['the new line "c: ["']),
+    ],
+)
+def test_a_side_of_a_document(theirs: str, names: list[str]) -> None:
+    assert dropped("a.yaml", "a: 1|b: [x]", "a: 2|b: [x]", theirs) == names
+
+
+def test_an_alias_counts_as_the_value_of_its_anchor() -> None:
+    base, written_out = "a: &a {n: 1}|b: *a", "a: {n: 1}|b: {n: 1}"
+    edited = base.replace("1", "4")
+    assert dropped("a.yaml", base, written_out, edited) == [f"the change of /{k}/n" for k in "ab"]
+    assert not dropped("a.yaml", base, edited, written_out)
+
+
+@pytest.mark.parametrize("driver", ["always-review", "text", "binary"])
+def test_no_side_is_refused_if_the_rules_ask_for_wide_conflicts(driver) -> None:
+    assert not dropped("a.yaml", "a: 1", "a: 2", "a: 1|b: 1", rules=FileRules(driver=driver))
