@@ -8,8 +8,8 @@ Idea.        Ann adds the host `heron` with port 81, and Bob with port 82. All o
              version, as `--level=1` and `--level=2` do. The case of ASCII letters doesn't count.
 Invariant.   It doesn't matter which side is ours.
 Cost.        Linear in the size of the new items, or of the whole list if they share a value.
-Not handled. Two forms of one thing that share no such value, like `-O2` and `-O3`. The caller only
-             compares items that were added at one position.
+Not handled. Two forms of one thing that share no such value, like `-O2` and `-O3`. At different
+             positions, only `namesakes` are found.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from string import ascii_lowercase, ascii_uppercase
 from typing import NamedTuple, TypeAlias
 
 from pyvcs.merge.json.equality import ValueKeys
-from pyvcs.merge.json.lists.match_items import ID_FIELDS, can_be_id
+from pyvcs.merge.json.lists.match_items import ID_FIELDS, can_be_id, identity_of
 from pyvcs.merge.json.value import Json, Number, SideValue
 
 Field: TypeAlias = tuple[str, ...]
@@ -81,6 +81,31 @@ class Lookalikes:
             sides = self._ours.values(), self._theirs.values()
             self._is_identifying[field] = all(_is_distinct(field, items) for items in sides)
         return self._is_identifying[field]
+
+
+def namesakes(versions: Sequence[Mapping[Hashable, Json]]) -> set[Hashable]:
+    """Return the records that both sides added under one new name, at any positions.
+
+    `versions` are the items of base, ours and theirs. If all names in a list differ, the name is
+    the identity of a record, and these are one item anyway. A few repeated names must not turn that
+    off. But if names repeat all the time, like the customers of orders, they say nothing.
+    """
+    base, ours, theirs = versions
+    added = ours.keys() - base.keys() - theirs.keys(), theirs.keys() - base.keys() - ours.keys()
+    if not all(added):
+        return set()
+    keys = ValueKeys()
+    by_us, by_them = (
+        {name: identity_of(side[name], keys) for name in names}
+        for side, names in zip((ours, theirs), added, strict=True)
+    )
+    shared = set(by_us.values()).intersection(by_them.values()) - {None}
+    if not shared:
+        return set()
+    old = [each for item in base.values() if (each := identity_of(item, keys))]
+    if 2 * len(set(old)) <= len(old) and len(old) > MIN_RECORDS:
+        return set()
+    return {name for name, each in (by_us | by_them).items() if each in shared and each not in old}
 
 
 def _is_distinct(field: Field, items: Iterable[Json]) -> bool:

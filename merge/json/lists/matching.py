@@ -22,6 +22,7 @@ from pyvcs.merge.assumptions import AssumptionKind
 from pyvcs.merge.json.equality import ValueKeys, all_differ, canonical_text, equal_values
 from pyvcs.merge.json.lists.declared_order import settle_appended, with_replacements_checked
 from pyvcs.merge.json.lists.free_order import SettledOrder, is_a_sequence, settle_order
+from pyvcs.merge.json.lists.lookalikes import namesakes
 from pyvcs.merge.json.lists.lost_moves import with_moves
 from pyvcs.merge.json.lists.match_items import identity_of
 from pyvcs.merge.json.lists.name_items import ItemNames, name_items
@@ -156,9 +157,12 @@ def _order(versions: Sequence[Items], rule: ValueRule, naming: ItemNames) -> Set
         return SettledOrder(MergedOrder(order.items))
     if rule.appended:
         return settle_appended(order, rule, naming)
+    settled = SettledOrder(order)
     if naming.has_free_order and order.conflicts:
-        return settle_order(order, versions, rule, has_free_moves=naming.has_free_moves)
-    return SettledOrder(order)
+        settled = settle_order(order, versions, rule, has_free_moves=naming.has_free_moves)
+    if rule.identity is not None or rule.content:
+        return settled
+    return settled._replace(lookalikes=settled.lookalikes | namesakes(versions))
 
 
 class _RunRank:

@@ -100,13 +100,23 @@ def test_one_slip_in_twenty_records_still_identifies(length: int, is_clean: bool
     assert merge_json(base=base, ours=ours, theirs=theirs).is_clean == is_clean
 
 
-def test_one_name_at_two_positions_is_missed_if_the_list_repeats_another_name() -> None:
+def test_one_name_at_two_positions_is_noticed_unless_names_repeat_all_the_time() -> None:
     def is_asked(old_names: list[str], rules: dict[str, Any]) -> bool:
         old = [{"name": name, "port": port} for port, name in enumerate(old_names)]
         ours, theirs = [{"name": "heron", "port": 81}, *old], [*old, {"name": "heron", "port": 82}]
         return not merge_json(base=old, ours=ours, theirs=theirs, rules=rules).is_clean
 
     assert is_asked(["crow", "ibis", "wren"], rules={})
-    assert not is_asked(["crow", "ibis", "ibis"], rules={})
+    assert is_asked(["crow", "ibis", "ibis"], rules={})
+    assert not is_asked(["crow", "ibis", "ibis", "crow"], rules={})
+    assert not is_asked(["crow", "ibis", "ibis"], rules={"": "appended"})
     with pytest.warns(UserWarning, match="two records have the same 'name'"):
         assert is_asked(["crow", "ibis", "ibis"], rules={"": {"identity": "name"}})
+
+
+def test_either_side_has_one_of_two_namesakes_at_different_positions() -> None:
+    old = [{"name": name, "port": port} for port, name in enumerate(["crow", "ibis", "ibis"])]
+    ours, theirs = [{"name": "heron", "port": 81}, *old], [*old, {"name": "heron", "port": 82}]
+    merged = merge_json(base=old, ours=ours, theirs=theirs)
+    assert 'share the name "heron"' in merged.conflicts[0].explanation
+    assert (merged.take("ours"), merged.take("theirs")) == (ours, theirs)
