@@ -1,23 +1,25 @@
 """Find the new entries of a list or a map that have missed the other side's migration.
 
 Idea.        A *migration* gives a field to several entries, so that all have it, or takes a field
-             from several, so that none has it. A rename does both. If the other side has meanwhile
+             from several, so that none has it. A rename does both. Or it gives a field another
+             type in several entries, so that none has the old type. If the other side has meanwhile
              added an entry in the old form, the merge asks for a review. A new field that is empty
              in all entries says no more than a missing one, so it needs none.
 Cost.        Linear in the entries, and only where a side has added an object.
-Not handled. A migration with exceptions, a new type or unit of a field, and entries in other lists.
+Not handled. A migration with exceptions, a new unit of a field, and entries in other lists.
 """
 
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Collection, Hashable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Hashable, Mapping, Sequence
 from functools import cache
 from itertools import permutations
 from typing import Any, NamedTuple, TypeAlias
 
+from pyvcs.merge.json.aliases import is_alias
 from pyvcs.merge.json.pointer import join_pointer, resolve_pointer
-from pyvcs.merge.json.value import ABSENT, Json, SideValue, members_of
+from pyvcs.merge.json.value import ABSENT, Json, Number, SideValue, members_of
 from pyvcs.merge.json.value_conflict import ValueConflict, below
 from pyvcs.merge.json.value_merge import ValueMerge
 from pyvcs.merge.json.value_rules import Path
@@ -25,29 +27,43 @@ from pyvcs.merge.result import ConflictKind
 
 _Field: TypeAlias = tuple[str, ...]
 """The keys that lead to a member of an entry, or of an object inside it."""
+_TypedField: TypeAlias = tuple[_Field, str]
+_TYPE_NAMES: Mapping[type, str] = {
+    dict: "an object",
+    list: "a list",
+    str: "a string",
+    bool: "a boolean",
+    **dict.fromkeys((int, float, Number), "a number"),
+}
 _MAX_NAMED_FIELDS = 5
 
 
 class Miss(NamedTuple):
     """The fields that a new entry is `lacking`, and those that are `left` only in it.
 
-    It also lacks the `empty` fields, which have no value in any entry.
+    It also lacks the `empty` fields, which have no value in any entry. Its `old_types` are
+    fields with a type that they no longer have in any other entry.
     """
 
     lacking: Collection[_Field]
     left: Collection[_Field]
     empty: Collection[_Field] = ()
+    old_types: Collection[_TypedField] = ()
 
     @property
     def phrase(self) -> str:
         """The fields that need a review, as the end of "one side added /team ..."; or else ""."""
         phrases = []
-        if lacking := self.lacking or (() if self.left else self.empty):
+        if lacking := self.lacking or (() if self.left or self.old_types else self.empty):
             phrases.append(f"without {_named(lacking, 'or')}, which the other entries now have")
         if self.left:
             phrases.append(
                 f"with {_named(self.left, 'and')}, which the other entries no longer have"
             )
+        if self.old_types:
+            field, old_type = min(self.old_types)
+            name = "/".join(field)
+            phrases.append(f"with {old_type} in {name!r}, where the others have another type")
         return ", and ".join(phrases)
 
 
@@ -71,11 +87,18 @@ def missed_migrations(*versions: Mapping[Any, Json]) -> dict[Hashable, Miss]:
     missed: dict[Hashable, Miss] = {}
     for side, other in permutations(sides):
         added = [n for n in other.keys() - base.keys() - side.keys() if isinstance(other[n], dict)]
-        given, taken = _migration(base, side, other) if added else (set(), set())
+        if not added:
+            continue
+        given, taken, old_types = _migration(base, side, other)
         filled = {field for field in given if any(_has_value(e, field) for e in side.values())}
-        for name in added if given or taken else ():
-            fields = set(_fields(other[name]))
-            miss = Miss(lacking=filled - fields, left=taken & fields, empty=given - filled - fields)
+        for name in added if given or taken or old_types else ():
+            types = _types(other[name])
+            miss = Miss(
+                lacking=filled - types.keys(),
+                left=taken & types.keys(),
+                empty=given - filled - types.keys(),
+                old_types=old_types & types.items(),
+            )
             if any(miss):
                 missed[name] = miss
     return missed
@@ -96,12 +119,15 @@ def missed_in_objects(
 
 def report_missed(merge: ValueMerge, path: Path, entry: Json, miss: Miss) -> None:
     """Ask for a review whose sides both keep the entry. A live document only assumes it fits."""
-    needs_review = (miss.lacking or miss.left) and not merge.rules.is_live
+    needs_review = (miss.lacking or miss.left or miss.old_types) and not merge.rules.is_live
     if needs_review or merge.rules.has_strict_items(path, length=0):
         review = ValueConflict((), ConflictKind.REVIEW, ABSENT, (entry, entry))
         merge.conflicts += below(path, [review._replace(missed_fields=miss.phrase)])
     elif miss.left and not miss.lacking:
         merge.record_assumed("entry-with-removed-field", path, "/".join(min(miss.left)))
+    elif miss.old_types and not miss.lacking:
+        field, old_type = min(miss.old_types)
+        merge.record_assumed("entry-with-removed-field", path, f"{'/'.join(field)} as {old_type}")
     else:
         field = min(miss.lacking or miss.empty)
         merge.record_assumed("entry-without-new-field", path, "/".join(field))
@@ -121,49 +147,62 @@ def misses_in(document: Json, entries: Mapping[str, Json]) -> dict[str, Miss]:
 
     >>> plans = {"a": {"cost": 1}, "b": {"cost": 2}, "c": {"price": 3}}
     >>> misses_in(plans, {"/c": plans["c"]})
-    {'/c': Miss(lacking={('cost',)}, left={('price',)}, empty=())}
+    {'/c': Miss(lacking={('cost',)}, left={('price',)}, empty=(), old_types=set())}
     """
 
     @cache
-    def fields_of_others(parent: str, prefix: str) -> tuple[set[_Field], set[_Field]] | None:
-        """Return the fields that all other entries have, and those that any of them has."""
+    def fields_of_others(parent: str, prefix: str) -> tuple[set[_Field], set[_TypedField]] | None:
+        """Return the fields that all other entries have, and those of any, with their types."""
         container: Any = resolve_pointer(document, parent)
         members = members_of(container)
         others = {parent + join_pointer([step]): member for step, member in members}
         others = {at: v for at, v in others.items() if isinstance(v, dict) and at not in entries}
         # In TOML, `[plans.a]` is a sibling of `[plans.b]`, not of `[tax]`.
         siblings = [entry for at, entry in others.items() if at.rpartition(".")[0] == prefix]
-        fields = [set(_fields(e)) for e in (siblings if len(siblings) > 1 else others.values())]
-        return (set.intersection(*fields), set.union(*fields)) if fields else None
+        types = [_types(e) for e in (siblings if len(siblings) > 1 else others.values())]
+        if not types:
+            return None
+        return set(types[0]).intersection(*types), {each for t in types for each in t.items()}
 
     misses = {}
     for pointer, entry in entries.items():
         parent, prefix = pointer.rpartition("/")[0], pointer.rpartition(".")[0]
         if pointer and (others := fields_of_others(parent, prefix)):
-            (in_all, in_any), fields = others, set(_fields(entry))
-            misses[pointer] = Miss(lacking=in_all - fields, left=fields - in_any)
+            (in_all, typed), types = others, _types(entry)
+            in_any, with_type = {field for field, _ in typed}, {f for f, name in typed if name}
+            old_types = {(f, name) for f, name in types.items() - typed if name and f in with_type}
+            misses[pointer] = Miss(in_all - types.keys(), types.keys() - in_any, (), old_types)
     return misses
 
 
 def _migration(
     base: Mapping[Any, Json], side: Mapping[Any, Json], other: Mapping[Any, Json]
-) -> tuple[set[_Field], set[_Field]]:
-    """Return the fields that only `side` gave to all entries, and those that it took from all."""
+) -> tuple[set[_Field], set[_Field], set[_TypedField]]:
+    """Return the fields that only `side` gave to all entries, took from all, and retyped in all."""
     gains: Counter[_Field] = Counter()
     losses: Counter[_Field] = Counter()
+    retyped: Counter[_TypedField] = Counter()
     for name in base.keys() & side.keys() & other.keys():
         is_shared = base[name] is side[name]
         if not is_shared and isinstance(side[name], dict) and base[name] != side[name]:
-            old, new, others = (set(_fields(version[name])) for version in (base, side, other))
-            gains.update(new - old - others)
-            losses.update((old & others) - new)
+            old, new, others = (_types(version[name]) for version in (base, side, other))
+            gains.update(new.keys() - old.keys() - others.keys())
+            losses.update((old.keys() & others.keys()) - new.keys())
+            lost_types = (old.items() & others.items()) - new.items()
+            retyped.update((field, was) for field, was in lost_types if was and new.get(field))
     given, taken = ({field for field, n in each.items() if n > 1} for each in (gains, losses))
+    old_types = {each for each, n in retyped.items() if n > 1}
+    # A field that had several types may allow them all, as `environment` does in a Compose file.
+    for entry in base.values() if old_types else ():
+        types = _types(entry)
+        old_types = {(field, was) for field, was in old_types if types.get(field, "") in (was, "")}
     for entry in side.values():
-        if isinstance(entry, dict) and (given or taken):
-            fields = set(_fields(entry))
-            given &= fields
-            taken -= fields
-    return given, taken
+        if isinstance(entry, dict) and (given or taken or old_types):
+            types = _types(entry)
+            given &= types.keys()
+            taken -= types.keys()
+            old_types -= types.items()
+    return given, taken, old_types
 
 
 def _has_value(entry: Json, field: _Field) -> bool:
@@ -172,8 +211,12 @@ def _has_value(entry: Json, field: _Field) -> bool:
     return entry not in (None, "", [], {})
 
 
-def _fields(value: Json, above: _Field = ()) -> Iterator[_Field]:
-    if isinstance(value, dict):
-        for key, member in value.items():
-            yield (*above, key)
-            yield from _fields(member, (*above, key))
+def _types(value: Json, above: _Field = ()) -> dict[_Field, str]:
+    """Return each field with the name of its type, or "" if it may stand for any, as null does."""
+    types: dict[_Field, str] = {}
+    for key, member in value.items() if isinstance(value, dict) else ():
+        is_untyped = member is None or member == "" or is_alias(member)
+        types[(*above, key)] = "" if is_untyped else _TYPE_NAMES.get(type(member), "")
+        if isinstance(member, dict):
+            types |= _types(member, (*above, key))
+    return types

@@ -150,3 +150,41 @@ def test_a_column_with_an_empty_cell_is_no_migration() -> None:
     base, ours = b"id,n\na,1\nb,2\nc,3\n", b"id,n,note\na,1,x\nb,2,y\nc,3,\n"
     merged = merge_file("a.csv", base=base, ours=ours, theirs=base + b"d,4\n")
     assert (merged.conflicts, merged.assumed) == ((), ())
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "name"),
+    [("Ann", ["Ann"], "a string"), (30, "30s", "a number"), (True, "always", "a boolean")],
+)
+def test_a_new_entry_with_the_old_type_needs_a_review(old: Any, new: Any, name: str) -> None:
+    before, after = {"by": old}, {"by": new}
+    [text] = missed(plans(before, before), plans(after, after), plans(before, before, before))
+    assert f"/c with {name} in 'by', where the others have another type;" in text
+
+
+@pytest.mark.parametrize(
+    ("base", "ours", "added"),
+    [
+        ([None, None], ["May", "June"], None),
+        (["", ""], [1, 2], ""),
+        ([1, 2], [None, None], 3),
+        ([1, 2], [1.5, 2.5], 3),
+        (["a", "b"], [["a"], ["b"]], None),
+        (["a", "b"], [["a"], ["b"]], ["c"]),
+        (["a", "b", "c"], [["a"], ["b"], "c"], "d"),
+        (["a", "b", ["c"]], [["a"], ["b"], ["c"]], "d"),
+    ],
+    ids=[
+        "null",
+        "empty",
+        "cleared",
+        "fractions",
+        "no value",
+        "new type",
+        "not all",
+        "both allowed",
+    ],
+)
+def test_other_changes_of_type_are_no_migration(base: Any, ours: Any, added: Any) -> None:
+    old, new, more = (plans(*({"by": v} for v in each)) for each in (base, ours, [*base, added]))
+    assert missed(old, new, more) == []
