@@ -9,13 +9,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
-from pyvcs.merge.json.aliases import is_review_of_aliases
+from pyvcs.merge.json.aliases import is_review_of_aliases, is_review_of_stray_alias
 from pyvcs.merge.json.equality import equal_values
 from pyvcs.merge.json.lists.free_order import is_a_command, is_a_sequence
 from pyvcs.merge.json.lists.lookalikes import shared_value
-from pyvcs.merge.json.lists.renumbered_records import are_renumbered
+from pyvcs.merge.json.lists.renumbered_records import are_renumbered, have_passed_on_keys
 from pyvcs.merge.json.missed_migrations import is_review_of_new_entry
 from pyvcs.merge.json.pointer import split_pointer
+from pyvcs.merge.json.renamed_counters import is_review_of_counter
 from pyvcs.merge.json.renamed_keys import is_edit_of_renamed_key
 from pyvcs.merge.json.value import ABSENT
 from pyvcs.merge.result import ConflictKind
@@ -69,10 +70,26 @@ def explain_conflict(
         return f"{authors.one} added {location} {fault}; update the new entry, or keep it as it is"
     if kind is ConflictKind.REVIEW and (shared := shared_value(base, sides)):
         return f"{authors.all} added items to {location} that look alike: they share {shared}"
+    if is_review_of_stray_alias(kind, base, sides):
+        return (
+            f"one side wrote an alias at {location}, while the other removed its anchor or gave"
+            " that name to another value; the alias was replaced with a copy of the value that its"
+            " writer saw, so check that copy"
+        )
     if is_review_of_aliases(kind, base, sides):
         return (
             f"one side changed the aliases of {location}, while the other edited an anchor"
             " or an override; choose whether that edit applies here"
+        )
+    if is_review_of_counter(kind, base, sides):
+        return (
+            f"{authors.all} removed a counter and started {location}, perhaps by renaming it;"
+            " check that the total includes the old amount as often as it should"
+        )
+    if kind is ConflictKind.REVIEW and have_passed_on_keys(base, sides):
+        return (
+            f"one side moved objects to other keys of {location}, while the other edited one of"
+            " them; the edit has stayed with its key, so check that it is in the right object"
         )
     if kind is ConflictKind.VALUE and are_renumbered([base, *sides]):
         return (

@@ -32,3 +32,10 @@ def is_review_of_aliases(kind: ConflictKind, base: SideValue, sides: Sequence[Si
     in_base = aliases_in(base)
     is_override = isinstance(base, dict) and MERGE_KEY in base
     return is_override or any(aliases_in(side) != in_base for side in sides)
+
+
+def is_review_of_stray_alias(
+    kind: ConflictKind, base: SideValue, sides: Sequence[SideValue]
+) -> bool:
+    """Return whether a conflict is about the copy that has replaced a new alias."""
+    return kind is ConflictKind.REVIEW and is_alias(base) and all(s == sides[0] for s in sides)

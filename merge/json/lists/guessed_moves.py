@@ -1,0 +1,136 @@
+"""Find the cards that moved to another list, although no rule says that they may.
+
+Idea.        Ann moves a card into a list that Bob deletes. List by list, that is a conflict whose
+             one side has the card nowhere. So if a merge has conflicts, we look for items that each
+             version has once, but in different lists, and check that each side keeps them once.
+Invariant.   A clean merge stays as it is, and no edit follows a guessed move: an order that was
+             shipped is not the invoice with its number.
+Cost.        Linear in the parts of a document that a side has changed. Only if an item may have
+             moved, linear in all of it.
+Not handled. A card whose fields have mostly changed, because each list may count its own records.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Hashable, Iterable, Iterator, Sequence
+from dataclasses import replace
+
+from pyvcs.merge.json.equality import ValueKeys, equal_values
+from pyvcs.merge.json.lists.doubled_items import is_copy
+from pyvcs.merge.json.lists.free_order import is_a_sequence
+from pyvcs.merge.json.lists.match_items import identity_of
+from pyvcs.merge.json.lists.moved_items import ItemMove, MovableItem, movable_items
+from pyvcs.merge.json.pointer import join_pointer, resolve_pointer
+from pyvcs.merge.json.value import Json, members_of
+from pyvcs.merge.json.value_conflict import ValueConflicts, take
+from pyvcs.merge.json.value_merge import ValueMerge
+from pyvcs.merge.json.value_rules import ITEM_ITSELF, FileRules, Path, PointerPattern, ValueRule
+from pyvcs.merge.versions import Versions
+
+_ALL_MAY_MOVE = PointerPattern.parse("/**"), ValueRule(moves=True)
+_PLAIN_IDS = ValueRule(identity=ITEM_ITSELF)
+
+
+def rules_with_moves(rules: FileRules, *, base: Json, ours: Json, theirs: Json) -> FileRules | None:
+    """Return rules under which items may move, or None if no item seems to have moved."""
+    keys = ValueKeys()
+    id_lists: set[Path] = set()
+    is_resized = may_have_cards = False
+    for side in (ours, theirs):
+        lists = list(_changed_lists((), base, side))
+        left = _places(((path, old) for path, old, _ in lists), keys)
+        arrived = _places(((path, new) for path, _, new in lists), keys)
+        has_new_length = {path: len(old) != len(new) for path, old, new in lists}
+        for name in left.keys() & arrived.keys():
+            if isinstance(name, tuple):
+                may_have_cards |= left[name] != arrived[name]
+            elif len(left[name]) == len(arrived[name]) == 1:
+                [source], [target] = left[name], arrived[name]
+                if _are_columns(source, target):
+                    id_lists |= {source, target}
+                    is_resized |= has_new_length[source] or has_new_length[target]
+    # Lists that all keep their lengths may be coordinates, which share numbers by chance.
+    patterns = sorted({_pattern(path) for path in id_lists}) if is_resized else []
+    if not (patterns or may_have_cards):
+        return None
+    guesses = [_ALL_MAY_MOVE, *((PointerPattern(steps), _PLAIN_IDS) for steps in patterns)]
+    return replace(rules, value_rules=(*guesses, *rules.value_rules))
+
+
+def _changed_lists(
+    path: Path, old: Json, new: Json
+) -> Iterator[tuple[Path, list[Json], list[Json]]]:
+    """Yield the lists that differ between two values. One that a value lacks counts as empty."""
+    if old == new:
+        return
+    before, after = (dict(members_of(v)) if isinstance(v, (dict, list)) else {} for v in (old, new))
+    if {type(old), type(new)} <= {list, type(None)}:
+        yield path, old if isinstance(old, list) else [], new if isinstance(new, list) else []
+    for step in before | after:
+        yield from _changed_lists((*path, step), before.get(step), after.get(step))
+
+
+def _places(lists: Iterable[tuple[Path, list[Json]]], keys: ValueKeys) -> dict[Hashable, set[Path]]:
+    """Return the lists that have each record, by its identity, and each plain id."""
+    places: defaultdict[Hashable, set[Path]] = defaultdict(set)
+    for path, items in lists:
+        are_ids = set(map(type, items)) in ({int}, {str}) and len(set(items)) == len(items)
+        for item in items:
+            if name := identity_of(item, keys):
+                places[name].add(path)
+            elif are_ids and not is_a_sequence(path):
+                places[item].add(path)
+    return places
+
+
+def _are_columns(one: Path, other: Path) -> bool:
+    """Return whether two lists are side by side, as `/todo/cards` and `/done/cards` are."""
+    return len(one) == len(other) and sum(a != b for a, b in zip(one, other, strict=True)) == 1
+
+
+def _pattern(path: Path) -> tuple[str, ...]:
+    return tuple("*" if isinstance(step, int) else step for step in path)
+
+
+def is_card(move: ItemMove, versions: Versions[Json], keys: ValueKeys) -> bool:
+    """Return whether an item has moved by itself, and more than an id shows that.
+
+    Each list may count its own records. And if a side renames a section, the items of its lists
+    only come along: a conflict about each of them would let a side empty the new section.
+    """
+
+    def has_list(version: Json, item: MovableItem) -> bool:
+        return isinstance(resolve_pointer(version, join_pointer(item.path[:-1])), list)
+
+    return all(
+        is_copy(move.base.value, new.value, keys)
+        and (has_list(side, move.base) or has_list(versions.base, new))
+        for side, new in zip(versions.heads, (move.ours, move.theirs), strict=True)
+        if new.list_name != move.base.list_name
+    )
+
+
+def is_edited_in_place(move: ItemMove) -> bool:
+    """Return whether a side has edited a card without moving it."""
+    stayed = (new for new in (move.ours, move.theirs) if new.list_name == move.base.list_name)
+    return any(not equal_values(move.base.value, new.value) for new in stayed)
+
+
+def at_risk(
+    merge: ValueMerge, moves: Sequence[ItemMove], value: Json, conflicts: ValueConflicts
+) -> set[Hashable]:
+    """Return the identities of the cards that a side of the conflicts would lose or double.
+
+    Two copies that both differ from the original may well be two things, so they can stay.
+    """
+    found = set()
+    for side in (0, 1):
+        choices = [(each, each.sides[side]) for each in conflicts if not each.is_order]
+        copies = movable_items(merge, take(value, choices))
+        for move in moves:
+            values = move.ours.value, move.theirs.value
+            may_be_two = is_edited_in_place(move) and move.base.value not in values
+            if len(copies.get(move.identity, ())) not in ((1, 2) if may_be_two else (1,)):
+                found.add(move.identity)
+    return found

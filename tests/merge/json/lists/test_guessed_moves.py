@@ -1,0 +1,84 @@
+"""Without the rule `moves`, each side of a conflict still has every card of a board once."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from itertools import combinations, product
+from typing import Any
+
+import pytest
+
+from pyvcs.merge import merge_json
+
+Board = dict[str, list[Any]]
+LAYOUTS: dict[str, Callable[[Board], Any]] = {
+    "keys": lambda board: board,
+    "objects": lambda board: {name: {"cards": cards} for name, cards in board.items()},
+    "columns": lambda board: [{"name": name, "cards": cards} for name, cards in board.items()],
+}
+
+
+def cards_in(value: Any) -> list[Any]:
+    columns = value.values() if isinstance(value, dict) else value
+    return [card for each in columns for card in (each["cards"] if "cards" in each else each)]
+
+
+def moved(board: Board, card: Any, target: str) -> Board:
+    rest = {name: [each for each in cards if each != card] for name, cards in board.items()}
+    return rest | {target: [*rest[target], card]}
+
+
+@pytest.mark.parametrize("layout", LAYOUTS)
+@pytest.mark.parametrize("ids", [[4, 7, 8], ["dust", "iron", "mop"]])
+def test_no_side_loses_or_doubles_a_plain_id(layout: str, ids: list[Any]) -> None:
+    base = {"todo": ids[1:], "doing": ids[:1], "done": []}
+    edits = [moved(base, *move) for move in product(ids, base)]
+    edits.append({"todo": ids[1:], "doing": ids[:1]})
+    for pair in combinations(edits, 2):
+        old, ours, theirs = map(LAYOUTS[layout], (base, *pair))
+        merged = merge_json(base=old, ours=ours, theirs=theirs)
+        assert sorted(cards_in(merged.take("ours"))) == ids, pair
+        assert sorted(cards_in(merged.take("theirs"))) == ids, pair
+
+
+def test_coordinates_are_no_cards() -> None:
+    base, ours = {"from": [1, 2], "to": [3, 4]}, {"from": [3, 4], "to": [1, 2]}
+    assert not merge_json(base=base, ours=ours, theirs=base | {"from": [1, 9]}).is_clean
+
+
+def test_the_words_of_a_command_are_no_cards() -> None:
+    base, ours = {"cmd": ["run"], "args": ["-v", "80"]}, {"cmd": ["run", "-v"], "args": ["81"]}
+    merged = merge_json(base=base, ours=ours, theirs=base | {"args": ["-v", "82"]})
+    assert merged.take("ours") == ours
+
+
+TEA = {"id": 1, "text": "tea", "who": "Ann", "size": 1}
+
+
+@pytest.mark.parametrize("arrived", [TEA, TEA | {"size": 2}])
+def test_an_edited_card_that_moved_into_a_deleted_list_stays(arrived: Any) -> None:
+    ours, theirs = {"todo": [], "done": [arrived]}, {"todo": [TEA | {"who": "Bob"}]}
+    merged = merge_json(base={"todo": [TEA], "done": []}, ours=ours, theirs=theirs)
+    assert (merged.take("ours"), merged.take("theirs")) == (ours, theirs)
+
+
+def test_an_order_and_its_invoice_can_both_stay() -> None:
+    shipped, invoice = TEA | {"size": 2}, TEA | {"sum": 5}
+    merged = merge_json(
+        base={"orders": [TEA], "invoices": []},
+        ours={"invoices": [invoice]},
+        theirs={"orders": [shipped], "invoices": []},
+    )
+    assert merged.take("theirs") == {"orders": [shipped], "invoices": [invoice]}
+
+
+@pytest.mark.parametrize("items", [["7.4", "8.0"], [TEA, TEA | {"id": 2}]])
+def test_the_items_of_a_renamed_section_get_no_conflicts_of_their_own(items: list[Any]) -> None:
+    ours = {"build-php": {"items": items, "run": "make all"}}
+    merged = merge_json(
+        base={"build": {"items": items, "run": "make"}},
+        ours=ours,
+        theirs={"build": {"items": items, "run": "make -j"}},
+    )
+    assert [each.pointer for each in merged.conflicts] == ["/build"]
+    assert merged.take("theirs")["build-php"] == ours["build-php"]
