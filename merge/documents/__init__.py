@@ -7,7 +7,7 @@ Start with `merge_by_value` in merge/file/merge_document.py.
     merge    MergedValue      merge/json/, which sees only values
     write    bytes            write_document.py, from the text that pieces.py has split
     check    bytes            duplicate_keys.py and check_quotes.py
-                              yaml_aliases.py, with the data from load_yaml.py
+                              yaml_aliases.py and stray_aliases.py, with load_yaml.py
 
 document.py has the steps that all formats share. reparse.py and reparse_json.py only save time.
 If a step raises InvalidDocument, the driver merges by lines. After CannotWrite, even a clean result

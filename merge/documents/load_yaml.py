@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass
+from typing import TypeAlias
+
 import yaml  # noqa: TID253 - only a command that reads YAML loads this module
 
-from pyvcs.errors import OverLimit
+from pyvcs.errors import CannotWrite, OverLimit
 from pyvcs.merge.documents.node import Node
 from pyvcs.merge.documents.read_yaml import Event, Reader
 from pyvcs.merge.json.aliases import MERGE_KEY
 from pyvcs.merge.json.value import Json, check_depth
+
+Span: TypeAlias = tuple[int, int]
 
 MAX_ALIASED_VALUES = 1_000_000
 """How many values the aliases of a file may stand for. Thirty lines can stand for a billion."""
@@ -23,6 +28,27 @@ def load_yaml(text: str) -> Json:
     data = _Loader(text).document().value
     check_depth(data)
     return data
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class Anchor:
+    """An anchor: the word for an `alias` of it, and its loaded value. It equals only itself."""
+
+    alias: str
+    value: Json
+
+
+def anchors_by_span(text: str) -> dict[Span, Anchor]:
+    """Return the anchor that each anchored value and each alias has, by their positions.
+
+    Raises CannotWrite if the aliases stand for too much.
+    """
+    loader = _Loader(text)
+    try:
+        check_depth(loader.document().value)
+    except OverLimit as error:
+        raise CannotWrite(f"a side has changed aliases, and {error}") from None
+    return loader.by_span
 
 
 def anchors_in(text: str) -> set[str]:
@@ -52,8 +78,9 @@ class _Loader(Reader):
 
     def __init__(self, text: str) -> None:
         super().__init__(text)
-        self._anchored: dict[str | None, tuple[Json, int]] = {}
-        """The value of each anchor, and how many values it consists of."""
+        self.by_span: dict[Span, Anchor] = {}
+        self._anchored: dict[str | None, tuple[Anchor, int]] = {}
+        """The latest anchor of each name, and how many values it consists of."""
         self._written = 0
         self._aliased = 0
 
@@ -61,17 +88,18 @@ class _Loader(Reader):
         before = self._written + self._aliased
         node = super()._value(event, depth)
         self._written += 1
-        value = node.value
-        if isinstance(event, yaml.AliasEvent):
-            # An alias inside its own anchor stays a word.
-            value, size = self._anchored.get(event.anchor, (value, 1))
+        value, span = node.value, (node.start, node.end)
+        if not isinstance(event, yaml.AliasEvent):
+            value = _with_inherited(value)
+            if event.anchor:
+                anchor = self.by_span[span] = Anchor(self._alias(event.anchor), value)
+                self._anchored[event.anchor] = anchor, self._written + self._aliased - before
+        elif event.anchor in self._anchored:  # An alias inside its own anchor stays a word.
+            self.by_span[span], size = self._anchored[event.anchor]
+            value = self.by_span[span].value
             self._aliased += size
             if self._aliased > MAX_ALIASED_VALUES:
                 raise OverLimit(f"they stand for more than {MAX_ALIASED_VALUES:,} values")
-        else:
-            value = _with_inherited(value)
-            if event.anchor:
-                self._anchored[event.anchor] = value, self._written + self._aliased - before
         return node._replace(value=value)
 
 

@@ -8,8 +8,8 @@ Idea.        The merge takes an alias for a word. That is right while both sides
 Invariant.   This only adds reviews, because Ann may have meant to keep the old value.
 Cost.        Nothing without aliases. If a side has changed some, or no other value, each version
              is parsed once more.
-Not handled. A side changes data, and also moves or renumbers anchors. Where no review can show a
-             copy with an old value, `check_copies` makes it a conflict of the whole file.
+Not handled. Where no review can show a copy with an old value, `check_copies` makes it a conflict
+             of the whole file. New aliases are left to stray_aliases.py.
 """
 
 from __future__ import annotations
@@ -30,6 +30,7 @@ from pyvcs.merge.json.value import ABSENT, Json, SideValue, members_of
 from pyvcs.merge.json.value_conflict import ValueConflict, ValueConflicts, take
 from pyvcs.merge.ledger import surplus
 from pyvcs.merge.result import ConflictKind
+from pyvcs.merge.versions import Versions
 
 _Path: TypeAlias = tuple[str, ...]
 
@@ -38,20 +39,18 @@ _WITH_ALIAS = re.compile(r"(?m)^(?:.*[ ,\[{])?\*[^ \t\r\n*/]")
 
 
 def reviews_of_aliases(
-    content: bytes, *, base: Document, ours: Document, theirs: Document, is_clean: bool
+    result: Document, versions: Versions[Document], *, is_clean: bool
 ) -> ValueConflicts:
-    """Return a review for each value of the merged `content` that doesn't load as it should.
+    """Return a review for each value of the merged `result` that doesn't load as it should.
 
     `is_clean` says that it has no other conflicts, which would explain a difference.
     Raises CannotWrite if the aliases stand for too much data to check that.
     """
-    if base.format.name != "yaml" or not any("*" in each.text for each in (base, ours, theirs)):
-        return ()
+    base, ours, theirs = versions
     by_us, by_them = (set(_with_other_aliases((), base.value, s.value)) for s in (ours, theirs))
     may_have_same_data = any(_may_load_alike(base.value, s.value) for s in (ours, theirs))
     if not (by_us or by_them or (may_have_same_data and aliases_in(base.value))):
         return ()
-    result = ours.read_like(content, parsed=[theirs])
     loaded = [_load(version) for version in (base, ours, theirs, result)]
     reviews = _reviews(by_us, by_them, loaded, base=base, result=result)
     if reviews or not is_clean:
@@ -66,15 +65,12 @@ def reviews_of_aliases(
     return _reviews(by_us, by_them, loaded, base=base, result=result)
 
 
-def check_copies(content: bytes, *, base: Document, ours: Document, theirs: Document) -> None:
+def check_copies(result: Document, versions: Versions[Document]) -> None:
     """Raise CannotWrite if a clean merge loads the old value of an edited anchor."""
-    versions = base, ours, theirs
-    if base.format.name != "yaml":
-        return
     old, *sides = (Counter(_WITH_ALIAS.findall(each.text)) for each in versions)
     if all(old <= side for side in sides):
         return
-    documents = [*versions, ours.read_like(content, parsed=[theirs])]
+    documents = [*versions, result]
     # Without aliases, such counts are chance: both delete a section, and one adds a similar one.
     stale = _surplus([_load(each) for each in documents]) - _surplus([d.value for d in documents])
     if stale:

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from typing import TypeAlias
 
@@ -73,14 +73,23 @@ def _sides(chunks: _Chunks) -> list[bytes]:
 
 def _with_own_words(base: bytes, side: bytes, new: bytes) -> Iterator[bytes]:
     """Yield the `new` lines of a side, with the comments that it wrote, or else its own lines."""
-    lost = (_words(side) - _words(base)) - (_words(new) - _words(base))
     old, written = split_lines(side), set(split_lines(side)).difference(split_lines(base))
+    in_base = _words(base)
+    lost = (_words(side) - in_base) - (_words(new) - in_base)
+    # Outside of comments, another copy of an old word is only a value, which may rightly change.
+    in_comments = _words(b"".join(_comments(written)))
+    lost = Counter({w: n for w, n in lost.items() if w in in_comments or w not in in_base})
     for chunk in diff3(base=old, ours=old, theirs=split_lines(new)).chunks:
         gone = written.difference(chunk.result)
         own = [line for line in chunk.base if line in gone and _words(line) & lost]
-        comments = [b"".join(found.groups()) for found in map(_COMMENT.match, own) if found]
+        comments = _comments(own)
         has_all = _words(b"".join(own)) & lost <= _words(b"".join(comments))
         yield from (*comments, *chunk.result) if has_all else chunk.base
+
+
+def _comments(lines: Iterable[bytes]) -> list[bytes]:
+    """Return the comment of each line that has one, as a line with the same indentation."""
+    return [b"".join(found.groups()) for found in map(_COMMENT.match, lines) if found]
 
 
 def _words(text: bytes) -> Counter[bytes]:

@@ -6,33 +6,36 @@ So we only stop where git doesn't if we can show what is wrong with git's result
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import cache, partial
+from itertools import permutations
 from typing import NamedTuple, cast
 
 from pyvcs.errors import CannotWrite, DuplicateKey, InvalidDocument
 from pyvcs.merge.assumptions import Assumption
-from pyvcs.merge.documents.check_quotes import check_quotes
+from pyvcs.merge.documents.check_quotes import check_quotes, with_spellings, without_spellings
 from pyvcs.merge.documents.document import Document, DocumentFormat, write_merged
 from pyvcs.merge.documents.duplicate_keys import duplicate_keys, new_duplicate_keys
 from pyvcs.merge.documents.json_text import JSON
 from pyvcs.merge.documents.read_document import first_valid, formats_of
 from pyvcs.merge.documents.read_toml import PACKAGES, TOML_SYNTAX, dotted_members
+from pyvcs.merge.documents.resolved_document import document_with_value
 from pyvcs.merge.documents.yaml_aliases import check_copies, reviews_of_aliases
 from pyvcs.merge.file.merged_file import FileConflict, MergedFile
 from pyvcs.merge.file_format import JSON_FORMATS
 from pyvcs.merge.json.check_line_merge import has_both_edits
-from pyvcs.merge.json.equality import equal_values
+from pyvcs.merge.json.equality import canonical_text, equal_values
 from pyvcs.merge.json.lists.moved_items import is_inside_any
 from pyvcs.merge.json.merge_json import MergedValue, merge_values
 from pyvcs.merge.json.missed_migrations import is_review_of_new_entry
 from pyvcs.merge.json.pointer import join_pointer
 from pyvcs.merge.json.pointer_map import PointerMap
 from pyvcs.merge.json.toml_keys import TomlKeys
+from pyvcs.merge.json.toml_tables import without_rival_keys
 from pyvcs.merge.json.value import ABSENT, Json
-from pyvcs.merge.json.value_conflict import ValueConflict, take
+from pyvcs.merge.json.value_conflict import ValueConflict, inside, shown_at, take
 from pyvcs.merge.json.value_rules import NO_RULE, FileRules, PointerPattern, ValueRule
 from pyvcs.merge.result import ConflictKind, SideName
 from pyvcs.merge.text.merge_text import merge_text
@@ -68,8 +71,8 @@ def merge_by_value(
         merge_lines()
     versions = first_valid(formats_of(name, lenient=True), lambda form: _read(form, *contents))
     try:
-        content, merged = _merge(versions, merge_lines, rules, shown_head)
-        merged = _with_reviews_of_aliases(merged, content, versions)
+        merge = _merge_with_aliases if _may_have_aliases(versions) else _merge
+        content, merged = merge(versions, merge_lines, rules, shown_head)
     except CannotWrite:
         if not versions.ours.format.is_escaping:
             raise
@@ -104,34 +107,92 @@ def merge_by_value(
 def sides_by_value(
     name: str, texts: Versions[bytes], rules: FileRules
 ) -> tuple[Versions[Document], Versions[Json]]:
-    """Return the versions, and for each the merged value in which it wins all conflicts."""
+    """Return the versions, and for each the merged value in which it wins all conflicts.
+
+    A side that has only changed the quotes or zeros of a value has edited it.
+    """
     versions = first_valid(formats_of(name, lenient=True), lambda form: _read(form, *texts))
     documents = Versions(*filter(None, versions))
-    merged = _merge_values(versions, with_toml_keys(rules, documents), None)
+    rules = with_toml_keys(rules, documents)
+    spelled = zip(documents, with_spellings(documents, rules), strict=True)
+    merged = _merge_values(_Documents(*(replace(d, value=v) for d, v in spelled)), rules, None)
     choices = ([(c, (c.base, *c.sides)[n]) for c in merged.conflicts] for n in range(3))
-    return documents, Versions(*(cast("Json", take(merged.value, own)) for own in choices))
+    values = [without_spellings(cast("Json", take(merged.value, own))) for own in choices]
+    for n in range(3) if rules.toml_keys is not None else ():
+        kept = [c.path for c in merged.conflicts if (c.base, *c.sides)[n] is not ABSENT]
+        values[n] = without_rival_keys(rules, values[n], documents[n].value, kept)
+    for side in (0, 1) if _may_have_aliases(versions) else ():
+        like = [texts.heads[1 - side]]
+        own = document_with_value(documents.heads[side], values[1 + side], like)
+        reviews = reviews_of_aliases(own, documents, is_clean=False)
+        values[1 + side] = cast("Json", take(own.value, [(r, r.sides[side]) for r in reviews]))
+    return documents, Versions(*values)
+
+
+def _may_have_aliases(versions: _Documents) -> bool:
+    if versions.base is None or versions.base.format.name != "yaml":
+        return False
+    return any("*" in each.text and "&" in each.text for each in versions if each)
+
+
+def _merge_with_aliases(
+    versions: _Documents,
+    merge_lines: Callable[[], bytes | None],
+    rules: FileRules,
+    shown_head: SideName | None,
+) -> tuple[bytes, MergedValue]:
+    """Merge YAML, and add a review wherever an alias may not load what a side has meant."""
+    # Other formats don't load PyYAML.
+    from pyvcs.merge.documents.stray_aliases import orphaned_aliases, stray_aliases
+
+    base, ours, theirs = filter(None, versions)
+    try:
+        content, merged = _merge(versions, merge_lines, rules, shown_head)
+    except CannotWrite:
+        strays = [orphaned_aliases(a, base=base, other=b) for a, b in permutations((ours, theirs))]
+        if not any(each.anchors for each in strays):
+            raise
+    else:
+        result = ours.read_like(content, parsed=[theirs])
+        strays = [stray_aliases(side, base=base, result=result) for side in (ours, theirs)]
+        if not any(each.anchors for each in strays):
+            return _with_reviews_of_aliases(merged, result, Versions(base, ours, theirs))
+    sides = [each.written_out() for each in strays]
+    sides = [side.as_stream() if base.is_stream else side for side in sides]
+    content, merged = _merge_with_aliases(_Documents(base, *sides), lambda: None, rules, shown_head)
+    for each, side in zip(strays, sides, strict=True):
+        reviews = _beside_conflicts(each.reviews(side.value, merged.value), merged, side)
+        merged = replace(merged, conflicts=(*merged.conflicts, *reviews))
+    return content, merged
 
 
 def _with_reviews_of_aliases(
-    merged: MergedValue, content: bytes, versions: _Documents
-) -> MergedValue:
-    """Add the reviews of changed aliases, except inside a value that is in conflict anyway."""
-    base, ours, theirs = versions
-    if base is None:
-        return merged
-    disputed = {conflict.path for conflict in merged.conflicts if not conflict.is_order}
-    reviews = [
-        review
-        for review in reviews_of_aliases(
-            content, base=base, ours=ours, theirs=theirs, is_clean=not merged.conflicts
-        )
-        if review.path not in disputed and not is_inside_any(review.path, disputed)
-    ]
-    if reviews and not _has_pointers(ours, merged.value):
-        raise CannotWrite("one side has changed aliases, and the other has edited their anchors")
+    merged: MergedValue, result: Document, versions: Versions[Document]
+) -> tuple[bytes, MergedValue]:
+    """Add the reviews of changed aliases. Return the text, too, since they may change it."""
+    found = reviews_of_aliases(result, versions, is_clean=not merged.conflicts)
+    reviews = _beside_conflicts(found, merged, result)
     if not (reviews or merged.conflicts):
-        check_copies(content, base=base, ours=ours, theirs=theirs)
-    return replace(merged, conflicts=(*merged.conflicts, *reviews))
+        check_copies(result, versions)
+    for review in reviews:
+        shown = shown_at(merged.value, review)
+        is_wrong_for_both = not any(equal_values(shown, side) for side in review.sides)
+        if is_wrong_for_both and not inside(review.path, merged.conflicts):
+            value = take(merged.value, [(review, max(review.sides, key=canonical_text))])
+            merged = replace(merged, value=value)
+            result = document_with_value(result, merged.value, ())
+    return result.content, replace(merged, conflicts=(*merged.conflicts, *reviews))
+
+
+def _beside_conflicts(
+    reviews: Iterable[ValueConflict], merged: MergedValue, version: Document
+) -> list[ValueConflict]:
+    """Return the reviews of aliases, except those inside a value that is in conflict anyway."""
+    disputed = {conflict.path for conflict in merged.conflicts if not conflict.is_order}
+    left = [r for r in reviews if r.path not in disputed and not is_inside_any(r.path, disputed)]
+    if left and not _has_pointers(version, merged.value):
+        raise CannotWrite("one side has changed aliases, and the other has edited their anchors")
+    return left
 
 
 def _is_the_only_document(pointer: str, versions: _Documents) -> bool:

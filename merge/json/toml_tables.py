@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
+from operator import eq
 from typing import TypeAlias
 
 from pyvcs.merge.json.equality import all_differ, equal_values
@@ -153,3 +154,28 @@ def _inner_tables(table: _Members, keys: Keys) -> Iterator[tuple[Keys, Json]]:
         if isinstance(value, dict):
             yield (*keys, key), value
             yield from _inner_tables(value, (*keys, key))
+
+
+def without_rival_keys(
+    rules: FileRules, merged: Json, own: Json, kept: Sequence[Path], path: Path = ()
+) -> Json:
+    """Return a side's `merged` value without the other side's forms of the values it has `kept`.
+
+    Ann edits `log = "1"`, while Bob replaces it with `log.workspace = true`. His key is new, but it
+    is part of the dispute, because no valid file has both. `own` is the side's own version.
+    """
+    if not isinstance(merged, dict):
+        return merged
+    old = own if isinstance(own, dict) else {}
+    members = {}
+    for key, member in merged.items():
+        loaded = rules.loaded_path((*path, key))
+        near = [at for at in kept if all(map(eq, loaded, rules.loaded_path(at)))]
+        is_around = isinstance(member, dict) and all(
+            len(loaded) < len(rules.loaded_path(at)) for at in near
+        )
+        if not near:
+            members[key] = member
+        elif key in old or is_around:
+            members[key] = without_rival_keys(rules, member, old.get(key), near, (*path, key))
+    return members

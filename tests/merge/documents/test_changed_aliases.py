@@ -115,7 +115,6 @@ def test_either_side_keeps_a_key_whose_override_is_deleted() -> None:
     assert yaml.safe_load(merged.take("theirs")) == yaml.safe_load(INHERITED)
 
 
-@pytest.mark.xfail(reason="a review doesn't change the value that the file shows", strict=True)
 def test_a_key_whose_override_is_deleted_stays_while_its_review_is_open() -> None:
     assert "disk" in yaml.safe_load(merge(OVERRIDDEN, FORMATTED, INHERITED).shown)["web"]
 
@@ -134,7 +133,6 @@ def test_a_key_goes_if_one_side_deletes_its_override_and_the_other_its_default()
     assert merged.value.decode() == INHERITED.replace("  disk: 10\n", "")
 
 
-@pytest.mark.xfail(reason="a merge by lines doesn't follow aliases", strict=True)
 def test_an_edit_reaches_the_copies_if_a_formatter_also_drops_the_comment_on_its_line() -> None:
     base = OVERRIDDEN.replace("cpu: 1", "cpu: 1  # cores")
     edited = base.replace("cpu: 1", "cpu: 4")
@@ -144,7 +142,6 @@ def test_an_edit_reaches_the_copies_if_a_formatter_also_drops_the_comment_on_its
     assert yaml.safe_load(merged.take("theirs")) == yaml.safe_load(edited)
 
 
-@pytest.mark.xfail(reason="the new alias has no anchor, so only one side is valid", strict=True)
 def test_a_new_alias_of_a_removed_anchor_keeps_the_other_edits_of_both_sides() -> None:
     ours = FORMATTED.replace("port: 80", "port: 81")
     theirs = OVERRIDDEN.replace("web:", "db:\n  <<: *limits\nweb:")
