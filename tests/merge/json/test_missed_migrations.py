@@ -182,7 +182,7 @@ def test_a_new_entry_with_the_old_type_needs_a_review(old: Any, new: Any, name: 
         "no value",
         "new type",
         "not all",
-        "both allowed",
+        "mixed",
     ],
 )
 def test_other_changes_of_type_are_no_migration(base: Any, ours: Any, added: Any) -> None:

@@ -95,6 +95,36 @@ def _toml_times(dice: Dice) -> str:
     return merged_as_written("a.toml", [document % f"2020-05-{day}{time}" for day in (27, 28, 29)])
 
 
+_DOUBTS = (
+    ("a.toml", "v = 3.1\n", "v = 3.10\n", "v = 3.9\n"),
+    ("a.toml", 'v = "1"\n', 'v = "2"\n', "v.workspace = true\n"),
+    ("a.yaml", "v: NO\n", 'v: "NO"\n', "v: SE\n"),
+    ("a.yaml", "# old\nv: 1\n", "# mine\nv: 1\n", "# yours\nv: 1\n"),
+    ("a.yaml", "u: &a 1\nv: &b 2\n", "u: 1\nv: &a 2\n", "u: &a 1\nv: &b 2\nw: *a\n"),
+    (
+        "a.yaml",
+        "u: [7, 8]\nv: [4]\nw: []\n",
+        "u: [8]\nv: [4, 7]\nw: []\n",
+        "u: [7, 8]\nv: []\nw: [4]\n",
+    ),
+    (
+        "a.yaml",
+        "u: {n: 1}\nv: {n: 2}\n",
+        "u: {n: a}\nv: {n: b}\n",
+        "u: {n: 1}\nv: {n: 2}\nw: {n: 3}\n",
+    ),
+)
+
+
+def _doubt_beside_edits(dice: Dice) -> str:
+    """Merge a doubt about a spelling, an alias, a plain id or a type, and edits of other keys."""
+    path, *versions = dice.pick(_DOUBTS)
+    sign = " = " if path == "a.toml" else ": "
+    numbers = (0, 0), (dice.below(2), 0), (0, dice.below(2))
+    parts = zip(versions, numbers, strict=True)
+    return merged_as_written(path, [f"a{sign}{a}\n{text}z{sign}{z}\n" for text, (a, z) in parts])
+
+
 FAMILIES: dict[str, tuple[Family, int]] = {
     "comments in brackets": (partial(_commented_items, _IN_BRACKETS), 30),
     "spaces before commas": (partial(_commented_items, _SPACE_BEFORE_COMMA), 40),
@@ -104,5 +134,6 @@ FAMILIES: dict[str, tuple[Family, int]] = {
     "toml times": (_toml_times, 30),
     "comments above tables": (partial(_commented_items, _ABOVE_TABLES), 30),
     "headings of lists": (_heading, 40),
+    "doubts beside edits": (_doubt_beside_edits, 40),
 }
 """Each family, with its number of merges."""

@@ -20,7 +20,8 @@ LAYOUTS: dict[str, Callable[[Board], Any]] = {
 
 def cards_in(value: Any) -> list[Any]:
     columns = value.values() if isinstance(value, dict) else value
-    return [card for each in columns for card in (each["cards"] if "cards" in each else each)]
+    lists = (each["cards"] if isinstance(each, dict) else each for each in columns)
+    return [card for cards in lists for card in cards]
 
 
 def moved(board: Board, card: Any, target: str) -> Board:
