@@ -14,12 +14,14 @@ import json
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from functools import partial
 from operator import eq
 from typing import TypeAlias
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.documents.read_document import first_valid, formats_of
+from pyvcs.merge.file.merge_document import sides_by_value
 from pyvcs.merge.json.equality import ValueKeys, equal_values
 from pyvcs.merge.json.merge_json import merge_values
 from pyvcs.merge.json.pointer import join_pointer
@@ -70,6 +72,10 @@ def dropped_from_document(name: str, texts: Versions[bytes], rules: FileRules) -
 
     The lines of a rejected side may not fit those that have merged. Then only lines can be named.
     """
+    with suppress(InvalidDocument):
+        documents, wanted = sides_by_value(name, texts, rules)
+        if equal_values(documents.ours.value, wanted.ours):
+            return []  # Loaded data doesn't show a dispute about quotes, zeros or dotted keys.
     load = partial(_loaded, name)
     try:
         ours = load(texts.ours)

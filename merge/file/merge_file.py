@@ -62,8 +62,8 @@ def merge_versions(
     contents = base, ours, theirs
     if (trivial := trivial_merge(*contents, rules)) is not None:
         return MergedFile(trivial, (), "same")
-    if rules.driver == "always-review" and base in (ours, theirs):
-        rules = replace(rules, driver="auto")  # Only a rule such as `max` needs this merge.
+    if base in (ours, theirs):  # Only a rule such as `max` needs this merge.
+        rules = replace(rules, are_incomplete=False)
     file_format = merge_format(path, rules, *contents)
     needs_person = False
     note = ""
@@ -209,7 +209,7 @@ def check_of(driver: Driver) -> Check | None:
 
 def _with_required_review(merged: MergedFile, rules: FileRules) -> MergedFile:
     """Add a conflict to a clean merge if the rules require a person to review it."""
-    if rules.driver != "always-review" or merged.conflicts:
+    if not rules.needs_review or merged.conflicts:
         return merged
     review = FileConflict(ConflictKind.REVIEW)
     return replace(merged, conflicts=(review,))

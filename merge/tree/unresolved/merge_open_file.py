@@ -232,7 +232,7 @@ class _OpenFileMerge:
         """
         merge = self._merge
         texts = self._read_texts()
-        if texts is None or merge.rules.driver in ("binary", "always-review"):
+        if texts is None or merge.rules.driver == "binary" or merge.rules.needs_review:
             return
         files = self._versions.map(lambda version: list(version.files(ConflictForm.LINES).values()))
         file_format = merge_format(merge.path, merge.rules, *texts)

@@ -10,6 +10,8 @@ import pytest
 from pyvcs.ext.git_driver.merge_driver import merge_for_git
 from pyvcs.merge.file.merge_file import merge_versions
 from pyvcs.merge.rules.rules_file import rules_from
+from pyvcs.merge.suggestions.side_cost import choice_in, side_cost
+from pyvcs.merge.versions import Versions
 from support.generators.pasts import Past
 
 
@@ -64,3 +66,12 @@ def test_a_valid_section_still_applies() -> None:
     raised = RAISED.encode()
     merged = merge_versions(b"a.json", base=BASE.encode(), ours=raised, theirs=raised, rules=rules)
     assert json.loads(merged.content)["n"] == 3
+
+
+def test_a_side_of_the_review_may_not_drop_the_other_edits() -> None:
+    rules = rules_from(FAULTS[1].encode(), b"a.json")
+    texts = Versions(BASE, RAISED, APPROVED).map(str.encode)
+    merged = merge_versions(b"a.json", **texts._asdict(), rules=rules)
+    cost = side_cost(choice_in(b"a.json", rules, merged, texts, "ours"))
+    assert cost is not None
+    assert cost.dropped == ["the change of /ok"]
