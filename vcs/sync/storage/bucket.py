@@ -83,7 +83,7 @@ MAX_SMALL_UPLOAD = 64 * 1024
 """The largest upload that even a slow connection finishes well within `idle_seconds`."""
 
 MAX_CREATE_ATTEMPTS = 5
-"""How often a conditional write is sent if its connection keeps breaking."""
+"""How often a conditional write is sent if its connection keeps breaking, or others collide."""
 
 _ADDRESS_HINT = "use s3://BUCKET/PREFIX; set credentials in the environment, not in the address"
 _ADDRESS = re.compile(r"(s3|gs|az)://[^/@:#\s]+(/[^/#]+)*/?")
@@ -204,13 +204,17 @@ class BucketStorage:
             try:
                 obstore.put(store, self._key(name), content, mode="create")
             except exceptions.AlreadyExistsError as error:
-                if attempt == MAX_CREATE_ATTEMPTS or "ConditionalRequestConflict" not in str(error):
+                if "ConditionalRequestConflict" not in str(error):
                     raise
             except exceptions.GenericError as error:
                 if attempt == MAX_CREATE_ATTEMPTS or _STATUS.search(str(error)):
                     raise
             else:
                 return
+        raise ConnectionLost(
+            f"other writes to {self.name} keep colliding with ours",
+            hint="try again; nothing was lost",
+        )
 
     def overwrite(self, name: str, content: bytes) -> None:
         """Upload a file, replacing any existing one. In a bucket, this is the same as `put`."""

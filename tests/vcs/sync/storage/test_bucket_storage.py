@@ -94,6 +94,29 @@ def test_a_refused_write_fails_at_once_and_a_passing_fault_is_survived(bucket: M
     assert storage.get("format", limit=1) == b"1"
 
 
+COLLISION = 409, "ConditionalRequestConflict"
+
+
+@pytest.mark.parametrize("exists", [False, True])
+def test_a_conditional_write_is_repeated_after_a_collision(
+    bucket: MotoBucket, exists: bool
+) -> None:
+    storage = BucketStorage(bucket.address(), RetryPolicy(retries=0))
+    if exists:
+        storage.put("claim", b"theirs")
+    collisions = [COLLISION, COLLISION]
+    bucket.fault = lambda _method: collisions.pop() if collisions else None
+    assert storage.put_if_absent("claim", b"ours") is not exists
+    assert storage.get("claim", limit=9) == (b"theirs" if exists else b"ours")
+
+
+def test_endless_collisions_are_not_taken_for_an_existing_file(bucket: MotoBucket) -> None:
+    storage = BucketStorage(bucket.address(), RetryPolicy(retries=0))
+    bucket.fault = lambda _method: COLLISION
+    with pytest.raises(ConnectionLost, match="keep colliding"):
+        storage.put_if_absent("claim", b"ours")
+
+
 @pytest.mark.usefixtures("bucket")
 def test_a_service_that_sends_byte_after_byte_is_left() -> None:
     left = Event()
