@@ -56,7 +56,8 @@ def rebase_command(
     """Move the commits of the current branch on top of UPSTREAM.
 
     The commits keep their messages and authors. A commit is dropped if UPSTREAM already has its
-    changes. If you give a BRANCH, pyvcs switches to it first.
+    changes, or a version of it that you have amended. If you give a BRANCH, pyvcs switches to it
+    first.
 
     If there is a conflict, the rebase stops with exit code 1. Resolve it and use --continue, or
     give up with --abort. A rebase that would have to stop doesn't start while you have uncommitted

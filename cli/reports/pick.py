@@ -20,7 +20,10 @@ if TYPE_CHECKING:
 def report_picks(replica: Replica, picks: Picks, *, as_json: bool = False) -> int:
     """Print the new commits, the dropped ones, and any conflicts. Return the exit code."""
     for oid in picks.dropped:
-        report_dropped(replica, oid, "its changes are already here")
+        if oid in picks.replaced:
+            report_dropped(replica, oid, "you have rewritten it, and its new version is here")
+        else:
+            report_dropped(replica, oid, "its changes are already here")
     if as_json:
         write_json([_commit_shape(commit) for commit in picks.created])
     else:
