@@ -21,7 +21,7 @@ from pyvcs.operations.steps.git_attributes import ATTRIBUTES, warn_of_new_rules
 from pyvcs.paths.path_text import in_quotes
 from pyvcs.replica import Replica
 from pyvcs.state.config import SIGN_KEY, is_on
-from pyvcs.state.machine import machine_name
+from pyvcs.state.machine import recorded_machine
 from pyvcs.worktree.changes import store_file
 from pyvcs.worktree.worktree import Worktree, WorktreeEntry
 
@@ -83,7 +83,7 @@ def _unsigned_commit(replica: Replica, info: CommitInfo, tree: Oid) -> Commit:
     if info.request_ms is not None:
         return _commit_of_request(replica, info, tree, info.request_ms)
     now = replica.timestamp()
-    machine = machine_name(replica.config).encode(errors="replace")
+    machine = recorded_machine(replica.config).encode(errors="replace")
     return Commit(
         tree=tree,
         parents=info.parents,

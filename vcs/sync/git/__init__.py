@@ -5,6 +5,7 @@
     import_git.py, export_git.py  copy objects from and to that mirror
     host_merge.py                 makes each push a fast-forward
     attributes.py                 refuses to push a file that git would have converted
+    machine_names.py              refuses to push commits that name a machine
     export_target.py              refuses to push to a folder that commits can change
 
 `pyvcs.git` converts the objects.

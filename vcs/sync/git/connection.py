@@ -32,6 +32,7 @@ from pyvcs.sync.connection import Connection, ConnectOptions, Incoming, Sent
 from pyvcs.sync.git.attributes import renamed_file, unconverted_file
 from pyvcs.sync.git.host import PushResult
 from pyvcs.sync.git.host_merge import next_tip
+from pyvcs.sync.git.machine_names import MACHINE_NAMES_HINT, unwanted_names
 from pyvcs.sync.git.mirror import Mirror, open_mirror
 from pyvcs.sync.guards.dropped import DroppedCommits
 from pyvcs.sync.results.outcome import (
@@ -116,7 +117,7 @@ class GitConnection(Connection):
         return self._incoming()
 
     def send(self, refs: Refs, *, wants_reply: bool = False) -> Sent:
-        """Push the refs, except those with a file that git would have converted."""
+        """Push the refs, except those with a file that git would convert, or a machine's name."""
         self.has_lost_race = False
         if behind := sorted(refs.branches.keys() & self.theirs.pushed.keys()):
             return Sent(_refused(behind, *why_not_sent(behind[0], NotSent(NotSentReason.BEHIND))))
@@ -134,6 +135,9 @@ class GitConnection(Connection):
             elif oid and (path := renamed_file(self._mirror, oid)):
                 reason = f"{quoted_path(path)} has another name in git, which pyvcs can't keep"
                 hint = "rename it for everybody with `pyvcs mv`, and commit; or use git"
+            elif oid and (machines := unwanted_names(self._replica, self._mirror, oid)):
+                reason = f"its commits name the machine {printable(some_of(machines))}"
+                hint = MACHINE_NAMES_HINT
             else:
                 continue
             result += _refused([name], f"{name} was not sent: {reason}", hint)
@@ -213,7 +217,6 @@ class GitConnection(Connection):
     def _push(self, updates: _Updates, *, may_force: Collection[str]) -> StepResult:
         replica, mirror = self._replica, self._mirror
         before = mirror.tips
-        _warn_of_machine_names(replica, mirror.new_commits(_targets(updates)))
         take_back = replica.shared.checkpoint()
         begin_sending(replica, _targets(updates), self._as_refs(updates))
         pushed = mirror.push(updates, may_force=may_force)
@@ -312,16 +315,6 @@ def _warn_of_false_merges(replica: Replica, heads: set[Oid], *, known: set[Oid])
                 f"{oid.short()} claims to be an automatic merge, but has changes of its own;"
                 f" `pyvcs show {oid.short()}` shows them"
             )
-
-
-def _warn_of_machine_names(replica: Replica, commits: Collection[Oid]) -> None:
-    """Name the machines in commits that were made without a git remote. Their ids depend on it."""
-    names = {replica.store.commit(oid).machine for oid in commits}
-    if unchosen := sorted(names - {"", replica.config.get("user.machine")}):
-        replica.warn(
-            "these commits tell the git host on which machine they were made:"
-            f" {printable(some_of(unchosen))}; the setting user.machine decides that for new ones"
-        )
 
 
 def _targets(updates: _Updates) -> list[Oid]:

@@ -28,6 +28,8 @@ remote. These are all the reasons why a branch may not be sent:
       - The remote rejects it, because our token lacks the permission, a server-side check fails, or
         someone else has pushed first.
       - A git host would get a file that git would have converted: see git/attributes.py.
+      - A git host would learn the name of a machine: see git/machine_names.py.
+      - A push would add a private branch to a shared one that only has its name: see push.py.
     The whole sync fails
       - The histories are unrelated, or differently filtered.
       - An empty repository or folder at a new address would get plain text, although you encrypt.

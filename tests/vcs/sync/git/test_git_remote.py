@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import os
+import platform
 import re
 import shutil
 from dataclasses import replace
@@ -25,7 +26,6 @@ from pyvcs.state.location import MIRRORS
 from pyvcs.sync.peer.allowed_peers import allowed_addresses
 from pyvcs.sync.peer.peers import add_peer
 from pyvcs.sync.sync import sync
-from support.known_bugs import known_bug
 from support.terminals.terminal import Terminal
 
 pytestmark = [pytest.mark.git, pytest.mark.posix, pytest.mark.slow]
@@ -338,23 +338,82 @@ def test_a_ref_that_we_cannot_take_is_skipped(ann: Terminal, gil: Colleague) -> 
     assert ann.run("cat", "origin/side:bread").out == "rye\n"
 
 
-def test_the_host_learns_no_machine_name_silently(ann: Terminal, gil: Colleague) -> None:
-    ann.run("config", "--global", "--unset", "user.machine", check=False)
-    ann.commit("cake", {"cake": "plum\n"})
-    ann.run("push")
-    assert " machine " not in gil.git("-C ../host.git cat-file commit main")
-    ann.run("remote", "remove", "origin")
-    ann.commit("pie", {"pie": "fig\n"})
-    assert "user.machine" in ann.run("push", gil.url).err
+def names_on_host(gil: Colleague) -> set[str]:
+    commits = gil.git("-C ../host.git log --all --format=raw")
+    return set(re.findall("^ machine (.*)", commits, re.MULTILINE))
 
 
-@known_bug("the name is part of the commit's id, and the push only warns")
 def test_the_host_learns_no_machine_name_from_older_commits(ann: Terminal, gil: Colleague) -> None:
     ann.run("config", "--global", "--unset", "user.machine", check=False)
+    ann.commit("cake", {"cake": "plum\n"})
     ann.run("remote", "remove", "origin")
     ann.commit("pie", {"pie": "fig\n"})
-    ann.run("push", gil.url, check=False)
-    assert " machine " not in gil.git("-C ../host.git cat-file commit main")
+    ann.run("push", gil.url)
+    assert "fig" in gil.on_host()
+    assert not names_on_host(gil)
+
+
+def test_only_a_watcher_without_a_git_remote_records_the_host_name(
+    ann: Terminal, gil: Colleague
+) -> None:
+    ann.run("config", "--global", "--unset", "user.machine", check=False)
+    ann.write("cake", "plum\n")
+    ann.run("watch", "--once", "--every", "0.1")
+    assert "plum" in gil.on_host()
+    assert not names_on_host(gil)
+    ann.run("remote", "remove", "origin")
+    ann.run("init", "--bare", "../hub")
+    ann.write("pie", "fig\n")
+    ann.run("watch", "--once", "--every", "0.1", "../hub")
+    host = platform.node().partition(".")[0]
+    assert f"name the machine {host}" in ann.run("push", gil.url, check=False).err
+    assert "fig" not in gil.on_host()
+
+
+def commit_on(machine: str, ann: Terminal, name: str) -> None:
+    """Commit a file as older releases did, which recorded the host name."""
+    ann.run("config", "user.machine", machine)
+    ann.commit(name, {name: f"{name}\n"})
+    ann.run("config", "--unset", "user.machine")
+
+
+@pytest.mark.parametrize("command", ["push", "sync", "push origin v1"])
+def test_commits_that_name_a_machine_go_only_with_your_consent(
+    ann: Terminal, gil: Colleague, command: str
+) -> None:
+    commit_on("attic", ann, "pie")
+    ann.run("tag", "v1")
+    refused = ann.run(*command.split(), check=False)
+    assert refused.code > 1
+    assert "`pyvcs config sync.machineNames true`" in refused.err
+    assert not names_on_host(gil)
+    ann.run("config", "sync.machineNames", "true")
+    ann.run(*command.split())
+    assert names_on_host(gil) == {"attic"}
+
+
+def test_a_name_that_you_chose_or_that_the_host_has_stops_nothing(
+    ann: Terminal, gil: Colleague
+) -> None:
+    commit_on("attic", ann, "pie")
+    ann.run("config", "user.machine", "attic")
+    ann.run("push")
+    commit_on("attic", ann, "tart")
+    ann.run("push")
+    ann.run("clone", gil.url, "../again")
+    tips = (ann.run("-C", folder, "rev-parse", "HEAD").out for folder in (".", "../again"))
+    assert len(set(tips)) == 1
+
+
+def test_a_filter_takes_the_name_out_of_a_history(gil: Colleague) -> None:
+    notes = Terminal.init(gil.folder.parent / "notes")
+    commit_on("attic-laptop", notes, "pie")
+    notes.run("filter", "--yes", "--text", stdin="attic-laptop\n")
+    gil.git("init -q --bare ../empty.git")
+    notes.run("push", gil.url.replace("host.git", "empty.git"), "main")
+    commits = gil.git("-C ../empty.git log --all --format=raw")
+    assert "pie" in commits
+    assert "attic" not in commits
 
 
 @pytest.mark.parametrize("has_history", [False, True])

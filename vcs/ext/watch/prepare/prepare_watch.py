@@ -41,9 +41,9 @@ from pyvcs.paths.tree_paths import shell_word
 from pyvcs.queries.remotes import remotes
 from pyvcs.replica import Replica
 from pyvcs.state.atomic_write import replace_file
-from pyvcs.state.config import ConflictPolicy
+from pyvcs.state.config import HOST_NAME_KEY, ConflictPolicy
 from pyvcs.state.location import RepositoryLocation
-from pyvcs.state.machine import machine_name
+from pyvcs.state.machine import recorded_machine
 from pyvcs.state.private_folders import close_unless_opened, is_open_to_all, is_own_home
 from pyvcs.state.remote import Remote, Ssh
 from pyvcs.state.watcher import is_watched
@@ -261,15 +261,17 @@ def _ignore_litter(replica: Replica) -> None:
 
 
 def _name_author(replica: Replica, notes: list[str]) -> None:
-    """If the author is unknown, make one up from the names of the account and of the machine.
+    """Let commits name this machine. If the author is unknown, make one up from the account.
 
     It has settings of its own, so that a name that you set later wins, wherever you set it.
     """
     config = replica.config
+    if config.get(HOST_NAME_KEY) is None:
+        config.set(HOST_NAME_KEY, True)
     if config.get("watch.email") or _has_author(replica):
         return
     account = _account()
-    machine = platform.node() if machine_name(config) else ""
+    machine = platform.node() if recorded_machine(config) else ""
     made_up = Identity(account, f"{account}@{machine or 'localhost'}")
     config.set("watch.name", made_up.name)
     config.set("watch.email", made_up.email)
