@@ -13,7 +13,8 @@ def follow_renamed_columns(old: KeyedTable, new: KeyedTable) -> None:
     """Give the columns of `old` the names that they have in `new`."""
     for index, column in replaced_columns(new, old):
         # A renamed column has kept some values, unlike a new one that was inserted there.
-        if _values_in(old, old.columns[index]) & _values_in(new, column):
+        before, after = _values_in(old, old.columns[index]), _values_in(new, column)
+        if before & after or before == after:
             old.columns[index] = column
 
 

@@ -21,8 +21,10 @@ from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.sequence.merge_order import merge_order, ordered_like
 from pyvcs.merge.table.by_content import RowsByContent
 from pyvcs.merge.table.dialect import Rows, row_ending, without_ending
+from pyvcs.merge.table.edited_rows import LETTER
 from pyvcs.merge.table.keyed_table import Column, KeyedTable
 from pyvcs.merge.table.merge_table import merge_without_key
+from pyvcs.merge.table.row_checks import DIGIT
 from pyvcs.merge.table.take_apart import take_apart
 from pyvcs.merge.text.lines import LF
 from pyvcs.merge.versions import Versions
@@ -57,6 +59,39 @@ def layout_question(file: ConflictFile) -> LayoutQuestion | None:
     return LayoutQuestion(
         TableCause.DROPPED_COLUMN if dropped else TableCause.COLUMN_ORDER, dropped
     )
+
+
+def with_short_rows_filled(file: ConflictFile, content: bytes) -> bytes:
+    """Give empty cells to the later rows that have the columns of a conflict's narrower side.
+
+    Ann has removed `bin` from `day,bin,qty`, and goes on writing rows such as `5,1` while the table
+    still has it. That means `5,,1`, unless its cells look more like those of the first columns.
+    """
+    sides = (KeyedTable(file.text_with_side(index)) for index in range(2))
+    narrow, wide = sorted(sides, key=lambda table: len(table.columns))
+    if not set(narrow.columns) < set(wide.columns):
+        return content
+    now, stored = KeyedTable(content), set(wide.body)
+    follow_renamed_columns(now, wide)
+    if now.columns != wide.columns:
+        return content
+    usual = {(c, _shape(cell)) for row in wide.body for c, cell in wide.cells(row).items()}
+
+    def misfits(table: KeyedTable, row: bytes) -> int:
+        return sum((c, _shape(v)) not in usual for c, v in table.cells(row).items() if v)
+
+    def filled(row: bytes) -> bytes:
+        is_short = len(now.dialect.spelled_cells(row)) == len(narrow.columns)
+        if not is_short or row in stored or misfits(narrow, row) > misfits(wide, row):
+            return row
+        return _with_columns(narrow, row, wide.columns)
+
+    rows = list(map(filled, now.body))
+    return content if rows == now.body else _text_with(now, [now.header, *rows], like=content)
+
+
+def _shape(cell: bytes) -> tuple[bool, bool]:
+    return bool(LETTER.search(cell)), bool(DIGIT.search(cell))
 
 
 def take_layout(
@@ -117,7 +152,7 @@ def _with_columns(table: KeyedTable, row: bytes, columns: Sequence[Column]) -> b
     if not bytes.strip(row):
         return row
     cells = table.cells(row)
-    return table.dialect.delimiter.join(cells[column] for column in columns) + row_ending(row)
+    return table.dialect.delimiter.join(cells.get(c, b"") for c in columns) + row_ending(row)
 
 
 def take_by_rows(texts: Versions[bytes]) -> bytes | None:

@@ -41,12 +41,28 @@ class TableCauses:
         """Return what happened in one conflict."""
         base, *sides = map(self._rows, (hunk.base, *hunk.contents))
         if hunk == self._hunks[0] and self._headers.ours != self._headers.theirs:
-            return self._why_columns_differ()
+            return self._why_columns_differ(sides)
         if len(sides) == 2 and (problem := self._why_two_sides_differ(hunk, base, sides)):
             return problem
-        return TableProblem(self._cause(base, sides))
+        cause = self._cause(base, sides)
+        if cause is TableCause.RELATED_ROWS and base in sides and self._has_only_single_rows:
+            return TableProblem(TableCause.UNFIT_ROW, actor=1 - sides.index(base))
+        return TableProblem(cause)
 
-    def _why_columns_differ(self) -> TableProblem:
+    @cached_property
+    def _has_only_single_rows(self) -> bool:
+        """Whether each conflict adds or edits one row, so that none is part of a replacement."""
+        versions = ([*map(self._rows, (hunk.base, *hunk.contents))] for hunk in self._hunks)
+        return all(
+            len(sides) == 2
+            and max(map(len, (base, *sides))) == 1
+            and (not base or all(rows and rows[0][0] == base[0][0] for rows in sides))
+            for base, *sides in versions
+        )
+
+    def _why_columns_differ(self, in_conflict: Sequence[Table]) -> TableProblem:
+        if all(len(rows) == 1 and len(rows[0]) == len(self._header) for rows in in_conflict):
+            return TableProblem(TableCause.COLUMN_NAME)
         if not _agree_in_shared_columns(*map(KeyedTable, self._texts.heads)):
             return TableProblem(TableCause.COLUMNS)  # A side decides more than the columns.
         base, *sides = self._headers

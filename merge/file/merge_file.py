@@ -88,6 +88,7 @@ def merge_versions(
         note = encoding_obstacle([*filter(None, versions)]) if any(map(is_binary, versions)) else ""
         return _whole_file_conflict(ConflictKind.BINARY, ours, theirs, note)
     assumed: list[Assumption] = []
+    again = partial(merge_versions, path, rules=rules, labels=labels, style=style)
     if file_format == "table":
         key = declared_key(path, rules)
         apart = take_apart(versions, key)
@@ -114,7 +115,6 @@ def merge_versions(
     if file_format == "table" and mixes_encodings(content, ours, theirs):
         utf8 = in_utf8(versions)
         if all(map(is_utf8, utf8)):
-            again = partial(merge_versions, path, rules=rules, labels=labels, style=style)
             return again(base=base and utf8.base, ours=utf8.ours, theirs=utf8.theirs)
     file = MergedFile(content, (), "text", note, assumed=tuple(assumed), text=text)
     has_conflict_blocks = not all(isinstance(part, bytes) for part in text)

@@ -1,8 +1,8 @@
 """Merge the columns of a table. They match by name, or by their values if a side renamed them.
 
 Idea.        The result has the columns that no side dropped. Two things can go wrong. A name may
-             mean another column in each version, which puts the rows with new values in it
-             in conflict. And a dropped column may take a new value along: see disputes.py.
+             mean another column in each version, so the rows with new values under it conflict.
+             And a dropped column may take a new value along, which disputes.py asks about.
 Cost.        Nothing if the headers are equal, and otherwise a few passes over the rows.
 """
 
@@ -115,14 +115,18 @@ def check_guessed_header(tables: Versions[KeyedTable]) -> None:
             raise InvalidDocument("the width changed, and some names are empty or repeated")
 
 
-def check_moved_names(tables: Versions[KeyedTable]) -> None:
-    """Raise InvalidDocument if a side gave cells other names, as when it corrects `lat,lon`.
+def follow_moved_names(tables: Versions[KeyedTable]) -> None:
+    """Match columns by position if a side gave cells other names, as when it corrects `lat,lon`.
 
-    The other side's new rows may then follow either the old names or the old positions.
+    Call this before the rows are matched. Raises InvalidDocument if positions can't tell either.
     """
     base = tables.base
-    if any(side.names != base.names and _moves_only_names(base, side) for side in tables.heads):
-        raise InvalidDocument("a side moved names without their cells")
+    for side, other in permutations(tables.heads):
+        if side.names != base.names and _moves_only_names(base, side):
+            keeps_positions = len(side.names) == len(base.names) and other.names == base.names
+            if not keeps_positions or any(side.key_of(r) != base.key_of(r) for r in side.body):
+                raise InvalidDocument("a side moved names without their cells")
+            side.columns = list(base.columns)
 
 
 def _moves_only_names(base: KeyedTable, side: KeyedTable) -> bool:
@@ -167,26 +171,41 @@ def undo_doubtful_renames(tables: Versions[KeyedTable]) -> None:
     """Take a rename for a new column, if it may be one, and the other side wrote in the old one.
 
     Ann drops `newsletter` and adds `admin`, which are both 0 in most rows. If that passed for a
-    rename, Bob's subscription would make him an admin. So a column must keep all its values, or
-    mostly distinct ones. Otherwise, disputes.py asks about the dropped column.
+    rename, Bob's subscription would make him an admin. So disputes.py asks about `newsletter`.
     """
-    base = tables.base
-    names = {side: dict(zip(side.columns, side.names, strict=True)) for side in tables.heads}
-    for side, other in permutations(tables.heads):
-        own, rival = names[side], names[other]
-        columns = sorted(c for c in _renamed(side) & set(other.columns) if own[c] != rival[c])
-        if not columns:
-            continue
-        old, new = values_by_column(base, columns, side), values_by_column(side, columns, base)
-        if doubtful := {c for c in columns if not _is_same_column(old[c], new[c])}:
-            written = _written(doubtful, base=base, side=other)
+    doubted = [_doubtful_renames(tables.base, *pair) for pair in permutations(tables.heads)]
+    for side, columns in zip(tables.heads, doubted, strict=True):
+        if columns:
             named = zip(side.columns, KeyedTable(side.header, preamble=b"").columns, strict=True)
-            side.columns = [name if column in written else column for column, name in named]
+            side.columns = [name if column in columns else column for column, name in named]
+
+
+def _doubtful_renames(base: KeyedTable, side: KeyedTable, other: KeyedTable) -> set[Column]:
+    own, rival = (
+        dict(zip(each.columns, map(str.casefold, each.names), strict=True))
+        for each in (side, other)
+    )
+    renamed = _renamed(side).intersection(other.columns) - _with_moved_names(base, side)
+    columns = sorted(column for column in renamed if own[column] != rival[column])
+    if not columns:
+        return set()
+    old, new = values_by_column(base, columns, side), values_by_column(side, columns, base)
+    doubtful = {column for column in columns if not _is_same_column(old[column], new[column])}
+    # A new row that repeats the only value of a column fits, whichever column that is now.
+    now = (other.values(row, columns) for row in other.body if bytes.strip(row))
+    values = {cell for row in now for cell in zip(columns, map(plain, row), strict=True)}
+    doubtful &= {c for c, value in values if old[c] != new[c] or value not in old[c][:1]}
+    return set(_written(doubtful, base=base, side=other))
 
 
 def _is_same_column(old: Cells, new: Cells) -> bool:
-    kept = {value for value, now in zip(old, new, strict=True) if value == now}
-    return len(kept) != 1 if old == new else 2 * len(kept) > len(old)
+    """Return whether the values agree in a way that those of two flags wouldn't by chance."""
+    if old == new:
+        return len(set(old)) > 1 or len(old) < 2
+    [(usual, _)] = Counter(old).most_common(1)
+    rare = [pair for pair in zip(old, new, strict=True) if pair != (usual, usual)]
+    kept = [before for before, after in rare if before == after]
+    return len(set(kept) - {b""}) > 1 and 4 * len(kept) >= 3 * len(rare)
 
 
 def rows_in_unclear_columns(tables: Versions[KeyedTable]) -> Iterator[RowName]:
@@ -196,13 +215,21 @@ def rows_in_unclear_columns(tables: Versions[KeyedTable]) -> Iterator[RowName]:
     """
     base = tables.base
     for side, other in permutations(tables.heads):
-        if unclear := _unclear_columns(base, side):
+        if unclear := _unclear_columns(base, side) | _with_moved_names(base, side):
             if other.names != base.names:
                 raise InvalidDocument("a side gave the name of one column to another")
             shared = unclear.intersection(base.columns, side.columns)
             own, rival = (_written(shared, base=base, side=each) for each in (side, other))
             for column in shared:  # Cells that both have written are in conflict anyway.
                 yield from rival[column] - own[column]
+
+
+def _with_moved_names(base: KeyedTable, side: KeyedTable) -> set[Column]:
+    """Return the columns that `follow_moved_names` has found under the name of another one."""
+    if side.columns != base.columns:
+        return set()
+    names = zip(base.columns, base.names, side.names, strict=True)
+    return {c for c, old, new in names if old != new and (new in base.names or old in side.names)}
 
 
 def _unclear_columns(old: KeyedTable, new: KeyedTable) -> set[Column]:

@@ -15,8 +15,9 @@ import re
 from collections import Counter
 from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from functools import cache
-from itertools import groupby
+from itertools import groupby, permutations
 from typing import TypeAlias
 
 from pyvcs.errors import InvalidDocument
@@ -49,6 +50,9 @@ _Chunks: TypeAlias = Sequence[Chunk[bytes]]
 
 _START = re.compile(rb'"?([^",;\t]*)')
 """The first cell of a line, roughly."""
+
+_AMOUNT = re.compile(rb"(?!(?:19|20)\d\d)-?\d[\d.,]*")
+"""A number that doesn't begin like a year, which is a common name for a column."""
 
 
 def merge_table(
@@ -114,7 +118,7 @@ def merge_without_key(
     (b'2,elm\n', b'3,oak\n')
     """
     by_lines = diff3_of_lines(texts, diff3_despite_moves)
-    do_lines_fit = by_lines.is_clean and not _may_move_cells(by_lines.chunks, texts)
+    do_lines_fit = by_lines.is_clean and not _may_change_columns(by_lines.chunks, texts)
     if do_lines_fit and not _may_miscount(by_lines.chunks):
         return by_lines.chunks
     texts = _texts_of(by_lines.chunks)  # If a side converted the line endings, all have these now.
@@ -128,7 +132,8 @@ def merge_without_key(
         texts = _with_merged_header(texts, by_lines.chunks, dialect)
     rows = read_rows(texts, dialect)
     if rows is None:
-        return split_conflicts(spread_conflicts(by_lines.chunks, dialect), style)
+        chunks = _doubt_rows_with_old_width(by_lines.chunks, texts)
+        return split_conflicts(spread_conflicts(chunks, dialect), style)
     if by_lines.is_clean:
         matching = RowsByContent(rows, dialect, lines_conflict=False)
         return _recounted(by_lines.chunks, matching, texts, rules)
@@ -227,15 +232,48 @@ def _texts_of(chunks: _Chunks) -> Versions[bytes]:
     )
 
 
-def _may_move_cells(clean: _Chunks, texts: Versions[bytes]) -> bool:
-    """Return whether a side has changed the header, or the order of a row's cells."""
+def _may_change_columns(clean: _Chunks, texts: Versions[bytes]) -> bool:
+    """Return whether a side has changed the header, or the order or number of cells in rows.
+
+    Another number in the first row is no new name: that table has no header.
+    """
     dialect = dialect_of(texts)
+    headers = {dialect.cells(dialect.first_row(text)) for text in texts if text}
+    if len(set(map(len, headers))) > 1:
+        return True
+    changed_names = (names for names in zip(*headers, strict=True) if len(set(names)) > 1)
+    if not all(_AMOUNT.fullmatch(name) for names in changed_names for name in names):
+        return True
     changed = [chunk for chunk in clean if chunk.kind is not ChunkKind.STABLE]
     old = {dialect.cells(line) for chunk in changed for line in chunk.base}
     new = {dialect.cells(line) for chunk in changed for line in chunk.result}
     before, after = ({(*sorted(row),) for row in rows} for rows in (old - new, new - old))
-    headers = {dialect.cells(dialect.first_row(text)) for text in texts if text}
-    return len(headers) > 1 or not before.isdisjoint(after)
+    # Below a title, a new column shows only in the width of the rows.
+    widths = (
+        [{len(dialect.cells(line)) for line in lines} for lines in (chunk.base, chunk.result)]
+        for chunk in changed
+        if min(len(chunk.base), len(chunk.result)) > 1
+    )
+    is_reshaped = any(one.isdisjoint(other) for one, other in widths)
+    return is_reshaped or not before.isdisjoint(after)
+
+
+def _doubt_rows_with_old_width(chunks: _Chunks, texts: Versions[bytes]) -> _Chunks:
+    """Put a side's new lines in conflict if the other gave the header and a row another width."""
+    dialect = dialect_of(texts)
+    old, *new = (len(dialect.cells(dialect.first_row(text))) for text in texts)
+
+    def count(chunk: Chunk[bytes], width: int) -> int:
+        return [len(dialect.cells(line)) for line in chunk.result if line.strip()].count(width)
+
+    result = list(chunks)
+    kinds = permutations((ChunkKind.OURS, ChunkKind.THEIRS))
+    for width, (own, other) in zip(new, kinds, strict=True):
+        if width != old and sum(count(chunk, width) for chunk in chunks if chunk.kind is own) > 1:
+            for index, chunk in enumerate(chunks):
+                if chunk.kind is other and count(chunk, old):
+                    result[index] = replace(chunk, kind=ChunkKind.CONFLICT)
+    return result
 
 
 def _may_miscount(chunks: _Chunks) -> bool:

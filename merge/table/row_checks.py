@@ -34,8 +34,12 @@ _MIN_IDS = 3
 
 
 def checked(matching: RowsByContent) -> RowsByContent:
-    """Put rows with one id in conflict. Raises InvalidDocument if rows aren't independent."""
+    """Put rows that may not fit in conflict. Raises InvalidDocument if rows aren't independent."""
     matching.oppose(rows_with_one_id(matching))
+    for side, other in permutations(matching.tables.heads):
+        new = set(other).difference(matching.tables.base, side)
+        if new and _converts_a_column(matching, side, other):
+            matching.doubt(name for name in new if any(matching.cells(other[name])))
     if rows_depend_on_each_other(matching):
         raise InvalidDocument("the rows seem to depend on each other")
     return matching
@@ -126,20 +130,18 @@ def _without_numbers(row: Cells) -> bytes:
 def rows_depend_on_each_other(matching: RowsByContent) -> bool:
     """Return whether one side's changes seem to make rows of the other side wrong."""
     for side, other in permutations(matching.tables.heads):
-        for check in (_converts_a_column, _renumbers_rows, _removes_a_heading):
+        for check in (_renumbers_rows, _removes_a_heading):
             if check(matching, side, other):
                 return True
     return _agree_on_a_total(matching) or shifts_a_grid(matching)
 
 
 def _converts_a_column(matching: MatchedRows, side: NamedRows, other: NamedRows) -> bool:
-    """Return whether `side` changed a column in most rows, while `other` added rows.
+    """Return whether `side` changed a column in most rows, and `other` didn't do the same.
 
-    Those may have the old unit or layout. Only changed numbers and moved cells count.
+    New rows may then have the old unit or layout. Only changed numbers and moved cells count.
     """
     base = matching.tables.base
-    if not set(other).difference(base, side):
-        return False
     counts: Counter[int] = Counter()
     for name, row in matching.written(side).items():
         before, after = matching.cells(base.get(name, row)), matching.cells(row)

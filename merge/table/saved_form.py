@@ -232,11 +232,9 @@ def _replaced_marks(base: _Sheet, side: _Sheet) -> dict[bytes, bytes]:
             is_everywhere = _fractions(new, other) and not _fractions(old & new, mark)
             if has_new_delimiter and column == successor:
                 # The side may have edited all numbers, but 2,9 is no thousand.
-                is_first = base.dialect.delimiter == other == b"," and not _has_marks(old)
-                is_clear = (is_first or _clear_marks(old) == {mark}) and _clear_marks(new) == {
-                    other
-                }
-                is_shown = is_clear or bool(before & after)
+                implies_points = base.dialect.delimiter == other == b"," and not _has_marks(old)
+                had_mark = implies_points or _clear_marks(old) == {mark}
+                is_shown = (had_mark and _clear_marks(new) == {other}) or bool(before & after)
             else:
                 is_shown = len(before & after) >= max(2, len(before) / 2)
             if is_everywhere and is_shown:

@@ -24,7 +24,7 @@ from pyvcs.merge.table.by_content import RowsByContent
 from pyvcs.merge.table.cells import RowsAndColumns
 from pyvcs.merge.table.columns import (
     check_guessed_header,
-    check_moved_names,
+    follow_moved_names,
     names_all_columns,
     undo_doubtful_renames,
 )
@@ -70,7 +70,7 @@ class RowsByValues(RowsAndColumns):
 
     def __init__(self, tables: Versions[KeyedTable], known: Container[bytes]) -> None:
         check_guessed_header(tables)
-        check_moved_names(tables)
+        follow_moved_names(tables)
         self._shared = shared = _match_rows_and_columns(tables, known)
         super().__init__(tables)
         self.doubtful |= shared.doubtful

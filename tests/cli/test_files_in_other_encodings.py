@@ -88,6 +88,14 @@ def test_a_table_is_converted_only_if_its_words_prove_the_code_page() -> None:
     assert "one version is not in UTF-8" in merge_with(ours=unproven.encode("cp1252")).warnings[0]
 
 
+def test_a_converted_table_merges_by_its_key() -> None:
+    base = "id,town\n1,Föhr\n2,Ayr\n"
+    ours, theirs = base.replace("Ayr", "Köln"), f"{base}3,Læsø\n"
+    texts = {"base": base.encode(), "ours": ours.encode("cp1252"), "theirs": theirs.encode()}
+    merged = merge_file("a.csv", **texts, rules={"": {"identity": "id"}})
+    assert (merged.conflicts, merged.shown) == ((), f"{ours}3,Læsø\n".encode())
+
+
 @pytest.mark.parametrize("name", ["a.yaml", "a.txt"])
 def test_a_clean_merge_never_mixes_two_encodings(name: str) -> None:
     base = "id,town: Föhr\n1,a: Ayr\n2,b: Rye\n"

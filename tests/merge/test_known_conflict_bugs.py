@@ -35,17 +35,6 @@ def test_a_side_of_renumbered_rows_is_refused_or_keeps_the_other_edit(theirs):
         assert b"sign,al,44" in merge_file("t.csv", **texts).take("theirs")
 
 
-def test_no_row_is_doubled_if_you_sort_a_table_during_a_conflict_of_several_rows() -> None:
-    past = Story("t.csv", "id,tree\n%s\n")
-    root = past.write("1,ash\n2,elm\n3,oak\n4,yew\n9,fig")
-    renumbered = past.write("1,elm\n2,oak\n3,yew\n9,fig", root)
-    disputed = past.meet(renumbered, past.write("1,ash\n2,elm\n3,Oak\n4,yew\n9,fig", root))
-    shown = past.files(disputed)["t.csv"].split()[1:]
-    by_tree = past.write("\n".join(sorted(shown, key=lambda row: row[2:].lower())), disputed)
-    edited = past.write("\n".join(shown).replace("fig", "box"), disputed)
-    assert past.files(past.merge(by_tree, edited))["t.csv"].count("9,") == 1
-
-
 def test_a_resolution_stays_if_three_have_edited_adjacent_lines() -> None:
     story = Story("t.txt")
     root = story.write("a\nb")
@@ -80,14 +69,6 @@ def test_an_open_conflict_keeps_its_sides_and_its_address_if_its_card_moves() ->
     assert '"address": ["todo"' in merged["b.json.conflict"]
     assert all(title in merged["b.json.conflict"] for title in ("tea", "soup"))
     assert [len(cards) for cards in json.loads(merged["b.json"]).values()] == [0, 1]
-
-
-def test_your_side_lacks_a_row_that_you_deleted_while_you_renamed_a_column() -> None:
-    base = b"id,tree,age\n2,ash,20\n3,elm,30\n4,fig,40\n1,oak,10\n5,yew,50\n6,box,60\n"
-    ours = b"id,kind,age\n2,ash,20\n3,elm,30\n4,Fig,40\n5,yew,50\n6,box,60\n"
-    theirs = b"id,tree,age\n2,ash,20\n1,oak,10\n3,elm,30\n4,fig,40\n5,yew,50\n6,Box,60\n"
-    merged = merge_file("t.csv", base=base, ours=ours, theirs=theirs)
-    assert b"oak" not in merged.take(lambda each: each.ours)
 
 
 def test_a_choice_stays_if_its_file_is_renamed_and_then_mostly_rewritten() -> None:

@@ -20,7 +20,17 @@ CAUSES = {
     "used the same id": (STOCK, STOCK + "d,oak,4|", STOCK + "d,fir,5|"),
     "added an equal row": (BOUGHT, BOUGHT + "Bob,egg|Cid,ham|", BOUGHT + "Ann,fig|Bob,egg|"),
     "would break a running balance": (LEDGER, LEDGER + "jam,-10,53|", LEDGER + "oil,-20,43|"),
-    "their columns differ": (STOCK, STOCK.replace("name", "tree"), STOCK.replace("name", "wood")),
+    "renamed a column in t.csv; choose one header": (
+        STOCK,
+        STOCK.replace("name", "tree"),
+        STOCK.replace("name", "wood"),
+    ),
+    "their columns differ": (STOCK, "id,name,bed|a,ash,A|b,box,B|c,elm,C|", "id,name|a,ash|b,box|"),
+    "wrote a row in t.csv that may not fit what the other changed, such as the unit": (
+        STOCK,
+        "id,name,price|a,ash,100|b,box,200|c,elm,300|",
+        STOCK + "d,fir,4|",
+    ),
     "filled in 'bin' for a row of t.csv, but the other deleted that row; keep": (
         STOCK,
         "id,name,price,bin|a,ash,1,A|b,box,2,B|c,elm,3,C|",

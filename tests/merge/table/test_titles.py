@@ -37,6 +37,14 @@ def test_below_such_a_title_it_also_conflicts_if_the_row_above_it_has_stayed_the
     assert merged.conflicts or merged.value.endswith(b"Orr,Cy\n")
 
 
+@pytest.mark.parametrize("title", ["Staff,2026", "Staff,2026 Source,HR"])
+@pytest.mark.parametrize("last", ["", "#end"])
+def test_below_such_a_title_a_new_row_does_not_miss_a_new_column(title: str, last: str) -> None:
+    base = f"{title} first,last Ann,Lee {last}"
+    merged = merge(base, f"{title} first,mid,last Ann,B,Lee {last}", f"{base} Cy,Orr")
+    assert merged.conflicts or merged.value.endswith(b"Cy,,Orr\n")
+
+
 @pytest.mark.parametrize("last", ["salt,0,0", "salt,,", "", "#end"])
 def test_a_new_row_gets_the_new_columns_if_the_line_above_it_has_stayed_the_same(last: str) -> None:
     base, moved = f"item,in,out tea,5,1 oil,7,2 {last}", f"item,out,in tea,1,5 oil,2,7 {last}"

@@ -83,3 +83,12 @@ def test_a_clean_result_is_that_of_the_key_alone(rules: dict[str, Any], random: 
     merged, by_key = merge(ours, theirs, rules), merge(ours, theirs, {"": rules[""]})
     if merged.is_clean:
         assert (by_key.conflicts, by_key.shown) == ((), merged.shown)
+
+
+@pytest.mark.parametrize("rule", [{"": {"order": "sorted"}}, {"/*/amount": {"merge": "max"}}])
+def test_a_rule_that_a_table_cannot_follow_keeps_the_key_and_makes_rows_whole(rule) -> None:
+    rules = rule | {"": KEY[""] | rule.get("", {})}
+    raised, approved = BASE.replace("120", "900"), BASE.replace("120,no", "120,yes")
+    assert merge(raised, approved, rules).conflicts
+    assert merge(BASE.replace("|r1", "|r4,1,no|r1"), BASE + "r4,2,no|", rules).conflicts
+    assert merge(raised, BASE + "r4,2,no|", rules).is_clean

@@ -14,6 +14,7 @@ from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.tree.unresolved.cell_choices import ResolvedTable, contested_cells
 from pyvcs.objects.oid import Oid
 from support.generators.pasts import Past
+from support.generators.stories import Story
 
 KEY = 'version = 1\n[[file]]\npath = "t.csv"\n[[file.place]]\npointer = ""\nidentity = "id"\n'
 BY_LINES = 'version = 1\n[[file]]\npath = "t.csv"\ndriver = "text"\n'
@@ -477,10 +478,7 @@ def test_a_choice_counts_in_the_commit_that_renames_its_table_a_second_time(rule
     assert past.sides(past.merge(overruled, agreed)) == [{"c,tea", "c,soup"}]
 
 
-@pytest.mark.parametrize(
-    "rules",
-    [pytest.param(KEY, id="key"), pytest.param("version = 1", id="no key")],
-)
+@with_and_without_key
 def test_an_id_in_the_last_column_stays_single_if_three_edit_its_row(rules: str) -> None:
     for one, other in permutations("5678", 2):  # This varies the ids, and so the order of merges.
         past = Tables(rules, "dish,price,note,id")
@@ -504,3 +502,14 @@ def test_below_a_title_cells_go_on_merging_beside_a_conflict(rules: str, title: 
     merged = past.merge(ann, bob)
     assert past.files(merged)["t.csv"].split() == [title, "id,dish,size", shown, "a,ham,L"]
     assert past.sides(merged) == [{"c,tea,S", "c,soup,S"}]
+
+
+def test_no_row_is_doubled_if_you_sort_a_table_during_a_conflict_of_several_rows() -> None:
+    past = Story("t.csv", "id,tree\n%s\n")
+    root = past.write("1,ash\n2,elm\n3,oak\n4,yew\n9,fig")
+    renumbered = past.write("1,elm\n2,oak\n3,yew\n9,fig", root)
+    disputed = past.meet(renumbered, past.write("1,ash\n2,elm\n3,Oak\n4,yew\n9,fig", root))
+    shown = past.files(disputed)["t.csv"].split()[1:]
+    by_tree = past.write("\n".join(sorted(shown, key=lambda row: row[2:].lower())), disputed)
+    edited = past.write("\n".join(shown).replace("fig", "box"), disputed)
+    assert past.files(past.merge(by_tree, edited))["t.csv"].count("9,") == 1

@@ -82,6 +82,22 @@ def _files(_dice: Dice) -> str:
     return " ".join(merged_as_written(path, texts, rules) for (path, texts), rules in examples)
 
 
+def _doubtful_columns(_dice: Dice) -> str:
+    """Rename, replace, swap or convert a column, beside a new row and an edit."""
+    base = "id,a,b,c k,n,1,p l,n,2,q m,y,3,r o,n,4,s t,n,5,u"
+    changes = (
+        base.replace("id,a", "id,x").replace("k,n", "k,y"),
+        base.replace(",c ", ",x ").replace(",p", ",P"),
+        base.replace("a,b", "b,a"),
+        "id,a,b,c k,n,10,p l,n,20,q m,y,30,r o,n,40,s t,n,50,u",
+    )
+    others = f"{base} v,y,6,w", base.replace("t,n", "t,y"), base.replace("id,a", "id,z")
+    return " ".join(
+        merged_as_written("a.csv", [f"{text} ".replace(" ", "\n") for text in (base, *sides)], rule)
+        for *sides, rule in product(changes, others, _RULES)
+    )
+
+
 def _histories(_dice: Dice) -> str:
     """Dispute a cell of a row that is edited again later. Then settle it beside another edit."""
     table = "id,dish,size\na,egg,S\nc,{},{}\n".format
@@ -170,6 +186,7 @@ def _typing(_dice: Dice) -> str:
 
 FAMILIES: dict[str, tuple[Family, int]] = {
     "close calls": (_files, 1),
+    "doubtful columns": (_doubtful_columns, 1),
     "close calls in histories": (_histories, 1),
     "moves after a criss-cross": (_moves_after_a_criss_cross, 1),
     "a moved id": (_moved_id, 1),
