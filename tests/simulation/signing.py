@@ -15,7 +15,7 @@ from cryptography.hazmat.primitives.serialization import (
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import STASH_FIELD
 from simulation.leaks import is_notice
-from simulation.server import CLIENT
+from simulation.server import CLIENT, HUB
 from simulation.versions import ancestors
 from simulation.world import World
 
@@ -39,15 +39,15 @@ def check_signature(world: World, name: str, oid: Oid) -> None:
     """Check that a person's commit has a good signature, and that no commit has a bad one."""
     commits = world.versions.commits
     commit = commits[oid]
-    may_be_unsigned = (
+    # The server's commits are first seen there. A person who picks one must sign the copy.
+    is_from_a_page = name == HUB and commit.author is not None and commit.author.name == CLIENT
+    history = (commits[each] for each in ancestors(world.versions, [oid]))
+    if commit.signature or not (
         commit.is_automatic
-        or STASH_FIELD in dict(commit.extra)
-        # A server does not sign the edits of its clients.
-        or (commit.author is not None and commit.author.name == CLIENT)
-        # A filter drops the signatures of the commits that it rewrites.
-        or any(is_notice(commits[each]) for each in ancestors(world.versions, [oid]))
-    )
-    if commit.signature or not may_be_unsigned:
+        or world.excuse("unsigned-stash", applies=STASH_FIELD in dict(commit.extra))
+        or world.excuse("unsigned-page-edit", applies=is_from_a_page)
+        or world.excuse("unsigned-after-a-filter", applies=any(map(is_notice, history)))
+    ):
         done = world.shell.look(name, "log", "-1", "--format=%G?", str(oid))
         if done.out != "G\n":
             world.fault("bad-signature", f"{oid.short()} {commit.subject}: {done.out}{done.err}")

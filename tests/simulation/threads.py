@@ -142,6 +142,8 @@ class RunningWatcher:
     def __init__(self, name: str) -> None:
         self.errors: list[str] = []
         """Why syncs have failed that were not cut off, and had no other reason to."""
+        self.excused_errors: list[str] = []
+        """Why those have failed that `may_fail`."""
         self._syncs: list[SlowSync] = []
         self._reporter = Reporter(os.path.abspath(name))
         with self._in_control():
@@ -166,11 +168,13 @@ class RunningWatcher:
         self._reporter.record_stop()
 
     def _note_errors(self, attempts: list[SyncAttempt], _replica: Replica) -> list[str]:
-        ended = (each for each in self._syncs if not each.waits_for)
-        excused = {each.peer for each in ended if each.is_cut_off or each.may_fail}
+        ended = [each for each in self._syncs if not each.waits_for]
+        cut_off = {each.peer for each in ended if each.is_cut_off}
+        excused = {each.peer for each in ended if each.may_fail}
         for attempt in attempts:
-            if attempt.report is None and os.path.basename(attempt.address) not in excused:
-                self.errors.append(attempt.error)
+            peer = os.path.basename(attempt.address)
+            if attempt.report is None and peer not in cut_off:
+                (self.excused_errors if peer in excused else self.errors).append(attempt.error)
         self._syncs = self.syncs
         return []
 

@@ -13,7 +13,7 @@ def check_columns(world: World, where: str, merge: RowMerge, disputed: Tokens) -
     if any(other != base for other in other_bases):
         return
     if merge.asks_about_columns:
-        if not _may_ask(merge, disputed):
+        if not _may_ask(world, merge, disputed):
             world.fault("needless-conflict", f"{where} asks about {ours} and {theirs}")
         return
     found = header_in(merge.merged.text(merge.location.path))
@@ -32,16 +32,17 @@ def _has_order_of_sides(found: list[str], merge: RowMerge) -> bool:
     return result == (theirs if ours == base else ours)
 
 
-def _may_ask(merge: RowMerge, disputed: Tokens) -> bool:
+def _may_ask(world: World, merge: RowMerge, disputed: Tokens) -> bool:
     """Return whether the sides disagree about a column, or pyvcs can't know that they don't."""
-    our_header, their_header, old_header, *_ = merge.headers
-    if disputed:
+    if _writes_in_a_lost_column(merge) or _has_rival_moves(merge):
         return True
+    our_header, their_header, old_header, *_ = merge.headers
     old = set(old_header)
     replaces_a_name = any(old - set(new) and set(new) - old for new in (our_header, their_header))
-    if replaces_a_name and old_header not in (our_header, their_header):
-        return True  # This might be an edit of the first row, in a table without a header.
-    return writes_in_a_lost_column(merge) or _has_rival_moves(merge)
+    may_be_data = replaces_a_name and old_header not in (our_header, their_header)
+    if world.excuse("first-row-may-be-data", applies=may_be_data):
+        return True
+    return world.excuse("columns-after-a-conflict", applies=disputed)
 
 
 def _has_rival_moves(merge: RowMerge) -> bool:
@@ -54,7 +55,7 @@ def _has_rival_moves(merge: RowMerge) -> bool:
     )
 
 
-def writes_in_a_lost_column(merge: RowMerge) -> bool:
+def _writes_in_a_lost_column(merge: RowMerge) -> bool:
     """Return whether a side wrote in a column that the other one has removed, or seems to have."""
     our_header, their_header, old_header, *_ = merge.headers
     ours, theirs, base, *_ = merge.inputs

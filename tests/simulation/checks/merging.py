@@ -57,10 +57,12 @@ def check_finished_merge(world: World, what: str, before: State, after: State) -
     While a rebase is in progress, the files rightly lack the commits that are still to come.
     """
     merging = before.refs.merging
-    if merging is None or after.refs.merging or before.refs.position.branch in world.model.rewound:
+    if merging is None or after.refs.merging:
         return
     kept = after.held | world.versions[after.refs.position.commit].held  # A file may be waiting.
-    if gone := world.versions[merging.before].held - kept - world.model.removed:
+    gone = world.versions[merging.before].held - kept - world.model.removed
+    is_rewound = before.refs.position.branch in world.model.rewound
+    if gone and not world.excuse("rewound-branch", applies=is_rewound):
         world.fault("lost-in-merge", f"{what} has finished a {merging.command}: {sorted(gone)}")
 
 

@@ -7,10 +7,11 @@ The items of a list without ids count as its rows.
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Iterator
 from itertools import pairwise
 
 from pyvcs.objects.oid import Oid
-from simulation.checks.columns import check_columns, writes_in_a_lost_column
+from simulation.checks.columns import check_columns
 from simulation.conflict_files import Question
 from simulation.contents import STOCK, WORDS, Row, Tokens, tokens
 from simulation.row_merges import RowMerge, ids_of, row_merges, unique_ids_of
@@ -30,26 +31,25 @@ def check_merged_rows(world: World, oid: Oid) -> None:
             _check_keys(world, oid)
         questions = _questions_since_fork(versions, *versions.commits[oid].parents)
         disputed = Tokens().union(*(question.about for question in questions))
-        if merge.location.key == WORDS:
-            disputed |= _restored_strings(merge, questions)
         if merge.location.key:
             _check_lookalikes(world, where, merge, disputed)
         else:
             check_columns(world, where, merge, disputed)
-        if not merge.asks_about_columns:
+        if not world.excuse("rows-under-open-columns", applies=merge.asks_about_columns):
             _check_rows(world, where, merge, disputed)
 
 
 def _check_rows(world: World, where: str, merge: RowMerge, disputed: Tokens) -> None:
     in_conflict = merge.ids_in(merge.asked)
-    doubtful = _doubtful_ids(merge, disputed) | _rival_moves(merge)
-    for row_id in sorted(merge.ids - merge.ids_in(disputed) - (doubtful & in_conflict)):
+    for row_id in sorted(merge.ids - merge.ids_in(disputed)):
         ours, theirs, base, *other_bases = _compared_rows(merge, row_id)
         expected = _expected(base=base, ours=ours, theirs=theirs)
         if expected is None or any(other != base for other in other_bases):
             continue
         if row_id in in_conflict:
-            world.fault("needless-conflict", f"{where} asks about {row_id}")
+            doubts = _doubts(merge, disputed)
+            if not any(world.excuse(name, applies=row_id in ids) for name, ids in doubts):
+                world.fault("needless-conflict", f"{where} asks about {row_id}")
         elif (found := _with_id(merge.result, row_id)) != expected:
             world.fault("wrong-row", f"{where} has {found}, not {expected}")
 
@@ -108,33 +108,23 @@ def _questions_since_fork(versions: Versions, ours: Oid, theirs: Oid) -> list[Qu
     return [question for version in seen for question in version.questions]
 
 
-def _restored_strings(merge: RowMerge, questions: list[Question]) -> Tokens:
-    """Return the strings that a side has brought back with `resolve --base`.
-
-    Known bug: the merge drops such a string if the other side has resolved that conflict, too.
-    Remove this excuse together with `BASE_LOSES` in merge/tree/test_opposed_choices.py.
-    """
-    kinds = ("value", "value/delete")
-    bases = (each.base for each in questions if each.kind in kinds and len(each.base) == 1)
-    return Tokens().union(*bases) & merge.new_ids
-
-
-def _doubtful_ids(merge: RowMerge, disputed: Tokens) -> set[str]:
-    """Return the rows that pyvcs may ask about, because it doesn't know their ids as we do."""
+def _doubts(merge: RowMerge, disputed: Tokens) -> Iterator[tuple[str, set[str]]]:
+    """Yield each excuse with the rows that it covers. pyvcs doesn't know their ids as we do."""
+    yield "rival-moves", _rival_moves(merge)
     if merge.merged.declares_key:
-        return set()
-    if any(question.has_several_items for question in merge.earlier_questions):
-        return merge.ids  # A later change becomes a part of a side.
-    if not merge.location.key and writes_in_a_lost_column(merge):
-        return merge.ids  # The table merges by lines, where a new header may well be clean.
+        return
     if merge.location.key == WORDS:
-        return _doubtful_strings(merge) | _replacements_of_kept_rows(merge, disputed)
-    doubtful = _possible_replacements(merge) | _replacements_of_kept_rows(merge, disputed)
-    doubtful |= {row_id for row_id in merge.ids if _may_be_another_thing(merge, row_id)}
-    doubtful |= _possible_rewrites(merge)
+        yield from _doubts_about_strings(merge)
+    else:
+        yield "replaced-row", _possible_replacements(merge)
+        yield "unidentified-row", {each for each in merge.ids if _may_be_another_thing(merge, each)}
+        yield "rewritten-row", _possible_rewrites(merge)
+    yield "replaced-kept-row", _replacements_of_kept_rows(merge, disputed)
     if merge.location.key == STOCK and (_lookalikes(merge) or not _only_adds(merge)):
-        doubtful |= _lookalikes(merge).union(*_open_orders(merge))
-    return doubtful
+        yield "lookalikes", _lookalikes(merge)
+        yield "open-order", set().union(*_open_orders(merge))
+    if any(question.has_several_items for question in merge.earlier_questions):
+        yield "open-stretch", merge.ids
 
 
 def _rival_moves(merge: RowMerge) -> set[str]:
@@ -146,23 +136,22 @@ def _rival_moves(merge: RowMerge) -> set[str]:
     return merge.deleted_ids & ids_of(*movers) if movers else set()
 
 
-def _doubtful_strings(merge: RowMerge) -> set[str]:
-    """Return the strings that pyvcs may ask about. Changes of different ones must merge."""
+def _doubts_about_strings(merge: RowMerge) -> Iterator[tuple[str, set[str]]]:
+    """Yield the excuses for a list of strings. Changes of different ones must merge."""
     ours, theirs, *bases = merge.inputs
     if all(_has_moved(side, bases) for side in (ours, theirs)):
-        return merge.ids
-    doubtful = _lookalikes(merge)
+        yield "rival-moves", merge.ids
+    yield "lookalikes", _lookalikes(merge)
     if merge.deleted_ids - ids_of(ours, theirs):
         # Both lack a string. A side may have replaced it, perhaps together with its neighbours.
-        doubtful |= merge.deleted_ids | merge.new_ids
-    doubtful |= _replaced_with_a_disputed_string(merge)
+        yield "replaced-string", merge.deleted_ids | merge.new_ids
+    yield "replaced-string", _replaced_with_a_disputed_string(merge)
     if merge.new_ids & ids_of(ours) & ids_of(theirs):
-        doubtful |= merge.new_ids  # The additions are partly equal.
+        yield "equal-additions", merge.new_ids
     without_place = _between_deleted_items(merge, ours) | _between_deleted_items(merge, theirs)
     for ordered in _open_orders(merge):
         if ordered & without_place:  # It may go before or after what has replaced its neighbours.
-            doubtful |= ordered & merge.new_ids
-    return doubtful
+            yield "open-order", ordered & merge.new_ids
 
 
 def _replaced_with_a_disputed_string(merge: RowMerge) -> set[str]:

@@ -22,5 +22,6 @@ def check_saves(world: World, name: str, done: Done, before: State, after: State
         for oid in sorted((saves & had) - has - seen):
             save = versions.commits[oid]
             is_named = oid.short() in said or save.subject in said
-            if save.request_key not in requests and not is_named and done.code != KILLED:
+            is_silent = save.request_key not in requests and not is_named
+            if is_silent and not world.excuse("killed-before-telling", applies=done.code == KILLED):
                 world.fault("lost-save", f"{oid.short()} of {branch}: {said}")

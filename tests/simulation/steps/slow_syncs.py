@@ -123,9 +123,12 @@ def _round(world: World, name: str) -> None:
     outcome = run(world, name, "commit", AS_WATCHER, RUNNING, call=watcher.run_round)
     check_outcome(world, name, outcome)
     for error in watcher.errors:
-        if not any(expected in error for expected in _EXPECTED_ERRORS):
+        is_expected = any(expected in error for expected in _EXPECTED_ERRORS)
+        if not world.excuse("sync-across-a-filter", applies=is_expected):
             world.fault("failed-sync", f"{name}: {error}")
+    world.excuse("objects-taken-from-a-sync", applies=watcher.excused_errors)
     watcher.errors.clear()
+    watcher.excused_errors.clear()
 
 
 def _go_on(world: World, name: str, sync: SlowSync) -> None:
