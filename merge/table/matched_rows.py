@@ -98,7 +98,8 @@ class MatchedRows:
             new = side.keys() - base.keys() - other.keys()
             if new and (self._rearranges_the_top_row(other) or self._permutes(other)):
                 yield from new
-            for pair in pairwise(side if new else ()):
+            rows_of_cells = (name for name, row in side.items() if len(self.cells(row)) > 1)
+            for pair in pairwise(rows_of_cells if new else ()):
                 for name, beside in (pair, pair[::-1]):
                     if name in new and side[beside] == base.get(beside) != other.get(beside):
                         rows = side[beside], other.get(beside, side[beside])

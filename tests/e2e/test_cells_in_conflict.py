@@ -124,7 +124,7 @@ def test_both_repeats_no_key(tmp_path: Path, anns: str) -> None:
     ("table", "reason"),
     [
         (BASE.replace("id", "code"), "no column 'id'"),
-        (BASE.replace("name,price", "price,name"), "moved names without their cells"),
+        (BASE.replace("id,name", "name,id"), "moved names without their cells"),
     ],
 )
 def test_you_learn_why_the_key_did_not_apply(tmp_path: Path, table: str, reason: str) -> None:

@@ -172,9 +172,9 @@ class FileInConflict:
         return is_edit and all((conflict.hunk.base, *conflict.hunk.contents))
 
     def _is_about_layout(self, conflict: OpenConflict) -> bool:
-        """Return whether no key can help. The versions wouldn't even show that a row has moved."""
+        """Return whether no key can help. The versions wouldn't show a move, or a column's past."""
         problem = conflict.table_problem
-        if problem and problem.cause is TableCause.MOVED_ROW:
+        if problem and problem.cause in (TableCause.MOVED_ROW, TableCause.UNFIT_ROW):
             return True
         return conflict.file in self._layout_files
 

@@ -104,7 +104,9 @@ def test_a_sentence_is_about_a_layout_only_if_no_cell_is_at_stake(tmp_path, chan
     assert "keep it, or lose" not in printed
 
 
-@pytest.mark.parametrize("cause", ["used the same id", "would break a running balance"])
+@pytest.mark.parametrize(
+    "cause", [each for each in CAUSES if each.startswith(("used the", "would break", "wrote a"))]
+)
 def test_no_key_is_proposed_that_would_not_help(tmp_path: Path, cause: str) -> None:
     assert "--identity" not in merge(tmp_path, {"t.csv": CAUSES[cause]})
 
