@@ -256,6 +256,6 @@ def test_a_side_that_is_older_than_the_key_fits_after_a_sort(
     commit(bob, "|".join([header, *reversed(rows), ""]))
     commit(ann, anns.replace("ash", "Ash"))
     bob.run("sync", "--pull", check=False)
-    bob.run("resolve", "t.csv", side)
+    bob.run("resolve", "t.csv", side, "--force")  # It drops the other side's new rows.
     expected = (bobs if side == "--ours" else anns).replace("ash", "Ash")
     assert sorted(table_of(bob).split("|")) == sorted(expected.split("|"))
