@@ -167,6 +167,7 @@ class SkipTracker:
         self._released: set[bytes] = set()
         self._inodes: dict[bytes, int] = {}
         self._folder_births: dict[bytes, int] = {}
+        """This has each folder that is noted, or has a noted file."""
         self._folder_inodes: dict[bytes, int] = {}
         self._moves = IgnoredMoves(worktree, self._backend, self.record.inodes, self.record.births)
         self._has_moved: dict[bytes, bool] = {}
@@ -298,8 +299,8 @@ class SkipTracker:
     @cached_property
     def rules(self) -> dict[bytes, IgnoreRule]:
         """The rule of each `noted` path that is still ignored."""
-        ignore, is_folder = worktree_ignore(self._worktree), self._worktree.is_folder
-        found = ((path, ignore.rule_for(path, is_dir=is_folder(path))) for path in self._inodes)
+        ignore, folders = worktree_ignore(self._worktree), self._folder_births
+        found = ((path, ignore.rule_for(path, is_dir=path in folders)) for path in self._inodes)
         return {path: rule for path, rule in found if rule}
 
     def is_private(self, path: bytes) -> bool:
@@ -307,7 +308,7 @@ class SkipTracker:
         rule = self.rules.get(path)
         if rule and not rule.names_in_full:
             return False
-        return not is_temporary(path, is_dir=self._worktree.is_folder(path))
+        return not is_temporary(path, is_dir=path in self._folder_births)
 
     def remember_rule_files(self, paths: Collection[bytes]) -> None:
         """Replace the `rule_files` of the record."""

@@ -26,15 +26,17 @@ from collections import Counter, deque
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 from functools import cached_property
+from itertools import chain
+from operator import itemgetter
 from stat import S_ISDIR
-from typing import NamedTuple, TypeAlias
+from typing import Final, NamedTuple, TypeAlias
 
 from pyvcs.objects.backends.base import Backend
-from pyvcs.paths.tree_paths import base_name, folders_above, join, path_prefixes
+from pyvcs.paths.tree_paths import base_name, folder_of, folders_above, join, path_prefixes
 from pyvcs.state.cache_file import read_cache, with_checksum
 from pyvcs.worktree.birth import birth_ns
 from pyvcs.worktree.ignore_rules import IgnoreRule, is_temporary, worktree_ignore
-from pyvcs.worktree.worktree import FileStat, Worktree, belongs_to_repository, stat_numbers
+from pyvcs.worktree.worktree import FileStat, Worktree, belongs_to_repository
 from pyvcs.worktree.writers import Writers
 
 MAX_FOLLOWED_FILES = 20_000
@@ -43,6 +45,9 @@ MAX_FOLLOWED_FILES = 20_000
 _KEY = "ignored-files"
 _MAGIC = b"pyvcsIF\x01"
 
+_MODIFIED: Final = 0
+_SIZE: Final = 2
+_INODE: Final = 3
 _FOLDER_SIZE = -1
 _RACY_NS = 2 * 10**9
 """A folder that has changed this recently can change again without getting another time."""
@@ -61,6 +66,8 @@ _BACKUP_ENDING = rb"(?i)([._-](bak|backup|old|orig|save|\d+)|\.(gz|bz2|xz|zst|lz
 
 _Numbers: TypeAlias = tuple[int, int, int, int]
 """Those of a `FileStat`, which `marshal` can't write. A folder has the size `_FOLDER_SIZE`."""
+
+_Sighting: TypeAlias = tuple[bytes, _Numbers]
 
 
 class _Sightings(NamedTuple):
@@ -104,7 +111,7 @@ class IgnoredMoves:
 
     def has_moved_to(self, path: bytes, *, also_by_name: bool = False) -> bool:
         """Return whether the file or folder at `path` was ignored at another one."""
-        now = self._stat(path) if self._by_trait else None
+        now = self._stat(path) if self._sightings else None
         if now is None:
             return False
         origins = list(self._origins_by_stat(path, now))
@@ -116,18 +123,19 @@ class IgnoredMoves:
         return bool(origins)
 
     def _origins_by_stat(self, path: bytes, now: FileStat) -> Iterator[bytes]:
+        if self._all_numbers.isdisjoint((now.inode, now.modified)):
+            return
         for old, then in self._candidates(now.inode, but=path):
-            if self._has_left(old, then):
-                existed = 0 < birth_ns(self._worktree.absolute(path)) <= then.changed
-                if existed:
-                    yield old
+            existed = 0 < birth_ns(self._worktree.absolute(path)) <= then.changed
+            if existed and self._has_left(old, then):
+                yield old
         for old, then in self._candidates((now.size, now.modified), but=path):
             if now.size > 0 and self._has_left(old, then):
                 yield old
 
     def _origins_by_name(self, path: bytes, now: FileStat) -> Iterator[bytes]:
         # An editor has saved it as a new file, which was then moved, all between two polls.
-        if now.changed > now.modified:
+        if now.changed > now.modified and base_name(path) in self._all_names:
             for old, then in self._candidates(base_name(path), but=path):
                 if then.changed <= now.modified and self._stat(old) is None:
                     yield old
@@ -152,12 +160,24 @@ class IgnoredMoves:
                 yield path, FileStat._make(numbers)
 
     @cached_property
-    def _by_trait(self) -> dict[object, list[tuple[bytes, _Numbers]]]:
-        """The sightings by inode, and those of files also by name, and by size and time."""
-        seen, _, lost = self._stored
+    def _sightings(self) -> list[_Sighting]:
         older = {path: (0, ns, _FOLDER_SIZE, inode) for path, (inode, ns) in self._births.items()}
-        index: dict[object, list[tuple[bytes, _Numbers]]] = {}
-        for sighting in (*seen.items(), *lost.items(), *older.items()):
+        return [*self._stored.seen.items(), *self._stored.lost.items(), *older.items()]
+
+    @cached_property
+    def _all_numbers(self) -> set[int]:
+        """All inodes and times. This rules out most files, and is much faster than an index."""
+        return set(chain.from_iterable(map(itemgetter(1), self._sightings)))
+
+    @cached_property
+    def _all_names(self) -> set[bytes]:
+        return {path.rpartition(b"/")[2] for path, _ in self._sightings}
+
+    @cached_property
+    def _by_trait(self) -> dict[object, list[_Sighting]]:
+        """The sightings by inode, and those of files also by name, and by size and time."""
+        index: dict[object, list[_Sighting]] = {}
+        for sighting in self._sightings:
             path, (modified, _changed, size, inode) = sighting
             if inode:  # Some disks report 0 for everything.
                 index.setdefault(inode, []).append(sighting)
@@ -171,11 +191,17 @@ class IgnoredMoves:
         return _Sightings._make(read_cache(self._backend, _KEY, _MAGIC) or ({}, {}, {}))
 
     def _stat(self, path: bytes) -> FileStat | None:
-        with suppress(OSError):
-            if status := self._worktree.status(path):
-                stat = FileStat._make(stat_numbers(status))
-                return stat._replace(size=_FOLDER_SIZE) if S_ISDIR(status.st_mode) else stat
-        return None
+        """Return the stat of a path, if it exists in this spelling."""
+        numbers = self._listed_stat(path) if self._worktree.on_disk(path) == path else None
+        return None if numbers is None else FileStat._make(numbers)
+
+    def _listed_stat(self, path: bytes) -> _Numbers | None:
+        try:
+            status = os.lstat(self._worktree.absolute(path))
+        except OSError:
+            return None
+        size = _FOLDER_SIZE if S_ISDIR(status.st_mode) else status.st_size
+        return status.st_mtime_ns, status.st_ctime_ns, size, status.st_ino
 
     # -- noting ----------------------------------------------------------------------------------
 
@@ -183,22 +209,26 @@ class IgnoredMoves:
         """Note what is left out now: the `topmost` paths, some by `rules`, and what is in them."""
         old = self._stored
         new = _Sightings({}, {}, {})
-        entered = {folder for path in topmost for folder in folders_above(path)}
+        entered = set(chain.from_iterable(map(path_prefixes, set(map(folder_of, topmost)))))
         builds = self._build_folders(entered)
         folders: list[tuple[bytes, object]] = []
         for path in topmost:
-            if (stat := self._stat(path)) is None:
+            if (stat := self._listed_stat(path)) is None:
                 continue
-            is_dir = stat.size == _FOLDER_SIZE
+            is_dir = stat[_SIZE] == _FOLDER_SIZE
+            if not is_dir and old.seen.get(path) == stat:
+                new.seen[path] = stat
+                continue
             is_built = path in rules and not builds.isdisjoint(folders_above(path))
             may_publish = is_built or is_temporary(path, is_dir=is_dir) or _is_unfinished(path)
             if not may_publish or self._was_private(path, stat):
-                new.seen[path] = _numbers(stat)
+                new.seen[path] = stat
             if is_dir and not may_publish and path not in entered:
                 folders.append((path, rules.get(path, path)))
         self._follow_inside(folders, new)
         if new.seen != old.seen:
-            new.lost.update(self._not_found(old.seen.items() - new.seen.items()))
+            changed = (each for each in old.seen.items() if new.seen.get(each[0]) != each[1])
+            new.lost.update(self._not_found(changed))
         away = [each for each in old.lost.items() if each[0] in self._left_out]
         new.lost.update(self._not_found(each for each in away if each[0] not in topmost))
         if new != old:
@@ -214,10 +244,10 @@ class IgnoredMoves:
             if ignore.is_ignored(join(folder, b"\0\0"), is_dir=False)
         }
 
-    def _was_private(self, path: bytes, stat: FileStat) -> bool:
+    def _was_private(self, path: bytes, stat: _Numbers) -> bool:
         """Return whether a temporary name is only a stop, as on the way from `pay` to `wages`."""
         if path in self._stored.seen:
-            return FileStat._make(self._stored.seen[path]).inode == stat.inode
+            return self._stored.seen[path][_INODE] == stat[_INODE]
         return path not in self._left_out and self.has_moved_to(path)
 
     def _follow_inside(self, folders: Iterable[tuple[bytes, object]], new: _Sightings) -> None:
@@ -228,26 +258,28 @@ class IgnoredMoves:
         while waiting:
             folder, rule = waiting.popleft()
             room = MAX_FOLLOWED_FILES - counts[rule]
-            if room <= 0 or (stat := self._stat(folder)) is None:
+            if room <= 0 or (stat := self._listed_stat(folder)) is None:
                 continue
-            new.seen[folder] = _numbers(stat)
+            new.seen[folder] = stat
             if old.seen.get(folder) == stat and folder in old.listings:
                 found = {path: old.seen[path] for path in old.listings[folder] if path in old.seen}
             else:
                 found = self._list(folder, room)
-            if time.time_ns() - stat.modified > _RACY_NS:
+            if time.time_ns() - stat[_MODIFIED] > _RACY_NS:
                 new.listings[folder] = list(found)
             new.seen.update(found)
             counts[rule] += len(found)
-            waiting += ((path, rule) for path, (*_, size, _) in found.items() if size < 0)
+            waiting += ((path, rule) for path in found if found[path][_SIZE] == _FOLDER_SIZE)
 
     def _list(self, folder: bytes, limit: int) -> dict[bytes, _Numbers]:
         with suppress(OSError):  # It may be unreadable, or gone by now.
             if not is_tool_folder(self._worktree, folder):
                 names = os.listdir(self._worktree.absolute(folder))[:limit]
                 paths = (join(folder, name) for name in names if not belongs_to_repository(name))
-                stats = ((path, self._stat(path)) for path in paths if not _is_unfinished(path))
-                return {path: _numbers(stat) for path, stat in stats if stat}
+                stats = (
+                    (path, self._listed_stat(path)) for path in paths if not _is_unfinished(path)
+                )
+                return {path: stat for path, stat in stats if stat}
         return {}
 
     def forget_found(self) -> None:
@@ -257,7 +289,7 @@ class IgnoredMoves:
             seen, lost = self._not_found(seen.items()), self._not_found(lost.items())
             self._write(_Sightings(seen, listings, lost))
 
-    def _not_found(self, sightings: Iterable[tuple[bytes, _Numbers]]) -> dict[bytes, _Numbers]:
+    def _not_found(self, sightings: Iterable[_Sighting]) -> dict[bytes, _Numbers]:
         found = self._found
         return {path: stat for path, stat in sightings if found.isdisjoint(path_prefixes(path))}
 
@@ -267,7 +299,3 @@ class IgnoredMoves:
 
 def _is_unfinished(path: bytes) -> bool:
     return re.search(_UNFINISHED, path) is not None
-
-
-def _numbers(stat: FileStat) -> _Numbers:
-    return stat.modified, stat.changed, stat.size, stat.inode
