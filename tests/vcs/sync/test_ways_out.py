@@ -19,10 +19,12 @@ import pytest
 from pyvcs import Repository
 from pyvcs.errors import PyvcsError
 from pyvcs.ext.server import add_token
+from pyvcs.ext.watch import watch
 from pyvcs.ext.watch.gossip import Gossip
 from pyvcs.replica import Replica
 from support.replication.servers import serving
 from support.terminals.terminal import Terminal
+from support.waiting import wait_until
 
 pytestmark = [pytest.mark.git, pytest.mark.posix, pytest.mark.slow]
 
@@ -38,7 +40,7 @@ merged_and_forced any        .    .   .    .     F     .    .     .      .      
 synced_and_forced hub,folder S    .   S    S     S     S    S     S      S       -     -     -
 purged_and_gone   any        .    .   .    .     F     .    .     .      .       -     -     -
 purged_respelled  git        .    .   .    .     F     .    .     .      .       -     -     -
-pre_push          any        .    .   .    .     .     .    H     H      H       R     R     R
+pre_push          any        .    .   .    .     .     .    .     H      H       R     R     R
 only_pulls        any        .    .   .    .     .     .    .     .      .       .     P     P
 unfinished_merge  any        .    .   N    N     .     .    .     .      .       R     R     R
 stopped_rebase    any        .    .   N    N     .     .    .     .      .       .     .     .
@@ -70,7 +72,7 @@ WHY_IT_GOES = {
     "+": "It should.",
     "N": "You have given this very commit a name, and pushed that, as in git.",
     "F": "-f is how you restore a commit, for example after a host went back to a backup.",
-    "H": "Watchers don't run pre-push, and the library and the servers run no hooks at all.",
+    "H": "The library's `sync` and the servers run no hooks at all.",
     "P": "By path, Bob reads your files himself, and never your settings.",
     "R": "Whoever may read your repository gets your shared branches, as in git.",
     "S": "It was synced on a shared branch, which has to converge, and can't be rewritten.",
@@ -420,10 +422,34 @@ def test_a_deleted_branch_follows_its_renamed_remote(scene_for: Scenes) -> None:
     assert "pushed 1 commit to safe" in ada.run("push").out
 
 
-def test_a_watcher_says_once_that_it_skips_pre_push(scene_for: Scenes) -> None:
+def test_a_watcher_with_a_pre_push_hook_receives_and_says_how_to_send(scene_for: Scenes) -> None:
+    scene = scene_for("pre_push", "hub")
+    ada = scene.ada
+    ada.write(".pyvcs/hooks/pre-push", "#!/bin/sh\n")
+    scene.bob.commit("cake", {"cake": "plum\n"})
+    run(scene.bob, "push")
+    done = ada.run(*WATCH, check=False)
+    assert (done.code, ada.read("cake")) == (1, "plum\n")
+    assert "pre-push" in ada.run("status").out
+    assert "sesame" not in ada.run("log", "origin/main").out
+    assert ada.type_line(re.findall("pre-push.*?`(.*?)`", done.err, re.DOTALL)[0]).code == 0
+    assert "sesame" in ada.run("log", "origin/main").out
+    assert not ada.run(*WATCH).err  # Nothing is left to send.
+
+
+def test_a_watcher_sends_past_pre_push_if_you_ask_for_it(scene_for: Scenes) -> None:
     ada = scene_for("pre_push", "hub").ada
-    assert re.search("pre-push.*pre-commit.*pre-sync", ada.run(*WATCH).err)
-    assert not ada.run(*WATCH).err
+    ada.run(*WATCH, "--no-verify")
+    assert "sesame" in ada.run("log", "origin/main").out
+
+
+def test_the_watcher_of_the_library_stops_at_pre_push_too(
+    scene_for: Scenes, caplog: pytest.LogCaptureFixture
+) -> None:
+    ada = scene_for("pre_push", "hub").ada
+    with Repository.open(ada.folder) as repository, watch(repository, every=0.01):
+        wait_until(lambda: "pre-push" in caplog.text, "the refusal")
+    assert "sesame" not in ada.run("log", "origin/main").out
 
 
 def test_a_clone_during_a_rebase_gets_what_was_sent_before(scene_for: Scenes) -> None:
