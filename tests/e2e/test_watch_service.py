@@ -204,6 +204,19 @@ def test_a_missing_folder_is_reported_once_and_syncs_when_it_is_back(
     check_syncs(notes, stick, "tea\n")
 
 
+def test_a_folder_is_reported_each_time_that_it_goes_missing(
+    login: Login, desktop: Terminal, tmp_path: Path
+) -> None:
+    notes, stick = notes_in(login.home / "notes"), tmp_path / "stick"
+    service = install(login, notes, str(stick), PATH=f"{desktop.folder}:/usr/bin")
+    for times in (1, 2):
+        away = notes.rename(tmp_path / "other disk")
+        login.systemctl("kill", "--signal=KILL", service)
+        wait_until(lambda n=times: desktop.read("shown").count("is missing") == n, "the notice")
+        away.rename(notes)
+        check_syncs(notes, stick, f"{times} cups of tea\n")
+
+
 def test_a_link_at_the_former_path_hides_no_service(login: Login, tmp_path: Path) -> None:
     notes = notes_in(login.home / "notes")
     service = install(login, notes, str(tmp_path / "stick"))

@@ -44,6 +44,7 @@ ExecCondition=:{check}
 # If the folder is gone, so is its hook. Show that on the desktop, at the third attempt to start.
 ExecStartPre=-:{missing}
 ExecStart=:{watch}
+ExecStopPost=-:{stopped}
 SyslogIdentifier=pyvcs
 Restart=always
 RestartSec=30
@@ -64,13 +65,20 @@ _CHECK_SCRIPT = (
 )
 """For systemd, exit code 1 means "don't start", and 255 "try again later"."""
 
+_ATTEMPTS = '"$XDG_RUNTIME_DIR/$2.missing"'
+"""A line for each start without the folder. systemd's NRestarts also counts those of last week."""
+
 _MISSING_SCRIPT = (
-    'test -d "$1" || test "$(systemctl --user show --value -p NRestarts "$2")" != 2 ||'
+    f'if test -d "$1"; then exec rm -f {_ATTEMPTS}; fi;'
+    f' echo >> {_ATTEMPTS}; test "$(wc -l < {_ATTEMPTS})" -ne 3 ||'
     ' timeout 30 notify-send -- "$1: exit problem begins" "This folder is missing, so it does not'
     " sync. If you have moved it, run pyvcs watch --install there. If you have deleted it, run"
     ' systemctl --user disable --now $2"'
 )
 """The first two attempts give a drive a minute to be mounted after a login."""
+
+_STOPPED_SCRIPT = f'test "$SERVICE_RESULT" = exit-code || rm -f {_ATTEMPTS}'
+"""The folder may have come back between `_MISSING_SCRIPT` and the start of the watcher."""
 
 _PYVCS = (sys.executable, "-P", "-m", "pyvcs")
 """A service starts in the home folder, which may sync. `-P` prevents imports from there."""
@@ -167,6 +175,7 @@ class Service:
                 "/bin/sh", "-c", _CHECK_SCRIPT, "sh", self.folder, hook or "", *_PYVCS
             ),
             missing=_unit_words("/bin/sh", "-c", _MISSING_SCRIPT, "sh", self.folder, self.name),
+            stopped=_unit_words("/bin/sh", "-c", _STOPPED_SCRIPT, "sh", self.folder, self.name),
             watch=_unit_words(*_PYVCS, "-C", self.folder, "watch", *arguments),
         )
 
