@@ -44,6 +44,7 @@ _WRITES: list[type[events.FileSystemEvent]] = [
 _LOSES_TRACK = (events.DirMovedEvent, events.DirDeletedEvent, events.EventsLostEvent)
 
 _log = logging.getLogger(__name__)
+_inotify_log = logging.getLogger("watchdog.observers.inotify")
 
 
 class FileEvents(events.FileSystemEventHandler):
@@ -99,6 +100,7 @@ class FileEvents(events.FileSystemEventHandler):
     def close(self) -> None:
         """Stop listening."""
         self._observer.stop()
+        _inotify_log.removeFilter(self._notice_limit)
 
     def on_any_event(self, event: events.FileSystemEvent) -> None:
         """Note a write, in watchdog's thread. A checkout moves files out of our own folder."""
@@ -108,6 +110,17 @@ class FileEvents(events.FileSystemEventHandler):
                 self._folder_left.set()
             self._quiet.written.update(map(os.path.dirname, paths))
             self._written.set()
+
+    def _notice_limit(self, record: logging.LogRecord) -> bool:
+        """Filter watchdog's log, where alone it says that a new folder is beyond the limit.
+
+        We then listen anew, and poll if that fails.
+        """
+        match record.args:
+            case (bytes(path), OSError()) if os.fsdecode(path).startswith(self._root + os.sep):
+                self._folder_left.set()
+                return False
+        return True
 
     def _has_same_rules(self) -> bool:
         return all(content_or_empty(path) == old for path, old in self._rule_files.items())
@@ -120,6 +133,7 @@ class FileEvents(events.FileSystemEventHandler):
             return
         # Watchdog gives this warning when it loses a folder, and then we listen anew.
         warnings.filterwarnings("ignore", "Callback with id", RuntimeWarning, "watchdog")
+        _inotify_log.addFilter(self._notice_limit)
         try:
             self._observer.schedule(self, self._root, recursive=True, event_filter=_WRITES)
             self._observer.start()

@@ -197,6 +197,21 @@ def test_without_events_it_warns_once_and_scans_in_each_round(here: Terminal, li
         assert watcher.log.read_text().count("can't use file events") == 1
 
 
+@pytest.mark.root
+def test_it_scans_in_each_round_once_new_folders_exceed_the_limit(here: Terminal) -> None:
+    limit = len(list(os.walk(here.folder))) + 20
+    script = f'echo {limit} > /proc/sys/user/max_inotify_watches; exec "$@"'
+    with watching(here, "unshare", "--map-root-user", "sh", "-ec", script, "sh") as watcher:
+        watcher.wait_until_idle()
+        for number in range(40):
+            (here.folder / f"new{number}").mkdir()
+        watcher.wait_for_log("can't use file events")
+        watcher.wait_for("rs" * 5)
+        here.write("new39/note", "1\n")
+        watcher.wait_for_log("Edit new39/note")
+        assert watcher.log.read_text().count("limit reached") == 1
+
+
 def test_a_scan_is_due_each_minute_and_when_the_clock_goes_back(here: Terminal) -> None:
     replica = find_replica(os.fspath(here.folder))
 
