@@ -10,13 +10,13 @@ Not handled. The refused request has already crossed the internet, so we tell it
 from __future__ import annotations
 
 from collections.abc import Collection
-from ipaddress import IPv4Address, IPv6Address, ip_address
+from ipaddress import IPv4Address, IPv6Address, ip_address, ip_network
 
 from starlette.exceptions import HTTPException
 from starlette.requests import Request
 from starlette.types import ASGIApp, Receive, Scope, Send
 
-from pyvcs.errors import Refused
+from pyvcs.errors import Refused, Usage
 from pyvcs.ext.server.access import secret_in
 from pyvcs.ext.server.api import refusal_response
 from pyvcs.ext.server.request import route_path
@@ -37,6 +37,20 @@ def check_not_public(address: str) -> None:
             f"{address} is an address of the internet, where others could read the tokens",
             hint="add `--tls-cert FILE`, or `--trust-proxy IP` if a proxy provides TLS",
         )
+
+
+def check_proxies(proxies: Collection[str]) -> None:
+    """Raise Usage for a proxy that no client's address could ever match, such as a host name."""
+    if list(proxies) == ["*"]:
+        return
+    for proxy in proxies:
+        try:
+            ip_network(proxy)
+        except ValueError:
+            raise Usage(
+                f"--trust-proxy needs an IP address or a network, not {proxy!r}",
+                hint="for a proxy on this machine, use `--trust-proxy 127.0.0.1`",
+            ) from None
 
 
 class RefuseTokensInClear:
