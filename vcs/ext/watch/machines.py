@@ -2,7 +2,8 @@
 
 Idea.        The other addresses become peers. A new folder joins the history of one that answers,
              as it would join a remote. If none has a history, it starts one. Two folders that
-             have started apart refuse each other, until a person joins them.
+             have started apart refuse each other, until a person joins them, unless
+             one is still empty: see prepare/blank_history.py.
 Invariant.   An address gets files only if it has a commit in common with us, or once had one.
 """
 
@@ -148,6 +149,22 @@ def check_first_call(replica: Replica, peer: Remote, options: ConnectOptions) ->
         raise NotARepository(f"{peer} is an empty repository")
     if not replica.refs.tips:  # Without a commit, we can't tell our machines from a stranger.
         raise unrelated()
+
+
+def lists_one_of_ours(replica: Replica, peer: Remote) -> bool:
+    """Return whether the peers of a machine include this folder, or another of our machines.
+
+    It may be another project, at a mistyped address. So an empty stand-in asks it, and neither
+    list of peers changes.
+    """
+    stand_in = Replica.in_memory()
+    stand_in.config = replica.config
+    probe(stand_in, peer, ConnectOptions())
+    ours = set(peer_addresses(replica)) - {peer.address}
+    return any(
+        isinstance(each, Ssh) and (each.address in ours or is_this_folder(replica, each))
+        for each in map(parse_remote, PeerStore(stand_in.backend).addresses())
+    )
 
 
 def is_own_address(error: Exception) -> bool:

@@ -318,6 +318,44 @@ def test_a_folder_without_commits_joins_no_machine_that_answers_later(tmp_path: 
     assert "pyvcs sync --allow-unrelated-histories nas:notes" in said
 
 
+def empty_machine(top: Path, name: str, *states: str) -> Terminal:
+    here = machine(top, name, *states)
+    for file in list(here.folder.iterdir()):
+        file.unlink()
+    return here
+
+
+def test_an_empty_folder_joins_once_you_correct_the_address(tmp_path: Path) -> None:
+    desktop, nas = machine(tmp_path, "desktop"), empty_machine(tmp_path, "nas")
+    once(desktop, "desktop:notes", "nas:notes")
+    once(nas, "destkop:notes", "nas:notes")
+    assert "in common" not in once(nas, "desktop:notes", "nas:notes")
+    nas.write("nas.md", "new\n")
+    once(nas)
+    assert "in common" not in once(desktop)
+    assert notes(nas) == notes(desktop) == {"desktop", "nas"}
+
+
+def test_an_empty_folder_joins_a_machine_that_is_turned_on_later(tmp_path: Path) -> None:
+    desktop, nas = machine(tmp_path, "desktop", "off"), empty_machine(tmp_path, "nas")
+    once(desktop, *LIST)
+    with watching(nas, *LIST):
+        wait_until(lambda: ".pyvcs.toml" in nas.run("log", check=False).out, "a commit")
+        (tmp_path / "desktop/off").unlink()
+        wait_until(lambda: notes(nas) == {"desktop"}, "the join")
+
+
+def test_an_empty_folder_joins_no_other_project_that_answers_later(tmp_path: Path) -> None:
+    laptop, nas = empty_machine(tmp_path, "laptop"), machine(tmp_path, "nas", "off")
+    once(nas, "nas:notes", "attic:notes")
+    once(laptop, *LIST)
+    (tmp_path / "nas/off").unlink()
+    assert "in common" in once(laptop)
+    assert not notes(laptop)
+    assert "attic" not in laptop.run("peers").out
+    assert "desktop" not in nas.run("peers").out
+
+
 def test_the_first_machine_joins_no_other_project_that_you_add_as_a_remote(tmp_path: Path) -> None:
     desktop, work = machine(tmp_path, "desktop"), machine(tmp_path, "work")
     once(work, str(tmp_path / "team"))

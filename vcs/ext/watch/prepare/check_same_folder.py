@@ -26,7 +26,7 @@ from pyvcs.sync.steps.integrate import store_objects
 from pyvcs.sync.transfer.merge_refs import are_related, heads_of, unrelated
 from pyvcs.worktree.ignore_rules import IGNORE_FILES
 
-_RULE_FILES = {RULES_PATH, *IGNORE_FILES}
+RULE_FILES = {RULES_PATH, *IGNORE_FILES}
 """A folder with only these files counts as empty."""
 
 _MIN_COMMON_SHARE = 1 / 3
@@ -57,7 +57,7 @@ def _is_new(replica: Replica, remote: Remote, theirs: Refs) -> bool:
     """Return whether a remote has no files but those that it was created with."""
     store = replica.store
     return all(
-        path in _RULE_FILES or (isinstance(remote, Git) and re.fullmatch(_STARTER_FILES, path))
+        path in RULE_FILES or (isinstance(remote, Git) and re.fullmatch(_STARTER_FILES, path))
         for oid in store.commits_of(heads_of(theirs))
         for path, _ in files_of(store, store.commit(oid).tree)
     )
@@ -101,7 +101,7 @@ def check_join(
     trees = [store.commit(oid).tree for oid in store.commits_of(heads_of(theirs))]
     if _is_new(replica, remote, theirs):
         return
-    ours = [change.path for change in status(replica).changes if change.path not in _RULE_FILES]
+    ours = [change.path for change in status(replica).changes if change.path not in RULE_FILES]
     there = {path for tree in trees for path, _ in files_of(store, tree)}
     our_files, their_files = _distinctive(ours) or set(ours), _distinctive(there)
     common = our_files & there

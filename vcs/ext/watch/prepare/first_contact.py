@@ -9,11 +9,13 @@ from itertools import count
 from pyvcs.ext.filter.local_files import ignore_filtered_files
 from pyvcs.ext.watch.machines import add_machines, check_listed, find_history, was_reached
 from pyvcs.ext.watch.prepare.advice import open_remote_notes
+from pyvcs.ext.watch.prepare.blank_history import is_blank
 from pyvcs.ext.watch.prepare.check_same_folder import (
     check_join,
     check_join_machine,
     check_related_or_new,
 )
+from pyvcs.ext.watch.prepare.dotfiles import check_dotfiles
 from pyvcs.ext.watch.prepare.new_storage import prepare_storage
 from pyvcs.operations.remotes.settings import (
     add_remote,
@@ -55,7 +57,8 @@ def connect_remote(
         check = partial(check_related_or_new, replica, remote)
         receive_all(replica, remote, options._replace(allow_unrelated=True), notes, check)
     elif not remote.name:  # The first round integrates, because a sync reports what that does.
-        probe(replica, remote, options)
+        may_join = options.allow_unrelated or is_blank(replica)
+        probe(replica, remote, options._replace(allow_unrelated=may_join))
     return remote.name or add_new_remote(replica, remote, notes)
 
 
@@ -88,9 +91,13 @@ def _join(
     check: Callable[[Refs], None],
 ) -> None:
     """Give a repository without commits the history of `remote`, but not yet its files."""
-    branch = receive_all(
-        replica, remote, options, notes, None if options.allow_unrelated else check
-    )
+
+    def check_all(theirs: Refs) -> None:
+        check_dotfiles(replica, remote, theirs)
+        if not options.allow_unrelated:
+            check(theirs)
+
+    branch = receive_all(replica, remote, options, notes, check_all)
     choose_branch(replica, branch)
     if filtered := ignore_filtered_files(replica):
         notes.append(f"Ignored, because they were filtered out: {some_paths(filtered)}")

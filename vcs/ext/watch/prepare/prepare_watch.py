@@ -22,6 +22,7 @@ from pyvcs.errors import (
     NotARepository,
     UnsafeFile,
 )
+from pyvcs.ext.watch.prepare.blank_history import RULES
 from pyvcs.ext.watch.prepare.first_contact import (
     add_new_remote,
     connect_machines,
@@ -82,19 +83,6 @@ lost+found/
 # The open tabs of Obsidian, which differ on each machine
 **/.obsidian/workspace.json
 **/.obsidian/workspace-mobile.json
-"""
-
-RULES = b"""\
-# Two edits of one line of your notes merge, if they change different sentences.
-version = 1
-
-[[file]]
-path = "*.md"
-driver = "sentences"
-
-[[file]]
-path = "*.txt"
-driver = "sentences"
 """
 
 

@@ -31,7 +31,7 @@ def check_shares_only(replica: Replica, folder: FilePath, remote: Remote | None)
         return
     receivers = watched_remotes(replica) if remote is None else [remote]
     is_new_address = any(shares_more_than(replica, folder, each) for each in receivers)
-    if is_new_address or name != os.curdir or _contains_home(replica.root):
+    if is_new_address or name != os.curdir or contains_home(replica.root):
         init = f"pyvcs init {file_argument(os.path.abspath(name))}"
         raise Refused(
             f"this folder is inside the repository {replica.root}, and all of that would sync",
@@ -54,10 +54,10 @@ def check_home_has_ignore_file(folder: FilePath) -> None:
 def is_home_without_rules(folder: str | Path) -> bool:
     """Return whether a folder contains your home folder, and has no `.pyvcsignore` with a rule."""
     ignore_file = os.path.join(folder, ".pyvcsignore")
-    return _contains_home(folder) and not has_rules(content_or_empty(ignore_file))
+    return contains_home(folder) and not has_rules(content_or_empty(ignore_file))
 
 
-def _contains_home(folder: str | Path) -> bool:
+def contains_home(folder: str | Path) -> bool:
     """Return whether a folder is your home folder, or one above it."""
     home = Path(os.path.expanduser("~"))
     return home.is_dir() and home.resolve().is_relative_to(Path(folder).resolve())
