@@ -1,4 +1,4 @@
-"""Let a file or folder that only its owner may read arrive like that on other machines.
+"""Let a file or folder that is closed to other accounts arrive closed on other machines.
 
 Idea.        Trees have no permissions, and git couldn't store them. So a commit lists the private
              paths among its changes in an extra field, which older releases keep and ignore.

@@ -11,6 +11,7 @@ from typing import IO
 
 from pyvcs.objects.backends.files_in_use import retry_if_in_use
 from pyvcs.objects.backends.flush import flush_file
+from pyvcs.state.permissions import Permissions, copy_permissions
 
 STDOUT = "/dev/stdout"
 """This path means the standard output on every system, also on Windows."""
@@ -38,18 +39,20 @@ def replacing_file(path: str, *, is_owner_only: bool = False) -> Iterator[IO[byt
             with BufferedWriter(_Stream(1, "w", closefd=False)) as stream:
                 yield stream
             return
-        mode = _mode(path)
-        if mode is not None and not stat.S_ISREG(mode):
+        old = _status(path)
+        if old is not None and not stat.S_ISREG(old.st_mode):
             with open(path, "wb") as file:
                 yield file
             return
-        may_be_private = is_owner_only or mode is not None
+        may_be_private = is_owner_only or old is not None
         with open(temporary, "xb", opener=_open_owner_only if may_be_private else None) as file:
             yield file
+            if old is not None and not is_owner_only:
+                is_executable = bool(old.st_mode & stat.S_IXUSR)
+                permissions = Permissions.of(target, old)
+                copy_permissions(permissions, file.fileno(), is_executable=is_executable)
             file.flush()
             flush_file(file.fileno())
-        if mode is not None and not is_owner_only:
-            os.chmod(temporary, stat.S_IMODE(mode))
         retry_if_in_use(os.replace, temporary, target)
     except OSError as error:
         raise OSError(error.errno, error.strerror, path) from None
@@ -72,8 +75,8 @@ def _open_owner_only(path: str, flags: int) -> int:
     return os.open(path, flags, 0o600)
 
 
-def _mode(path: str) -> int | None:
+def _status(path: str) -> os.stat_result | None:
     try:
-        return os.stat(path).st_mode
+        return os.stat(path)
     except FileNotFoundError:
         return None

@@ -14,6 +14,7 @@ Start with changes.py, which reports each difference from the commit as a `Chang
     what a filter removes   removed_texts.py finds and replaces a text in any content;
                             filtered_content.py holds the files that have one when you join
     what only you may read  private_files.py
+    what we must not open   own_files.py
 
 queries/taken_changes.py then decides which of the changes a commit takes. It asks these:
 

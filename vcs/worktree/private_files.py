@@ -1,4 +1,4 @@
-"""Find the files and folders that you have closed to other accounts."""
+"""Find the files and folders that you have closed to other accounts, and remember them."""
 
 from __future__ import annotations
 
@@ -6,47 +6,155 @@ import os
 import stat
 import sys
 from collections.abc import Iterable
+from contextlib import suppress
+from functools import cached_property
 from struct import iter_unpack
+from typing import Any
 
-from pyvcs.paths.tree_paths import path_prefixes
+from blake3 import blake3
+
+from pyvcs.objects.backends.directory import DirectoryBackend
+from pyvcs.paths.tree_paths import folder_of, path_prefixes
 from pyvcs.state.location import FORMAT_KEY
-from pyvcs.state.private_folders import default_mode, is_own_home
+from pyvcs.state.permissions import EVERYONE, Permissions
+from pyvcs.state.private_folders import is_own_home
+from pyvcs.state.state_file import StateFile
 from pyvcs.worktree.worktree import Worktree
 
 _NOTHING_FOR_THE_GROUP = (4, 0)
 """The tag and the rights of that entry in an access control list."""
 
 
-def private_among(worktree: Worktree, paths: Iterable[bytes]) -> list[bytes]:
-    """Return those of the paths and of their folders that only their owner may use.
+def usual_mode(worktree: Worktree) -> int:
+    """Return the mode of a new file under the umask of whoever created the repository."""
+    try:
+        return os.stat(os.path.join(worktree.repository_folder, os.fsencode(FORMAT_KEY))).st_mode
+    except OSError:
+        return EVERYONE
 
-    The working tree itself is `b""`.
 
-    A umask that closes every file says nothing about one of them, so the result is then empty.
-    The other machine's umask decides, and a web server there can still read its pages.
+def is_closed(permissions: Permissions, usual: int) -> bool:
+    """Return whether a file or folder keeps out other accounts, unlike one with the `usual` mode.
+
+    What the umask does to every file says nothing about one of them. The other machine's umask
+    then decides, and a web server there can still read its pages.
+
+    >>> [is_closed(Permissions(0o640, 0, 0), usual) for usual in (0o644, 0o640, 0o600)]
+    [True, False, False]
     """
-    # This file shows the umask of whoever created the repository. A service may have another one.
-    sample = os.path.join(worktree.repository_folder, os.fsencode(FORMAT_KEY))
-    if sys.platform == "win32" or _is_closed(sample):
+    if permissions.mode & stat.S_IRWXO:
+        return False
+    if usual & stat.S_IRWXO:
+        return True
+    return bool(usual & stat.S_IRWXG) and not _admits_group(permissions)
+
+
+def _admits_group(permissions: Permissions) -> bool:
+    access_list = dict(permissions.access_lists).get("system.posix_acl_access", b"")
+    entries = (entry[:2] for entry in iter_unpack("<HHI", access_list[4:]))
+    return bool(permissions.mode & stat.S_IRWXG) and _NOTHING_FOR_THE_GROUP not in entries
+
+
+def private_among(worktree: Worktree, paths: Iterable[bytes], usual: int = EVERYONE) -> list[bytes]:
+    """Return those of the paths and of their folders that are closed; b"" is the working tree.
+
+    A service that has a stricter umask than you passes the mode that is `usual` for it.
+    """
+    usual &= usual_mode(worktree)
+    if sys.platform == "win32" or not usual & (stat.S_IRWXG | stat.S_IRWXO):
         return []
-    prefixes = {prefix for path in paths for prefix in path_prefixes(path)}
+    prefixes = _with_folders(paths)
     if not is_own_home(worktree.root):  # On another machine, it may have a `public_html`.
         prefixes.add(b"")
-    return [path for path in prefixes if _is_closed(worktree.absolute(path))]
+    found = {path: _unless_open(worktree, path, stat.S_IROTH) for path in prefixes}
+    return [path for path, each in found.items() if each and is_closed(each, usual)]
 
 
-def umask_closes_files(folder: bytes) -> bool:
-    """Return whether what this process creates in a folder is only for you."""
-    return not default_mode(os.fsdecode(folder)) & (stat.S_IRWXG | stat.S_IRWXO)
+def _with_folders(paths: Iterable[bytes]) -> set[bytes]:
+    paths = set(paths)
+    folders = {folder_of(path) for path in paths}
+    return paths.union(*map(path_prefixes, folders))
 
 
-def _is_closed(path: bytes) -> bool:
-    try:
-        mode = os.lstat(path).st_mode
-        if sys.platform == "linux" and mode & stat.S_IRWXG and not mode & stat.S_IRWXO:
-            # With an access control list, the group's bits are only a limit for its entries.
-            entries = os.getxattr(path, "system.posix_acl_access", follow_symlinks=False)[4:]
-            return _NOTHING_FOR_THE_GROUP in (each[:2] for each in iter_unpack("<HHI", entries))
-        return not mode & (stat.S_IRWXG | stat.S_IRWXO)
-    except OSError:
-        return False
+def _unless_open(worktree: Worktree, path: bytes, bits: int) -> Permissions | None:
+    """Return the permissions at a path, unless it has all these bits, which is quicker to ask."""
+    with suppress(OSError):
+        status = os.lstat(worktree.absolute(path))
+        if status.st_mode & bits != bits:
+            return Permissions.of(worktree.absolute(path), status)
+    return None
+
+
+_Record = dict[str, Permissions]
+
+
+def _to_json(record: _Record) -> dict[str, Any]:
+    groups: dict[Permissions, list[str]] = {}
+    for key, permissions in sorted(record.items()):
+        groups.setdefault(permissions, []).append(key)
+    return {
+        "groups": [
+            [mode, owner, group, {name: value.hex() for name, value in lists}, " ".join(keys)]
+            for (mode, owner, group, lists), keys in groups.items()
+        ]
+    }
+
+
+def _from_json(document: dict[str, Any]) -> _Record:
+    record: _Record = {}
+    for mode, owner, group, encoded, keys in document["groups"]:
+        lists = tuple((name, bytes.fromhex(value)) for name, value in encoded.items())
+        record |= dict.fromkeys(keys.split(), Permissions(mode, owner, group, lists))
+    return record
+
+
+_RECORD = StateFile[_Record]("permissions", _to_json, _from_json, dict)
+
+
+class LastPermissions:
+    """The restricted paths as we last saw them, so that they are so again when they come back.
+
+    The record stays on this machine. It has hashes, so that a name doesn't outlive a filter.
+    """
+
+    def __init__(self, worktree: Worktree) -> None:
+        self._worktree = worktree
+        self._backend = DirectoryBackend(os.fsdecode(worktree.repository_folder))
+
+    @cached_property
+    def _record(self) -> _Record:
+        return _RECORD.read(self._backend)
+
+    def of(self, path: bytes) -> Permissions | None:
+        """Return the last permissions of a path, if they were restricted."""
+        return self._record.get(_key(path)) if self._record else None
+
+    def record_removed(self, paths: Iterable[bytes]) -> None:
+        """Record files that we are about to remove, and their folders."""
+        self._save({path: self._worktree.permissions(path) for path in _with_folders(paths)})
+
+    def record_seen(self, paths: Iterable[bytes]) -> None:
+        """Record files that a scan has found, and their folders, since you may delete them.
+
+        What the umask restricts anyway is left out, or the record would list every file.
+        """
+        if prefixes := _with_folders(paths):
+            bits = usual_mode(self._worktree) & (stat.S_IRGRP | stat.S_IROTH)
+            with suppress(OSError):  # You can ask for the status on a read-only disk.
+                self._save({path: _unless_open(self._worktree, path, bits) for path in prefixes})
+
+    def _save(self, found: dict[bytes, Permissions | None]) -> None:
+        kept = {path: each if each and each.is_restricted else None for path, each in found.items()}
+        changed = {
+            _key(path): each
+            for path, each in kept.items()
+            if each != self.of(path) and os.path.lexists(self._worktree.absolute(path))
+        }
+        if changed:
+            self._record = _RECORD.update(
+                self._backend, lambda old: {key: it for key, it in (old | changed).items() if it}
+            )
+
+
+def _key(path: bytes) -> str:
+    return blake3(path).hexdigest(8)

@@ -31,19 +31,19 @@ def is_unread(status: os.stat_result) -> bool:
 
 
 def mark_unread(paths: Iterable[bytes]) -> None:
-    """Mark new files on one disk, if a test with the first shows that a read removes the mark."""
+    """Mark new files, if a test with the first on their disk shows that a read removes the mark."""
     if not _NOATIME:
         return
-    is_tested = False
+    records_reads: dict[int, bool] = {}  # by disk
     with suppress(OSError):
         for path in paths:
             status = os.lstat(path)
             if not (S_ISREG(status.st_mode) and status.st_size):  # These have nothing to read.
                 continue
-            if not (is_tested or _records_reads(path, status)):
-                return
-            is_tested = True
-            _mark(path, status)
+            if status.st_dev not in records_reads:
+                records_reads[status.st_dev] = _records_reads(path, status)
+            if records_reads[status.st_dev]:
+                _mark(path, status)
 
 
 def _mark(path: bytes, status: os.stat_result) -> None:

@@ -10,9 +10,9 @@ from __future__ import annotations
 import os
 import stat
 from collections.abc import Callable, Collection, Iterable, Iterator
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from functools import cached_property, partial
-from io import BufferedReader, FileIO, RawIOBase
+from io import BufferedReader, RawIOBase
 from operator import attrgetter
 from typing import Any, NamedTuple
 
@@ -27,10 +27,12 @@ from pyvcs.objects.tree import folded, is_own_folder
 from pyvcs.paths.path_text import in_quotes
 from pyvcs.paths.tree_paths import folder_of, is_within, join, path_prefixes
 from pyvcs.state.location import FOLDER, is_plain_folder, is_repository
+from pyvcs.state.permissions import Permissions
 from pyvcs.state.private_folders import is_own_home
 from pyvcs.state.trust import REPOSITORY_FOLDERS
 from pyvcs.worktree import disk
 from pyvcs.worktree.disk import ABSENT, IMPOSSIBLE, Limit, Listings
+from pyvcs.worktree.own_files import OwnFiles, read_by_child
 from pyvcs.worktree.skipped import SkipReason
 from pyvcs.worktree.unread import open_unnoticed
 
@@ -74,7 +76,7 @@ class Clash(NamedTuple):
 
 
 class Worktree:
-    """The files below the directory `root`. Temporary files go to the `repository_folder`.
+    """The files below the directory `root`. The disk is probed in the `repository_folder`.
 
     `read_filtered_paths` returns the paths that `pyvcs filter` has dropped from their history.
     `was_private` says whether a commit has listed a path as one that only its owner may read.
@@ -96,6 +98,7 @@ class Worktree:
         """New paths that commits skip, although no rule ignores them, with the reason."""
         self._prefix = os.path.join(root, b"")
         self.listings = Listings(partial(disk.system_path, self._prefix))
+        self.own_files = OwnFiles()
         self._read_filtered_paths = read_filtered_paths
         self._was_private = was_private
         self.arriving: Oid | None = None
@@ -293,14 +296,21 @@ class Worktree:
                 return None
             raise
 
+    def permissions(self, path: bytes) -> Permissions | None:
+        """Return those of a file or folder. A symlink, or what is behind one, has none."""
+        status = self.status(path)
+        if status is None or stat.S_ISLNK(status.st_mode) or not self.is_folder(folder_of(path)):
+            return None
+        return Permissions.of(self.absolute(path), status)
+
     def start_of(self, entry: WorktreeEntry | None, size: int) -> bytes:
         """Return the first bytes of a file, or none if it is missing, unreadable or a symlink."""
         if entry is None or not entry.mode.is_file:
             return b""
         try:
-            with FileIO(self.absolute(entry.path), opener=open_unnoticed) as file:
-                return file.read(size)
-        except OSError:
+            with self._open(entry, may_change=True) as descriptor:
+                return read_exactly(descriptor, size)
+        except (OSError, PathUnknown):
             return b""
 
     def is_repository(self, path: bytes) -> bool:
@@ -416,22 +426,42 @@ class Worktree:
 
     def _pieces(self, entry: WorktreeEntry) -> Iterator[bytes]:
         remaining = entry.stat.size
-        with FileIO(self._open(entry)) as file:
-            opened = os.fstat(file.fileno())
-            while remaining >= 0 and (piece := file.read(PIECE)):
+        with self._open(entry) as descriptor:
+            while remaining >= 0 and (piece := read_exactly(descriptor, PIECE)):
                 remaining -= len(piece)
                 yield piece
-            if remaining or _has_changed(file.fileno(), since=opened):
-                raise changed_while_read(entry)
+        if remaining:
+            raise changed_while_read(entry)
 
-    def _open(self, entry: WorktreeEntry) -> int:
+    @contextmanager
+    def _open(self, entry: WorktreeEntry, *, may_change: bool = False) -> Iterator[int]:
+        """Yield a descriptor with a file's content. Every read of the working tree comes here.
+
+        Raises ChangedWhileRead if the file is written during the block, unless it `may_change`.
+        """
+        path = self.absolute(entry.path)
         try:
-            flags = os.O_RDONLY | _NOFOLLOW
-            return retry_if_in_use(open_unnoticed, self.absolute(entry.path), flags)
-        except FileNotFoundError:
+            if self.own_files.has(path, entry.stat.inode):
+                before = os.lstat(path)
+                with read_by_child(path) as descriptor:
+                    yield descriptor
+                after = os.lstat(path)
+            else:
+                descriptor = retry_if_in_use(open_unnoticed, path, os.O_RDONLY | _NOFOLLOW)
+                try:
+                    before = os.fstat(descriptor)
+                    yield descriptor
+                    after = os.fstat(descriptor)
+                finally:
+                    os.close(descriptor)
+        except FileNotFoundError as error:
+            if error.filename != path:
+                raise
             raise PathUnknown(
                 f"{in_quotes(entry.path)} was removed in the meantime", hint="try again"
             ) from None
+        if stat_numbers(before) != stat_numbers(after) and not may_change:
+            raise changed_while_read(entry)
 
     def content(self, entry: WorktreeEntry) -> bytes:
         """Return the bytes of a file, or the path that a symlink points to.
@@ -440,16 +470,12 @@ class Worktree:
         """
         if entry.mode is Mode.SYMLINK and os.path.islink(self.absolute(entry.path)):
             return os.readlink(self.absolute(entry.path))
-        descriptor = self._open(entry)
-        try:
-            opened = os.fstat(descriptor)
+        with self._open(entry) as descriptor:
             content = os.read(descriptor, entry.stat.size + 1)
             if len(content) < entry.stat.size:  # a single call reads at most 2 GiB
                 content += read_exactly(descriptor, entry.stat.size + 1 - len(content))
-            if len(content) != entry.stat.size or _has_changed(descriptor, since=opened):
-                raise changed_while_read(entry)
-        finally:
-            os.close(descriptor)
+        if len(content) != entry.stat.size:
+            raise changed_while_read(entry)
         return content
 
     def read(self, path: bytes) -> bytes | None:
@@ -469,11 +495,6 @@ def file_mode(file: File | None) -> Mode | None:
         return None
     mode, _ = file
     return mode
-
-
-def _has_changed(descriptor: int, *, since: os.stat_result) -> bool:
-    """Return whether an open file has other times or another size than it had."""
-    return bool(stat_numbers(os.fstat(descriptor)) != stat_numbers(since))
 
 
 def changed_while_read(entry: WorktreeEntry) -> ChangedWhileRead:

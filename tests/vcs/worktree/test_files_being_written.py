@@ -11,8 +11,9 @@ from tempfile import NamedTemporaryFile
 
 import pytest
 
+from pyvcs.worktree.obstacles import is_open_database
 from pyvcs.worktree.writers import Writers
-from support.known_bugs import known_bug
+from support.people import new_repository, write
 from support.terminals.terminal import Terminal
 
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="only Linux tells who writes")
@@ -40,11 +41,48 @@ def test_a_command_refuses_until_the_file_is_closed(here: Terminal, command: str
     here.run(*command.split())
 
 
-@known_bug("only Linux is asked for open files")
-def test_a_writer_is_noticed_on_macos(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    with (tmp_path / "log").open("a") as log, monkeypatch.context() as patch:
+def answers_on_macos(path: Path, monkeypatch: pytest.MonkeyPatch) -> tuple[bool, bool]:
+    """Return whether a file is known to be open, and to be closed. Linux's `lsof` stands in."""
+    with monkeypatch.context() as patch:
         patch.setattr(sys, "platform", "darwin")
-        assert Writers().have_open(os.fsencode(log.name))
+        writers = Writers()
+        return writers.have_open(bytes(path)), writers.have_closed(bytes(path))
+
+
+@pytest.mark.needs("lsof")
+@pytest.mark.parametrize(("mode", "is_open"), [("a", True), ("r+", True), ("r", False)])
+def test_a_writer_is_noticed_on_macos(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, mode: str, *, is_open: bool
+) -> None:
+    log = tmp_path / "née\nf1"
+    log.touch()
+    with log.open(mode) as file:
+        program = subprocess.Popen(["cat"], stdin=subprocess.PIPE, stderr=file)
+    with program:
+        assert answers_on_macos(log, monkeypatch) == (is_open, not is_open)
+
+
+@pytest.mark.skipif(Path("/usr/sbin/lsof").exists(), reason="that one is found without PATH")
+def test_without_lsof_macos_neither_stops_an_update_nor_trusts_a_database(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("PATH", str(tmp_path))
+    with (tmp_path / "log").open("a"):
+        assert answers_on_macos(tmp_path / "log", monkeypatch) == (False, False)
+
+
+@pytest.mark.needs("lsof")
+def test_on_macos_a_database_with_an_empty_log_waits_only_while_it_is_open(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Apple's SQLite leaves the log behind."""
+    worktree = new_repository(tmp_path).worktree
+    write(tmp_path, {"app.db": "SQLite format 3\0", "app.db-wal": ""})
+    assert worktree.limits is not None  # Probe the disk as Linux.
+    monkeypatch.setattr(sys, "platform", "darwin")
+    with (tmp_path / "app.db-wal").open("r+"):
+        assert is_open_database(worktree, b"app.db")
+    assert not is_open_database(worktree, b"app.db")
 
 
 def test_a_reader_and_the_writer_of_another_file_stop_nothing(here: Terminal) -> None:

@@ -13,17 +13,13 @@ from __future__ import annotations
 
 import os
 import re
-import shutil
 from collections.abc import Collection, Iterable
 from contextlib import suppress
 from dataclasses import dataclass
-from functools import partial
 
 from pyvcs.errors import Corrupt, ObjectMissing
 from pyvcs.ext.filter.rewrite import Filters, is_at_paths, notices_below, stored_content
 from pyvcs.history.notices import DropPath
-from pyvcs.objects.backends.flush import flush_paths
-from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import file_at
@@ -33,9 +29,8 @@ from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
 from pyvcs.state.atomic_write import replacing_file
 from pyvcs.worktree.changes import oid_of_file
-from pyvcs.worktree.disk import temporary_path
 from pyvcs.worktree.ignore_rules import EXCLUDE_KEY, Ignore, local_excludes
-from pyvcs.worktree.update.replace_files import move_into_place
+from pyvcs.worktree.update.replace_files import FileWriter
 from pyvcs.worktree.worktree import Content, Worktree, WorktreeEntry
 
 SET_ASIDE = "set-aside"
@@ -147,7 +142,8 @@ def apply_to_worktree(replica: Replica, plan: WorktreePlan) -> None:
     for entry in filter(None, map(worktree.look, plan.may_break)):
         _write_aside(replica, entry.path, oid_of_file(worktree, entry), _content(worktree, entry))
     for entry in filter(None, map(worktree.look, plan.replaced)):
-        _write(worktree, entry, plan.filters.without_texts(_content(worktree, entry)))
+        with FileWriter(replica.store, worktree) as writer:
+            writer.rewrite(entry, plan.filters.without_texts(_content(worktree, entry)).pieces())
     for entry in filter(None, map(worktree.look, plan.moved)):
         target = _path_aside(replica, entry.path, oid_of_file(worktree, entry))
         os.replace(worktree.absolute(entry.path), target)
@@ -155,18 +151,6 @@ def apply_to_worktree(replica: Replica, plan: WorktreePlan) -> None:
 
 def _content(worktree: Worktree, entry: WorktreeEntry) -> Content:
     return worktree.stream(entry) if entry.mode.is_file else Content.of(worktree.content(entry))
-
-
-def _write(worktree: Worktree, entry: WorktreeEntry, content: Content) -> None:
-    path, temporary = worktree.absolute(entry.path), temporary_path(worktree.repository_folder)
-    if entry.mode is Mode.SYMLINK:
-        os.symlink(b"".join(content.pieces()), temporary)
-    else:
-        with open(temporary, "xb", opener=partial(os.open, mode=0o600)) as stream:
-            stream.writelines(content.pieces())
-        flush_paths([temporary])
-        shutil.copymode(path, temporary)
-    move_into_place(temporary, path, None)
 
 
 def set_aside(replica: Replica, file: DroppedFile) -> None:

@@ -13,7 +13,7 @@ merge_edit.py and conflicting_edits.py carry uncommitted edits over to the new c
 move_paths.py moves ignored files along with their folder.
 untracked_files.py finds the files that stay because someone ran `rm --cached`.
 check_edits.py warns if such a merge looks wrong.
-permissions.py keeps the permissions of each old file.
+permissions.py decides who may read each new file, and temporary_files.py cleans up after a crash.
 
 Why not just write the files of the new commit? An editor may save one of them meanwhile, and that
 edit would be lost. After a crash halfway, the new files would look like your own edits. And a

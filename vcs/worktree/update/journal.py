@@ -19,8 +19,8 @@ from pyvcs.paths.tree_paths import base_name, folder_of, path_prefixes
 from pyvcs.refs.operation_log import blobs_of
 from pyvcs.state.cache_file import read_cache, with_checksum
 from pyvcs.state.location import REPLACED_KEY
+from pyvcs.state.permissions import Permissions
 from pyvcs.worktree.update.move_paths import Moves
-from pyvcs.worktree.update.permissions import Permissions
 from pyvcs.worktree.update.replace_files import Replacement
 from pyvcs.worktree.worktree import Worktree
 
@@ -59,7 +59,7 @@ def write_journal(
     permissions = {}
     for path in {part for file in removed for part in path_prefixes(file)}:
         if status := worktree.listed_status(path):
-            permissions[path] = tuple(Permissions.of(status))
+            permissions[path] = status.st_mode, status.st_uid, status.st_gid
     record = last_operation, rows, permissions, *carried
     store.backend.append(REPLACED_KEY, with_checksum(_MAGIC, record), at=0)
 

@@ -1,99 +1,187 @@
-"""Give a new file the permissions of the file that it replaces. Commits don't record them."""
+"""Decide who may read each file and folder that an update writes. Commits don't record that.
+
+Invariant.   Nothing becomes more readable than it was on this machine. What has no past here gets
+             what its folder gives to any new file, unless it `is_private`.
+Not handled. A file that was renamed while it was not in the working tree, or that was rewritten so
+             much that it is no longer similar. Both look like new files.
+"""
 
 from __future__ import annotations
 
-import os
-import stat
-import sys
+from collections.abc import Collection, Iterable, Mapping
 from contextlib import suppress
-from typing import NamedTuple
+from functools import cached_property
+from stat import S_IRWXG, S_IRWXO, S_ISDIR, S_IWUSR, S_IXGRP, S_IXOTH
+from typing import TYPE_CHECKING
 
-OWNER_ONLY = 0o700
-EVERYONE = 0o777
-EXECUTE = 0o111
-_READ = 0o444
-_SHARED_FOLDER = stat.S_ISGID | stat.S_ISVTX
-_ACCESS_LIST = "system.posix_acl_access"
-_DEFAULT_LIST = "system.posix_acl_default"
+from pyvcs.errors import PyvcsError
+from pyvcs.merge.conflicts.names import may_be_shortened, parse_conflict_name, path_before_aside
+from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.paths.tree_paths import folder_of, folders_above, is_within, path_prefixes
+from pyvcs.state.permissions import OWNER_ONLY_FILE, OWNER_ONLY_FOLDER, Permissions
+from pyvcs.worktree.private_files import LastPermissions, is_closed, usual_mode
+from pyvcs.worktree.worktree import Worktree
 
-
-class Permissions(NamedTuple):
-    """Who may use a file or folder: its mode bits, and the ids of its owner and group."""
-
-    mode: int
-    owner: int
-    group: int
-
-    @classmethod
-    def of(cls, status: os.stat_result) -> Permissions:
-        """Return the permissions in the result of `stat`."""
-        return cls(status.st_mode, status.st_uid, status.st_gid)
+if TYPE_CHECKING:
+    from pyvcs.worktree.update.replace_files import Replacement
 
 
-OWNER_ONLY_FILE = Permissions(0o600, owner=-1, group=-1)
-"""For a file that only you may read. An id of -1 leaves the owner or the group as it is."""
+class NewPermissions:
+    """The permissions that paths will have. It remembers what it has found on disk.
 
-
-def copy_permissions(old: Permissions, descriptor: int, *, is_executable: bool) -> None:
-    """Give a file the owner, group and permissions of an old one, but not its executable bit.
-
-    If the group can't be set, the new group gets no more rights than all other users.
+    For a rollback, `recorded` has those of the paths that the update has removed.
     """
-    if sys.platform != "win32":
-        bits = _with_executable_bit(old.mode & EVERYONE, is_executable=is_executable)
-        if stat.S_ISDIR(old.mode):
-            bits |= old.mode & _SHARED_FOLDER
-        try:
-            os.fchown(descriptor, -1, old.group)
-        except OSError:
-            rights_of_others = (bits & stat.S_IRWXO) << 3
-            bits &= ~stat.S_IRWXG | rights_of_others
-        with suppress(OSError):  # some disks have no permissions
-            os.fchmod(descriptor, bits)
-        with suppress(OSError):  # only root may do this, and would otherwise lock the owner out
-            os.fchown(descriptor, old.owner, -1)
+
+    def __init__(
+        self, worktree: Worktree, recorded: Mapping[bytes, Permissions] | None = None
+    ) -> None:
+        self._worktree = worktree
+        self._recorded = recorded or {}
+        self._last = LastPermissions(worktree)
+        self._current: dict[bytes, Permissions | None] = {}
+        self._sources: dict[bytes, bytes] = {}
+        self._renamed_folders: dict[bytes, Permissions | None] = {}
+
+    def follow_renames(self, store: ObjectStore, replacements: Collection[Replacement]) -> None:
+        """Let files and folders take their permissions along. Call this before any has changed."""
+        self._sources = self._find_sources(store, replacements)
+        for path, source in self._sources.items():
+            left = self._folders_left(source, path)
+            for old, new in zip(folders_above(source), folders_above(path), strict=False):
+                if old in left:
+                    both = self._renamed_folders.get(new), self._now(old, is_folder=True)
+                    self._renamed_folders[new] = _narrowest(both)
+
+    def of_file(self, path: bytes) -> Permissions | None:
+        """Return the permissions of a file, or None for the default ones."""
+        if earlier := self._before_the_update(path, is_folder=False):
+            return earlier
+        own = self._now(path, is_folder=False)
+        moved = self._of_source(path)
+        if own is None:
+            own = self._for_new(path, moved, is_folder=False)
+        elif _is_restricted(moved):
+            own = _narrowest([own, moved])
+        if own is None and may_be_shortened(path):
+            return OWNER_ONLY_FILE  # The name doesn't tell which file's content this is.
+        # A conflict file quotes its subject, and a file that is renamed aside is a version of it.
+        limit = None
+        if name := parse_conflict_name(path):
+            limit = self.of_file(name.subject)
+        elif own is None and (old_path := path_before_aside(path)):
+            limit = self.of_file(old_path)
+        if limit is None:
+            return own
+        mode = limit.mode if own is None else limit.mode & own.mode
+        return limit._replace(mode=mode | S_IWUSR)  # You can delete it, even if that is read-only.
+
+    def of_folder(self, path: bytes) -> Permissions | None:
+        """Return the permissions of a folder, or None for the default ones."""
+        return (
+            self._before_the_update(path, is_folder=True)
+            or self._now(path, is_folder=True)
+            or self._for_new(path, self._renamed_folders.get(path), is_folder=True)
+        )
+
+    def _before_the_update(self, path: bytes, *, is_folder: bool) -> Permissions | None:
+        """Return what a rollback restores. Only `LastPermissions` knows the access lists."""
+        recorded = _if_kind(self._recorded.get(path), is_folder=is_folder)
+        return recorded and (self._last.of(path) or recorded)
+
+    def _now(self, path: bytes, *, is_folder: bool) -> Permissions | None:
+        if path not in self._current:
+            self._current[path] = self._worktree.permissions(path)
+        return _if_kind(self._current[path], is_folder=is_folder)
+
+    def _for_new(
+        self, path: bytes, moved: Permissions | None, *, is_folder: bool
+    ) -> Permissions | None:
+        """Return the permissions for a free path, to which something may have `moved`."""
+        last = _if_kind(self._last.of(path), is_folder=is_folder)
+        known = _narrowest([last, moved])
+        if self._worktree.is_private(path) and not (known and is_closed(known, self._usual_mode)):
+            return OWNER_ONLY_FOLDER if is_folder else OWNER_ONLY_FILE
+        return known
+
+    @cached_property
+    def _usual_mode(self) -> int:
+        return usual_mode(self._worktree)
+
+    def _of_source(self, path: bytes) -> Permissions | None:
+        """Return the permissions that a file brings along from the path that it is renamed from."""
+        source = self._sources.get(path)
+        if source is None:
+            return None
+        own = self._now(source, is_folder=False)
+        for folder in self._folders_left(source, path):
+            old = self._now(folder, is_folder=True)
+            if old and not old.mode & S_IXOTH:
+                barriers = filter(None, [own, *map(self.of_folder, folders_above(path))])
+                if not any(_keeps_out_as_many(barrier, old) for barrier in barriers):
+                    return OWNER_ONLY_FILE
+        return own
+
+    def _folders_left(self, source: bytes, path: bytes) -> list[bytes]:
+        """Return the restricted folders that a file leaves when it is renamed."""
+        left = (each for each in path_prefixes(folder_of(source)) if not is_within(path, each))
+        return [each for each in left if _is_restricted(self._now(each, is_folder=True))]
+
+    def _is_protected(self, path: bytes) -> bool:
+        own = self._now(path, is_folder=False)
+        return _is_restricted(own) or bool(self._folders_left(path, b""))
+
+    def _may_be_source(self, file: Replacement) -> bool:
+        """All empty files are equal, so they count only if they have something to protect."""
+        if file.found is None:
+            return False
+        return file.found.stat.size > 0 or _is_restricted(self._now(file.path, is_folder=False))
+
+    def _readers_of(self, file: Replacement) -> tuple[int, int]:
+        return _readers(self._now(file.path, is_folder=False) or OWNER_ONLY_FILE)
+
+    def _find_sources(
+        self, store: ObjectStore, files: Collection[Replacement]
+    ) -> dict[bytes, bytes]:
+        """Return the old path of each file that gets the content of another one."""
+        changed = [file for file in files if file.before != file.after]
+        leaving = list(filter(self._may_be_source, changed))
+        removed = {file.path: file.before for file in leaving if file.before and not file.after}
+        created = {file.path: file.after for file in changed if file.after and not file.found}
+        protected = [file for file in leaving if self._is_protected(file.path)]
+        protected.sort(key=self._readers_of, reverse=True)  # Of equal files, the last one counts.
+        by_version = {version: path for path, version in removed.items()}
+        by_version |= {file.before: file.path for file in protected if file.before}
+        sources = {
+            file.path: by_version[file.after] for file in changed if file.after in by_version
+        }
+        if created and any(file.path in removed for file in protected):
+            from pyvcs.merge.tree.renames.detect import detect_renames  # Few updates need it.
+
+            with suppress(PyvcsError):  # A damaged old version must not stop the update.
+                sources |= detect_renames(store, removed, created)
+        return sources
 
 
-def copy_access_list(old: bytes, new: bytes) -> None:
-    """Give a file the access control list of an old one, or none, and keep its mode.
-
-    With a list, the group's bits are only a limit. Without it, the whole group would get them.
-    """
-    if sys.platform != "linux":
-        return
-    with suppress(OSError):  # The disk may have no lists.
-        mode = stat.S_IMODE(os.stat(new).st_mode)
-        if _ACCESS_LIST in os.listxattr(old, follow_symlinks=False):
-            os.setxattr(new, _ACCESS_LIST, os.getxattr(old, _ACCESS_LIST, follow_symlinks=False))
-            os.chmod(new, mode)
-        elif _ACCESS_LIST in os.listxattr(new):
-            os.removexattr(new, _ACCESS_LIST)
+def _readers(permissions: Permissions) -> tuple[int, int]:
+    """Return a key that is smaller for permissions that let fewer accounts in."""
+    return permissions.mode & S_IRWXO, permissions.mode & S_IRWXG
 
 
-def create_as_if_in(folder: bytes, path: bytes, bits: int) -> int | None:
-    """Create a file with the group and the list that another `folder` hands down, and open it.
-
-    Returns None if that folder hands down nothing, or if the system can't do this.
-    """
-    if sys.platform != "linux":
-        return None
-    with suppress(OSError):
-        if os.stat(folder).st_mode & stat.S_ISGID or _DEFAULT_LIST in os.listxattr(folder):
-            descriptor = os.open(folder, os.O_TMPFILE | os.O_WRONLY, bits)
-            try:  # Only with a `dir_fd` does every Python follow the link.
-                os.link(f"/proc/self/fd/{descriptor}", path, src_dir_fd=descriptor)
-            except OSError:
-                os.close(descriptor)
-                raise
-            return descriptor
-    return None
+def _keeps_out_as_many(barrier: Permissions, folder: Permissions) -> bool:
+    """Return whether a file or folder keeps out all accounts that a closed `folder` does."""
+    if barrier.mode & S_IRWXO:
+        return False
+    is_same_group = (barrier.group, barrier.access_lists) == (folder.group, folder.access_lists)
+    return not barrier.mode & S_IRWXG or (is_same_group and bool(folder.mode & S_IXGRP))
 
 
-def _with_executable_bit(bits: int, *, is_executable: bool) -> int:
-    was_executable = bool(bits & stat.S_IXUSR)
-    if is_executable == was_executable:
-        return bits
-    if not is_executable:
-        return bits & ~EXECUTE
-    executable_for_readers = (bits & _READ) >> 2
-    return bits | executable_for_readers | stat.S_IXUSR
+def _narrowest(candidates: Iterable[Permissions | None]) -> Permissions | None:
+    return min(filter(None, candidates), key=_readers, default=None)
+
+
+def _is_restricted(permissions: Permissions | None) -> bool:
+    return permissions is not None and permissions.is_restricted
+
+
+def _if_kind(permissions: Permissions | None, *, is_folder: bool) -> Permissions | None:
+    return permissions if permissions and S_ISDIR(permissions.mode) == is_folder else None

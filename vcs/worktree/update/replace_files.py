@@ -7,19 +7,17 @@ tree changes, even if a symlink replaces a directory at the same time. Systems w
 
 from __future__ import annotations
 
-import errno
 import os
-from collections.abc import Collection, Iterable, Mapping, Sequence
-from contextlib import ExitStack, closing, suppress
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from contextlib import ExitStack, closing, contextmanager, suppress
 from functools import partial
-from stat import S_ISDIR, S_ISREG, S_IWUSR, S_IXUSR
+from stat import S_IROTH, S_ISDIR
 from typing import NamedTuple, Self
 
 from pyvcs.errors import ChangedWhileRead, WouldOverwrite
-from pyvcs.merge.conflicts.names import may_be_shortened, parse_conflict_name, path_before_aside
 from pyvcs.objects.backends.directory import write_all
 from pyvcs.objects.backends.files_in_use import retry_if_in_use
-from pyvcs.objects.backends.flush import flush_file, flush_paths
+from pyvcs.objects.backends.flush import flush_paths
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.objects.store.damage import reading_file
@@ -27,18 +25,12 @@ from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import File
 from pyvcs.paths.path_text import in_quotes
 from pyvcs.paths.tree_paths import base_name, folder_of, path_prefixes
-from pyvcs.worktree.disk import IMPOSSIBLE, is_out_of_space, temporary_path
+from pyvcs.state.permissions import EVERYONE, EXECUTE, OWNER_ONLY, Permissions, copy_permissions
+from pyvcs.worktree.disk import IMPOSSIBLE, temporary_path
+from pyvcs.worktree.private_files import private_among
 from pyvcs.worktree.unread import mark_unread
-from pyvcs.worktree.update.permissions import (
-    EVERYONE,
-    EXECUTE,
-    OWNER_ONLY,
-    OWNER_ONLY_FILE,
-    Permissions,
-    copy_access_list,
-    copy_permissions,
-    create_as_if_in,
-)
+from pyvcs.worktree.update.permissions import NewPermissions
+from pyvcs.worktree.update.temporary_files import TemporaryNames, remove_temporary_files
 from pyvcs.worktree.worktree import FileStat, Worktree, WorktreeEntry, entry_of_stat
 
 HAS_DIR_FD = {os.open, os.mkdir, os.symlink, os.stat, os.unlink, os.rename} <= os.supports_dir_fd
@@ -78,7 +70,7 @@ def rename_paths(worktree: Worktree, moves: Sequence[tuple[bytes, bytes]]) -> No
     A path is also free if only its spelling changes. If a move fails, the earlier ones are moved
     back, because the journal doesn't know the ignored files in a directory.
     """
-    with closing(OpenFolders(worktree)) as folders:
+    with closing(OpenFolders(worktree, NewPermissions(worktree).of_folder)) as folders:
         # Create all folders first, so that no file has moved if one of them can't be created.
         for _, target in moves:
             _respell_folders(worktree, target)
@@ -142,14 +134,21 @@ def _respell(worktree: Worktree, existing: bytes, wanted: bytes) -> None:
             worktree.listings.forget()
 
 
-def close_paths(worktree: Worktree, paths: Iterable[bytes]) -> None:
-    """Make files and folders only for their owner, as far as we may. No symlink is followed."""
+def close_paths(worktree: Worktree, paths: Collection[bytes]) -> None:
+    """Make files and folders only for their owner, as far as we may. No symlink is followed.
+
+    What you have closed yourself stays as it is, since you may have left its group in on purpose.
+    """
     if not HAS_DIR_FD:  # Windows has no such permissions.
         return
     with closing(OpenFolders(worktree)) as folders:
-        for path in sorted(paths):
+        for path in sorted(set(paths).difference(private_among(worktree, paths))):
             with suppress(OSError, WouldOverwrite):
                 name, directory = folders.locate(path)
+                status = os.stat(name, dir_fd=directory, follow_symlinks=False)
+                if worktree.own_files.has(worktree.absolute(path), status.st_ino):
+                    os.chmod(name, status.st_mode & OWNER_ONLY, dir_fd=directory)
+                    continue
                 flags = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK
                 descriptor = os.open(name, flags, dir_fd=directory)
                 try:
@@ -169,8 +168,8 @@ def same_name(path: bytes, existing: bytes) -> WouldOverwrite:
 class FileWriter:
     """Replaces files in two phases: `stage` writes them aside, and `put_all` moves them in.
 
-    Use it in a `with` block, whose end removes the temporary files that are left. Files and
-    folders that it creates get the permissions that are `recorded` for their paths, if any.
+    Use it in a `with` block, whose end removes the temporary files that are left. `NewPermissions`
+    decides who may read what it creates, with the help of those that a journal has `recorded`.
     """
 
     def __init__(
@@ -181,11 +180,13 @@ class FileWriter:
     ) -> None:
         self.untouched: set[bytes] = set()
         """The paths that were given to `stage`, and that this writer has not tried to change."""
-        self._recorded = recorded or {}
         self._store = store
         self._worktree = worktree
-        self._folders = OpenFolders(worktree, recorded)
-        self._temporary_prefix = temporary_path(worktree.repository_folder)
+        self._permissions = NewPermissions(worktree, recorded)
+        self._folders = OpenFolders(worktree, self._permissions.of_folder)
+        self._temporary_folders = OpenFolders(worktree)
+        self._names = TemporaryNames(store.backend, worktree)
+        self._staging_folders = {b"": b""}  # where the files of each folder are written first
         self._staged: dict[bytes, bytes] = {}  # the temporary file for each path
 
     def __enter__(self) -> Self:
@@ -193,88 +194,86 @@ class FileWriter:
 
     def __exit__(self, *_: object) -> None:
         self._folders.close()
+        self._temporary_folders.close()
         self._worktree.listings.forget()
-        for staged in self._staged.values():
-            with suppress(FileNotFoundError):
-                os.unlink(staged)
+        remove_temporary_files(self._store.backend, self._worktree)
 
-    def stage(
-        self,
-        replacements: Collection[Replacement],
-        progress: Progress = quiet,
-    ) -> None:
-        """Write the new files to their temporary location, and flush them to disk.
-
-        Each gets the permissions of the file that it replaces, or from which it was renamed.
-        A conflict file, or a file that steps aside, gets no more than the file it is named after.
-        A new file that `is_private`, such as a dotfile in your home folder, is only for you.
-        """
+    def stage(self, replacements: Collection[Replacement], progress: Progress = quiet) -> None:
+        """Write each new file beside its path, and flush it to disk."""
         self.untouched = {file.path for file in replacements}
-        removed_by_version = {
-            file.before: file.found for file in replacements if file.after is None
-        }
-        predecessors = {
-            file.path: file.found or removed_by_version.get(file.after)
-            for file in replacements
-            if file.after is not None
-        }
+        self._permissions.follow_renames(self._store, replacements)
+        self._names.reserve_beside(
+            file.path for file in replacements if file.after not in (None, file.before)
+        )
         for number, (path, _, before, after) in enumerate(replacements):
             progress("writing files", number, len(replacements))
-            if after is None or after == before:
-                continue
-            mode, blob = after
-            if mode is Mode.SYMLINK and not self._worktree.has_symlinks:
-                mode = Mode.FILE
-            # The record comes first, because a rename is only guessed from the content. When two
-            # equal files with the modes 600 and 644 move back, both would get the same mode.
-            permissions = self._recorded.get(path) or self._permissions_for(path, predecessors)
-            staged = self._staged[path] = b"%s-%d" % (self._temporary_prefix, number)
-            folder = self._existing_folder(folder_of(path))
-            try:
+            if after is not None and after != before:
                 with reading_file(path):
-                    _create_file(staged, mode, self._store.blob_stream(blob), permissions, folder)
-            except OSError as error:
-                if is_out_of_space(error):
-                    error.filename = self._worktree.absolute(path)
-                raise
-            name = parse_conflict_name(path)
-            model = self._worktree.look(name.subject) if name else predecessors[path]
-            if model and model.mode.is_file and mode.is_file:
-                copy_access_list(self._worktree.absolute(model.path), staged)
-        mark_unread(self._staged.values())
-        flush_paths(self._staged.values())
+                    self._stage_file(path, after.mode, self._store.blob_stream(after.oid))
+        staged = list(map(self._worktree.absolute, self._staged.values()))
+        mark_unread(staged)
+        try:
+            flush_paths(staged)
+        except (FileNotFoundError, NotADirectoryError):  # Somebody has moved a folder meanwhile.
+            for path, temporary in self._staged.items():
+                with self._errors_about(path):
+                    if self._worktree.look(temporary) is None:
+                        self._folders.locate(path)  # It says so if something else is there now.
+                        raise _edited(path) from None
+            raise
 
-    def _permissions_for(
-        self, path: bytes, predecessors: Mapping[bytes, WorktreeEntry | None]
-    ) -> Permissions | None:
-        """Return the permissions that a path has after the update, or None for the default ones.
+    def rewrite(self, entry: WorktreeEntry, content: Iterable[bytes]) -> None:
+        """Replace one file in a single step, with content that is not in the store."""
+        self._names.reserve_beside([entry.path])
+        self._stage_file(entry.path, entry.mode, content)
+        staged = self._staged[entry.path]
+        flush_paths([self._worktree.absolute(staged)])
+        _replace(self._temporary_folders.locate(staged), self._folders.locate(entry.path))
 
-        `predecessors` has the file that each written path replaces, or from which it is renamed.
+    def _stage_file(self, path: bytes, mode: Mode, content: Iterable[bytes]) -> None:
+        with self._errors_about(path):
+            staged = self._staged[path] = self._names.next_in(self._staging_folder(folder_of(path)))
+            name, directory = self._temporary_folders.locate(staged)
+        if mode is Mode.SYMLINK and self._worktree.has_symlinks:
+            target = b"".join(content)
+            with self._errors_about(path):
+                os.symlink(target, name, dir_fd=directory)
+            return
+        with self._errors_about(path):
+            descriptor = _create_file((name, directory), mode, self._permissions.of_file(path))
+        try:
+            for piece in content:
+                with self._errors_about(path):
+                    write_all(descriptor, piece)
+        finally:
+            os.close(descriptor)
+
+    def _staging_folder(self, folder: bytes) -> bytes:
+        """Return where to create a file, so that it gets what its `folder` gives to new files.
+
+        If that doesn't exist yet, it will hand down the same as its parent. But if it will have
+        permissions of its own, a temporary folder stands in for it, to keep others out meanwhile.
         """
-        entry = predecessors[path] if path in predecessors else self._worktree.look(path)
-        own = self._permissions_of(entry)
-        is_new = entry is None or own is None or entry.path != path
-        if is_new and self._worktree.is_private(path):
-            return OWNER_ONLY_FILE
-        if own is None and may_be_shortened(path):
-            return OWNER_ONLY_FILE  # The name doesn't tell which file's content this is.
-        if name := parse_conflict_name(path):
-            limit = self._permissions_for(name.subject, predecessors)
-        elif own is None and (old_path := path_before_aside(path)):
-            limit = self._permissions_for(old_path, predecessors)
-        else:
-            limit = None
-        if limit is None:
-            return own
-        mode = limit.mode if own is None else limit.mode & own.mode
-        return limit._replace(mode=mode | S_IWUSR)  # You can delete it, even if that is read-only.
+        if folder not in self._staging_folders:
+            staging = folder
+            if not self._worktree.is_folder(folder):
+                staging = self._staging_folder(folder_of(folder))
+                if permissions := self._permissions.of_folder(folder):
+                    staging = self._names.next_in(staging)
+                    _create_folder(self._temporary_folders.locate(staging), permissions)
+            self._staging_folders[folder] = staging
+        return self._staging_folders[folder]
 
-    def _permissions_of(self, entry: WorktreeEntry | None) -> Permissions | None:
-        """Return the permissions of a regular file. Those of a symlink mean nothing."""
-        status = None if entry is None else self._worktree.listed_status(entry.path)
-        if status is None or not S_ISREG(status.st_mode):
-            return None
-        return Permissions.of(status)
+    @contextmanager
+    def _errors_about(self, path: bytes) -> Iterator[None]:
+        """Name a path in the errors of its temporary file."""
+        try:
+            yield
+        except FileNotFoundError:
+            raise _edited(path) from None
+        except OSError as error:
+            error.filename = self._worktree.absolute(path)
+            raise
 
     def put_all(self, replacements: Sequence[Replacement]) -> None:
         """Remove files, move the staged ones into place, and flush the folders that changed.
@@ -335,8 +334,7 @@ class FileWriter:
             if after is None:
                 retry_if_in_use(os.unlink, name, dir_fd=directory)
             else:
-                _rename(self._staged[path], path, name, directory)
-                del self._staged[path]
+                _rename(self._temporary_folders.locate(self._staged[path]), path, name, directory)
         except FileNotFoundError:
             if entry is None and self._worktree.refusal(path):
                 return  # some systems report an impossible name as a missing one
@@ -372,10 +370,10 @@ def _stat_of(path: bytes, name: bytes, directory: int | None) -> FileStat | None
     return None if entry is None else entry.stat
 
 
-def _rename(staged: bytes, path: bytes, name: bytes, directory: int | None) -> None:
+def _rename(staged: Location, path: bytes, name: bytes, directory: int | None) -> None:
     """Rename a new file into place. Removes empty directories there."""
     try:
-        move_into_place(staged, name, directory)
+        _replace(staged, (name, directory))
     except (IsADirectoryError, PermissionError):  # the second one on Windows
         if not _is_directory(name, directory):
             raise
@@ -388,7 +386,7 @@ def _rename(staged: bytes, path: bytes, name: bytes, directory: int | None) -> N
                 f"{in_quotes(path)} is a folder, but a file should be written there",
                 hint="move the folder away, and try again",
             ) from None
-        move_into_place(staged, name, directory)
+        _replace(staged, (name, directory))
 
 
 def _is_directory(name: bytes, directory: int | None) -> bool:
@@ -398,38 +396,9 @@ def _is_directory(name: bytes, directory: int | None) -> bool:
         return False
 
 
-def move_into_place(staged: bytes, name: bytes, directory: int | None) -> None:
-    """Replace a file in one step, also on another drive that is mounted in the working tree."""
-    try:
-        retry_if_in_use(os.replace, staged, name, dst_dir_fd=directory)
-        return
-    except OSError as error:
-        if error.errno != errno.EXDEV:
-            raise
-    beside = os.path.join(os.path.dirname(name), b".%s.tmp" % os.path.basename(staged))
-    try:
-        _copy(staged, beside, directory)
-        os.replace(beside, name, src_dir_fd=directory, dst_dir_fd=directory)
-    finally:
-        with suppress(FileNotFoundError):
-            os.unlink(beside, dir_fd=directory)
-    os.unlink(staged)
-
-
-def _copy(source: bytes, name: bytes, directory: int | None) -> None:
-    """Copy a file or symlink to a free name, and flush it."""
-    if os.path.islink(source):
-        os.symlink(os.readlink(source), name, dir_fd=directory)
-        return
-    status = os.stat(source)
-    opener = partial(os.open, mode=status.st_mode & OWNER_ONLY, dir_fd=directory)
-    with open(source, "rb") as old, open(name, "xb", opener=opener) as new:
-        copy_permissions(
-            Permissions.of(status), new.fileno(), is_executable=bool(status.st_mode & S_IXUSR)
-        )
-        new.writelines(iter(partial(old.read, 1 << 20), b""))
-        new.flush()
-        flush_file(new.fileno())
+def _replace(source: Location, target: Location) -> None:
+    (old, old_folder), (new, new_folder) = source, target
+    retry_if_in_use(os.replace, old, new, src_dir_fd=old_folder, dst_dir_fd=new_folder)
 
 
 def _remove_empty(name: bytes, directory: int | None) -> None:
@@ -444,30 +413,30 @@ def _remove_empty(name: bytes, directory: int | None) -> None:
     os.rmdir(name, dir_fd=directory)
 
 
-def _create_file(
-    staged: bytes, mode: Mode, content: Iterable[bytes], old: Permissions | None, folder: bytes
-) -> None:
-    """Create a file or symlink at a free path, from which it will move to `folder`.
-
-    A file gets the permissions of `old`, if given, and otherwise those of a new file there.
-    """
-    if mode is Mode.SYMLINK:
-        os.symlink(b"".join(content), staged)
-        return
+def _create_file(location: Location, mode: Mode, permissions: Permissions | None) -> int:
+    """Create and open a file. Without `permissions`, its folder and the umask decide."""
+    name, directory = location
     flags = os.O_WRONLY | os.O_CREAT | os.O_EXCL | getattr(os, "O_BINARY", 0)
     is_executable = mode is Mode.EXECUTABLE
-    bits = EVERYONE if old is None else OWNER_ONLY
-    if not is_executable:
-        bits &= ~EXECUTE
-    descriptor = create_as_if_in(folder, staged, bits) or os.open(staged, flags, bits)
+    bits = EVERYONE if permissions is None else OWNER_ONLY
+    descriptor = os.open(name, flags, bits if is_executable else bits & ~EXECUTE, dir_fd=directory)
+    if permissions is not None:
+        copy_permissions(permissions, descriptor, is_executable=is_executable)
+    return descriptor
+
+
+def _create_folder(location: Location, permissions: Permissions | None) -> None:
+    """Create a folder. Without `permissions`, its parent and the umask decide."""
+    name, directory = location
+    is_open = permissions is None or bool(os.name == "nt" and permissions.mode & S_IROTH)
+    # Windows makes an access list for the owner out of mode 700, and ignores other modes.
+    os.mkdir(name, EVERYONE if is_open else OWNER_ONLY, dir_fd=directory)
+    if permissions is None or os.name == "nt":  # Windows can't open a folder.
+        return
+    descriptor = os.open(name, _DIRECTORY, dir_fd=directory)
     try:
-        if old is not None:
-            copy_permissions(old, descriptor, is_executable=is_executable)
-        for piece in content:
-            write_all(descriptor, piece)
-    except OSError as error:
-        error.filename = staged  # errors of open files don't contain the name
-        raise
+        writable = permissions._replace(mode=permissions.mode | OWNER_ONLY)
+        copy_permissions(writable, descriptor, is_executable=True)
     finally:
         os.close(descriptor)
 
@@ -475,13 +444,15 @@ def _create_file(
 class OpenFolders:
     """Opens the directory of each file. The last one stays open.
 
-    A folder that it creates gets the permissions that are `recorded` for its path, if any.
+    `permissions_of` returns the permissions for a folder that it creates.
     """
 
     def __init__(
-        self, worktree: Worktree, recorded: Mapping[bytes, Permissions] | None = None
+        self,
+        worktree: Worktree,
+        permissions_of: Callable[[bytes], Permissions | None] = lambda _path: None,
     ) -> None:
-        self._recorded = recorded or {}
+        self._permissions_of = permissions_of
         self._worktree = worktree
         self._folder: bytes | None = None
         self._descriptor: int | None = None
@@ -551,14 +522,5 @@ class OpenFolders:
                 raise NotADirectoryError(absolute)
 
     def _create_if_missing(self, path: bytes, name: bytes, directory: int | None) -> None:
-        mode = OWNER_ONLY if self._worktree.is_private(path) else EVERYONE
-        try:
-            os.mkdir(name, mode, dir_fd=directory)
-        except FileExistsError:
-            return
-        if path in self._recorded and os.name != "nt":  # Windows can't open a folder.
-            descriptor = os.open(name, _DIRECTORY, dir_fd=directory)
-            try:
-                copy_permissions(self._recorded[path], descriptor, is_executable=True)
-            finally:
-                os.close(descriptor)
+        with suppress(FileExistsError):
+            _create_folder((name, directory), self._permissions_of(path))

@@ -1,7 +1,7 @@
 """Update the files of the working tree. Every command does it here, through a transaction.
 
-Idea.        Plan first, and refuse before anything changes. Write all new files to a temporary
-             path, and flush them. Record the old and new files in a journal. Then rename each new
+Idea.        Plan first, and refuse before anything changes. Write all new files beside their
+             paths, and flush them. Record the old and new files in a journal. Then rename each new
              file to its path, if the old one hasn't changed since it was read. If the refs are not
              updated afterwards, because of an error or a crash, the journal restores the old files.
 Invariant.   The content of an old file is in the store before it is replaced. Each file is either
@@ -36,6 +36,7 @@ from pyvcs.worktree.git_excludes import settings_paths
 from pyvcs.worktree.ignore_rules import IGNORE_FILES, local_excludes, worktree_ignore
 from pyvcs.worktree.obstacles import entered_repositories, is_open_database
 from pyvcs.worktree.private_edits import edited_paths, is_ignored_edit
+from pyvcs.worktree.private_files import LastPermissions
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.update.journal import read_journal, remove_journal, write_journal
 from pyvcs.worktree.update.move_paths import Moves, backwards, carry, move_paths
@@ -43,6 +44,7 @@ from pyvcs.worktree.update.plan_checkout import CheckoutPlan
 from pyvcs.worktree.update.plan_update import UpdatePlan, UpdatePlanner
 from pyvcs.worktree.update.replace_files import FileWriter
 from pyvcs.worktree.update.roll_back import roll_back
+from pyvcs.worktree.update.temporary_files import remove_temporary_files
 from pyvcs.worktree.worktree import Worktree, file_mode
 from pyvcs.worktree.writers import Writers
 
@@ -120,6 +122,7 @@ class WorktreeUpdater:
         `log` must record the `Leftovers` in the operation log. `untouched` are paths that the
         update is known not to have written, so whatever they have now is somebody's own work.
         """
+        remove_temporary_files(self._store.backend, self._worktree)
         journal = read_journal(self._store)
         # No file changes before the journal is complete. And once the refs have changed, the new
         # files are the right ones.
@@ -170,6 +173,8 @@ class WorktreeUpdater:
         """Write the journal, and then change the files."""
         if not plan.replacements:
             return
+        removed = (file.path for file in plan.replacements if file.found and file.after is None)
+        LastPermissions(self._worktree).record_removed(removed)
         if plan.moves:
             write_journal(
                 self._store, self._worktree, plan.replacements, last_operation, plan.carried

@@ -149,10 +149,10 @@ def test_each_file_of_a_repository_is_deleted_or_known_to_be_harmless() -> None:
         "remotes",
         "git-hosts",
     }
-    refused_or_own = {"replaced-files", "filtering", "storage-copy", "set-aside"}
+    refused_or_own = {"replaced-files", "temporary-files", "filtering", "storage-copy", "set-aside"}
     without_content = {
         *("format", "replica", "config", "exclude", "hooks", "tokens", ".gitignore", "lock"),
-        "deploy-hook-lock",
+        *("deploy-hook-lock", "permissions"),
         *("watcher-alive", "deploy-lock", "once-lock", "peers", "peer-records", "watcher"),
         *("deployed", "disk", "kept-ignored", "git-lock", "git-locks", "service"),
         *("ignored-files", "moved-paths"),

@@ -264,11 +264,66 @@ def test_an_older_release_passes_the_field_on_and_has_the_same_commits(
     assert modes(Terminal(tmp_path / "new")) == CLOSED
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("is_committed", [False, True])
+def test_what_only_a_group_may_read_arrives_closed_and_keeps_that_group_here(
+    pair: Pair, *, is_committed: bool
+) -> None:
+    laptop, desktop = pair
+    laptop.type_line("mkdir bank && echo 1 > bank/pin && echo 2 > key")
+    if is_committed:
+        sync(pair)
+    laptop.type_line("chmod 750 bank && chmod 640 key")
+    sync(pair)
+    assert modes(desktop) == CLOSED
+    desktop.type_line("mv key lock && mv bank savings")
+    sync((desktop, laptop))
+    assert (mode(laptop, "savings"), mode(laptop, "lock")) == (0o750, 0o640)
+
+
+@pytest.mark.needs("setfacl")
+@pytest.mark.parametrize("umask", [0o022, 0o027])
+def test_a_file_that_lets_in_single_accounts_arrives_closed(tmp_path: Path, umask: int) -> None:
+    os.umask(umask)
+    laptop, desktop = Machine(tmp_path / "laptop"), Machine(tmp_path / "desktop")
+    laptop.type_line("echo 1 > pay && chmod 600 pay && setfacl -m u:1234:rw pay")
+    laptop.once()
+    os.umask(0o022)
+    desktop.once()
+    assert mode(desktop, "pay") == 0o600
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("setup", "options", "after"),
+    [
+        ("true", [], 0o700),
+        ("true", ["--pull"], 0o755),
+        ("chmod 775 .", [], 0o775),
+        ("chmod g+s .", [], 0o755),
+        ("echo hello > page.html", [], 0o755),
+    ],
+)
+def test_a_folder_that_a_watcher_fills_is_closed_unless_it_is_meant_for_others(
+    tmp_path: Path, setup: str, options: list[str], after: int
+) -> None:
+    laptop, desktop = Machine(tmp_path / "laptop"), Machine(tmp_path / "desktop")
+    laptop.write("page.html", "hello\n")
+    laptop.once()
+    desktop.type_line(setup)
+    desktop.run(*WATCH.split(), *options, "../hub")
+    assert (mode(laptop, "."), mode(desktop, ".")) == (0o755, after)
+    desktop.folder.chmod(0o755)
+    desktop.run(*WATCH.split(), *options, "../hub")
+    assert mode(desktop, ".") == 0o755
+
+
 # -- whom it must not hurt -----------------------------------------------------------------------
 
 
-def test_a_umask_that_closes_every_file_does_not_sync(tmp_path: Path) -> None:
-    os.umask(0o077)
+@pytest.mark.parametrize("umask", [0o077, pytest.param(0o027, marks=pytest.mark.slow)])
+def test_a_umask_that_closes_every_file_does_not_sync(tmp_path: Path, umask: int) -> None:
+    os.umask(umask)
     laptop = Machine(tmp_path / "laptop")
     laptop.write("blog/post.html", "hello\n")
     laptop.once()
@@ -276,24 +331,23 @@ def test_a_umask_that_closes_every_file_does_not_sync(tmp_path: Path) -> None:
     laptop.once()  # as its service does
     desktop = Machine(tmp_path / "desktop")
     desktop.once()
-    assert [mode(desktop, path) for path in (".", "blog", "blog/post.html")] == [
-        0o755,
-        0o755,
-        0o644,
-    ]
+    assert [mode(desktop, path) for path in ("blog", "blog/post.html")] == [0o755, 0o644]
 
 
 @pytest.mark.slow
-def test_what_a_service_with_a_strict_umask_has_written_closes_no_copy(pair: Pair) -> None:
+@pytest.mark.parametrize("umask", [0o077, 0o027])
+def test_what_a_service_with_a_strict_umask_has_written_closes_no_copy(
+    pair: Pair, umask: int
+) -> None:
     laptop, desktop = pair
     laptop.write("new.html", "hello\n")
     laptop.once()
-    os.umask(0o077)
+    os.umask(umask)
     desktop.once()
     desktop.once()
     os.umask(0o022)
     laptop.once()
-    assert (mode(desktop, "new.html"), mode(laptop, "new.html")) == (0o600, 0o644)
+    assert (mode(desktop, "new.html"), mode(laptop, "new.html")) == (0o666 & ~umask, 0o644)
 
 
 @pytest.mark.slow

@@ -2,15 +2,25 @@
 
 from __future__ import annotations
 
+import errno
 import os
+from collections.abc import Iterator
 from pathlib import Path
 from stat import S_IMODE
 
 import pytest
 
+from support.failing_writes import tried
 from support.terminals.terminal import Terminal
 
 pytestmark = pytest.mark.skipif(os.name == "nt", reason="needs permissions")
+
+
+@pytest.fixture(autouse=True)
+def usual_umask() -> Iterator[None]:
+    before = os.umask(0o022)
+    yield
+    os.umask(before)
 
 
 @pytest.fixture
@@ -60,3 +70,211 @@ def test_a_private_file_keeps_its_owner_when_root_replaces_it(here: Terminal) ->
     status = diary.stat()
     assert diary.read_text() == "Monday\n"
     assert (status.st_uid, status.st_gid, S_IMODE(status.st_mode)) == (1234, 5678, 0o600)
+
+
+def do(terminal: Terminal, steps: str) -> str:
+    """Run the steps between semicolons, and return what the last one prints."""
+    for step in steps.split("; "):
+        program, *words = step.split()
+        done = terminal.run(*words) if program == "pyvcs" else terminal.type_line(step)
+        assert done.code == 0, done
+    return done.out
+
+
+def modes(terminal: Terminal, paths: str) -> str:
+    return " ".join(
+        f"{S_IMODE((terminal.folder / each).stat().st_mode):o}" for each in paths.split()
+    )
+
+
+# -- what comes back -----------------------------------------------------------------------------
+
+COMMIT = "pyvcs commit -Am new"
+WAYS_BACK = [
+    f"{COMMIT}; pyvcs switch main; pyvcs switch later",
+    "pyvcs add bank; pyvcs stash; pyvcs stash pop",
+    f"{COMMIT}; pyvcs rm -r bank; pyvcs undo",
+    f"{COMMIT}; rm -r bank; pyvcs restore bank",
+    "pyvcs add bank; rm -r bank; pyvcs restore bank",
+    f"{COMMIT}; rm -r bank; pyvcs commit -am gone; pyvcs revert HEAD",
+    f"{COMMIT}; pyvcs reset --hard main; pyvcs undo",
+    f"{COMMIT}; pyvcs mv bank/pay pay; pyvcs undo",
+    f"{COMMIT}; pyvcs mv bank safe; pyvcs undo",
+    "pyvcs clean -fd; pyvcs undo",
+]
+
+
+@pytest.mark.parametrize(
+    "steps", [WAYS_BACK[0], *(pytest.param(each, marks=pytest.mark.slow) for each in WAYS_BACK[1:])]
+)
+def test_what_comes_back_is_as_closed_as_it_was(here: Terminal, steps: str) -> None:
+    do(here, f"mkdir -m 750 bank && echo 1 > bank/pay && chmod 640 bank/pay; {steps}")
+    assert modes(here, "bank bank/pay own own/diary") == "750 640 755 644"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "steps",
+    [
+        "pyvcs switch main; pyvcs switch later",
+        "pyvcs status; rm page; pyvcs restore page",
+    ],
+)
+def test_a_file_that_you_have_opened_again_comes_back_open(here: Terminal, steps: str) -> None:
+    do(here, f"echo 1 > page && chmod 600 page; {COMMIT}; pyvcs switch main; pyvcs switch later")
+    do(here, f"chmod 644 page; {steps}")
+    assert modes(here, "page") == "644"
+
+
+@pytest.mark.slow
+def test_the_record_keeps_no_name_and_reaches_no_clone(here: Terminal) -> None:
+    do(here, f"echo 1 > salary && chmod 600 salary; {COMMIT}; pyvcs switch main; pyvcs merge later")
+    do(here, "pyvcs clone . ../clone")
+    assert modes(here, "../clone/salary") == "644"
+    assert "salary" not in here.read(".pyvcs/permissions")
+
+
+# -- what another machine renames ----------------------------------------------------------------
+
+
+@pytest.fixture
+def pair(tmp_path: Path) -> tuple[Terminal, Terminal]:
+    there = Terminal.init(tmp_path / "there")
+    do(there, "mkdir -p diary/2027 site && seq 50 > diary/2027/may && seq 100 150 > pay")
+    do(there, f"seq 200 250 > site/page && touch diary/.keep; {COMMIT}; pyvcs clone . ../here")
+    return Terminal(tmp_path / "here"), there
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("change", "paths", "after"),
+    [
+        ("mv pay wage && echo more >> wage", "wage", "640"),
+        ("mv pay site/page", "site site/page", "755 640"),
+        ("cp pay pay.1 && echo new > pay", "pay pay.1", "640 640"),
+        ("mv diary journal", "journal journal/2027 journal/2027/may", "700 755 644"),
+        ("mv diary journal && echo more >> journal/2027/may", "journal", "700"),
+        ("mkdir old && mv diary old/", "old old/diary", "755 700"),
+        ("mv diary/2027/may site/", "site site/may", "755 600"),
+        ("mv diary/2027 site/", "site site/2027/may", "755 600"),
+        # These have nothing to do with what is closed.
+        ("mv site www", "www www/page", "755 644"),
+        ("rm -r pay diary && mkdir new && seq 7 > new/a && touch new/b", "new new/a", "755 644"),
+        ("mv diary/2027/may diary/may", "diary diary/may", "700 644"),
+    ],
+)
+def test_a_rename_from_elsewhere_opens_nothing_and_closes_nothing_else(
+    pair: tuple[Terminal, Terminal], change: str, paths: str, after: str
+) -> None:
+    here, there = pair
+    do(there, f"{change}; {COMMIT}")
+    do(here, "chmod 640 pay && chmod 700 diary; pyvcs pull")
+    assert modes(here, paths) == after
+
+
+@pytest.mark.slow
+@pytest.mark.root
+def test_a_move_between_the_folders_of_a_team_locks_nobody_out(
+    pair: tuple[Terminal, Terminal],
+) -> None:
+    here, there = pair
+    do(there, f"mv diary/2027/may site/ && mv site/page .; {COMMIT}")
+    do(here, "chmod -R g+w,o-rwx diary site && chown -R 1234 diary; pyvcs pull")
+    assert modes(here, "site/may page") == "660 660"
+
+
+def readable_by_all(folder: Path) -> set[bytes]:
+    """Return the contents that every account can reach and read."""
+    found = set()
+    for path in folder.iterdir():
+        if path.stat().st_mode & 0o004:
+            found |= readable_by_all(path) if path.is_dir() else {path.read_bytes()}
+    return found
+
+
+@pytest.mark.slow
+def test_a_killed_update_opens_nothing_and_leaves_no_temporary_file(
+    pair: tuple[Terminal, Terminal],
+) -> None:
+    here, there = pair
+    do(there, f"mv diary journal && mv pay site/wage; {COMMIT}")
+    do(here, "chmod 600 pay && chmod 700 diary; pyvcs fetch")
+    secrets = {(here.folder / path).read_bytes() for path in ("pay", "diary/2027/may")}
+    had_temporary_files = False
+    for number, each in enumerate(tried(here.folder, "merge origin/main", 0, 2)):
+        assert not secrets & readable_by_all(each), each
+        had_temporary_files |= any(each.rglob(".tmp-*"))
+        if number % 2:
+            (each / "site").rename(each / "moved")
+        assert ".tmp" not in here.at(each).run("status", "--short").out
+        assert not list(each.rglob(".tmp-*")), each
+        assert not secrets & readable_by_all(each), each
+    assert had_temporary_files
+
+
+# -- access control lists, and what a folder gives -----------------------------------------------
+
+ONLY_BOB = "chmod 600 pay && setfacl -m u:1234:rw pay"
+
+
+@pytest.mark.needs("setfacl")
+@pytest.mark.parametrize(
+    ("steps", "path"),
+    [
+        ("pyvcs pull", "pay"),
+        ("pyvcs rm pay; pyvcs undo", "pay"),
+        ("pyvcs status; rm pay; pyvcs restore pay", "pay"),
+        ("pyvcs -C ../there mv pay wage; pyvcs -C ../there commit -m mv; pyvcs pull", "wage"),
+        ("pyvcs merge-file -o pay pay pay pay", "pay"),
+        (
+            "echo sesame >> pay && pyvcs commit -am x && echo sesame | pyvcs filter --text --yes",
+            "pay",
+        ),
+        ("echo mine >> pay && pyvcs watch --once --every=0.01 || true", "pay*conflict*"),
+    ],
+)
+def test_a_file_keeps_its_access_list(
+    pair: tuple[Terminal, Terminal], steps: str, path: str
+) -> None:
+    here, there = pair
+    do(there, f"echo more >> pay; {COMMIT}")
+    before = do(here, f"{ONLY_BOB}; getfacl -c pay")
+    assert do(here, f'{steps}; getfacl -c "$(ls -d {path} | head -1)"') == before
+
+
+@pytest.mark.needs("setfacl")
+def test_a_rollback_restores_access_lists(pair: tuple[Terminal, Terminal]) -> None:
+    here, there = pair
+    do(there, f"rm pay && echo more >> site/page; {COMMIT}")
+    before = do(here, f"{ONLY_BOB}; pyvcs fetch; getfacl -c pay")
+    for each in tried(here.folder, "merge origin/main", errno.EIO, 2):
+        here.at(each).run("status")
+        if (each / "pay").exists():
+            assert do(here.at(each), "getfacl -c pay") == before, each
+
+
+@pytest.mark.root
+@pytest.mark.needs("setfacl")
+@pytest.mark.parametrize(
+    "setup", ["chgrp 5678 site && chmod g+s site", "setfacl -d -m u:1234:rw,o::- site"]
+)
+@pytest.mark.parametrize(
+    "steps", ["true", "chmod o-rx site; pyvcs rm -r site; pyvcs restore -s HEAD site"]
+)
+def test_a_new_file_gets_what_its_folder_gives(
+    pair: tuple[Terminal, Terminal], setup: str, steps: str
+) -> None:
+    here, there = pair
+    do(there, f"mkdir site/deep && echo 1 > site/new && echo 2 > site/deep/new; {COMMIT}")
+    do(here, f"{setup}; {steps}; pyvcs pull; touch site/own")
+    rights = [do(here, f"getfacl site/{name} | tail -n +2") for name in ("own", "new", "deep/new")]
+    assert rights == [rights[0]] * 3
+    assert rights[0] != do(here, "getfacl pay | tail -n +2")
+
+
+@pytest.mark.needs("setfacl")
+def test_a_replaced_file_gains_no_entry_from_its_folder(pair: tuple[Terminal, Terminal]) -> None:
+    here, there = pair
+    do(there, f"echo more >> site/page; {COMMIT}")
+    before = do(here, "chmod 640 site/page && setfacl -d -m u:1234:rw site; getfacl site/page")
+    assert do(here, "pyvcs pull; getfacl site/page") == before

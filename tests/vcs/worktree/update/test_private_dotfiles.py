@@ -59,18 +59,18 @@ WATCH = "watch --once --every=0.01"
 _CHANGING_CALLS = {"open", "mkdir", "rename", "replace", "chmod", "fchmod"}
 
 
-def open_dot_paths(home: Path) -> set[str]:
-    """Return the dot paths that others may use. Of the repository, only its folder counts."""
+def open_dot_paths(home: Path) -> dict[Path, int]:
+    """Return the inodes of the dot paths that others may use; of `.pyvcs`, only its folder."""
     tops = [path for path in home.glob(".*") if path.name != ".pyvcs"]
     paths = [*tops, *(path for top in tops for path in top.rglob("*"))]
     if any(home.glob(".pyvcs/*")):
         paths.append(home / ".pyvcs")
-    return {str(path) for path in paths if path.lstat().st_mode & 0o077}
+    return {path: path.lstat().st_ino for path in paths if path.lstat().st_mode & 0o077}
 
 
 def run_and_spy(home: Terminal, commands: str, stdin: str = "") -> set[str]:
     """Run commands, and return the dot paths that were open after any of their system calls."""
-    seen: set[str] = set()
+    seen: dict[Path, int] = {}
 
     def look(_frame: FrameType, event: str, function: Any) -> None:
         if event == "c_return" and function.__name__ in _CHANGING_CALLS:
@@ -79,7 +79,10 @@ def run_and_spy(home: Terminal, commands: str, stdin: str = "") -> set[str]:
     with tracing(profile=look):
         for command in commands.split("; "):
             assert home.run(*command.split(), check=False, stdin=stdin).code in (0, 1), command
-    return seen
+    # The temporary name of an ordinary file begins with a dot, too.
+    ordinary = {path.lstat().st_ino for path in home.folder.glob("[!.]*/**/*")}
+    ordinary |= {path.lstat().st_ino for path in home.folder.glob("[!.]*")}
+    return {str(path) for path, inode in seen.items() if inode not in ordinary}
 
 
 @pytest.mark.slow

@@ -6,6 +6,7 @@ would list them afterwards, so the watcher makes an empty one; see history/priva
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterator
 
 from pyvcs.history.private_paths import private_fields
@@ -14,22 +15,27 @@ from pyvcs.operations.steps.commit_contents import NewEdit, commit_one
 from pyvcs.paths.tree_paths import join, path_prefixes
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
+from pyvcs.state.private_folders import default_mode
 from pyvcs.transaction import transaction
-from pyvcs.worktree.private_files import private_among, umask_closes_files
+from pyvcs.worktree.private_files import private_among
 from pyvcs.worktree.stat_scan import unpack
 
 
 def commit_closed_files(replica: Replica, scan: WorktreeScan) -> None:
     """List the committed paths that are private here, unless they arrive like that already."""
     worktree = scan.worktree
-    paths = [
+    closed = [
         path
         for path in private_among(worktree, _rescanned_paths(replica, scan))
         if path  # The working tree itself is only closed when a machine joins.
         if not (parse_conflict_name(path) or worktree.is_private(path))
     ]
+    if not closed:
+        return
     # A service may have another umask than you. What it has written then only looks private.
-    if not paths or umask_closes_files(worktree.repository_folder):
+    usual = default_mode(os.fsdecode(worktree.repository_folder))
+    paths = set(private_among(worktree, closed, usual)).intersection(closed)
+    if not paths:
         return
     # The message names no file, for a filter would leave that name in the history.
     edit = NewEdit("Make files private", {}, extra=private_fields(paths), may_change_nothing=True)

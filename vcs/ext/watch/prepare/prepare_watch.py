@@ -43,7 +43,7 @@ from pyvcs.queries.remotes import remotes
 from pyvcs.replica import Replica
 from pyvcs.state.atomic_write import replace_file
 from pyvcs.state.config import HOST_NAME_KEY, ConflictPolicy
-from pyvcs.state.location import RepositoryLocation
+from pyvcs.state.location import FOLDER, RepositoryLocation
 from pyvcs.state.machine import recorded_machine
 from pyvcs.state.private_folders import close_unless_opened, is_open_to_all, is_own_home
 from pyvcs.state.remote import Remote, Ssh
@@ -151,12 +151,12 @@ def prepare_watch(
         if machines:
             connect_machines(replica, machines, options, confirm, notes)
         _name_author(replica, notes)
+        # A remote that couldn't be reached may still bring files, and its own rules.
+        awaits_first_sync = remote is None and bool(remotes(replica))
+        if is_first_run:
+            _keep_others_out(replica, notes, may_receive=awaits_first_sync or bool(machines))
         if replica.refs.position.commit is None:  # only now, because a conflict names the author
             update_worktree(replica, hold=True)
-        if is_first_run:
-            _keep_others_out(replica, notes)
-        # A remote that couldn't be reached may still bring its own rules.
-        awaits_first_sync = remote is None and bool(remotes(replica))
         is_new = not replica.refs.tips and not awaits_first_sync
         if is_new and replica.worktree.is_free(RULES_PATH):
             rules_file = os.fsdecode(replica.worktree.absolute(RULES_PATH))
@@ -165,11 +165,13 @@ def prepare_watch(
         return WatchedFolder(root, name, tuple(notes))
 
 
-def _keep_others_out(replica: Replica, notes: list[str]) -> None:
-    """Close the folder if it is closed on another machine. Say so if it stays open to everybody."""
+def _keep_others_out(replica: Replica, notes: list[str], *, may_receive: bool) -> None:
+    """Close a folder that we fill, or that is closed elsewhere. Say so if it stays open to all."""
     worktree = replica.worktree
     root = os.fsdecode(worktree.root)
-    if not is_own_home(worktree.root) and worktree.is_private(b""):
+    is_empty = os.listdir(worktree.root) == [FOLDER]
+    will_be_filled = is_empty and (may_receive or bool(replica.refs.tips))
+    if not is_own_home(worktree.root) and (will_be_filled or worktree.is_private(b"")):
         close_unless_opened(root)
     if is_open_to_all(worktree.root):
         notes.append(
