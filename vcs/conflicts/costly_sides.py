@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import islice
 
 from pyvcs.conflicts.describe import with_copy_origins
 from pyvcs.conflicts.file_rules import rules_of_file
 from pyvcs.conflicts.open_conflicts import command_to_declare, command_to_resolve
 from pyvcs.conflicts.planned_files import PlannedFiles
+from pyvcs.conflicts.removed_markers import MAX_OPERATIONS
 from pyvcs.conflicts.side_commits import SideCommits
 from pyvcs.errors import Refused
 from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, OpenConflict
@@ -20,8 +22,12 @@ from pyvcs.merge.json.lists.renumbered_records import are_renumbered
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.suggestions.side_cost import Choice, Parts, SideCost, side_cost
 from pyvcs.merge.versions import Versions
+from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File, file_at
 from pyvcs.paths.path_text import in_quotes, key_text
+from pyvcs.refs.ref_codec import decode_position
+from pyvcs.replica import Replica
+from pyvcs.worktree.conflict_notes import CONFLICT_NOTES
 
 
 def check_sides(
@@ -101,16 +107,9 @@ def _with_values(
 
 
 def _whole_versions(files: PlannedFiles, copy: OpenConflict, taken: bytes) -> Parts:
-    """Return the versions of a file that has a conflict copy, or nothing if one is unknown.
-
-    A copy records no base, so we look for that in the history.
-    """
-    replica, store = files.replica, files.replica.store
-    if files.commit is None:
-        return []
-    commits = SideCommits(replica, files.commit, copy.path)
-    first, second = map(commits.writers, with_copy_origins(replica, copy, files.commit).hunk.sides)
-    bases = replica.history.merge_bases(first, second) if first and second else ()
+    """Return the versions of a file that has a conflict copy, or nothing if one is unknown."""
+    store = files.replica.store
+    bases = _bases_of_copy(files.replica, files.commit, copy) if files.commit else ()
     if not bases:
         return []
 
@@ -122,6 +121,40 @@ def _whole_versions(files: PlannedFiles, copy: OpenConflict, taken: bytes) -> Pa
     rejected = copy.file if taken == copy.path else copy.path
     texts = Versions(base, files.file(taken), files.file(rejected)).map(read)
     return [texts] if all(texts) else []
+
+
+def _bases_of_copy(replica: Replica, commit: Oid, copy: OpenConflict) -> Sequence[Oid]:
+    """Return the commits that a copy was merged from. Unlike other conflicts, it stores no base."""
+    store, merging = replica.store, replica.refs.merging
+    if merging and merging.draft == commit and merging.todo:
+        picked = merging.todo[0]
+        if merging.command == "revert":
+            return [picked]
+        return store.commit(picked).parents[(merging.parent or 1) - 1 :]
+    if file_at(store, store.commit(commit).tree, copy.file):
+        sides = with_copy_origins(replica, copy, commit).hunk.sides
+        first, second = map(SideCommits(replica, commit, copy.path).writers, sides)
+    elif edited := _commit_below_edits(replica, copy):
+        return [edited]
+    else:  # Only the working tree has the conflict, as after `stash pop`.
+        last = CONFLICT_NOTES.read(replica.backend).last_merge
+        sources = list(filter(store.has, last.sources if last else ()))
+        first, second = sources[:1], sources[1:]
+    return replica.history.merge_bases(first, second) if first and second else ()
+
+
+def _commit_below_edits(replica: Replica, copy: OpenConflict) -> Oid | None:
+    """Return the commit that your edits were based on, if the copy arose when they left it."""
+    for operation in islice(replica.ref_store.operations(), MAX_OPERATIONS):
+        if operation.files_after().get(copy.file):
+            if "head" not in operation.before:
+                return None
+            before, after = (
+                decode_position(each["head"]) for each in (operation.before, operation.after)
+            )
+            is_gone = before.commit is None or not replica.store.has(before.commit)
+            return None if is_gone or before.commit == after.commit else before.commit
+    return None
 
 
 def _refusal(path: bytes, cost: SideCost) -> Refused:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -221,6 +222,30 @@ def test_the_side_that_has_all_undisputed_edits_is_taken(tmp_path: Path, way: An
     costly = COSTLY["a repeated key"]
     mirrored = costly._replace(ours=costly.theirs, theirs=costly.ours)
     assert way(tmp_path, mirrored, insist=False) == mirrored.ours
+
+
+@SLOW
+@pytest.mark.parametrize(
+    "commands",
+    [
+        ["fetch", "cherry-pick origin/main"],
+        ["fetch", "rebase origin/main"],
+        ["fetch", "merge --squash origin/main"],
+        ["reset HEAD~1", "stash", "pull", "stash pop"],
+        ["reset HEAD~1", "sync --no-stop-on-conflict"],
+    ],
+    ids=lambda commands: commands[-1],
+)
+def test_each_side_of_a_copy_is_refused_for_just_the_other_edit(
+    tmp_path: Path, commands: list[str]
+) -> None:
+    """A conflict copy records no base, so that has to come from the command that made it."""
+    ada = diverged(tmp_path, COSTLY["a table in UTF-16"])
+    for command in commands:
+        ada.run(*command.split(), check=False)
+    errors = (ada.run("resolve", "a.csv", "--side", side, check=False).err for side in "12")
+    named = sorted(re.findall(r'row "(.*?)"', error) for error in errors)
+    assert named == [["mail,26"], ["web,81"]]
 
 
 def test_after_a_refusal_you_can_edit_the_file(tmp_path: Path) -> None:
