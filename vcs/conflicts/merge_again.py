@@ -172,9 +172,9 @@ class FileInConflict:
         return is_edit and all((conflict.hunk.base, *conflict.hunk.contents))
 
     def _is_about_layout(self, conflict: OpenConflict) -> bool:
-        """Return whether no key can help. The versions wouldn't show a move, or a column's past."""
+        """Return whether no key can help. The versions wouldn't even show that a row has moved."""
         problem = conflict.table_problem
-        if problem and problem.cause in (TableCause.MOVED_ROW, TableCause.UNFIT_ROW):
+        if problem and problem.cause is TableCause.MOVED_ROW:
             return True
         return conflict.file in self._layout_files
 
@@ -193,7 +193,7 @@ class FileInConflict:
                 conflicts = map(_with_values, group)
                 fields = missing_identities(conflicts, self._values(group), self._rules)
                 yield from ((field,) for field in fields.values())
-            else:  # The conflict may be older than a declared key.
+            elif not all(map(_is_unfit_row, group)):  # It may be older than a declared key.
                 yield stable_key(self._path, self._versions(self._sides(group)), self._rules)
 
     def _values(self, group: Sequence[OpenConflict]) -> Iterator[Json]:
@@ -336,6 +336,12 @@ def _conflicts_of_values(
         )
         hunks.append(hunk)
     return ConflictFile(ConflictForm.VALUES, tuple(hunks))
+
+
+def _is_unfit_row(conflict: OpenConflict) -> bool:
+    """Return whether a row may not fit a column. A key would accept it unseen."""
+    problem = conflict.table_problem
+    return problem is not None and problem.cause is TableCause.UNFIT_ROW
 
 
 def _pointers_above(pointer: str) -> Iterator[str]:
