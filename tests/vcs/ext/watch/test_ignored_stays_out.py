@@ -188,6 +188,19 @@ def test_no_move_publishes_an_ignored_file(ann, rule, path, move):
     assert "salar" not in ann.run("log", "-p").out
 
 
+@pytest.mark.parametrize(
+    ("move", "path"),
+    [("mv own/a b", "b"), ("mv own/a/may list", "list"), ("gzip x.log", "x.log.gz")],
+)
+def test_add_sends_what_was_moved(ann, move, path):
+    ann.write("x.log", "started\n")
+    ann.ignoring("own/\n*.log\n", "own/a/may")
+    ann.run("watch", "--once", "--every", "0.01", "../hub")
+    assert f"{path} (was ignored" in ann.then(move)
+    assert ann.then(f"pyvcs add {path}", "true") == ""
+    assert path in ann.run("show", "--name-only").out
+
+
 def test_a_file_waits_while_it_is_being_compressed(ann):
     ann.ignoring("*.sql\n", "dump.sql")
     with (ann.folder / "dump.sql.xz").open("w") as output:
@@ -197,14 +210,15 @@ def test_a_file_waits_while_it_is_being_compressed(ann):
     assert ann.files == set()
 
 
+@pytest.mark.parametrize("share", ["add", "commit -Am add"])
 @pytest.mark.parametrize("has_polled", [True, False])
 @pytest.mark.parametrize(("rule", "path"), [("*.draft", "post.draft"), ("drafts/", "drafts/post")])
-def test_you_publish_a_draft_by_naming_it_once(ann, rule, path, has_polled):
+def test_you_publish_a_draft_by_naming_it_once(ann, rule, path, has_polled, share):
     ann.ignoring(f"{rule}\n", path)
     (ann.folder / path).rename(ann.folder / "post.md")
     if has_polled:
         assert "post.md (was ignored" in ann.then("true")
-    assert ann.then("pyvcs commit -Am add post.md; echo more >> post.md", "mv post.md blog") == ""
+    assert ann.then(f"pyvcs {share} post.md; echo more >> post.md", "mv post.md blog") == ""
     assert ann.run("cat", "main:blog").out == f"{SECRET}more\n"
 
 
