@@ -47,8 +47,8 @@ def edit_same_row(world: World, name: str) -> None:
 def change_columns(world: World, name: str) -> None:
     """Change the columns of a table, while a colleague edits it, and bring everybody up to date.
 
-    A conflict about columns is resolved at once. It merges by lines, so a row that somebody
-    appended while it was open would keep its own columns, whichever side is taken.
+    A conflict about columns is resolved at once. If the table has merged by lines, later edits
+    could leave no side that fits.
     """
     colleague = world.other(name)
     path = _common_file(world, name, colleague)
@@ -78,10 +78,9 @@ def _agree_on_columns(world: World, name: str) -> None:
     for question in world.state(name).questions:
         if question.has_header:
             take_and_commit(world, name, question, world.random.choice(["--ours", "--theirs"]))
-    for question in world.state(name).questions:
-        if question.has_header:
-            keep_file(world, name, question)
-            commit(world, name)
+    if left := [question for question in world.state(name).questions if question.has_header]:
+        keep_file(world, name, left[0])  # That closes all conflicts of the table.
+        commit(world, name)
 
 
 def add_lookalikes(world: World, name: str) -> None:
