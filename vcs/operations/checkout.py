@@ -30,7 +30,7 @@ from pyvcs.refs.ref import Merging
 from pyvcs.refs.stage import with_staged
 from pyvcs.replica import Replica
 from pyvcs.transaction import transaction
-from pyvcs.worktree.held_files import base_file, check_not_held
+from pyvcs.worktree.held_files import base_file
 
 _OTHER_CONFLICTS = "`pyvcs conflicts` shows the sides of any conflict, and how to take each"
 
@@ -99,7 +99,6 @@ def check_out_conflicts(replica: Replica, paths: Sequence[bytes]) -> list[Restor
                     f"{in_quotes(path or b'.')} has no conflict to bring back",
                     hint="`pyvcs op log` lists the commands that you can undo",
                 )
-        check_not_held(tx.refs.held, files)
         scan = WorktreeScan(replica, here)
         unstaged = {path: base_file(replica.store, here, {}, path) for path in files}
         refs = with_staged(replica.store, tx.refs, unstaged)

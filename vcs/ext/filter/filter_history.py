@@ -71,7 +71,6 @@ def filter_history(
         replica.check_may_send()
     recover_checkout(replica)
     with transaction(replica, "filter", maintenance=True) as tx, ExitStack() as stack:
-        replica.refs.check_not_merging()
         remove_copy(replica)
         ours = RepositoryTarget(replica, tx)
         theirs = None

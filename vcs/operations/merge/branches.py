@@ -115,7 +115,6 @@ def _merge(replica: Replica, request: _Request, log_as: OperationKind) -> MergeO
     """Commit the merge, and update the files and the refs."""
     with transaction(replica, "merge") as tx:
         refs = tx.refs
-        refs.check_not_merging()
         ours = _our_tip(refs)
         theirs = [oid for name in request.others for oid in _heads_of(replica, refs, name)]
         if ours is not None and _contains_all(replica, ours, theirs):

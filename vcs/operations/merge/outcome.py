@@ -68,7 +68,7 @@ def with_new_conflicts_marked(replica: Replica, merged: MergeOutcome) -> MergeOu
     else:
         old = conflicts_in_commit(replica, merged.before) if merged.before else ()
         new = tuple(set(merged.conflicts) - set(old))
-    with transaction(replica, "merge") as tx:
+    with transaction(replica, "resolve") as tx:
         marked = write_markers(replica, tx, new)
     return replace(merged, marked=tuple(marked))
 

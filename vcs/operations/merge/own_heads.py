@@ -95,7 +95,6 @@ def update_to_tip(
         update = plan_update_to_tip(replica, checked_out, tip)
     else:
         update = replica.planner.plan_checkout(checked_out, tip)
-    tx.check_keeps_staged(tip)
     tx.commit(replace(moved, position=Position(branch, tip)), command, update)
     note_update(replica, update, before=checked_out, theirs=[tip])
     if update.merged_paths:
@@ -112,7 +111,6 @@ def update_to_tip(
 
 def _branch_to_merge(refs: Refs, message: str | None) -> str:
     """Return the current branch, after checking that `pyvcs merge` without arguments can run."""
-    refs.check_not_merging()
     branch = refs.position.branch
     if branch is None:
         raise on_no_branch()

@@ -88,19 +88,9 @@ def begin(
         touched.update(_paths_of_picks(replica, merging.todo[1:]))  # The first is the draft.
     if in_the_way := sorted(touched.intersection(scan.changes)):
         raise changes_in_the_way(scan.worktree, scan.cache, in_the_way)
-    check_nothing_staged(replica, merging.command)
     refs = replace(tx.refs, merging=replace(merging, edited=edited_paths(replica, scan)))
     tx.move_head(refs, Position(position.branch, merging.draft), command)
     note_merge(replica, ours=ours, theirs=theirs, before=ours, after=merging.draft)
-
-
-def check_nothing_staged(replica: Replica, command: str) -> None:
-    """Raise WouldOverwrite if changes are staged, since they would end up in a merge's commit."""
-    if staged := staged_files(replica.store, replica.refs):
-        raise WouldOverwrite(
-            f"staged changes would get into the {command}: {some_in_quotes(sorted(staged))}",
-            hint="commit or stash them, and try again",
-        )
 
 
 def check_nothing_edited(replica: Replica) -> None:
