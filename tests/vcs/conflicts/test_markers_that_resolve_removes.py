@@ -7,8 +7,6 @@ from pathlib import Path
 
 import pytest
 
-from pyvcs.conflicts.removed_markers import edited_conflicts
-from pyvcs.replica import Replica
 from support.terminals.terminal import Terminal
 
 THEIRS = "course,room,fee\nart,R1,27\nyoga,R2,30\nchess,R9,10\n"
@@ -42,5 +40,7 @@ def test_after_undo_you_can_edit_its_markers_away(ada: Terminal) -> None:
     ada.run("undo")
     assert "<<<<<<<" in ada.read("c.csv")
     ada.write("c.csv", THEIRS.replace("27", "26"))
-    [row] = edited_conflicts(Replica.open(ada.folder), [])
-    assert b"art" in row.hunk.base
+    [column] = re.findall(r"removed.*\(id (\w+)\)", ada.run("conflicts", check=False).out)
+    ada.run("resolve", "--id", column)
+    ada.run("commit", "-m", "done")
+    assert "art,R1,26" in ada.read("c.csv")
