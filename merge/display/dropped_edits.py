@@ -39,6 +39,8 @@ _Rows: TypeAlias = Mapping[int, Cells]
 """Some rows of a table, by their index."""
 
 _COMMENT_LINE = re.compile(rb"(?m)^[ \t]*+(?:#|//).*")
+_MEMBER = re.compile(r"(?m)^[ \t-]*+([^:= \t\r\n]++) *+[:=] *+([^#\r\n]*[^# \r\n])")
+"""A line of YAML or TOML, with its key and its value."""
 _MAX_QUOTED = 40
 """How many characters of a row, line or item its name has."""
 
@@ -82,9 +84,27 @@ def dropped_from_document(name: str, texts: Versions[bytes], rules: FileRules) -
     except InvalidDocument:
         return []
     try:
-        return dropped_values(Versions(load(texts.base), ours, load(texts.theirs)), rules)
+        names = dropped_values(Versions(load(texts.base), ours, load(texts.theirs)), rules)
     except InvalidDocument:
-        return dropped_lines(texts.map(partial(_COMMENT_LINE.sub, b"")))
+        base, _, theirs = lines = texts.map(partial(_COMMENT_LINE.sub, b""))
+        # A deleted line may change no value, as when it repeated what an alias provides.
+        return [] if set(theirs.splitlines()) <= set(base.splitlines()) else dropped_lines(lines)
+    disputed = tuple(f"/{key}" for key in _written_differently(texts.base, texts.ours))
+    return [each for each in names if not each.endswith(disputed)]
+
+
+def _written_differently(base: bytes, side: bytes) -> set[str]:
+    """Return the keys whose quotes or zeros a side has changed. Their values seem to be equal.
+
+    >>> _written_differently(b"country: NO", b'country: "NO"')
+    {'country'}
+    """
+    old, new = (set(_MEMBER.findall(text.decode())) for text in (base, side))
+    before, after = (
+        {(key, value.strip("\"'").rstrip("0")) for key, value in members}
+        for members in (old - new, new - old)
+    )
+    return {key for key, _ in before & after}
 
 
 def _loaded(name: str, text: bytes) -> Json:
@@ -151,6 +171,8 @@ def dropped_from_table(texts: Versions[bytes], key: Sequence[str] = ()) -> list[
         return []
     try:
         tables = take_apart(texts, key).tables.map(KeyedTable)
+        for table in tables:
+            table.check_line_endings()
     except InvalidDocument:
         return dropped_lines(texts)
     old = tables.base

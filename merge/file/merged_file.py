@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Literal, TypeAlias
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple, TypeAlias
 
 from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.file.explain_conflict import explain_conflict
@@ -22,6 +23,9 @@ if TYPE_CHECKING:
 
 Format: TypeAlias = Literal["json", "jsonl", "yaml", "toml", "ini", "text", "binary", "same"]
 """How a file was merged. With `same`, one side was used unchanged, whatever its format."""
+
+_MAX_NAMED = 5
+"""How many dropped edits a message names."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -120,6 +124,21 @@ class MergedFile:
     def fails_a_check(self) -> bool:
         """Whether all changes have merged, but into an invalid result. No side can resolve that."""
         return any(conflict.kind is ConflictKind.CHECK for conflict in self.conflicts)
+
+
+class SideCost(NamedTuple):
+    """The names of the edits that a side drops, and by pointer the `keys` that would keep them."""
+
+    dropped: Sequence[str]
+    keys: Mapping[str, tuple[str, ...]]
+
+    @property
+    def message(self) -> str:
+        """Why the side is refused."""
+        named = ", ".join(self.dropped[:_MAX_NAMED])
+        if len(self.dropped) > _MAX_NAMED:
+            named += f", and {len(self.dropped) - _MAX_NAMED} more"
+        return f"this side would drop the other side's unrelated edits: {named}"
 
 
 def trivial_merge(base: bytes | None, ours: bytes, theirs: bytes, rules: FileRules) -> bytes | None:

@@ -7,18 +7,14 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from functools import partial
-from typing import TYPE_CHECKING
 
 from pyvcs.merge.file.merge_file import merge_versions
-from pyvcs.merge.file.merged_file import FileConflict, MergedFile
+from pyvcs.merge.file.merged_file import FileConflict, MergedFile, SideCost
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.result import SideName
 from pyvcs.merge.suggestions.checks import with_checks
 from pyvcs.merge.text.conflict_markers import Labels, Style
 from pyvcs.merge.versions import Versions
-
-if TYPE_CHECKING:
-    from pyvcs.merge.suggestions.side_cost import SideCost
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,7 +10,7 @@ Not handled. A conflict about one value or one row is narrow already, and you ca
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from typing import NamedTuple, TypeAlias
@@ -24,7 +24,7 @@ from pyvcs.merge.display.dropped_edits import (
     in_one_encoding,
 )
 from pyvcs.merge.display.missing_identity import pattern_for, stable_field
-from pyvcs.merge.file.merged_file import FileConflict, MergedFile
+from pyvcs.merge.file.merged_file import FileConflict, MergedFile, SideCost
 from pyvcs.merge.file_format import BY_VALUE, is_binary, is_lock_file
 from pyvcs.merge.json.value import ABSENT, SideValue
 from pyvcs.merge.json.value_rules import FileRules, PointerPattern, ValueRule
@@ -40,9 +40,6 @@ from pyvcs.merge.versions import Versions
 Parts: TypeAlias = Sequence[bytes | Versions[bytes]]
 """The merged lines of a file, and its conflicts between them."""
 
-_MAX_NAMED = 5
-"""How many dropped edits a message names."""
-
 
 class Choice(NamedTuple):
     """The conflicts of a file in which you take a side. In each, that side is called ours.
@@ -57,21 +54,6 @@ class Choice(NamedTuple):
     everywhere: Parts = ()
     values: Sequence[FileConflict] = ()
     document: SideValue = ABSENT
-
-
-class SideCost(NamedTuple):
-    """The names of the edits that a side drops, and by pointer the `keys` that would keep them."""
-
-    dropped: Sequence[str]
-    keys: Mapping[str, Key]
-
-    @property
-    def message(self) -> str:
-        """Why the side is refused."""
-        named = ", ".join(self.dropped[:_MAX_NAMED])
-        if len(self.dropped) > _MAX_NAMED:
-            named += f", and {len(self.dropped) - _MAX_NAMED} more"
-        return f"this side would drop the other side's unrelated edits: {named}"
 
 
 def side_cost(choice: Choice) -> SideCost | None:

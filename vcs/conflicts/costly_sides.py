@@ -16,11 +16,11 @@ from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, OpenConfl
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.layout_hunks import layout_question
 from pyvcs.merge.conflicts.value_hunks import decode_value, document_value
-from pyvcs.merge.file.merged_file import FileConflict
+from pyvcs.merge.file.merged_file import FileConflict, SideCost
 from pyvcs.merge.file_format import MAX_MERGE_BYTES, format_of
 from pyvcs.merge.json.lists.renumbered_records import are_renumbered
 from pyvcs.merge.result import ConflictKind
-from pyvcs.merge.suggestions.side_cost import Choice, Parts, SideCost, side_cost
+from pyvcs.merge.suggestions.side_cost import Choice, Parts, side_cost
 from pyvcs.merge.versions import Versions
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File, file_at

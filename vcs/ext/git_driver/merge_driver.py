@@ -10,9 +10,8 @@ import os
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
-from pyvcs.merge.file.merged_file import FileConflict, MergedFile
+from pyvcs.merge.file.merged_file import FileConflict, MergedFile, SideCost
 from pyvcs.merge.file_format import RULES_PATH
 from pyvcs.merge.json.value_conflict import ValueConflict, ValueConflicts
 from pyvcs.merge.json.value_rules import FileRules
@@ -21,9 +20,6 @@ from pyvcs.merge.rules.rules import rules_for_path
 from pyvcs.merge.rules.rules_file import rules_in_effect
 from pyvcs.merge.suggestions.loose_file import LooseFile
 from pyvcs.merge.text.conflict_markers import Labels, Style
-
-if TYPE_CHECKING:
-    from pyvcs.merge.suggestions.side_cost import SideCost
 
 IN_CONFLICT = 10
 """Exit code for a conflict. Not 1, because Python exits with 1 if it can't import pyvcs."""

@@ -26,11 +26,10 @@ from pyvcs.ext.git_driver.merge_driver import (
 )
 from pyvcs.git.run_git import GitRepository, git_worktree
 from pyvcs.merge.file.merge_file import merge_versions
-from pyvcs.merge.file.merged_file import MergedFile
+from pyvcs.merge.file.merged_file import MergedFile, SideCost
 from pyvcs.merge.result import ConflictKind, SideName
 from pyvcs.merge.rules.rules_file import rules_from
 from pyvcs.merge.suggestions.new_identity import IdentityRule, Key, identity_rule
-from pyvcs.merge.suggestions.side_cost import SideCost
 from pyvcs.merge.text.merge_text import merge_text
 from pyvcs.merge.versions import Versions
 from pyvcs.operations.resolve.by_identity import Declared, rules_in_conflict, unfit_key

@@ -123,24 +123,38 @@ def test_a_side_of_renumbered_rows_drops_no_edit_if_their_number_is_the_declared
     assert ann.read("tasks.csv").split()[1:] == ours.replace("test,5", "test,60").split()
 
 
+def test_a_side_of_rows_that_keep_their_numbers_is_taken(tmp_path: Path) -> None:
+    ann = table_in_conflict(tmp_path, *(f"1,lint,{n} 2,test,{n}" for n in (5, 6, 7)))
+    ann.run("resolve", "--theirs", "tasks.csv")
+    assert "2,test,7" in ann.read("tasks.csv").split()
+
+
+def insist_without_a_key(ann: Terminal, path: str, side: str, *, dropped: str) -> None:
+    refusal = ann.run("resolve", side, path, check=False).err
+    assert dropped in refusal
+    assert "--identity" not in refusal
+    ann.run("resolve", side, path, "--force")
+
+
 @pytest.mark.parametrize(
     ("base", "ours", "theirs"),
     [
-        ("1,lint,5 2,test,5", "1,lint,6 2,test,6", "1,lint,7 2,test,7"),
         ("1,a,5 2,a,6 3,a,7", "1,a,4 2,a,5 3,a,6 4,a,7", "1,a,5 2,a,9 3,a,7"),
         ("1,a,5 2,b,5 3,c,5", "1,z,2 2,a,5 3,b,5 4,c,5", "1,a,5 2,b,9 3,c,5"),
     ],
-    ids=["not renumbered", "no other key", "the names may have shifted instead"],
+    ids=["no other key", "the names may have shifted instead"],
 )
-def test_a_side_of_other_rows_is_taken(tmp_path: Path, base: str, ours: str, theirs: str) -> None:
+def test_no_key_is_proposed_for_other_rows(
+    tmp_path: Path, base: str, ours: str, theirs: str
+) -> None:
     ann = table_in_conflict(tmp_path, base, ours, theirs)
-    ann.run("resolve", "--theirs", "tasks.csv")
+    insist_without_a_key(ann, "tasks.csv", "--theirs", dropped="the new row")
     assert theirs.split()[1] in ann.read("tasks.csv").split()
 
 
-def test_a_side_is_taken_if_no_key_can_apply_to_the_table(tmp_path: Path) -> None:
+def test_no_key_is_proposed_if_none_can_apply_to_the_table(tmp_path: Path) -> None:
     base = "nr,task,minutes\n1,lint,4\n2,test,5\n3,ship,8\n"
     ours = base.replace("lint,4", "lint,6")
     ann = files_in_conflict(tmp_path, "t.csv", base, ours, base.replace("\n", "\r") + "4,tell,1\r")
-    ann.run("resolve", "--ours", "t.csv")
+    insist_without_a_key(ann, "t.csv", "--ours", dropped='the new line "4,tell,1"')
     assert "1,lint,6" in ann.read("t.csv")
