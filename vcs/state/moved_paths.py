@@ -7,11 +7,10 @@ The file `moved-paths` has a list of `[operation number, command, [[old path, ne
 from __future__ import annotations
 
 import os
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 from pyvcs.objects.backends.base import Backend
-from pyvcs.refs.operation_log import LoggedOperation
 from pyvcs.state.state_file import StateFile
 
 MAX_COMMANDS = 1000
@@ -43,12 +42,14 @@ def record_moves(
     )
 
 
-def recorded_moves(backend: Backend, steps: Sequence[LoggedOperation]) -> list[tuple[bytes, bytes]]:
-    """Return the old and new paths of the `steps`. If a `mv` has failed, another has its number."""
-    logged = {(step.number, step.command) for step in steps}
+def recorded_moves(backend: Backend, logged: Mapping[int, str]) -> list[tuple[bytes, bytes]]:
+    """Return the old and new paths of some `logged` commands, given as their text by number.
+
+    The number isn't enough: if a `mv` fails, the next command gets it.
+    """
     return [
         (os.fsencode(old), os.fsencode(new))
         for number, text, moves in _COMMANDS.read(backend)
-        if (number, text) in logged
+        if logged.get(number) == text
         for old, new in moves
     ]
