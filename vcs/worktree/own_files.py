@@ -4,8 +4,9 @@ When a process closes any descriptor of a file, it loses all its locks on that f
 a program has a SQLite database open, and asks us for its status, our read would unlock the
 database, and rows would be lost. So another process reads such a file for us.
 
-Cost.        One `fstat` for each descriptor of this process, at most every `MAX_AGE_SECONDS`.
-Not handled. A file that another thread has opened since then.
+Cost.        One `fstat` for each descriptor of this process, before the first file is read. That is
+             repeated for at most a twentieth of the time.
+Not handled. A file that another thread has opened since the last of these looks.
 """
 
 from __future__ import annotations
@@ -17,8 +18,8 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
-MAX_AGE_SECONDS = 0.02
-"""How long a list of descriptors is used. A server has thousands, and a scan reads many files."""
+_REUSE_FACTOR = 20
+"""How much longer we use a list of descriptors than it took to make. A watcher has thousands."""
 
 
 class OwnFiles:
@@ -30,9 +31,10 @@ class OwnFiles:
 
     def has(self, path: bytes, inode: int) -> bool:
         """Return whether we must not open the file at an absolute path, which has this inode."""
-        if time.monotonic() > self._expiry:
+        start = time.monotonic()
+        if start > self._expiry:
             self._descriptors = _descriptors_by_inode()
-            self._expiry = time.monotonic() + MAX_AGE_SECONDS
+            self._expiry = start + _REUSE_FACTOR * (time.monotonic() - start)
         for descriptor in self._descriptors.get(inode, ()):
             with suppress(OSError):
                 if os.path.samestat(os.fstat(descriptor), os.lstat(path)) and _may_lock(descriptor):

@@ -10,20 +10,20 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
 from contextlib import suppress
-from functools import cached_property
+from functools import cached_property, partial
 from stat import S_IRWXG, S_IRWXO, S_ISDIR, S_IWUSR, S_IXGRP, S_IXOTH
-from typing import TYPE_CHECKING
 
 from pyvcs.errors import PyvcsError
 from pyvcs.merge.conflicts.names import may_be_shortened, parse_conflict_name, path_before_aside
+from pyvcs.objects.codec import encode, oid_of
 from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.store.tree_files import Difference
 from pyvcs.paths.tree_paths import folder_of, folders_above, is_within, path_prefixes
 from pyvcs.state.permissions import OWNER_ONLY_FILE, OWNER_ONLY_FOLDER, Permissions
 from pyvcs.worktree.private_files import LastPermissions, is_closed, usual_mode
 from pyvcs.worktree.worktree import Worktree
 
-if TYPE_CHECKING:
-    from pyvcs.worktree.update.replace_files import Replacement
+_EMPTY = oid_of(encode(b""))
 
 
 class NewPermissions:
@@ -42,9 +42,9 @@ class NewPermissions:
         self._sources: dict[bytes, bytes] = {}
         self._renamed_folders: dict[bytes, Permissions | None] = {}
 
-    def follow_renames(self, store: ObjectStore, replacements: Collection[Replacement]) -> None:
+    def follow_renames(self, store: ObjectStore, files: Collection[Difference]) -> None:
         """Let files and folders take their permissions along. Call this before any has changed."""
-        self._sources = self._find_sources(store, replacements)
+        self._sources = self._find_sources(store, files)
         for path, source in self._sources.items():
             left = self._folders_left(source, path)
             for old, new in zip(folders_above(source), folders_above(path), strict=False):
@@ -115,10 +115,13 @@ class NewPermissions:
         own = self._now(source, is_folder=False)
         for folder in self._folders_left(source, path):
             old = self._now(folder, is_folder=True)
-            if old and not old.mode & S_IXOTH:
-                barriers = filter(None, [own, *map(self.of_folder, folders_above(path))])
-                if not any(_keeps_out_as_many(barrier, old) for barrier in barriers):
-                    return OWNER_ONLY_FILE
+            if old is None or old.mode & S_IXOTH:
+                continue
+            # A group may need the file's own bits, so the folder that we create for it counts, too.
+            of_folder = self.of_folder if old.mode & S_IXGRP else partial(self._now, is_folder=True)
+            barriers = filter(None, [own, *map(of_folder, folders_above(path))])
+            if not any(_keeps_out_as_many(barrier, old) for barrier in barriers):
+                return OWNER_ONLY_FILE
         return own
 
     def _folders_left(self, source: bytes, path: bytes) -> list[bytes]:
@@ -130,23 +133,23 @@ class NewPermissions:
         own = self._now(path, is_folder=False)
         return _is_restricted(own) or bool(self._folders_left(path, b""))
 
-    def _may_be_source(self, file: Replacement) -> bool:
+    def _may_be_source(self, file: Difference) -> bool:
         """All empty files are equal, so they count only if they have something to protect."""
-        if file.found is None:
+        if file.before is None:
             return False
-        return file.found.stat.size > 0 or _is_restricted(self._now(file.path, is_folder=False))
+        return file.before.oid != _EMPTY or _is_restricted(self._now(file.path, is_folder=False))
 
-    def _readers_of(self, file: Replacement) -> tuple[int, int]:
+    def _readers_of(self, file: Difference) -> tuple[int, int]:
         return _readers(self._now(file.path, is_folder=False) or OWNER_ONLY_FILE)
 
     def _find_sources(
-        self, store: ObjectStore, files: Collection[Replacement]
+        self, store: ObjectStore, files: Collection[Difference]
     ) -> dict[bytes, bytes]:
         """Return the old path of each file that gets the content of another one."""
         changed = [file for file in files if file.before != file.after]
         leaving = list(filter(self._may_be_source, changed))
         removed = {file.path: file.before for file in leaving if file.before and not file.after}
-        created = {file.path: file.after for file in changed if file.after and not file.found}
+        created = {file.path: file.after for file in changed if file.after and not file.before}
         protected = [file for file in leaving if self._is_protected(file.path)]
         protected.sort(key=self._readers_of, reverse=True)  # Of equal files, the last one counts.
         by_version = {version: path for path, version in removed.items()}

@@ -22,7 +22,7 @@ from pyvcs.objects.kind import Mode
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.objects.store.damage import reading_file
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.store.tree_files import File
+from pyvcs.objects.store.tree_files import Difference, File
 from pyvcs.paths.path_text import in_quotes
 from pyvcs.paths.tree_paths import base_name, folder_of, path_prefixes
 from pyvcs.state.permissions import EVERYONE, EXECUTE, OWNER_ONLY, Permissions, copy_permissions
@@ -201,7 +201,8 @@ class FileWriter:
     def stage(self, replacements: Collection[Replacement], progress: Progress = quiet) -> None:
         """Write each new file beside its path, and flush it to disk."""
         self.untouched = {file.path for file in replacements}
-        self._permissions.follow_renames(self._store, replacements)
+        versions = [Difference(path, found and old, new) for path, found, old, new in replacements]
+        self._permissions.follow_renames(self._store, versions)
         self._names.reserve_beside(
             file.path for file in replacements if file.after not in (None, file.before)
         )

@@ -152,7 +152,7 @@ def pair(tmp_path: Path) -> tuple[Terminal, Terminal]:
         ("mv pay wage && echo more >> wage", "wage", "640"),
         ("mv pay site/page", "site site/page", "755 640"),
         ("cp pay pay.1 && echo new > pay", "pay pay.1", "640 640"),
-        ("mv diary journal", "journal journal/2027 journal/2027/may", "700 755 644"),
+        ("mv diary journal", "journal journal/2027 journal/2027/may", "700 755 600"),
         ("mv diary journal && echo more >> journal/2027/may", "journal", "700"),
         ("mkdir old && mv diary old/", "old old/diary", "755 700"),
         ("mv diary/2027/may site/", "site site/may", "755 600"),
@@ -181,6 +181,16 @@ def test_a_move_between_the_folders_of_a_team_locks_nobody_out(
     do(there, f"mv diary/2027/may site/ && mv site/page .; {COMMIT}")
     do(here, "chmod -R g+w,o-rwx diary site && chown -R 1234 diary; pyvcs pull")
     assert modes(here, "site/may page") == "660 660"
+
+
+@pytest.mark.slow
+def test_a_group_can_still_read_the_files_of_its_renamed_folder(
+    pair: tuple[Terminal, Terminal],
+) -> None:
+    here, there = pair
+    do(there, f"mv site www; {COMMIT}")
+    do(here, "chmod 750 site; pyvcs pull")
+    assert modes(here, "www www/page") == "750 644"
 
 
 def readable_by_all(folder: Path) -> set[bytes]:
