@@ -26,7 +26,7 @@ Cost.        An ignored folder takes one entry, and two system calls. A scan onl
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property
@@ -315,13 +315,15 @@ class SkipTracker:
         if self.record.rule_files != frozenset(paths):
             self._update(lambda record: replace(record, rule_files=frozenset(paths)))
 
-    def tie(self, skipped: Iterable[bytes], deleted: frozenset[bytes]) -> set[bytes]:
-        """Return the `deleted` files that were already gone when a `skipped` path turned up."""
+    def tie(self, skipped: Collection[bytes], deleted: frozenset[bytes]) -> set[bytes]:
+        """Return the `deleted` files that have turned up together with a `skipped` path."""
         ties, old = {}, self.record.ties
         for path in skipped:
             # Once you commit a file of a skipped folder, the others are listed, but are not new.
-            known = (old[each] for each in (path, *folders_above(path)) if each in old)
-            ties[path] = deleted & next(known, deleted)
+            if known := [each for each in (path, *folders_above(path)) if each in old]:
+                ties[path] = deleted & old[known[0]]
+        unexplained = deleted.difference(*ties.values())
+        ties = {path: ties.get(path, unexplained) for path in skipped}
         if ties != self.record.ties:
             with suppress(OSError):  # On a full disk, all deletions wait.
                 self._update(lambda record: replace(record, ties=ties))

@@ -3,7 +3,7 @@
 Suppose that you move `photos` to a larger disk, and leave a symlink. You still see every photo, so
 you wouldn't notice that a commit deletes them, and leaves the other machines a link to nowhere.
 The link needn't work: that disk may be unplugged. To delete the files everywhere, name the link in
-`pyvcs commit PATH`. Until then, incoming changes to these files wait: a merge would move the link
+`pyvcs add PATH`. Until then, incoming changes to these files wait: a merge would move the link
 aside, and leave an ordinary deletion.
 """
 

@@ -3,7 +3,7 @@
 Suppose that you add a tracked folder to `.pyvcs/exclude`, and delete it. You only want it gone from
 this machine. But if the deletion were committed, the other replicas would delete the folder, too,
 because they only keep a removed file if a committed rule ignores it. To delete it everywhere, name
-it in `pyvcs commit PATH`.
+it in `pyvcs add PATH`. The same record keeps the deletions that have waited behind a symlink.
 """
 
 from __future__ import annotations

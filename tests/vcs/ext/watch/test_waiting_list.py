@@ -91,6 +91,16 @@ def test_an_entry_is_listed_until_you_add_it(
     assert entry not in listed(laptop)
 
 
+@pytest.mark.slow
+def test_a_large_import_holds_back_only_its_own_folder(pair: Pair) -> None:
+    laptop, _ = pair
+    for number in range(MANY_FILES):
+        laptop.write(f"notes/holiday/{number}.jpg", str(number))
+    laptop.write("notes/pasted.png", "an image")
+    assert arrived(pair, "notes/pasted.png") == "an image"
+    assert listed(laptop) == {"notes/holiday": SkipReason.LARGE}
+
+
 def test_a_running_watcher_sends_a_renamed_git_project_in_one_commit(pair: Pair) -> None:
     laptop, desktop = pair
     laptop.type_line("mkdir app/.git; echo ref > app/.git/HEAD; mv app shop")
@@ -124,6 +134,16 @@ def test_a_deletion_waits_for_all_entries_that_came_with_it(pair: Pair) -> None:
     assert arrived(pair, "notes/a.md")
     laptop.run("add", "a.kdbx")
     assert arrived(pair, "notes/a.md")
+    laptop.run("add", "b.kdbx")
+    assert arrived(pair, "notes/a.md") is None
+
+
+@pytest.mark.slow
+def test_a_deletion_follows_a_renamed_entry_but_waits_for_no_later_one(pair: Pair) -> None:
+    laptop, _ = pair
+    for command in ("rm notes/a.md; echo 1 > a.kdbx", "mv a.kdbx b.kdbx", "echo A=1 > .env"):
+        laptop.type_line(command)
+        assert arrived(pair, "notes/a.md")
     laptop.run("add", "b.kdbx")
     assert arrived(pair, "notes/a.md") is None
 
