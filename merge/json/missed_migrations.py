@@ -17,7 +17,7 @@ from functools import cache
 from itertools import permutations
 from typing import Any, NamedTuple, TypeAlias
 
-from pyvcs.merge.json.aliases import is_alias
+from pyvcs.merge.json.aliases import ALIAS
 from pyvcs.merge.json.pointer import join_pointer, resolve_pointer
 from pyvcs.merge.json.value import ABSENT, Json, Number, SideValue, members_of
 from pyvcs.merge.json.value_conflict import ValueConflict, below
@@ -215,7 +215,7 @@ def _types(value: Json, above: _Field = ()) -> dict[_Field, str]:
     """Return each field with the name of its type, or "" if it may stand for any, as null does."""
     types: dict[_Field, str] = {}
     for key, member in value.items() if isinstance(value, dict) else ():
-        is_untyped = member is None or member == "" or is_alias(member)
+        is_untyped = type(member) is str and member[: len(ALIAS)] in ("", ALIAS)
         types[(*above, key)] = "" if is_untyped else _TYPE_NAMES.get(type(member), "")
         if isinstance(member, dict):
             types |= _types(member, (*above, key))

@@ -5,14 +5,14 @@ Idea.        Ann moves a card into a list that Bob deletes. List by list, that i
              version has once, but in different lists, and check that each side keeps them once.
 Invariant.   A clean merge stays as it is, and no edit follows a guessed move: an order that was
              shipped is not the invoice with its number.
-Cost.        Linear in the parts of a document that a side has changed. Only if an item may have
-             moved, linear in all of it.
+Cost.        Linear in the parts of a document that a side has changed. Only if an item in a
+             conflict may have moved, linear in all of it.
 Not handled. A card whose fields have mostly changed, because each list may count its own records.
 """
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from dataclasses import replace
 
@@ -22,7 +22,7 @@ from pyvcs.merge.json.lists.free_order import is_a_sequence
 from pyvcs.merge.json.lists.match_items import identity_of
 from pyvcs.merge.json.lists.moved_items import ItemMove, MovableItem, movable_items
 from pyvcs.merge.json.pointer import join_pointer, resolve_pointer
-from pyvcs.merge.json.value import Json, members_of
+from pyvcs.merge.json.value import Json, SideValue, all_values, members_of
 from pyvcs.merge.json.value_conflict import ValueConflicts, take
 from pyvcs.merge.json.value_merge import ValueMerge
 from pyvcs.merge.json.value_rules import ITEM_ITSELF, FileRules, Path, PointerPattern, ValueRule
@@ -32,43 +32,87 @@ _ALL_MAY_MOVE = PointerPattern.parse("/**"), ValueRule(moves=True)
 _PLAIN_IDS = ValueRule(identity=ITEM_ITSELF)
 
 
-def rules_with_moves(rules: FileRules, *, base: Json, ours: Json, theirs: Json) -> FileRules | None:
-    """Return rules under which items may move, or None if no item seems to have moved."""
+def rules_with_moves(
+    rules: FileRules, versions: Versions[Json], conflicts: ValueConflicts
+) -> FileRules | None:
+    """Return rules under which items may move, or None if none in a conflict seems to have."""
     keys = ValueKeys()
+    disputed = _disputed_names(conflicts, keys)
     id_lists: set[Path] = set()
-    is_resized = may_have_cards = False
-    for side in (ours, theirs):
-        lists = list(_changed_lists((), base, side))
+    is_resized = is_at_stake = False
+    for side in versions.heads if disputed else ():
+        lists = list(_changed_lists((), versions.base, side, keys))
         left = _places(((path, old) for path, old, _ in lists), keys)
         arrived = _places(((path, new) for path, _, new in lists), keys)
         has_new_length = {path: len(old) != len(new) for path, old, new in lists}
         for name in left.keys() & arrived.keys():
             if isinstance(name, tuple):
-                may_have_cards |= left[name] != arrived[name]
+                is_at_stake |= name in disputed and left[name] != arrived[name]
             elif len(left[name]) == len(arrived[name]) == 1:
                 [source], [target] = left[name], arrived[name]
                 if _are_columns(source, target):
                     id_lists |= {source, target}
                     is_resized |= has_new_length[source] or has_new_length[target]
+                    is_at_stake |= name in disputed
+    if not is_at_stake:
+        return None
     # Lists that all keep their lengths may be coordinates, which share numbers by chance.
     patterns = sorted({_pattern(path) for path in id_lists}) if is_resized else []
-    if not (patterns or may_have_cards):
-        return None
     guesses = [_ALL_MAY_MOVE, *((PointerPattern(steps), _PLAIN_IDS) for steps in patterns)]
     return replace(rules, value_rules=(*guesses, *rules.value_rules))
 
 
+def _disputed_names(conflicts: ValueConflicts, keys: ValueKeys) -> set[Hashable]:
+    """Return the names of the possible cards that only some versions of a conflict have."""
+
+    def names_in(value: SideValue) -> Counter[Hashable]:
+        return Counter(
+            identity_of(part, keys) if type(part) is dict else part
+            for part in all_values(value)
+            if type(part) in (dict, int, str)
+        )
+
+    names: set[Hashable] = set()
+    for conflict in conflicts:
+        if not conflict.is_order:
+            base, ours, theirs = map(names_in, (conflict.base, *conflict.sides))
+            names.update((base | ours | theirs) - (base & ours & theirs))
+    return names - {None}
+
+
 def _changed_lists(
-    path: Path, old: Json, new: Json
+    path: Path, old: Json, new: Json, keys: ValueKeys
 ) -> Iterator[tuple[Path, list[Json], list[Json]]]:
     """Yield the lists that differ between two values. One that a value lacks counts as empty."""
     if old == new:
         return
-    before, after = (dict(members_of(v)) if isinstance(v, (dict, list)) else {} for v in (old, new))
     if {type(old), type(new)} <= {list, type(None)}:
         yield path, old if isinstance(old, list) else [], new if isinstance(new, list) else []
+    before, after = (dict(members_of(v)) if isinstance(v, (dict, list)) else {} for v in (old, new))
+    if isinstance(old, list) and isinstance(new, list):
+        after = dict(zip(_old_indices(old, new, keys), new, strict=True))
     for step in before | after:
-        yield from _changed_lists((*path, step), before.get(step), after.get(step))
+        one, other = before.get(step), after.get(step)
+        if isinstance(one, (dict, list)) or isinstance(other, (dict, list)):
+            yield from _changed_lists((*path, step), one, other, keys)
+
+
+def _old_indices(old: list[Json], new: list[Json], keys: ValueKeys) -> Iterator[int]:
+    """Yield a distinct index for each new item: the one that it seems to have had, if any.
+
+    Otherwise, all items after an insertion would seem to have changed. A wrong guess costs time.
+    """
+    by_name = {identity_of(item, keys): index for index, item in enumerate(old)}
+    unused = set(range(len(old)))
+    shift = len(old) - len(new)
+    for index, item in enumerate(new):
+        if name := identity_of(item, keys):
+            was = by_name.get(name, -1)
+        else:
+            is_at_the_end = 0 <= index + shift < len(old) and old[index + shift] == item
+            was = index + shift if is_at_the_end else index
+        yield was if was in unused else len(old) + index
+        unused.discard(was)
 
 
 def _places(lists: Iterable[tuple[Path, list[Json]]], keys: ValueKeys) -> dict[Hashable, set[Path]]:
