@@ -72,7 +72,7 @@ def test_the_words_of_each_conflict_lead_to_its_example_and_to_no_other() -> Non
 def test_an_example_prints_its_conflict_unless_you_add_its_rule(
     example: Example, tmp_path: Path
 ) -> None:
-    done = example.merge(tmp_path / "default", "")
+    done = example.merge(tmp_path / "default", example.given_rules)
     assert done.code == 1
     if not example.message.startswith("Conflict:"):  # A merge only counts several conflicts.
         done = Terminal(tmp_path / "default").run("conflicts", check=False)

@@ -137,14 +137,15 @@ def test_two_insertions_in_a_numbered_list_lose_and_double_no_record(
     assert (merged.take(attrgetter("ours")), merged.take(attrgetter("theirs"))) == (ours, theirs)
 
 
-def test_a_card_that_moved_out_of_a_deleted_list_can_be_there_twice() -> None:
+def test_a_card_that_moved_out_of_a_deleted_list_is_there_once() -> None:
     card, edited_card = {"id": 1, "text": "sail"}, {"id": 1, "text": "row"}
     merged = merge_json(
         base={"todo": [card], "done": []},
         ours={"todo": [edited_card], "done": []},
         theirs={"done": [card]},
     )
-    assert merged.take("ours") == {"todo": [edited_card], "done": [card]}
+    assert merged.take("ours") == {"todo": [edited_card], "done": []}
+    assert merged.take("theirs") == {"done": [card]}
 
 
 def test_a_record_that_was_rewritten_and_moved_can_be_there_twice() -> None:

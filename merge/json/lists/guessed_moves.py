@@ -15,6 +15,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from dataclasses import replace
+from typing import cast
 
 from pyvcs.merge.json.equality import ValueKeys, equal_values
 from pyvcs.merge.json.lists.doubled_items import is_copy
@@ -37,24 +38,24 @@ def rules_with_moves(
 ) -> FileRules | None:
     """Return rules under which items may move, or None if none in a conflict seems to have."""
     keys = ValueKeys()
-    disputed = _disputed_names(conflicts, keys)
+    moved: set[Hashable] = set()
     id_lists: set[Path] = set()
-    is_resized = is_at_stake = False
-    for side in versions.heads if disputed else ():
+    is_resized = False
+    for side in versions.heads:
         lists = list(_changed_lists((), versions.base, side, keys))
         left = _places(((path, old) for path, old, _ in lists), keys)
         arrived = _places(((path, new) for path, _, new in lists), keys)
         has_new_length = {path: len(old) != len(new) for path, old, new in lists}
-        for name in left.keys() & arrived.keys():
+        for name in (name for name in left if left[name] != arrived.get(name, left[name])):
             if isinstance(name, tuple):
-                is_at_stake |= name in disputed and left[name] != arrived[name]
+                moved.add(name)
             elif len(left[name]) == len(arrived[name]) == 1:
                 [source], [target] = left[name], arrived[name]
                 if _are_columns(source, target):
                     id_lists |= {source, target}
                     is_resized |= has_new_length[source] or has_new_length[target]
-                    is_at_stake |= name in disputed
-    if not is_at_stake:
+                    moved.add(name)
+    if not moved or moved.isdisjoint(_disputed_names(conflicts, keys)):
         return None
     # Lists that all keep their lengths may be coordinates, which share numbers by chance.
     patterns = sorted({_pattern(path) for path in id_lists}) if is_resized else []
@@ -84,17 +85,24 @@ def _changed_lists(
     path: Path, old: Json, new: Json, keys: ValueKeys
 ) -> Iterator[tuple[Path, list[Json], list[Json]]]:
     """Yield the lists that differ between two values. One that a value lacks counts as empty."""
-    if old == new:
-        return
     if {type(old), type(new)} <= {list, type(None)}:
         yield path, old if isinstance(old, list) else [], new if isinstance(new, list) else []
-    before, after = (dict(members_of(v)) if isinstance(v, (dict, list)) else {} for v in (old, new))
-    if isinstance(old, list) and isinstance(new, list):
-        after = dict(zip(_old_indices(old, new, keys), new, strict=True))
+    before, after = _containers_in(old), _containers_in(new)
+    if isinstance(old, dict) and isinstance(new, dict):
+        # A list that replaces a plain value, such as an alias, has received no cards.
+        after = {key: each for key, each in after.items() if key in before or not old.get(key)}
+    if after and isinstance(old, list) and isinstance(new, list):
+        indices = list(_old_indices(old, new, keys))
+        after = {indices[int(index)]: item for index, item in after.items()}
     for step in before | after:
         one, other = before.get(step), after.get(step)
-        if isinstance(one, (dict, list)) or isinstance(other, (dict, list)):
+        if one != other:
             yield from _changed_lists((*path, step), one, other, keys)
+
+
+def _containers_in(value: Json) -> dict[str | int, Json]:
+    members = members_of(value) if isinstance(value, (dict, list)) else ()
+    return {step: member for step, member in members if type(member) in (dict, list)}
 
 
 def _old_indices(old: list[Json], new: list[Json], keys: ValueKeys) -> Iterator[int]:
@@ -119,12 +127,15 @@ def _places(lists: Iterable[tuple[Path, list[Json]]], keys: ValueKeys) -> dict[H
     """Return the lists that have each record, by its identity, and each plain id."""
     places: defaultdict[Hashable, set[Path]] = defaultdict(set)
     for path, items in lists:
-        are_ids = set(map(type, items)) in ({int}, {str}) and len(set(items)) == len(items)
-        for item in items:
-            if name := identity_of(item, keys):
-                places[name].add(path)
-            elif are_ids and not is_a_sequence(path):
-                places[item].add(path)
+        types = set(map(type, items))
+        names: Sequence[Hashable] = ()
+        if dict in types:
+            names = [name for item in items if (name := identity_of(item, keys))]
+        elif types in ({int}, {str}) and not is_a_sequence(path):
+            ids = set(cast("list[int | str]", items))
+            names = list(ids) if len(ids) == len(items) else ()
+        for name in names:
+            places[name].add(path)
     return places
 
 
