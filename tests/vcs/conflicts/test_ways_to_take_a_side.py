@@ -19,6 +19,7 @@ from pyvcs.ext.server.documents import Documents
 from pyvcs.ext.server.limits import Limits
 from pyvcs.merge import merge_file
 from pyvcs.sync.peer.push_rules import Rights
+from support.page_examples import reference_page
 from support.terminals.terminal import Terminal
 
 
@@ -251,7 +252,9 @@ def test_each_side_of_a_copy_is_refused_for_just_the_other_edit(
 def test_after_a_refusal_you_can_edit_the_file(tmp_path: Path) -> None:
     ada = diverged(tmp_path, COSTLY["a repeated key"])
     ada.run(*SYNC, check=False)
-    assert "`pyvcs resolve a.json`" in ada.run("resolve", "a.json", "--ours", check=False).err
+    error, hint = ada.run("resolve", "a.json", "--ours", check=False).err.splitlines()
+    assert error.replace("a.json", "app.json") in reference_page("merging.md")
+    assert "`pyvcs resolve a.json`" in hint
     ada.write("a.json", TWICE.format("b", 2))
     ada.run("resolve", "a.json")
     assert ada.read("a.json") == TWICE.format("b", 2)
