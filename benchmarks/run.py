@@ -28,7 +28,6 @@ import line_merges
 import lock_conflict
 import long_history
 import many_writers
-import newest_python
 import rebase
 import replication
 import report
@@ -40,7 +39,6 @@ from measure import BenchmarkFailed, Row, Scale, run
 
 BENCHMARKS = {
     "commands": commands.benchmark,
-    "newest_python": newest_python.benchmark,
     "rebase": rebase.benchmark,
     "history": history.benchmark,
     "long_history": long_history.benchmark,

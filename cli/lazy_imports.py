@@ -1,4 +1,4 @@
-"""Load a module only when a short command first uses it, on Python 3.15 and later (PEP 810).
+"""Load a module only when a short command first uses it (PEP 810).
 
 A short command spends most of its time on imports, and never calls half of what it imports.
 An import in a function or in a `try` block still happens at once. So if you import a module for its
@@ -20,7 +20,7 @@ _LAZY_PACKAGES = sys.stdlib_module_names | {"pyvcs", "click"}
 @contextmanager
 def importing_lazily(words: Sequence[str]) -> Iterator[None]:
     """Make imports lazy in the block, if these arguments of pyvcs start a short command."""
-    if sys.version_info >= (3, 15) and _is_short_command(words):
+    if _is_short_command(words):
         old_mode, old_filter = sys.get_lazy_imports(), sys.get_lazy_imports_filter()
         sys.set_lazy_imports_filter(_may_wait)
         sys.set_lazy_imports("all")

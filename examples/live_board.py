@@ -66,7 +66,7 @@ def wait_until(has_arrived: Callable[[], bool]) -> None:
 
 
 @contextmanager
-def running(*words: str, at: Path) -> Generator[subprocess.Popen[str], None, None]:
+def running(*words: str, at: Path) -> Generator[subprocess.Popen[str]]:
     """Run a pyvcs command in the background."""
     with (at.parent / f"{at.name}.log").open("w") as log:
         process = subprocess.Popen(

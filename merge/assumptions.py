@@ -8,9 +8,9 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from typing import Literal, TypeAlias
+from typing import Literal
 
-AssumptionKind: TypeAlias = Literal[
+type AssumptionKind = Literal[
     "entry-without-new-field",
     "entry-with-removed-field",
     "independent-cells",

@@ -10,12 +10,9 @@ Not handled. A count says nothing about where an atom is. An edit in the wrong r
 from __future__ import annotations
 
 from collections import Counter
-from typing import TypeVar
-
-T = TypeVar("T")
 
 
-def keeps_edits(
+def keeps_edits[T](
     *, base: Counter[T], ours: Counter[T], theirs: Counter[T], result: Counter[T]
 ) -> bool:
     """Whether the result contains everything that a side added, and nothing that a side removed.
@@ -27,7 +24,7 @@ def keeps_edits(
     return all(result[atom] in _allowed(base[atom], ours[atom], theirs[atom]) for atom in atoms)
 
 
-def surplus(
+def surplus[T](
     *, base: Counter[T], ours: Counter[T], theirs: Counter[T], result: Counter[T]
 ) -> set[T]:
     """Return the atoms of the base that the result has doubled, or has brought back.

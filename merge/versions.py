@@ -6,10 +6,10 @@ from collections.abc import Callable
 from typing import Generic, NamedTuple, TypeVar
 
 T_co = TypeVar("T_co", covariant=True)
-U = TypeVar("U")
+"""mypy doesn't infer that the type parameter of a named tuple is covariant."""
 
 
-class Versions(NamedTuple, Generic[T_co]):
+class Versions(NamedTuple, Generic[T_co]):  # noqa: UP046
     """What the base and the two heads have, such as three texts.
 
     >>> Versions(base="milk", ours="tea", theirs="soup").map(len).heads
@@ -25,6 +25,6 @@ class Versions(NamedTuple, Generic[T_co]):
         """Ours and theirs."""
         return self.ours, self.theirs
 
-    def map(self, function: Callable[[T_co], U]) -> Versions[U]:
+    def map[U](self, function: Callable[[T_co], U]) -> Versions[U]:
         """Apply a function to each version."""
         return Versions(function(self.base), function(self.ours), function(self.theirs))

@@ -5,13 +5,10 @@ from __future__ import annotations
 import os
 import sys
 from collections.abc import Awaitable, Collection, Iterable
-from typing import TypeAlias, TypeVar
 
 from pyvcs.errors import InvalidObject, InvalidValue
 
-Item = TypeVar("Item")
-
-FilePath: TypeAlias = str | bytes | os.PathLike[str] | os.PathLike[bytes]
+type FilePath = str | bytes | os.PathLike[str] | os.PathLike[bytes]
 """A path, as the functions in `os` accept it."""
 
 MAX_MESSAGE_LENGTH = 1_000_000
@@ -101,7 +98,7 @@ def path_str(path: bytes) -> str:
     return path.decode(sys.getfilesystemencoding(), "surrogateescape")
 
 
-def check_several(name: str, values: Iterable[Item], *types: type) -> list[Item]:
+def check_several[Item](name: str, values: Iterable[Item], *types: type) -> list[Item]:
     """Return several values as a list. Raises TypeError for a single one, as text is iterable.
 
     >>> check_several("paths", "soup.json", str)

@@ -1,4 +1,4 @@
-# The checks, and the tests on real Windows, macOS and Linux, with the oldest and the newest Python.
+# The checks, and the tests on real Windows, macOS and Linux.
 name: test
 
 on:
@@ -18,7 +18,10 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.11"
+          python-version-file: .python-version
+      - uses: actions/setup-node@v6
+        with:
+          node-version-file: .node-version
       - run: make check
 
   test:
@@ -26,7 +29,6 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
-        python: ["3.11", "3.x"]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 90
     steps:
@@ -36,8 +38,7 @@ jobs:
           fetch-depth: 0 # some tests run earlier releases from the history
       - uses: actions/setup-python@v6
         with:
-          python-version: ${{ matrix.python }}
-      - run: python -m pip install "pip>=25.1"
+          python-version-file: .python-version
       - run: pip install -e . --group test
       - run: pyvcs demo
       - run: pytest -q -n auto --dist worksteal

@@ -10,7 +10,6 @@ from pyvcs.cli.commands._continue_after_conflict import resume_and_report
 from pyvcs.cli.commands.commit import continue_merging
 from pyvcs.cli.exit_codes import DONE
 from pyvcs.cli.output import write
-from pyvcs.cli.parser.parameters import F
 from pyvcs.cli.reports.pick import report_dropped
 from pyvcs.errors import Usage
 from pyvcs.hooks import Hooks
@@ -24,7 +23,7 @@ _HELP = {
 }
 
 
-def merging_options(*actions: str) -> Callable[[F], F]:
+def merging_options[F: Callable[..., object]](*actions: str) -> Callable[[F], F]:
     """Add some of the three options. The parameter `action` gets the name of the given one."""
 
     def with_options(command: F) -> F:

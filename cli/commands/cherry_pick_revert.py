@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Collection, Sequence
+from collections.abc import Callable, Collection, Sequence
 
 import click
 
 from pyvcs.cli.commands._continue_abort import merging_options, run_action
 from pyvcs.cli.output import info
-from pyvcs.cli.parser.parameters import CommandWithPaths, F, git_defaults, number
+from pyvcs.cli.parser.parameters import CommandWithPaths, git_defaults, number
 from pyvcs.cli.reports.pick import report_picks
 from pyvcs.cli.session import Session
 from pyvcs.errors import RevisionUnknown, Usage
@@ -27,7 +27,7 @@ _json_option = click.option(
 )
 
 
-def _picking_options(command: F) -> F:
+def _picking_options[F: Callable[..., object]](command: F) -> F:
     """Add the options that `cherry-pick` and `revert` both take."""
     parent = click.option(
         "-m", "--parent", type=number(1), metavar="N", help="For a merge: compare it with parent N."

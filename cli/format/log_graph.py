@@ -27,9 +27,6 @@ from __future__ import annotations
 
 from collections.abc import Collection, Hashable, Sequence
 from dataclasses import dataclass
-from typing import Generic, TypeVar
-
-N = TypeVar("N", bound=Hashable)
 
 _JOINTS = {
     "down left right": "┬",
@@ -59,7 +56,7 @@ class Rows:
     others: str
 
 
-class GraphDrawing(Generic[N]):
+class GraphDrawing[N: Hashable]:
     """Draws a graph. Call `draw` once for each commit, children before parents."""
 
     def __init__(self) -> None:

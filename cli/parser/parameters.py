@@ -5,13 +5,11 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable
 from itertools import pairwise
-from typing import Any, TypeVar
+from typing import Any
 
 import click
 
 from pyvcs.cli.output import silence
-
-F = TypeVar("F", bound=Callable[..., Any])
 
 _DAY = 24 * 60 * 60
 
@@ -58,7 +56,7 @@ quiet_option = click.option(
 )
 
 
-def git_defaults(*names: str) -> Callable[[F], F]:
+def git_defaults[F: Callable[..., Any]](*names: str) -> Callable[[F], F]:
     """Accept options of git for what the command does anyway. They are not in the help.
 
     That must hold beside every other option of the command, unless only the layout of its output
@@ -105,7 +103,7 @@ def _is_count(word: str) -> bool:
     return word[:1] == "-" and word[1:].isdecimal() and word.isascii()
 
 
-def unrelated_option(verb: str) -> Callable[[F], F]:
+def unrelated_option[F: Callable[..., Any]](verb: str) -> Callable[[F], F]:
     """Return the option `allow_unrelated`, whose help begins with a verb."""
     return click.option(
         "--allow-unrelated-histories",

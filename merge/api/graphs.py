@@ -4,15 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Mapping
 from graphlib import TopologicalSorter
-from typing import TypeVar
 
 from pyvcs.arguments import check_several
 from pyvcs.merge import concestors
 
-Node = TypeVar("Node", bound=Hashable)
 
-
-def merge_bases(parents: Mapping[Node, Iterable[Node]], ours: Node, theirs: Node) -> set[Node]:
+def merge_bases[Node: Hashable](
+    parents: Mapping[Node, Iterable[Node]], ours: Node, theirs: Node
+) -> set[Node]:
     """Return the latest common ancestors (concestors) of the nodes `ours` and `theirs`.
 
     `parents` maps each node to a list of its parents. Nodes are any hashable values, and a root

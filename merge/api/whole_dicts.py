@@ -15,13 +15,13 @@ from collections.abc import Callable, MutableMapping
 from dataclasses import dataclass
 from enum import Enum
 from operator import is_
-from typing import Any, TypeAlias
+from typing import Any
 
 from pyvcs.merge.json.check_value import check_argument, is_json_value, is_plain_json
 from pyvcs.merge.json.shared_parts import new_parts, share_parts
 from pyvcs.merge.json.value import MAX_DEPTH
 
-_Done: TypeAlias = MutableMapping[int, tuple[Any, Any]]
+type _Done = MutableMapping[int, tuple[Any, Any]]
 """Each container and its replacement, by the identity of the container."""
 
 

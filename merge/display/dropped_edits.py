@@ -17,7 +17,6 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
 from operator import eq
-from typing import TypeAlias
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.documents.read_document import first_valid, formats_of
@@ -35,7 +34,7 @@ from pyvcs.merge.table.take_apart import take_apart
 from pyvcs.merge.text.lines import is_utf8
 from pyvcs.merge.versions import Versions
 
-_Rows: TypeAlias = Mapping[int, Cells]
+type _Rows = Mapping[int, Cells]
 """Some rows of a table, by their index."""
 
 _COMMENT_LINE = re.compile(rb"(?m)^[ \t]*+(?:#|//).*")

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TypeAlias
 
 import yaml  # noqa: TID253 - only a command that reads YAML loads this module
 
@@ -13,7 +12,7 @@ from pyvcs.merge.documents.read_yaml import Event, Reader
 from pyvcs.merge.json.aliases import MERGE_KEY
 from pyvcs.merge.json.value import Json, check_depth
 
-Span: TypeAlias = tuple[int, int]
+type Span = tuple[int, int]
 
 MAX_ALIASED_VALUES = 1_000_000
 """How many values the aliases of a file may stand for. Thirty lines can stand for a billion."""

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Sequence
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from pyvcs.merge.json.value import Json
 
@@ -29,7 +29,7 @@ class Member(NamedTuple):
     end: int
 
 
-Content: TypeAlias = "Layout | Callable[[Node], Layout] | None"
+type Content = Layout | Callable[[Node], Layout] | None
 
 
 class Node(NamedTuple):
@@ -100,7 +100,7 @@ class Shape(NamedTuple):
         return Member(at, at + label_end, node, at + end)
 
 
-NewShape: TypeAlias = Callable[..., Shape]
+type NewShape = Callable[..., Shape]
 """`Shape`, or a reader's `cache(Shape)`, which makes the equal shapes of a text only once."""
 
 

@@ -18,7 +18,6 @@ import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from functools import partial
-from typing import TypeAlias
 
 from pyvcs.errors import CannotWrite, OverLimit
 from pyvcs.merge.documents.document import Document
@@ -32,7 +31,7 @@ from pyvcs.merge.ledger import surplus
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.versions import Versions
 
-_Path: TypeAlias = tuple[str, ...]
+type _Path = tuple[str, ...]
 
 _WITH_ALIAS = re.compile(r"(?m)^(?:.*[ ,\[{])?\*[^ \t\r\n*/]")
 """A line up to its last alias, roughly."""

@@ -12,7 +12,6 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
-from typing import TypeAlias
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.documents.document import Document
@@ -27,7 +26,7 @@ from pyvcs.merge.text.lines import split_lines
 from pyvcs.merge.text.merge_text import diff3_of_lines
 from pyvcs.merge.versions import Versions
 
-_Chunks: TypeAlias = Sequence[Chunk[bytes]]
+type _Chunks = Sequence[Chunk[bytes]]
 
 _WORD = re.compile(rb"[^\s,\[\]{}-]+")
 _COMMENT = re.compile(rb"(\s*+)(?:.*?\s)??((?:#|;|//).*\n)")

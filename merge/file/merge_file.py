@@ -104,7 +104,12 @@ def merge_versions(
         assumed = apart.renumbered(assumed)
         if not (note or key) and any(chunk.is_conflict for chunk in chunks):
             note = obstacle_to_cells(tables.heads)
-    elif needs_person and base and (lines := disputed_lines(file_format, versions, rules)):
+    elif (
+        needs_person
+        and base
+        and file_format
+        and (lines := disputed_lines(file_format, versions, rules))
+    ):
         text = as_text(split_conflicts(lines, style), labels or Labels())
     else:
         text = _merge_whole_text(file_format, versions, labels or Labels(), style)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Literal, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple
 
 from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.file.explain_conflict import explain_conflict
@@ -21,7 +21,7 @@ from pyvcs.merge.text.conflict_markers import Text
 if TYPE_CHECKING:
     from pyvcs.merge.documents.document import Document
 
-Format: TypeAlias = Literal["json", "jsonl", "yaml", "toml", "ini", "text", "binary", "same"]
+type Format = Literal["json", "jsonl", "yaml", "toml", "ini", "text", "binary", "same"]
 """How a file was merged. With `same`, one side was used unchanged, whatever its format."""
 
 _MAX_NAMED = 5

@@ -6,7 +6,7 @@ from collections.abc import Collection, Generator, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from graphlib import TopologicalSorter
-from typing import NamedTuple, Protocol, TypeAlias
+from typing import NamedTuple, Protocol
 
 from pyvcs.merge.conflicts.origins import Source
 from pyvcs.merge.engine_version import is_reproducible
@@ -117,7 +117,7 @@ class _NotCached(Exception):
         self.merges = merges
 
 
-_Task: TypeAlias = Generator[tuple[Oid, ...], None, MergedTree]
+type _Task = Generator[tuple[Oid, ...], None, MergedTree]
 """A merge that pauses and yields older commits whenever it needs their merge in the cache."""
 
 

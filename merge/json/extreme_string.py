@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Sequence
 from decimal import Decimal
-from typing import Any, TypeAlias
+from typing import Any
 
 from pyvcs.merge.json.value import ABSENT, Missing, SideValue
 from pyvcs.merge.sequence.sort_order import natural_key
@@ -20,7 +20,7 @@ _VERSION = re.compile(
     r"v?(?P<release>[0-9]++(?>\.[0-9]++)*+)(?P<pre_release>(?:-|a|b|rc)[0-9A-Za-z.-]++)?"
 )
 
-_Reading: TypeAlias = Callable[[str], Any]
+type _Reading = Callable[[str], Any]
 """Returns the value of a string as a sort key, or None if the string can't be read in this way."""
 
 

@@ -15,7 +15,7 @@ from collections import Counter, defaultdict
 from collections.abc import Collection, Hashable, Mapping, Sequence
 from functools import cache
 from itertools import permutations
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from pyvcs.merge.json.aliases import ALIAS
 from pyvcs.merge.json.pointer import join_pointer, resolve_pointer
@@ -25,9 +25,9 @@ from pyvcs.merge.json.value_merge import ValueMerge
 from pyvcs.merge.json.value_rules import Path
 from pyvcs.merge.result import ConflictKind
 
-_Field: TypeAlias = tuple[str, ...]
+type _Field = tuple[str, ...]
 """The keys that lead to a member of an entry, or of an object inside it."""
-_TypedField: TypeAlias = tuple[_Field, str]
+type _TypedField = tuple[_Field, str]
 _TYPE_NAMES: Mapping[type, str] = {
     dict: "an object",
     list: "a list",

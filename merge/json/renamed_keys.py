@@ -12,19 +12,16 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Collection, Hashable, Mapping, Sequence
-from typing import TypeVar
 
 from pyvcs.merge.json.equality import ValueKeys, equal_values
 from pyvcs.merge.json.value import Json, SideValue
 from pyvcs.merge.result import ConflictKind
 
-Key = TypeVar("Key", bound=Hashable)
-
 _COMMON_VALUES = (None, "", "true", "false")
 """Values that say nothing about their key. In `DEBUG=true`, a boolean is a string."""
 
 
-def disputed_renames(
+def disputed_renames[Key: Hashable](
     *, base: Mapping[Key, Json], ours: Mapping[Key, Json], theirs: Mapping[Key, Json]
 ) -> dict[Key, Key]:
     """Return the old key for each new key of a string or number that only one side chose.
@@ -103,7 +100,9 @@ def _by_signs(
     return by_sign
 
 
-def _by_unique_value(members: Mapping[Key, Json], keys: ValueKeys) -> dict[Hashable, Key]:
+def _by_unique_value[Key: Hashable](
+    members: Mapping[Key, Json], keys: ValueKeys
+) -> dict[Hashable, Key]:
     """Return the keys by their values. Containers are left to lists/doubled_items.py."""
     values = {
         key: keys.of(value)

@@ -9,9 +9,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
-Keys: TypeAlias = tuple[str, ...]
+type Keys = tuple[str, ...]
 
 
 class MemberKeys(NamedTuple):

@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from operator import eq
-from typing import TypeAlias
 
 from pyvcs.merge.json.equality import all_differ, equal_values
 from pyvcs.merge.json.rule_fit import differ_in_linked, required_rule, wrong_type
@@ -17,8 +16,8 @@ from pyvcs.merge.json.toml_keys import Keys, TomlKeys
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.json.value_rules import FileRules, Path
 
-_Members: TypeAlias = dict[str, Json]
-_Parts: TypeAlias = dict[str, Json]
+type _Members = dict[str, Json]
+type _Parts = dict[str, Json]
 """What each member of an object contributes to one table, by the name of that member."""
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from functools import partial
-from typing import Any, TypeAlias
+from typing import Any
 
 from pyvcs.arguments import check_type
 from pyvcs.errors import InvalidRules
@@ -24,7 +24,7 @@ _SHORT_ORDERS = ("appended", "sorted", "fixed")
 """The orders that a program can give by name alone, like a merger."""
 
 
-_Call: TypeAlias = Callable[[str, Callable[..., Any], SideValue, Json, Json], SideValue]
+type _Call = Callable[[str, Callable[..., Any], SideValue, Json, Json], SideValue]
 
 
 def _call_with_json(

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import MutableMapping, Sequence
-from typing import Any, TypeAlias
+from typing import Any
 
 from pyvcs.errors import InvalidRules
 from pyvcs.merge.rules.rules_file import VERSION, read_rules
 
-RuleTable: TypeAlias = MutableMapping[str, Any]
+type RuleTable = MutableMapping[str, Any]
 """One `[[file.place]]` table of `.pyvcs.toml`: a JSON pointer and its merge rule."""
 
 

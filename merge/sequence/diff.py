@@ -4,17 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass
-from typing import Generic, TypeVar
 
 from pyvcs.errors import InvalidValue
 from pyvcs.merge.sequence.matching import matched_runs
 from pyvcs.merge.sequence.myers import Run
 
-T = TypeVar("T", bound=Hashable)
-
 
 @dataclass(frozen=True, slots=True)
-class Hunk(Generic[T]):
+class Hunk[T: Hashable]:
     """A change: `removed`, at `base_start`, was replaced by `added`, at `other_start`."""
 
     base_start: int
@@ -29,7 +26,7 @@ class Hunk(Generic[T]):
             raise ValueError("a hunk must remove or add something")
 
 
-def diff(base: Sequence[T], other: Sequence[T]) -> tuple[Hunk[T], ...]:
+def diff[T: Hashable](base: Sequence[T], other: Sequence[T]) -> tuple[Hunk[T], ...]:
     """Return the hunks that turn base into other, in order.
 
     Items are compared with `==`, and must be hashable. Positions count items from 0.
@@ -40,7 +37,9 @@ def diff(base: Sequence[T], other: Sequence[T]) -> tuple[Hunk[T], ...]:
     return hunks_between(matched_runs(list(base), list(other)), base, other)
 
 
-def hunks_between(runs: list[Run], base: Sequence[T], other: Sequence[T]) -> tuple[Hunk[T], ...]:
+def hunks_between[T: Hashable](
+    runs: list[Run], base: Sequence[T], other: Sequence[T]
+) -> tuple[Hunk[T], ...]:
     """Return the hunks that lie between the runs of equal items of `matched_runs`."""
     hunks: list[Hunk[T]] = []
     end: Run = (len(base), len(other), 0)
@@ -52,7 +51,7 @@ def hunks_between(runs: list[Run], base: Sequence[T], other: Sequence[T]) -> tup
     return tuple(hunks)
 
 
-def patch(base: Sequence[T], hunks: Sequence[Hunk[T]]) -> tuple[T, ...]:
+def patch[T: Hashable](base: Sequence[T], hunks: Sequence[Hunk[T]]) -> tuple[T, ...]:
     """Apply hunks to base, and return the items: `patch(a, diff(a, b)) == tuple(b)`.
 
     Raises InvalidValue, a ValueError, if a hunk does not match base, or if hunks are out of order.

@@ -11,17 +11,16 @@ from collections.abc import Callable, Hashable, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import groupby, pairwise
 from operator import ge, itemgetter, le
-from typing import TypeAlias
 
 CONTEXT = 8
 """How many rows above and below a change are searched for an order or a running total."""
 
-Row: TypeAlias = tuple[bytes, ...]
+type Row = tuple[bytes, ...]
 """The cells of a table's row, or the values of a record. A missing value is empty."""
 
-_Rows: TypeAlias = Sequence[Row]
-_Key: TypeAlias = tuple[bytes | float, ...]
-_Ranks: TypeAlias = Mapping[bytes, int]
+type _Rows = Sequence[Row]
+type _Key = tuple[bytes | float, ...]
+type _Ranks = Mapping[bytes, int]
 """The position of each value in the order of its column."""
 
 _DECIMAL = re.compile(rb"((?:^-)?\d+(?:\.\d+)?)")

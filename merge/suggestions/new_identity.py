@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import Any, TypeAlias
+from typing import Any
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.display.missing_identity import pattern_for
@@ -27,10 +27,10 @@ from pyvcs.merge.table.dialect import Cells, changed_columns
 from pyvcs.merge.table.keyed_table import KeyedTable
 from pyvcs.merge.versions import Versions
 
-Key: TypeAlias = tuple[str, ...]
+type Key = tuple[str, ...]
 """The fields or columns that together identify a record or row."""
 
-_Sides: TypeAlias = Sequence[bytes]
+type _Sides = Sequence[bytes]
 """The rows that the two sides of a conflict have."""
 
 

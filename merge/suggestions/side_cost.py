@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.display.dropped_edits import (
@@ -37,7 +37,7 @@ from pyvcs.merge.table.dialect import dialect_of
 from pyvcs.merge.text.lines import differ_in_encoding
 from pyvcs.merge.versions import Versions
 
-Parts: TypeAlias = Sequence[bytes | Versions[bytes]]
+type Parts = Sequence[bytes | Versions[bytes]]
 """The merged lines of a file, and its conflicts between them."""
 
 

@@ -16,7 +16,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 from pathlib import PurePosixPath
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
@@ -57,7 +57,7 @@ class Constraint(NamedTuple):
     terms: frozenset[str]
 
 
-Parse: TypeAlias = Callable[[str], Constraint]
+type Parse = Callable[[str], Constraint]
 """Parses a version or a range. Raises ValueError if the text is neither."""
 
 
@@ -126,7 +126,7 @@ def _is_final(constraint: Constraint) -> bool:
 def _parsed(parse: Parse, text: object) -> Constraint | None:
     try:
         return parse(text) if isinstance(text, str) and len(text) <= MAX_LENGTH else None
-    except (ValueError, RecursionError):  # a marker may nest its brackets
+    except ValueError, RecursionError:  # a marker may nest its brackets
         return None
 
 

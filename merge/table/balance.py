@@ -5,13 +5,13 @@ from __future__ import annotations
 import re
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from itertools import filterfalse, islice, pairwise, product
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from pyvcs.merge.sequence.sort_order import CONTEXT
 from pyvcs.merge.table.dialect import Cells, Table
 from pyvcs.merge.table.matched_rows import MatchedRows
 
-_Pair: TypeAlias = tuple[Cells, Cells]
+type _Pair = tuple[Cells, Cells]
 
 _AMOUNT = re.compile(
     rb"[-+( ]*+\D{0,4}?[-+( ]*+(?P<digits>[.,]?\d[\d.,' ]{0,30}+)"

@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from functools import partial
 from itertools import takewhile
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.result import Chunk, ChunkKind
@@ -23,7 +23,7 @@ from pyvcs.merge.table.keyed_table import Column
 from pyvcs.merge.table.matched_rows import MatchedRows, MergedRows
 from pyvcs.merge.versions import Versions
 
-_Tables: TypeAlias = Sequence[Mapping[Hashable, bytes]]
+type _Tables = Sequence[Mapping[Hashable, bytes]]
 
 
 class Layout(NamedTuple):

@@ -5,17 +5,16 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from itertools import pairwise, permutations, zip_longest
-from typing import TypeAlias
 
 from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.table.dialect import Dialect
 from pyvcs.merge.table.keyed_table import Column
 from pyvcs.merge.versions import Versions
 
-NamedRows: TypeAlias = dict[Hashable, bytes]
+type NamedRows = dict[Hashable, bytes]
 """The rows below the header of a version, in order. A row has the same name in each version."""
 
-MergedRows: TypeAlias = Mapping[Hashable, tuple[bytes, bytes]]
+type MergedRows = Mapping[Hashable, tuple[bytes, bytes]]
 """What `MatchedRows.merged` returns for each name, in the order of the result."""
 
 

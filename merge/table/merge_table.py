@@ -18,7 +18,6 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import cache
 from itertools import groupby, permutations
-from typing import TypeAlias
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.assumptions import Assumption
@@ -46,7 +45,7 @@ from pyvcs.merge.text.lines import LF, merge_setting, split_lines
 from pyvcs.merge.text.merge_text import diff3_of_lines, split_conflicts
 from pyvcs.merge.versions import Versions
 
-_Chunks: TypeAlias = Sequence[Chunk[bytes]]
+type _Chunks = Sequence[Chunk[bytes]]
 
 _START = re.compile(rb'"?([^",;\t]*)')
 """The first cell of a line, roughly."""

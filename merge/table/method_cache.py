@@ -5,13 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import cache, partial
 from types import MethodType
-from typing import TypeVar, cast
+from typing import cast
 from weakref import proxy
 
-F = TypeVar("F", bound=Callable[..., object])
 
-
-def cache_method(method: F) -> F:
+def cache_method[F: Callable[..., object]](method: F) -> F:
     """`cache(self.method)` is a cycle, which keeps a whole table until Python's next collection."""
     assert isinstance(method, MethodType)
     return cast("F", cache(partial(method.__func__, proxy(method.__self__))))

@@ -11,7 +11,6 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
 from itertools import accumulate, groupby, pairwise
-from typing import TypeAlias
 
 from pyvcs.merge.sequence.matching import longest_increasing
 from pyvcs.merge.sequence.merge_order import merge_order
@@ -19,7 +18,7 @@ from pyvcs.merge.sequence.sort_order import CONTEXT, find_order, natural_key
 from pyvcs.merge.table.dialect import Cells
 from pyvcs.merge.table.matched_rows import MatchedRows, NamedRows
 
-_Names: TypeAlias = list[Hashable]
+type _Names = list[Hashable]
 
 
 def merge_row_order(matching: MatchedRows) -> _Names:

@@ -16,7 +16,7 @@ from collections.abc import Container, Hashable
 from contextlib import suppress
 from itertools import permutations
 from operator import eq
-from typing import TypeAlias, cast
+from typing import cast
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.json.value_rules import FileRules
@@ -43,7 +43,7 @@ from pyvcs.merge.table.same_row import ColumnIndex, SideOfTable
 from pyvcs.merge.text.lines import LF
 from pyvcs.merge.versions import Versions
 
-_Columns: TypeAlias = Versions[list[Column]]
+type _Columns = Versions[list[Column]]
 
 _QUOTE_OR_CR = re.compile(rb'["\r]')
 

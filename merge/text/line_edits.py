@@ -17,7 +17,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import accumulate, pairwise
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from pyvcs.merge.sequence.matching import matched_runs
 from pyvcs.merge.text.lines import split_lines
@@ -34,7 +34,7 @@ _UNDERLINE = re.compile(r"(?:==++|--++)[ \t\r\n]*+")
 _NO_TITLE = re.compile(r"[ \t>|]|(?:[-*+]|[0-9]++[.)]|#++)[ \t]|```|~~~")
 """The start of a line below which `---` is only a horizontal rule."""
 
-MergeStrings: TypeAlias = Callable[[str, str, str], str | None]
+type MergeStrings = Callable[[str, str, str], str | None]
 """Takes base, ours and theirs. Returns the merged text, or None for a conflict."""
 
 

@@ -10,7 +10,6 @@ import re
 from codecs import BOM_UTF8
 from collections.abc import Iterable, Sequence
 from io import BytesIO
-from typing import TypeVar
 
 from pyvcs.merge.sequence.matching import matched_runs
 
@@ -19,8 +18,6 @@ CRLF = b"\r\n"
 MIXED = b""
 
 _NOT_ASCII = re.compile(rb"[\x80-\xff]+")
-
-T = TypeVar("T")
 
 
 def split_lines(content: bytes) -> list[bytes]:
@@ -134,7 +131,7 @@ def is_utf8(content: bytes) -> bool:
         return False
 
 
-def merge_setting(base: T, ours: T, theirs: T) -> T:
+def merge_setting[T](base: T, ours: T, theirs: T) -> T:
     """Return the setting of the side that changed it; if both did, the one that sorts last."""
     if theirs == base:
         return ours

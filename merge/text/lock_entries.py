@@ -16,7 +16,6 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import chain
-from typing import TypeAlias
 
 from pyvcs.merge.result import Chunk, ChunkKind, MergedSequence
 from pyvcs.merge.sequence.diff3 import diff3, diff3_as_git
@@ -34,7 +33,7 @@ _PIN = re.compile(rb"(?m)^ {0,2}(?:checksum|integrity|resolved|resolution|source
 # As uv, Cargo and Yarn write it. A string with quotes inside is a condition of uv.
 _DEPENDENCY = re.compile(rb"""(?: +\{ name = "| +"(?=[^']*,\s*$)| {4}"?(?=[^ ]+: ))([^": ]+)""")
 
-_Parts: TypeAlias = Sequence[bytes]
+type _Parts = Sequence[bytes]
 """The entries, names or lines of one version."""
 
 

@@ -15,7 +15,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from collections.abc import Set as AbstractSet
 from itertools import pairwise, takewhile
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from pyvcs.merge.result import Chunk
 from pyvcs.merge.sequence.matching import matched_runs
@@ -24,7 +24,7 @@ from pyvcs.merge.text.merge_text import Resolve
 from pyvcs.merge.text.outline import WORD
 from pyvcs.merge.versions import Versions
 
-Lines: TypeAlias = Sequence[bytes]
+type Lines = Sequence[bytes]
 
 
 class Piece(NamedTuple):

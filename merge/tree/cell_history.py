@@ -13,14 +13,13 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache, cached_property
 from itertools import zip_longest
-from typing import TypeAlias
 
 from pyvcs.merge.conflicts.origins import DisputedRow, Look
 from pyvcs.merge.table.dialect import Cells, Dialect, dialect_of, plain
 from pyvcs.merge.table.preamble import split_preamble
 from pyvcs.objects.oid import Oid
 
-_Row: TypeAlias = Mapping[int, bytes]
+type _Row = Mapping[int, bytes]
 """Some values of a row, by the index of their column in the merged table."""
 
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import takewhile
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from pyvcs.merge.conflicts.conflict import ConflictSide, Origin
 from pyvcs.merge.conflicts.conflict_file import load_conflict_file
@@ -31,7 +31,7 @@ from pyvcs.merge.tree.file_history import FileHistory
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import file_at
 
-_Keys: TypeAlias = tuple[str | None, ...]
+type _Keys = tuple[str | None, ...]
 """The steps of an address, with None for any item of a list: two steps may describe one item."""
 
 

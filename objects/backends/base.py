@@ -19,9 +19,9 @@ import re
 from collections.abc import Collection, Iterator
 from contextlib import AbstractContextManager
 from mmap import mmap
-from typing import Protocol, TypeAlias
+from typing import Protocol
 
-View: TypeAlias = bytes | mmap
+type View = bytes | mmap
 
 MAX_KEY_LENGTH = 255
 """This also ends a listing in a peer that has thousands of folders inside each other."""

@@ -12,10 +12,6 @@ import os
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from typing import ParamSpec, TypeVar
-
-_P = ParamSpec("_P")
-_T = TypeVar("_T")
 
 CAN_MAP = os.name != "nt"
 """Whether a file can be removed or replaced while a process has mapped it."""
@@ -25,7 +21,7 @@ _PAUSE = 0.002  # often, to get between two reads of a busy server
 _SHARING_VIOLATION = 32
 
 
-def retry_if_in_use(call: Callable[_P, _T], *arguments: _P.args, **options: _P.kwargs) -> _T:
+def retry_if_in_use[**P, T](call: Callable[P, T], *arguments: P.args, **options: P.kwargs) -> T:
     """Open, rename or remove a file, and retry for a second while it is open elsewhere.
 
     After that, raises an OSError with EBUSY and the path of that file.

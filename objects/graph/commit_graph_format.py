@@ -11,7 +11,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from math import ceil
 from struct import Struct
-from typing import TypeAlias
 from zlib import crc32
 
 from pyvcs.errors import Corrupt
@@ -31,7 +30,7 @@ MAX_POSITION = 2**32 - 2
 MAX_GENERATION = 2**32 - 1
 """The largest generation number. It can't be reached, as there are fewer positions."""
 
-Data: TypeAlias = View | bytearray
+type Data = View | bytearray
 
 _MAGIC = b"pyvcs commit-graph\n"
 _NO_PARENT = 2**32 - 1

@@ -19,9 +19,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from heapq import heapify, heappop, heappush
-from typing import Any, TypeAlias
+from typing import Any
 
-ParentsOf: TypeAlias = Callable[[int], Sequence[int]]
+type ParentsOf = Callable[[int], Sequence[int]]
 
 _WANTED = 1
 _HAD = 2

@@ -13,16 +13,11 @@ follows up to MAX_STEPS of them.
 from __future__ import annotations
 
 import struct
-import sys
 from collections.abc import Callable, Collection, Mapping
+from compression import zstd
 from typing import NamedTuple
 
 from pyvcs.errors import Corrupt
-
-if sys.version_info >= (3, 14):
-    from compression import zstd
-else:
-    from backports import zstd
 
 BLOCK_BYTES = 256 * 1024
 """A block is closed when it reaches this size. A single object may make it larger."""

@@ -10,7 +10,6 @@ import re
 from collections.abc import Callable, Collection, Mapping
 from functools import lru_cache
 from itertools import chain
-from typing import TypeAlias
 
 from pyvcs.errors import Corrupt, InvalidObject, ObjectsLacking
 from pyvcs.objects import codec
@@ -38,7 +37,7 @@ _MAX_PIECE = 2 * 1024
 """Bytes of the names in a folder, and of a piece of it. Results for larger ones are not cached."""
 
 
-Links: TypeAlias = Mapping[Kind, Collection[bytes]]
+type Links = Mapping[Kind, Collection[bytes]]
 """The oids that an object refers to, by the kind that they must have."""
 
 

@@ -1,4 +1,4 @@
-"""On Python 3.15, a short command imports lazily, and nothing else does. See `make newest`."""
+"""A short command imports lazily, and nothing else does."""
 
 from __future__ import annotations
 
@@ -9,8 +9,6 @@ import pytest
 
 from support.terminals.terminal import Done, Terminal
 from support.waiting import PATIENCE_SECONDS
-
-pytestmark = pytest.mark.skipif(sys.version_info < (3, 15), reason="needs lazy imports")
 
 AS_A_COMMAND = "main()"
 IN_A_PROGRAM = "main(sys.argv[1:])"

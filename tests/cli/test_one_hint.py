@@ -11,7 +11,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 import pytest
 
@@ -20,7 +20,7 @@ from support.terminals.terminal import Done, Terminal
 
 pytestmark = [pytest.mark.slow, pytest.mark.posix]
 
-Files: TypeAlias = Mapping[str, str | None]
+type Files = Mapping[str, str | None]
 """The text of each file, or None if it is deleted."""
 
 

@@ -29,7 +29,7 @@ def is_confirming(rule: str) -> bool:
 
 
 def test_each_kind_has_an_example() -> None:
-    assert set(map(kind_of, EXAMPLES.values())) == set(get_args(AssumptionKind))
+    assert set(map(kind_of, EXAMPLES.values())) == set(get_args(AssumptionKind.__value__))
 
 
 def test_the_words_of_each_note_lead_to_its_example_and_to_no_other() -> None:

@@ -208,7 +208,7 @@ def test_it_is_said_of_a_commit_that_becomes_empty(tmp_path: Path, command: str)
 
 def test_the_table_has_every_kind() -> None:
     """Only a live document assumes the last one."""
-    assert {*KINDS, "entry-with-removed-field"} == set(get_args(AssumptionKind))
+    assert {*KINDS, "entry-with-removed-field"} == set(get_args(AssumptionKind.__value__))
 
 
 def test_a_merge_names_the_file_and_the_place(tmp_path: Path) -> None:

@@ -69,7 +69,7 @@ def test_the_generated_merges_reach_each_kind_of_assumption() -> None:
         for seed in range(500)
     )
     counts = Counter(each.kind for merged in merges if merged.is_clean for each in merged.assumed)
-    rare = [kind for kind in get_args(AssumptionKind) if counts[kind] < 3]
+    rare = [kind for kind in get_args(AssumptionKind.__value__) if counts[kind] < 3]
     assert rare == ["entry-with-removed-field"], counts  # Only a live document assumes that.
 
 

@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Callable, Hashable
 from operator import attrgetter, itemgetter
 from random import Random
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 import pytest
 
@@ -18,7 +18,7 @@ from pyvcs.merge import merge_file, merge_json
 from support.sample_sizes import sample_sizes
 from support.seeds import seed_range
 
-Board: TypeAlias = list[list[tuple[str, int]]]
+type Board = list[list[tuple[str, int]]]
 """Some lists, with the title and the size of each record."""
 
 

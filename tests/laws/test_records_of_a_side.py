@@ -9,7 +9,7 @@ from __future__ import annotations
 from itertools import permutations
 from operator import attrgetter
 from random import Random
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal
 
 import pytest
 
@@ -17,7 +17,7 @@ from pyvcs.merge import merge_json
 from support.sample_sizes import sweep
 from support.seeds import seed_range
 
-Records: TypeAlias = dict[str, dict[str, int]]
+type Records = dict[str, dict[str, int]]
 """The members that people edit, by the title of their record."""
 
 SIDES: tuple[Literal["ours", "theirs"], ...] = ("ours", "theirs")

@@ -13,7 +13,7 @@ from contextlib import suppress
 from functools import partial
 from random import Random
 from tempfile import TemporaryDirectory
-from typing import Any, TypeAlias
+from typing import Any
 
 import pytest
 import yaml
@@ -25,8 +25,8 @@ from support.heads import add_head
 from support.pins.pinned_writers import write_json, write_toml, write_yaml
 from support.seeds import seed_range
 
-Rule: TypeAlias = dict[str, Any]
-Merge: TypeAlias = Callable[[Sequence[Any], Rule], Iterator[Any]]
+type Rule = dict[str, Any]
+type Merge = Callable[[Sequence[Any], Rule], Iterator[Any]]
 """Merges a base and its edits with a rule for the list, and yields all that a user may get."""
 
 EDITED = ("role", "limit")

@@ -6,7 +6,6 @@ import csv
 import io
 from collections import Counter
 from operator import itemgetter
-from typing import TypeAlias
 
 import pytest
 from hypothesis import assume, given
@@ -185,7 +184,7 @@ def test_with_a_key_a_side_has_each_row_once_and_all_undisputed_cells(data: st.D
     assert cells_of(merged.take("theirs")) == sorted((base | ours | theirs).items())
 
 
-Sheet: TypeAlias = dict[str, dict[str, str]]
+type Sheet = dict[str, dict[str, str]]
 """The rows of a table by their id, each with its cells by the name of their column."""
 
 TREES = ["ash", "box", "elm", "fir", "oak", "yew"]

@@ -13,7 +13,8 @@ from pathlib import Path
 
 import pytest
 
-OLDEST = 11
+OLDEST = 14
+"""It can run the engine, and stands in for later Pythons, which will have other Unicode tables."""
 MERGES = Path(__file__).parents[1] / "support" / "awkward_merges.py"
 START = (
     "import runpy, site, sys; site.addsitedir(sys.argv[1]);"
@@ -23,7 +24,7 @@ START = (
 
 @cache
 def other_pythons() -> dict[str, str]:
-    """Return supported Pythons of this machine: one for each version of Unicode but our own."""
+    """Return Pythons of this machine: one for each version of Unicode."""
     root = os.environ.get("PYENV_ROOT") or Path.home() / ".pyenv"
     folders = [*os.get_exec_path(), *glob.glob(f"{root}/versions/*/bin")]
     question = "import sys, unicodedata as u; print(u.unidata_version, sys.version_info[1])"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from dataclasses import dataclass
-from typing import Any, TypeAlias, get_args
+from typing import Any, get_args
 
 import pytest
 
@@ -12,7 +12,7 @@ from pyvcs.merge import Assumption, Merged, merge_file, merge_json
 from pyvcs.merge.assumptions import AssumptionKind
 from pyvcs.merge.display.assumption_text import assumed_line
 
-Rules: TypeAlias = dict[str, dict[str, Any]]
+type Rules = dict[str, dict[str, Any]]
 
 APPENDED: Rules = {"": {"order": "appended"}}
 FREE: Rules = {"": {"order": "free"}}
@@ -220,7 +220,7 @@ each_example = pytest.mark.parametrize("example", EXAMPLES.values(), ids=EXAMPLE
 def test_each_kind_has_an_example() -> None:
     """Only a live document assumes the last one: see json/test_missed_migrations.py."""
     kinds = {each.assumed.kind for each in EXAMPLES.values()}
-    assert kinds | {"entry-with-removed-field"} == set(get_args(AssumptionKind))
+    assert kinds | {"entry-with-removed-field"} == set(get_args(AssumptionKind.__value__))
 
 
 @each_example

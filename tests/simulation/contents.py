@@ -134,7 +134,7 @@ def parse(path: str, text: str) -> Any:
         if path.endswith(".json"):
             return json.loads(text, object_pairs_hook=_without_duplicates)
         return tomllib.loads(text) if path.endswith(".toml") else yaml.load(text, _StrictLoader)
-    except (ValueError, yaml.YAMLError):
+    except ValueError, yaml.YAMLError:
         return None
 
 
@@ -155,7 +155,7 @@ def value_at(value: Any, pointer: str) -> Any:
     try:
         for step in pointer.split("/")[1:]:
             value = value[int(step) if isinstance(value, list) else step]
-    except (LookupError, TypeError, ValueError):
+    except LookupError, TypeError, ValueError:
         return None
     return value
 

@@ -17,11 +17,10 @@ import tomllib
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from itertools import combinations, pairwise, zip_longest
-from typing import TypeAlias
 
 import yaml
 
-Place: TypeAlias = tuple[str, ...]
+type Place = tuple[str, ...]
 
 _NUMBER = re.compile(r"\d+(\.\d+)?")
 

@@ -169,7 +169,7 @@ def _are_equal(file_format: str, one: bytes, other: bytes) -> bool:
     parse = _PARSERS.get(file_format, str)
     try:
         return one == other or parse(one.decode()) == parse(other.decode())
-    except (ValueError, yaml.YAMLError):
+    except ValueError, yaml.YAMLError:
         return False
 
 

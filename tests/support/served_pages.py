@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, closing
 from pathlib import Path
-from typing import Any, TypeAlias
+from typing import Any
 
 import pytest
 
@@ -15,7 +15,7 @@ from support.browsers import Person, Proxy
 from support.people import new_repository
 from support.replication.servers import new_token, serving
 
-Visit: TypeAlias = Callable[..., Person]
+type Visit = Callable[..., Person]
 
 
 @pytest.fixture

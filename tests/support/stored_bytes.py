@@ -2,19 +2,14 @@
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Iterator
+from compression import zstd
 from contextlib import suppress
 from pathlib import Path
 
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.packs.block import BlockCache
 from pyvcs.objects.packs.pack import PackReader
-
-if sys.version_info >= (3, 14):
-    from compression import zstd
-else:
-    from backports import zstd
 
 _FRAME = b"\x28\xb5\x2f\xfd"
 

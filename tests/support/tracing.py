@@ -1,7 +1,7 @@
-"""Trace or profile a block of code, without crashing Python.
+"""Trace or profile a block of code.
 
-Early versions of 3.11, such as Debian 12's, can crash if the garbage collector runs while a
-function is traced (CPython's issue 101975). So it waits until the block has ended.
+The garbage collector waits until the block has ended, so that a hook never sees the finalizers of
+other code.
 """
 
 from __future__ import annotations
@@ -11,9 +11,9 @@ import sys
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
 from types import FrameType
-from typing import Any, TypeAlias
+from typing import Any
 
-Hook: TypeAlias = Callable[[FrameType, str, Any], Any]
+type Hook = Callable[[FrameType, str, Any], Any]
 
 
 @contextmanager

@@ -16,7 +16,7 @@ set -euo pipefail
 checkout=$(realpath "$(dirname "$(realpath "$0")")/../..")
 home=$checkout/build/windows
 python=$home/python
-version=3.11 # later ones call functions that wine 8 lacks
+version=$(cat "$checkout/.python-version")
 
 # Not in the checkout: it has a symlink to /, which the builder of the site would follow for ever.
 export WINEPREFIX=${WINEPREFIX:-/tmp/pyvcs-wine-$UID} WINEDEBUG=-all LC_ALL=C.UTF-8

@@ -10,9 +10,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 from threading import Lock
-from typing import TypeAlias
 
-PullUnlessShared: TypeAlias = Callable[[Callable[[], None]], None]
+type PullUnlessShared = Callable[[Callable[[], None]], None]
 """Calls the given function, which pulls, unless the pull of another read has made that needless."""
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from pyvcs.conflicts.file_rules import is_table, key_of_table, rules_of_file
 from pyvcs.conflicts.moved_records import file_following_moves
@@ -49,10 +49,10 @@ from pyvcs.paths.tree_paths import folder_of, folders_above
 from pyvcs.queries.revision import commits_of_side
 from pyvcs.replica import Replica
 
-SideChoice: TypeAlias = Literal["base", "ours", "theirs", "both"]
+type SideChoice = Literal["base", "ours", "theirs", "both"]
 """A side by its role. choose_sides.py selects one by its number or its author instead."""
 
-Resolutions: TypeAlias = Mapping[OpenConflict, bytes | None]
+type Resolutions = Mapping[OpenConflict, bytes | None]
 """The content chosen for each conflict: lines, JSON text or a path. None keeps the file as is."""
 
 

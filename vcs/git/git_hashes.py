@@ -316,7 +316,7 @@ def git_id_lookup(replica: Replica) -> Callable[[Oid], Sha | None]:
             if store.kind(oid) is Kind.COMMIT:
                 with hashes:
                     return _sha_by_mirror(replica, ids, oid) or hashes.sha(oid)
-        except (Corrupt, ObjectMissing):
+        except Corrupt, ObjectMissing:
             is_damaged = True  # `log` must still work, without trying again for each line.
         return None
 

@@ -13,7 +13,7 @@ from dataclasses import dataclass, replace
 from functools import lru_cache
 from itertools import chain
 from operator import itemgetter
-from typing import NamedTuple, TypeAlias, TypeVar
+from typing import NamedTuple
 
 from blake3 import blake3
 
@@ -37,9 +37,6 @@ from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.store_writer import MAX_CHUNK, StoreWriter
 from pyvcs.objects.tree import MAX_DEPTH, TreeEntry, are_plain, check_name, folded
 
-_Key = TypeVar("_Key")
-_Value = TypeVar("_Value")
-
 GIT_MODES = {Mode.FILE: FILE, Mode.EXECUTABLE: EXECUTABLE, Mode.SYMLINK: SYMLINK, Mode.TREE: TREE}
 LINK_TEXT = b"Subproject commit %s\n"
 
@@ -48,7 +45,7 @@ _GITLINK_TYPE = 0o160000
 _FILE_TYPE_BITS = ~0o7777  # all but the permissions
 _MAX_CACHED = 1_000_000
 
-Converted: TypeAlias = list[tuple[bytes, bytes]]
+type Converted = list[tuple[bytes, bytes]]
 """Entries of a tree: the key that each is sorted by, and its bytes."""
 
 
@@ -273,7 +270,7 @@ def is_submodule_text(text: bytes) -> bool:
     return text == LINK_TEXT % sha and len(sha) == 40 and not sha.strip(b"0123456789abcdef")
 
 
-def add_to_cache(cache: dict[_Key, _Value], key: _Key, value: _Value, limit: int) -> None:
+def add_to_cache[Key, Value](cache: dict[Key, Value], key: Key, value: Value, limit: int) -> None:
     """Add an entry to a cache. If it is full, clear it first."""
     if len(cache) >= limit:
         cache.clear()

@@ -17,7 +17,6 @@ from collections import Counter
 from collections.abc import Collection, Iterator
 from contextlib import suppress
 from itertools import islice
-from typing import TypeAlias
 from zlib import crc32
 
 from pyvcs.objects.backends.base import Backend, overwrite
@@ -39,7 +38,7 @@ MAX_CHANGES = 10_000
 _MANY_PATHS = 16
 """From this number on, comparing two trees is faster than looking up each path."""
 
-_Stretch: TypeAlias = tuple[bytes, bytes | None]
+type _Stretch = tuple[bytes, bytes | None]
 """The commit at which a stretch ends, and an array of its hashes; None if they are too many."""
 
 

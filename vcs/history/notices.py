@@ -26,7 +26,7 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import Any, TypeAlias
+from typing import Any
 
 from blake3 import blake3
 
@@ -85,7 +85,7 @@ class ReplaceText:
     number: int = 0
 
 
-Filter: TypeAlias = DropPath | DropVersions | ReplaceText
+type Filter = DropPath | DropVersions | ReplaceText
 """Its `number` is higher than that of each earlier filter that must be applied before it."""
 
 

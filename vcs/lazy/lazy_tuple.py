@@ -4,14 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
-from typing import Any, TypeVar, overload
+from typing import Any, overload
 
 from pyvcs.errors import PyvcsError
 
-T = TypeVar("T")
 
-
-class LazyTuple(Sequence[T]):
+class LazyTuple[T](Sequence[T]):
     """Compares and prints like the tuple of the items that `compute` returns. Copies are tuples."""
 
     def __init__(self, compute: Callable[[], Iterable[T]]) -> None:

@@ -12,7 +12,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from functools import cache
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from pyvcs.merge.display.row_origins import EditedRow
 from pyvcs.merge.json.pointer import escape_token
@@ -23,7 +23,7 @@ from pyvcs.queries.blame_search import Blamed, BlameSearch, FileVersion, FileVer
 from pyvcs.queries.table_values import TableValues
 from pyvcs.replica import Replica
 
-_Cells: TypeAlias = tuple[int, tuple[int, ...]]
+type _Cells = tuple[int, tuple[int, ...]]
 """The first line of a row, and the indexes of some columns. A class would double the time."""
 
 _NO_COLUMN = -1

@@ -25,7 +25,7 @@ from dataclasses import dataclass
 from heapq import heappop, heappush
 from itertools import pairwise
 from sys import getsizeof
-from typing import Generic, NamedTuple, Protocol, TypeVar, cast
+from typing import NamedTuple, Protocol, cast
 
 from pyvcs.history.path_history import name_before
 from pyvcs.history.remerge import Remerger
@@ -41,14 +41,12 @@ from pyvcs.queries.parents import seen_parents
 from pyvcs.queries.revision import commits_of_side
 from pyvcs.replica import Replica
 
-K = TypeVar("K", bound=Hashable)
-
 _BLAMED_BYTES = 200
 """The estimated memory for one cached element, without its two positions."""
 
 
 @dataclass(frozen=True, slots=True)
-class Blamed(Generic[K]):
+class Blamed[K: Hashable]:
     """The commit that set an element, and the element's path and position there."""
 
     commit: Oid
@@ -64,7 +62,7 @@ class FileVersion:
     oid: Oid
 
 
-class Suspects(NamedTuple, Generic[K]):
+class Suspects[K: Hashable](NamedTuple):
     """Some elements, and the position of each in an older version of the file.
 
     A position is a line number or a pointer. An element is known by its position in the newest
@@ -94,7 +92,7 @@ class Suspects(NamedTuple, Generic[K]):
         return self.split([each if each in positions else None for each in self.positions])
 
 
-class Elements(Protocol[K]):
+class Elements[K: Hashable](Protocol):
     """What the search has to know about a kind of file."""
 
     @property
@@ -113,7 +111,7 @@ class Elements(Protocol[K]):
         """
 
 
-class BlameSearch(Generic[K]):
+class BlameSearch[K: Hashable]:
     """One walk back through history, which passes the blame from commits to their parents."""
 
     def __init__(self, versions: FileVersions, elements: Elements[K]) -> None:

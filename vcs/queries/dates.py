@@ -86,6 +86,6 @@ def _calendar(word: str) -> datetime | None:
     for read in (datetime.fromisoformat, parsedate_to_datetime):
         try:
             return read(word)
-        except (ValueError, TypeError, OverflowError):
+        except ValueError, TypeError, OverflowError:
             continue
     return None

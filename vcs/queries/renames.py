@@ -34,7 +34,7 @@ def uncommitted_renames(replica: Replica, changes: Collection[ChangedFile]) -> d
             if new.found and (new.found.stat.size <= MAX_BYTES or new.found.stat.size in sizes)
         ]
         files = diff_changes(replica, [*deleted, *candidates])
-    except (PyvcsError, OSError):
+    except PyvcsError, OSError:
         return {}
     return {file.path: file.source for file in files if file.source is not None}
 
@@ -44,7 +44,7 @@ def stored_renames(replica: Replica, changes: FileChanges) -> dict[bytes, bytes]
     differences = (Difference(path, before, after) for path, (before, after) in changes.items())
     try:
         return renames_among(replica.store, differences)
-    except (PyvcsError, OSError):
+    except PyvcsError, OSError:
         return {}
 
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from functools import lru_cache
-from typing import TypeAlias
 
 from pyvcs.errors import InvalidDocument, PathUnknown, Usage
 from pyvcs.merge.display.row_origins import RowOrigins
@@ -20,7 +19,7 @@ from pyvcs.paths.path_text import in_quotes, path_argument
 from pyvcs.queries.blame_search import FileVersion, FileVersions, Suspects
 from pyvcs.queries.commit_files import file_in
 
-Position: TypeAlias = Address | str
+type Position = Address | str
 """A row or a cell, or the pointer of one that this version lacks."""
 
 

@@ -9,11 +9,11 @@ Not handled. The history of an item of a list starts where it was last added.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Hashable, Iterator
 from dataclasses import dataclass
 from heapq import heappop, heappush
 from itertools import chain
-from typing import Any, Generic, NamedTuple, Protocol
+from typing import Any, NamedTuple, Protocol
 
 from pyvcs.arguments import FilePath
 from pyvcs.errors import PathUnknown
@@ -29,7 +29,6 @@ from pyvcs.queries.blame_search import (
     Elements,
     FileVersion,
     FileVersions,
-    K,
     Suspects,
 )
 from pyvcs.replica import Replica
@@ -53,7 +52,7 @@ class ValueChange:
     source: str | None = None
 
 
-class Values(Elements[K], Protocol[K]):
+class Values[K: Hashable](Elements[K], Protocol):
     """The values in the versions of a file. See document_values.py and table_values.py."""
 
     newest: FileVersion
@@ -77,7 +76,7 @@ class Values(Elements[K], Protocol[K]):
         """Return the earlier position of a value, even if it has changed, or None."""
 
 
-class _Origin(NamedTuple, Generic[K]):
+class _Origin[K: Hashable](NamedTuple):
     """A source of a commit, and where the value is or would be there."""
 
     commit: Oid
@@ -113,7 +112,7 @@ def _values_of(versions: FileVersions, commit: Oid, path: bytes) -> Values[Any]:
     return DocumentValues(versions, commit, path, rules_from=commit)
 
 
-def changes_of(
+def changes_of[K: Hashable](
     versions: FileVersions, values: Values[K], start: Blamed[K]
 ) -> Iterator[ValueChange]:
     """Yield the changes of the value at a position in a commit, newest first."""
@@ -148,7 +147,9 @@ def changes_of(
             queue_last_change(origin.commit, origin.file.path, origin.position)
 
 
-def _change(values: Values[K], new: _Origin[K], origins: list[_Origin[K]]) -> ValueChange:
+def _change[K: Hashable](
+    values: Values[K], new: _Origin[K], origins: list[_Origin[K]]
+) -> ValueChange:
     """Return the change since the first of the `origins` that has another value."""
     after = values.value(new.file, new.position)
     before: SideValue = ABSENT

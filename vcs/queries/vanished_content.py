@@ -78,7 +78,7 @@ def _is_garbled(replica: Replica, blob: Oid, found: WorktreeEntry) -> bool:
         if not is_binary(new):
             return False
         old = _start_of(replica.store.blob_stream(blob))
-    except (PyvcsError, OSError):  # the commit will report this
+    except PyvcsError, OSError:  # the commit will report this
         return False
     had_content = any(old)
     is_zeroed = not any(new)

@@ -164,7 +164,7 @@ def _in_document(
     try:
         value, pointers = _undo(document, change, operation, rules)
         return Restored(replace_value(parsed, value, like=models).content, pointers)
-    except (KeyError, CannotWrite):
+    except KeyError, CannotWrite:
         raise _not_alone(change) from None
 
 

@@ -35,7 +35,7 @@ def read_cache(backend: Backend, key: str, magic: bytes) -> Any:
         return None
     try:
         return marshal.loads(body)
-    except (ValueError, EOFError, TypeError):
+    except ValueError, EOFError, TypeError:
         return None  # written by another version of Python
 
 

@@ -5,18 +5,16 @@ from __future__ import annotations
 import json
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from pyvcs.errors import DECODE_ERRORS, Corrupt, UnsupportedFormat
 from pyvcs.objects.backends.base import Backend
 
 FORMAT = 1
 
-Value = TypeVar("Value")
-
 
 @dataclass(frozen=True)
-class StateFile(Generic[Value]):
+class StateFile[Value]:
     """A value under one key, as canonical JSON with a field `format`.
 
     `to_json` returns the other fields, and `from_json` parses them. A missing file has the value

@@ -59,6 +59,6 @@ def _is_asking_for_password() -> bool:
     try:
         with open(os.ctermid(), "rb", buffering=0) as terminal:
             _, _, _, local_modes, *_ = termios.tcgetattr(terminal)
-    except (OSError, termios.error):  # There is no terminal.
+    except OSError, termios.error:  # There is no terminal.
         return False
     return bool(local_modes & termios.ICANON) and not local_modes & termios.ECHO

@@ -22,9 +22,8 @@ _BTIME_OFFSET = 80
 def birth_ns(path: bytes) -> int:
     """Return when a file or folder was created, or 0 if it is gone, or the system doesn't say."""
     with suppress(OSError, AttributeError, ImportError):
-        if sys.platform == "win32":  # Before Python 3.12, `st_ctime` is the only name for it.
-            status = os.lstat(path)
-            return int(getattr(status, "st_birthtime_ns", status.st_ctime_ns))
+        if sys.platform == "win32":
+            return os.lstat(path).st_birthtime_ns
         if sys.platform != "linux":
             return int(os.lstat(path).st_birthtime * 1e6 - 1) * 1000  # Never round it up.
         from ctypes import create_string_buffer

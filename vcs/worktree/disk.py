@@ -102,7 +102,7 @@ def _read_record(folder: bytes) -> tuple[Limit, str]:
         with open(KEY, "rb", opener=Folder(folder).open) as file:
             names, identity, _ = file.read().decode("ascii").split("\n")
         return Limit(sum({Limit[name.upper()].value for name in names.split()})), identity
-    except (OSError, ValueError, KeyError):
+    except OSError, ValueError, KeyError:
         return Limit.NONE, ""
 
 

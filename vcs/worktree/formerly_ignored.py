@@ -30,7 +30,7 @@ from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property
-from typing import Any, TypeVar
+from typing import Any
 
 from pyvcs.arguments import path_str
 from pyvcs.merge.conflicts.names import subject_of
@@ -50,8 +50,6 @@ _MAX_OUTDATED = 10_000
 
 _NO_INODE = 0
 """Some disks report this for every folder."""
-
-_Value = TypeVar("_Value")
 
 
 @dataclass(frozen=True, slots=True)
@@ -465,7 +463,9 @@ def _of_nearest_folders(
     return _without(births, births.keys() - {*paths, *map(folder_of, paths)})
 
 
-def _without(inodes: Mapping[bytes, _Value], paths: Collection[bytes]) -> Mapping[bytes, _Value]:
+def _without[Value](
+    inodes: Mapping[bytes, Value], paths: Collection[bytes]
+) -> Mapping[bytes, Value]:
     if not paths:
         return inodes
     return {path: inode for path, inode in inodes.items() if path not in paths}

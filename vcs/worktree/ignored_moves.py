@@ -29,7 +29,7 @@ from functools import cached_property
 from itertools import chain
 from operator import itemgetter
 from stat import S_ISDIR
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from pyvcs.objects.backends.base import Backend
 from pyvcs.paths.tree_paths import base_name, folder_of, folders_above, join, path_prefixes
@@ -64,10 +64,10 @@ _HIDDEN_WHILE_WRITTEN = rb"\.%b\.(\w{6}|sw.)"
 
 _BACKUP_ENDING = rb"(?i)([._-](bak|backup|old|orig|save|\d+)|\.(gz|bz2|xz|zst|lz4|lzma|zip|7z))$"
 
-_Numbers: TypeAlias = tuple[int, int, int, int]
+type _Numbers = tuple[int, int, int, int]
 """Those of a `FileStat`, which `marshal` can't write. A folder has the size `_FOLDER_SIZE`."""
 
-_Sighting: TypeAlias = tuple[bytes, _Numbers]
+type _Sighting = tuple[bytes, _Numbers]
 
 
 class _Sightings(NamedTuple):

@@ -310,7 +310,7 @@ class Worktree:
         try:
             with self._open(entry, may_change=True) as descriptor:
                 return read_exactly(descriptor, size)
-        except (OSError, PathUnknown):
+        except OSError, PathUnknown:
             return b""
 
     def is_repository(self, path: bytes) -> bool:

@@ -75,7 +75,7 @@ class Writers:
                 timeout=MAX_LSOF_SECONDS,
                 check=False,  # It also fails if it can't inspect one of the processes.
             )
-        except (OSError, subprocess.TimeoutExpired):
+        except OSError, subprocess.TimeoutExpired:
             return None
         return _parse_lsof(done.stdout) if done.stdout else None
 

@@ -23,7 +23,7 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, Sequence
-from typing import Any, NamedTuple, TypeAlias, TypeGuard
+from typing import Any, NamedTuple, TypeGuard
 
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.lists.match_items import (
@@ -40,9 +40,9 @@ from pyvcs.merge.json.value_merge import ValueAt, ValueMerge, is_list_item
 from pyvcs.merge.json.value_rules import Path
 from pyvcs.merge.result import ConflictKind
 
-_ByName: TypeAlias = dict[Hashable, ValueAt]
+type _ByName = dict[Hashable, ValueAt]
 
-_NumericId: TypeAlias = tuple[str, int]
+type _NumericId = tuple[str, int]
 """The name of an item whose id is an integer, such as ("id", 7)."""
 
 

@@ -15,7 +15,7 @@ import re
 from collections import Counter
 from collections.abc import Collection, Hashable, Mapping, Sequence
 from itertools import pairwise
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.lists.lookalikes import MIN_RECORDS, Lookalikes, field_texts
@@ -26,10 +26,10 @@ from pyvcs.merge.json.value_rules import Path, ValueRule
 from pyvcs.merge.sequence.merge_order import MergedOrder, OrderConflict, has_three_orders
 from pyvcs.merge.sequence.sort_order import CONTEXT, Row, find_order
 
-_Items: TypeAlias = Mapping[Hashable, Json]
+type _Items = Mapping[Hashable, Json]
 """The items of one version of a list, by their names."""
 
-_Run: TypeAlias = OrderConflict[Hashable]
+type _Run = OrderConflict[Hashable]
 """A stretch of the merged list whose order is open."""
 
 _COMMAND = re.compile("args|argv|cmd|command|entrypoint", re.ASCII | re.IGNORECASE)

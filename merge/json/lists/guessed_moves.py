@@ -68,7 +68,7 @@ def _disputed_names(conflicts: ValueConflicts, keys: ValueKeys) -> set[Hashable]
 
     def names_in(value: SideValue) -> Counter[Hashable]:
         return Counter(
-            identity_of(part, keys) if type(part) is dict else part
+            identity_of(part, keys) if isinstance(part, dict | list) else part
             for part in all_values(value)
             if type(part) in (dict, int, str)
         )
@@ -90,7 +90,7 @@ def _changed_lists(
     before, after = _containers_in(old), _containers_in(new)
     if isinstance(old, dict) and isinstance(new, dict):
         # A list that replaces a plain value, such as an alias, has received no cards.
-        after = {key: each for key, each in after.items() if key in before or not old.get(key)}
+        after = {key: each for key, each in after.items() if key in before or not old.get(str(key))}
     if after and isinstance(old, list) and isinstance(new, list):
         indices = list(_old_indices(old, new, keys))
         after = {indices[int(index)]: item for index, item in after.items()}

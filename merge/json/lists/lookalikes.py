@@ -19,13 +19,13 @@ from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from itertools import combinations, product
 from string import ascii_lowercase, ascii_uppercase
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.lists.match_items import ID_FIELDS, can_be_id, identity_of
 from pyvcs.merge.json.value import Json, Number, SideValue
 
-Field: TypeAlias = tuple[str, ...]
+type Field = tuple[str, ...]
 """The keys that lead to a value in a record. For an item that is a string, there are none."""
 
 MIN_RECORDS = 3

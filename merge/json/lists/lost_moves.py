@@ -14,7 +14,6 @@ from __future__ import annotations
 from collections.abc import Hashable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import TypeAlias
 
 from pyvcs.merge.json.equality import equal_values
 from pyvcs.merge.json.lists.free_order import as_tables
@@ -30,7 +29,7 @@ from pyvcs.merge.sequence.merge_order import (
 )
 from pyvcs.merge.sequence.sort_order import newly_sorted
 
-_Lists: TypeAlias = Sequence[Sequence[Json]]
+type _Lists = Sequence[Sequence[Json]]
 
 
 def with_moves(merge: ValueMerge, path: Path, lists: _Lists, naming: ItemNames) -> ItemNames:

@@ -16,7 +16,6 @@ from collections.abc import Collection, Container, Hashable, Iterable, Iterator,
 from dataclasses import replace
 from functools import cached_property
 from types import MappingProxyType
-from typing import TypeAlias
 
 from pyvcs.merge.assumptions import AssumptionKind
 from pyvcs.merge.json.equality import ValueKeys, all_differ, canonical_text, equal_values
@@ -36,8 +35,8 @@ from pyvcs.merge.json.value_rules import Path, ValueRule
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.sequence.merge_order import MergedOrder, OrderConflict, merge_order
 
-Items: TypeAlias = dict[Hashable, Json]
-Lists: TypeAlias = Sequence[list[Json]]
+type Items = dict[Hashable, Json]
+type Lists = Sequence[list[Json]]
 """Base, ours and theirs."""
 
 _NONE_GIVEN: Mapping[Hashable, Json] = MappingProxyType({})

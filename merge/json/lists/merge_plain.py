@@ -13,7 +13,6 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Collection, Hashable
 from dataclasses import replace
-from typing import TypeAlias
 
 from pyvcs.merge.json.equality import ValueKeys, all_differ, equal_values
 from pyvcs.merge.json.lists.declared_order import with_replacements_checked
@@ -39,7 +38,7 @@ from pyvcs.merge.json.value_merge import ValueMerge
 from pyvcs.merge.json.value_rules import NO_RULE, Path, ValueRule
 from pyvcs.merge.sequence.merge_order import moved_items
 
-_Chunk: TypeAlias = list[tuple[Hashable, Hashable]]
+type _Chunk = list[tuple[Hashable, Hashable]]
 """The names and comparable values that the three versions have between two unchanged items."""
 
 

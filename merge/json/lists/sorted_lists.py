@@ -15,7 +15,7 @@ from functools import partial
 from itertools import chain, pairwise
 from numbers import Real
 from string import ascii_lowercase, ascii_uppercase
-from typing import Any, TypeAlias
+from typing import Any
 
 from pyvcs.merge.json.check_value import is_python_scalar
 from pyvcs.merge.json.equality import canonical_text
@@ -23,7 +23,7 @@ from pyvcs.merge.json.value import Json, Number, decimal
 from pyvcs.merge.json.value_rules import ValueRule
 from pyvcs.merge.sequence.sort_order import COLLATIONS
 
-_SortKey: TypeAlias = Callable[[Any], Any]
+type _SortKey = Callable[[Any], Any]
 
 _MIN_SORTED_VALUES = 3
 """Two values are always in some order, so they don't show how a list is sorted."""

@@ -19,7 +19,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from graphlib import TopologicalSorter
 from itertools import islice
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from pyvcs.merge.conflicts.names import path_before_aside
 from pyvcs.merge.rules.rules import Rules, rules_for_path
@@ -114,7 +114,7 @@ class _Location(NamedTuple):
         return not self.deleted_blob
 
 
-_Locations: TypeAlias = Mapping[bytes, _Location]
+type _Locations = Mapping[bytes, _Location]
 """Where a commit has the followed files, by their paths in the base."""
 
 

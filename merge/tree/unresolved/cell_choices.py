@@ -15,7 +15,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
@@ -33,7 +33,7 @@ class CellSide(NamedTuple):
     value: bytes
 
 
-_CellsByKey: TypeAlias = defaultdict[Cells, list[set[CellSide]]]
+type _CellsByKey = defaultdict[Cells, list[set[CellSide]]]
 """For each key, the cells of each row that has it."""
 
 

@@ -12,15 +12,12 @@ Not handled. A changed side whose disputed parts all occur elsewhere in the resu
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from typing import TypeVar
 
 from pyvcs.merge.conflicts.value_hunks import Leaf, decode_value, encode_value
 from pyvcs.merge.text.merge_words import words_in
 
-Part = TypeVar("Part")
 
-
-def disputed(sides: Sequence[set[Part]]) -> set[Part]:
+def disputed[Part](sides: Sequence[set[Part]]) -> set[Part]:
     """Return what the sides of a conflict disagree on: the elements that not all of them have.
 
     >>> sorted(disputed([{"tea", "jam"}, {"soup", "jam"}]))

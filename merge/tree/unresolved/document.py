@@ -119,7 +119,7 @@ class OpenDocument:
             if value is ABSENT:
                 return None
             text = document_with_value(document, value, like).content
-        except (InvalidDocument, ValueError):
+        except InvalidDocument, ValueError:
             return None
         return OpenDocument(self._path, text, self._format, self.hunks.values())
 

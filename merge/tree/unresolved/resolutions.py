@@ -21,7 +21,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, NamedTuple
 
 from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk
 from pyvcs.merge.conflicts.conflict_file import ConflictFile, load_conflict_file
@@ -161,7 +161,7 @@ class OwnHistory(NamedTuple):
     merged_path: Callable[[Oid, bytes], bytes]
 
 
-MergeAgain: TypeAlias = Callable[[Collection[Oid]], Mapping[Oid, Oid]]
+type MergeAgain = Callable[[Collection[Oid]], Mapping[Oid, Oid]]
 """Takes some merge commits, and returns for each the tree that its parents merge to."""
 
 

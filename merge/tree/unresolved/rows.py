@@ -16,7 +16,7 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property, partial
 from operator import eq, itemgetter
-from typing import Any, Generic, NamedTuple, TypeAlias, TypeVar
+from typing import Any, NamedTuple
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.assumptions import Assumption
@@ -33,7 +33,7 @@ from pyvcs.merge.conflicts.row_hunks import (
     row_hunks,
     without_preamble,
 )
-from pyvcs.merge.conflicts.siblings import Content, Siblings, merge_siblings
+from pyvcs.merge.conflicts.siblings import Siblings, Sortable, merge_siblings
 from pyvcs.merge.conflicts.split_by_key import split_by_key
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.rules.rules import declared_key
@@ -69,8 +69,7 @@ from pyvcs.merge.tree.unresolved.resolutions import Sides
 from pyvcs.merge.tree.unresolved.undisputed_cells import with_undisputed_cells
 from pyvcs.merge.versions import Versions
 
-_Files: TypeAlias = Versions[Sequence[ConflictFile]]
-_Matching = TypeVar("_Matching", bound=MatchedRows)
+type _Files = Versions[Sequence[ConflictFile]]
 
 
 class MergedTable(NamedTuple):
@@ -161,11 +160,11 @@ def _has_rival_rows(files: _Files, key: Sequence[str]) -> bool:
     )
 
 
-class _OpenRows(Generic[_Matching]):
+class _OpenRows[Matching: MatchedRows]:
     """Merges whole rows. Raises InvalidDocument if a check objects, or a conflict isn't one row."""
 
     def __init__(
-        self, merge: EntryMerge, matching: _Matching, files: _Files, contested: Sides
+        self, merge: EntryMerge, matching: Matching, files: _Files, contested: Sides
     ) -> None:
         if matching.rival_headers:
             raise InvalidDocument("the sides disagree about the name of a column")
@@ -443,7 +442,7 @@ class _OpenCells(_OpenRows[RowsByKey]):
         values = _part_of(row, self._values)
         return [_part_of(values, itemgetter(index)) for index in range(len(values.now))]
 
-    def _merge_part(
+    def _merge_part[Content: Sortable](
         self,
         versions: Versions[Siblings[Content]],
         *,
@@ -470,7 +469,9 @@ class _OpenCells(_OpenRows[RowsByKey]):
         return row + row_ending(table.header)
 
 
-def _part_of(whole: Siblings[Any], part: Callable[[Any], Content]) -> Siblings[Content]:
+def _part_of[Content: Sortable](
+    whole: Siblings[Any], part: Callable[[Any], Content]
+) -> Siblings[Content]:
     """Return what a version holds of one part of a row. It has no sides if all agree on it."""
     now, sides = part(whole.now), frozenset(map(part, whole.sides))
     return Siblings(now) if sides <= {now} else Siblings(now, sides, part(whole.shown))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import subprocess
 import sys
+from compression import zstd
 
 import pytest
 from hypothesis import given
@@ -11,11 +12,6 @@ from hypothesis import strategies as st
 
 from pyvcs.errors import Corrupt
 from pyvcs.objects.packs.block import compressed, decompressed
-
-if sys.version_info >= (3, 14):
-    from compression import zstd
-else:
-    from backports import zstd
 
 OF = zstd.CompressionParameter
 TEXT = b"".join(b"line %d of a text\n" % number for number in range(500))

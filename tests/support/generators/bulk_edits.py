@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import count, product
 from random import Random
-from typing import Any, TypeAlias
+from typing import Any
 
 from support.generators.edited_documents import Versions
 from support.generators.true_merges import Node
@@ -20,7 +20,7 @@ SIZES = (10, 40, 101, 120)
 
 _SYLLABLES = ["".join(letters) for letters in product("bdfgklmprstvz", "aeiou")]
 
-Record: TypeAlias = dict[str, Any]
+type Record = dict[str, Any]
 
 
 def _word(random: Random) -> str:
@@ -86,7 +86,7 @@ class _Table:
         del self.rows[self.random.randrange(len(self.rows))]
 
 
-_Choices: TypeAlias = Sequence[Sequence[Callable[[_Table], None]]]
+type _Choices = Sequence[Sequence[Callable[[_Table], None]]]
 """Each choice lists the edits that a side makes."""
 
 

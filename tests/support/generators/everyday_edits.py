@@ -11,9 +11,9 @@ from collections.abc import Callable
 from copy import deepcopy
 from dataclasses import dataclass
 from random import Random
-from typing import Any, TypeAlias
+from typing import Any
 
-Record: TypeAlias = dict[str, str]
+type Record = dict[str, str]
 
 
 @dataclass(frozen=True)

@@ -8,15 +8,12 @@ from __future__ import annotations
 import random
 from collections.abc import Collection, Iterable, Mapping
 from itertools import pairwise
-from typing import Generic, TypeVar
 
 from hypothesis import strategies as st
 
 from pyvcs.objects.oid import Oid
 
-T = TypeVar("T", str, int, Oid)
-
-History = Mapping[T, tuple[T, ...]]
+type History[T] = Mapping[T, tuple[T, ...]]
 
 
 def drawn(text: str) -> dict[str, tuple[str, ...]]:
@@ -87,7 +84,7 @@ def histories(draw: st.DrawFn, *, max_size: int = 24) -> dict[int, tuple[int, ..
     }
 
 
-class Numbered(Generic[T]):
+class Numbered[T: (str, int, Oid)]:
     """A history whose nodes are numbered in order, for the walks of the product."""
 
     def __init__(self, history: History[T]) -> None:
@@ -108,7 +105,7 @@ class Numbered(Generic[T]):
 # -- slow and obviously right ------------------------------------------------------------------
 
 
-def slow_ancestors(history: History[T]) -> dict[T, set[T]]:
+def slow_ancestors[T: (str, int, Oid)](history: History[T]) -> dict[T, set[T]]:
     """For every node all of its ancestors, itself among them."""
     found: dict[T, set[T]] = {}
     for node, parents in history.items():
@@ -116,20 +113,24 @@ def slow_ancestors(history: History[T]) -> dict[T, set[T]]:
     return found
 
 
-def slow_heads(history: History[T], nodes: Collection[T]) -> list[T]:
+def slow_heads[T: (str, int, Oid)](history: History[T], nodes: Collection[T]) -> list[T]:
     """Those that no other one descends from, sorted."""
     above = slow_ancestors(history)
     return sorted(n for n in set(nodes) if not any(n in above[m] for m in nodes if m != n))
 
 
-def slow_merge_bases(history: History[T], ours: Iterable[T], theirs: Iterable[T]) -> list[T]:
+def slow_merge_bases[T: (str, int, Oid)](
+    history: History[T], ours: Iterable[T], theirs: Iterable[T]
+) -> list[T]:
     """The heads of what both sides have, sorted."""
     above = slow_ancestors(history)
     common = set[T]().union(*(above[n] for n in ours)) & set[T]().union(*(above[n] for n in theirs))
     return slow_heads(history, common)
 
 
-def slow_missing(history: History[T], wants: Iterable[T], haves: Iterable[T]) -> set[T]:
+def slow_missing[T: (str, int, Oid)](
+    history: History[T], wants: Iterable[T], haves: Iterable[T]
+) -> set[T]:
     """The ancestors of wants without those of haves."""
     above = slow_ancestors(history)
     return set[T]().union(*(above[n] for n in wants)) - set[T]().union(*(above[n] for n in haves))

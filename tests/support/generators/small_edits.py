@@ -7,12 +7,12 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import partial
 from random import Random
-from typing import Any, TypeAlias
+from typing import Any
 
 from pyvcs.merge import Merged, merge_file
 from support.pins.pinned_writers import write_ini, write_json, write_jsonl, write_toml, write_yaml
 
-Record: TypeAlias = dict[str, Any]
+type Record = dict[str, Any]
 
 WORDS = ("alder", "birch", "cedar", "elm", "fir", "hazel", "larch", "maple", "oak", "pine", "yew")
 CHANGES = ("edit", "edit", "add", "add", "replace", "rename", "move", "delete")

@@ -10,9 +10,8 @@ from collections import defaultdict
 from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import count, permutations
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
-Value = TypeVar("Value")
 _IDENTITIES = count()
 
 
@@ -86,7 +85,7 @@ def _walk(node: Node, parent: Hashable = None, key: str | None = None) -> Iterat
             yield from _walk(item, node.identity)
 
 
-def _three_way(base: object, ours: Value, theirs: Value) -> Value:
+def _three_way[Value](base: object, ours: Value, theirs: Value) -> Value:
     if base != ours != theirs != base:
         raise Contradiction
     return theirs if ours == base else ours

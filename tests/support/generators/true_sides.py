@@ -12,11 +12,11 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Hashable
-from typing import Any, TypeAlias
+from typing import Any
 
 from support.generators.true_merges import Located, Node, by_identity
 
-_Ways: TypeAlias = set[frozenset[Hashable]]
+type _Ways = set[frozenset[Hashable]]
 """Each way to read a plain value is the set of the identities in it."""
 
 

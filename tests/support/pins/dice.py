@@ -5,9 +5,6 @@ from __future__ import annotations
 import random
 from collections.abc import Sequence
 from hashlib import sha256
-from typing import TypeVar
-
-T = TypeVar("T")
 
 
 class Dice:
@@ -24,11 +21,11 @@ class Dice:
         """Return True about once in so many calls."""
         return self.below(times) == 0
 
-    def pick(self, items: Sequence[T]) -> T:
+    def pick[T](self, items: Sequence[T]) -> T:
         """Return one of the items."""
         return items[self.below(len(items))]
 
-    def sample(self, items: Sequence[T], count: int) -> list[T]:
+    def sample[T](self, items: Sequence[T], count: int) -> list[T]:
         """Return some of the items, each at most once, in a random order."""
         rest = list(items)
         return [rest.pop(self.below(len(rest))) for _ in range(count)]

@@ -12,7 +12,6 @@ import time
 from collections.abc import Callable
 from functools import partial
 from itertools import count
-from typing import TypeVar
 
 from pyvcs import Repository
 from pyvcs.errors import ConnectionLost
@@ -21,10 +20,8 @@ from pyvcs.identity import Identity
 from pyvcs.replica import Replica
 from pyvcs.sync.sync import sync
 
-T = TypeVar("T")
 
-
-def retried(work: Callable[[], T]) -> T:
+def retried[T](work: Callable[[], T]) -> T:
     """Try again as often as the error says so."""
     while True:
         try:

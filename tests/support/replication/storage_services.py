@@ -9,12 +9,10 @@ import subprocess
 import sys
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager
-from typing import IO, TypeVar
+from typing import IO
 
 from pyvcs.errors import ConnectionLost
 from support.waiting import wait_until
-
-T = TypeVar("T")
 
 KEYS = {"AWS_ACCESS_KEY_ID": "pyvcs-test", "AWS_SECRET_ACCESS_KEY": "not-a-secret"}
 
@@ -31,7 +29,7 @@ def new_prefix() -> str:
     return f"{location}/{os.urandom(8).hex()}?{query}"
 
 
-def retry(start: Callable[[], T]) -> T:
+def retry[T](start: Callable[[], T]) -> T:
     """Repeat a step that opens the bucket. It gives up within seconds if the service is busy."""
     results: list[T] = []
 

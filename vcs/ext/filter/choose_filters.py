@@ -14,7 +14,6 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, replace
 from itertools import product
-from typing import TypeAlias
 
 from pyvcs.errors import Corrupt, ObjectMissing, Refused
 from pyvcs.ext.filter.rewrite import FiltersByHistory, commits_of, is_at_paths, versions_in
@@ -69,7 +68,7 @@ class Follow:
     notices: Collection[Notice]
 
 
-Request: TypeAlias = Apply | DropOld | DropLost | Follow
+type Request = Apply | DropOld | DropLost | Follow
 
 
 # -- filters that were made before ---------------------------------------------------------------
@@ -229,7 +228,7 @@ def _is_readable(store: ObjectStore, oid: Oid) -> bool:
     try:
         for _ in store.blob_stream(oid):
             pass
-    except (Corrupt, ObjectMissing):
+    except Corrupt, ObjectMissing:
         return False
     return True
 

@@ -22,7 +22,6 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from fnmatch import fnmatchcase
 from functools import partial
-from typing import TypeAlias
 
 from pyvcs.errors import Corrupt, InvalidObject, ObjectMissing, Refused
 from pyvcs.history.notices import (
@@ -51,9 +50,9 @@ from pyvcs.replica import Replica
 from pyvcs.worktree.removed_texts import Text, Texts, has_nul, is_utf8
 from pyvcs.worktree.worktree import Content
 
-FiltersByHistory: TypeAlias = Mapping[str, frozenset[Filter]]
+type FiltersByHistory = Mapping[str, frozenset[Filter]]
 
-_Fields: TypeAlias = tuple[tuple[str, bytes], ...]
+type _Fields = tuple[tuple[str, bytes], ...]
 
 
 @dataclass

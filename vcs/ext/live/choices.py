@@ -55,5 +55,5 @@ def still_fits(
     trial = TrialFiles(files.replica, files.commit)
     try:
         return plan_resolution(trial, conflict, resolution_of_choice(trial, details, take))
-    except (Refused, Usage, InvalidObject):
+    except Refused, Usage, InvalidObject:
         return False

@@ -17,16 +17,13 @@ import asyncio
 import json
 from collections.abc import Callable, Sized
 from contextlib import suppress
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from pyvcs.errors import InvalidValue, RemoteProtocolError
 from pyvcs.merge.json.value import MAX_BYTES
 
-Event = TypeVar("Event")
-State = TypeVar("State")
 
-
-class Reducer(Generic[Event, State]):
+class Reducer[Event, State]:
     """A replicated `state`, which is JSON of at most 64 MiB. Use it from one event loop.
 
     `map` turns an event into an update, which has the type of the state. `reduce(state, update)`

@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TypeAlias
 
 from pyvcs.merge.json.json_patch import PatchOperation, Splice
 from pyvcs.merge.json.write_json import dump_json
 from pyvcs.objects.oid import Oid
 
-Operation: TypeAlias = PatchOperation | Splice
+type Operation = PatchOperation | Splice
 
 MAX_BYTES = 16 * 1024 * 1024
 """About the memory that the steps of one repository take. The oldest are forgotten first."""

@@ -83,7 +83,7 @@ def listen(address: str, limits: Limits) -> socket.socket:
     family = socket.AF_INET6 if ":" in bare_host else socket.AF_INET
     try:
         socket.getaddrinfo(bare_host or "127.0.0.1", int(port))
-    except (OSError, UnicodeError):
+    except OSError, UnicodeError:
         raise Usage(f"{host!r} is not an address of this machine") from None
     try:
         listening = socket.create_server((bare_host, int(port)), family=family, backlog=128)

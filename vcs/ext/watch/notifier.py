@@ -16,7 +16,6 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from threading import Thread
-from typing import TypeAlias
 
 from pyvcs.conflicts.open_conflicts import conflicts_without_pointers
 from pyvcs.errors import PyvcsError
@@ -34,7 +33,7 @@ _MAX_DELAY_ROUNDS = 12
 _MAX_EXIT_SECONDS = 30.0
 """How long a failed watcher waits for the hook. It must exit, so that it can be restarted."""
 
-Problems: TypeAlias = Mapping[str, Sequence[str]]
+type Problems = Mapping[str, Sequence[str]]
 """The sentences that describe the problems of each topic. A topic without any is fine."""
 
 

@@ -16,7 +16,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from pyvcs.conflicts.ours.note_sides import note_merge
 from pyvcs.conflicts.stop import new_conflicts
@@ -44,7 +44,7 @@ from pyvcs.replica import Replica
 from pyvcs.state.config import ConflictPolicy, configured_policy
 from pyvcs.transaction import Transaction, transaction
 
-FastForward: TypeAlias = Literal["only", "never", "if-possible"] | None
+type FastForward = Literal["only", "never", "if-possible"] | None
 """git's --ff-only, --no-ff and --ff. With None, a merge fast-forwards unless it has a message."""
 
 

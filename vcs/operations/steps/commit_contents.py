@@ -10,7 +10,7 @@ from __future__ import annotations
 import os
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any, TypeAlias
+from typing import TYPE_CHECKING, Any
 
 from pyvcs.arguments import path_str
 from pyvcs.conflicts.stop import draft_conflicts
@@ -36,7 +36,7 @@ from pyvcs.transaction import Transaction, transaction
 if TYPE_CHECKING:
     from pyvcs.merge.json.value import Json
 
-ExtraFields: TypeAlias = tuple[tuple[str, bytes], ...]
+type ExtraFields = tuple[tuple[str, bytes], ...]
 """Additional header fields of a commit, each with its name."""
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import TypeAlias
 
 from pyvcs.conflicts.open_conflicts import (
     check_no_markers,
@@ -20,7 +19,7 @@ from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.unwanted_files import new_secrets
 from pyvcs.worktree.worktree import WorktreeEntry
 
-Contents: TypeAlias = Mapping[bytes, WorktreeEntry | File | bytes | None]
+type Contents = Mapping[bytes, WorktreeEntry | File | bytes | None]
 """What to record, by path: a file of the working tree, other content, or None for a deletion."""
 
 

@@ -4,16 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextlib import suppress
-from typing import TypeVar
 
 from pyvcs.errors import ChangedWhileRead
-
-_Result = TypeVar("_Result")
 
 _MAX_RETRIES = 2
 
 
-def retry_if_file_changes(attempt: Callable[[], _Result]) -> _Result:
+def retry_if_file_changes[Result](attempt: Callable[[], Result]) -> Result:
     """Call `attempt` and return its result, retrying if a file changes while it is being read.
 
     A failed attempt must leave files and refs unchanged. The third failure raises ChangedWhileRead.

@@ -80,7 +80,7 @@ def _ssh_settings(command: str, url: str, environ: Mapping[str, str]) -> str:
             timeout=_MAX_SSH_CONFIG_SECONDS,
             check=False,
         )
-    except (OSError, subprocess.TimeoutExpired):
+    except OSError, subprocess.TimeoutExpired:
         return ""
     return done.stdout.decode(errors="replace")
 

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from shlex import quote
-from typing import TypeAlias
 
 from pyvcs.errors import Refused
 from pyvcs.objects.oid import Oid
@@ -16,7 +15,7 @@ from pyvcs.operations.remotes.pushed_branches import never_on_branch
 from pyvcs.refs.ref import Ref
 from pyvcs.replica import Replica
 
-Leases: TypeAlias = Mapping[str, Oid | None]
+type Leases = Mapping[str, Oid | None]
 """The branches to force, each with the tip that you expect there. None means `origin/NAME`."""
 
 

@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TypeAlias
 
 from pyvcs.objects.oid import OID_BYTES, Oid
 from pyvcs.refs.names import HEADS, TAGS
 from pyvcs.refs.ref import Ref, Refs
 
-PrePush: TypeAlias = Callable[[str], None]
+type PrePush = Callable[[str], None]
 """Runs the pre-push hook with the text from `hook_input`. It raises Refused to cancel the push."""
 
 _NO_COMMIT = Oid(bytes(OID_BYTES))

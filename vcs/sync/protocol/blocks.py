@@ -17,7 +17,6 @@ import re
 import struct
 from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import TypeAlias
 
 from pyvcs.errors import RemoteProtocolError
 from pyvcs.objects.kind import Kind
@@ -27,7 +26,7 @@ from pyvcs.objects.packs.block import AFTER, BLOCK, MAX_BLOCK_BYTES, StoredBlock
 SHORT_OID_BYTES = 8
 """Length of short oids. If two oids share one, the sync fails, but objects are never confused."""
 
-ShortOid: TypeAlias = bytes
+type ShortOid = bytes
 
 MAX_BASES = 4096
 """The maximum length of each of the two lists in `Bases`."""
@@ -60,7 +59,7 @@ class Bases:
     numbers: tuple[int, ...] = ()
 
 
-WireRecord: TypeAlias = tuple[int, int, Kind, bool]
+type WireRecord = tuple[int, int, Kind, bool]
 """One record of a block: its start and end (without the header of a chunk list), its kind, and
 whether it is a chunk list."""
 

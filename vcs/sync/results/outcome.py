@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from enum import Enum
-from typing import NamedTuple, TypeAlias, TypeVar
+from typing import NamedTuple
 
 from pyvcs.conflicts.stop import Stop
 from pyvcs.objects.oid import Oid
@@ -70,7 +70,7 @@ class NotSent(NamedTuple):
     """For DROPPED: a shell command that restores them at the remote."""
 
 
-Outcome: TypeAlias = BranchUpdate | TagUpdate | LeftOut | Unmerged | NotSent
+type Outcome = BranchUpdate | TagUpdate | LeftOut | Unmerged | NotSent
 """What happened to one branch or tag during a sync."""
 
 
@@ -155,7 +155,7 @@ class Said(NamedTuple):
     text: str
 
 
-Remark: TypeAlias = (
+type Remark = (
     Said
     | Skipped
     | RolledBack
@@ -175,9 +175,6 @@ class Refusal(NamedTuple):
 
     message: str
     hint: str = ""
-
-
-_Kind = TypeVar("_Kind", bound=Outcome)
 
 
 @dataclass(frozen=True, slots=True)
@@ -216,7 +213,7 @@ class StepResult:
             self.commits, {**self.of(BranchUpdate), **self.of(TagUpdate)}, self.remarks
         )
 
-    def of(self, kind: type[_Kind]) -> dict[str, _Kind]:
+    def of[Kind: Outcome](self, kind: type[Kind]) -> dict[str, Kind]:
         """Return the outcomes that are instances of `kind`, keyed and sorted by ref name."""
         found = {name: each for name, each in self.outcomes.items() if isinstance(each, kind)}
         return {name: found[name] for name in sorted(found)}

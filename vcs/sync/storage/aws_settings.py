@@ -146,7 +146,7 @@ def _read_ini(path: Path) -> Mapping[str, Mapping[str, str]]:
         return _parse_ini(path.read_text(encoding="utf-8"))
     except OSError:
         return {}
-    except (InvalidFile, UnicodeDecodeError):
+    except InvalidFile, UnicodeDecodeError:
         raise InvalidConfig(f"{path} can't be read", hint="`aws configure` writes it") from None
 
 

@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 from blake3 import blake3
 
@@ -33,8 +33,6 @@ from pyvcs.sync.storage.base import Storage
 if TYPE_CHECKING:
     from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
 
-Item = TypeVar("Item")
-Result = TypeVar("Result")
 
 MAX_FILE_BYTES = 16 * 1024 * 1024
 """The size limit for a file on the remote. Readers skip larger ones without reading them."""
@@ -333,7 +331,9 @@ class StorageFiles:
         except InvalidTag:
             raise foreign from None
 
-    def map(self, transfer: Callable[[Item], Result], items: Iterable[Item]) -> Iterator[Result]:
+    def map[Item, Result](
+        self, transfer: Callable[[Item], Result], items: Iterable[Item]
+    ) -> Iterator[Result]:
         """Call `transfer` on each item, in parallel if configured, and yield the results in order.
 
         To limit memory use, at most one call per thread is started ahead of the consumer.

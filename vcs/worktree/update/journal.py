@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TypeAlias
 
 from pyvcs.errors import InvalidObject
 from pyvcs.objects.kind import Mode
@@ -26,7 +25,7 @@ from pyvcs.worktree.worktree import Worktree
 
 _MAGIC = b"pyvcsRF\x04"
 
-_EncodedFile: TypeAlias = tuple[str, bytes]
+type _EncodedFile = tuple[str, bytes]
 """The letter of a mode, and an oid."""
 
 

@@ -11,14 +11,13 @@ import os
 import shutil
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import closing, suppress
-from typing import TypeAlias
 
 from pyvcs.errors import WouldOverwrite
 from pyvcs.paths.tree_paths import folder_of, folders_above, join
 from pyvcs.worktree.update.replace_files import OpenFolders, rename_paths
 from pyvcs.worktree.worktree import Worktree
 
-Moves: TypeAlias = Sequence[tuple[bytes, bytes]]
+type Moves = Sequence[tuple[bytes, bytes]]
 """Old and new paths."""
 
 

@@ -215,7 +215,7 @@ class FileWriter:
         mark_unread(staged)
         try:
             flush_paths(staged)
-        except (FileNotFoundError, NotADirectoryError):  # Somebody has moved a folder meanwhile.
+        except FileNotFoundError, NotADirectoryError:  # Somebody has moved a folder meanwhile.
             for path, temporary in self._staged.items():
                 with self._errors_about(path):
                     if self._worktree.look(temporary) is None:
@@ -375,7 +375,7 @@ def _rename(staged: Location, path: bytes, name: bytes, directory: int | None) -
     """Rename a new file into place. Removes empty directories there."""
     try:
         _replace(staged, (name, directory))
-    except (IsADirectoryError, PermissionError):  # the second one on Windows
+    except IsADirectoryError, PermissionError:  # the second one on Windows
         if not _is_directory(name, directory):
             raise
         try:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from itertools import count
-from typing import Any, TypeAlias
+from typing import Any
 
 from pyvcs.merge.display.narrow import differing_spans
 from pyvcs.merge.json.equality import equal_values
@@ -17,9 +17,9 @@ from pyvcs.merge.json.value import Json
 from pyvcs.merge.json.write_json import JsonStyle, dump_json
 from pyvcs.merge.text.lines import split_lines
 
-Cell: TypeAlias = dict[str, Any]
+type Cell = dict[str, Any]
 
-ShowConflict: TypeAlias = Callable[[Sequence[bytes]], bytes]
+type ShowConflict = Callable[[Sequence[bytes]], bytes]
 """Takes base, ours and theirs of a text, and returns one text with markers."""
 
 _SIDES = (b"0\n", b"1\n", b"2\n")

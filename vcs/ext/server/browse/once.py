@@ -41,7 +41,7 @@ def commit_once(
 
     try:
         return earlier_commit() or commit((field,))
-    except (NotFound, Refused):
+    except NotFound, Refused:
         if earlier := earlier_commit():  # The first attempt was still running when we looked.
             return earlier
         raise

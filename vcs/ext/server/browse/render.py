@@ -25,7 +25,7 @@ def file_html(name: str, text: str, *, is_markdown: bool) -> str | None:
         done = subprocess.run(
             command, input=given, capture_output=True, timeout=MAX_SECONDS, check=True
         )
-    except (OSError, subprocess.SubprocessError):
+    except OSError, subprocess.SubprocessError:
         return None
     return done.stdout.decode()
 

@@ -245,7 +245,7 @@ class UnreadArrivals:
             return arrival.is_overwritten or _open_unread(replica, path, arrival)
         except ChangedWhileRead:
             return True
-        except (PyvcsError, OSError):
+        except PyvcsError, OSError:
             return False
 
     def _keep_to_limits(self) -> None:

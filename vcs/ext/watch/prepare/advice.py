@@ -67,7 +67,7 @@ def line_merge_notes(replica: Replica) -> list[str]:
     try:
         content = replica.worktree.read(RULES_PATH)
         rules = BUILTIN if content is None else read_known_rules(content)
-    except (InvalidRules, OSError):  # The commit reports that.
+    except InvalidRules, OSError:  # The commit reports that.
         return []
     paths = {path for path, _ in replica.stat_cache(replica.refs.position.commit).items()}
     paths.update(change.path for change in status(replica).changes)

@@ -281,5 +281,5 @@ def _has_author(replica: Replica) -> bool:
 def _account() -> str:
     try:
         return getpass.getuser()
-    except (KeyError, OSError):  # a user id without a name, as in containers
+    except KeyError, OSError:  # a user id without a name, as in containers
         return "user"
