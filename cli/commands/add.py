@@ -6,6 +6,7 @@ from functools import partial
 
 import click
 
+from pyvcs.cli.parser.parameters import pointers_option
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
 from pyvcs.operations.add import add
@@ -17,6 +18,7 @@ from pyvcs.operations.add import add
 @click.option("-u", "--update", is_flag=True, help="Like -A, but leave out new files.")
 @click.option("-p", "--patch", is_flag=True, help="Ask about each change: lines, or JSON values.")
 @click.option("-f", "--force", is_flag=True, help="Include files that are ignored or look private.")
+@pointers_option
 @click.pass_obj
 def add_command(
     session: Session,
@@ -25,6 +27,7 @@ def add_command(
     update: bool,
     patch: bool,
     force: bool,
+    pointers: tuple[str, ...],
 ) -> None:
     """Stage changes for the next commit, as in git.
 
@@ -42,6 +45,10 @@ def add_command(
         from pyvcs.cli.dialogs.choose_changes import choose_changes  # loads the merge engine
 
         choose = partial(choose_changes, session.replica)
+    if pointers:
+        from pyvcs.operations.take_values import chosen_values  # loads the parsers
+
+        choose = partial(chosen_values, session.replica, pointers)
     resolved = add(
         session.replica,
         session.paths(paths) or [b""],

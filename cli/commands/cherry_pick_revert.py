@@ -9,13 +9,13 @@ import click
 
 from pyvcs.cli.commands._continue_abort import merging_options, run_action
 from pyvcs.cli.output import info
-from pyvcs.cli.parser.parameters import CommandWithPaths, git_defaults, number
+from pyvcs.cli.parser.parameters import CommandWithPaths, git_defaults, number, pointers_option
 from pyvcs.cli.reports.pick import report_picks
 from pyvcs.cli.session import Session
 from pyvcs.errors import RevisionUnknown, Usage
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.rewrite.cherry_pick import cherry_pick, revert
-from pyvcs.operations.rewrite.partial_revert import Files
+from pyvcs.operations.rewrite.partial_revert import Files, Part, values_in
 from pyvcs.queries.branches import head, list_branches
 from pyvcs.queries.commit_files import read_commit
 from pyvcs.queries.revision import resolve_range
@@ -69,6 +69,7 @@ def cherry_pick_command(
 
 @click.command("revert", cls=CommandWithPaths)
 @click.argument("revisions", nargs=-1, metavar="REV... [-- PATH...]")
+@pointers_option
 @_picking_options
 @click.pass_obj
 def revert_command(
@@ -78,6 +79,7 @@ def revert_command(
     action: str | None,
     as_json: bool,
     after: list[str] | None,
+    pointers: tuple[str, ...],
 ) -> int:
     """Undo the changes of earlier commits, in new commits.
 
@@ -96,13 +98,15 @@ def revert_command(
       pyvcs revert HEAD~1 -- locale/fr.json
     """
     if action:
-        has_arguments = bool(revisions or parent or as_json or after)
+        has_arguments = bool(revisions or parent or as_json or after or pointers)
         return run_action(session.replica, action, has_arguments=has_arguments)
     if after == []:  # An empty variable in a script must not revert everything.
         raise Usage("no path follows `--`", hint="leave it out to revert the whole commit")
     if after is None:
         _check_no_paths(session, revisions)
-    part = Files(session.paths(after), may_be_patterns=True) if after else None
+    part: Part | None = Files(session.paths(after), may_be_patterns=True) if after else None
+    if pointers:
+        part = values_in(session.paths(after or ()), pointers)
     result = revert(session.replica, *revisions, parent=parent, part=part)
     code = report_picks(session.replica, result, as_json=as_json)
     sources = [*(commit.source for commit in result.created), *result.dropped]

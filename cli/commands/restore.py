@@ -6,12 +6,13 @@ from collections.abc import Iterable
 
 import click
 
-from pyvcs.cli.format.text import kept_note
+from pyvcs.cli.format.text import counted, kept_note
 from pyvcs.cli.output import write_data
-from pyvcs.cli.parser.parameters import quiet_option
+from pyvcs.cli.parser.parameters import pointers_option, quiet_option
 from pyvcs.cli.reports.conflicts import report_conflicts
 from pyvcs.cli.session import Session
 from pyvcs.conflicts.open_conflicts import open_conflicts
+from pyvcs.errors import Usage
 from pyvcs.operations.restore import Restored, restore
 from pyvcs.paths.path_text import path_text
 from pyvcs.queries.patterns import expand_tracked
@@ -27,12 +28,18 @@ from pyvcs.queries.revision import resolve_commit
     metavar="REV",
     help="The commit to take them from (default: as staged, or HEAD).",
 )
+@pointers_option
 @quiet_option
 @click.option("-S", "--staged", is_flag=True, help="Restore what is staged, and not the files.")
 @click.option("-W", "--worktree", is_flag=True, help="With --staged: restore both.")
 @click.pass_obj
 def restore_command(
-    session: Session, paths: tuple[str, ...], revision: str | None, staged: bool, worktree: bool
+    session: Session,
+    paths: tuple[str, ...],
+    revision: str | None,
+    pointers: tuple[str, ...],
+    staged: bool,
+    worktree: bool,
 ) -> None:
     """Restore files from the staging area or a commit.
 
@@ -45,6 +52,16 @@ def restore_command(
       pyvcs restore --source HEAD~1 settings.json
     """
     replica, selected = session.replica, session.paths(paths)
+    if pointers:
+        from pyvcs.operations.take_values import restore_values  # loads the parsers
+
+        if staged:
+            raise Usage("--pointer doesn't work with --staged")
+        source = resolve_commit(replica, revision or replica.refs.index or "HEAD")
+        for file, changes in restore_values(replica, selected, pointers, source):
+            count = counted(len(changes), "value")
+            write_data(f"restored {count} in {path_text(file.path)}{kept_note(file.kept)}")
+        return
     if staged and not worktree:
         from pyvcs.operations.add import unstage  # Only --staged needs it.
 

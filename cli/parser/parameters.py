@@ -115,3 +115,12 @@ def unrelated_option[F: Callable[..., Any]](verb: str) -> Callable[[F], F]:
 
 remote_argument = click.argument("remote_name", required=False, metavar="[REMOTE]")
 """The name of a remote, or its address."""
+
+
+pointers_option = click.option(
+    "--pointer",
+    "pointers",
+    metavar="P",
+    multiple=True,
+    help="Only the values at P, like /version or '/*/price'; repeatable.",
+)

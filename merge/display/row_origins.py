@@ -21,7 +21,7 @@ from typing import NamedTuple
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.display.bit_vector_lcs import quick_matched_runs
 from pyvcs.merge.display.changed_parts import Part, changed_parts, count_lines
-from pyvcs.merge.table.dialect import Cells, Rows, plain
+from pyvcs.merge.table.dialect import Cells, Rows, is_respelled, plain
 from pyvcs.merge.table.guess_key import has_renumbered_rows
 from pyvcs.merge.table.keyed_table import KeyedTable, match_rows
 from pyvcs.merge.table.named_rows import (
@@ -34,7 +34,7 @@ from pyvcs.merge.table.named_rows import (
     start_of_name,
     top_of,
 )
-from pyvcs.merge.text.lines import LF
+from pyvcs.merge.text.lines import LF, is_utf8
 
 
 class EditedRow(NamedTuple):
@@ -137,6 +137,14 @@ class RowOrigins:
         if not self._before or start_of_name(name) not in self._before:
             return False
         return not self._after or name in self._edits.removed_names()
+
+
+def is_only_saved(old: bytes, new: bytes) -> bool:
+    """Return whether two cells differ only in their encoding, or in a whole number's `.0`."""
+    if old.isascii() or is_utf8(old) == is_utf8(new):
+        return is_respelled(old, new)
+    texts = {cell.decode("utf-8" if is_utf8(cell) else "cp1252", "replace") for cell in (old, new)}
+    return len(texts) == 1
 
 
 def _only_start(row: bytes, text: bytes) -> int | None:
@@ -284,10 +292,20 @@ class _Edits:
                 self._matches[index] = old_index
                 del new[index], old[old_index]
 
+    def _is_saved(self, old: bytes, new: bytes) -> bool:
+        """Return whether a cell only has another form. A new delimiter may bring decimal commas."""
+        if self._old.table.dialect.delimiter != self._new.table.dialect.delimiter:
+            return (
+                (plain(old).replace(b",", b".") == plain(new).replace(b",", b".") != b""
+                and (b"," in old) != (b"," in new))
+                or is_only_saved(old, new)
+            )
+        return is_only_saved(old, new)
+
     def changed(self, index: int, old_index: int) -> frozenset[int]:
         """Return the columns in which a new row differs from an old one."""
         pairs = enumerate(zip(self._before[old_index], self._added[index], strict=True))
-        changed = {column for column, (before, after) in pairs if before != after}
+        changed = {n for n, (old, new) in pairs if old != new and not self._is_saved(old, new)}
         has_surplus = _has_surplus(self._new, index)
         if has_surplus != _has_surplus(self._old, old_index):  # as in `1,5` and `"1,5"`
             changed.add(len(self._added[index]) - 1)

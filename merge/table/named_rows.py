@@ -10,14 +10,14 @@ from __future__ import annotations
 import re
 from bisect import bisect_right
 from collections import Counter
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from functools import cached_property
 from itertools import accumulate
 from typing import NamedTuple
 
 from pyvcs.merge.json.pointer import join_pointer, split_pointer
 from pyvcs.merge.json.value import Json
-from pyvcs.merge.table.dialect import Cells, Dialect, dialect_of, row_ending, unquoted
+from pyvcs.merge.table.dialect import Cells, Dialect, dialect_of, unquoted
 from pyvcs.merge.table.guess_key import key_for_diff
 from pyvcs.merge.table.keyed_table import KeyedTable
 from pyvcs.merge.table.preamble import MAX_TITLE_ROWS, index_of_name, split_preamble
@@ -203,21 +203,3 @@ class NamedRows:
     def spelled_cells(self, line: int) -> list[bytes]:
         """Return the cells of a row with their quotes, one for each column."""
         return list(self._table.cells(self._rows[self._index(line)]).values())
-
-    def replaced(self, line: int, cells: Mapping[int, bytes] | None) -> bytes:
-        """Return the table with other text in some cells of a row, or for None without the row."""
-        index, rows = self._index(line), list(self._rows)
-        if cells is None:
-            del rows[index]
-        else:
-            rows[index] = self._row(dict(enumerate(self.spelled_cells(line))) | dict(cells))
-        return self._table.bom + b"".join(rows)
-
-    def inserted(self, cells: Mapping[int, bytes], *, below: int) -> bytes:
-        """Return the table with another row, below that of a line, but never above the header."""
-        index = max(self._index(below) + 1, self._first_index)
-        rows = [*self._rows[:index], self._row(cells), *self._rows[index:]]
-        return self._table.bom + b"".join(rows)
-
-    def _row(self, cells: Mapping[int, bytes]) -> bytes:
-        return self.delimiter.join(cells.values()) + row_ending(self._table.header)

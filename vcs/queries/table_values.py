@@ -158,33 +158,6 @@ class TableValues:
         pointer = self.pointer(later, position)
         return None if pointer.startswith("/#") else pointer
 
-    def restored(
-        self, file: FileVersion, position: Position, old: tuple[FileVersion, Position] | None
-    ) -> bytes | None:
-        """Return the content of a version with one old row or cell.
-
-        Returns None for a cell whose row or column is gone, and if the delimiter has changed.
-        """
-        rows = self.rows(file)
-        if old is None:
-            assert isinstance(position, Address)
-            line, column = position
-            return rows.replaced(line, None if column is None else {column: b""})
-        earlier, source = old
-        assert isinstance(source, Address)
-        origins, old_rows = self.origins(earlier, file), self.rows(earlier)
-        if old_rows.delimiter != rows.delimiter:
-            return None
-        spelled = old_rows.spelled_cells(source.line)
-        cells = dict.fromkeys(range(len(rows.columns)), b"")
-        cells |= {column: spelled[old_column] for column, old_column in origins.columns.items()}
-        if isinstance(position, Address):
-            line, column = position
-            return rows.replaced(line, cells if column is None else {column: cells[column]})
-        if source.column is not None:
-            return None
-        return rows.inserted(cells, below=_line_above(origins, source.line))
-
     def _by_key(self, file: FileVersion, pointer: str) -> Position | None:
         return None if pointer.startswith("/#") else self.rows(file).find(pointer) or pointer
 
@@ -200,11 +173,3 @@ def _old_address(origins: RowOrigins, address: Address) -> Address | None:
     if column is None:
         return Address(old_line)
     return Address(old_line, origins.columns[column]) if column in origins.columns else None
-
-
-def _line_above(origins: RowOrigins, old_line: int) -> int:
-    """Return where the nearest line above an old one is now."""
-    edited = ((line, row.line) for line, row in origins.edited.items())
-    pairs = [*enumerate(origins.same), *edited]
-    _, line = max(((old, line) for line, old in pairs if old and old < old_line), default=(0, 1))
-    return line

@@ -8,12 +8,20 @@ Invariant.   Everything else is equal at both ends of the way, so the merge leav
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple, Protocol
 
-from pyvcs.errors import PathUnknown, Refused
+from pyvcs.errors import PathUnknown, Refused, Usage
 from pyvcs.merge.conflicts.names import subject_of
+from pyvcs.merge.documents.json_file import plain_value
+from pyvcs.merge.json.value import ABSENT
+from pyvcs.merge.json.value_rules import FileRules
+from pyvcs.merge.rules.rules import rules_for_path
+from pyvcs.merge.tree.side import rules_in
+from pyvcs.merge.values.change import Change, Comparison
+from pyvcs.merge.values.compare import check_not_linked, compare, select, without
+from pyvcs.merge.values.selector import Selector
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.tree_files import (
@@ -27,10 +35,11 @@ from pyvcs.objects.store.tree_files import (
 from pyvcs.operations.rewrite.earlier_reverts import Place, Undone, revert_record, undone_places
 from pyvcs.operations.rewrite.pick import Patch
 from pyvcs.paths.path_text import in_quotes, printable, some_in_quotes
+from pyvcs.queries.blame_search import FileVersions
+from pyvcs.queries.commit_files import file_in
 from pyvcs.queries.diff import FileDiff, diff_commits, with_renames
 from pyvcs.queries.pathspec import Pathspec, parse_pathspec
 from pyvcs.queries.value_history import ValueChange
-from pyvcs.queries.without_change import current_rules, without_change
 from pyvcs.replica import Replica
 
 
@@ -102,28 +111,88 @@ def _is_selected(file: FileDiff, pathspec: Pathspec) -> bool:
 
 
 @dataclass(frozen=True, slots=True)
-class Value:
-    """The change of one value, with plain numbers."""
+class Values:
+    """The changes of some values in a file: all at `pointers`, or one `change` of a history."""
 
-    change: ValueChange
+    path: bytes
+    pointers: Sequence[str]
+    change: ValueChange | None = None
 
     @property
     def name(self) -> str:
-        """The path and the pointer."""
-        return f"{in_quotes(self.change.path)} at {printable(self.change.pointer)}"
+        """The path and the pointers."""
+        return f"{in_quotes(self.path)} at {printable(', '.join(self.pointers))}"
 
     def undo(
         self, replica: Replica, overlay: OverlayStore, commit: Oid, parent: Oid | None, tip: Oid, /
     ) -> Undo:
-        """Return the file with the old value. Raises the errors of `without_change`."""
-        path, graph = self.change.path, replica.history.graph
-        content, pointers = without_change(replica, self.change, parent, tip)
-        file = file_at(replica.store, graph.tree(commit), path)
+        """Return the file with the old values. Raises PathUnknown unless the commit changed one."""
+        path, files = self.path, FileVersions(replica)
+        new = replica.store.blob(file_in(replica, commit, path))
+        earlier = parent and files.before(parent, commit, path)
+        old, rules = earlier and files.read(earlier), current_rules(replica, commit, path, tip)
+        # The history that had a change may have guessed another key.
+        key = [*self.change.records[0]] if self.change and self.change.records else []
+        versions = compare(path, old, new, rules, key, () if self.change else self.pointers)
+        if self.change:
+            changes = _parts_of(self.change, versions)
+            changes += versions.linked(changes)
+        else:
+            changes = select(path, versions, map(Selector.parse, self.pointers))
+            check_not_linked(path, versions, changes)
+        if not changes:
+            raise PathUnknown(
+                f"{commit.short()} didn't make this change of {self.name}",
+                python="pass a commit and its change as `history` or `changes` returns them",
+            )
+        content = without(path, versions, changes)
+        # Only a counter needs the single values, and a column may have thousands.
+        pointers = map(_place, changes) if self.change or rules.has_counters else self.pointers
+        file = file_at(replica.store, replica.history.graph.tree(commit), path)
         assert file is not None
-        restored = File(file.mode, overlay.put(content))
-        if parent is not None and restored == file_at(replica.store, graph.tree(parent), path):
-            pointers = [""]
-        return Undo({path: restored}, [Place(path, pointer) for pointer in pointers])
+        places = [Place(path, pointer) for pointer in ([""] if content == old else pointers)]
+        return Undo({path: File(file.mode, overlay.put(content))}, places)
+
+
+def values_in(paths: Collection[bytes], pointers: Sequence[str]) -> Values:
+    """Return some values of a file as a part. Raises Usage unless there is exactly one path."""
+    if len(paths) != 1:
+        raise Usage("a pointer needs exactly one file")
+    return Values(*paths, pointers)
+
+
+def _parts_of(wanted: ValueChange, versions: Comparison) -> list[Change]:
+    """Return the smallest changes that one from `changes` or from `history` consists of."""
+
+    def is_wanted(change: Change) -> bool:
+        values = map(plain_value, (change.before, change.after))
+        is_same = not wanted.records or [*map(plain_value, change.records)] == [*wanted.records]
+        return (change.pointer, change.source, *values) == (
+            wanted.pointer, wanted.source, wanted.before, wanted.after
+        ) and (is_same or change.after is not ABSENT)  # fmt: skip
+
+    if single := list(filter(is_wanted, versions.changes(Selector()) or ())):
+        return single
+    selector = Selector.parse(wanted.pointer.replace("*", "~2"))
+    is_made = any(map(is_wanted, versions.find(selector) or ()))
+    return (versions.changes(selector) or []) if is_made else []
+
+
+def _place(change: Change) -> str:
+    """Return a pointer for the message. The index of a removed item belongs to another one now."""
+    if change.source:
+        return f"{change.pointer} (moved from {change.source.rpartition('/')[2]})"
+    is_item = change.pointer.rpartition("/")[2].isdecimal()
+    return f"{change.pointer} (removed)" if is_item and change.after is ABSENT else change.pointer
+
+
+def current_rules(replica: Replica, commit: Oid, path: bytes, tip: Oid) -> FileRules:
+    """Return the rules that `tip` has for a file of `commit`, which may have been renamed since."""
+    tree = replica.history.graph.tree(tip)
+    if file_at(replica.store, tree, path) is None:
+        files = with_renames(diff_commits(replica, commit, tip))
+        path = next((file.path for file in files if file.source == path), path)
+    return rules_for_path(rules_in(replica.store, tree), path)
 
 
 def revert_patch(
