@@ -48,3 +48,14 @@ def test_a_huge_line_of_a_conflict_is_shortened(tmp_path: Path) -> None:
 def test_a_text_at_the_limit_is_whole() -> None:
     text = "é" * MAX_SHOWN_LENGTH
     assert (excerpt(text), excerpt(text + "x")) == (text, f"{text}... (10,001 characters)")
+
+
+@pytest.mark.parametrize("command", ["diff HEAD~ HEAD", "log -1 --pointer /terms a.json"])
+@pytest.mark.parametrize("position", [0, 1_999, 3_500])
+def test_a_long_string_shows_the_part_that_changed(tmp_path, command, position) -> None:
+    ann = Terminal.init(tmp_path)
+    for fee in ("ten", "ninety"):
+        ann.commit("edit", {"a.json": f'{{"terms": "{"x" * position}{fee}{"x" * 5_000}"}}'})
+    *_, old, new = ann.run(*command.split()).out.splitlines()
+    assert ("tenx" in old, "ninetyx" in new) == (True, True)
+    assert len(old) < 2_100
