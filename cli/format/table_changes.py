@@ -21,6 +21,9 @@ if TYPE_CHECKING:
 MAX_ROWS = 20
 """Whole rows to print for one table."""
 
+MAX_NARROW_COLUMNS = 10
+"""In a wider table, whole rows would bury the cells of a conflict."""
+
 _START_LENGTH = 80
 
 
@@ -31,7 +34,7 @@ def table_lines(diff: TableDiff, paint: Paint, *, in_full: bool = False) -> Iter
     """
 
     def text(cell: bytes, unlike: bytes | None = None) -> str:
-        return printable(cell_text(cell)) if in_full else _text(cell, unlike)
+        return printable(cell_text(cell)) if in_full else shown_cell(cell, unlike)
 
     def row_name(key: Iterable[bytes]) -> str:
         return paint("location", ",".join(map(text, key)))
@@ -69,6 +72,20 @@ def own_lines(diff: TableDiff, diffs: Iterable[TableDiff], *, in_full: bool = Fa
     return [line for full_line, line in zip(whole, shown, strict=True) if full_line not in agreed]
 
 
+def without_undisputed_cells(diff: TableDiff, diffs: Sequence[TableDiff]) -> TableDiff:
+    """Reduce a removed row to its key, and a new one to the cells in which the `diffs` differ."""
+    added = (
+        {(row.key, cell) for row in each.rows if row.sign == "+" for cell in row.cells}
+        for each in diffs
+    )
+    agreed = set.intersection(*added)
+    rows = []
+    for row in diff.rows:
+        cells = () if row.sign == "-" else row.cells
+        rows.append(row._replace(cells=tuple(c for c in cells if (row.key, c) not in agreed)))
+    return diff._replace(rows=rows)
+
+
 def row_lines(header: bytes, rows: Sequence[bytes]) -> Iterator[str]:
     """Yield some whole rows below their header, as the file has them. Huge cells are shortened."""
     from pyvcs.merge.table.dialect import Dialect  # Most conflicts are not in tables.
@@ -92,8 +109,10 @@ def dropped_lines(rows: Iterable[DroppedCells]) -> Iterator[str]:
     """Yield a line for each cell that a side drops, as in `K-17 price: 12 -> 14`."""
     for key, cells in rows:
         for cell in cells:
-            change = f"{_text(cell.before, cell.after)} -> {_text(cell.after, cell.before)}"
-            yield f"{','.join(map(_text, key))} {_text(cell.title)}: {change}"
+            change = (
+                f"{shown_cell(cell.before, cell.after)} -> {shown_cell(cell.after, cell.before)}"
+            )
+            yield f"{','.join(map(shown_cell, key))} {shown_cell(cell.title)}: {change}"
 
 
 def conflicts_in_text(path: bytes, text: Text) -> tuple[OpenConflict, ...]:
@@ -153,7 +172,7 @@ def _as_conflict_file(text: Text) -> ConflictFile:
     return ConflictFile(ConflictForm.LINES, tuple(parts))
 
 
-def _text(cell: bytes, unlike: bytes | None = None) -> str:
+def shown_cell(cell: bytes, unlike: bytes | None = None) -> str:
     """Return a cell for a line of output. Of a huge one, show where it is `unlike` another."""
     if len(cell) <= MAX_SHOWN_LENGTH:
         return printable(cell_text(cell))

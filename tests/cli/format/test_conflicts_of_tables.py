@@ -146,3 +146,30 @@ def test_the_stop_says_which_file_has_a_suggestion(tmp_path: Path) -> None:
     }
     [line] = (line for line in merge(tmp_path, files).splitlines() if ": suggested " in line)
     assert line.startswith("a.json at /0: ")
+
+
+def wide(*rows: tuple[str, str]) -> str:
+    """Return a table of 40 columns with these keys and prices."""
+    header = "id,price," + ",".join(f"title{n}" for n in range(38))
+    others = ",".join(f"filler{n}" for n in range(38))
+    return "".join([f"{header}|", *(f"{key},{price},{others}|" for key, price in rows)])
+
+
+WIDE = {
+    "both edit": ([("c", "4")], [("c", "5")], ["~ c price: 3 -> 4", "~ c price: 3 -> 5"]),
+    "one deletes": ([("c", "4")], [], ["~ c price: 3 -> 4", "- c"]),
+    "both add": (
+        [("c", "3"), ("d", "4")],
+        [("c", "3"), ("d", "5")],
+        ["+ d price: 4", "+ d price: 5"],
+    ),
+}
+
+
+@pytest.mark.parametrize("what", WIDE)
+def test_a_wide_table_shows_only_the_key_and_the_disputed_cells(tmp_path: Path, what: str) -> None:
+    ours, theirs, expected = WIDE[what]
+    tables = tuple(wide(("a", "1"), ("b", "2"), *rows) for rows in ([("c", "3")], ours, theirs))
+    printed = merge(tmp_path, {"t.csv": tables})
+    assert [line.strip() for line in printed.splitlines() if line.startswith("    ")] == expected
+    assert "filler" not in printed
