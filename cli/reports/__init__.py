@@ -1,6 +1,6 @@
 """Print what a command has done, in the same words for all commands that do it.
 
-    commit.py        a new commit
+    commit.py        a new commit; damaged_tables.py, what a spreadsheet did to its tables
     conflicts.py     the conflicts of a merge, sync, pick or stash
     pick.py          the commits of a cherry-pick, revert or rebase
     sync.py          what was sent, received or refused

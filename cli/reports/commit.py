@@ -6,10 +6,11 @@ from collections.abc import Collection
 
 from pyvcs.cli.format.json import commit_shape, skipped_shape
 from pyvcs.cli.format.text import behind_line, conflict_line, conflict_lines, counted
-from pyvcs.cli.output import info, write, write_json
+from pyvcs.cli.output import info, is_silenced, write, write_json
 from pyvcs.conflicts.open_conflicts import conflicts_without_pointers
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
 from pyvcs.merge.conflicts.names import parse_conflict_name
+from pyvcs.merge.file_format import format_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import commit_differences
 from pyvcs.operations.status import count_waiting, invalid_rules_warnings
@@ -23,6 +24,9 @@ from pyvcs.worktree.skipped import Skipped
 from pyvcs.worktree.unwanted_files import by_top_folder
 
 KEEP_FILE = "to keep a file as it is, run `pyvcs resolve FILE`, and commit"
+
+MAX_CHECKED_TABLES = 20
+"""How many tables of a commit are searched for damage. Only a program changes more at once."""
 
 
 def print_dropped(replica: Replica, source: Oid, as_json: bool) -> None:
@@ -93,11 +97,22 @@ def print_commit(
         counts.append(f"{counted(len(resolved), 'conflict')} resolved")
     if counts:
         write(f" {', '.join(counts)}")
+    if len(commit.parents) == 1 and not (replica.refs.merging or is_silenced()):
+        _print_damage(replica, commit.parents[0], oid)
     if branch is not None and current.is_behind:
         info(f"hint: {behind_line(replica, branch, count_waiting(replica))}")
     if remaining:
         info(f"{counted(len(remaining), 'conflict')} still to resolve (`pyvcs conflicts`)")
         info(f"hint: {KEEP_FILE}")
+
+
+def _print_damage(replica: Replica, parent: Oid, oid: Oid) -> None:
+    differences = commit_differences(replica.store, parent, oid)
+    tables = [path for path, old, new in differences if old and new and format_of(path) == "table"]
+    if tables:  # Most commits have none, and needn't load their parser.
+        from pyvcs.cli.reports.damaged_tables import print_damaged_columns
+
+        print_damaged_columns(replica, parent, oid, tables[:MAX_CHECKED_TABLES])
 
 
 def _summary(replica: Replica, before: Oid | None, after: Oid) -> str:

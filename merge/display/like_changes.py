@@ -15,6 +15,22 @@ from pyvcs.merge.table.dialect import plain
 
 _NUMBER = re.compile(rb"(-?\d{1,40})(?:\.(\d{1,40}))?")
 _DIGITS = re.compile(rb"\d{1,40}")
+_NEW_LEADING_ZEROS = ("zeros", True)
+_MISSING_FOR_PANDAS = frozenset(b"NA N/A n/a #N/A <NA> NULL null None NaN nan".split())
+
+
+def may_be_damage(before: bytes, after: bytes) -> bool:
+    """Return whether a program may have rewritten a cell although nobody has edited it.
+
+    >>> may_be_damage(b"008", b"8"), may_be_damage(b"NA", b"")
+    (True, True)
+    >>> may_be_damage(b"8", b"008"), may_be_damage(b"to do", b"")
+    (False, False)
+    """
+    if not after:
+        return before in _MISSING_FOR_PANDAS
+    patterns = patterns_of_saving(before, after)
+    return bool(patterns) and patterns != [_NEW_LEADING_ZEROS]
 
 
 def patterns_of_saving(before: bytes, after: bytes) -> list[Hashable]:

@@ -1,0 +1,70 @@
+"""Find the columns of a table that a program may have damaged when it saved the file.
+
+Cost.        Every commit of a table pays for this, so a large one is compared in full only if a
+             sample of its changed rows shows damage.
+Not handled. Tables that `diff` shows by lines: those without a key, or with a new delimiter.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from itertools import filterfalse, islice
+from typing import NamedTuple
+
+from pyvcs.merge.display.like_changes import may_be_damage
+from pyvcs.merge.display.table_diff import (
+    MIN_BULK_ROWS,
+    BulkChange,
+    cells_by_column,
+    compare_tables,
+)
+from pyvcs.merge.table.guess_key import key_for_diff
+from pyvcs.merge.table.keyed_table import KeyedTable
+
+MAX_SAMPLE_ROWS = 2_000
+"""Enough that the samples of 100,000 rows still overlap after a sort."""
+
+
+class DamagedColumn(NamedTuple):
+    """The cells of a column that are only written differently, and how many others were edited."""
+
+    damage: BulkChange
+    edit_count: int
+
+
+def damaged_columns(before: bytes, after: bytes, key: Sequence[str] = ()) -> list[DamagedColumn]:
+    r"""Return the columns in which many cells, or most, have only changed their spelling.
+
+    >>> [column] = damaged_columns(b"id,zip\na,008\nb,012\nc,7\n", b"id,zip\na,8\nb,12\nc,9\n")
+    >>> column.damage.row_count, column.edit_count
+    (2, 1)
+    """
+    old, new = (KeyedTable(text, header_with=key) for text in (before, after))
+    gone, added = _changed_rows(old, new), _changed_rows(new, old)
+    if not _are_many(min(len(gone), len(added)), len(new.body)):
+        return []
+    if len(new.body) > MAX_SAMPLE_ROWS:
+        samples = old.header + b"".join(gone), new.header + b"".join(added)
+        if not _compare(*samples, key or key_for_diff(KeyedTable(samples[0]))):
+            return []
+    return _compare(before, after, key)
+
+
+def _changed_rows(table: KeyedTable, other: KeyedTable) -> list[bytes]:
+    return list(islice(filterfalse(set(other.body).__contains__, table.body), MAX_SAMPLE_ROWS))
+
+
+def _are_many(count: int, row_count: int) -> bool:
+    return count >= MIN_BULK_ROWS or (count > 1 and 2 * count > row_count)
+
+
+def _compare(before: bytes, after: bytes, key: Sequence[str]) -> list[DamagedColumn]:
+    if (diff := compare_tables(before, after, key)) is None:
+        return []
+    found = []
+    for cells in cells_by_column(diff).values():
+        damaged = [(key, cell) for key, cell in cells if may_be_damage(cell.before, cell.after)]
+        edit_count = len(cells) - len(damaged)
+        if len(damaged) > edit_count and _are_many(len(damaged), diff.shared_rows):
+            found.append(DamagedColumn(BulkChange(len(damaged), *damaged[0]), edit_count))
+    return found
