@@ -62,7 +62,7 @@ def grow_histories(folder: Path, commits: int) -> Files:
         lines = files[path].splitlines(keepends=True)
         lines[random.randrange(len(lines))] = text_line(random)
         files[path] = b"".join(lines)
-        repository.save({path: files[path]}, f"Edit {path}")
+        repository.save({path: files[path]}, f"Edit {path}", onto="main")
         (git_tree / path).write_bytes(files[path])
         run(git_tree, "git", "commit", "-qam", f"Edit {path}")
     return files

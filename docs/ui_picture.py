@@ -44,7 +44,7 @@ def take_commit(folder: Path, browser: Browser) -> None:
         old = {"club.yaml": b"season:\n  opens: April\n", "fees.csv": FEES % 580}
         new = {"club.yaml": b"season:\n  opens: March\n", "fees.csv": FEES % 640}
         club.save({"README.md": b"# Harbour\n", "docs/plan.md": b"", **old}, "Start", author=ada)
-        club.save(new, "Open a month earlier", author=ada)
+        club.save(new, "Open a month earlier", onto="main", author=ada)
         club.merge()
     with opened(folder, browser) as page:
         page.get_by_role("link", name="Open a month earlier").click()

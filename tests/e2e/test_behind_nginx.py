@@ -75,9 +75,9 @@ def test_a_push_finishes(
 
     def commit_everywhere() -> None:
         if is_busy:
-            other.save({"other.json": {"n": next(numbers)}}, "other", author=ADA)
+            other.save({"other.json": {"n": next(numbers)}}, "other", onto="main", author=ADA)
             other.sync(url, token=token)
-            tablet.save({"tablet.json": {"n": next(numbers)}}, "more", author=ADA)
+            tablet.save({"tablet.json": {"n": next(numbers)}}, "more", onto="main", author=ADA)
 
     with DyingLink(url) as link:
         attempts = link.attempts(
@@ -112,7 +112,7 @@ def test_live_events_arrive(store: Repository, url: str, token: str) -> None:
         data = (line for line in stream.iter_lines() if line.startswith("data: "))
         events = (line for line in data if not line.startswith('data: {"people"'))
         assert store.lookup().id in next(events)
-        store.save({"a.json": {"n": 2}}, "edit", author=ADA)
+        store.save({"a.json": {"n": 2}}, "edit", onto="main", author=ADA)
         assert store.lookup().id in next(events)
 
 

@@ -18,7 +18,7 @@ def test_the_migration_keeps_a_late_edit_and_leaves_a_disputed_one_open() -> Non
     server.save({"mill.json": {"level": 1}}, "plan", author=ADA)
     for device, level in ((tablet, 3), (phone, 0)):
         device.sync(server)
-        device.save({"mill.json": {"level": level}}, "offline", author=ADA)
+        device.save({"mill.json": {"level": level}}, "offline", onto="main", author=ADA)
     migrate(server, ADA)
 
     tablet.sync(server, push=False)

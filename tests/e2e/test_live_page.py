@@ -25,7 +25,9 @@ def test_a_watching_program_receives_edits_and_sends_its_last_one(tmp_path: Path
     token = add_token(server, "robot")
     with running(create_app(server)) as url:
         notes = Repository.clone(url, tmp_path / "notes", bare=True, token=token)
-        edited = server.save({"board.json": {"title": "Clean"}}, "edit", author=ADA).merged
+        edited = server.save(
+            {"board.json": {"title": "Clean"}}, "edit", onto="main", author=ADA
+        ).merged
 
         def work() -> None:
             wait_until(lambda: notes.lookup() == edited, "the edit to arrive")

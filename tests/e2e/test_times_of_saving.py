@@ -57,7 +57,7 @@ def test_a_refused_save_names_the_rule(tmp_path: Path) -> None:
     with Repository.init(tmp_path, bare=True) as repository:
         repository.save(base, "start", author=ada)
         seen = repository.lookup()
-        repository.save(theirs, "edit", author=ada)
+        repository.save(theirs, "edit", onto="main", author=ada)
         with pytest.raises(WouldConflict) as raised:
             repository.save(ours, "edit", onto=seen, author=ada, on_conflict="raise")
     assert "{'/**/updatedAt': 'max'}" in str(raised.value.hint)

@@ -20,7 +20,7 @@ def test_a_sync_exchanges_the_intact_branches_and_then_raises(
         shop.save({"orders": b"1"}, "one", author=ADA)
         shop.create_branch("topic")
         intact = set(tmp_path.rglob("*.pack"))
-        shop.save({"orders": b"2"}, "two", branch="topic", author=ADA)
+        shop.save({"orders": b"2"}, "two", onto="topic", branch="topic", author=ADA)
     for pack in set(tmp_path.rglob("*.pack")) - intact:
         pack.unlink()
     backup = Repository.in_memory()

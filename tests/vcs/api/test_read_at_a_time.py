@@ -20,7 +20,7 @@ def test_a_time_in_any_zone_names_the_tip_of_that_time() -> None:
     now = NOON
     store = Repository(Replica.in_memory(now_ms=lambda: int(now.timestamp()) * 1000))
     for number in range(3):
-        store.save({"a.json": [number]}, "edit", author=ADA)
+        store.save({"a.json": [number]}, "edit", onto="main", author=ADA)
         now += HOUR
     assert store.read_json("a.json", at=NOON) == [0]
     assert store.read_json("a.json", at=(NOON + 1.5 * HOUR).astimezone(timezone(-7 * HOUR))) == [1]

@@ -38,7 +38,7 @@ def test_a_save_writes_only_what_has_changed() -> None:
     value = repository.read_json("a.json")
     value["shapes"][0]["on"] = True
     with counted_calls() as calls:
-        repository.save({"a.json": value}, "edit", author=ADA)
+        repository.save({"a.json": value}, "edit", onto="main", author=ADA)
     assert calls["_scalar"] < 10
     assert repository.read_bytes("a.json") == before.replace(b'"on": 1', b'"on": true', 1)
 
@@ -63,7 +63,7 @@ def test_a_save_copies_and_checks_no_unchanged_record() -> None:
     value = json.loads(json.dumps(repository.read_json("a.json")))
     value["shapes"][7]["on"] = 2
     with counted_calls() as calls:
-        repository.save({"a.json": value}, "edit", author=ADA)
+        repository.save({"a.json": value}, "edit", onto="main", author=ADA)
     assert calls["with_plain_numbers"] + calls["_check_container"] < 30
 
 

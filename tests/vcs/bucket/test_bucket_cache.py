@@ -51,7 +51,9 @@ def test_an_open_repository_survives_the_deletion_of_its_cache(
         "read": lambda: store.read_bytes("b") == b"1",
         "read a version": lambda: store.read_bytes("b", at=seen) == b"1",
         "log": lambda: len(list(store.log())) == 2,
-        "save": lambda: store.save({"b": b"2"}, "edit", author=ADA).merged.parents == (seen.id,),
+        "save": lambda: (
+            store.save({"b": b"2"}, "edit", onto="main", author=ADA).merged.parents == (seen.id,)
+        ),
     }
     assert uses[first_use]()
     store.save({"c": b"1"}, "edit", author=ADA)

@@ -130,7 +130,7 @@ def test_waiting_reads_share_a_listing_but_not_one_that_began_before_them(
     monkeypatch.setattr(SharedPulls, "join", counted_join)
     with ThreadPoolExecutor(11) as pool:
         with listings.holding_one(lambda: pool.submit(read, client)):
-            writer.save({"d.json": {"n": 1}}, "edit", author=ADA)
+            writer.save({"d.json": {"n": 1}}, "edit", onto="main", author=ADA)
             listings.count = 0
             reads = [pool.submit(read, client) for _ in range(10)]
             wait_until(lambda: len(joined) == 11, "all reads")
@@ -184,7 +184,7 @@ def test_no_request_waits_for_a_large_compaction(
             save(client, n, read(client)["rev"])
         else:
             laptop.sync(str(client.base_url), token=token)
-            laptop.save({"d.json": {"n": n}}, "edit", author=ADA)
+            laptop.save({"d.json": {"n": n}}, "edit", onto="main", author=ADA)
             laptop.sync(str(client.base_url), token=token)
 
     with packs.holding_one(lambda: write(1)):

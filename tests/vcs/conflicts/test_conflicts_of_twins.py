@@ -54,6 +54,8 @@ def test_you_can_take_a_side_after_others_have_appended(start: str, side: int) -
 def test_the_conflict_does_not_pass_to_whatever_takes_its_position(later: list[str]) -> None:
     repository = in_conflict("rice", "tea", "soup")
     shown = texts_in(repository)[1]
-    repository.save(tasks(*(text.format(shown=shown) for text in later)), "insert", author=ANN)
+    repository.save(
+        tasks(*(text.format(shown=shown) for text in later)), "insert", onto="main", author=ANN
+    )
     [conflict] = repository.conflicts()
     assert conflict.pointer not in ("/1", "/1/text")

@@ -108,6 +108,6 @@ def test_replicas_converge_whatever_a_conflict_file_says(random: Random) -> None
             renamed = {subject: None, f"{number}{subject}": old}
             options = [{}, {subject: edited}, {subject: None}, renamed]
             changes |= random.choice(options)
-        person.save(changes, "edit")
+        person.save(changes, "edit", onto="main")
     ann.sync(bob)
     assert ann.conflicts() == bob.conflicts()

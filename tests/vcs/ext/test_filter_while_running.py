@@ -41,7 +41,7 @@ def test_an_open_repository_stops_returning_the_content(team: Team) -> None:
         app.lookup(old.rev)
     assert app.read_json("d.json") == {"key": "REMOVED"}
     assert SECRET not in str([commit.message for commit in app.log()])
-    app.save({"d.json": {"key": "new"}}, "later", author=ADA)
+    app.save({"d.json": {"key": "new"}}, "later", onto="main", author=ADA)
     assert own_files_with(team.hub) == []
     team.hub.run("fsck")
 

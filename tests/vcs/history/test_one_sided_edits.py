@@ -46,11 +46,13 @@ def take_a_step(store: Repository, others: Sequence[Repository], rng: Random) ->
     path, other_path = rng.sample(PATHS, 2)
     match rng.choices(["edit", "rename", "delete", "sync", "resolve"], [5, 2, 1, 4, 4])[0]:
         case "edit":
-            store.save({path: content(path, rng)}, "edit", author=ADA)
+            store.save({path: content(path, rng)}, "edit", onto="main", author=ADA)
         case "rename":
-            store.save({path: None, other_path: store.read_bytes(path)}, "rename", author=ADA)
+            store.save(
+                {path: None, other_path: store.read_bytes(path)}, "rename", onto="main", author=ADA
+            )
         case "delete":
-            store.save({path: None}, "delete", author=ADA)
+            store.save({path: None}, "delete", onto="main", author=ADA)
         case "sync":
             store.sync(rng.choice(others), push=False)
         case "resolve":
@@ -126,7 +128,7 @@ def test_opposed_resolutions_inside_merges_are_no_one_sided_edit() -> None:
     """Ann keeps the edit that is their merge base, and Cid deletes the file."""
     store, rng = Repository.in_memory(), Random(0)
     start = store.save({"b": content("b", rng), "keep": b""}, "start", author=ADA).merged
-    store.save({"b": b"edited\n"}, "edit", author=ADA)
+    store.save({"b": b"edited\n"}, "edit", onto="main", author=ADA)
     merges = []
     for branch, keeps_the_file in (("ann", True), ("cid", False)):
         store.create_branch(branch, at="main")
@@ -150,7 +152,7 @@ def test_a_new_clone_merges_nothing_for_a_file_that_one_side_has_edited() -> Non
     for number in range(5):
         for path in "ab":
             add_head(team, {path: b"%d\n" % number}, "edit", onto=tip, author=ADA)
-        tip = team.save({"c": b"%d\n" % number}, "go on", author=ADA).merged
+        tip = team.save({"c": b"%d\n" % number}, "go on", onto="main", author=ADA).merged
     clone.sync(team)
     with counted_calls() as calls:
         assert len(list(log(replica_of(clone), paths=["a"]))) == 6

@@ -171,10 +171,12 @@ def test_a_file_keeps_the_names_of_both_sides_of_a_merge() -> None:
 def test_a_program_walks_only_the_new_commits_even_after_a_gc() -> None:
     repository = Repository(Replica.in_memory())
     for number in range(10):
-        repository.save({"busy.json": [number], "quiet.json": [0, min(number, 1)]}, f"{number}")
+        repository.save(
+            {"busy.json": [number], "quiet.json": [0, min(number, 1)]}, f"{number}", onto="main"
+        )
     list(repository.log("quiet.json"))
     repository.blame("quiet.json")
-    repository.save({"quiet.json": [0, 1, 2]}, "new")
+    repository.save({"quiet.json": [0, 1, 2]}, "new", onto="main")
     repository.gc()
     with counted_calls() as calls:
         assert [commit.message for commit in repository.log("quiet.json")] == ["new", "1", "0"]

@@ -2,7 +2,6 @@
 
     save.py          commits a program's changes, and merges them with concurrent ones
     idempotency.py   recognizes a retried save, so that it is applied only once
-    other_authors.py finds out whether a save would overwrite somebody else's version
     set_rules.py     commits merge rules to `.pyvcs.toml`
 
 Start with save.py.

@@ -13,7 +13,7 @@ Not handled. Live documents don't use this module. Their edits become further he
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import partial
@@ -24,9 +24,8 @@ from pyvcs.identity import Identity
 from pyvcs.objects.commit import SAVE, Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
-from pyvcs.objects.store.tree_files import Changes, content_at, differences, entry_at
+from pyvcs.objects.store.tree_files import Changes, content_at, differences
 from pyvcs.operations.for_programs.idempotency import RequestIndex, request_key
-from pyvcs.operations.for_programs.other_authors import written_by_another
 from pyvcs.operations.steps.commit_contents import (
     NewEdit,
     checked_contents,
@@ -47,17 +46,17 @@ class SavePolicy:
     """The callbacks and options that control a save. Either callback can reject it by raising.
 
     `resolve` receives the new commit, and returns the file changes that resolve its new conflicts.
-    `check` validates the new tip before the branch moves. `only_creates` forbids overwriting
-    existing files. `has_choices` is true if the caller has supplied resolutions for the conflicts
-    that made an earlier attempt fail. A save without a base commit changes only versions that its
-    own author wrote, unless it `overwrites`.
+    `check` validates the new tip before the branch moves. `has_choices` is true if the caller has
+    supplied resolutions for the conflicts that made an earlier attempt fail. A save without a base
+    commit may only create files, unless it `overwrites`. If it `may_repeat`, it can also list a
+    file with the content that the file has already.
     """
 
     resolve: Callable[[Oid], Changes]
     check: Callable[[Oid], None]
-    only_creates: bool
     has_choices: bool
     overwrites: bool
+    may_repeat: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -143,10 +142,8 @@ def _attempt(
         tx.commit(checked_refs(saved), command)
         return retry_of(saved)
 
-    if policy.only_creates and tip:
-        _check_are_new(replica, tip, edit.changed)
-    elif tip and edit.onto is None and not policy.overwrites:
-        _check_are_own(replica, tip, edit, author)
+    if tip and edit.onto is None and not policy.overwrites:
+        _check_are_new(replica, tip, edit.changed, branch=branch, may_repeat=policy.may_repeat)
     if key and tip:
         # Only a commit records the request. Without one, a retry could overwrite a later save.
         edit = replace(edit, may_change_nothing=True)
@@ -181,33 +178,24 @@ def _can_count(replica: Replica, branch: Ref, claimed: Oid) -> bool:
     return missing(haves=branch.oids) == missing(haves=[*branch.oids, *deleted])
 
 
-def _check_are_new(replica: Replica, tip: Oid, paths: Iterable[bytes]) -> None:
-    """Raise Refused if one of `paths` already exists in `tip`.
+def _check_are_new(
+    replica: Replica, tip: Oid, changed: Changes, *, branch: str, may_repeat: bool
+) -> None:
+    """Raise Refused if an edit would replace or delete something that exists in `tip`.
 
-    A save without a base commit can't detect concurrent changes, so it may only create files.
+    Only a base commit tells what a program has read. Its author doesn't, because all users of a
+    backend may share one.
     """
-    for path in paths:
-        if entry_at(replica.store, replica.store.commit(tip).tree, path) is not None:
-            raise Refused(
-                f"{path_str(path)!r} exists, and a save without `onto` would overwrite it",
-                python="pass the commit that you read as `onto`",
-            )
-
-
-def _check_are_own(replica: Replica, tip: Oid, edit: NewEdit, author: Identity) -> None:
-    """Raise Refused if an edit replaces or deletes a version that its author may not have seen."""
     store, tree = replica.store, replica.store.commit(tip).tree
-    replaced = [
-        path
-        for path, new in edit.changed.items()
-        if content_at(store, tree, path) not in (None, new)
-    ]
-    if path := written_by_another(replica, tip, replaced, author):
-        raise Refused(
-            f"{path_str(path)!r} may have changes of another author,"
-            " and a save without `onto` would overwrite them",
-            python="pass the commit that you read as `onto`, or the branch's name to overwrite",
-        )
+    for path, new in changed.items():
+        old = content_at(store, tree, path)
+        is_repeated = may_repeat and old == new
+        if old is not None and not is_repeated:
+            raise Refused(
+                f"{path_str(path)!r} exists, and a save without `onto` only creates files",
+                python="pass the commit that you read as `onto`;"
+                f' a script that is the only writer passes onto="{branch}"',
+            )
 
 
 def _save_on_tip(

@@ -23,7 +23,7 @@ def receives_the_note(old: dict[str, Any], new_path: str, new_files: dict[str, A
     """Return whether a note for a file reaches `new_path`, if a save replaces it with others."""
     store = Repository.in_memory()
     seen = store.save({"open/a.json": old}, "first").merged
-    store.save({"open/a.json": None, **new_files}, "import")
+    store.save({"open/a.json": None, **new_files}, "import", onto="main")
     add_head(store, {"open/a.json": old | {"notes": "gas leak"}}, "note", onto=seen)
     return bool(store.read_json(new_path)["notes"])
 
@@ -60,7 +60,9 @@ def test_the_id_also_decides_for_odd_names_and_values(
 
     store = Repository.in_memory()
     seen = store.save({"a.json": content(id="a7")}, "first").merged
-    store.save({"a.json": None, new_path: content(id=new_id, site="Mill Lane")}, "import")
+    store.save(
+        {"a.json": None, new_path: content(id=new_id, site="Mill Lane")}, "import", onto="main"
+    )
     add_head(store, {"a.json": content(id="a7", notes="gas leak")}, "note", onto=seen)
     documents = [store.read_bytes(path) for path in store.files() if path.endswith(".json")]
     [with_note] = [document for document in documents if b"gas leak" in document]

@@ -51,7 +51,7 @@ def test_an_edit_follows_a_strict_file_only_if_it_moved_unchanged(
             {".pyvcs.toml": rules.encode(), "old.json": ORDER}, "order", author=ADA
         ).merged
         for changes in commits:
-            store.save(changes, "change", author=ADA)
+            store.save(changes, "change", onto="main", author=ADA)
         add_head(store, {"old.json": ORDER | {"paid": True}}, "pay", onto=base, author=ADA)
         assert store.read_json("new.json")["paid"] == is_rename
         kinds = [conflict.kind for conflict in store.conflicts()]

@@ -198,7 +198,7 @@ def test_a_repository_in_a_bucket_is_filtered_for_all_machines(
     ann.run("-C", address, "filter", "--yes", "login")
     with pytest.raises(PyvcsError):
         app.read_bytes("login", at=old.rev)
-    app.save({"notes": b"2"}, "later", author=ADA)
+    app.save({"notes": b"2"}, "later", onto="main", author=ADA)
     assert ann.run("-C", address, "cat", "main:notes").out == "2"
     for cache in ("one", "two"):
         assert own_files_with(ann.at(tmp_path / cache)) == []

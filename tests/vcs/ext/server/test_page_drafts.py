@@ -298,7 +298,7 @@ def test_a_commit_shows_its_record_and_the_date_of_its_author(
     shop, time = Repository(replica), datetime(2019, 6, 15, tzinfo=UTC)
     for price in (600, 750):
         menu = {"dishes": [{"id": "pie", "price": price}]}
-        shop.save({"menu.json": menu}, "butter", author=Identity("Ben", ""), time=time)
+        shop.save({"menu.json": menu}, "butter", onto="main", author=Identity("Ben", ""), time=time)
     ada.go("#/commit/main")
     expect(ada.page.locator(".values")).to_contain_text('In the record with id "pie"')
     expect(ada.page.locator(".facts")).to_contain_text("2019")

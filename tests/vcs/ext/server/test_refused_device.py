@@ -18,7 +18,9 @@ def test_commits_stay_unsent_until_the_token_is_right(tmp_path: Path) -> None:
     with serving(server) as url:
         token = new_token(server)
         for level in range(2):
-            tablet.save({"mill.json": {"level": level}}, "edit", author=Identity("Ann", ""))
+            tablet.save(
+                {"mill.json": {"level": level}}, "edit", onto="main", author=Identity("Ann", "")
+            )
             with pytest.raises(InvalidToken):
                 tablet.sync(url, token=token[:-1])
             assert tablet.has_unsent_commits(url)

@@ -364,7 +364,7 @@ def test_only_unused_repositories_are_closed(site: Site, monkeypatch: pytest.Mon
             assert site.ask(f"/{name}/api/documents", name).status == 200
             wait_until(lambda: bool(closed), f"{name} is closed")
             closed.clear()
-        site.open("ada").save({"d.json": ["news"]}, "edit", author=ADA)
+        site.open("ada").save({"d.json": ["news"]}, "edit", onto="main", author=ADA)
         assert any(b"news" in line for line in events)
 
 

@@ -290,7 +290,12 @@ def test_an_open_page_hears_nothing_that_is_saved_afterwards(table: Table, kind:
         with connection.getresponse() as events:
             assert b"owned by ada" in events.readline()
             end()
-            ada.save({"d.json": {"owner": "owned by ada", "code": "SESAME"}}, "new", author=ADA)
+            ada.save(
+                {"d.json": {"owner": "owned by ada", "code": "SESAME"}},
+                "new",
+                onto="main",
+                author=ADA,
+            )
             assert b"SESAME" not in events.read()  # The server ends the stream.
 
 
@@ -330,7 +335,7 @@ def test_a_download_that_has_begun_has_nothing_that_is_saved_afterwards(table: T
         connection.request("GET", "/api/raw/large", None, site.headers("guest"))
         with connection.getresponse() as download:
             end()
-            ada.save({"large": old[:-6] + b"SESAME"}, "new", author=ADA)
+            ada.save({"large": old[:-6] + b"SESAME"}, "new", onto="main", author=ADA)
             assert b"SESAME" not in download.read()
 
 
