@@ -9,10 +9,12 @@ from threading import Barrier
 import pytest
 
 from pyvcs import Repository
+from pyvcs.cli.main import run
 from pyvcs.errors import LocationTaken, NotARepository, PyvcsError, Refused
 from pyvcs.ext.server import add_token
 from pyvcs.sync.storage.bucket import BucketStorage
 from pyvcs.sync.storage.file_codec import new_key
+from pyvcs.sync.storage.open_storage import init_folder
 from support.people import ADA
 from support.replication.moto_service import MotoBucket, moto_bucket
 
@@ -64,6 +66,36 @@ def test_of_two_programs_that_both_found_it_free_only_one_creates_it(
         calls = [pool.submit(Repository.init, address, exist_ok=exist_ok) for _ in range(2)]
     errors = [type(call.exception()) for call in calls if call.exception()]
     assert errors == [LocationTaken] * (2 - winners)
+
+
+def test_of_two_programs_with_one_key_only_one_creates_it(
+    bucket: MotoBucket, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    address, key = bucket.address(), new_key()
+    init_folder(address, key=key)
+    monkeypatch.setattr("pyvcs.sync.storage.open_storage._is_empty", lambda _remote: True)
+    with pytest.raises(LocationTaken, match="another machine"):
+        init_folder(address, key=key)
+
+
+def test_an_encrypted_folder_shows_its_key_after_a_lost_response(
+    bucket: MotoBucket, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    address = bucket.address()
+    bucket.fails_after_next_put = True
+    assert run(["init", "--folder", "--encrypt", address]) == 0
+    assert not bucket.fails_after_next_put
+    monkeypatch.setenv("PYVCS_KEY", capfd.readouterr().out.strip())
+    assert Repository.open(address).files() == []
+
+
+def test_conditional_writes_can_be_disabled(
+    bucket: MotoBucket, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("AWS_CONDITIONAL_PUT", "disabled")
+    store = Repository.init(bucket.address())
+    store.save({"a": b"1"}, "first", request="1", author=ADA)
+    assert store.files() == ["a"]
 
 
 def test_a_service_without_conditional_writes_works_too(bucket: MotoBucket) -> None:

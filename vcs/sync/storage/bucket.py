@@ -187,8 +187,9 @@ class BucketStorage:
                 self._create(store, name, content)
             except exceptions.AlreadyExistsError:
                 return False
-            except exceptions.BaseError as error:
-                if not _NOT_IMPLEMENTED.search(str(error)):
+            except (exceptions.BaseError, NotImplementedError) as error:
+                is_disabled = isinstance(error, NotImplementedError)  # by AWS_CONDITIONAL_PUT
+                if not (is_disabled or _NOT_IMPLEMENTED.search(str(error))):
                     raise
                 self._has_conditional_writes = False
                 self.put(name, content)

@@ -103,6 +103,8 @@ class StorageFiles:
         """The files that `get` failed to read with an OSError, such as "permission denied"."""
         self.storage_id: str | None = None
         """The random id of an encrypted remote, or None if it isn't encrypted."""
+        self.has_new_id = False
+        """Whether we have just generated that id, so that nobody else can have written it."""
         self.format_line = STORAGE_FORMAT + b"2, plain\n"
         """The content of the file `format`. It identifies the key, but doesn't reveal it."""
         self._is_filtered = False
@@ -127,6 +129,7 @@ class StorageFiles:
             return self._known.storage_id
         stored = self._read_format()
         if stored is None or stored.storage_id is None:
+            self.has_new_id = True
             return os.urandom(_ID_BYTES).hex()
         return stored.storage_id
 
