@@ -157,3 +157,12 @@ def test_copies_of_a_long_text_are_refused_before_they_outgrow_a_document(item: 
     for apply in (patch_json, patched):
         with pytest.raises(PatchError, match="copies more than 67,108,864 characters"):
             apply([item], [PatchOperation("copy", "/-", source="")] * 11)
+
+
+@pytest.mark.parametrize("field", ["op", "path", "value"])
+@pytest.mark.parametrize(
+    "shared", [[[0] * 1_000] * 3_000, ["x" * 100_000] * 1_000], ids=["lists", "string"]
+)
+def test_an_operation_has_the_limits_of_a_value(field: str, shared: Json) -> None:
+    with pytest.raises(ValueError, match="shared objects"):
+        patch_json([], [{"op": "test", "path": "", "value": [], field: shared}])
