@@ -7,6 +7,8 @@ from pathlib import Path
 from typing import NamedTuple
 
 from pyvcs import Repository
+from pyvcs.api.repository import replica_of
+from pyvcs.queries.commit_files import list_files
 from support.stored_bytes import files_with
 from support.terminals.terminal import Done, Terminal
 
@@ -54,7 +56,7 @@ def subjects(person: Terminal) -> list[str]:
 def paths_in(person: Terminal, revision: str = "main") -> list[str]:
     """Return the paths of all files in a commit."""
     with Repository.open(person.folder) as repository:
-        return repository.files(at=revision)
+        return list_files(replica_of(repository), revision)
 
 
 def own_files_with(person: Terminal, text: str = SECRET) -> list[str]:
