@@ -15,13 +15,15 @@ from collections import Counter, defaultdict, deque
 from collections.abc import Hashable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from functools import cached_property
-from itertools import pairwise
+from io import BytesIO
+from itertools import islice, pairwise
 from typing import NamedTuple
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.display.bit_vector_lcs import quick_matched_runs
 from pyvcs.merge.display.changed_parts import Part, changed_parts, count_lines
 from pyvcs.merge.table.dialect import Cells, Rows, is_respelled, plain
+from pyvcs.merge.table.encodings import in_utf8
 from pyvcs.merge.table.guess_key import has_renumbered_rows
 from pyvcs.merge.table.keyed_table import KeyedTable, match_rows
 from pyvcs.merge.table.named_rows import (
@@ -34,7 +36,10 @@ from pyvcs.merge.table.named_rows import (
     start_of_name,
     top_of,
 )
+from pyvcs.merge.table.preamble import split_preamble
+from pyvcs.merge.table.saved_form import SAMPLE_LINES, in_one_form
 from pyvcs.merge.text.lines import LF, is_utf8
+from pyvcs.merge.versions import Versions
 
 
 class EditedRow(NamedTuple):
@@ -132,6 +137,17 @@ class RowOrigins:
         """The old index of each column that isn't new."""
         return self._edits.columns
 
+    def changed_columns(self, line: int) -> frozenset[int] | None:
+        """Return the columns with new values in a row, or None if it can't be compared."""
+        if line in self.edited:
+            return self.edited[line].changed
+        # The same text means other cells under a header with another delimiter or width.
+        old, new = (
+            (top.dialect.delimiter, len(top.dialect.cells(top.header)))
+            for top in (self._top, top_of(self._after))
+        )
+        return frozenset() if self.same[line] and old == new else None
+
     def has_lost(self, name: str) -> bool:
         """Return whether a row with this name is gone, or has another key now."""
         if not self._before or start_of_name(name) not in self._before:
@@ -139,10 +155,33 @@ class RowOrigins:
         return not self._after or name in self._edits.removed_names()
 
 
+def in_saved_form(before: bytes, after: bytes) -> tuple[bytes, bytes] | None:
+    r"""Return two versions in one form, as a merge sees them, or None if they already have one.
+
+    The form is the encoding, the delimiter and the decimal marks.
+
+    >>> in_saved_form(b"item,price\ntea,2.50\n", b"item;price\ntea;2,50\n")
+    (b'item;price\ntea;2,50\n', b'item;price\ntea;2,50\n')
+    """
+    old, new = before, after
+    if not (old.isascii() or new.isascii()) and is_utf8(old) != is_utf8(new):
+        old, new, _ = in_utf8(Versions(old, new, old))
+    # A new form shows in the header, or in two of the first rows. Most edits need no closer look.
+    old_lines, new_lines = (list(islice(BytesIO(text), SAMPLE_LINES)) for text in (old, new))
+    if old_lines[:1] != new_lines[:1] or len(set(old_lines).difference(new_lines)) > 1:
+        (_, table), (_, saved) = split_preamble(old), split_preamble(new)
+        converted = in_one_form(Versions(table, saved, table)).theirs
+        old = old.removesuffix(table) + converted
+    return None if (old, new) == (before, after) else (old, new)
+
+
 def is_only_saved(old: bytes, new: bytes) -> bool:
-    """Return whether two cells differ only in their encoding, or in a whole number's `.0`."""
+    """Return whether two cells differ only in their encoding, or in a whole number's `.0`.
+
+    Zeros at the end of `2,50` don't count either, whereas `3.10` may be a version.
+    """
     if old.isascii() or is_utf8(old) == is_utf8(new):
-        return is_respelled(old, new)
+        return is_respelled(old, new, is_saved=b"," in old)
     texts = {cell.decode("utf-8" if is_utf8(cell) else "cp1252", "replace") for cell in (old, new)}
     return len(texts) == 1
 
@@ -292,20 +331,10 @@ class _Edits:
                 self._matches[index] = old_index
                 del new[index], old[old_index]
 
-    def _is_saved(self, old: bytes, new: bytes) -> bool:
-        """Return whether a cell only has another form. A new delimiter may bring decimal commas."""
-        if self._old.table.dialect.delimiter != self._new.table.dialect.delimiter:
-            return (
-                (plain(old).replace(b",", b".") == plain(new).replace(b",", b".") != b""
-                and (b"," in old) != (b"," in new))
-                or is_only_saved(old, new)
-            )
-        return is_only_saved(old, new)
-
     def changed(self, index: int, old_index: int) -> frozenset[int]:
         """Return the columns in which a new row differs from an old one."""
         pairs = enumerate(zip(self._before[old_index], self._added[index], strict=True))
-        changed = {n for n, (old, new) in pairs if old != new and not self._is_saved(old, new)}
+        changed = {n for n, (old, new) in pairs if old != new and not is_only_saved(old, new)}
         has_surplus = _has_surplus(self._new, index)
         if has_surplus != _has_surplus(self._old, old_index):  # as in `1,5` and `"1,5"`
             changed.add(len(self._added[index]) - 1)

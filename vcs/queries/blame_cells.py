@@ -15,9 +15,10 @@ from functools import cache
 from typing import NamedTuple
 
 from pyvcs.merge.display.row_origins import EditedRow
-from pyvcs.merge.json.pointer import escape_token
+from pyvcs.merge.json.pointer import escape_token, join_pointer
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.table.named_rows import Address
+from pyvcs.merge.values.selector import Selector, fits, is_pattern, name_in
 from pyvcs.objects.oid import Oid
 from pyvcs.queries.blame_search import Blamed, BlameSearch, FileVersion, FileVersions, Suspects
 from pyvcs.queries.table_values import TableValues
@@ -139,20 +140,18 @@ def blame_rows(replica: Replica, commit: Oid, path: bytes, lines: Sequence[int])
 
 
 def blame_cells(
-    replica: Replica, commit: Oid, path: bytes, pointer: str
+    replica: Replica, commit: Oid, path: bytes, selector: Selector
 ) -> list[tuple[str, Json, Blamed[str]]]:
-    """Return a cell, a row and its cells, or for "" all rows and cells, as `blame_values` does."""
+    """Return the selected cells, or rows and their cells, as `blame_values` does."""
     versions = FileVersions(replica)
     table = TableValues(versions, commit, path)
     rows = table.rows(table.newest)
-    if pointer:
-        address = table.position(pointer)
-        if isinstance(address, str):
-            raise table.nothing_at(pointer)
-        pointers, column = {address.line: rows.pointer(Address(address.line))}, address.column
-    else:
-        pointers, column = rows.pointers, None
-    columns = tuple(range(len(rows.columns))) if column is None else (column,)
+    row_step, *column_steps = selector.steps or ["*"]
+    column_step, *too_deep = column_steps or ["*"]
+    pointers = _selected_rows(table, row_step)
+    columns = tuple(index for index, name in enumerate(rows.columns) if fits(column_step, name))
+    if selector.steps and (too_deep or not (pointers and columns)):
+        raise table.nothing_at(selector.pointer)
     parts = _blame_parts(versions, table, commit, ((line, columns) for line in pointers))
 
     sources = _Sources(versions, table, (origin for row in parts.values() for _, origin in row))
@@ -160,7 +159,7 @@ def blame_cells(
     for line, row_pointer in pointers.items():
         row = rows.value(Address(line))
         assert isinstance(row, dict)
-        if column is None:
+        if not column_steps:
             _, latest = parts[line][0]
             found.append((row_pointer, row, sources.row(latest)))
         origins = {
@@ -172,6 +171,15 @@ def blame_cells(
             name = rows.columns[index]
             found.append((f"{row_pointer}/{escape_token(name)}", row[name], origins[index]))
     return found
+
+
+def _selected_rows(table: TableValues, step: str) -> dict[int, str]:
+    """Return the pointers of the rows that a step means, by their first lines."""
+    rows = table.rows(table.newest)
+    if is_pattern([step]):
+        return {line: row for line, row in rows.pointers.items() if fits(step, name_in(row[1:]))}
+    address = table.position(join_pointer([name_in(step)]))
+    return {} if isinstance(address, str) else {address.line: rows.pointer(address)}
 
 
 class _Sources:

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from pyvcs.merge.json.json_diff import leaf_pointers
 from pyvcs.merge.json.value import ABSENT, Json
+from pyvcs.merge.values.compare import compare
+from pyvcs.merge.values.selector import Selector
 from pyvcs.objects.oid import Oid
 from pyvcs.queries.blame_search import Blamed, BlameSearch, FileVersions
 from pyvcs.queries.document_values import DocumentValues
@@ -12,22 +14,39 @@ from pyvcs.replica import Replica
 
 
 def blame_document(
-    replica: Replica, commit: Oid, path: bytes, pointer: str
+    replica: Replica, commit: Oid, path: bytes, selector: Selector
 ) -> list[tuple[str, Json, Blamed[str]]]:
-    """Return the value at a pointer, and the scalars in it, as `blame_values` does."""
+    """Return the selected values, and the scalars in them, as `blame_values` does."""
     versions = FileVersions(replica)
     values = DocumentValues(versions, commit, path, rules_from=commit)
-    whole = values.value(values.newest, values.position(pointer))
-    if whole is ABSENT:
-        raise values.nothing_at(pointer)
-    wanted = {pointer: whole}
-    for leaf in leaf_pointers(whole, pointer):
-        part = values.value(values.newest, leaf)
-        assert part is not ABSENT
-        wanted[leaf] = part
+    wanted: dict[str, Json] = {}
+    pointers = _selected(versions, values, selector)
+    for pointer in pointers:
+        if (whole := values.value(values.newest, pointer)) is not ABSENT:
+            for each in (pointer, *leaf_pointers(whole, pointer)):
+                part = values.value(values.newest, each)
+                assert part is not ABSENT
+                wanted[each] = part
+    if not wanted:
+        raise values.nothing_at(selector.pointer)
     blamed = BlameSearch(versions, values).run(commit, path, wanted)
-    # An object differs from both parents of a merge, even if the merge wrote none of its members.
-    is_merge = len(replica.history.graph.parents(blamed[pointer].commit)) > 1
-    if is_merge and (last := next(changes_of(versions, values, blamed[pointer]), None)):
-        blamed[pointer] = Blamed(last.commit, last.path, last.pointer)
+    for pointer in pointers:
+        # An object differs from both parents of a merge, even if the merge wrote none of it.
+        origin = blamed[pointer]
+        if len(replica.history.graph.parents(origin.commit)) > 1:
+            file = versions.at(origin.commit, origin.path)
+            assert file is not None
+            if last := next(
+                changes_of(versions, values, origin.commit, file, origin.position), None
+            ):
+                blamed[pointer] = Blamed(last.commit, last.path, last.pointer)
     return [(position, part, blamed[position]) for position, part in wanted.items()]
+
+
+def _selected(versions: FileVersions, values: DocumentValues, selector: Selector) -> list[str]:
+    """Return the JSON pointers that a selector means in the newest version."""
+    if (pointer := values.plain_pointer(selector)) is not None:
+        return [pointer]
+    file = values.newest
+    as_new = compare(file.path, None, versions.read(file), values.rules)
+    return [change.pointer for change in as_new.find(selector) or ()]

@@ -152,7 +152,7 @@ class BlameSearch[K: Hashable]:
             known, suspects = suspects.select(cached)
             for element, position in zip(known.elements, known.positions, strict=True):
                 self._result[element] = cached[position]
-        if suspects.elements and (beyond := self.beyond_merge(commit, path, suspects)):
+        if suspects.elements and (beyond := self._beyond_merge(commit, path, suspects)):
             own, suspects = suspects.select(beyond)
             self._record(commit, path, own)
         if not suspects.elements:
@@ -163,7 +163,7 @@ class BlameSearch[K: Hashable]:
         else:
             self._record(commit, path, self._pass_unchanged(commit, path, suspects))
 
-    def beyond_merge(self, commit: Oid, path: bytes, suspects: Suspects[K]) -> set[K]:
+    def _beyond_merge(self, commit: Oid, path: bytes, suspects: Suspects[K]) -> set[K]:
         """Return the positions in an automatic merge that the merge of its parents doesn't have."""
         versions = self._versions
         if not self._graph.is_automatic(commit):
@@ -184,7 +184,7 @@ class BlameSearch[K: Hashable]:
         """Pass each element to the first source of the commit that has it. Return the others."""
         current = self._versions.at(commit, path)
         assert current is not None
-        for source, earlier in self.earlier_versions(commit, path):
+        for source, earlier in self._earlier_versions(commit, path):
             if earlier.oid == current.oid:
                 passed, suspects = suspects, Suspects([], [])
             else:
@@ -195,7 +195,7 @@ class BlameSearch[K: Hashable]:
                 break
         return suspects
 
-    def earlier_versions(self, commit: Oid, path: bytes) -> Iterator[tuple[Oid, FileVersion]]:
+    def _earlier_versions(self, commit: Oid, path: bytes) -> Iterator[tuple[Oid, FileVersion]]:
         """Yield the sources of a commit with their files, and look past files that don't parse.
 
         Otherwise, the commit that adds a missing quote would be blamed for every value.
@@ -273,13 +273,13 @@ class FileVersions:
         """Yield the parents, then the ancestors whose conflicts in a file this commit resolved."""
         yield from seen_parents(self.replica, commit)
         for parent in self._graph.parents(commit):
-            still_open = self._sides(commit, path, unless_in=parent)
-            for side in sorted(self._sides(parent, path, unless_in=commit) - still_open):
+            still_open = self.sides(commit, path, unless_in=parent)
+            for side in sorted(self.sides(parent, path, unless_in=commit) - still_open):
                 for source in commits_of_side(self.replica, side):
                     if self.replica.history.is_ancestor(source, parent):
                         yield source
 
-    def _sides(self, commit: Oid, path: bytes, *, unless_in: Oid) -> set[ConflictSide]:
+    def sides(self, commit: Oid, path: bytes, *, unless_in: Oid) -> set[ConflictSide]:
         """Return the sides in those conflict files of a file that differ in another commit."""
         tree_of = self._graph.tree
         changed = find_conflict_files(self._store, tree_of(commit), unless_in=tree_of(unless_in))

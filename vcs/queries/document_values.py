@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from pyvcs.errors import InvalidDocument, PathUnknown, Usage
+from pyvcs.errors import InvalidDocument, PathUnknown
 from pyvcs.merge.documents.document import Document
 from pyvcs.merge.documents.read_document import parse_document
-from pyvcs.merge.file_format import RULES_PATH
+from pyvcs.merge.file_format import RULES_PATH, format_of
 from pyvcs.merge.json.address import identities_at
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.json_diff import find_previous_paths
@@ -15,6 +15,7 @@ from pyvcs.merge.json.pointer import join_pointer, resolve_pointer, split_pointe
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.rules.rules import rules_for_path
 from pyvcs.merge.tree.side import rules_in
+from pyvcs.merge.values.selector import Selector, is_pattern, name_in
 from pyvcs.objects.oid import Oid
 from pyvcs.paths.path_text import in_quotes, path_argument
 from pyvcs.queries.blame_search import FileVersion, FileVersions, Suspects
@@ -70,12 +71,22 @@ class DocumentValues:
         """Return whether a version parses."""
         return not isinstance(self._read(file), InvalidDocument)
 
+    def plain_pointer(self, selector: Selector) -> str | None:
+        """Return the JSON pointer that a selector is, or None if it has a pattern or an id."""
+        if is_pattern(selector.steps):
+            return None
+        names = list(map(name_in, selector.steps))
+        is_toml = format_of(self.newest.path) == "toml"  # Its header `[a.b]` is a single key.
+        for depth, name in enumerate(names):
+            parent = self.value(self.newest, join_pointer(names[:depth]))
+            if isinstance(parent, list) and not bytes.isdigit(name.encode(errors="replace")):
+                return None
+            if is_toml and isinstance(parent, dict) and name not in parent:
+                return None
+        return join_pointer(names)
+
     def position(self, pointer: str) -> str:
-        """Return the position of a pointer in the newest version. Raises Usage if it is invalid."""
-        try:
-            split_pointer(pointer)
-        except ValueError as error:
-            raise Usage(str(error)) from None
+        """Return the position of a pointer in the newest version."""
         return pointer
 
     def nothing_at(self, pointer: str) -> PathUnknown:

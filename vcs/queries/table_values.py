@@ -2,18 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from functools import lru_cache
 
-from pyvcs.errors import InvalidDocument, PathUnknown, Usage
-from pyvcs.merge.display.row_origins import RowOrigins
+from pyvcs.errors import InvalidDocument, PathUnknown
+from pyvcs.merge.display.row_origins import RowOrigins, in_saved_form
 from pyvcs.merge.file_format import is_binary
-from pyvcs.merge.json.pointer import split_pointer
+from pyvcs.merge.json.pointer import join_pointer, split_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.rules.rules import declared_key, rules_for_path
 from pyvcs.merge.table.keyed_table import KeyedTable
 from pyvcs.merge.table.named_rows import Address, NamedRows, TableKey, Top, key_of_table, top_of
 from pyvcs.merge.tree.side import rules_in
+from pyvcs.merge.values.selector import Selector, is_pattern, name_in
 from pyvcs.objects.oid import Oid
 from pyvcs.paths.path_text import in_quotes, path_argument
 from pyvcs.queries.blame_search import FileVersion, FileVersions, Suspects
@@ -24,7 +24,7 @@ type Position = Address | str
 
 
 class TableValues:
-    """The `Values` of a table. Without a `key`, it uses what `commit` declares, or guesses one.
+    """The `Values` of a table. It uses the key that `commit` declares, or guesses one.
 
     Raises InvalidDocument for a binary file, and PathUnknown for a missing one.
     """
@@ -32,13 +32,12 @@ class TableValues:
     cache_key = None
     """A guessed key depends on the version at which the search began."""
 
-    def __init__(
-        self, versions: FileVersions, commit: Oid, path: bytes, key: Sequence[str] = ()
-    ) -> None:
+    def __init__(self, versions: FileVersions, commit: Oid, path: bytes) -> None:
         replica = versions.replica
         self.newest = FileVersion(path, file_in(replica, commit, path))
-        rules = rules_for_path(rules_in(replica.store, replica.history.graph.tree(commit)), path)
-        self._declared = key or declared_key(path, rules)
+        tree = replica.history.graph.tree(commit)
+        self.rules = rules_for_path(rules_in(replica.store, tree), path)
+        self._declared = declared_key(path, self.rules)
         self._keys: dict[bytes, TableKey] = {}
         """By header. Guessing for each version would be slow, and could rename all rows."""
         # The earlier version of one step is the later one of the next.
@@ -74,22 +73,26 @@ class TableValues:
 
     def _origins(self, earlier: FileVersion, later: FileVersion) -> RowOrigins:
         key, new = self._key(later), self._read(later)  # while it is still in the cache
-        return RowOrigins(self._read(earlier), new, key, self._top(earlier))
+        old, top = self._read(earlier), self._top(earlier)
+        if converted := in_saved_form(old, new):
+            return RowOrigins(*converted, key)
+        return RowOrigins(old, new, key, top)
 
-    def is_valid(self, file: FileVersion) -> bool:  # noqa: ARG002 - every text is a table
-        """Return True."""
-        return True
+    def is_valid(self, file: FileVersion) -> bool:
+        """Return False for a version that is binary, as after a save in UTF-16."""
+        return not is_binary(self._read(file))
+
+    def plain_pointer(self, selector: Selector) -> str | None:
+        """Return the pointer that a selector is, or None if it has a pattern."""
+        return None if is_pattern(selector.steps) else join_pointer(map(name_in, selector.steps))
 
     def position(self, pointer: str) -> Position:
         """Return the position of a pointer in the newest version.
 
-        Raises Usage if it is invalid, and PathUnknown if no single row can be meant.
+        Raises PathUnknown if no single row can be meant.
         """
         rows = self.rows(self.newest)
-        try:
-            found = rows.find(pointer)
-        except ValueError as error:
-            raise Usage(str(error)) from None
+        found = rows.find(pointer)
         if found is None and (not pointer or rows.is_repeated(split_pointer(pointer)[0])):
             raise self._unknown(f"has no single row at {pointer or 'the top level'}")
         return found or pointer
@@ -134,9 +137,21 @@ class TableValues:
             if line is not None and self._header(earlier) == self._header(later):
                 return Address(line, position.column)
         before = self.follow(earlier, later, position)
-        if before is None or self.value(earlier, before) != self.value(later, position):
+        if before is None:
             return None
-        return before
+        old, new = self.value(earlier, before), self.value(later, position)
+        if old == new:
+            return before
+        if isinstance(before, str) or isinstance(position, str):
+            return None
+        # The texts differ, but a program may only have saved them in another form.
+        changed = self.origins(earlier, later).changed_columns(position.line)
+        if changed is None:
+            return None
+        if position.column is not None:
+            return None if position.column in changed else before
+        has_same_columns = self.rows(earlier).columns == self.rows(later).columns
+        return before if has_same_columns and not changed else None
 
     def follow(
         self, earlier: FileVersion, later: FileVersion, position: Position

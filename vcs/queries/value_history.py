@@ -1,100 +1,56 @@
-"""The history of one value in a document or table: each commit that changed it, and how.
+"""The history of some values in a document or table: each commit that changed them, and how.
 
-Idea.        Blame the value. Follow it into the parents of that commit, and blame it again there.
-             A missing value is blamed like any other, which finds the commit that removed it.
+Idea.        Walk through the ancestors, and keep track of where the values are. Continue with all
+             parents, because a merge may show only one of two edits, and also where the file is
+             missing, because it may have been deleted by accident.
 Invariant.   A commit comes before its ancestors.
-Cost.        That of blame, over the whole life of the value.
+Cost.        A lookup in a tree for each ancestor, and a step of value_steps.py wherever the file
+             changed.
 Not handled. The history of an item of a list starts where it was last added.
+             A value that was set in an invalid version counts for the next valid one.
 """
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterator
-from dataclasses import dataclass
+from collections import deque
+from collections.abc import Iterator
 from heapq import heappop, heappush
 from itertools import chain
-from typing import Any, NamedTuple, Protocol
+from typing import Any, NamedTuple
 
 from pyvcs.arguments import FilePath
-from pyvcs.errors import PathUnknown
 from pyvcs.merge.file_format import format_of
-from pyvcs.merge.json.equality import equal_values
 from pyvcs.merge.json.json_diff import find_previous_paths, leaf_pointers
 from pyvcs.merge.json.pointer import resolve_pointer
-from pyvcs.merge.json.value import ABSENT, Json, SideValue
+from pyvcs.merge.json.value import ABSENT, SideValue
+from pyvcs.merge.values.selector import Selector
 from pyvcs.objects.oid import Oid
-from pyvcs.queries.blame_search import (
-    Blamed,
-    BlameSearch,
-    Elements,
-    FileVersion,
-    FileVersions,
-    Suspects,
-)
+from pyvcs.queries.blame_search import FileVersion, FileVersions
+from pyvcs.queries.concurrent_edits import Found, ValueChange, in_sequence
+from pyvcs.queries.log import last_commit_with
+from pyvcs.queries.parents import seen_parents
+from pyvcs.queries.value_steps import Edit, OneValue, SelectedValues, Step, Tracker, Values
 from pyvcs.replica import Replica
 
-
-@dataclass(frozen=True, slots=True)
-class ValueChange:
-    """How a commit changed a value. `before` or `after` is ABSENT if it added or removed it.
-
-    `path` and `pointer` say where the value was in that commit. `records` has the ids and names of
-    the records that it is in, outermost first. `source` is the former pointer of a value that only
-    moved; a history lists no such change.
-    """
-
-    commit: Oid
-    path: bytes
-    pointer: str
-    before: SideValue
-    after: SideValue
-    records: tuple[dict[str, Json], ...]
-    source: str | None = None
-
-
-class Values[K: Hashable](Elements[K], Protocol):
-    """The values in the versions of a file. See document_values.py and table_values.py."""
-
-    newest: FileVersion
-
-    def position(self, pointer: str) -> K:
-        """Return the position of a pointer in the newest version."""
-
-    def nothing_at(self, pointer: str) -> PathUnknown:
-        """Return the error for a pointer that leads nowhere."""
-
-    def value(self, file: FileVersion, position: K) -> SideValue:
-        """Return the value at a position, or ABSENT."""
-
-    def pointer(self, file: FileVersion, position: K) -> str:
-        """Return the pointer of a position."""
-
-    def records(self, file: FileVersion, position: K) -> tuple[dict[str, Json], ...]:
-        """Return the ids and names of the records that a position is in."""
-
-    def follow(self, earlier: FileVersion, later: FileVersion, position: K) -> K | None:
-        """Return the earlier position of a value, even if it has changed, or None."""
-
-
-class _Origin[K: Hashable](NamedTuple):
-    """A source of a commit, and where the value is or would be there."""
-
-    commit: Oid
-    file: FileVersion
-    position: K
+__all__ = ["ValueChange", "changes_of", "value_history"]
 
 
 def value_history(
     replica: Replica, commit: Oid, path: FilePath, pointer: str
 ) -> Iterator[ValueChange]:
-    """Yield the changes of the value that is at a pointer in `commit`, or was there; newest first.
+    """Yield the changes of the values that a pointer selects in `commit`, or did; newest first.
 
     This follows the file through renames, and a record through sorts. Raises PathUnknown if there
     has never been such a value, and InvalidDocument if the file is no document or table.
     """
-    path, versions = replica.path(path), FileVersions(replica)
-    values = _values_of(versions, commit, path)
-    changes = changes_of(versions, values, Blamed(commit, path, values.position(pointer)))
+    path, versions, selector = replica.path(path), FileVersions(replica), Selector.parse(pointer)
+    last = None if versions.at(commit, path) else last_commit_with(replica, [commit], path)
+    values = _values_of(versions, last or commit, path)
+    if (plain := values.plain_pointer(selector)) is not None:
+        changes = changes_of(versions, values, commit, values.newest, values.position(plain))
+    else:
+        walk = _Walk(versions, SelectedValues(versions, values.rules))
+        changes = (each.change for each in walk.run(commit, path, selector) if each.is_written)
     newest = next(changes, None)
     if newest is None:
         raise values.nothing_at(pointer)
@@ -112,60 +68,124 @@ def _values_of(versions: FileVersions, commit: Oid, path: bytes) -> Values[Any]:
     return DocumentValues(versions, commit, path, rules_from=commit)
 
 
-def changes_of[K: Hashable](
-    versions: FileVersions, values: Values[K], start: Blamed[K]
+def changes_of[K](
+    versions: FileVersions, values: Values[K], commit: Oid, file: FileVersion, position: K
 ) -> Iterator[ValueChange]:
-    """Yield the changes of the value at a position in a commit, newest first."""
-    graph = versions.replica.history.graph
-    found: dict[Oid, Blamed[K]] = {}
-    heap: list[tuple[tuple[object, ...], Oid]] = []
-
-    def queue_last_change(commit: Oid, path: bytes, position: K) -> None:
-        blamed = BlameSearch(versions, values).run(commit, path, [position])[position]
-        if blamed.commit not in found:
-            found[blamed.commit] = blamed
-            heappush(heap, (graph.rank_at(graph.ensure(blamed.commit)), blamed.commit))
-
-    queue_last_change(start.commit, start.path, start.position)
-    while heap:
-        _, commit = heappop(heap)
-        blamed = found[commit]
-        file = versions.at(commit, blamed.path)
-        assert file is not None
-        search = BlameSearch(versions, values)
-        origins = [
-            _Origin(source, earlier, position)
-            for source, earlier in search.earlier_versions(commit, file.path)
-            if (position := values.follow(earlier, file, blamed.position)) is not None
-        ]
-        after = values.value(file, blamed.position)
-        olds = [values.value(origin.file, origin.position) for origin in origins]
-        suspect = Suspects([blamed.position], [blamed.position])
-        if _is_a_change(olds, after) or search.beyond_merge(commit, file.path, suspect):
-            yield _change(values, _Origin(commit, file, blamed.position), origins)
-        for origin in origins:
-            queue_last_change(origin.commit, origin.file.path, origin.position)
+    """Yield the changes of one value. `file` is the version in `commit`, or else the last one."""
+    walk = _Walk(versions, OneValue(values, versions.replica.query_cache))
+    return in_sequence(versions.replica.history, walk.run(commit, file.path, (file, position)))
 
 
-def _change[K: Hashable](
-    values: Values[K], new: _Origin[K], origins: list[_Origin[K]]
-) -> ValueChange:
-    """Return the change since the first of the `origins` that has another value."""
-    after = values.value(new.file, new.position)
-    before: SideValue = ABSENT
-    holder = new
-    for origin in origins:
-        if not equal_values(old := values.value(origin.file, origin.position), after):
-            before = old
-            holder = origin if after is ABSENT else new
-            break
-    pointer = values.pointer(new.file, new.position)
-    records = values.records(holder.file, holder.position)
-    return ValueChange(new.commit, new.file.path, pointer, before, after, records)
+class _Source[P](NamedTuple):
+    """A parent, or None before the first commit; its path of the file; and the step back to it."""
+
+    commit: Oid | None
+    path: bytes
+    step: Step[P]
+
+
+class _Walk[P]:
+    """One walk back through the history. The `tracker` says what a position is."""
+
+    def __init__(self, versions: FileVersions, tracker: Tracker[P]) -> None:
+        self._versions, self._tracker = versions, tracker
+        self._graph = versions.replica.history.graph
+        self._pending: dict[Oid, tuple[bytes, P]] = {}
+        self._heap: list[tuple[tuple[object, ...], Oid]] = []
+
+    def run(self, commit: Oid, path: bytes, position: P) -> Iterator[Found]:
+        """Yield each value that differs between a commit and one of its parents."""
+        self._queue(commit, path, position)
+        while self._heap:
+            _, commit = heappop(self._heap)
+            path, position = self._pending.pop(commit)
+            file = self._versions.at(commit, path)
+            sources = list(self._sources(commit, path, file, position))
+            yield from self._changes(commit, path, file, position, sources)
+            for parent, old_path, step in sources:
+                if parent is not None and step.position is not None:
+                    self._queue(parent, old_path, step.position)
+
+    def _queue(self, commit: Oid, path: bytes, position: P) -> None:
+        known = self._pending.get(commit)
+        if known is None:
+            heappush(self._heap, (self._graph.rank_at(self._graph.ensure(commit)), commit))
+        # One side of a merge may have lost track of a value that the other has renamed.
+        if known is None or (known != (path, position) and self._is_missing(commit, *known)):
+            self._pending[commit] = path, position
+
+    def _is_missing(self, commit: Oid, path: bytes, position: P) -> bool:
+        return self._versions.at(commit, path) is None or self._tracker.is_missing(position)
+
+    def _step(
+        self, old: FileVersion | None, new: FileVersion | None, position: P
+    ) -> Step[P] | None:
+        is_same = (old and old.oid) == (new and new.oid)
+        return Step(position, ()) if is_same else self._tracker.step(old, new, position)
+
+    def _sources(
+        self, commit: Oid, path: bytes, file: FileVersion | None, position: P
+    ) -> Iterator[_Source[P]]:
+        """Yield the parents of a commit, and look past those whose file doesn't parse."""
+        versions = self._versions
+        queue, seen = deque([(commit, path)]), set[Oid | None]()
+        while queue:
+            child, name = queue.popleft()
+            for parent in self._parents(child, name, file, position):
+                if parent in seen:
+                    continue
+                seen.add(parent)
+                old = parent and versions.at(parent, name)
+                if parent and not old and versions.at(child, name):
+                    old = versions.before(parent, child, name)
+                old_path = old.path if old else name
+                if (step := self._step(old, file, position)) is not None:
+                    yield _Source(parent, old_path, step)
+                elif parent is not None:
+                    queue.append((parent, old_path))
+
+    def _parents(
+        self, commit: Oid, path: bytes, file: FileVersion | None, position: P
+    ) -> tuple[Oid | None, ...]:
+        """Return the parents that readers saw, and a save whose value has lost a conflict."""
+        parents = self._graph.parents(commit)
+        seen = seen_parents(self._versions.replica, commit)
+        if seen != parents and (saved := self._versions.at(parents[1], path)) not in (None, file):
+            has_conflict = self._versions.sides(commit, path, unless_in=parents[0])
+            if has_conflict and (step := self._step(saved, file, position)) and step.edits:
+                return parents
+        return seen or (None,)
+
+    def _changes(
+        self,
+        commit: Oid,
+        path: bytes,
+        file: FileVersion | None,
+        position: P,
+        sources: list[_Source[P]],
+    ) -> Iterator[Found]:
+        by_pointer: dict[str, list[Edit]] = {}
+        for source in sources:
+            for edit in source.step.edits:
+                by_pointer.setdefault(edit.pointer, []).append(edit)
+        if not by_pointer:
+            return
+        if len(sources) == 1:
+            yield from (Found(ValueChange(commit, path, *edit)) for edit in sources[0].step.edits)
+            return
+        if self._graph.is_automatic(commit):  # Any peer can hide a change in such a merge.
+            step = self._step(self._versions.expected(commit, path), file, position)
+            for edit in step.edits if step else ():
+                by_pointer.pop(edit.pointer, None)
+                yield Found(ValueChange(commit, path, *edit))
+        for edits in by_pointer.values():
+            olds, new = [edit.before for edit in edits], edits[0].after
+            is_written = len(edits) >= len(sources) and _is_a_change(olds, new)
+            yield Found(ValueChange(commit, path, *edits[0]), is_written)
 
 
 def _is_a_change(olds: list[SideValue], new: SideValue) -> bool:
-    """Return whether a commit wrote a value, and didn't just combine those of its sources."""
+    """Return whether a merge wrote a value, and didn't just combine those of its parents."""
     if new is ABSENT:
         return any(old is not ABSENT for old in olds)
     present = [old for old in olds if old is not ABSENT]

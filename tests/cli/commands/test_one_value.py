@@ -189,3 +189,40 @@ def test_a_revert_that_stopped_at_a_conflict_counts_only_if_it_was_finished(paid
     paid.run("revert", action)
     assert ("already reverted" in paid.run(*arguments, check=False).err) == (action == "--continue")
     assert '"paid": 0' in paid.read("o.json")
+
+
+def test_limits_of_a_log_with_a_star_count_commits(terminal) -> None:
+    terminal.commit("add", {"t.csv": "id,a,b\nx,1,2\ny,3,4\n"})
+    terminal.commit("edit", {"t.csv": "id,a,b\nx,5,0\ny,6,4\n"})
+    edit, add = ["edit", '~ /x/a: "1" -> "5"', '~ /y/a: "3" -> "6"'], ["add", '+ /x/a: "1"']
+    assert values(terminal, "/*/a", "-1", "t.csv") == edit
+    assert values(terminal, "/*/a", "--reverse", "t.csv") == [*add, '+ /y/a: "3"', *edit]
+    assert terminal.run("log", "--json", "--pointer", "/*/a", "t.csv").out.count("\n") == 4
+
+
+def test_the_log_of_a_value_finds_a_deleted_file(terminal) -> None:
+    terminal.run("rm", "es.json")
+    terminal.commit("drop", {})
+    assert values(terminal, "/yes", "--", "es.json")[::2] == ["drop", "bad", "start"]
+
+
+@pytest.mark.parametrize(
+    ("name", "form", "pointer"),
+    [
+        ("a.json", '[{{"id": "x", "n": 1}}, {{"id": "y", "n": {}}}]', "/*/n"),
+        ("a.yaml", "x:\n  n: 1\ny:\n  n: {}\n", "/*/n"),
+        ("a.toml", "[a.x]\nn = 1\n[a.y]\nn = {}\n", "/a/*/n"),
+    ],
+)
+def test_blame_and_log_select_with_a_star_or_a_name(terminal, name, form, pointer) -> None:
+    terminal.commit("add", {name: form.format(2)})
+    terminal.commit("edit", {name: form.format(3)})
+
+    def blamed(pointer):
+        rows = json.loads(terminal.run("blame", "--json", "--pointer", pointer, name).out)
+        return [(row["value"], row["subject"]) for row in rows]
+
+    assert blamed(pointer) == [(1, "add"), (3, "edit")]
+    assert blamed(pointer.replace("*", "y")) == [(3, "edit")]
+    assert values(terminal, pointer.replace("*", "y"), name)[::2] == ["edit", "add"]
+    assert "has nothing at" in terminal.run("blame", "--pointer", "/*/z", name, check=False).err

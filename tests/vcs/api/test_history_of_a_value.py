@@ -268,3 +268,182 @@ def test_the_history_of_each_value_has_exactly_its_edits(store, path, seed) -> N
             undo(store, path, pointer(*cell), names.pop(0))
             now = store.read_json(path) if path == "a.json" else text(store, path)
             assert {path: now} == contents(rows)
+
+
+RECORD = [("a.json", '{{"r": {{"x": "{}", "y": "{}"}}}}'), ("a.csv", "id,x,y|r,{},{}|s,8,9|")]
+
+
+def diverge(store, path, form, *sides):
+    """Let each side save its values, named after themselves, on a replica of its own; then sync."""
+    save(store, "00", {path: form.format(0, 0)})
+    replicas = [Repository.in_memory() for _ in sides]
+    for replica, edits in zip(replicas, sides, strict=True):
+        replica.sync(store)
+        for values in edits:
+            save(replica, values, {path: form.format(*values)})
+    for replica in replicas:
+        replica.sync(store)
+
+
+def present(store, path):
+    """Return x and y as one text."""
+    record = store.read_json(path)["r"] if path == "a.json" else None
+    return record["x"] + record["y"] if record else text(store, path).split("|")[1][2::2]
+
+
+@pytest.mark.parametrize(("path", "form"), RECORD)
+@pytest.mark.parametrize("sides", [("10", "20"), ("20", "10")])
+def test_an_edit_that_lost_a_conflict_follows_the_one_that_won(store, path, form, sides) -> None:
+    diverge(store, path, form, *([side] for side in sides))
+    [lost] = set(sides) - {won := present(store, path)}
+    expected = [(won, "0", won[0]), (lost, "0", lost[0]), ("00", ABSENT, "0")]
+    assert story(store, path, "/r/x") == expected
+    assert [message for message, _, _ in story(store, path, "/r")] == [won, lost, "00"]
+
+    [conflict] = store.conflicts()
+    [side] = [side for side in conflict.sides if lost[0] in str(side.value)]
+    store.resolve(conflict, side=side, author=ADA)
+    decision, *earlier = story(store, path, "/r/x")
+    assert (decision[1:], earlier) == ((won[0], lost[0]), expected)
+
+
+@pytest.mark.parametrize(("path", "form"), RECORD)
+@pytest.mark.parametrize("order", ["12", "21"])
+def test_a_save_that_lost_a_conflict_is_listed_once(store, path, form, order) -> None:
+    start = save(store, "0", {path: form.format(0, 0)})
+    for x in order:
+        content = form.format(x, 0).replace("|", "\n").encode()
+        store.save({path: content}, x, onto=start, author=ADA, on_conflict="store")
+    changes = story(store, path, "/r/x")
+    assert sorted((name, after) for name, _, after in changes) == [(x, x) for x in "012"]
+    assert changes[0][2] == present(store, path)[0]
+
+
+@pytest.mark.parametrize(("path", "form"), RECORD)
+@pytest.mark.parametrize("sides", [(["10"], ["01"]), (["10", "20"], ["01", "02"])])
+def test_concurrent_edits_of_a_record_lead_to_the_merged_one(store, path, form, sides) -> None:
+    diverge(store, path, form, *sides)
+    *edits, _ = story(store, path, "/r")
+    assert sorted(name for name, _, _ in edits) == sorted(sides[0] + sides[1])
+    value = present(store, path)
+    for name, before, after in edits:
+        assert after["x"] + after["y"] == value
+        assert [key for key in "xy" if before[key] != after[key]] == [
+            "y" if name[0] == "0" else "x"
+        ]
+        value = before["x"] + before["y"]
+    assert value == "00"
+
+    for name, _, _ in edits:
+        undo(store, path, "/r", name)
+    assert present(store, path) == "00"
+
+
+@pytest.mark.parametrize(("path", "form"), RECORD)
+def test_an_edit_that_both_sides_made_is_listed_for_both(store, path, form) -> None:
+    diverge(store, path, form, ["10"], ["11"])
+    assert sorted(story(store, path, "/r/x")[:2]) == [("10", "0", "1"), ("11", "0", "1")]
+    assert all(before != after for _, before, after in story(store, path, "/r"))
+
+
+@pytest.mark.parametrize(("path", "form"), RECORD)
+@pytest.mark.parametrize("pointer", ["/r/x", "/r*/x"])
+def test_a_history_goes_on_where_its_file_is_missing(store, path, form, pointer) -> None:
+    save(store, "other", {"notes.txt": "hello|"})
+    save(store, "start", {path: form.format(0, 0)})
+    save(store, "edit", {path: form.format(1, 0)})
+    save(store, "delete", {path: None})
+    save(store, "later", {"notes.txt": "bye|"})
+    expected = [("delete", "1", ABSENT), ("edit", "0", "1"), ("start", ABSENT, "0")]
+    assert story(store, path, pointer) == expected
+    save(store, "restore", {path: form.format(2, 0)})
+    assert story(store, path, pointer) == [("restore", ABSENT, "2"), *expected]
+    with pytest.raises(PathUnknown):
+        store.history("never" + path, pointer)
+
+
+def test_a_record_is_found_again_in_a_file_that_came_back_sorted(store) -> None:
+    tea, jam = {"id": "tea", "price": 2}, {"id": "jam", "price": 3}
+    save(store, "start", {"a.json": [tea, jam]})
+    save(store, "delete", {"a.json": None})
+    save(store, "restore", {"a.json": [jam, tea]})
+    expected = [("restore", ABSENT, 2), ("delete", 2, ABSENT), ("start", ABSENT, 2)]
+    assert story(store, "a.json", "/1/price") == expected
+
+
+@pytest.mark.parametrize("path", ["a.json", "a.csv"])
+def test_a_star_lists_the_changes_of_a_field_in_all_records(store, path) -> None:
+    for message, rows in {
+        "start": ["tea,2,5", "jam,3,6"],
+        "stock": ["jam,3,7", "tea,2,8"],
+        "dearer": ["jam,4,7", "tea,2,9", "oil,9,1"],
+        "drop": ["jam,4,7", "oil,9,1"],
+    }.items():
+        records = [dict(zip(["id", "price", "n"], row.split(","), strict=True)) for row in rows]
+        table = "|".join(["id,price,n", *rows, ""])
+        save(store, message, {path: records if path == "a.json" else table})
+    changes = store.history(path, "/*/price")
+    assert [(commit.message, c.records[0]["id"], c.before, c.after) for commit, c in changes] == [
+        ("drop", "tea", "2", ABSENT),
+        ("dearer", "jam", "3", "4"),
+        ("dearer", "oil", ABSENT, "9"),
+        ("start", "tea", ABSENT, "2"),
+        ("start", "jam", ABSENT, "3"),
+    ]
+    with pytest.raises(PathUnknown, match="has nothing at"):
+        store.history(path, "/*/typo")
+
+
+@pytest.mark.parametrize(("path", "form"), RECORD)
+def test_a_star_lists_concurrent_edits_but_not_their_merge(store, path, form) -> None:
+    diverge(store, path, form, ["10"], ["01"], ["20"])
+    edits = [each for each in story(store, path, "/*") if each[0] != "00"]
+    assert sorted(edits) == [("01", "0", "1"), ("10", "0", "1"), ("20", "0", "2")]
+
+
+def test_a_star_follows_a_renamed_column(store) -> None:
+    save(store, "start", {"a.csv": "id,cost|a,1|b,2|"})
+    save(store, "edit", {"a.csv": "id,cost|a,1|b,3|"})
+    save(store, "rename", {"a.csv": "id,price|a,1|b,3|"})
+    assert ("edit", "2", "3") in story(store, "a.csv", "/*/price")
+
+
+def test_a_key_that_is_a_star_is_written_with_an_escape(store) -> None:
+    save(store, "start", {"a.json": {"*": 1, "a": 2}})
+    save(store, "edit", {"a.json": {"*": 1, "a": 3}})
+    assert story(store, "a.json", "/~2") == [("start", ABSENT, 1)]
+    assert len(story(store, "a.json", "/*")) == 3
+
+
+def test_an_id_finds_a_record_even_after_it_was_deleted(store) -> None:
+    save(store, "start", {"a.json": [{"id": 7, "n": 1}, {"id": 8, "n": 2}]})
+    save(store, "delete", {"a.json": [{"id": 8, "n": 2}]})
+    assert story(store, "a.json", "/id=7/n") == [("delete", 1, ABSENT), ("start", ABSENT, 1)]
+
+
+def test_a_history_looks_past_a_version_that_does_not_parse(store) -> None:
+    save(store, "start", {"a.json": {"a": 1}})
+    save(store, "break", {"a.json": '{"a": 1'})
+    save(store, "repair", {"a.json": {"a": 1, "b": 2}})
+    assert story(store, "a.json", "/a") == story(store, "a.json", "/a*") == [("start", ABSENT, 1)]
+
+
+@pytest.mark.parametrize("has_rule", [True, False])
+def test_reverting_the_last_change_of_a_moved_card_moves_it_back(store, has_rule) -> None:
+    card, other = {"id": "a7", "text": "Call the bank"}, {"id": "b2", "text": "Buy milk"}
+    save(store, "start", {"a.json": (board := {"todo": [card, other], "done": []})})
+    if has_rule:
+        store.set_rules("a.json", {"/*": {"identity": "id", "moves": True}}, author=ADA)
+    save(store, "drag", {"a.json": {"todo": [other], "done": [card]}})
+    undo(store, "a.json", "/done/0", "drag")
+    assert store.read_json("a.json") == board
+
+
+@pytest.mark.parametrize("pointer", ["/old/port", "/new/port"])
+def test_reverting_either_end_of_a_moved_key_neither_loses_nor_doubles_it(store, pointer) -> None:
+    save(
+        store, "start", {"a.json": (start := {"old": {"port": "eighty", "a": 1}, "new": {"b": 2}})}
+    )
+    save(store, "move", {"a.json": {"old": {"a": 1}, "new": {"b": 2, "port": "eighty"}}})
+    undo(store, "a.json", pointer, "move")
+    assert store.read_json("a.json") == start

@@ -261,3 +261,83 @@ def test_any_text_can_be_blamed_and_one_row_gets_the_same_answer_as_all(seed: in
     for pointer, value, _ in blame_values(replica, "t.csv", "", tip):
         latest, *_ = value_history(replica, tip, "t.csv", pointer)
         assert latest.after == value or has_quotes
+
+
+PRICES = "sku,price,count,town|A,1.50,14,Düren|B,2.25,20,Köln|"
+SAVED = {
+    "semicolons": ("sku;price;count;town|A;1,50;14;Düren|B;2,25;20;Köln|", "utf-8"),
+    "without zeros": ("sku;price;count;town\r|A;1,5;14;Düren\r|B;2,25;20;Köln\r|", "utf-8"),
+    "with a BOM": ("sku;price;count;town|A;1,50;14;Düren|B;2,25;20;Köln|", "utf-8-sig"),
+    "quoted commas": ('sku,price,count,town|A,"1,50",14,Düren|B,"2,25",20,Köln|', "utf-8"),
+    "pandas": ("sku,price,count,town|A,1.50,14.0,Düren|B,2.25,20.0,Köln|", "utf-8"),
+    "Windows": (PRICES, "cp1252"),
+    "Macintosh": (PRICES, "mac_roman"),
+    "all at once": ("sku;price;count;town|B;2,25;20;Köln|A;1,5;14;Düren|", "cp1252"),
+}
+
+
+def logged(twins: Twins, name: str, pointer: str) -> list[str]:
+    changes = value_history(twins.repository, twins.oids[name], "t.csv", pointer)
+    return [twins.name_of(change.commit) for change in changes]
+
+
+@pytest.mark.parametrize("how", SAVED)
+def test_saving_a_table_in_another_form_writes_no_cell(how: str) -> None:
+    text, encoding = SAVED[how]
+    twins = Twins()
+    commit(twins, "old", [], PRICES)
+    twins.commit("save", ["old"], {"t.csv": text.replace("|", "\n").encode(encoding)})
+    assert set(writers(twins, "save").values()) == {"old"}
+    for pointer in ("/A", "/A/price", "/A/count", "/A/town"):
+        assert logged(twins, "save", pointer) == ["old"]
+    assert set(logged(twins, "save", "/*")) == {"old"}
+
+
+def test_saving_a_table_as_utf_16_and_back_writes_no_cell() -> None:
+    twins = Twins()
+    commit(twins, "old", [], PRICES)
+    twins.commit("save", ["old"], {"t.csv": PRICES.replace("|", "\n").encode("utf-16")})
+    commit(twins, "back", ["save"], PRICES)
+    assert set(writers(twins, "back").values()) == {"old"}
+    assert logged(twins, "back", "/A/price") == ["old"]
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        (PRICES, "sku;price;count;town|A;1,95;14;Düren|B;2,25;20;Köln|"),
+        ("sku,price|A,1.200|B,2.5|", 'sku,price|A,"1,200"|B,2.5|'),
+        ("sku,price|A,008|B,012|", "sku,price|A,8|B,12|"),  # You need this commit to revert it.
+    ],
+)
+def test_an_edit_or_damage_during_a_save_has_a_writer(old: str, new: str) -> None:
+    twins = Twins()
+    commit(twins, "old", [], old)
+    commit(twins, "new", ["old"], new)
+    assert writers(twins, "new", "/A/price") == {"/A/price": "new"}
+    assert logged(twins, "new", "/A/price") == ["new", "old"]
+
+
+@pytest.mark.parametrize(
+    ("title", "rows", "totals"), [("sku", 3, 1), ("item", 3, 1), ("item", 40, 1), ("sku", 6, 3)]
+)
+def test_a_row_without_a_key_hides_no_other_history(title: str, rows: int, totals: int) -> None:
+    table = f"{title},name,price|" + "".join(f"K{n},part {n},5|" for n in range(rows))
+    twins = Twins()
+    commit(twins, "old", [], table)
+    commit(twins, "edit", ["old"], table := table.replace("1,5", "1,6"))
+    commit(twins, "total", ["edit"], table + "".join(f",Total {n},9|" for n in range(totals)))
+    assert logged(twins, "total", "/K1/price") == ["edit", "old"]
+    assert writers(twins, "total", "/K1/price") == {"/K1/price": "edit"}
+
+
+def test_a_star_selects_the_cells_of_some_rows_and_columns() -> None:
+    twins = Twins()
+    commit(twins, "old", [], BASE)
+    commit(twins, "new", ["old"], BASE.replace("2", "5"))
+    assert writers(twins, "new", "/*/qty") == {"/a/qty": "old", "/b/qty": "new", "/c/qty": "old"}
+    assert writers(twins, "new", "/b/*") == {"/b/id": "old", "/b/name": "old", "/b/qty": "new"}
+    assert writers(twins, "new", "/c*/n*") == {"/c/name": "old"}
+    for pointer in ("/*/colour", "/z*", "/*/qty/*"):
+        with pytest.raises(PathUnknown, match="has nothing at"):
+            writers(twins, "new", pointer)

@@ -9,7 +9,7 @@ Invariant.   Everything else is equal at both ends of the way, so the merge leav
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import NamedTuple, Protocol
 
 from pyvcs.errors import PathUnknown, Refused, Usage
@@ -37,9 +37,9 @@ from pyvcs.operations.rewrite.pick import Patch
 from pyvcs.paths.path_text import in_quotes, printable, some_in_quotes
 from pyvcs.queries.blame_search import FileVersions
 from pyvcs.queries.commit_files import file_in
+from pyvcs.queries.concurrent_edits import ValueChange, as_last_edit
 from pyvcs.queries.diff import FileDiff, diff_commits, with_renames
 from pyvcs.queries.pathspec import Pathspec, parse_pathspec
-from pyvcs.queries.value_history import ValueChange
 from pyvcs.replica import Replica
 
 
@@ -165,16 +165,27 @@ def _parts_of(wanted: ValueChange, versions: Comparison) -> list[Change]:
     """Return the smallest changes that one from `changes` or from `history` consists of."""
 
     def is_wanted(change: Change) -> bool:
-        values = map(plain_value, (change.before, change.after))
         is_same = not wanted.records or [*map(plain_value, change.records)] == [*wanted.records]
-        return (change.pointer, change.source, *values) == (
-            wanted.pointer, wanted.source, wanted.before, wanted.after
-        ) and (is_same or change.after is not ABSENT)  # fmt: skip
+        if (change.pointer, change.source) != (wanted.pointer, wanted.source):
+            return False
+        # In a history, a record may also have the edits that others made at the same time.
+        made = replace(wanted, before=plain_value(change.before), after=plain_value(change.after))
+        is_made = made == wanted or as_last_edit(made, wanted.after) == wanted
+        return is_made and (is_same or change.after is not ABSENT)
 
-    if single := list(filter(is_wanted, versions.changes(Selector()) or ())):
+    def is_end_of(move: Change) -> bool:
+        """A history shows a move to another list or key as an addition, or as a removal."""
+        end = move.pointer if wanted.before is ABSENT else move.source
+        is_lone = (wanted.before is ABSENT) != (wanted.after is ABSENT)
+        is_same = not wanted.records or [*map(plain_value, move.records)] == [*wanted.records]
+        return bool(move.source) and is_lone and end == wanted.pointer and is_same
+
+    smallest = versions.changes(Selector()) or ()
+    if single := list(filter(is_wanted, smallest)):
         return single
-    selector = Selector.parse(wanted.pointer.replace("*", "~2"))
-    is_made = any(map(is_wanted, versions.find(selector) or ()))
+    move = next(filter(is_end_of, smallest), None)
+    selector = Selector.parse((move or wanted).pointer.replace("*", "~2"))
+    is_made = move or any(map(is_wanted, versions.find(selector) or ()))
     return (versions.changes(selector) or []) if is_made else []
 
 
