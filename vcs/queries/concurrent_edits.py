@@ -3,7 +3,8 @@
 Idea.        Ann sets `x` of a record, while Bob sets `y`. Neither commit has both edits, so the
              newer one would seem to undo the other. Instead, start with the merged record, and take
              one edit after the other out of it, as if each had been made on top of the next.
-             An edit that has lost a conflict isn't in there. It comes after the one that won.
+             An edit that has lost a conflict isn't in there. It comes after the one that won,
+             or after the merge if no edit did.
 Invariant.   Each change differs from `before` to `after` exactly as its commit made it differ.
              A commit comes before its ancestors.
 """
@@ -49,24 +50,40 @@ def in_sequence(history: CommitHistory, found: Iterable[Found]) -> Iterator[Valu
     """Yield the written changes of one value. The newest comes first, as in `found`."""
     heads: tuple[Oid, ...] = ()
     merged: SideValue = ABSENT
-    lost: list[ValueChange] = []
-    for change, is_written in found:
+    waiting: list[Found] = []  # the merges and lost edits since the last edit that was kept
+    for each in found:
+        change = each.change
         is_concurrent = len({history.is_ancestor(change.commit, head) for head in heads}) > 1
         if not is_concurrent:
-            yield from lost
-            heads, lost = (), []
-            if is_written:
+            yield from _lost_to_no_edit(waiting, merged)
+            heads, waiting = (), []
+            if each.is_written:
                 yield change
-            else:
-                heads, merged = history.graph.parents(change.commit), change.after
-        elif is_written:
-            is_below_lost = any(history.is_ancestor(change.commit, c.commit) for c in lost[::-1])
-            if is_below_lost or (latest := as_last_edit(change, merged)) is None:
-                lost.append(change)
-            else:
-                yield from (latest, *lost)
-                merged, lost = latest.before, []
-    yield from lost
+                continue
+            heads, merged = history.graph.parents(change.commit), change.after
+        lost = [other.change for other in waiting if other.is_written]
+        is_next = each.is_written and not any(
+            history.is_ancestor(change.commit, other.commit) for other in reversed(lost)
+        )
+        if is_next and (latest := as_last_edit(change, merged)):
+            yield from (latest, *lost)
+            merged, waiting = latest.before, []
+        else:
+            waiting.append(each)
+    yield from _lost_to_no_edit(waiting, merged)
+
+
+def _lost_to_no_edit(waiting: list[Found], merged: SideValue) -> list[ValueChange]:
+    """Return the lost edits, below the merge that has kept the old value instead.
+
+    That happens if the other side's whole row wins a conflict.
+    """
+    lost = [change for change, is_written in waiting if is_written]
+    for merge, is_written in waiting:
+        has_kept_it = not is_written and equal_values(merge.after, merged)
+        if has_kept_it and any(equal_values(edit.after, merge.before) for edit in lost):
+            return [merge, *lost]
+    return lost
 
 
 def as_last_edit(change: ValueChange, value: SideValue) -> ValueChange | None:

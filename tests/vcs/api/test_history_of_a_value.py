@@ -447,3 +447,33 @@ def test_reverting_either_end_of_a_moved_key_neither_loses_nor_doubles_it(store,
     save(store, "move", {"a.json": {"old": {"a": 1}, "new": {"b": 2, "port": "eighty"}}})
     undo(store, "a.json", pointer, "move")
     assert store.read_json("a.json") == start
+
+
+@pytest.mark.parametrize(("path", "form"), RECORD)
+@pytest.mark.parametrize("seed", sweep(range(15), quick=1))
+def test_however_replicas_sync_each_edit_is_listed_once_and_the_present_value_first(
+    store, path, form, seed
+) -> None:
+    rng, edits = Random(seed), {"x": ["0"], "y": ["0"]}
+    save(store, "0", {path: form.format(0, 0)})
+    replicas = [Repository.in_memory() for _ in range(3)]
+    for replica in replicas:
+        replica.sync(store)
+    for letter in "abcdefgh":
+        replica, field = rng.choice(replicas), rng.choice("xy")
+        values = dict(zip("xy", present(replica, path), strict=True)) | {field: letter}
+        save(replica, letter, {path: form.format(*values.values())})
+        edits[field].append(letter)
+        if rng.random() < 0.5:
+            replica.sync(store)
+    for replica in replicas:
+        replica.sync(store)
+    now = dict(zip("xy", present(store, path), strict=True))
+    for field, letters in edits.items():
+        changes = story(store, path, f"/r/{field}")
+        written = [(name, after) for name, _, after in changes if len(name) == 1]  # not by merges
+        assert sorted(written) == [(letter, letter) for letter in letters]
+        assert changes[0][2] == now[field]
+    changes = story(store, path, "/r")
+    assert sorted(name for name, _, _ in changes if len(name) == 1) == list("0abcdefgh")
+    assert now.items() <= changes[0][2].items()

@@ -341,3 +341,13 @@ def test_a_star_selects_the_cells_of_some_rows_and_columns() -> None:
     for pointer in ("/*/colour", "/z*", "/*/qty/*"):
         with pytest.raises(PathUnknown, match="has nothing at"):
             writers(twins, "new", pointer)
+
+
+def test_a_merge_that_discards_an_edit_is_in_the_history() -> None:
+    twins = Twins()
+    commit(twins, "base", [], BASE)
+    commit(twins, "edit", ["base"], BASE.replace("1", "4"))
+    commit(twins, "other", ["base"], BASE.replace("2", "5"))
+    commit(twins, "merge", ["other", "edit"], BASE.replace("2", "5"))
+    assert logged(twins, "merge", "/a/qty") == ["merge", "edit", "base"]
+    assert logged(twins, "merge", "/b/qty") == ["other", "base"]
