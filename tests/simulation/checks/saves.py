@@ -18,10 +18,10 @@ def check_saves(world: World, name: str, done: Done, before: State, after: State
             continue
         had, has = (ancestors(versions, [state.refs.tips[branch]]) for state in (before, after))
         seen = ancestors(versions, filter(None, [before.refs.position.commit]))
-        requests = {versions.commits[oid].request_key for oid in has}
+        requests = {key for oid in has for key in versions.commits[oid].request_keys}
         for oid in sorted((saves & had) - has - seen):
             save = versions.commits[oid]
             is_named = oid.short() in said or save.subject in said
-            is_silent = save.request_key not in requests and not is_named
+            is_silent = requests.isdisjoint(save.request_keys) and not is_named
             if is_silent and not world.excuse("killed-before-telling", applies=done.code == KILLED):
                 world.fault("lost-save", f"{oid.short()} of {branch}: {said}")

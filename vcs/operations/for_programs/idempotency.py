@@ -63,7 +63,7 @@ class RequestIndex:
         named = {oid for prefix in self._oid_prefixes(key) for oid in store.by_prefix(prefix)}
         # An `undo` may have taken a commit off the branch, and `gc` may have removed it.
         for commit in sorted(store.commits_of(named)):
-            has_key = store.commit(commit).request_key == key
+            has_key = key in store.commit(commit).request_keys
             if has_key and replica.history.is_ancestor(commit, refs.tips[branch]):
                 return commit
         return None
@@ -86,7 +86,7 @@ class RequestIndex:
             self._heads, self._entries = {}, bytearray()
         new = replica.history.missing(wants=heads, haves=haves)
         for oid in new:
-            if key := replica.store.commit(oid).request_key:
+            for key in replica.store.commit(oid).request_keys:
                 self._entries += key[:_KEY_DIGITS] + oid[:_OID_BYTES]
         self._heads[branch] = list(map(bytes, heads))
         self._unwritten += len(new)

@@ -13,10 +13,9 @@ Not handled. Live documents don't use this module. Their edits become further he
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from contextlib import suppress
-from dataclasses import dataclass, replace
-from functools import partial
+from dataclasses import dataclass, field, replace
 
 from pyvcs.arguments import path_str
 from pyvcs.errors import NothingToCommit, Refused, WouldConflict
@@ -26,7 +25,9 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import Changes, content_at, differences
 from pyvcs.operations.for_programs.idempotency import RequestIndex, request_key
+from pyvcs.operations.steps.claims import NO_CLAIM, Claims, can_count, has_lost_turn
 from pyvcs.operations.steps.commit_contents import (
+    ExtraFields,
     NewEdit,
     checked_contents,
     existing_branch,
@@ -36,7 +37,7 @@ from pyvcs.operations.steps.heads import with_heads
 from pyvcs.operations.steps.new_commit import CommitInfo, write_commit
 from pyvcs.operations.steps.trial_merge import commit_trial, trial_merge
 from pyvcs.refs.operation_log import LoggedCommand, OperationKind
-from pyvcs.refs.ref import Ref, Refs
+from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction, transaction
 
@@ -49,7 +50,8 @@ class SavePolicy:
     `check` validates the new tip before the branch moves. `has_choices` is true if the caller has
     supplied resolutions for the conflicts that made an earlier attempt fail. A save without a base
     commit may only create files, unless it `overwrites`. If it `may_repeat`, it can also list a
-    file with the content that the file has already.
+    file with the content that the file has already. If it `can_refuse` a result, the save
+    has to see all earlier ones that can, even in a bucket.
     """
 
     resolve: Callable[[Oid], Changes]
@@ -57,6 +59,7 @@ class SavePolicy:
     has_choices: bool
     overwrites: bool
     may_repeat: bool
+    can_refuse: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,12 +80,14 @@ class SavedCommits:
 class _Request:
     """The request `id` of a save, if it has one, and what we know about its other attempts.
 
-    `rivals` are the commits with which other machines have claimed it. All but the last are void.
+    `claimed` are the commits that have had its claim. All but the last are void. Those of this call
+    are also in `own`.
     """
 
     id: str | None
     index: RequestIndex
-    rivals: Sequence[Oid]
+    claimed: list[Oid] = field(default_factory=list)
+    own: list[Oid] = field(default_factory=list)
 
 
 def commit_save(
@@ -99,19 +104,26 @@ def commit_save(
     `edit.onto` defaults to the tip, and `edit.changed` may include dicts and lists, which become
     JSON. Raises the errors of `put_edit`.
     """
-    rivals: list[Oid] = []
-    while True:
+    claims, attempts = Claims(replica), _Request(request, index)
+
+    def attempt() -> SavedCommits | None:
         with transaction(replica, "commit") as tx:
-            outcome = _attempt(replica, tx, edit, policy, _Request(request, index, rivals))
-        if isinstance(outcome, SavedCommits):
-            return outcome
-        rivals.append(outcome)  # Only a new transaction can pull that commit.
+            return _attempt(replica, tx, edit, policy, attempts, claims)
+
+    while (saved := claims.run(attempt)) is None:
+        pass  # Only a new transaction can pull the commit that has the claim.
+    return saved
 
 
 def _attempt(
-    replica: Replica, tx: Transaction, edit: NewEdit, policy: SavePolicy, request: _Request
-) -> SavedCommits | Oid:
-    """Save an edit, or return the commit with which another machine has claimed its request."""
+    replica: Replica,
+    tx: Transaction,
+    edit: NewEdit,
+    policy: SavePolicy,
+    request: _Request,
+    claims: Claims,
+) -> SavedCommits | None:
+    """Save an edit. Return None if another machine has just claimed its request."""
     branch = existing_branch(tx.refs, edit.branch)
     tip = tx.refs.tips.get(branch)
     onto = edit.onto or tip
@@ -120,62 +132,57 @@ def _attempt(
     edit = replace(edit, author=author, changed=changed)
     key = b"" if request.id is None else request_key(request.id, author)
 
-    def checked_refs(saved: Oid) -> Refs:
-        moved = with_heads(replica, tx.refs, branch, {*tx.refs.branch(branch).oids, saved})
-        policy.check(moved.tips[branch])
-        return moved
-
     def retry_of(first_attempt: Oid) -> SavedCommits:
         _check_same_choices(replica, policy, first_attempt, author)
         ours = _ours_of_retry(replica, edit, first_attempt)
         return SavedCommits(first_attempt, ours, is_retry=True)
 
-    message = edit.message.rstrip("\n")
-    command = LoggedCommand(f"commit {message}", OperationKind.COMMIT)
     if key and tip and (first_attempt := request.index.find(replica, tx.refs, key, branch=branch)):
         return retry_of(first_attempt)
-    if request.rivals and _can_count(replica, tx.refs.branch(branch), request.rivals[-1]):
-        # Its machine may have died. If not, we both publish the same commit, which counts once.
-        saved = request.rivals[-1]
-        if tip and not replica.history.is_ancestor(tip, saved):
-            saved = _merge_rival(replica, _merge_info(edit, author, tip, saved, key), policy)
-        tx.commit(checked_refs(saved), command)
-        return retry_of(saved)
-
     if tip and edit.onto is None and not policy.overwrites:
         _check_are_new(replica, tip, edit.changed, branch=branch, may_repeat=policy.may_repeat)
     if key and tip:
         # Only a commit records the request. Without one, a retry could overwrite a later save.
         edit = replace(edit, may_change_nothing=True)
+    turn = claims.of_turn(tx.refs, branch) if policy.can_refuse else NO_CLAIM
+    fields = (*turn.fields, (SAVE, key))
     try:
         if tip is None or onto == tip:
-            ours = saved = _save_on_tip(replica, edit, tx.refs, key, policy)
+            extra = fields if key else turn.fields
+            ours = saved = _save_on_tip(replica, replace(edit, extra=extra), tx.refs, policy)
         else:
             ours = _write_edit(replica, edit, tx.refs)
-            saved = _merge_into_tip(replica, _merge_info(edit, author, tip, ours, key), policy)
+            saved = _merge_into_tip(replica, _merge_info(edit, author, tip, ours, fields), policy)
     except NothingToCommit:
         if tip is None:
             raise
         return SavedCommits(tip, onto)
 
-    moved = checked_refs(saved)
-    claimed = replica.claim_request(key, branch, saved, void=request.rivals) if key else saved
-    if claimed != saved:
-        return claimed
-    tx.commit(moved, command)
-    return SavedCommits(moved.tips[branch], ours)
-
-
-def _can_count(replica: Replica, branch: Ref, claimed: Oid) -> bool:
-    """Return whether a claimed commit still exists, and would bring back no deleted commit.
-
-    A claim outlives a filter, a force-push, and the deletion of its branch.
-    """
-    if not replica.has_claimed(claimed):
-        return False
-    missing = partial(replica.history.missing, wants=[claimed])
-    deleted = replica.store.commits_of(branch.deleted)
-    return missing(haves=branch.oids) == missing(haves=[*branch.oids, *deleted])
+    ref = tx.refs.branch(branch)
+    is_claimed = bool(request.claimed) and can_count(replica, ref, request.claimed[-1])
+    if is_claimed:
+        # Its machine may have died. If not, we both publish the same commit, which counts once.
+        saved = request.claimed[-1]
+        if tip and not replica.history.is_ancestor(tip, saved):
+            saved = _merge_rival(replica, _merge_info(edit, author, tip, saved, fields), policy)
+    moved = with_heads(replica, tx.refs, branch, {*ref.oids, saved})
+    policy.check(moved.tips[branch])
+    if key and not is_claimed:
+        request.claimed.append(replica.claim_request(key, branch, saved, void=request.claimed))
+        if request.claimed[-1] != saved:
+            return None
+        request.own.append(saved)
+    turn.take(branch, saved)
+    message = edit.message.rstrip("\n")
+    tx.commit(moved, LoggedCommand(f"commit {message}", OperationKind.COMMIT))
+    if not is_claimed:
+        return SavedCommits(moved.tips[branch], ours)
+    # An attempt that has lost its turn has saved nothing, and has told nobody that it did.
+    claimed = request.claimed[-1]
+    is_first = policy.can_refuse and (
+        claimed in request.own or has_lost_turn(replica, ref, claimed)
+    )
+    return replace(retry_of(saved), is_retry=not is_first)
 
 
 def _check_are_new(
@@ -198,11 +205,9 @@ def _check_are_new(
             )
 
 
-def _save_on_tip(
-    replica: Replica, edit: NewEdit, refs: Refs, key: bytes, policy: SavePolicy
-) -> Oid:
+def _save_on_tip(replica: Replica, edit: NewEdit, refs: Refs, policy: SavePolicy) -> Oid:
     """Store an edit that is based on the current tip, and so needs no merge. Return its commit."""
-    saved = _write_edit(replica, replace(edit, extra=((SAVE, key),)) if key else edit, refs)
+    saved = _write_edit(replica, edit, refs)
     policy.resolve(saved)  # Nothing conflicts, so this only rejects outdated resolutions.
     return saved
 
@@ -216,12 +221,14 @@ def _write_edit(replica: Replica, edit: NewEdit, refs: Refs) -> Oid:
     return oid
 
 
-def _merge_info(edit: NewEdit, author: Identity, tip: Oid, ours: Oid, key: bytes) -> CommitInfo:
+def _merge_info(
+    edit: NewEdit, author: Identity, tip: Oid, ours: Oid, extra: ExtraFields
+) -> CommitInfo:
     """Build the metadata of the commit that merges a saved edit into the tip.
 
     It reuses the edit's message and author, because the log shows the merge in place of the edit.
     """
-    return CommitInfo((tip, ours), edit.message, author, time=edit.time, extra=((SAVE, key),))
+    return CommitInfo((tip, ours), edit.message, author, time=edit.time, extra=extra)
 
 
 def _merge_into_tip(replica: Replica, info: CommitInfo, policy: SavePolicy) -> Oid:
@@ -295,7 +302,8 @@ def _ours_of_retry(replica: Replica, edit: NewEdit, first_attempt: Oid) -> Oid |
     is_same_version = commit.parents == (edit.onto,)
     if shares_a_file and is_equal and (is_same_version or edit.onto is None):
         return ours
-    if shares_a_file and not is_same_version:
+    is_squashed = len(commit.request_keys) > 1
+    if shares_a_file and (is_squashed or not is_same_version):
         return None
     raise Refused(
         f"this request has already saved other files, in {first_attempt.short()}",

@@ -3,6 +3,7 @@
     heads.py               moves a branch, and stores the objects that its new heads need
     new_commit.py          writes a commit with its files
     commit_contents.py     commits contents that the caller supplies, without a working tree
+    claims.py              lets only one of several machines make a change in a bucket
     commit_selection.py    selects the staged and unstaged changes that go into a commit
     recording.py           checks the files that `commit` or `add` is about to record
     released_paths.py      remembers what you have named in `add`, so that a watcher sends it

@@ -24,6 +24,7 @@ from pyvcs.objects.store.object_store import ObjectReader, ObjectStore
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import File, content_at, entry_at, files_of
 from pyvcs.objects.tree import is_too_deep
+from pyvcs.operations.steps.claims import NO_CLAIM, Claim
 from pyvcs.operations.steps.heads import with_heads
 from pyvcs.operations.steps.new_commit import CommitInfo, put_commit
 from pyvcs.paths.tree_paths import display, folder_of
@@ -47,6 +48,7 @@ class NewEdit:
     `changed` maps paths to their new content, or to None for a deletion. `branch` defaults to the
     current branch, and the parent, `onto`, to its tip. `CommitInfo` describes the other fields.
     `merger` gets the tip and the new commit, and may return a stored commit that contains both.
+    In a bucket, the commit reaches its branch only if it wins its `claim`.
     """
 
     message: str
@@ -59,6 +61,7 @@ class NewEdit:
     time: Timestamp | None = None
     may_change_nothing: bool = False
     merger: Callable[[Oid, Oid], Oid | None] | None = None
+    claim: Claim = NO_CLAIM
 
 
 def existing_branch(refs: Refs, branch: str | None) -> str:
@@ -128,9 +131,10 @@ def _commit_in(
     replica.history.graph.extend(commits, {oid: commit.facts for oid, commit in commits.items()})
     tips = dict(refs.tips)
     for edit, own in zip(edits, results, strict=True):
-        if edit.merger and isinstance(own, Oid):
+        if isinstance(own, Oid):
             branch = _branch_or_current(refs, edit.branch)
-            if merge := edit.merger(tips[branch], own):
+            edit.claim.take(branch, own)
+            if edit.merger and (merge := edit.merger(tips[branch], own)):
                 tips[branch] = merge
                 new_heads[branch].append(merge)
     moved = refs
@@ -169,7 +173,7 @@ def put_edit(replica: Replica, writer: StoreWriter, edit: NewEdit, refs: Refs) -
         edit.author or replica.identity(),
         onto,
         time=edit.time,
-        extra=edit.extra,
+        extra=(*edit.extra, *edit.claim.fields),
         request_ms=edit.request_ms,
         may_change_nothing=edit.may_change_nothing,
     )

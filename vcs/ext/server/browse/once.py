@@ -5,7 +5,6 @@ from __future__ import annotations
 import threading
 from collections import deque
 from collections.abc import Callable
-from itertools import islice
 
 from blake3 import blake3
 
@@ -13,34 +12,40 @@ from pyvcs.errors import NotFound, Refused
 from pyvcs.ext.server.documents import Documents
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.json.write_json import dump_json
-from pyvcs.objects.commit import REQUEST
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.steps.commit_contents import ExtraFields
+from pyvcs.operations.for_programs.idempotency import RequestIndex
+from pyvcs.operations.steps.claims import NO_CLAIM, Claim, Claims
+from pyvcs.transaction import transaction
 
-MAX_SEARCHED = 200
-"""The latest commits of a branch among which a repeated request finds its own."""
+MAX_ANSWERS = 200
+"""How many responses to the owner are kept."""
 
 
 def commit_once(
-    documents: Documents, branch: str, request: Json, commit: Callable[[ExtraFields], Oid]
+    documents: Documents, branch: str, request: Json, commit: Callable[[Claim], Oid]
 ) -> Oid:
-    """Call `commit` with the fields that mark a request, unless the branch has its commit already.
+    """Call `commit` with the claim of a request, unless the branch has its commit already.
 
-    Only a request with an `id` can be recognized.
+    Only a request with an `id` can be recognized. Its attempts may overlap, on any servers.
     """
     if not (isinstance(request, dict) and request.get("id")):
-        return commit(())
-    field = REQUEST, blake3(dump_json([documents.author, request])).hexdigest().encode()
+        return commit(NO_CLAIM)
+    replica = documents.replica
+    key = blake3(dump_json([documents.author, request])).hexdigest(16).encode()
+    index, claims = RequestIndex(), Claims(replica)
+    claim = claims.of_request(key)
 
     def earlier_commit() -> Oid | None:
-        replica = documents.replica
-        latest = islice(
-            replica.history.latest_first(replica.refs.branch(branch).oids), MAX_SEARCHED
-        )
-        return next((oid for oid in latest if field in replica.store.commit(oid).extra), None)
+        with transaction(replica, "commit") as tx:
+            return index.find(replica, tx.refs, key, branch=branch)
+
+    def take(branch: str, new: Oid) -> None:
+        if index.find(replica, replica.refs, key, branch=branch):
+            raise Refused("another attempt of this request was faster")
+        claim.take(branch, new)
 
     try:
-        return earlier_commit() or commit((field,))
+        return claims.run(lambda: earlier_commit() or commit(claim._replace(take=take)))
     except NotFound, Refused:
         if earlier := earlier_commit():  # The first attempt was still running when we looked.
             return earlier
@@ -51,7 +56,7 @@ class OwnersAnswers:
     """The latest responses to the owner. In a merge, no commit records which request was done."""
 
     def __init__(self) -> None:
-        self._latest: deque[tuple[Json, Json]] = deque(maxlen=MAX_SEARCHED)
+        self._latest: deque[tuple[Json, Json]] = deque(maxlen=MAX_ANSWERS)
         self._lock = threading.Lock()  # A repeated request waits for its first attempt.
 
     def once(
