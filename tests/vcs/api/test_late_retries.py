@@ -11,7 +11,6 @@ from pyvcs import Commit, Repository
 from pyvcs.operations.for_programs import idempotency
 from pyvcs.replica import Replica
 from support.counted_work import counted_calls
-from support.known_bugs import known_bug
 from support.people import ADA
 from support.terminals.terminal import Terminal
 
@@ -115,7 +114,7 @@ def test_a_new_process_reads_only_the_newest_commits(store: Repository, tmp_path
         pay(other, "new")
         pay(other, "0")
     assert paid(store) == 201
-    assert calls["request_key"] < 10
+    assert calls["request_keys"] < 10
 
 
 def test_the_result_says_whether_a_save_was_only_a_retry(store: Repository) -> None:
@@ -130,31 +129,26 @@ def test_the_result_says_whether_a_save_was_only_a_retry(store: Repository) -> N
 
 
 @pytest.mark.posix
-@known_bug("a squashed commit doesn't keep the requests of its parts")
-def test_a_retry_counts_once_after_its_commit_was_squashed(tmp_path: Path) -> None:
+@pytest.mark.parametrize("verb", ["fixup", "reword"])
+@pytest.mark.parametrize("is_merged", [False, True])
+def test_a_retry_counts_once_after_its_commit_was_squashed(
+    tmp_path: Path, verb: str, *, is_merged: bool
+) -> None:
     terminal = Terminal.init(tmp_path)
     terminal.commit("start", {"a.json": '{"paid": 0}'})
-    terminal.environ["PYVCS_SEQUENCE_EDITOR"] = "sed -i.old 2s/pick/fixup/"
+    terminal.environ["PYVCS_SEQUENCE_EDITOR"] = f"sed -i.old 2s/pick/{verb}/"
+    terminal.environ["PYVCS_EDITOR"] = "sed -i.old 1s/pay/cash/"
     with terminal.inside(), Repository.open(tmp_path) as store:
-        pay(store, "rent")
-        pay(store, "food")
+        start = store.set_rules("a.json", {"/paid": "counter"}, author=ADA)
+
+        def pay_both() -> list[bool]:
+            rent = store.save({"a.json": {"paid": 1}}, "pay", onto=start, request="rent")
+            onto = start if is_merged else store.lookup()
+            files = {"a.json": {"paid": 1 if is_merged else 2}}
+            return [rent.is_retry, store.save(files, "pay", onto=onto, request="food").is_retry]
+
+        pay_both()
         terminal.run("merge")  # Checks out what was saved.
         terminal.run("rebase", "-i", "HEAD~2")
-        pay(store, "food")
-        assert paid(store) == 2
-
-
-@known_bug("the message of a revert keeps the id that its commit had before the rebase")
-def test_a_revert_counts_once_after_a_rebase(tmp_path: Path) -> None:
-    rules = 'version = 1\n[[file]]\npath = "a.json"\n'
-    rules += 'place = [{pointer = "/paid", merge = "counter"}]\n'
-    terminal = Terminal.init(tmp_path)
-    terminal.commit("start", {".pyvcs.toml": rules, "a.json": '{"paid": 0}'})
-    terminal.run("branch", "topic")
-    terminal.commit("other", {"b.txt": "b\n"})
-    terminal.run("switch", "topic")
-    terminal.commit("pay", {"a.json": '{"paid": 50}'})
-    terminal.run("revert", "HEAD")
-    terminal.run("rebase", "main")
-    terminal.run("revert", "HEAD~1", check=False)
-    assert terminal.read("a.json") == '{"paid": 0}'
+        assert len(list(store.log(since=start))) == (1 if verb == "fixup" else 2)
+        assert (pay_both(), paid(store)) == ([True, True], 2)

@@ -4,7 +4,7 @@ Idea.        A merge can't tell: it would subtract from a counter each time. But
              revert names its commit, as in git, and for a part, it lists the files and values.
 Invariant.   A revert stops counting for the files in which it was itself reverted.
 Cost.        Reads the commits since the reverted one.
-Not handled. A revert whose message was replaced, or whose commit got another id in a rebase.
+Not handled. A revert whose message was replaced, or whose commit was squashed into an earlier one.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from __future__ import annotations
 import json
 import re
 from collections import defaultdict
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import NamedTuple
@@ -62,6 +62,44 @@ def revert_record(
     return f"{sentence}.\n\n{lines}" if lines else f"{sentence}.\n"
 
 
+def with_new_ids(replica: Replica, message: str, *, source: Oid, onto: Collection[Oid]) -> str:
+    """Return the message for a copy of `source`. A revert then names the copy of its commit."""
+    said = _SENTENCE.search(message)
+    if said is None:
+        return message
+    missing = replica.history.missing
+    old = [oid for oid in missing(wants=[source], haves=onto) if oid != source]
+    for oid in old:
+        for name in _ids(replica, oid).intersection(said.group("commit", "parent")):
+            if copy := _copy_of(replica, oid, old=old, new=missing(wants=onto, haves=[source])):
+                message = message.replace(name, id_for_message(replica, copy))
+    return message
+
+
+def _copy_of(
+    replica: Replica, commit: Oid, *, old: Sequence[Oid], new: Sequence[Oid]
+) -> Oid | None:
+    """Return the copy of one of the `old` commits. It has its author and time, even if reworded.
+
+    A script makes many such commits in one second. They are paired by subject, and then in order.
+    """
+
+    def alike(commits: Sequence[Oid], *, by_subject: bool) -> list[Oid]:
+        return [
+            oid
+            for oid, other in zip(commits, map(replica.store.commit, commits), strict=True)
+            if (other.author, other.authored) == (wanted.author, wanted.authored)
+            and (other.subject == wanted.subject or not by_subject)
+        ]
+
+    wanted = replica.store.commit(commit)
+    for by_subject in (True, False):
+        originals, copies = alike(old, by_subject=by_subject), alike(new, by_subject=by_subject)
+        if len(originals) == len(copies):
+            return copies[originals.index(commit)]
+    return None
+
+
 def _place_text(place: Place) -> str:
     """Return the path, and any pointer, as JSON strings: they may contain any character."""
     path = place.path.decode(errors="surrogateescape")
@@ -86,12 +124,14 @@ class _Revert(NamedTuple):
 def undone_places(replica: Replica, commit: Oid, parent: Oid | None, *, tip: Oid) -> list[Undone]:
     """Return what the history of `tip` has reverted of the changes from `parent` to `commit`."""
     reverts: dict[str, list[_Revert]] = defaultdict(list)
-    twins = []  # A save that was merged is two commits, and you can revert either.
+    twins = []  # A save that was merged is several commits, and you can revert any of them.
+    edit = commit
     if (stored := replica.store.commit(commit)).is_merged_save:
-        twins.append(stored.parents[1])
+        edit = stored.parents[1]
+        twins.append(edit)
     for oid in replica.history.missing(wants=[tip], haves=[commit, *twins]):
         later = replica.store.commit(oid)
-        if later.is_merged_save and later.parents[1] == commit:
+        if later.is_merged_save and later.parents[1] in (commit, edit):
             twins.append(oid)
         if said := _SENTENCE.search(later.message):
             places = list(_places_in(later.message)) if said["part"] else None

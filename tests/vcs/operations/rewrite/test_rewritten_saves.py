@@ -55,3 +55,13 @@ def test_a_retry_is_safe_after_a_rewrite(shop: Repository, rewrite: str) -> None
         shop.save(order, "pay again", onto=shop.lookup(), request=str(amount))
     assert shop.read_json("order.json") == {"paid": 60}
     assert len(list(shop.log("order.json"))) == 3
+
+
+def test_a_retry_is_safe_after_a_rebase_has_straightened_its_merge(shop: Repository) -> None:
+    shop.merge(shop.lookup("work~1"))
+    shop.save({"news": b""}, "news")
+    shop.merge()
+    shop.switch("work")
+    rebase(replica_of(shop), "main")
+    retry = shop.save({"order.json": {"paid": 110}}, "pay again", onto=shop.lookup(), request="50")
+    assert (retry.is_retry, shop.read_json("order.json")) == (True, {"paid": 60})

@@ -1,0 +1,156 @@
+"""A revert changes a counter once, however many replicas make it, and also after a rebase."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from pyvcs import Commit, Identity, Repository
+from pyvcs.errors import NothingToCommit
+from support.people import ADA
+from support.terminals.terminal import Terminal
+
+BOB = Identity("Bob", "bob@example.org")
+RULES = 'version = 1\n[[file]]\npath = "*.json"\nplace = [{pointer = "/paid", merge = "counter"}]\n'
+
+
+class Shop:
+    """Two replicas of an order with two payments of 50. The second one was merged."""
+
+    def __init__(self) -> None:
+        self.one, self.two = Repository.in_memory(), Repository.in_memory()
+        start = self.one.save({"a.json": {"paid": 100, "to": "?"}}, "new", author=ADA).merged
+        files: Any = {"a.json": {"paid": 150, "to": "?"}}
+        self.first = self.one.save(files | {"receipt": b""}, "pay", onto=start, author=ADA)
+        self.one.set_rules("*.json", {"/paid": "counter"}, author=ADA)
+        self.second = self.one.save(files, "pay", onto=start, author=ADA)
+        assert self.synced() == 200
+
+    def synced(self) -> int:
+        """Sync the replicas, and return their total."""
+        self.two.sync(self.one)
+        assert self.one.lookup() == self.two.lookup()
+        assert self.one.conflicts() == []
+        return int(self.one.read_json("a.json")["paid"])
+
+    def revert(self, on_one: Commit, on_two: Commit, **part: Any) -> tuple[Commit, Commit]:
+        return self.one.revert(on_one, author=ADA), self.two.revert(on_two, author=BOB, **part)
+
+
+@pytest.fixture
+def shop() -> Shop:
+    return Shop()
+
+
+@pytest.mark.parametrize(
+    "part", [{}, {"paths": ["a.json"]}, {"paths": ["a.json"], "pointer": "/paid"}]
+)
+def test_two_replicas_that_revert_one_payment_subtract_it_once(shop: Shop, part: Any) -> None:
+    shop.two.save({"a.json": {"paid": 207, "to": "Quay"}}, "tip", onto="main", author=BOB)
+    shop.revert(shop.first.merged, shop.first.merged, **part)
+    assert shop.synced() == 157
+
+
+def test_a_merged_save_counts_once_whichever_of_its_commits_is_reverted(shop: Shop) -> None:
+    assert shop.second.ours is not None
+    shop.revert(shop.second.merged, shop.second.ours)
+    assert shop.synced() == 150
+
+
+def test_reverts_of_two_equal_payments_both_count(shop: Shop) -> None:
+    shop.revert(shop.first.merged, shop.second.merged)
+    assert shop.synced() == 100
+
+
+def test_both_replicas_can_redo_and_undo_a_payment_again(shop: Shop) -> None:
+    latest = shop.first.merged, shop.first.merged
+    for total in (150, 200, 150, 200):
+        latest = shop.revert(*latest)
+        assert shop.synced() == total
+
+
+def test_a_payment_is_redone_once_although_two_commits_have_reverted_it(shop: Shop) -> None:
+    ours, theirs = shop.revert(shop.first.merged, shop.first.merged)
+    shop.synced()
+    shop.one.revert(ours, author=ADA)
+    with pytest.raises(NothingToCommit):
+        shop.one.revert(theirs, author=ADA)
+    assert shop.synced() == 200
+
+
+def test_a_payment_that_was_redone_can_be_reverted_again(shop: Shop) -> None:
+    shop.one.revert(shop.one.revert(shop.first.merged, author=ADA), author=ADA)
+    assert shop.synced() == 200
+    shop.revert(shop.first.merged, shop.first.merged)
+    assert shop.synced() == 150
+
+
+def test_a_program_sees_one_commit_by_whoever_has_reverted(shop: Shop) -> None:
+    before = shop.one.lookup()
+    revert = shop.one.revert(shop.second.merged, author=BOB)
+    assert list(shop.one.log(since=before)) == [revert]
+    assert shop.one.blame("a.json")["/paid"] == revert
+    commit, change = next(shop.one.history("a.json", "/paid"))
+    assert (commit, commit.author, change.before, change.after) == (revert, BOB, 200, 150)
+
+
+def test_a_revert_that_changes_no_counter_has_one_parent(shop: Shop) -> None:
+    edit = shop.one.save({"a.json": {"paid": 200, "to": "Quay"}}, "to", onto="main", author=ADA)
+    assert shop.one.revert(edit.merged, author=ADA).parents == (edit.merged.id,)
+
+
+@pytest.fixture
+def terminal(tmp_path: Path) -> Terminal:
+    terminal = Terminal.init(tmp_path / "one")
+    terminal.commit("start", {".pyvcs.toml": RULES, "a.json": '{"paid": 0}'})
+    return terminal
+
+
+@pytest.mark.parametrize("options", [(), pytest.param(("-i",), marks=pytest.mark.posix)])
+@pytest.mark.parametrize("payments", [1, 3])
+def test_a_revert_counts_once_after_a_rebase(
+    terminal: Terminal, payments: int, options: tuple[str, ...]
+) -> None:
+    terminal.environ["PYVCS_SEQUENCE_EDITOR"] = "true"
+    terminal.run("branch", "topic")
+    terminal.commit("other", {"b.txt": "b\n"})
+    terminal.run("switch", "topic")
+    for number in range(1, payments + 1):
+        terminal.commit("pay", {"a.json": f'{{"paid": {50 * number}}}'})
+    terminal.run("revert", "HEAD")
+    terminal.run("rebase", *options, "main")
+    assert "already reverted" in terminal.run("revert", "HEAD~1", check=False).err
+    assert terminal.read("a.json") == f'{{"paid": {50 * (payments - 1)}}}'
+
+
+@pytest.mark.parametrize("is_reverted_there", [False, True])
+def test_a_rebased_revert_still_counts_once_with_that_of_another_branch(
+    terminal: Terminal, *, is_reverted_there: bool
+) -> None:
+    terminal.commit("pay", {"a.json": '{"paid": 50}'})
+    terminal.run("tag", "payment")
+    terminal.run("branch", "topic")
+    terminal.commit("other", {"b.txt": "b\n"})
+    terminal.run("branch", "base")
+    terminal.run("revert", "payment")
+    terminal.run("switch", "topic")
+    terminal.commit("own", {"c.txt": "c\n"})
+    terminal.run("revert", "payment")
+    terminal.run("rebase", "main" if is_reverted_there else "base")
+    terminal.run("merge", "main")
+    assert terminal.read("a.json") == '{"paid": 0}'
+
+
+@pytest.mark.parametrize(("answer", "paid"), [("--skip", 50), ("--continue", 0)])
+def test_a_revert_of_a_counter_can_stop_at_a_conflict(
+    terminal: Terminal, answer: str, paid: int
+) -> None:
+    terminal.commit("pay", {"a.json": '{"paid": 50}', "b.txt": "paid\n"})
+    terminal.commit("edit", {"b.txt": "thanks\n"})
+    terminal.run("revert", "HEAD~1", check=False)
+    if answer == "--continue":
+        terminal.run("resolve", "b.txt", "--ours")
+    terminal.run("revert", answer)
+    assert (terminal.read("a.json"), terminal.read("b.txt")) == (f'{{"paid": {paid}}}', "thanks\n")
