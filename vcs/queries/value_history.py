@@ -135,7 +135,7 @@ class _Walk[P]:
                 if parent in seen:
                     continue
                 seen.add(parent)
-                old = parent and versions.at(parent, name)
+                old = versions.at(parent, name) if parent else None
                 if parent and not old and versions.at(child, name):
                     old = versions.before(parent, child, name)
                 old_path = old.path if old else name

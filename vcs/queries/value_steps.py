@@ -143,7 +143,7 @@ class SelectedValues:
         """Go from `new` to `old`, one of which may be missing. Return None if `old` is invalid."""
         file = new or old
         assert file is not None
-        before, after = (each and self._read(each) for each in (old, new))
+        before, after = (self._read(each) if each else None for each in (old, new))
         is_table = format_of(file.path) == "table"
         if is_table and before and after:
             from pyvcs.merge.display.row_origins import in_saved_form  # Documents don't need it.
