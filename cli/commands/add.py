@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from functools import partial
 
 import click
@@ -10,6 +11,8 @@ from pyvcs.cli.parser.parameters import pointers_option
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
 from pyvcs.operations.add import add
+from pyvcs.operations.steps.recording import Contents
+from pyvcs.worktree.changes import ChangedFile
 
 
 @click.command("add")
@@ -35,12 +38,15 @@ def add_command(
     conflict marks it as resolved. If a watcher holds a PATH back, this lets it send that PATH.
 
     \b
-    Example:
+    Examples:
       pyvcs add settings.json
+      pyvcs add stock.csv --pointer '/*/price'
     """
     if not (paths or everything or update or patch):
         raise Usage("name a PATH, or use -A")
-    choose = None
+    if patch and pointers:
+        raise Usage("use either --patch or --pointer")
+    choose: Callable[[list[ChangedFile]], Contents] | None = None
     if patch:
         from pyvcs.cli.dialogs.choose_changes import choose_changes  # loads the merge engine
 
@@ -48,13 +54,14 @@ def add_command(
     if pointers:
         from pyvcs.operations.take_values import chosen_values  # loads the parsers
 
-        choose = partial(chosen_values, session.replica, pointers)
+        choose = partial(chosen_values, session.replica, session.paths(paths), pointers)
     resolved = add(
         session.replica,
         session.paths(paths) or [b""],
         new_files=not (update or patch),
         force=force,
         choose=choose,
+        only_values=bool(pointers),
     )
     if resolved:
         from pyvcs.cli.commands.resolve import print_resolved  # loads the merge engine

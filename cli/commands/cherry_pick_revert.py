@@ -15,7 +15,7 @@ from pyvcs.cli.session import Session
 from pyvcs.errors import RevisionUnknown, Usage
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.rewrite.cherry_pick import cherry_pick, revert
-from pyvcs.operations.rewrite.partial_revert import Files, Part, values_in
+from pyvcs.operations.rewrite.partial_revert import Files, Values
 from pyvcs.queries.branches import head, list_branches
 from pyvcs.queries.commit_files import read_commit
 from pyvcs.queries.revision import resolve_range
@@ -96,6 +96,7 @@ def revert_command(
       pyvcs revert HEAD~1
       pyvcs revert v1..HEAD
       pyvcs revert HEAD~1 -- locale/fr.json
+      pyvcs revert HEAD~1 --pointer '/*/zip' -- people.csv
     """
     if action:
         has_arguments = bool(revisions or parent or as_json or after or pointers)
@@ -104,9 +105,8 @@ def revert_command(
         raise Usage("no path follows `--`", hint="leave it out to revert the whole commit")
     if after is None:
         _check_no_paths(session, revisions)
-    part: Part | None = Files(session.paths(after), may_be_patterns=True) if after else None
-    if pointers:
-        part = values_in(session.paths(after or ()), pointers)
+    files = Files(session.paths(after), may_be_patterns=True) if after else None
+    part = Values(pointers, files) if pointers else files
     result = revert(session.replica, *revisions, parent=parent, part=part)
     code = report_picks(session.replica, result, as_json=as_json)
     sources = [*(commit.source for commit in result.created), *result.dropped]

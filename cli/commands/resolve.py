@@ -28,7 +28,7 @@ from pyvcs.cli.format.table_changes import (
 )
 from pyvcs.cli.format.text import counted, refresh_hints
 from pyvcs.cli.output import info, info_data, write_data, write_json
-from pyvcs.cli.parser.parameters import number
+from pyvcs.cli.parser.parameters import number, pointers_option
 from pyvcs.cli.session import Session, check_pathspec
 from pyvcs.conflicts.choose_sides import Writer
 from pyvcs.conflicts.describe import describe_conflicts
@@ -57,7 +57,7 @@ _AFTER_GIT = "hint: files without conflicts are staged; `git status` says how to
 class _ResolveOptions:
     """The options of `pyvcs resolve`: which conflicts to resolve, and in which way."""
 
-    pointer: str | None
+    pointers: tuple[str, ...]
     hunk_id: str | None
     ours: bool
     theirs: bool
@@ -91,7 +91,7 @@ class _ResolveOptions:
             raise Usage(f"use only one of {', '.join(ways)}")
         if self.hunk_id is not None and self.edit:
             raise Usage("--id doesn't work with --edit", hint="name only the file")
-        if self.identity and (self.pointer is not None or self.hunk_id or self.as_json):
+        if self.identity and (self.pointers or self.hunk_id or self.as_json):
             raise Usage("--identity works without --pointer, --id and --json")
 
     @property
@@ -140,7 +140,7 @@ def _number_or_name(word: str) -> int | Writer:
     multiple=True,
     help="Match rows or records by FIELD from now on; repeatable.",
 )
-@click.option("--pointer", metavar="P", help="Only the conflict at P, like /version.")
+@pointers_option
 @click.option("--id", "hunk_id", metavar="ID", help="Only the conflict with this id.")
 @click.option("--value", metavar="JSON", help="Set the value in conflict to this one.")
 @click.option("--tool", metavar="CMD", help="Run a merge tool on $BASE $OURS $THEIRS $MERGED.")
@@ -165,6 +165,9 @@ def resolve_command(session: Session, /, paths: tuple[str, ...], **typed: Any) -
     side stay open. A number refers to the person who has that side in the first such conflict. In a
     rebase, use `--side yours` or `--side upstream` instead of --ours and --theirs.
 
+    --pointer selects the conflicts at or inside a value, and `*` stands for any row, record or key.
+    In a table, it can select single cells. The other cells of their rows stay in conflict.
+
     With --suggested, PATH is optional, and conflicts without a suggestion keep their markers.
 
     You can also use --suggested, --ours and --theirs when git has stopped in a merge, rebase or
@@ -172,8 +175,9 @@ def resolve_command(session: Session, /, paths: tuple[str, ...], **typed: Any) -
     you have edited.
 
     \b
-    Example:
+    Examples:
       pyvcs resolve package.json --pointer /version --theirs
+      pyvcs resolve stock.csv --pointer '/*/price' --ours
     """
     options = _ResolveOptions(**typed)
     options.check()
@@ -193,6 +197,9 @@ def resolve_command(session: Session, /, paths: tuple[str, ...], **typed: Any) -
         options = _in_rebase(options)
     resolved = _resolve(session.replica, _selected(session, paths), options)
     print_resolved(session.replica, resolved.done, as_json=options.as_json, tables=resolved.tables)
+    for table, count in Counter(conflict.path for conflict in resolved.in_part).items():
+        rows = counted(count, "row")
+        info(f"Resolved a part of {rows} in {path_text(table)}; other cells are still in conflict")
     if options.takes_one_side:
         orders = [each for each in resolved.done if each.kind is ConflictKind.ORDER]
         _mention_kept_items(map(conflict_location, orders))
@@ -207,16 +214,16 @@ def _selected(session: Session, paths: Sequence[str]) -> list[bytes]:
 
 def _resolve(replica: Replica, paths: Sequence[bytes], options: _ResolveOptions) -> Resolved:
     """Resolve conflicts with a tool, a side or a value. Without any, keep the files as they are."""
-    pointer = options.pointer
+    pointers = options.pointers
     hunk_id = options.hunk_id
     if options.tool is not None:
         tool = partial(_run_tool, options.tool)
-        return resolve_with_tool(replica, *paths, pointer=pointer, hunk_id=hunk_id, tool=tool)
+        return resolve_with_tool(replica, *paths, pointers=pointers, hunk_id=hunk_id, tool=tool)
     value = None if options.value is None else options.value.encode("utf-8", "surrogateescape")
     return resolve(
         replica,
         *paths,
-        pointer=pointer,
+        pointers=pointers,
         hunk_id=hunk_id,
         take=options.side_to_take,
         value=value,
@@ -349,10 +356,10 @@ def _accept_suggested(
     In a merge of git, a side that the options choose takes the place of the suggestions.
     Returns the exit code. Raises NotFound if there is no conflict.
     """
-    pointer, hunk_id, as_json = options.pointer, options.hunk_id, options.as_json
+    pointers, hunk_id, as_json = options.pointers, options.hunk_id, options.as_json
     outcomes = (
         accept_suggestions(
-            session.replica, *_selected(session, paths), pointer=pointer, hunk_id=hunk_id
+            session.replica, *_selected(session, paths), pointers=pointers, hunk_id=hunk_id
         )
         if git_root is None
         else _accept_in_git(session, git_root, paths, options)
@@ -419,8 +426,8 @@ def _git_root(session: Session) -> str | None:
 def _accept_in_git(
     session: Session, git_root: str, paths: Sequence[str], options: _ResolveOptions
 ) -> Iterator[Acceptance]:
-    if options.pointer is not None or options.hunk_id is not None:
-        option = "--id" if options.pointer is None else "--pointer"
+    if options.pointers or options.hunk_id is not None:
+        option = "--pointer" if options.pointers else "--id"
         raise Usage(f"{option} doesn't work in a merge of git", hint="name only the file")
     show_paths_from(session.folder, os.fsencode(git_root))
     # Our own conflicts needn't load the merge driver.

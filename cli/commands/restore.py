@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 import click
 
 from pyvcs.cli.format.text import counted, kept_note
-from pyvcs.cli.output import write_data
+from pyvcs.cli.output import info, write_data
 from pyvcs.cli.parser.parameters import pointers_option, quiet_option
 from pyvcs.cli.reports.conflicts import report_conflicts
 from pyvcs.cli.session import Session
@@ -17,6 +17,7 @@ from pyvcs.operations.restore import Restored, restore
 from pyvcs.paths.path_text import path_text
 from pyvcs.queries.patterns import expand_tracked
 from pyvcs.queries.revision import resolve_commit
+from pyvcs.replica import Replica
 
 
 @click.command("restore")
@@ -47,20 +48,22 @@ def restore_command(
     file only if you give its name, and saves that, too. During a merge, a file in conflict gets its
     markers back.
 
+    With --pointer, you restore only some values of a document or table, and keep your other edits.
+    In a pointer, `*` stands for any row, record or key.
+
     \b
-    Example:
+    Examples:
       pyvcs restore --source HEAD~1 settings.json
+      pyvcs restore people.csv --pointer '/*/zip'
     """
     replica, selected = session.replica, session.paths(paths)
+    if pointers and staged:
+        raise Usage(
+            "--pointer doesn't work with --staged",
+            hint="unstage the file, and stage what you want with `pyvcs add --pointer`",
+        )
     if pointers:
-        from pyvcs.operations.take_values import restore_values  # loads the parsers
-
-        if staged:
-            raise Usage("--pointer doesn't work with --staged")
-        source = resolve_commit(replica, revision or replica.refs.index or "HEAD")
-        for file, changes in restore_values(replica, selected, pointers, source):
-            count = counted(len(changes), "value")
-            write_data(f"restored {count} in {path_text(file.path)}{kept_note(file.kept)}")
+        _restore_values(replica, selected, pointers, revision)
         return
     if staged and not worktree:
         from pyvcs.operations.add import unstage  # Only --staged needs it.
@@ -82,3 +85,18 @@ def print_restored(files: Iterable[Restored]) -> None:
     for file in files:
         word = "removed" if file.removed else "restored"
         write_data(f"{word} {path_text(file.path)}{kept_note(file.kept)}")
+
+
+def _restore_values(
+    replica: Replica, paths: Sequence[bytes], pointers: Sequence[str], revision: str | None
+) -> None:
+    from pyvcs.operations.take_values import restore_values  # loads the parsers
+
+    source = resolve_commit(replica, revision or replica.refs.index or "HEAD")
+    files = expand_tracked(replica, paths, source, replica.refs.index)
+    restored = restore_values(replica, files, pointers, source)
+    for file, count in restored.items():
+        values = counted(count, "value")
+        write_data(f"restored {values} in {path_text(file.path)}{kept_note(file.kept)}")
+    if not restored:
+        info("Nothing to restore: the selected values haven't changed")

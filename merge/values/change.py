@@ -25,8 +25,12 @@ class Change(NamedTuple):
     source: str | None = None
     is_edit: bool = True
     """False if the value is the same for a merge, as after `14` was saved as `14.0`."""
+    spellings: tuple[str, str] | None = None
+    """The old and the new text, if nothing else differs, as in `"no"` and `no`."""
     is_wider: bool = False
     """Whether it is about more than was selected, like the removal of the row of a cell."""
+    is_guess: bool = False
+    """Whether it is unclear which record of the other version it belongs to."""
 
 
 class Comparison(Protocol):

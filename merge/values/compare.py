@@ -6,12 +6,13 @@ from collections.abc import Collection, Iterable, Sequence
 
 from pyvcs.errors import CannotWrite, InvalidDocument, PathUnknown, Refused
 from pyvcs.merge.file_format import format_of, is_binary
-from pyvcs.merge.json.value import ABSENT
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.rules.rules import declared_key
 from pyvcs.merge.values.change import Change, Comparison
-from pyvcs.merge.values.selector import Selector
+from pyvcs.merge.values.selector import Selector, literal
 from pyvcs.paths.path_text import in_quotes, path_argument, printable
+
+_MAX_LISTED = 4
 
 
 def compare(
@@ -21,22 +22,31 @@ def compare(
     rules: FileRules,
     key: Sequence[str] = (),
     selected: Iterable[str] = (),
+    *,
+    is_reversed: bool = False,
 ) -> Comparison:
     """Compare two versions; None is a missing file. `key` replaces the guessed key of a table.
 
-    Fields at the `selected` pointers may be damaged, so they don't help to match records.
-    Raises InvalidDocument if a version has no values.
+    Records match as in blame, unless there are `selected` pointers. Their fields may be damaged, so
+    `match_records` does without them. An index or a line in a pointer refers to `new`, or with
+    `is_reversed` to `old`. Raises InvalidDocument if a version has no values.
     """
-    fields = {step for pointer in selected for step in Selector.parse(pointer).steps[1:]} - {"*"}
+    selectors = [Selector.parse(pointer) for pointer in selected]
     # Each of the two formats needs only its own parser.
     if format_of(path) == "table":
+        from pyvcs.merge.table.named_rows import TableKey
         from pyvcs.merge.values.tables import TableComparison
 
         if is_binary(old or b"") or is_binary(new or b""):
-            raise InvalidDocument(f"{in_quotes(path)} is a binary file, so it has no rows")
+            raise InvalidDocument(
+                f"{in_quotes(path)} has no rows, because a version is binary or in UTF-16",
+                hint="save it in UTF-8",
+            )
         declared = declared_key(path, rules)
-        options = {"is_declared": bool(declared), "is_whole": rules.has_whole_rows}
-        return TableComparison(old or b"", new or b"", declared or key, fields, **options)
+        wanted = TableKey(tuple(declared or key), is_declared=bool(declared))
+        return TableComparison(
+            old or b"", new or b"", wanted, rules, selectors, is_reversed=is_reversed
+        )
     from pyvcs.merge.documents.read_document import parse_document
     from pyvcs.merge.values.documents import DocumentComparison
 
@@ -45,24 +55,42 @@ def compare(
         before = None if old is None else parse_document(path, old, like=after)
     except InvalidDocument as error:
         raise InvalidDocument(
-            f"{in_quotes(path)} has no values: {error}",
-            hint=f"`pyvcs blame {path_argument(path)}` shows lines",
+            f"{in_quotes(path)} has no values: {error.args[0]}",
+            hint="a pointer needs a table, or a valid JSON, YAML, TOML or INI file",
         ) from None
     if format_of(path) == "toml" and (parsed := [each for each in (before, after) if each]):
         from pyvcs.merge.file.merge_document import with_toml_keys  # loads the merge engine
 
         rules = with_toml_keys(rules, parsed)
-    return DocumentComparison(before, after, rules, fields)
+    return DocumentComparison(before, after, rules, selectors, is_reversed=is_reversed)
 
 
-def select(path: bytes, versions: Comparison, selectors: Iterable[Selector]) -> list[Change]:
-    """Return the selected changes. Raises PathUnknown if a selector fits neither version."""
-    found: dict[object, Change] = {}
-    for selector in selectors:
-        if (changes := versions.changes(selector._replace(typed=True))) is None:
-            raise nothing_at(path, selector)
-        found |= {c.place: c for c in changes if not (c.is_wider and c.place in found)}
-    return list(found.values())
+class Selection:
+    """The `changes` at some `pointers` between the `versions` of a file.
+
+    `unfit` has the pointers at which neither version has a value.
+    """
+
+    def __init__(self, path: bytes, versions: Comparison, pointers: Iterable[str]) -> None:
+        self.path, self.versions = path, versions
+        found = {pointer: versions.changes(Selector.parse(pointer)) for pointer in pointers}
+        self.unfit = [pointer for pointer, changes in found.items() if changes is None]
+        by_place: dict[object, Change] = {}
+        for change in (change for changes in found.values() for change in changes or ()):
+            # One pointer may select a new row, and another only one of its cells.
+            if change.place not in by_place or not (change.is_wider or change.is_guess):
+                by_place[change.place] = change
+        self.changes = list(by_place.values())
+
+    def undone(self) -> bytes:
+        """Return the later version without the changes. Raises Refused if that needs a guess."""
+        if tied := self.versions.linked(self.changes):
+            raise Refused(
+                f"in {in_quotes(self.path)}, a rule ties {_listed(tied)} to your selection",
+                hint="select it, too, with another --pointer",
+                python="pass a list of pointers that selects it, too",
+            )
+        return without(self.path, self.versions, self.changes)
 
 
 def take(
@@ -74,40 +102,42 @@ def take(
     >>> take(b"t.csv", ["/*/zip"], source=old, into=new, rules=FileRules())[0]
     b'id,zip,n\na,008,2\n'
     """
-    versions = compare(path, source, into, rules, selected=pointers)
-    changes = select(path, versions, map(Selector.parse, pointers))
-    check_not_linked(path, versions, changes)
-    return without(path, versions, changes) if changes else into, changes
-
-
-def check_not_linked(path: bytes, versions: Comparison, changes: Collection[Change]) -> None:
-    """Raise Refused if a rule, such as `together`, ties another change to these."""
-    if tied := versions.linked(changes):
-        raise Refused(
-            f"in {in_quotes(path)}, a rule ties {printable(tied[0].pointer)} to your selection",
-            hint="select it, too",
-        )
+    selection = Selection(path, compare(path, source, into, rules, selected=pointers), pointers)
+    if selection.unfit:
+        raise nothing_at(path, Selector.parse(selection.unfit[0]))
+    return selection.undone() if selection.changes else into, selection.changes
 
 
 def without(path: bytes, versions: Comparison, changes: Collection[Change]) -> bytes:
     """Return the later version without some changes. Raises Refused if they aren't separate."""
-    if wider := [change for change in changes if change.is_wider]:
-        names = ", ".join(printable(change.pointer) for change in wider[:4])
-        is_doubt = len({change.after is ABSENT for change in wider}) > 1
+    if guesses := [change for change in changes if change.is_guess]:
         raise Refused(
-            f"in {in_quotes(path)}, it is unclear which of these are the same record: {names}"
-            if is_doubt
-            else f"in {in_quotes(path)}, only one version has {names}, so a part can't be reverted alone",
-            hint="correct those by hand, or declare a key" if is_doubt else "select all of it",
+            f"in {in_quotes(path)}, it is unclear which records of the two versions belong together"
+            f" at {_listed(guesses)}",
+            hint="in .pyvcs.toml, declare a field that never changes as their `identity`, and"
+            " commit that; `pyvcs help rules` shows how",
+            python="declare a field that never changes as their `identity`, with `set_rules`",
+        )
+    if wider := [change for change in changes if change.is_wider]:
+        raise Refused(
+            f"in {in_quotes(path)}, only one version has {_listed(wider)},"
+            " so you can't select a part of it",
+            hint=f"select all of it, as {printable(literal(wider[0].pointer))}",
         )
     try:
         return versions.without(changes)
     except CannotWrite as error:
         raise Refused(
-            f"the selected changes of {in_quotes(path)} can't be reverted alone: {error}",
+            f"the selected values of {in_quotes(path)} can't be changed alone: {error.args[0]}",
             hint="select the value around them, or the whole file",
             python="revert the change of the value around it, or pass the file in `paths`",
         ) from None
+
+
+def _listed(changes: Sequence[Change]) -> str:
+    pointers = list(dict.fromkeys(change.pointer for change in changes))
+    more = f" and {len(pointers) - _MAX_LISTED:,} more" if len(pointers) > _MAX_LISTED else ""
+    return printable(", ".join(pointers[:_MAX_LISTED])) + more
 
 
 def nothing_at(path: bytes, selector: Selector) -> PathUnknown:

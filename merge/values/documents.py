@@ -9,40 +9,57 @@ Not handled. Comments, and the order of keys. A value without an id that was bot
 
 from __future__ import annotations
 
+import sys
 from collections import Counter, defaultdict
-from collections.abc import Collection, Hashable, Iterator, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterator, Sequence
 from functools import cache
+from typing import Any, NamedTuple
 
-from pyvcs.errors import CannotWrite, Usage
-from pyvcs.merge.documents.document import Document, replace_value
+from pyvcs.errors import CannotWrite, InvalidDocument, Usage
+from pyvcs.merge.documents.document import Document, replace_value, with_parts
+from pyvcs.merge.documents.node import Node
+from pyvcs.merge.documents.write_document import EditedPart
+from pyvcs.merge.file_format import JSON_FORMATS
 from pyvcs.merge.json.address import record_identity
 from pyvcs.merge.json.equality import ValueKeys, equal_values, identical_values
 from pyvcs.merge.json.json_diff import renamed_members
-from pyvcs.merge.json.lists.match_items import item_ids, match_lists
-from pyvcs.merge.json.pointer import join_pointer
-from pyvcs.merge.json.value import ABSENT, Json, SideValue
-from pyvcs.merge.json.value_rules import FileRules, ItemIdentity, Path
+from pyvcs.merge.json.lists.match_items import match_lists
+from pyvcs.merge.json.pointer import is_index, join_pointer
+from pyvcs.merge.json.value import ABSENT, Json, SideValue, members_of
+from pyvcs.merge.json.value_rules import FileRules, Path
 from pyvcs.merge.sequence.matching import longest_increasing
 from pyvcs.merge.values.change import Change
-from pyvcs.merge.values.rematch import Record, rematch
+from pyvcs.merge.values.match_records import Matches, aligned
+from pyvcs.merge.values.records_in_lists import match_listed_records
 from pyvcs.merge.values.selector import Selector, fits, is_pattern, step_for
+from pyvcs.paths.path_text import printable
+
+type _Step = Any
+"""A key or an index, or None in a version that lacks the member."""
 
 
 class _Slot:
     """A place in both versions. A moved value has an `origin`, whose `target` it is."""
 
-    __slots__ = ("after", "before", "members", "old", "origin", "parent", "path", "target")
+    __slots__ = (
+        *("after", "before", "is_same", "matches", "members"),
+        *("new", "old", "origin", "parent", "path", "target"),
+    )
 
-    def __init__(self, parent: _Slot | None, old, new, before: SideValue, after: SideValue) -> None:
-        self.parent, self.old, self.before, self.after = parent, old, before, after
+    def __init__(
+        self, parent: _Slot | None, old: _Step, new: _Step, before: SideValue, after: SideValue
+    ) -> None:
+        self.parent, self.old, self.new, self.before, self.after = parent, old, new, before, after
         self.path: Path = (*parent.path, old if new is None else new) if parent else ()
         self.members: list[_Slot] | None = None
+        self.matches: Matches | None = None
         self.origin: _Slot | None = None
         self.target: _Slot | None = None
+        self.is_same: bool | None = None
 
     def move_to(self, target: _Slot) -> None:
         self.target, target.origin, target.before = target, self, self.before
-        self.members, target.members = [], None
+        self.members, target.members, target.is_same = [], None, None
 
     def upwards(self) -> Iterator[_Slot]:
         slot: _Slot | None = self
@@ -64,138 +81,195 @@ class _Slot:
         return bool(self.path) and isinstance(self.path[-1], int)
 
     @property
-    def has_new_home(self) -> bool:
-        """Whether it has moved, except within its list: the order belongs to the list."""
-        origin = self.origin
-        return bool(origin and not (self.is_item and origin.parent is self.parent))
+    def is_scalar(self) -> bool:
+        """Whether both versions have a value here that is no container."""
+        values = self.before, self.after
+        return not any(each is ABSENT or isinstance(each, dict | list) for each in values)
+
+    def is_guess(self, *, is_named: bool) -> bool:
+        """Return whether it is unclear what this item of a list was, or has become."""
+        matches = self.parent.matches if self.parent else None
+        pair = (self.origin or self).old, self.new
+        return matches is not None and matches.is_guess(pair, is_named=is_named)
+
+
+class _Hit(NamedTuple):
+    """A selected slot, and the outermost value around it that is `lone`.
+
+    It `is_optional` if a `*` has led into that value: a field of all records has only the records
+    of both versions.
+    """
+
+    slot: _Slot
+    lone: _Slot | None = None
+    is_optional: bool = False
+    is_guess: bool = False
 
 
 class DocumentComparison:
-    """The `Comparison` of two documents. None stands for a missing file."""
+    """The `Comparison` of two documents; see `compare`. None stands for a missing file."""
 
     def __init__(
-        self, old: Document | None, new: Document | None, rules: FileRules, fields: Collection[str]
+        self,
+        old: Document | None,
+        new: Document | None,
+        rules: FileRules,
+        selectors: Sequence[Selector],
+        *,
+        is_reversed: bool,
     ) -> None:
-        self._is_selected = cache(lambda key: any(fits(step, key) for step in fields))
-        self._has_fields, self._doubts = bool(fields), set[_Slot]()
         self._old, self._new, self._rules, self._keys = old, new, rules, ValueKeys()
-        self._root = _Slot(
-            None, None, None, *(each.value if each else ABSENT for each in (old, new))
-        )
+        self._selectors, self._is_reversed = selectors, is_reversed
+        # Only JSON has no quotes that change the type of a value for some loaders.
+        self._sees_text = bool(selectors and old and new and new.format.name not in JSON_FORMATS)
+        self._nodes_in = cache(self._find_nodes)
+        before, after = (each.value if each else ABSENT for each in (old, new))
+        self._root = _Slot(None, None, None, before, after)
         self._has_far_moves = False
         self._link_moves()
 
     def _members(self, slot: _Slot) -> list[_Slot]:
         """Return the members in their new order, with each old one below the one it followed."""
-        if slot.members is not None:
-            return slot.members
-        kind = dict if isinstance(slot.value, dict) else list
-        versions = [kind() if each is ABSENT else each for each in (slot.before, slot.after)]
-        if not all(isinstance(each, kind) for each in versions):
-            return []
-        doubts: Collection[tuple[int | None, int | None]] = ()
-        if kind is dict:
-            old, new = versions
-            stayed, moved = {key: key for key in new if key in old}, {}
-            if old.keys() != new.keys():
-                moved = renamed_members(old, new, self._keys)
-        else:
-            old, new = (dict(enumerate(each)) for each in versions)
-            moved, doubts = self._match(*versions, self._rules.rule_for(slot.path).identity)
-            order = sorted(moved)
-            in_order = longest_increasing([moved[index] for index in order])
-            stayed = {order[n]: moved.pop(order[n]) for n in in_order}
-        slots = {
-            step: _Slot(slot, stayed.get(step), step, old.get(stayed.get(step), ABSENT), value)
-            for step, value in new.items()
-        }
-        targets = {before: slots[step] for step, before in moved.items()}
-        kept, below, above = set(stayed.values()), defaultdict(list), None
-        for step, value in old.items():
-            if step in kept:
-                above = step
-                continue
-            below[above].append(left := _Slot(slot, step, None, value, ABSENT))
-            if step in targets:
-                left.move_to(targets[step])
-        slot.members = below.pop(None, [])
-        for member in slots.values():
-            slot.members += [member, *below.get(member.old, ())]
-        for member in slot.members if doubts else ():
-            if (member.old, None if member.after is ABSENT else member.path[-1]) in doubts:
-                self._doubts.add(member)
+        if slot.members is None:
+            slot.members = self._lay_over(slot)
         return slot.members
 
-    def _match(self, old: list, new: list, identity: ItemIdentity | None):
-        """Match items as merges do, unless they are records whose id is missing or selected."""
-        if self._has_fields and old and new and all(isinstance(each, dict) for each in old + new):
-            keys = {key for record in old + new for key in record}
-            selected = {key for key in keys if self._is_selected(key)}
-            ids = item_ids([old, new], self._keys, identity)
-            id_fields = list(record_identity(old[0], identity))[:1]
-            if selected and (None in ids[0] + ids[1] or selected.intersection(id_fields)):
-                parts, of = (selected, keys - selected), self._keys.of
-                records = lambda items: {  # noqa: E731
-                    index: Record(*(tuple(of(item.get(key)) for key in part) for part in parts))
-                    for index, item in enumerate(items)
-                }
-                return rematch(records(old), records(new))
-        return match_lists(old, new, self._keys, identity), ()
+    def _lay_over(self, slot: _Slot) -> list[_Slot]:
+        kind = dict if isinstance(slot.value, dict) else list
+        old: Any = kind() if slot.before is ABSENT else slot.before
+        new: Any = kind() if slot.after is ABSENT else slot.after
+        if not (isinstance(old, kind) and isinstance(new, kind)):
+            return []
+        stayed, moved = self._match_keys(old, new) if kind is dict else self._match_items(slot)
+        steps = (each if kind is dict else range(len(each)) for each in (old, new))
+        members = [
+            _Slot(slot, o, n, ABSENT if o is None else old[o], ABSENT if n is None else new[n])
+            for o, n in aligned(next(steps), next(steps), stayed)
+        ]
+        left = {member.old: member for member in members if member.new is None}
+        for member in members:
+            if member.new in moved:
+                left[moved[member.new]].move_to(member)
+        return members
 
-    def _differing(self, slot: _Slot) -> Iterator[_Slot]:
-        """Yield a slot and all inside it, except inside values that have stayed the same."""
+    def _match_keys(self, old: Any, new: Any) -> tuple[dict[_Step, _Step], dict[_Step, _Step]]:
+        """Return the old keys of the members that have stayed, and of those that were renamed."""
+        renamed = renamed_members(old, new, self._keys) if old.keys() != new.keys() else {}
+        if self._selectors:  # `debug: true` hasn't become `cache: true`.
+            renamed = {key: was for key, was in renamed.items() if _is_telling(new[key])}
+        return {key: key for key in new if key in old}, renamed
+
+    def _match_items(self, slot: _Slot) -> tuple[dict[_Step, _Step], dict[_Step, _Step]]:
+        """Return the old indexes of the items that have stayed, and of those that have moved."""
+        old, new = slot.before, slot.after
+        if not (isinstance(old, list) and isinstance(new, list)):
+            return {}, {}
+        rule = self._rules.rule_for(slot.path)
+        depths = {len(slot.path), len(self._rules.loaded_path(slot.path))}
+        into_items = [s.steps[n + 1 :] for s in self._selectors for n in depths if s.steps[n:]]
+        if into_items and any(isinstance(item, dict | list) for item in (*old, *new)):
+            fields = {steps[0] for steps in into_items if steps} - {"*"}
+            slot.matches = match_listed_records(old, new, rule, fields, self._keys)
+            moved = dict(slot.matches.pairs)
+        else:
+            moved = match_lists(old, new, self._keys, rule.identity)
+        order = sorted(moved)
+        in_order = longest_increasing([moved[index] for index in order])
+        return {order[n]: moved.pop(order[n]) for n in in_order}, moved
+
+    def _node(self, slot: _Slot, *, is_old: bool) -> Node:
+        """Return where a version has the value of a slot in its text."""
+        slot = (slot.origin or slot) if is_old else slot
+        if slot.parent:
+            return self._nodes_in(slot.parent, is_old=is_old)(slot.old if is_old else slot.new)
+        document = self._old if is_old else self._new
+        assert document is not None
+        return document.node(document.style)
+
+    def _find_nodes(self, slot: _Slot, *, is_old: bool) -> Callable[[_Step], Node]:
+        node = self._node(slot, is_old=is_old)
+        assert isinstance(node.value, dict | list)
+        members = node.members
+        indexes = {step: index for index, (step, _) in enumerate(members_of(node.value))}
+        return lambda step: members[indexes[step]].node
+
+    def _texts(self, slot: _Slot) -> tuple[str, str]:
+        old, new = self._node(slot, is_old=True), self._node(slot, is_old=False)
+        return old.text[old.start : old.end], new.text[new.start : new.end]
+
+    def _is_same(self, slot: _Slot) -> bool:
+        """Return whether a value is unchanged, down to the quotes of its strings."""
+        if slot.is_same is None:
+            slot.is_same = identical_values(slot.before, slot.after)
+            if slot.is_same and self._sees_text:
+                old, new = self._texts(slot)
+                # The text of a long string also changes with its indentation.
+                slot.is_same = old == new or (slot.is_scalar and "\n" in old + new)
+        return slot.is_same
+
+    def _inside(self, slot: _Slot) -> Iterator[_Slot]:
+        """Yield a slot and all that are inside it."""
         yield slot
-        if not identical_values(slot.before, slot.after):
-            for member in self._members(slot):
-                yield from self._differing(member)
+        for member in self._members(slot):
+            yield from self._inside(member)
 
     def _link_moves(self) -> None:
         """Link a removed value to the only added one with its id, or its content."""
-        ends: defaultdict[Hashable, list[_Slot]] = defaultdict(list)
         lone = [slot for slot in self._changed(self._root) if slot.is_lone]
         if len({slot.after is ABSENT for slot in lone}) < 2:
             return
+        linked: set[_Slot] = set()
+        for ends in sorted(self._same_values(lone), key=lambda slots: len(slots[0].path)):
+            if len(ends) == 2 and linked.isdisjoint(up for end in ends for up in end.upwards()):
+                left, taken = sorted(ends, key=lambda slot: slot.after is not ABSENT)
+                if self._is_move(left, taken):
+                    left.move_to(taken)
+                    linked.update(ends)
+                    self._has_far_moves = True
+
+    def _same_values(self, lone: list[_Slot]) -> Collection[list[_Slot]]:
+        """Group the records in some added and removed values by id, and the rest by content."""
 
         @cache
-        def ids_in(parent: _Slot, is_old: bool) -> Counter[Hashable]:
+        def ids_in(parent: _Slot, *, is_old: bool) -> Counter[Hashable]:
             items = self._members(parent)
             values = ((each, each.before if is_old else each.after) for each in items)
             return Counter(self._id(each) for each, value in values if value is not ABSENT)
 
-        for top in lone:
-            for slot in self._differing(top):
-                if self._record(slot):
-                    if ids_in(slot.parent, slot.after is ABSENT)[self._id(slot)] == 1:
-                        ends["id", self._id(slot)].append(slot)
-                elif slot.value and isinstance(slot.value, str | dict | list):
-                    if slot is top or not any(each.is_item for each in slot.parent.upwards()):
-                        name = None if slot.is_item else slot.path[-1]
-                        ends[name, self._keys.of(slot.value)].append(slot)
-        linked: set[_Slot] = set()
-        for same in sorted(ends.values(), key=lambda slots: len(slots[0].path)):
-            if len(same) == 2 and linked.isdisjoint(up for end in same for up in end.upwards()):
-                left, taken = sorted(same, key=lambda slot: slot.after is not ABSENT)
-                is_move = left.after is ABSENT is taken.before and left.parent is not taken.parent
-                if (
-                    is_move
-                    and not (left.parent.is_lone and taken.parent.is_lone)
-                    and self._alike(left, taken)
-                ):
-                    left.move_to(taken)
-                    linked.update(same)
-                    self._has_far_moves = True
+        groups: defaultdict[Hashable, list[_Slot]] = defaultdict(list)
+        for slot in (each for top in lone for each in self._inside(top)):
+            assert slot.parent is not None
+            assert slot.value is not ABSENT
+            is_part_of_item = slot.parent.is_lone and any(
+                up.is_item for up in slot.parent.upwards()
+            )
+            if self._record(slot):
+                if ids_in(slot.parent, is_old=slot.after is ABSENT)[self._id(slot)] == 1:
+                    groups[self._id(slot),].append(slot)
+            elif _is_telling(slot.value) and not is_part_of_item:
+                name = None if slot.is_item else slot.path[-1]
+                groups[name, self._keys.of(slot.value)].append(slot)
+        return groups.values()
 
     def _id(self, slot: _Slot) -> Hashable:
         return self._keys.of(next(iter(self._record(slot).values()), None))
 
-    def _alike(self, left: _Slot, taken: _Slot) -> bool:
-        """Return whether two records have most keys in common: a user and an order share ids."""
-        old, new = (set(each.value) if self._record(each) else set() for each in (left, taken))
-        return 2 * len(old & new) >= len(old | new)
+    def _is_move(self, left: _Slot, taken: _Slot) -> bool:
+        """Return whether one of two slots with the same value or id has moved to the other."""
+        assert left.parent is not None
+        assert taken.parent is not None
+        if not (left.after is ABSENT is taken.before) or left.parent is taken.parent:
+            return False
+        if left.parent.is_lone and taken.parent.is_lone:
+            return False
+        if not (isinstance(left.value, dict) and isinstance(taken.value, dict)):
+            return True
+        old, new = left.value.keys(), taken.value.keys()
+        return 2 * len(old & new) >= len(old | new)  # A user and an order may share an id.
 
     def _changed(self, slot: _Slot, *, only_moves: bool = False) -> Iterator[_Slot]:
-        """Yield the smallest changes in a slot. The slot that a value has left stands for its move."""
-        if identical_values(slot.before, slot.after):
+        """Yield the smallest changes in a slot. For a move, that is the slot that it left."""
+        if self._is_same(slot):
             return
         members = self._members(slot) if self._has_far_moves or not slot.is_lone else []
         if not only_moves and (slot.is_lone or not members):
@@ -215,49 +289,97 @@ class DocumentComparison:
             return {}
         return record_identity(slot.value, self._rules.rule_for(slot.path[:-1]).identity)
 
-    def _names(self, slot: _Slot, *, typed: bool) -> set[tuple[str, ...]]:
-        """Return what selects a slot. TOML's `[a.b]` has two steps, and a record has its ids."""
-        step, loaded = slot.path[-1], self._rules.loaded_path
-        if not slot.is_item:
-            return {(step,), tuple(loaded(slot.path)[len(loaded(slot.path[:-1])) :])}
-        ids = {field: str(each) for field, each in self._record(slot).items()}
-        names = [*ids.values(), *map("=".join, ids.items())]
-        names += [slot.value] if isinstance(slot.value, str) else []
-        names = [name for name in names if typed or not name.isdecimal()]
-        names += [] if slot.after is ABSENT else [str(step), f"#{step}"]
-        return {(name,) for name in names}
+    def _fitting(
+        self, slot: _Slot, steps: Sequence[str]
+    ) -> Collection[tuple[_Slot, Sequence[str]]]:
+        """Return the members that the first step means, each with the steps that remain."""
+        step, rest, members = steps[0], tuple(steps[1:]), self._members(slot)
+        if isinstance(slot.value, list):
+            items = members if step == "*" else self._items_named(slot, step, is_last=not rest)
+            return dict.fromkeys((each.target or each, rest) for each in items)
+        found = [(each, rest) for each in members if fits(step, str(each.path[-1]))]
+        if self._rules.toml_keys:  # You can also write TOML's `[a.b]` as two steps.
+            depth = len(self._rules.loaded_path(slot.path))
+            for each in members:
+                names = list(map(str, self._rules.loaded_path(each.path)[depth:]))
+                if all(map(fits, steps, names, strict=False)):
+                    found.append((each, tuple(steps[len(names) :])))
+        return dict.fromkeys((each.target or each, rest) for each, rest in found)
 
-    def _select(
-        self, slot: _Slot, steps: Sequence[str], *, typed: bool = False
-    ) -> Iterator[tuple[_Slot, bool | None]]:
-        """Yield the selected slots. Inside an added or removed value, say if that can be skipped."""
+    def _items_named(self, slot: _Slot, step: str, *, is_last: bool) -> Collection[_Slot]:
+        """Return the items with an index like `3` or `#3`, or else with an id: `tea`, `id=3`."""
+
+        def with_id() -> set[_Slot]:
+            ids = ((each, self._record(each)) for each in self._members(slot) if not each.target)
+            return {
+                each
+                for each, record in ids
+                for field, value in record.items()
+                if fits(step, str(value)) or fits(step, f"{field}={value}")
+            }
+
+        index = step.removeprefix("#")
+        if is_index(index, sys.maxsize):
+            found = self._items_at(slot, int(index), is_last=is_last)
+            is_unclear = bool(self._selectors and found) and not with_id().issubset(found)
+        else:
+            named = with_id()
+            found = [each for each in self._members(slot) if each in named]
+            is_unclear = len(found) > 1 and not is_pattern([step])
+        if is_unclear:
+            raise Usage(
+                f"{printable(join_pointer(slot.path))}/{printable(step)} fits several items",
+                hint="write '#2' for the item with that index, or id=2 for the one with that id",
+            )
+        return found
+
+    def _items_at(self, slot: _Slot, index: int, *, is_last: bool) -> list[_Slot]:
+        """Return the item at an index. As in a diff, that may be one that was removed there."""
+        found, gone = [], []
+        for each in self._members(slot):
+            now, then = (each.old, each.new) if self._is_reversed else (each.new, each.old)
+            if now == index:
+                found.append(each.target or each)
+            elif now is None and then == index and each.is_lone and self._selectors:
+                gone.append(each)
+        if not (found and gone and is_last):
+            return found or gone
+        if not (found[0].is_lone or self._is_same(found[0])):
+            raise Usage(
+                f"{printable(join_pointer(slot.path))}/{index} fits a removed and an edited item",
+                hint="select a record by its id, as in id=2, or select the whole list",
+            )
+        return gone + found
+
+    def _select(self, slot: _Slot, steps: Sequence[str], *, changed: bool) -> Iterator[_Hit]:
+        """Yield the selected slots. With `changed`, don't look into values that are the same."""
         if not steps:
-            yield slot.target or slot, None
+            yield _Hit(slot)
             return
         if not (slot.is_lone or self._members(slot)):  # It may have had another type.
             for values in ((slot.before, ABSENT), (ABSENT, slot.after)):
-                half = _Slot(slot.parent, slot.old, slot.path and slot.path[-1], *values)
-                yield from ((each, False) for each, _ in self._select(half, steps))
-        found: dict[_Slot, Sequence[str]] = {}
-        for member in self._members(slot):
-            if steps[0] == "*" and member.is_item:
-                found.setdefault(member.target or member, steps[1:])
+                half = _Slot(slot.parent, slot.old, slot.new, *values)
+                yield from (
+                    _Hit(hit.slot, slot) for hit in self._select(half, steps, changed=False)
+                )
+        is_named = not is_pattern(steps[:1])
+        for member, rest in self._fitting(slot, steps):
+            if changed and rest and self._is_same(member):
                 continue
-            for name in self._names(member, typed=typed):
-                if all(map(fits, steps, name)):
-                    found.setdefault(member.target or member, steps[len(name) :])
-        is_one = not is_pattern(steps[:1])
-        if is_one and len(found) > 1 and isinstance(slot.value, list):
-            raise Usage(
-                f"{join_pointer(slot.path)}/{steps[0]} fits {len(found)} items",
-                hint="write #2 for the item with that index, or id=2 for the one with that id",
-            )
-        for member, rest in found.items():
-            if not (rest and member.is_lone) or self._root.is_lone:
-                yield from self._select(member, rest, typed=typed)
-            else:
-                for each, _ in self._select(member, rest, typed=typed):
-                    yield each, None if each.origin else not is_one and member not in self._doubts
+            is_guess = (is_named or bool(rest)) and member.is_guess(is_named=is_named)
+            is_around = bool(rest) and member.is_lone and not self._root.is_lone
+            for hit in self._select(member, rest, changed=changed):
+                if is_around and not hit.slot.origin:
+                    yield _Hit(hit.slot, member, not (is_named or is_guess), is_guess)
+                else:
+                    yield hit._replace(is_guess=True) if is_guess else hit
+
+    def _hits(self, selector: Selector) -> list[_Hit] | None:
+        """Return the selected slots that may have changed, or None if nothing is selected."""
+        hits = list(self._select(self._root, selector.steps, changed=True))
+        return (
+            hits if hits or any(self._select(self._root, selector.steps, changed=False)) else None
+        )
 
     def _change(self, slot: _Slot) -> Change:
         now = slot.target or slot
@@ -266,44 +388,45 @@ class DocumentComparison:
         if slot.target:
             return Change(pointer, ABSENT, ABSENT, records, slot, join_pointer(slot.path))
         is_edit = not equal_values(slot.before, slot.after)
-        return Change(pointer, slot.before, slot.after, records, slot, is_edit=is_edit)
+        spellings = self._texts(slot) if identical_values(slot.before, slot.after) else None
+        return Change(pointer, slot.before, slot.after, records, slot, None, is_edit, spellings)
 
     def find(self, selector: Selector) -> list[Change] | None:
         """Return each selected value that differs, as a whole."""
-        slots = [slot for slot, _ in self._select(self._root, selector.steps)]
+        if (hits := self._hits(selector)) is None:
+            return None
         found = []
-        for slot in slots:
+        for slot, *_ in hits:
             if slot.origin and slot.origin.parent is not slot.parent:
                 found.append(self._change(slot.origin))
             if not identical_values(slot.before, slot.after):
                 found.append(self._change(slot))
-        return found if slots else None
+        return found
 
     def changes(self, selector: Selector) -> list[Change] | None:
         """Return the smallest changes in the selected values. Either end selects a move."""
-        selected = list(self._select(self._root, selector.steps, typed=selector.typed))
+        if (hits := self._hits(selector)) is None:
+            return None
         found: dict[_Slot, Change] = {}
-        for top, can_be_skipped in selected:
-            if can_be_skipped:
-                continue
-            if can_be_skipped is False:
-                *_, outermost = (slot for slot in top.upwards() if slot.is_lone)
-                found[outermost] = self._change(outermost)._replace(is_wider=True)
-                continue
-            for slot in (*[top.origin] * top.has_new_home, *self._changed(top)):
-                found[slot] = self._change(slot)
-        return list(found.values()) if selected else None
+        for top, lone, is_optional, is_guess in hits:
+            slots = [lone] if lone else list(self._changed(top))
+            # The order of the items in a list belongs to the list.
+            if top.origin and not (top.is_item and top.origin.parent is top.parent):
+                slots.insert(0, top.origin)
+            for slot in () if is_optional else slots:
+                found[slot] = self._change(slot)._replace(is_wider=bool(lone), is_guess=is_guess)
+        return list(found.values())
 
     def earlier(self, selector: Selector) -> Selector | None:
         """Follow the steps before the first pattern. An index says nothing about a missing item."""
         steps = selector.steps
         for depth in reversed(range(len(steps) + 1)):
             if not is_pattern(steps[:depth]):
-                for slot, _ in self._select(self._root, steps[:depth]):
+                for slot, *_ in self._select(self._root, steps[:depth], changed=False):
                     if slot.before is ABSENT and slot.is_item and self._old:
                         return None
-                    is_index = "".join(steps[depth : depth + 1]).lstrip("#").isdecimal()
-                    if is_index and isinstance(slot.after, list):
+                    step = "".join(steps[depth : depth + 1]).removeprefix("#")
+                    if is_index(step, sys.maxsize) and isinstance(slot.after, list):
                         return None
                     if slot.before is not ABSENT and depth:
                         return Selector((*self._old_steps(slot), *steps[depth:]))
@@ -311,65 +434,87 @@ class DocumentComparison:
 
     def _old_steps(self, slot: _Slot) -> list[str]:
         slot = slot.origin or slot
-        step = f"#{slot.old}" if slot.is_item else step_for(slot.old)
-        return [*self._old_steps(slot.parent), step] if slot.parent else []
+        return [*self._old_steps(slot.parent), step_for(slot.old)] if slot.parent else []
 
     def linked(self, changes: Collection[Change]) -> list[Change]:
         """Return the other changes that `whole`, `together` or `register` tie to these."""
-        if not self._rules.value_rules:
-            return []
-        places = {change.place for change in changes}
-        ends = [end for slot in places for end in (slot, slot.target) if end]
-        groups = {group for slot in ends for group in _linked_paths(slot.path, self._rules)}
+        places = {change.place for change in changes} if self._rules.value_rules else set()
+        paths = (end.path for slot in places for end in _ends(slot))
+        groups = {group for path in paths for group in _linked_paths(path, self._rules)}
 
         def is_linked(slot: _Slot) -> bool:
             path = self._rules.loaded_path(slot.path)
             return any(path[:depth] in groups for depth in range(len(path) + 1))
 
-        others = (each for each in self.changes(Selector()) or () if each.place not in places)
-        return [
-            each
-            for each in others
-            if any(map(is_linked, filter(None, (each.place, each.place.target))))
-        ]
+        others = (self.changes(Selector()) or ()) if groups else ()
+        edits = (each for each in others if each.is_edit and each.place not in places)
+        return [each for each in edits if any(map(is_linked, _ends(each.place)))]
 
     def without(self, changes: Collection[Change]) -> bytes:
-        """Return the later version without some changes."""
-        undone = {change.place for change in changes}
-        ends = [end for slot in undone for end in (slot, slot.target) if end]
-        touched = {up for end in ends for up in end.upwards()}
+        """Return the later version without some changes. A scalar gets its old text back."""
+        document, undone = self._new, {change.place for change in changes}
+        if document is None:
+            raise CannotWrite("the file is gone")
+        value = self._value_without(undone)
+        scalars = {slot for slot in undone if slot.is_scalar}
+        try:
+            document = self._with_old_texts(document, scalars, value if scalars == undone else None)
+        except CannotWrite, InvalidDocument:  # For example, the text needs another indentation.
+            if any(change.spellings for change in changes):
+                raise CannotWrite("an old spelling doesn't fit there any more") from None
+        if identical_values(document.value, value):
+            return document.content
+        olds = [self._old] if self._old else []
+        return replace_value(document, value, [old.content for old in olds], parsed=olds).content
+
+    def _with_old_texts(self, document: Document, slots: set[_Slot], value: Json) -> Document:
+        if not slots:
+            return document
+        parts = []
+        for slot in slots:
+            old, new = self._node(slot, is_old=True), self._node(slot, is_old=False)
+            parts.append(EditedPart(new.start, new.end, old.text[old.start : old.end], old.value))
+        parts.sort(key=lambda part: part.start)
+        return with_parts(document, parts, self._value_without(slots) if value is None else value)
+
+    def _value_without(self, undone: set[_Slot]) -> Json:
+        touched = {up for slot in undone for end in _ends(slot) for up in end.upwards()}
         returned: set[_Slot] = set()
 
         def value_of(slot: _Slot, *, is_undone: bool = False) -> SideValue:
             is_undone = is_undone or slot in undone
-            if is_undone and slot.before is ABSENT:
+            value = slot.before if is_undone else slot.after
+            if value is ABSENT:
                 return ABSENT
-            if slot.after is ABSENT and not is_undone:
-                return ABSENT
-            if not self._members(slot) or not (is_undone or slot in touched):
-                returned.add(slot)
-                return slot.before if is_undone else slot.after
             returned.add(slot)
-            members = []
+            if not (is_undone or slot in touched) or not self._members(slot):
+                return value
+            members: dict[_Slot, SideValue] = {}
             for member in self._members(slot):
                 if member.target and member in undone:
                     returned.add(member)
-                    members.append((member.path[-1], value_of(member.target)))
+                    members[member] = value_of(member.target)
                 elif not member.target and member.origin not in undone:
-                    members.append((member.path[-1], value_of(member, is_undone=is_undone)))
-            members = [(step, value) for step, value in members if value is not ABSENT]
-            return dict(members) if isinstance(slot.value, dict) else [each for _, each in members]
+                    members[member] = value_of(member, is_undone=is_undone)
+            kept = [(each.path[-1], part) for each, part in members.items() if part is not ABSENT]
+            if isinstance(value, dict):
+                return {str(key): part for key, part in kept}
+            return [part for _, part in kept]
 
         value = value_of(self._root)
-        if (
-            value is ABSENT
-            or not self._new
-            or any(s.after is ABSENT and s not in returned for s in undone)
-        ):
+        if value is ABSENT or any(slot.after is ABSENT for slot in undone - returned):
             raise CannotWrite("the value that it was in is gone")
-        assert self._new is not None
-        olds = [self._old] if self._old else []
-        return replace_value(self._new, value, [old.content for old in olds], parsed=olds).content
+        return value
+
+
+def _ends(slot: _Slot) -> tuple[_Slot, ...]:
+    """Return the slot of a change, and for a move also its target."""
+    return (slot, slot.target) if slot.target else (slot,)
+
+
+def _is_telling(value: Json) -> bool:
+    """Return whether an equal value elsewhere is likely to be the same one, unlike `true` or 0."""
+    return bool(value) and isinstance(value, str | dict | list)
 
 
 def _linked_paths(path: Path, rules: FileRules) -> list[Path]:

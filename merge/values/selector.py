@@ -12,15 +12,10 @@ from pyvcs.merge.json.pointer import escape_token
 
 
 class Selector(NamedTuple):
-    """The escaped `steps` of a pointer. In a table, `key` has the columns that name its rows.
-
-    In a list, a number is an index. A person may have meant an id, so if one has `typed` it, it
-    must not be the id of another record.
-    """
+    """The escaped `steps` of a pointer. In a table, `key` has the columns that name its rows."""
 
     steps: tuple[str, ...] = ()
     key: tuple[str, ...] = ()
-    typed: bool = False
 
     @classmethod
     def parse(cls, pointer: str) -> Selector:
@@ -38,6 +33,11 @@ class Selector(NamedTuple):
         return "".join(f"/{step}" for step in self.steps)
 
 
+def literal(pointer: str) -> str:
+    """Return the text that selects only the value at a JSON pointer, even if a key has a star."""
+    return pointer.replace("*", "~2")
+
+
 def is_pattern(steps: Iterable[str]) -> bool:
     """Return whether some steps can mean several values."""
     return any("*" in step for step in steps)
@@ -45,7 +45,7 @@ def is_pattern(steps: Iterable[str]) -> bool:
 
 def step_for(name: str | int) -> str:
     """Return the step that means only this name."""
-    return escape_token(name).replace("*", "~2")
+    return literal(escape_token(name))
 
 
 def name_in(step: str) -> str:
@@ -61,5 +61,7 @@ def fits(step: str, name: str) -> bool:
     """
     if "*" not in step:
         return name_in(step) == name
+    if step == "*":
+        return True
     parts = (re.sub(r"[*?\[]", r"[\g<0>]", name_in(part)) for part in step.split("*"))
-    return step == "*" or fnmatchcase(name, "*".join(parts))
+    return fnmatchcase(name, "*".join(parts))

@@ -1,97 +1,131 @@
 """The changes between two versions of a table: of cells, rows and columns.
 
-Idea.        Rows match as in blame. A damaged column can't help to match them, so the remaining
-             ones match by the columns that are not selected.
 Invariant.   A restored cell gets its old bytes. No other cell, and no line ending, changes.
-Not handled. The order of rows and columns, quotes, and the lines above the header are no changes.
+Not handled. The order of rows and columns, quotes, blank rows, and the lines above the header.
 """
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterator, Sequence
 from functools import cache, cached_property
+from operator import itemgetter
+from typing import Any
 
 from pyvcs.errors import CannotWrite, Usage
 from pyvcs.merge.display.row_origins import RowOrigins, is_only_saved
 from pyvcs.merge.json.pointer import escape_token
-from pyvcs.merge.json.value import ABSENT
-from pyvcs.merge.table.dialect import plain, row_ending, without_ending
+from pyvcs.merge.json.value import ABSENT, Json, SideValue
+from pyvcs.merge.json.value_rules import FileRules
+from pyvcs.merge.table.dialect import Cells, plain, row_ending, without_ending
 from pyvcs.merge.table.keyed_table import KeyedTable
-from pyvcs.merge.table.named_rows import (
-    Address,
-    NamedRows,
-    cells_of,
-    first_lines,
-    key_of_table,
-    rows_of,
-)
+from pyvcs.merge.table.named_rows import Address, NamedRows, TableKey, cells_of, key_of_table
 from pyvcs.merge.table.saved_form import in_one_form
 from pyvcs.merge.text.lines import LF, differ_in_encoding
 from pyvcs.merge.values.change import Change
-from pyvcs.merge.values.rematch import Record, rematch
-from pyvcs.merge.values.selector import Selector, fits, is_pattern, name_in, step_for
+from pyvcs.merge.values.match_records import (
+    KeyKind,
+    Matches,
+    Pair,
+    Record,
+    aligned,
+    match_records,
+)
+from pyvcs.merge.values.selector import Selector, fits, is_pattern, literal, name_in, step_for
 from pyvcs.merge.versions import Versions
 
-Pair = tuple[int | None, int | None]
-"""The old and the new line of a row, or index of a column. A version that lacks it has None."""
+_NOT_ASCII = re.compile(rb"[\x80-\xff]+")
 
 
 class _Version:
+    """One version of a table. A row is known by its first line, and None is a missing one."""
+
     def __init__(self, text: bytes, table: KeyedTable, key: Sequence[str]) -> None:
         self.text, self.table, self.named = text, table, NamedRows(table, key)
         self.columns = self.named.columns if text else []
-        rows = rows_of(table)
-        self.rows = dict(zip(first_lines(rows), rows, strict=False))
         self.header_line = table.preamble.count(LF) + 1
+        self.body = dict(zip(self.named.lines, table.body, strict=True))
+        blank = table.dialect.delimiter + b" \r\n"
+        self.lines = [line for line, row in self.body.items() if row.lstrip(blank)]
 
-    def cells(self, line: int | None) -> Sequence[bytes]:
-        return () if line is None else cells_of(self.table, self.rows[line])
+    def row(self, line: int) -> bytes:
+        return self.body.get(line, self.table.header)
+
+    def cells(self, line: int | None) -> Cells:
+        return () if line is None else cells_of(self.table, self.row(line))
+
+    def width(self, line: int | None) -> int:
+        return 0 if line is None else len(self.table.dialect.spelled_cells(self.row(line)))
+
+    def title(self, column: int | None) -> SideValue:
+        return ABSENT if column is None else self.columns[column]
 
     def line(self, step: str) -> int | None:
-        pointer = "/" + step.replace("~2", "*")
-        if (found := self.named.find(pointer)) is None and self.named.is_repeated(step):
-            raise Usage(f"{pointer} fits several rows", hint="write /#12 for the row on line 12")
-        return found and found.line
+        """Return the row that a step without a star means. Raises Usage if there are several."""
+        found = self.named.find("/" + escape_token(name_in(step)))
+        if found is None and self.named.is_repeated(name_in(step)):
+            raise Usage(f"/{step} fits several rows", hint="write '/#12' for the row on line 12")
+        return None if found is None else found.line
+
+    def records(self, *columns: Sequence[Any]) -> dict[int, Record]:
+        """Return the rows for `match_records`, given the columns for each field of a `Record`."""
+        key_of, selected_of, others_of = map(_picker, columns)
+        rows = ((line, cells_of(self.table, self.body[line])) for line in self.lines)
+        return {
+            line: Record(key if any(key := key_of(row)) else None, selected_of(row), others_of(row))
+            for line, row in rows
+        }
+
+
+def _picker(columns: Sequence[int]) -> Callable[[Cells], Cells]:
+    """Return a function that returns some cells of a row."""
+    if len(columns) > 1:
+        return itemgetter(*columns)
+    return itemgetter(slice(columns[0], columns[0] + 1) if columns else slice(0))
 
 
 class TableComparison:
-    """The `Comparison` of two tables. An empty text stands for a missing file."""
+    """The `Comparison` of two tables; see `compare`. An empty text stands for a missing file.
+
+    The place of a change is a pair of rows and a pair of columns. None stands for all of them.
+    """
 
     def __init__(
         self,
         old: bytes,
         new: bytes,
-        key: Sequence[str],
-        fields: Collection[str],
+        key: TableKey,
+        rules: FileRules,
+        selectors: Sequence[Selector],
         *,
-        is_declared: bool,
-        is_whole: bool,
+        is_reversed: bool,
     ) -> None:
-        before, after = KeyedTable(old), KeyedTable(new)
+        self._rules, self._selectors, self._is_reversed = rules, selectors, is_reversed
+        before, after = (KeyedTable(text, header_with=key.columns) for text in (old, new))
         if before.dialect.delimiter != after.dialect.delimiter:
-            before = KeyedTable(old := in_one_form(Versions(old, new, old)).theirs)
-        found = key_of_table(after if new else before, key)
-        self._key = found._replace(is_declared=is_declared and found.is_declared)
-        self._origins, self._is_whole = RowOrigins(old, new, self._key), is_whole
-        self._new = _Version(new, after, found.columns)
-        is_alike = before.names == after.names or not (old and new)
-        self._old_index = (
-            dict(enumerate(range(len(after.names)))) if is_alike else self._origins.columns
+            old = in_one_form(Versions(old, new, old)).theirs
+            before = KeyedTable(old, header_with=key.columns)
+        found = key_of_table(before if is_reversed or not new else after, key.columns)
+        self._key = found._replace(is_declared=key.is_declared and found.is_declared)
+        self._origins = RowOrigins(old, new, self._key)
+        self._has_both = bool(old and new)
+        self._old_columns = {index: index for index in range(len(after.names)) if self._has_both}
+        if self._has_both and before.names != after.names:
+            self._old_columns = self._origins.columns
+        old_names = {after.names[n]: before.names[o] for n, o in self._old_columns.items()}
+        self._old_key = tuple(
+            name if name in before.names else old_names.get(name, name) for name in found.columns
         )
-        names = {after.names[n]: before.names[o] for n, o in self._old_index.items() if old and new}
-        self._old_key = tuple(names.get(name, name) for name in found.columns)
         self._old = _Version(old, before, self._old_key)
-        self._fields = fields
-        self._row = cache(self._find_row)
+        self._new = _Version(new, after, found.columns)
+        self._has_two_encodings = differ_in_encoding([old, new])
 
     @cached_property
-    def _matches(self) -> dict[int, int]:
+    def _as_in_blame(self) -> dict[int, int]:
         """The old line of each row that isn't new."""
-        if not (self._old.text and self._new.text):
-            return {}
         same, edited = self._origins.same, self._origins.edited
-        lines = ((n, edited[n].line if n in edited else same[n]) for n in self._new.named.lines)
+        lines = ((n, edited[n].line if n in edited else same[n]) for n in self._new.lines)
         return {new: old for new, old in lines if old and old > self._old.header_line}
 
     @cached_property
@@ -102,230 +136,214 @@ class TableComparison:
         def is_same(before: int, after: int) -> bool:
             if old.columns[before] == new.columns[after]:
                 return True
-            rows = self._matches.items()
+            rows = self._as_in_blame.items()
             kept = [plain(old.cells(o)[before]) == plain(new.cells(n)[after]) for n, o in rows]
-            return 2 * sum(kept) > len(kept)
+            return 2 * kept.count(True) > len(kept)
 
-        indexes = self._old_index.items() if old.text and new.text else ()
-        matches = {after: before for after, before in indexes if is_same(before, after)}
-        return _in_order(range(len(old.columns)), range(len(new.columns)), matches)
-
-    def _selected_columns(self, steps: Sequence[str]) -> list[Pair]:
-        step, *deeper = steps or ["*"]
-        versions = self._old.columns, self._new.columns
-        return [
-            pair
-            for pair in (() if deeper else self._columns)
-            if any(n is not None and fits(step, names[n]) for n, names in zip(pair, versions))
-        ]
-
-    def _rows(self, step: str) -> tuple[list[Pair], Collection[Pair]]:
-        """Return the selected rows, and those of them that can't be skipped if they are new or gone."""
-        if not is_pattern([step]):
-            return self._row(step), self._row(step)
-        matches, doubts = self._careful_matches
-        rows = _in_order(self._old.named.lines, self._new.named.lines, matches)
-        if step != "*":
-            rows = [row for row in rows if fits(step, name_in(self._pointer(row)[1:]))]
-        return rows, doubts
-
-    def _find_row(self, step: str) -> list[Pair]:
-        if line := self._new.line(step):
-            return [
-                ((self._old.text and self._origins.same_line(line)) or self._matches.get(line), line)
-            ]
-        if line := self._old.line(step):
-            return [(line, next((new for new, old in self._matches.items() if old == line), None))]
-        return []
+        pairs = {n: o for n, o in self._old_columns.items() if is_same(o, n)}
+        return aligned(range(len(old.columns)), range(len(new.columns)), pairs)
 
     @cached_property
-    def _careful_matches(self) -> tuple[dict[int, int], Collection[Pair]]:
-        """The matches of rows that owe nothing to the selected columns, and the rows in doubt."""
-        old, new = self._old, self._new
-        shared = [pair for pair in self._columns if None not in pair]
-        selected = {pair for step in self._fields for pair in self._selected_columns([step])}
-        parts = [[pair for pair in shared if (pair in selected) is side] for side in (True, False)]
-        key = {*self._key.columns}
-        has_key = key and key <= {new.table.names[index] for _, index in parts[1]}
-        if not (selected and parts[1]) or (has_key and self._key.is_declared):
-            return self._matches, ()
-        known = self._matches if has_key else {}
+    def _matches(self) -> Matches:
+        if not self._has_both:
+            return Matches({})
+        if not self._selectors:
+            return Matches(self._as_in_blame)
+        shared = [(o, n) for o, n in self._columns if o is not None and n is not None]
+        key = [(o, n) for o, n in shared if self._new.table.names[n] in self._key.columns]
+        key = key if len(key) == len(self._key.columns) else []
+        steps = {step for each in self._selectors for step in each.steps[1:2]} - {"*"}
+        selected = [pair for pair in shared if any(self._has_name(pair, step) for step in steps)]
+        kind: KeyKind = "declared" if self._key.is_declared else "guessed"
+        if not set(key).isdisjoint(selected):
+            kind = "selected"
+        known = selected if kind == "selected" else [*selected, *key]
+        parts = key, selected, [pair for pair in shared if pair not in known]
+        old = self._old.records(*([o for o, _ in part] for part in parts))
+        new = self._new.records(*([n for _, n in part] for part in parts))
+        return match_records(old, new, kind, cache(self._plain))
 
-        def records(version: _Version, side: int, done: Collection[int]) -> dict[int, Record]:
-            rows = ((n, version.cells(n)) for n in version.named.lines if n not in done)
-            return {
-                line: Record(
-                    tuple([cells[pair[side]] for pair in parts[0]]),
-                    tuple([plain(cells[pair[side]]) for pair in parts[1]]),
-                )
-                for line, cells in rows
-            }
+    def _plain(self, cell: Hashable) -> bytes:
+        assert isinstance(cell, bytes)
+        return plain(_NOT_ASCII.sub(b"?", cell) if self._has_two_encodings else cell)
 
-        more, doubts = rematch(records(old, 0, set(known.values())), records(new, 1, known))
-        return known | more, doubts
+    def _has_name(self, column: Pair, step: str) -> bool:
+        titles = self._old.title(column[0]), self._new.title(column[1])
+        return any(isinstance(title, str) and fits(step, title) for title in titles)
+
+    def _selected_columns(self, selector: Selector) -> list[Pair]:
+        step, *deeper = selector.steps[1:] or ["*"]
+        return [] if deeper else [each for each in self._columns if self._has_name(each, step)]
+
+    def _selected_rows(self, step: str) -> list[Pair]:
+        rows = aligned(self._old.lines, self._new.lines, self._matches.pairs)
+        if step == "*":
+            return rows
+        if is_pattern([step]):
+            return [row for row in rows if fits(step, name_in(self._pointer(row)[1:]))]
+        for side in (0, 1) if self._is_reversed else (1, 0):
+            if line := (self._old, self._new)[side].line(step):
+                return [row for row in rows if row[side] == line]
+        return []
+
+    def _differing(self, selector: Selector) -> tuple[list[Pair], list[Pair]]:
+        """Return the selected rows that may differ, and the columns; none if nothing fits."""
+        step = selector.steps[0] if selector.steps else "*"
+        rows, old, new = self._selected_rows(step), self._old, self._new
+        if not rows and step != "*":
+            return [], []
+        if old.columns == new.columns:
+            rows = [(o, n) for o, n in rows if not (o and n) or old.body[o] != new.body[n]]
+        return rows, self._selected_columns(selector)
+
+    def _latest(self, row: Pair) -> tuple[NamedRows, int]:
+        """Return the later version that has a row, and its line there."""
+        version, line = (self._new, row[1]) if row[1] else (self._old, row[0])
+        assert line is not None
+        return version.named, line
 
     def _pointer(self, row: Pair) -> str:
-        version, line = (self._new, row[1]) if row[1] else (self._old, row[0])
-        return version.named.pointers[line]
+        named, line = self._latest(row)
+        return named.pointers[line]
+
+    def _records(self, row: Pair) -> tuple[dict[str, Json], ...]:
+        named, line = self._latest(row)
+        return (record,) if (record := named.record(line)) else ()
+
+    def _step(self, column: Pair) -> str:
+        title = self._old.title(column[0]) if column[1] is None else self._new.title(column[1])
+        return escape_token(str(title))
 
     def _row_change(self, row: Pair) -> Change:
-        before, after = (
-            version.named.value(Address(line)) if line else ABSENT
-            for version, line in zip((self._old, self._new), row, strict=True)
-        )
-        has_same_fields = None not in row and before.keys() == after.keys()
-        is_edit = not has_same_fields or any(
-            c.is_edit for c in self._cell_changes(row, self._columns)
-        )
-        return Change(
-            self._pointer(row), before, after, self._records(row), (row, None), None, is_edit
-        )
-
-    def _records(self, row: Pair) -> tuple[dict, ...]:
-        record = self._new.named.record(row[1]) if row[1] else self._old.named.record(row[0])
-        return (record,) if record else ()
+        before = self._old.named.value(Address(row[0])) if row[0] else ABSENT
+        after = self._new.named.value(Address(row[1])) if row[1] else ABSENT
+        is_edit = None in row or any(c.is_edit for c in self._cell_changes(row, self._columns))
+        place = row, None
+        return Change(self._pointer(row), before, after, self._records(row), place, is_edit=is_edit)
 
     def _cell_changes(self, row: Pair, columns: list[Pair]) -> Iterator[Change]:
-        old, new = self._old.cells(row[0]), self._new.cells(row[1])
+        olds, news = self._old.cells(row[0]), self._new.cells(row[1])
         for column in columns:
-            cells = [c[n] if c and n is not None else None for c, n in zip((old, new), column)]
-            if cells[0] != cells[1]:
-                before, after = (ABSENT if c is None else c.decode(errors="replace") for c in cells)
-                is_edit = None in cells or not is_only_saved(*cells)
-                pointer = f"{self._pointer(row)}/{self._title(column)}"
-                yield Change(
-                    pointer, before, after, self._records(row), (row, column), None, is_edit
-                )
+            old = olds[column[0]] if olds and column[0] is not None else None
+            new = news[column[1]] if news and column[1] is not None else None
+            if old == new:
+                continue
+            is_edit = old is None or new is None or not is_only_saved(old, new)
+            if not is_edit and not (old or b"").isascii():
+                continue  # Only the encoding of the file has changed.
+            before = ABSENT if old is None else old.decode(errors="replace")
+            after = ABSENT if new is None else new.decode(errors="replace")
+            pointer = f"{self._pointer(row)}/{self._step(column)}"
+            yield Change(pointer, before, after, self._records(row), (row, column), is_edit=is_edit)
 
-    def _title(self, column: Pair) -> str:
-        old, new = column
-        return escape_token(self._old.columns[old] if new is None else self._new.columns[new])
-
-    def _differing(self, selector: Selector) -> tuple[list[Pair], list[Pair], Collection[Pair]]:
-        step, *rest = selector.steps or ["*"]
-        columns = self._selected_columns(rest)
-        rows, wider = self._rows(step)
-        if not (rows or step == "*"):
-            columns = []
-        if self._old.columns == self._new.columns:
-            old, new = self._old.rows, self._new.rows
-            rows = [row for row in rows if old.get(row[0]) != new.get(row[1])]
-        return rows, columns, wider
+    def _column_changes(self, columns: list[Pair]) -> Iterator[Change]:
+        """Yield the columns that were added, removed or renamed. Their values are their names."""
+        for column in columns:
+            before, after = self._old.title(column[0]), self._new.title(column[1])
+            if before != after:
+                source = None if None in column else f"/*/{escape_token(str(before))}"
+                yield Change(f"/*/{self._step(column)}", before, after, (), (None, column), source)
 
     def find(self, selector: Selector) -> list[Change] | None:
         """Return each selected row or cell that differs."""
-        rows, columns, _ = self._differing(selector)
+        rows, columns = self._differing(selector)
+        if not columns:
+            return None
         if len(selector.steps) < 2:
-            return list(map(self._row_change, rows)) if columns else None
-        return [c for row in rows for c in self._cell_changes(row, columns)] if columns else None
+            return list(map(self._row_change, rows))
+        return [change for row in rows for change in self._cell_changes(row, columns)]
 
     def changes(self, selector: Selector) -> list[Change] | None:
         """Return the changes of columns, then those of rows and cells."""
-        rows, columns, wider = self._differing(selector)
-        found = []
-        for column in columns if selector.steps[:1] in ((), ("*",)) else ():
-            names = [
-                ABSENT if n is None else v.columns[n]
-                for v, n in zip((self._old, self._new), column)
-            ]
-            if names[0] != names[1]:
-                source = None if None in column else f"/*/{escape_token(names[0])}"
-                found.append(
-                    Change(f"/*/{self._title(column)}", *names, (), (None, column), source)
-                )
+        rows, columns = self._differing(selector)
+        if not columns:
+            return None
+        step, *rest = selector.steps or ["*"]
+        is_named, is_part = not is_pattern([step]), bool(rest)
+        found = list(self._column_changes(columns)) if step == "*" and self._has_both else []
         for row in rows:
-            if None not in row:
-                cells = self._cell_changes(
-                    row, columns
-                )  # An empty one comes and goes with its column.
-                found += (cell for cell in cells if {cell.before, cell.after} != {ABSENT, ""})
-            elif len(selector.steps) < 2 or row in wider:
-                found.append(self._row_change(row)._replace(is_wider=len(selector.steps) > 1))
-        return found if columns else None
+            is_guess = (is_named or is_part) and self._matches.is_guess(row, is_named=is_named)
+            if None not in row or (is_part and not self._has_both):
+                # An empty cell comes and goes with its column.
+                cells = self._cell_changes(row, columns)
+                in_row = [cell for cell in cells if {cell.before, cell.after} != {ABSENT, ""}]
+            elif is_part and not (is_named or is_guess):
+                continue  # A column has only the rows of both versions.
+            else:
+                in_row = [self._row_change(row)._replace(is_wider=is_part)]
+            found += [change._replace(is_guess=True) for change in in_row] if is_guess else in_row
+        return found
 
     def earlier(self, selector: Selector) -> Selector | None:
         """Follow a new key and a renamed column. A line number says nothing about a missing row."""
         steps = list(selector.steps)
         if steps and not is_pattern(steps[:1]):
-            [(line, _)] = self._row(steps[0]) or [(None, None)]
+            [(line, _)] = self._selected_rows(steps[0]) or [(None, None)]
             if line:
-                steps[0] = self._old.named.pointer(Address(line))[1:].replace("*", "~2")
+                steps[0] = literal(self._old.named.pointer(Address(line))[1:])
             elif steps[0].startswith("#"):
                 return None
         if len(steps) == 2 and not is_pattern(steps[1:]):
-            olds = [old for old, _ in self._selected_columns(steps[1:]) if old is not None]
+            olds = [old for old, _ in self._selected_columns(selector) if old is not None]
             steps[1] = step_for(self._old.columns[olds[0]]) if olds else steps[1]
         return Selector(tuple(steps), self._old_key)
 
     def linked(self, changes: Collection[Change]) -> list[Change]:
         """Return the other changes in the same rows, if a rule says that rows are whole."""
+        if not self._rules.has_whole_rows:
+            return []
         places = {change.place for change in changes}
-        rows = {row for row, column in places if row and column and self._is_whole}
+        rows = sorted({row for row, column in places if row and column})
         others = (each for row in rows for each in self._cell_changes(row, self._columns))
-        return [each for each in others if each.place not in places]
+        return [each for each in others if each.is_edit and each.place not in places]
 
     def without(self, changes: Collection[Change]) -> bytes:
         """Return the later version without some changes."""
         old, new = self._old, self._new
         if not new.text or (old.text and old.named.delimiter != new.named.delimiter):
             raise CannotWrite("the versions are not tables of one form")
-        places = [change.place for change in changes]
-        whole_rows = {place for place in places if place[1] is None}
-        undone = {column for row, column in places if row is None}
-        layout = [c for c in self._columns if c[0 if c in undone else 1] is not None]
-        by_row: defaultdict[Pair, set[Pair]] = defaultdict(set)
-        by_row[old.header_line, new.header_line] = undone
+        places = {change.place for change in changes}
+        columns = {column for row, column in places if row is None}
+        layout = [each for each in self._columns if each[0 if each in columns else 1] is not None]
+        header = old.header_line, new.header_line
+        taken: defaultdict[Pair, set[Pair]] = defaultdict(set)
+        if columns:
+            taken[header] = columns
         for row, column in places:
-            if row:
-                by_row[row].update([column] if column else layout)
-        is_reshaped = any(None in column for column in undone)
-        is_foreign = differ_in_encoding([old.text, new.text])
-
-        def written(row: Pair) -> bytes:
-            if row not in by_row and not (is_reshaped and row[1]):
-                return new.rows.get(row[1], b"")
-            if (row, None) in whole_rows and row[0] is None:
-                return b""
-            taken = by_row.get(row, ())
-            before = old.named.spelled_cells(row[0]) if row[0] else []
-            after = new.named.spelled_cells(row[1]) if row[1] else []
-            if any(column not in layout for column in taken if column not in undone):
-                raise CannotWrite("its column is gone")
-            if is_foreign and not all(before[n].isascii() for n, _ in taken if n is not None):
-                raise CannotWrite("the versions have different encodings")
-            pairs = ((before, c[0]) if c in taken else (after, c[1]) for c in layout)
-            cells = [b"" if n is None or not cells else cells[n] for cells, n in pairs]
-            widths = [
-                len(v.table.dialect.spelled_cells(v.rows[n])) for v, n in zip((old, new), row) if n
-            ]
-            if None not in row and widths[1] > len(new.columns) and {*taken} != {*layout}:
-                raise CannotWrite(f"line {row[1]} has too many cells")
-            while (
-                row[1]
-                and widths[-1] < len(new.columns)
-                and len(cells) > widths[-1]
-                and not cells[-1]
-            ):
-                cells.pop()  # A short row stays short.
-            ending = row_ending(new.rows.get(row[1], new.table.header))
-            return new.named.delimiter.join(cells) + ending
-
-        matches = self._careful_matches[0] | {row[1]: row[0] for row in by_row if None not in row}
-        body = _in_order(old.named.lines, new.named.lines, matches)
-        rows = map(written, [(old.header_line, new.header_line), *body])
+            if row and (column is None or column not in columns or column in layout):
+                taken[row].update([column] if column else layout)
+        is_reshaped = any(None in column for column in columns)
+        rows = []
+        for row in (header, *aligned(old.body, new.body, self._matches.pairs)):
+            if row[0] is None and (row, None) in places:
+                continue
+            if row in taken or (is_reshaped and row[1] and new.row(row[1]).strip()):
+                rows.append(self._row_with(row, taken[row], layout))
+            elif row[1]:
+                rows.append(new.row(row[1]))
         text = new.table.bom + new.table.preamble + b"".join(rows)
         return text if new.text.endswith(LF) else without_ending(text)
 
+    def _row_with(self, row: Pair, taken: set[Pair], layout: list[Pair]) -> bytes:
+        """Return a row with the columns of `layout`, of which those `taken` have the old cells."""
+        old, new = self._old, self._new
+        before = old.named.spelled_cells(row[0]) if row[0] else []
+        after = new.named.spelled_cells(row[1]) if row[1] else []
+        if any(column[1] is None and column not in layout for column in taken):
+            raise CannotWrite("their column is gone")
+        is_ragged = old.width(row[0]) > len(old.columns) or new.width(row[1]) > len(new.columns)
+        if is_ragged and row[1] and not taken.issuperset(self._edited_columns(row)):
+            raise CannotWrite(f"a version of line {row[1]} has too many cells")
+        cells = []
+        for column in layout:
+            version, index = (before, column[0]) if column in taken else (after, column[1])
+            cells.append(version[index] if version and index is not None else b"")
+            if column in taken and self._has_two_encodings and not cells[-1].isascii():
+                raise CannotWrite("the versions have different encodings")
+        width = new.width(row[1]) or old.width(row[0])
+        while width < len(new.columns) and len(cells) > width and not cells[-1]:
+            cells.pop()  # A short row stays short.
+        return new.named.delimiter.join(cells) + row_ending(new.row(row[1] or new.header_line))
 
-def _in_order(old: Sequence[int], new: Sequence[int], matches: dict[int, int]) -> list[Pair]:
-    """Return the pairs in their new order, with each removed one after the one that it followed."""
-    kept, below, above = set(matches.values()), defaultdict(list), -1
-    for each in old:
-        if each in kept:
-            above = each
-        else:
-            below[above].append((each, None))
-    pairs: list[Pair] = below.pop(-1, [])
-    for each in new:
-        pairs += [(matches.get(each), each), *below.get(matches.get(each), ())]
-    return pairs
+    def _edited_columns(self, row: Pair) -> set[Pair]:
+        return {change.place[1] for change in self._cell_changes(row, self._columns)}

@@ -17,7 +17,7 @@ from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.conflicts.side_commits import SideCommits
 from pyvcs.errors import Refused
 from pyvcs.history.path_history import name_before
-from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
+from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, OpenConflict
 from pyvcs.merge.conflicts.conflict_file import ConflictFile, parse_conflict_file
 from pyvcs.merge.conflicts.names import ConflictName, aside_path, parse_conflict_name
 from pyvcs.merge.conflicts.origins import last_change
@@ -166,19 +166,22 @@ def plan_resolutions(
     overwrite: bool = False,
     force: bool = False,
     in_file: Collection[OpenConflict] = (),
+    remaining: Mapping[OpenConflict, ConflictHunk] | None = None,
 ) -> set[OpenConflict]:
     """Apply the `chosen` resolutions to `files`, and return the conflicts that got resolved.
 
     The working tree is not changed yet. A conflict stays open if its file is gone, or if the
     conflicting part has been edited since. With `overwrite`, values in data files are set
     regardless of such edits. For the conflicts `in_file`, the file has the chosen side already.
+    If a resolution decides only a part, the conflict stays open, with its `remaining` sides.
 
     Raises Refused if a file is ignored, or if the chosen lines would make a data file invalid.
     Without `force`, it also refuses a side that would drop edits that nobody disputes.
     """
     sides = {conflict: content for conflict, content in chosen.items() if content is not None}
-    if sides and not force:
-        _check_sides(files, sides)
+    remaining = remaining or {}
+    if not force and (final := {each: sides[each] for each in sides if each not in remaining}):
+        _check_sides(files, final)
     resolved = (chosen.keys() - sides.keys()) | set(in_file)
     sides = {conflict: content for conflict, content in sides.items() if conflict not in resolved}
     for group in by_conflict_file(files.replica, sides):
@@ -193,7 +196,8 @@ def plan_resolutions(
         for conflict, content in chosen.items()
         if conflict.form is ConflictForm.PATHS and conflict in resolved
     }
-    close_hunks(files, resolved)
+    _replace_hunks(files, {each: remaining[each] for each in resolved if each in remaining})
+    close_hunks(files, resolved - remaining.keys())
     _take_paths(files, about_paths)
     return resolved
 
@@ -270,6 +274,16 @@ def close_hunks(files: PlannedFiles, conflicts: Iterable[OpenConflict]) -> None:
             files.write(group[0].file, rest.encode())
         else:
             files.changes[group[0].file] = None
+
+
+def _replace_hunks(files: PlannedFiles, hunks: Mapping[OpenConflict, ConflictHunk]) -> None:
+    """Plan to give some conflicts other sides in their conflict files."""
+    for group in by_conflict_file(files.replica, hunks):
+        file, by_id = conflict_file_of(files, group[0]), {c.hunk.id: hunks[c] for c in group}
+        parts = (
+            part if isinstance(part, bytes) else by_id.get(part.id, part) for part in file.parts
+        )
+        files.write(group[0].file, ConflictFile(file.form, tuple(parts)).encode())
 
 
 def _take_sides(

@@ -55,12 +55,14 @@ def add(
     new_files: bool = True,
     force: bool = False,
     choose: Callable[[list[ChangedFile]], Contents] | None = None,
+    only_values: bool = False,
 ) -> Sequence[OpenConflict]:
     """Stage the changes at or below `paths`, and return the conflicts this marks as resolved.
 
     `force` also stages ignored files listed in `paths`, and new files that normally need
     confirmation, such as private keys. The `choose` callback can select parts of the changes, as in
     `git add -p`. In a watched folder, the watcher then sends the paths that it has held back.
+    If it chooses `only_values`, the rest of a file is neither resolved nor released.
 
     Raises PathUnknown if a path doesn't exist or is ignored. The errors of `resolve` and
     `prepare_commit` can also occur.
@@ -76,6 +78,11 @@ def add(
     # A formatter adds each file of the commit by name, but has decided none of their conflicts.
     decided = () if replica.is_in_pre_commit else typed
     in_conflict = _files_to_resolve(replica, scan, paths, named=decided)
+    if only_values and in_conflict:
+        raise Refused(
+            f"you can't stage a part of {in_quotes(min(in_conflict))}, which is in conflict",
+            hint="decide them with `pyvcs resolve --pointer` first",
+        )
     unseen = [path for path in paths if path not in in_conflict and not _is_seen(scan, path)]
     ignored = _ignored_files(scan, unseen, force=force)
     changes, skipped = changes_at(replica, scan, paths)
@@ -107,7 +114,7 @@ def add(
         contents = choose(changes) if choose else {each.path: each.found for each in changes}
         _stage_contents(replica, scan, {**contents, **ignored})
     if not hook_variable("PYVCS_HOOK", replica.directory):
-        _tell_watcher(replica, scan)
+        _tell_watcher(replica, scan, releases=not only_values)
     return resolved
 
 
@@ -118,9 +125,9 @@ def _commit_links(replica: Replica, links: Collection[bytes]) -> None:
     commit_worktree(replica, f"Replace {some_paths(sorted(links))} by a symlink", links)
 
 
-def _tell_watcher(replica: Replica, scan: WorktreeScan) -> None:
+def _tell_watcher(replica: Replica, scan: WorktreeScan, *, releases: bool) -> None:
     """Release the named paths from the watcher's list. Warn if that was not your purpose."""
-    skips, named = scan.skips, scan.skips.named
+    skips, named = scan.skips, scan.skips.named if releases else ()
     needed_name = scan.overruled or skips.named_projects or any(map(skips.is_released, named))
     # An ordinary `add` in an ordinary repository writes no record.
     if needed_name or is_watched(replica.backend):

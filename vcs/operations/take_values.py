@@ -1,21 +1,26 @@
-"""Restore, stage or commit only some values of files. Each is `take`, between other versions."""
+"""Restore, stage or commit only the values at some pointers.
+
+To restore is to undo the selected changes in your file. To stage is the same thing backwards: it
+undoes them on the way from your file to the staged one.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from functools import partial
 
-from pyvcs.conflicts.file_rules import rules_of_file
 from pyvcs.conflicts.open_conflicts import check_no_markers
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.errors import Usage
-from pyvcs.merge.values.change import Change
-from pyvcs.merge.values.compare import take
+from pyvcs.merge.values.compare import Selection
 from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import file_at
 from pyvcs.operations.restore import Restored, describe_replaced
 from pyvcs.operations.steps.recording import Contents
-from pyvcs.paths.path_text import in_quotes
-from pyvcs.queries.commit_files import file_in
-from pyvcs.queries.diff import diff_of_change
+from pyvcs.queries.commit_files import find_entry
+from pyvcs.queries.diff import FileDiff, diff_of_change
+from pyvcs.queries.value_diff import in_both_versions, select_values
+from pyvcs.queries.worktree_diff import diff_worktree
 from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
 from pyvcs.refs.operation_log import command_text
 from pyvcs.replica import Replica
@@ -26,40 +31,52 @@ from pyvcs.worktree.held_files import check_not_held
 
 def restore_values(
     replica: Replica, paths: Sequence[bytes], pointers: Sequence[str], source: Oid
-) -> list[tuple[Restored, list[Change]]]:
-    """Give some values in your files what they have in `source`. Raises the errors of `take`."""
+) -> dict[Restored, int]:
+    """Give some values in your files what they have in `source`, and return how many changed.
+
+    Raises the errors of `select_values` and `Selection.undone`, and then changes no file.
+    """
     with transaction(replica, "restore") as tx:
-        check_not_held(tx.refs.held, paths)
-        files, undone = PlannedFiles(replica), {}
-        for path in paths:
-            old = replica.store.blob(file_in(replica, source, path))
-            if (now := files.read(path)) is None:
+        edited = list(diff_worktree(replica, source, paths))
+        for path in set(filter(None, paths)).difference(file.path for file in edited):
+            if find_entry(replica, source, path) is None:
                 raise unknown_path(path)
-            check_no_markers(replica, path, now)
-            rules = rules_of_file(replica, tx.refs.index, path)
-            content, changes = take(path, pointers, source=old, into=now, rules=rules)
-            if content != now:
-                files.write(path, content)
-                undone[path] = changes
+        selections = _select(replica, edited, pointers, paths, source, is_reversed=False)
+        check_not_held(tx.refs.held, selections)
+        files = PlannedFiles(replica)
+        for path, selection in selections.items():
+            files.write(path, selection.undone())
         scan, update = WorktreeScan(replica, tx.refs.index), files.plan_update()
         tx.commit(tx.refs, command_text("restore", paths), update)
     replaced = describe_replaced(scan, update.old_files, files.changes)
-    return [(file, undone[file.path]) for file in replaced]
+    return {file: len(selections[file.path].changes) for file in replaced}
 
 
 def chosen_values(
-    replica: Replica, pointers: Sequence[str], changes: Iterable[ChangedFile]
+    replica: Replica, paths: Sequence[bytes], pointers: Sequence[str], edits: Iterable[ChangedFile]
 ) -> Contents:
-    """Return what to record of some edited files: their old content, with the selected values."""
-    chosen = {}
-    for file in (diff_of_change(replica, change) for change in changes):
-        if file.word != "modified":
-            raise Usage(
-                f"{in_quotes(file.path)} is {file.word}, so it has no single values to record"
-            )
-        old, new = file.old(), file.new()
-        check_no_markers(replica, file.path, new)
-        content, _ = take(file.path, pointers, source=new, into=old, rules=file.rules())
-        if content != old:
-            chosen[file.path] = content
-    return chosen
+    """Return what to record of edited files: their staged content, with the selected values."""
+    if not paths:
+        raise Usage("--pointer needs a PATH", hint="name the file, or `.` for all")
+    files = [diff_of_change(replica, edit) for edit in edits]
+    selections = _select(replica, files, pointers, paths, replica.refs.index, is_reversed=True)
+    return {path: selection.undone() for path, selection in selections.items()}
+
+
+def _select(
+    replica: Replica,
+    edited: Sequence[FileDiff],
+    pointers: Sequence[str],
+    named: Sequence[bytes],
+    source: Oid | None,
+    *,
+    is_reversed: bool,
+) -> dict[bytes, Selection]:
+    files, store = in_both_versions(edited, named), replica.store
+    for path in sorted(set(named).difference(file.path for file in edited)):
+        # A misspelled pointer is also an error in a file that hasn't changed.
+        if path and source and (same := file_at(store, store.commit(source).tree, path)):
+            read = partial(store.blob, same.oid)
+            files.append(FileDiff(path, same, same, read, read, 0, 0))
+    check = partial(check_no_markers, replica)
+    return select_values(files, pointers, named, check=check, is_reversed=is_reversed)

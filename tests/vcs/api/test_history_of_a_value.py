@@ -162,7 +162,7 @@ def test_one_change_of_a_table_is_reverted_alone(store, what) -> None:
 def test_a_cell_of_a_deleted_row_cannot_come_back_alone(store) -> None:
     save(store, "start", {"a.csv": TABLE})
     tip = save(store, "delete", {"a.csv": TABLE.replace("b,z,2|", "")})
-    with pytest.raises(Refused, match="can't be reverted alone"):
+    with pytest.raises(Refused, match="only one version has"):
         undo(store, "a.csv", "/b/n", "delete")
     assert store.lookup() == tip
 

@@ -175,7 +175,7 @@ def test_the_other_values_keep_their_markers(tmp_path: Path, indent: int | None)
     }
     for pointer, take in resolutions.items():
         assert blocks(tmp_path / "d.json")
-        resolve(replica, "d.json", pointer=pointer, take=take)
+        resolve(replica, "d.json", pointers=[pointer], take=take)
     assert json.loads((tmp_path / "d.json").read_text()) == {"a": 1, "b": 5, "c": 5, "d": 1}
     assert not open_conflicts(replica)
 

@@ -99,7 +99,7 @@ def note_stash_pop(replica: Replica, *, stash: Oid, before: Oid, after: Oid) -> 
 def note_narrowed(
     replica: Replica, *, old: Collection[OpenConflict], new: Iterable[OpenConflict]
 ) -> None:
-    """Record our sides after `resolve --identity` has split conflicts, going by their authors."""
+    """Record our sides after `resolve` has split or narrowed conflicts, going by their authors."""
     ours, others = set(), set()
     for conflict, our_index in zip(old, our_sides(replica, old), strict=True):
         for index, side in enumerate(conflict.hunk.sides):

@@ -43,7 +43,7 @@ def resolve_by_identity(replica: Replica, *paths: FilePath, key: Sequence[str]) 
     Raises Refused if the key can't apply to one of the files. Then nothing changes.
     """
     with transaction(replica, "resolve") as tx:
-        conflicts = select_conflicts(replica, paths, None)
+        conflicts = select_conflicts(replica, paths)
         in_conflict = sorted({each.path for each in conflicts})
         if open_conflicts(replica, paths=[RULES_PATH]):
             raise rules_in_conflict()

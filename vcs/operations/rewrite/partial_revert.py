@@ -1,4 +1,4 @@
-"""Choose the part of a commit that a revert undoes: some files, or one value.
+"""Choose the part of a commit that a revert undoes: some files, or some values.
 
 Idea.        A revert merges the way from a commit back to its parent. For a part, that way ends at
              the commit's own tree, with only this part as the parent had it.
@@ -8,11 +8,11 @@ Invariant.   Everything else is equal at both ends of the way, so the merge leav
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import NamedTuple, Protocol
 
-from pyvcs.errors import PathUnknown, Refused, Usage
+from pyvcs.errors import PathUnknown, Refused
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.merge.documents.json_file import plain_value
 from pyvcs.merge.json.value import ABSENT
@@ -20,8 +20,8 @@ from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.rules.rules import rules_for_path
 from pyvcs.merge.tree.side import rules_in
 from pyvcs.merge.values.change import Change, Comparison
-from pyvcs.merge.values.compare import check_not_linked, compare, select, without
-from pyvcs.merge.values.selector import Selector
+from pyvcs.merge.values.compare import compare, without
+from pyvcs.merge.values.selector import Selector, literal
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.tree_files import (
@@ -35,11 +35,10 @@ from pyvcs.objects.store.tree_files import (
 from pyvcs.operations.rewrite.earlier_reverts import Place, Undone, revert_record, undone_places
 from pyvcs.operations.rewrite.pick import Patch
 from pyvcs.paths.path_text import in_quotes, printable, some_in_quotes
-from pyvcs.queries.blame_search import FileVersions
-from pyvcs.queries.commit_files import file_in
 from pyvcs.queries.concurrent_edits import ValueChange, as_last_edit
 from pyvcs.queries.diff import FileDiff, diff_commits, with_renames
 from pyvcs.queries.pathspec import Pathspec, parse_pathspec
+from pyvcs.queries.value_diff import in_both_versions, select_values
 from pyvcs.replica import Replica
 
 
@@ -84,7 +83,14 @@ class Files:
         _tip: Oid,
         /,
     ) -> Undo:
-        """Return the old files. Raises PathUnknown for a path that the commit didn't change."""
+        """Return the old files."""
+        selected = self.changed(replica, commit, parent)
+        removed: dict[bytes, File | None] = dict.fromkeys(file.path for file in selected)
+        changes = removed | {file.source or file.path: file.before for file in selected}
+        return Undo(changes, [Place(path) for path in changes])
+
+    def changed(self, replica: Replica, commit: Oid, parent: Oid | None) -> list[FileDiff]:
+        """Return the selected files. Raises PathUnknown for a path that has no change."""
         changed = with_renames(diff_commits(replica, parent, commit))
         selected: list[FileDiff] = []
         for path in self.paths:
@@ -100,9 +106,7 @@ class Files:
                     python="use the paths that `changes` returns for this commit",
                 )
             selected += found
-        removed: dict[bytes, File | None] = dict.fromkeys(file.path for file in selected)
-        changes = removed | {file.source or file.path: file.before for file in selected}
-        return Undo(changes, [Place(path) for path in changes])
+        return selected
 
 
 def _is_selected(file: FileDiff, pathspec: Pathspec) -> bool:
@@ -112,53 +116,87 @@ def _is_selected(file: FileDiff, pathspec: Pathspec) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class Values:
-    """The changes of some values in a file: all at `pointers`, or one `change` of a history."""
+    """The changes at some pointers, in some files or in all."""
 
-    path: bytes
     pointers: Sequence[str]
-    change: ValueChange | None = None
+    files: Files | None = None
 
     @property
     def name(self) -> str:
-        """The path and the pointers."""
-        return f"{in_quotes(self.path)} at {printable(', '.join(self.pointers))}"
+        """The paths and the pointers."""
+        where = self.files.name if self.files else "the values"
+        return f"{where} at {printable(', '.join(self.pointers))}"
 
     def undo(
         self, replica: Replica, overlay: OverlayStore, commit: Oid, parent: Oid | None, tip: Oid, /
     ) -> Undo:
-        """Return the file with the old values. Raises PathUnknown unless the commit changed one."""
-        path, files = self.path, FileVersions(replica)
-        new = replica.store.blob(file_in(replica, commit, path))
-        earlier = parent and files.before(parent, commit, path)
-        old, rules = earlier and files.read(earlier), current_rules(replica, commit, path, tip)
-        # The history that had a change may have guessed another key.
-        key = [*self.change.records[0]] if self.change and self.change.records else []
-        versions = compare(path, old, new, rules, key, () if self.change else self.pointers)
-        if self.change:
-            changes = _parts_of(self.change, versions)
-            changes += versions.linked(changes)
-        else:
-            changes = select(path, versions, map(Selector.parse, self.pointers))
-            check_not_linked(path, versions, changes)
-        if not changes:
-            raise PathUnknown(
-                f"{commit.short()} didn't make this change of {self.name}",
-                python="pass a commit and its change as `history` or `changes` returns them",
-            )
-        content = without(path, versions, changes)
-        # Only a counter needs the single values, and a column may have thousands.
-        pointers = map(_place, changes) if self.change or rules.has_counters else self.pointers
-        file = file_at(replica.store, replica.history.graph.tree(commit), path)
-        assert file is not None
-        places = [Place(path, pointer) for pointer in ([""] if content == old else pointers)]
-        return Undo({path: File(file.mode, overlay.put(content))}, places)
+        """Return the files with old values. Raises PathUnknown unless the commit changed any."""
+
+        def rules(file: FileDiff) -> FileRules:
+            return current_rules(replica, commit, file.path, tip)
+
+        files = self.files or Files([b""])
+        changed = in_both_versions(files.changed(replica, commit, parent), files.paths)
+        selections = select_values(changed, self.pointers, files.paths, rules=rules)
+        if not selections:
+            raise PathUnknown(f"{commit.short()} didn't change {self.name}")
+        contents: dict[bytes, File | None] = {}
+        places: list[Place] = []
+        for file in (each for each in changed if each.path in selections):
+            selection, pointers = selections[file.path], self.pointers
+            # A counter needs the single values. Otherwise, a column may have thousands.
+            if rules(file).has_counters or "" in pointers:
+                pointers = list(map(_place, selection.changes))
+            undo = _with_content(overlay, file, selection.undone(), pointers)
+            contents |= undo.changes
+            places += undo.places
+        return Undo(contents, places)
 
 
-def values_in(paths: Collection[bytes], pointers: Sequence[str]) -> Values:
-    """Return some values of a file as a part. Raises Usage unless there is exactly one path."""
-    if len(paths) != 1:
-        raise Usage("a pointer needs exactly one file")
-    return Values(*paths, pointers)
+@dataclass(frozen=True, slots=True)
+class Value:
+    """The change of one value, with plain numbers."""
+
+    change: ValueChange
+
+    @property
+    def name(self) -> str:
+        """The path and the pointer."""
+        return f"{in_quotes(self.change.path)} at {printable(self.change.pointer)}"
+
+    def undo(
+        self, replica: Replica, overlay: OverlayStore, commit: Oid, parent: Oid | None, tip: Oid, /
+    ) -> Undo:
+        """Return the file with the old value. Raises PathUnknown unless the commit changed it."""
+        wanted, path = self.change, self.change.path
+        changed = with_renames(diff_commits(replica, parent, commit))
+        rules = current_rules(replica, commit, path, tip)
+        # The history that had this change may have guessed another key.
+        key = [*wanted.records[0]] if wanted.records else []
+        for file in (each for each in changed if each.path == path and each.after):
+            old = file.old() if file.before else None
+            # `changes` matches records in another way if it gets a pointer.
+            for selected in ([], [literal(wanted.pointer)]):
+                versions = compare(path, old, file.new(), rules, key, selected)
+                if changes := _parts_of(wanted, versions):
+                    changes += versions.linked(changes)
+                    content = without(path, versions, changes)
+                    return _with_content(overlay, file, content, map(_place, changes))
+        raise PathUnknown(
+            f"{commit.short()} didn't make this change of {self.name}",
+            python="pass a commit and its change as `history` or `changes` returns them",
+        )
+
+
+def _with_content(
+    overlay: OverlayStore, file: FileDiff, content: bytes, pointers: Iterable[str]
+) -> Undo:
+    """Return how to undo the values at some pointers, given the content of a file without them."""
+    assert file.after is not None
+    if content == file.old() and not file.source:
+        pointers = [""]
+    places = [Place(file.path, pointer) for pointer in pointers]
+    return Undo({file.path: File(file.after.mode, overlay.put(content))}, places)
 
 
 def _parts_of(wanted: ValueChange, versions: Comparison) -> list[Change]:
@@ -184,7 +222,7 @@ def _parts_of(wanted: ValueChange, versions: Comparison) -> list[Change]:
     if single := list(filter(is_wanted, smallest)):
         return single
     move = next(filter(is_end_of, smallest), None)
-    selector = Selector.parse((move or wanted).pointer.replace("*", "~2"))
+    selector = Selector.parse(literal((move or wanted).pointer))
     is_made = move or any(map(is_wanted, versions.find(selector) or ()))
     return (versions.changes(selector) or []) if is_made else []
 
@@ -193,7 +231,7 @@ def _place(change: Change) -> str:
     """Return a pointer for the message. The index of a removed item belongs to another one now."""
     if change.source:
         return f"{change.pointer} (moved from {change.source.rpartition('/')[2]})"
-    is_item = change.pointer.rpartition("/")[2].isdecimal()
+    is_item = bytes.isdigit(change.pointer.rpartition("/")[2].encode(errors="replace"))
     return f"{change.pointer} (removed)" if is_item and change.after is ABSENT else change.pointer
 
 

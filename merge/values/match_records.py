@@ -1,0 +1,222 @@
+"""Match the rows or records of two versions, although some of their fields may be damaged.
+
+Idea.        A field that you want back is no evidence. Records match by their key, and otherwise
+             only if all their other fields are equal.
+Invariant.   A declared key decides. Without one, everything that rests on a resemblance or on a
+             position is a *doubt*, so that no record gets the value of another.
+Cost.        Linear in the fields of all records.
+Not handled. Without a key, a new record counts as a deleted one if all other fields are equal.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter, defaultdict
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
+from itertools import pairwise
+from typing import Literal, NamedTuple
+
+_LETTER = re.compile("[A-Za-z]")
+
+type Pair = tuple[int | None, int | None]
+"""The old and the new position of a record or a column. A version that lacks it has None."""
+
+type KeyKind = Literal["declared", "guessed", "selected"]
+"""How far to trust a key. One that is among the selected fields may itself be damaged."""
+
+
+class Record(NamedTuple):
+    """The `key` of a record, if it has one, the fields that are `selected`, and the `others`."""
+
+    key: tuple[Hashable, ...] | None
+    selected: tuple[Hashable, ...]
+    others: tuple[Hashable, ...]
+
+
+type Records = Mapping[int, Record]
+"""The records of a version, by their positions."""
+
+
+class Matches(NamedTuple):
+    """The old position of each record that isn't new, and the pairs that may be wrong.
+
+    Those of the `doubts` that are `in_place` have each taken the position of their partner.
+    """
+
+    pairs: dict[int, int]
+    doubts: frozenset[Pair] = frozenset()
+    in_place: frozenset[Pair] = frozenset()
+
+    def is_guess(self, pair: Pair, *, is_named: bool) -> bool:
+        """Return whether a pair is in doubt. If you name one record, its position is enough."""
+        return pair in self.doubts and not (is_named and pair in self.in_place)
+
+
+def match_records(
+    old: Records, new: Records, kind: KeyKind, plain: Callable[[Hashable], Hashable]
+) -> Matches:
+    """Match two versions. `plain` returns a value without the zeros that a spreadsheet drops."""
+
+    def unmatched(records: Records, matched: Iterable[int]) -> dict[int, Record]:
+        return {at: records[at] for at in sorted(records.keys() - matched)}
+
+    def made_plain(record: Record) -> Record:
+        key, selected, others = (tuple(map(plain, part or ())) for part in record)
+        return Record(key or None, selected, others)
+
+    pairs = _unique_pairs(old, new, lambda record: record.key)
+    gone = {at: made_plain(each) for at, each in unmatched(old, pairs.values()).items()}
+    added = {at: made_plain(each) for at, each in unmatched(new, pairs).items()}
+    pairs |= _unique_pairs(gone, added, lambda record: record.key)
+    doubts = set() if kind == "declared" else _passed_keys(old, new, pairs, kind)
+    gone, added = unmatched(gone, pairs.values()), unmatched(added, pairs)
+    if kind == "selected":
+        gone = {at: record._replace(key=None) for at, record in gone.items()}
+        added = {at: record._replace(key=None) for at, record in added.items()}
+
+    twins = _match_by_other_fields(gone, added, pairs)
+    gone, added = unmatched(gone, pairs.values()), unmatched(added, pairs)
+    places = _in_same_place(old, new, pairs) if gone and added and _is_in_order(pairs) else []
+    in_place = [(o, n) for o, n in places if gone[o].key == added[n].key]
+    pairs |= {n: o for o, n in in_place}
+    # A number that has only lost its zeros confirms the position.
+    doubts |= {(o, n) for o, n in in_place if gone[o].selected != added[n].selected}
+    gone, added = unmatched(gone, pairs.values()), unmatched(added, pairs)
+
+    # Of the rest, these may be edits of each other: those without a key, or with a corrected one.
+    lookalikes = _grouped(gone, added, lambda record: record.key)
+    if kind == "guessed" and gone and added:
+        for o, n in (*places, *_sharing_a_value(old, new)):
+            if o in gone and n in added and _are_alike(gone[o], added[n]):
+                lookalikes.append(([o], [n]))
+    for olds, news in lookalikes:
+        doubts |= _as_doubts(olds, news)
+    return Matches(pairs, frozenset(doubts | twins), frozenset(in_place))
+
+
+def _unique_pairs(old: Records, new: Records, name: Callable[[Record], Hashable]) -> dict[int, int]:
+    """Match the records that are the only ones with their name, in both versions."""
+
+    def by_name(records: Records) -> dict[Hashable, int]:
+        names = list(map(name, records.values()))
+        counts = Counter(names)
+        named = zip(names, records, strict=True)
+        return {each: at for each, at in named if each and counts[each] == 1}
+
+    before = by_name(old)
+    return {at: before[each] for each, at in by_name(new).items() if each in before}
+
+
+def _passed_keys(old: Records, new: Records, pairs: dict[int, int], kind: KeyKind) -> set[Pair]:
+    """Return all edited pairs if a record seems to have the key of another, as in a ranking."""
+    edited = {n: o for n, o in pairs.items() if old[o].others != new[n].others}
+    if not edited:
+        return set()
+    edited_before = set(edited.values())
+    for n, o in _unique_pairs(old, new, lambda record: record.others).items():
+        # Two amounts are often equal by chance.
+        if (n in edited or o in edited_before) and (kind == "selected" or _has_words(new[n])):
+            return {(before, after) for after, before in edited.items()}
+    return set()
+
+
+def _has_words(record: Record) -> bool:
+    texts = (each.decode("latin-1") if isinstance(each, bytes) else each for each in record.others)
+    return any(isinstance(text, str) and _LETTER.search(text) for text in texts)
+
+
+def _match_by_other_fields(gone: Records, added: Records, pairs: dict[int, int]) -> set[Pair]:
+    """Add the records to `pairs` that differ at most in the selected fields. Return the doubts.
+
+    Several that look alike match in their order, unless anything suggests a sort.
+    """
+    groups = _grouped(gone, added, lambda record: (record.key, record.others))
+    even = {n: o for olds, news in groups if len(olds) == len(news) for o, n in _zip(olds, news)}
+    is_in_order = _is_in_order(pairs | even)
+    doubts: set[Pair] = set()
+    for olds, news in groups:
+        before, after = {o: gone[o] for o in olds}, {n: added[n] for n in news}
+        values = {record.selected for record in before.values()}
+        changed = (n for o, n in _zip(olds, news) if gone[o].selected != added[n].selected)
+        keeps_order = is_in_order and not any(added[n].selected in values for n in changed)
+        if len(olds) == len(news) and (len(values) == 1 or keeps_order):
+            pairs |= {n: o for o, n in _zip(olds, news)}
+            continue
+        for same in _grouped(before, after, lambda record: record.selected):
+            pairs |= {n: o for o, n in _zip(*same)}
+        doubts |= _as_doubts(olds, news)
+    return doubts
+
+
+def _grouped(
+    old: Records, new: Records, name: Callable[[Record], Hashable]
+) -> list[tuple[list[int], list[int]]]:
+    """Return the old and the new positions for each name that both versions have."""
+    groups: defaultdict[Hashable, tuple[list[int], list[int]]] = defaultdict(lambda: ([], []))
+    for side, records in enumerate((old, new)):
+        for at, record in records.items():
+            groups[name(record)][side].append(at)
+    return list(filter(all, groups.values()))
+
+
+def _zip(olds: list[int], news: list[int]) -> Iterator[tuple[int, int]]:
+    return zip(olds, news, strict=False)
+
+
+def _is_in_order(pairs: dict[int, int]) -> bool:
+    return all(pairs[a] < pairs[b] for a, b in pairwise(sorted(pairs)))
+
+
+def _in_same_place(old: Records, new: Records, pairs: dict[int, int]) -> list[tuple[int, int]]:
+    """Pair the unmatched records between two matches, if both versions have equally many there."""
+    gaps: defaultdict[int | None, tuple[list[int], list[int]]] = defaultdict(lambda: ([], []))
+    above = None
+    for o, n in aligned(old, new, pairs):
+        if o is not None and n is not None:
+            above = n
+        elif o is not None:
+            gaps[above][0].append(o)
+        elif n is not None:
+            gaps[above][1].append(n)
+    return [pair for gap in gaps.values() if len(gap[0]) == len(gap[1]) for pair in _zip(*gap)]
+
+
+def _as_doubts(olds: list[int], news: list[int]) -> set[Pair]:
+    return {(o, None) for o in olds} | {(None, n) for n in news}
+
+
+def _sharing_a_value(old: Records, new: Records) -> Iterator[tuple[int, int]]:
+    """Yield the pairs that alone have some value in a field, or in all unselected fields."""
+    width = len(next(iter(old.values())).others)
+    for fields in (slice(None), *(slice(index, index + 1) for index in range(width))):
+        pairs = _unique_pairs(old, new, lambda record: record.others[fields])  # noqa: B023
+        yield from ((o, n) for n, o in pairs.items())
+
+
+def _are_alike(old: Record, new: Record) -> bool:
+    """Return whether half of the fields are equal. The key counts, and empty fields don't."""
+    filled = [a == b for a, b in zip(old.others, new.others, strict=True) if a or b]
+    return 2 * filled.count(True) > len(filled)
+
+
+def aligned[T](
+    old: Iterable[T], new: Iterable[T], pairs: Mapping[T, T]
+) -> list[tuple[T | None, T | None]]:
+    """Return all pairs in their new order, with each removed item below the one that it followed.
+
+    >>> aligned("abc", "cad", {"a": "a", "c": "c"})
+    [('c', 'c'), ('a', 'a'), ('b', None), (None, 'd')]
+    """
+    kept = set(pairs.values())
+    below: defaultdict[T | None, list[tuple[T | None, T | None]]] = defaultdict(list)
+    above = None
+    for each in old:
+        if each in kept:
+            above = each
+        else:
+            below[above].append((each, None))
+    result = below.pop(None, [])
+    for each in new:
+        before = pairs.get(each)
+        result += [(before, each), *below.get(before, ())]
+    return result

@@ -1,0 +1,255 @@
+"""`take` gives the selected values their old text, changes no other byte, and never guesses."""
+
+from __future__ import annotations
+
+import json
+from random import Random
+
+import pytest
+
+from pyvcs.errors import InvalidDocument, PathUnknown, Refused, Usage
+from pyvcs.merge.json.value_rules import NO_RULES
+from pyvcs.merge.rules.rules_file import rules_from
+from pyvcs.merge.values.compare import take
+from support.sample_sizes import sweep
+
+
+def restored(name, old, new, *pointers, rule="", at=""):
+    """Return `new` with the selected values of `old`. In a text, `|` ends a line."""
+    path = name.encode()
+    text = f'version = 1\n[[file]]\npath = "*"\n[[file.place]]\npointer = "{at}"\n{rule}\n'
+    rules = rules_from(text.encode(), path) if rule else NO_RULES
+    if isinstance(old, bytes):
+        return take(path, pointers, source=old, into=new, rules=rules)[0]
+    source, into = (each.replace("|", "\n").encode() for each in (old, new))
+    result, _ = take(path, pointers, source=source, into=into, rules=rules)
+    return result.decode().replace("\n", "|")
+
+
+def restored_json(old, new, *pointers, **rule):
+    return json.loads(restored("t.json", json.dumps(old), json.dumps(new), *pointers, **rule))
+
+
+OLD = "id,zip,town|a,008,Köln|b,012,Ayr|c,710,Rye|"
+NEW = "id,zip,town|c,710,Ely|a,8,Köln|b,12,Ayr|d,5,Ham|"
+WANTED = "id,zip,town|c,710,Ely|a,008,Köln|b,012,Ayr|d,5,Ham|"
+
+FORMS = {
+    "plain": lambda text: text.replace("|", "\n").encode(),
+    "bom and crlf": lambda text: text.replace("|", "\r\n").encode("utf-8-sig"),
+    "semicolons": lambda text: text.replace("|", "\n").replace(",", ";").encode(),
+    "tabs": lambda text: text.replace("|", "\n").replace(",", "\t").encode(),
+    "latin-1": lambda text: text.replace("|", "\n").encode("latin-1"),
+    "no final newline": lambda text: text[:-1].replace("|", "\r\n").encode(),
+    "blank rows": lambda text: text.replace("|b", "||b").replace("|", "\n").encode() + b",,\n",
+}
+
+
+@pytest.mark.parametrize("old_form", FORMS)
+@pytest.mark.parametrize("new_form", FORMS)
+def test_a_table_keeps_the_form_in_which_it_was_saved(old_form, new_form) -> None:
+    old, new = FORMS[old_form], FORMS[new_form]
+    assert restored("t.csv", old(OLD), new(NEW), "/*/zip") == new(WANTED)
+
+
+def test_a_table_never_gets_two_encodings() -> None:
+    old, new = "id,town\na,Köln\n".encode(), "id,town\na,Zürich\n".encode("latin-1")
+    with pytest.raises(Refused, match="different encodings"):
+        restored("t.csv", old, new, "/*/town")
+
+
+def test_a_table_in_utf16_is_refused() -> None:
+    with pytest.raises(InvalidDocument, match="UTF-16"):
+        restored("t.csv", OLD.encode(), NEW.encode("utf-16"), "/*/zip")
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "pointer", "wanted"),
+    [
+        (OLD, NEW, "/a/zip", NEW.replace("a,8", "a,008")),
+        (OLD, NEW, "/#3/zip", NEW.replace("a,8", "a,008")),
+        (OLD, NEW, "/*/z*", WANTED),
+        (OLD, NEW, "/c", NEW.replace("Ely", "Rye")),
+        (OLD, NEW, "/d", NEW.replace("d,5,Ham|", "")),
+        (OLD, OLD.replace("b,012,Ayr|", ""), "/b", OLD),
+        ("Stock|" + OLD, "Stock 2|" + NEW, "/*/zip", "Stock 2|" + WANTED),
+        ("id,a,b|x,1,2|y,3,4|", "id,b|x,2|y,5|z,6|", "/*/a", "id,a,b|x,1,2|y,3,5|z,,6|"),
+        ("id,b|x,2|y,4|", "id,a,b|x,1,2|y,3,5|", "/*/a", "id,b|x,2|y,5|"),
+        ("id,a,b|x,1,2|y,3,4|", "id,c,b|x,1,2|y,3,5|", "/*/c", "id,a,b|x,1,2|y,3,5|"),
+        ("id,a,b|x,01,2|y,3,4|", "b,id,a|2,x,1|5,y,3|", "/*/a", "b,id,a|2,x,01|5,y,3|"),
+        ('id,a,b|x,"1,|2",2|y,3,4|', 'id,a,b|x,1,"7"|y,3,4|', "/*/a", 'id,a,b|x,"1,|2","7"|y,3,4|'),
+        ("id,a,b|x,01|y,3,4|", "id,a,b|x,1|y,3,5|", "/*/a", "id,a,b|x,01|y,3,5|"),
+        ("id,*,b|x,1,2|y,3,4|", "id,*,b|x,5,6|y,3,4|", "/*/~2", "id,*,b|x,1,6|y,3,4|"),
+        ("id,n|007,a|008,b|", "id,n|8,c|7,a|", "/*/id", "id,n|008,c|007,a|"),
+        ("a,b|x,01|x,02|", "a,b|x,1|x,2|", "/*/b", "a,b|x,01|x,02|"),
+        ("a,b|x,01|x,02|", "a,b|x,2|x,1|", "/*/b", "a,b|x,02|x,01|"),
+    ],
+)
+def test_cells_rows_and_columns(old, new, pointer, wanted) -> None:
+    assert restored("t.csv", old, new, pointer) == wanted
+
+
+UNCLEAR = {
+    "a ranking": ("no,name,zip|1,Ann,01|2,Bob,02|3,Cy,03|", "no,name,zip|1,Bob,2|2,Cy,3|"),
+    "a corrected key": (
+        "name,town,zip|Ann,Ayr,01|Bob,Rye,02|",
+        "name,town,zip|Anne,Ayr,1|Bob,Rye,2|",
+    ),
+    "a replaced row": ("a,b,zip|x,p,01|x,q,01|x,q,01|", "a,b,zip|x,r,Jan|x,q,01|x,q,01|"),
+    "one of two twins": ("a,zip|x,01|x,02|y,03|y,03|", "a,zip|x,Jan|y,03|y,03|"),
+}
+
+
+@pytest.mark.parametrize("story", UNCLEAR)
+def test_without_a_key_nothing_is_guessed(story) -> None:
+    with pytest.raises(Refused, match=r"(?s)unclear which records.*identity"):
+        restored("t.csv", *UNCLEAR[story], "/*/zip")
+
+
+def test_a_declared_key_decides() -> None:
+    result = restored("t.csv", *UNCLEAR["a ranking"], "/*/zip", rule='identity = "name"')
+    assert result == "no,name,zip|1,Bob,02|2,Cy,03|"
+
+
+@pytest.mark.parametrize(
+    ("new", "pointer", "error", "words"),
+    [
+        (NEW, "/*/code", PathUnknown, r"nothing at /\*/code"),
+        (NEW, "/x/zip", PathUnknown, "nothing at"),
+        (NEW, "/a/zip/1", PathUnknown, "nothing at"),
+        (NEW, "zip", Usage, "does not start with"),
+        (NEW, "/**/zip", Usage, "only works in rules"),
+        (NEW, "/d/zip", Refused, "only one version has /d"),
+        (NEW + "a,9,Ayr|", "/a/zip", Usage, "fits several rows"),
+        (NEW.replace("a,8,", "a,8,5,"), "/*/zip", Refused, "too many cells"),
+    ],
+)
+def test_an_unclear_pointer_is_an_error(new, pointer, error, words) -> None:
+    with pytest.raises(error, match=words):
+        restored("t.csv", OLD, new, pointer, rule='identity = "id"')
+
+
+def test_values_that_a_rule_ties_together_must_all_be_selected() -> None:
+    old, new = {"amount": 1, "unit": "g", "n": 1}, {"amount": 2, "unit": "kg", "n": 2}
+    rule = 'together = ["amount", "unit"]'
+    with pytest.raises(Refused, match="a rule ties /unit"):
+        restored_json(old, new, "/amount", rule=rule)
+    assert restored_json(old, new, "/amount", "/unit", rule=rule) == old | {"n": 2}
+
+
+@pytest.mark.parametrize(
+    ("name", "old", "new", "pointer", "wanted"),
+    [
+        ("t.yaml", 'a: "no"|b: "no"|', "a: no  # x|b: no|", "/a", 'a: "no"  # x|b: no|'),
+        ("t.yaml", "a: no|b: 1|", "a: 'no'|b: 2|", "/a", "a: no|b: 2|"),
+        ("t.yaml", "- id: 'NO'|  n: 1|", "- id: NO|  n: 2|", "/*/id", "- id: 'NO'|  n: 2|"),
+        ("t.yaml", "a: {v: 1.10, w: 'n'}|", "a:|  v: 1.1|  w: n|", "/a", "a:|  v: 1.10|  w: 'n'|"),
+        ("t.yaml", "a: 'no'|b: 1|c: 1|", "a: no|c: 2|", "/*", "a: 'no'|b: 1|c: 1|"),
+        ("t.yaml", "a: 1|b: 1|", "a:|b: 2|", "/a", "a: 1|b: 2|"),
+        ("t.yaml", "a: 1|---|a: 2|", "a: 3|---|a: 4|", "/1/a", "a: 3|---|a: 2|"),
+        (
+            "t.toml",
+            'd = "2027-01-02"|n = 1|',
+            "d = 2027-01-02|n = 2|",
+            "/d",
+            'd = "2027-01-02"|n = 2|',
+        ),
+        ("t.toml", "[a.b]|n = 1|m = 1|", "[a.b]|n = 2|m = 2|", "/a/b/n", "[a.b]|n = 1|m = 2|"),
+        ("t.toml", "[a.b]|n = 1|m = 1|", "[a.b]|n = 2|m = 2|", "/a.b/n", "[a.b]|n = 1|m = 2|"),
+        ("t.ini", "[s]|a = 1|b = 1|", "[s]|a=2|b = 2|", "/[s]/a", "[s]|a=1|b = 2|"),
+        ("t.json", '{"a": 1.50, "b": 1}', '{ "a":1.5,|"b":2 }', "/a", '{ "a":1.50,|"b":2 }'),
+        (
+            "t.json",
+            '{"a": 1, "b": 1}',
+            '\ufeff{"a": 2,\r|"b": 2}',
+            "/a",
+            '\ufeff{"a": 1,\r|"b": 2}',
+        ),
+        ("t.jsonc", '{"a": 1, "b": 1}', '{"a": 2, // x|"b": 2}', "/a", '{"a": 1, // x|"b": 2}'),
+        (
+            "t.jsonl",
+            '{"id":1,"a":1}|',
+            '{"id":2,"a":5}|{"id":1,"a":2}|',
+            "/*/a",
+            '{"id":2,"a":5}|{"id":1,"a":1}|',
+        ),
+    ],
+)
+def test_a_value_gets_its_old_text(name, old, new, pointer, wanted) -> None:
+    assert restored(name, old, new, pointer) == wanted
+
+
+TEA, JAM = {"id": 1, "name": "tea"}, {"id": 0, "name": "jam"}
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "pointer", "wanted"),
+    [
+        ({"*": 1, "a": 1}, {"*": 2, "a": 2}, "/~2", {"*": 1, "a": 2}),
+        ({"*": 1, "a": 1}, {"*": 2, "a": 2}, "/*", {"*": 1, "a": 1}),
+        ({"debug": True}, {"cache": True}, "/debug", {"debug": True, "cache": True}),
+        ({"host": "ayr"}, {"name": "ayr"}, "/host", {"host": "ayr"}),
+        ({"a": [TEA], "b": []}, {"a": [], "b": [TEA]}, "/b", {"a": [TEA], "b": []}),
+        (["a", "b", "c"], ["a", "c", "d"], "/1", ["a", "b", "c", "d"]),
+        ([TEA, JAM], [JAM | {"n": 1}], "/tea", [TEA, JAM | {"n": 1}]),
+        ([TEA, JAM], [TEA | {"n": 1}, JAM | {"n": 2}], "/id=1/n", [TEA, JAM | {"n": 2}]),
+        ([TEA, JAM], [TEA | {"n": 1}, JAM | {"n": 2}], "/#1/n", [TEA | {"n": 1}, JAM]),
+        ([{"a": 1, "b": 1}], [{"a": 2, "b": 2}], "/0/a", [{"a": 1, "b": 2}]),
+        ([["x", "01"], ["y", "02"]], [["y", 2], ["x", 1]], "/*/1", [["y", "02"], ["x", "01"]]),
+        ([{"id": "07", "n": "01"}], [{"id": 7, "n": 1}], "/*/n", [{"id": 7, "n": "01"}]),
+    ],
+)
+def test_keys_items_and_moves(old, new, pointer, wanted) -> None:
+    assert restored_json(old, new, pointer) == wanted
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "pointer", "error", "words"),
+    [
+        ([TEA, JAM], [TEA, JAM | {"n": 2}], "/1/n", Usage, "fits several items"),
+        ([TEA, {"id": "x"}], [{"id": "x", "n": 1}], "/#0", Usage, "a removed and an edited"),
+        ([{"a": 1, "b": 1}], [{"a": 2, "b": 2}], "/*/a", Refused, "unclear"),
+        ({}, {"a": {"b": 1, "c": 1}}, "/a/b", Refused, "only one version has /a"),
+        ({"a": 1}, {"a": 2}, "/a/b", PathUnknown, "nothing at"),
+        ([1], [2], "/\u0660", PathUnknown, "nothing at"),
+    ],
+)
+def test_an_unclear_pointer_into_a_document_is_an_error(old, new, pointer, error, words) -> None:
+    with pytest.raises(error, match=words):
+        restored_json(old, new, pointer)
+
+
+def as_csv(records):
+    return "".join(",".join(row) + "|" for row in (records[0], *map(dict.values, records)))
+
+
+def as_yaml(records):
+    return "".join("- " + "  ".join(f"{k}: '{v}'|" for k, v in r.items()) for r in records)
+
+
+@pytest.mark.parametrize("seed", sweep(range(200), quick=20))
+@pytest.mark.parametrize("has_key", [True, False])
+def test_a_random_restore_is_right_or_refused_for_lack_of_a_key(seed, has_key) -> None:
+    rng = Random(seed)
+
+    def record(number):
+        fields = {"zip": f"0{rng.randrange(3)}", "a": rng.choice("pqrstu"), "b": f"b{number % 19}"}
+        return ({"id": f"K{number}"} if has_key else {}) | fields
+
+    old = [record(number) for number in range(12)]
+    wanted = [each | ({"a": "new"} if rng.random() < 0.05 else {}) for each in old]
+    new = [each | ({"zip": "Jan"} if rng.random() < 0.5 else {}) for each in wanted]
+    pairs = [pair for pair in zip(wanted, new, strict=True) if rng.random() > 0.05]
+    if rng.random() < 0.5:
+        pairs.insert(rng.randrange(len(pairs)), (record(13),) * 2)
+    if rng.random() < 0.5:
+        rng.shuffle(pairs)
+    wanted, new = zip(*pairs, strict=True)
+    rule = 'identity = "id"' if has_key else ""
+    for name, write in (("t.csv", as_csv), ("t.json", json.dumps), ("t.yaml", as_yaml)):
+        try:
+            result = restored(name, write(old), write(new), "/*/zip", rule=rule)
+        except Refused:
+            assert not has_key
+        else:
+            assert result == write(wanted)

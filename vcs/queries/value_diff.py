@@ -1,0 +1,67 @@
+"""Select the changes at some pointers in several files. Each command with `--pointer` does that."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Sequence
+
+from pyvcs.errors import Usage
+from pyvcs.merge.file_format import format_of
+from pyvcs.merge.json.value_rules import FileRules
+from pyvcs.merge.values.compare import Selection, compare, nothing_at
+from pyvcs.merge.values.selector import Selector
+from pyvcs.paths.path_text import in_quotes
+from pyvcs.queries.diff import FileDiff
+
+
+def select_values(
+    files: Iterable[FileDiff],
+    pointers: Sequence[str],
+    named: Collection[bytes],
+    *,
+    rules: Callable[[FileDiff], FileRules] = FileDiff.rules,
+    check: Callable[[bytes, bytes], None] | None = None,
+    is_reversed: bool = False,
+) -> dict[bytes, Selection]:
+    """Return the changes at `pointers`, by path. With `is_reversed`, from new to old.
+
+    A file that is no document or table is skipped, unless it is `named`. Raises PathUnknown if a
+    pointer fits none of the other files, and InvalidDocument if one can't be read. `check` gets
+    each path and its new content first.
+    """
+    selectors = list(map(Selector.parse, pointers))
+    selections = {}
+    for file in files:
+        if file.path in named or _has_values(file):
+            old, new = file.old() if file.before else None, file.new() if file.after else None
+            if check:
+                check(file.path, new or b"")
+            if is_reversed:
+                old, new = new, old
+            versions = compare(
+                file.path, old, new, rules(file), selected=pointers, is_reversed=is_reversed
+            )
+            selections[file.path] = Selection(file.path, versions, pointers)
+    for pointer, selector in zip(pointers, selectors, strict=True):
+        if selections and all(pointer in each.unfit for each in selections.values()):
+            raise nothing_at(min(selections), selector)
+    return {path: selection for path, selection in selections.items() if selection.changes}
+
+
+def _has_values(file: FileDiff) -> bool:
+    is_regular = all(side.mode.is_file for side in (file.before, file.after) if side)
+    return is_regular and format_of(file.path) not in (None, "union")
+
+
+def in_both_versions(files: Iterable[FileDiff], named: Collection[bytes]) -> list[FileDiff]:
+    """Return the files that are neither new nor deleted. Raises Usage if a `named` one is."""
+    kept = []
+    for file in files:
+        if file.before and file.after and file.before.mode.is_file and file.after.mode.is_file:
+            kept.append(file)
+        elif file.path in named:
+            raise Usage(
+                f"only one version has the file {in_quotes(file.path)}, so you can't select a part",
+                hint="leave out --pointer",
+                python="leave out the pointer",
+            )
+    return kept
