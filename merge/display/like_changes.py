@@ -16,7 +16,7 @@ from pyvcs.merge.table.dialect import plain
 _NUMBER = re.compile(rb"(-?\d{1,40})(?:\.(\d{1,40}))?")
 _DIGITS = re.compile(rb"\d{1,40}")
 _NEW_LEADING_ZEROS = ("zeros", True)
-_MISSING_FOR_PANDAS = frozenset(b"NA N/A n/a #N/A <NA> NULL null None NaN nan".split())
+_MISSING_FOR_PANDAS = frozenset(bytes.split(b"NA N/A n/a #N/A <NA> NULL null None NaN nan"))
 
 
 def may_be_damage(before: bytes, after: bytes) -> bool:
