@@ -17,6 +17,7 @@ from pyvcs.sync.storage.file_codec import new_key
 from pyvcs.sync.storage.open_storage import init_folder
 from support.people import ADA
 from support.replication.moto_service import MotoBucket, moto_bucket
+from support.terminals.terminal import Terminal
 
 pytestmark = pytest.mark.slow
 
@@ -89,13 +90,12 @@ def test_an_encrypted_folder_shows_its_key_after_a_lost_response(
     assert Repository.open(address).files() == []
 
 
-def test_conditional_writes_can_be_disabled(
-    bucket: MotoBucket, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setenv("AWS_CONDITIONAL_PUT", "disabled")
-    store = Repository.init(bucket.address())
-    store.save({"a": b"1"}, "first", request="1", author=ADA)
-    assert store.files() == ["a"]
+@pytest.mark.slow
+def test_conditional_writes_can_be_disabled(bucket: MotoBucket, tmp_path: Path) -> None:
+    address, terminal = bucket.address(), Terminal(tmp_path)
+    terminal.environ["AWS_CONDITIONAL_PUT"] = "disabled"
+    terminal.run_process("init", "--folder", address)  # A process reads that setting only once.
+    assert Repository.open(address).files() == []
 
 
 def test_a_service_without_conditional_writes_works_too(bucket: MotoBucket) -> None:
