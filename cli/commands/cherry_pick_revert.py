@@ -17,7 +17,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.operations.rewrite.cherry_pick import cherry_pick, revert
 from pyvcs.operations.rewrite.partial_revert import Files, Values
 from pyvcs.queries.branches import head, list_branches
-from pyvcs.queries.commit_files import read_commit
+from pyvcs.queries.parents import seen_parents
 from pyvcs.queries.revision import resolve_range
 from pyvcs.replica import Replica
 
@@ -131,7 +131,7 @@ def _check_no_paths(session: Session, words: Sequence[str]) -> None:
 
 def _may_be_merged_again(replica: Replica, sources: Collection[Oid]) -> bool:
     """Return whether a later merge could be expected to bring back a reverted commit."""
-    if any(len(read_commit(replica, oid).parents) > 1 for oid in sources):
+    if any(len(seen_parents(replica, oid)) > 1 for oid in sources):
         return True
     current = head(replica).branch
     return any(

@@ -154,3 +154,10 @@ def test_a_revert_of_a_counter_can_stop_at_a_conflict(
         terminal.run("resolve", "b.txt", "--ours")
     terminal.run("revert", answer)
     assert (terminal.read("a.json"), terminal.read("b.txt")) == (f'{{"paid": {paid}}}', "thanks\n")
+
+
+def test_redoing_a_payment_gives_no_hint_about_merged_branches(terminal: Terminal) -> None:
+    terminal.commit("pay", {"a.json": '{"paid": 50}'})
+    terminal.run("revert", "HEAD")
+    assert terminal.run("revert", "HEAD").err == ""
+    assert terminal.read("a.json") == '{"paid": 50}'

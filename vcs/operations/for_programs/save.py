@@ -140,7 +140,7 @@ def _attempt(
     if key and tip and (first_attempt := request.index.find(replica, tx.refs, key, branch=branch)):
         return retry_of(first_attempt)
     if tip and edit.onto is None and not policy.overwrites:
-        _check_are_new(replica, tip, edit.changed, branch=branch, may_repeat=policy.may_repeat)
+        _check_are_new(replica, tip, edit, branch=branch, may_repeat=policy.may_repeat)
     if key and tip:
         # Only a commit records the request. Without one, a retry could overwrite a later save.
         edit = replace(edit, may_change_nothing=True)
@@ -186,7 +186,7 @@ def _attempt(
 
 
 def _check_are_new(
-    replica: Replica, tip: Oid, changed: Changes, *, branch: str, may_repeat: bool
+    replica: Replica, tip: Oid, edit: NewEdit, *, branch: str, may_repeat: bool
 ) -> None:
     """Raise Refused if an edit would replace or delete something that exists in `tip`.
 
@@ -194,7 +194,7 @@ def _check_are_new(
     backend may share one.
     """
     store, tree = replica.store, replica.store.commit(tip).tree
-    for path, new in changed.items():
+    for path, new in edit.changed.items():
         old = content_at(store, tree, path)
         is_repeated = may_repeat and old == new
         if old is not None and not is_repeated:
