@@ -53,7 +53,12 @@ class _Version:
         return self.body.get(line, self.table.header)
 
     def cells(self, line: int | None) -> Cells:
-        return () if line is None else cells_of(self.table, self.row(line))
+        if line is None:
+            return ()
+        row = self.row(line)
+        cells = row.rstrip(b"\r\n").split(self.named.delimiter)
+        is_simple = len(cells) == len(self.columns) and b'"' not in row  # Most rows are.
+        return tuple(cells) if is_simple else cells_of(self.table, row)
 
     def width(self, line: int | None) -> int:
         return 0 if line is None else len(self.table.dialect.spelled_cells(self.row(line)))
@@ -71,10 +76,9 @@ class _Version:
     def records(self, *columns: Sequence[Any]) -> dict[int, Record]:
         """Return the rows for `match_records`, given the columns for each field of a `Record`."""
         key_of, selected_of, others_of = map(_picker, columns)
-        rows = ((line, cells_of(self.table, self.body[line])) for line in self.lines)
         return {
             line: Record(key if any(key := key_of(row)) else None, selected_of(row), others_of(row))
-            for line, row in rows
+            for line, row in zip(self.lines, map(self.cells, self.lines), strict=True)
         }
 
 

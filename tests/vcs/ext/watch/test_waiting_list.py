@@ -252,3 +252,24 @@ def test_a_file_that_is_emptied_after_the_poll_is_not_committed(
     laptop.poll()
     laptop.poll()
     assert (laptop.committed(path), laptop.committed("new")) == (FILES[path], "1\n")
+
+
+@pytest.mark.parametrize("command", [["add"], ["commit", "-m", "a price"]])
+def test_recording_one_value_does_not_release_the_rest_of_its_file(pair: Pair, command) -> None:
+    laptop, _ = pair
+    laptop.write("shop.json", '{"price": 1, "key": ""}')
+    assert arrived(pair, "shop.json") == '{"price": 1, "key": ""}'
+    laptop.write("shop.json", json.dumps({"price": 2, "key": KEY}))
+    laptop.once()
+    assert listed(laptop) == {"shop.json": SkipReason.SECRET}
+    laptop.run(*command, "shop.json", "--pointer", "/price")
+    assert "PRIVATE" not in arrived(pair, "shop.json")
+    assert "PRIVATE" not in arrived(pair, "shop.json")
+    assert listed(laptop) == {"shop.json": SkipReason.SECRET}
+
+
+def test_add_by_pointer_warns_that_the_watcher_commits_the_rest(pair: Pair) -> None:
+    laptop, _ = pair
+    laptop.commit("a shop", {"shop.json": '{"price": 1, "n": 1}'})
+    laptop.write("shop.json", '{"price": 2, "n": 2}')
+    assert "whether staged or not" in laptop.run("add", "shop.json", "--pointer", "/price").err
