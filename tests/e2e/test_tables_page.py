@@ -24,6 +24,12 @@ def test_the_page_runs_as_it_is_shown(tmp_path: Path) -> None:
 
 @pytest.mark.slow
 @pytest.mark.posix
+def test_the_page_about_single_values_runs_as_it_is_shown(tmp_path: Path) -> None:
+    check((ROOT / "docs/guides/values.md").read_text(encoding="utf-8"), Terminal(tmp_path))
+
+
+@pytest.mark.slow
+@pytest.mark.posix
 def test_the_history_of_a_value_in_the_page_for_scripts(tmp_path: Path) -> None:
     check((ROOT / "docs/reference/scripting.md").read_text(encoding="utf-8"), Terminal(tmp_path))
 
