@@ -10,4 +10,5 @@
 
 Changes only apply to the two versions that they came from. Bringing them to a third one is a merge.
 The merge engine never imports this package, so its guesses can't change a stored merge.
+Tests: tests/merge/values/, tests/cli/commands/test_pointers.py.
 """

@@ -9,8 +9,8 @@ from pyvcs.merge.file_format import format_of, is_binary
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.rules.rules import declared_key
 from pyvcs.merge.values.change import Change, Comparison
-from pyvcs.merge.values.selector import Selector, literal
-from pyvcs.paths.path_text import in_quotes, path_argument, printable
+from pyvcs.merge.values.selector import Selector, literal, on_one_line
+from pyvcs.paths.tree_paths import display
 
 _MAX_LISTED = 4
 
@@ -39,7 +39,7 @@ def compare(
 
         if is_binary(old or b"") or is_binary(new or b""):
             raise InvalidDocument(
-                f"{in_quotes(path)} has no rows, because a version is binary or in UTF-16",
+                f"{display(path)} has no rows, because a version is binary or in UTF-16",
                 hint="save it in UTF-8",
             )
         declared = declared_key(path, rules)
@@ -55,7 +55,7 @@ def compare(
         before = None if old is None else parse_document(path, old, like=after)
     except InvalidDocument as error:
         raise InvalidDocument(
-            f"{in_quotes(path)} has no values: {error.args[0]}",
+            f"{display(path)} has no values: {error.args[0]}",
             hint="a pointer needs a table, or a valid JSON, YAML, TOML or INI file",
         ) from None
     if format_of(path) == "toml" and (parsed := [each for each in (before, after) if each]):
@@ -86,7 +86,7 @@ class Selection:
         """Return the later version without the changes. Raises Refused if that needs a guess."""
         if tied := self.versions.linked(self.changes):
             raise Refused(
-                f"in {in_quotes(self.path)}, a rule ties {_listed(tied)} to your selection",
+                f"in {display(self.path)}, a rule ties {_listed(tied)} to your selection",
                 hint="select it, too, with another --pointer",
                 python="pass a list of pointers that selects it, too",
             )
@@ -104,7 +104,7 @@ def take(
     """
     selection = Selection(path, compare(path, source, into, rules, selected=pointers), pointers)
     if selection.unfit:
-        raise nothing_at(path, Selector.parse(selection.unfit[0]))
+        raise PathUnknown(f"{display(path)} has nothing at {on_one_line(selection.unfit[0])}")
     return selection.undone() if selection.changes else into, selection.changes
 
 
@@ -112,7 +112,7 @@ def without(path: bytes, versions: Comparison, changes: Collection[Change]) -> b
     """Return the later version without some changes. Raises Refused if they aren't separate."""
     if guesses := [change for change in changes if change.is_guess]:
         raise Refused(
-            f"in {in_quotes(path)}, it is unclear which records of the two versions belong together"
+            f"in {display(path)}, it is unclear which records of the two versions belong together"
             f" at {_listed(guesses)}",
             hint="in .pyvcs.toml, declare a field that never changes as their `identity`, and"
             " commit that; `pyvcs help rules` shows how",
@@ -120,15 +120,15 @@ def without(path: bytes, versions: Comparison, changes: Collection[Change]) -> b
         )
     if wider := [change for change in changes if change.is_wider]:
         raise Refused(
-            f"in {in_quotes(path)}, only one version has {_listed(wider)},"
+            f"in {display(path)}, only one version has {_listed(wider)},"
             " so you can't select a part of it",
-            hint=f"select all of it, as {printable(literal(wider[0].pointer))}",
+            hint=f"select all of it, as {on_one_line(literal(wider[0].pointer))}",
         )
     try:
         return versions.without(changes)
     except CannotWrite as error:
         raise Refused(
-            f"the selected values of {in_quotes(path)} can't be changed alone: {error.args[0]}",
+            f"the selected values of {display(path)} can't be changed alone: {error.args[0]}",
             hint="select the value around them, or the whole file",
             python="revert the change of the value around it, or pass the file in `paths`",
         ) from None
@@ -137,13 +137,4 @@ def without(path: bytes, versions: Comparison, changes: Collection[Change]) -> b
 def _listed(changes: Sequence[Change]) -> str:
     pointers = list(dict.fromkeys(change.pointer for change in changes))
     more = f" and {len(pointers) - _MAX_LISTED:,} more" if len(pointers) > _MAX_LISTED else ""
-    return printable(", ".join(pointers[:_MAX_LISTED])) + more
-
-
-def nothing_at(path: bytes, selector: Selector) -> PathUnknown:
-    """Return the error for a selector that leads nowhere."""
-    return PathUnknown(
-        f"{in_quotes(path)} has nothing at {printable(selector.pointer)}",
-        hint=f"`pyvcs blame {path_argument(path)} --pointer ''` lists all pointers",
-        python="`blame` lists all pointers",
-    )
+    return on_one_line(", ".join(pointers[:_MAX_LISTED])) + more

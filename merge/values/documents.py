@@ -31,8 +31,7 @@ from pyvcs.merge.sequence.matching import longest_increasing
 from pyvcs.merge.values.change import Change
 from pyvcs.merge.values.match_records import Matches, aligned
 from pyvcs.merge.values.records_in_lists import match_listed_records
-from pyvcs.merge.values.selector import Selector, fits, is_pattern, step_for
-from pyvcs.paths.path_text import printable
+from pyvcs.merge.values.selector import Selector, fits, is_pattern, on_one_line, step_for
 
 type _Step = Any
 """A key or an index, or None in a version that lacks the member."""
@@ -328,7 +327,7 @@ class DocumentComparison:
             is_unclear = len(found) > 1 and not is_pattern([step])
         if is_unclear:
             raise Usage(
-                f"{printable(join_pointer(slot.path))}/{printable(step)} fits several items",
+                f"{on_one_line(join_pointer(slot.path))}/{step} fits several items",
                 hint="write '#2' for the item with that index, or id=2 for the one with that id",
             )
         return found
@@ -346,7 +345,7 @@ class DocumentComparison:
             return found or gone
         if not (found[0].is_lone or self._is_same(found[0])):
             raise Usage(
-                f"{printable(join_pointer(slot.path))}/{index} fits a removed and an edited item",
+                f"{on_one_line(join_pointer(slot.path))}/{index} fits a removed and an edited item",
                 hint="select a record by its id, as in id=2, or select the whole list",
             )
         return gone + found

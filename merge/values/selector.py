@@ -38,6 +38,11 @@ def literal(pointer: str) -> str:
     return pointer.replace("*", "~2")
 
 
+def on_one_line(pointer: str) -> str:
+    """Return a pointer for a message, with its control characters escaped."""
+    return re.sub(r"[\x00-\x1f\x7f-\x9f]", lambda found: ascii(found[0])[1:-1], pointer)
+
+
 def is_pattern(steps: Iterable[str]) -> bool:
     """Return whether some steps can mean several values."""
     return any("*" in step for step in steps)

@@ -63,7 +63,7 @@ class _Version:
     def width(self, line: int | None) -> int:
         return 0 if line is None else len(self.table.dialect.spelled_cells(self.row(line)))
 
-    def title(self, column: int | None) -> SideValue:
+    def name(self, column: int | None) -> SideValue:
         return ABSENT if column is None else self.columns[column]
 
     def line(self, step: str) -> int | None:
@@ -172,7 +172,7 @@ class TableComparison:
         return plain(_NOT_ASCII.sub(b"?", cell) if self._has_two_encodings else cell)
 
     def _has_name(self, column: Pair, step: str) -> bool:
-        titles = self._old.title(column[0]), self._new.title(column[1])
+        titles = self._old.name(column[0]), self._new.name(column[1])
         return any(isinstance(title, str) and fits(step, title) for title in titles)
 
     def _selected_columns(self, selector: Selector) -> list[Pair]:
@@ -215,7 +215,7 @@ class TableComparison:
         return (record,) if (record := named.record(line)) else ()
 
     def _step(self, column: Pair) -> str:
-        title = self._old.title(column[0]) if column[1] is None else self._new.title(column[1])
+        title = self._old.name(column[0]) if column[1] is None else self._new.name(column[1])
         return escape_token(str(title))
 
     def _row_change(self, row: Pair) -> Change:
@@ -243,7 +243,7 @@ class TableComparison:
     def _column_changes(self, columns: list[Pair]) -> Iterator[Change]:
         """Yield the columns that were added, removed or renamed. Their values are their names."""
         for column in columns:
-            before, after = self._old.title(column[0]), self._new.title(column[1])
+            before, after = self._old.name(column[0]), self._new.name(column[1])
             if before != after:
                 source = None if None in column else f"/*/{escape_token(str(before))}"
                 yield Change(f"/*/{self._step(column)}", before, after, (), (None, column), source)
@@ -321,7 +321,7 @@ class TableComparison:
         for row in (header, *aligned(old.body, new.body, self._matches.pairs)):
             if row[0] is None and (row, None) in places:
                 continue
-            if row in taken or (is_reshaped and row[1] and new.row(row[1]).strip()):
+            if row in taken or (is_reshaped and row[1] and bytes.strip(new.row(row[1]))):
                 rows.append(self._row_with(row, taken[row], layout))
             elif row[1]:
                 rows.append(new.row(row[1]))

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Sequence
 
-from pyvcs.errors import Usage
+from pyvcs.errors import PathUnknown, Usage
 from pyvcs.merge.file_format import format_of
 from pyvcs.merge.json.value_rules import FileRules
-from pyvcs.merge.values.compare import Selection, compare, nothing_at
+from pyvcs.merge.values.compare import Selection, compare
 from pyvcs.merge.values.selector import Selector
-from pyvcs.paths.path_text import in_quotes
+from pyvcs.paths.path_text import in_quotes, path_argument, printable
 from pyvcs.queries.diff import FileDiff
 
 
@@ -28,7 +28,8 @@ def select_values(
     pointer fits none of the other files, and InvalidDocument if one can't be read. `check` gets
     each path and its new content first.
     """
-    selectors = list(map(Selector.parse, pointers))
+    for pointer in pointers:  # Even if no file has changed, it has to be a pointer.
+        Selector.parse(pointer)
     selections = {}
     for file in files:
         if file.path in named or _has_values(file):
@@ -41,9 +42,14 @@ def select_values(
                 file.path, old, new, rules(file), selected=pointers, is_reversed=is_reversed
             )
             selections[file.path] = Selection(file.path, versions, pointers)
-    for pointer, selector in zip(pointers, selectors, strict=True):
+    for pointer in pointers:
         if selections and all(pointer in each.unfit for each in selections.values()):
-            raise nothing_at(min(selections), selector)
+            path = min(selections)
+            raise PathUnknown(
+                f"{in_quotes(path)} has nothing at {printable(pointer)}",
+                hint=f"`pyvcs blame {path_argument(path)} --pointer ''` lists all pointers",
+                python="`blame` lists all pointers",
+            )
     return {path: selection for path, selection in selections.items() if selection.changes}
 
 
