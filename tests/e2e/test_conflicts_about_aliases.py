@@ -14,6 +14,7 @@ FORMATTED = "limits:\n  cpu: 1\n  disk: 10\nweb:\n  cpu: 1\n  disk: 10\n  port: 
 RAISED = BASE.replace("cpu: 1", "cpu: 4")
 NEW_USE = "db:\n  <<: *limits\nweb:"
 CAUSE = "one side has removed or renamed the anchor &limits"
+COPIED = "the other removed its anchor or gave that name to another value"
 
 
 def diverged(folder: Path, files: dict[str, tuple[str, str, str]]) -> Terminal:
@@ -34,20 +35,20 @@ def sync(bob: Terminal) -> str:
 
 
 @pytest.mark.parametrize(
-    ("hers", "his"),
+    ("hers", "his", "cause"),
     [
-        (FORMATTED, RAISED),
-        (FORMATTED, BASE.replace("web:", NEW_USE)),
-        (BASE.replace("&limits", "&l").replace("*limits", "*l"), RAISED + "db: *limits\n"),
+        (FORMATTED, RAISED, CAUSE),
+        (FORMATTED, BASE.replace("web:", NEW_USE), COPIED),
+        (BASE.replace("&limits", "&l").replace("*limits", "*l"), RAISED + "db: *limits\n", COPIED),
     ],
     ids=["dropped comment", "new alias", "renamed anchor"],
 )
-def test_a_conflict_of_lines_names_the_anchor(tmp_path: Path, hers: str, his: str) -> None:
+def test_a_conflict_blames_the_anchor(tmp_path: Path, hers: str, his: str, cause: str) -> None:
     bob = diverged(tmp_path, {"app.yml": (BASE, hers, his)})
     bob.write("base.yml", BASE)
     files = bob.run("merge-file", "app.yml", "base.yml", "../ann/app.yml", check=False)
-    for said in (files.err, sync(bob)):
-        assert CAUSE in said
+    for said in (files.err, sync(bob) + bob.run("conflicts", check=False).out):
+        assert cause in said
         assert "same key" not in said
 
 
@@ -75,7 +76,9 @@ def test_a_whole_file_and_a_new_entry_get_no_hint_to_take_a_side(tmp_path: Path)
         '{"a": {"n": 1, "tax": 2}, "b": {"n": 1, "tax": 2}}\n',
         '{"a": {"n": 1}, "b": {"n": 1}, "c": {"n": 1}}\n',
     )
-    app = BASE, FORMATTED, BASE.replace("web:", NEW_USE)
-    hint = sync(diverged(tmp_path, {"app.yml": app, "plans.json": plans})).split("hint: ")[-1]
+    app = BASE, RAISED, BASE.replace("80", "81")
+    rules = ('version = 1\n[[file]]\npath = "app.yml"\ndriver = "always-review"\n',) * 3
+    bob = diverged(tmp_path, {".pyvcs.toml": rules, "app.yml": app, "plans.json": plans})
+    hint = sync(bob).split("hint: ")[-1]
     assert "`pyvcs resolve app.yml plans.json`" in hint
     assert "take a side" not in hint

@@ -71,7 +71,9 @@ def test_status_says_that_a_sync_skipped_commits(tmp_path: Path, has_commits: bo
 
 
 def test_only_the_failure_of_a_watcher_never_expires() -> None:
-    state = WatcherState(("no stick",), (WatcherWarning(0, "took back"),), 0, "wrong key")
+    state = WatcherState(
+        ("no stick",), warnings=(WatcherWarning(0, "took back"),), stopped_ms=0, failure="wrong key"
+    )
     assert state.recent(MAX_WARNING_AGE_MS) == state
     assert not state.recent(MAX_WARNING_AGE_MS + 1).warnings
     assert state.recent(MAX_AGE_MS).waiting

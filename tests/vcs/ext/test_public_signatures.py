@@ -44,12 +44,14 @@ def functions_and_classes() -> Iterator[Any]:
             yield from members(each)
 
 
-def classes_in(hint: object) -> Iterator[type]:
+def classes_in(hint: object, aliases: tuple[object, ...] = ()) -> Iterator[type]:
+    if isinstance(hint, typing.TypeAliasType) and hint not in aliases:  # `Json` contains itself.
+        yield from classes_in(hint.__value__, (*aliases, hint))
     origin = typing.get_origin(hint) or hint
     if isinstance(origin, type) and origin.__module__.startswith("pyvcs"):
         yield origin
     for argument in hint if isinstance(hint, list) else typing.get_args(hint):
-        yield from classes_in(argument)
+        yield from classes_in(argument, aliases)
 
 
 def test_every_type_in_a_public_signature_or_field_is_public() -> None:

@@ -11,8 +11,6 @@ Source.      Shapiro et al., "Conflict-free Replicated Data Types" (2011): state
 Not handled. Authentication and storage: bring your own streams, and your own initial state.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import Callable, Sized

@@ -289,9 +289,9 @@ def test_a_rename_since_the_last_poll_of_1_0_0rc6_is_noticed(ann):
     assert ann.files == set()
 
 
-def test_windows_has_the_birth_in_the_time_of_change_before_python_3_12(monkeypatch):
+def test_windows_has_the_birth_in_nanoseconds(monkeypatch):
     """With a stand-in for the result of `lstat` on Windows."""
-    windows = SimpleNamespace(lstat=lambda _: SimpleNamespace(st_ctime_ns=7))
+    windows = SimpleNamespace(lstat=lambda _: SimpleNamespace(st_birthtime_ns=7))
     monkeypatch.setattr(birth, "os", windows)
     monkeypatch.setattr(birth, "sys", SimpleNamespace(platform="win32"))
     assert birth_ns(b"pay") == 7
