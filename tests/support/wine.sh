@@ -16,12 +16,15 @@ set -euo pipefail
 checkout=$(realpath "$(dirname "$(realpath "$0")")/../..")
 home=$checkout/build/windows
 python=$home/python
-version=$(cat "$checkout/.python-version")
+# pyvcs needs 3.15, but CI finds no build of it for Windows on conda-forge.
+version=${WINDOWS_PYTHON:-3.14}
+customize=$checkout/tests/support/wine_sitecustomize.py
 
 # Not in the checkout: it has a symlink to /, which the builder of the site would follow for ever.
 export WINEPREFIX=${WINEPREFIX:-/tmp/pyvcs-wine-$UID} WINEDEBUG=-all LC_ALL=C.UTF-8
 export WINEDLLOVERRIDES='mscoree,mshtml,winedbg.exe=' # no dialog may wait for a click
 export WINEPATH="Z:$python;Z:$python/Scripts;Z:$python/Library/bin"
+export PYTHONUTF8=1 # the default from Python 3.15 on
 unset PYTHONDONTWRITEBYTECODE
 
 # Python for Windows can't use a terminal or a file of Linux as its output, but it can use pipes.
@@ -46,6 +49,7 @@ install_python() {
   printf 'LIBRARY bcryptprimitives.dll\nEXPORTS\nProcessPrng = advapi32.SystemFunction036\n' \
     >"$home/random.def"
   ld -m i386pep --shared --entry 0 --output "$python/bcryptprimitives.dll" "$home/random.def"
+  cp "$customize" "$python/Lib/sitecustomize.py"
 }
 
 # uv picks the wheels for Windows from outside. Only pip inside makes pyvcs.exe and pytest.exe.
@@ -53,24 +57,26 @@ install_packages() {
   "${PYTHON:-python3}" -m venv "$home/uv"
   "$home/uv/bin/pip" install --quiet --disable-pip-version-check uv
   "$home/uv/bin/uv" pip install --quiet --python "$home/uv/bin/python" --only-binary :all: \
-    --python-platform windows --python-version $version --target "$python/Lib/site-packages" \
+    --python-platform windows --python-version "$version" --target "$python/Lib/site-packages" \
     --requirements "$checkout/pyproject.toml" --all-extras --group "$checkout/pyproject.toml:test" \
     --excludes <(echo pyvcs-store) pip setuptools
   in_wine python -m pip install --quiet --no-index --no-deps --no-build-isolation \
-    --no-warn-script-location --editable "Z:$checkout"
+    --ignore-requires-python --no-warn-script-location --editable "Z:$checkout"
 }
 
 for program in wine micromamba ld; do
   command -v $program >/dev/null || { echo "$program is not installed" >&2; exit 1; }
 done
 start_wine
-if [ ! "$home/installed" -nt "$checkout/pyproject.toml" ]; then
-  echo "installing into $home" >&2
+recipe=$(echo "$version" | cat - "$0" "$customize" "$checkout/pyproject.toml" | sha256sum)
+if [ "$(cat "$home/installed" 2>/dev/null)" != "$recipe" ]; then
+  echo "installing Python $version for Windows into $home" >&2
+  rm -f "$home/installed"
   mkdir -p "$home"
   { install_python; install_packages; } </dev/null >&2
   printf '#!/bin/sh\nexec "%s" python -P -m pyvcs "$@"\n' "$(realpath "$0")" >"$home/pyvcs"
   chmod +x "$home/pyvcs"
-  touch "$home/installed"
+  echo "$recipe" >"$home/installed"
 fi
 # With `-P`, the folders of the checkout are not importable as `merge` or `cli`.
 if [ "$1" = pytest ]; then set -- python -P -m "$@"; fi
