@@ -5,7 +5,7 @@ from __future__ import annotations
 import csv
 import io
 from collections import Counter
-from operator import itemgetter
+from operator import attrgetter, itemgetter
 
 import pytest
 from hypothesis import assume, given
@@ -23,6 +23,11 @@ ROWS = st.builds(
     lambda number, name: b"%d,%b" % (number, name), st.integers(0, 200), st.sampled_from(NAMES)
 )
 ODD_ROWS = st.sampled_from([b"", b"# part", b",more", b'7,"two\nlines"', b'8,"', b"9,x\r", HEADER])
+
+
+def insist(merged: Merged[bytes], side: str) -> bytes:
+    """Take a side, even if it would be refused because only lines can merge the table."""
+    return merged.take(attrgetter(side))
 
 
 @st.composite
@@ -96,7 +101,7 @@ def test_the_order_of_the_versions_does_not_decide_which_rows_stay(
     merged = merge(Versions(base, *sides).map(table_of))
     assert merged.is_clean or any(has_moved_lines(base, side) for side in sides)
     undisputed = [row for row in rows if rows[row] not in ("bo", "bt")]
-    ours, theirs = (Counter(merged.take(side).splitlines()[1:]) for side in ("ours", "theirs"))
+    ours, theirs = (Counter(insist(merged, side).splitlines()[1:]) for side in ("ours", "theirs"))
     assert ours & theirs == Counter(undisputed)
     assert ours - theirs <= Counter(sides[0])  # A side keeps a deleted row that it has moved.
     assert theirs - ours <= Counter(sides[1])
@@ -107,8 +112,8 @@ def test_it_does_not_matter_who_is_ours(texts: Versions[bytes]) -> None:
     merged = merge(texts)
     mirrored = merge(Versions(base=texts.base, ours=texts.theirs, theirs=texts.ours))
     assert len(merged.conflicts) == len(mirrored.conflicts)
-    assert merged.take("ours") == mirrored.take("theirs")
-    assert merged.take("theirs") == mirrored.take("ours")
+    assert insist(merged, "ours") == insist(mirrored, "theirs")
+    assert insist(merged, "theirs") == insist(mirrored, "ours")
 
 
 @given(untidy_tables(), st.sampled_from([b"# May", b"", b"sep=,"]))
@@ -117,7 +122,7 @@ def test_lines_above_the_header_change_no_result(texts: Versions[bytes], line: b
     above = line + (b"\r\n" if texts.base.startswith(HEADER + b"\r") else b"\n")
     plain, titled = merge(texts), merge(texts.map(lambda text: above + text))
     assert len(titled.conflicts) == len(plain.conflicts)
-    assert titled.take("ours") == above + plain.take("ours")
+    assert insist(titled, "ours") == above + insist(plain, "ours")
 
 
 @given(edited_rows(ROWS))
@@ -125,7 +130,10 @@ def test_each_row_has_the_bytes_of_a_side_and_no_new_row_is_lost(
     rows: Versions[list[bytes]],
 ) -> None:
     merged = merge(rows.map(table_of))
-    for text, side in ((merged.take("ours"), rows.ours), (merged.take("theirs"), rows.theirs)):
+    for text, side in (
+        (insist(merged, "ours"), rows.ours),
+        (insist(merged, "theirs"), rows.theirs),
+    ):
         result = text.split(b"\n")[1:-1]
         assert Counter(result) <= Counter(rows.ours + rows.theirs)
         assert set(side) - set(rows.base) <= set(result)
