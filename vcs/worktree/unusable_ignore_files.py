@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterable
 from enum import Enum
 
+from pyvcs.arguments import FilePath
 from pyvcs.merge.text.lines import is_utf8
 from pyvcs.objects.kind import Mode
 from pyvcs.paths.path_text import path_text
 from pyvcs.paths.tree_paths import folders_above, join
-from pyvcs.worktree.ignore_rules import IGNORE_FILES, local_excludes
+from pyvcs.worktree.git_excludes import content_or_empty
+from pyvcs.worktree.ignore_rules import IGNORE_FILES, has_rules, local_excludes
 from pyvcs.worktree.worktree import Worktree
 
 
@@ -62,3 +65,17 @@ def _has_rules_in_another_encoding(content: bytes) -> bool:
     # A byte order mark wouldn't tell: Windows PowerShell's `>>` appends UTF-16 to a file in UTF-8.
     rules = (line for line in content.split(b"\n") if not line.startswith(b"#"))
     return b"\0" in content or not (is_utf8(content) or all(map(is_utf8, rules)))
+
+
+def is_home_without_rules(folder: FilePath) -> bool:
+    """Return whether a folder contains your home folder, and has no `.pyvcsignore` with a rule."""
+    ignore_file = os.path.join(os.fsdecode(folder), ".pyvcsignore")
+    return contains_home(folder) and not has_rules(content_or_empty(ignore_file))
+
+
+def contains_home(folder: FilePath) -> bool:
+    """Return whether a folder is your home folder, or one above it."""
+    from pathlib import Path  # It is slow to import, and only a watched folder needs this.
+
+    home = Path(os.path.expanduser("~"))
+    return home.is_dir() and home.resolve().is_relative_to(Path(os.fsdecode(folder)).resolve())

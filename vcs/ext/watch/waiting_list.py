@@ -9,10 +9,9 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from typing import NamedTuple
 
-from pyvcs.ext.watch.guards import private_changes
-from pyvcs.ext.watch.guards.unguarded_files import unguarded_files
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.store.tree_files import Changes
+from pyvcs.operations.steps.private_changes import PRIVATE_CHANGES, copies, moved_edits
 from pyvcs.operations.steps.released_paths import related_names, released_paths
 from pyvcs.paths.tree_paths import path_prefixes
 from pyvcs.queries.renames import uncommitted_renames
@@ -50,15 +49,8 @@ class WatcherGuards:
     def review(self, replica: Replica, named: Collection[bytes] = ()) -> Review:
         """Scan the working tree, and apply all guards."""
         scan = WorktreeScan(replica, replica.refs.position.commit, named)
-        guards = (
-            private_changes.ignored_edits,
-            private_changes.uncovered_edits,
-            private_changes.pasted_secrets,
-            self._copies,
-            private_changes.moved_edits,
-            unguarded_files,
-        )
-        review = Review(replica, scan, guards)
+        guards = *PRIVATE_CHANGES, self._copies, moved_edits
+        review = Review(replica, scan, guards, is_unattended=True)
         review.apply(_deleted_together(review))
         return review
 
@@ -81,7 +73,7 @@ class WatcherGuards:
         return Release(names, refs.position, changes, files, unnamed) if changes else None
 
     def _copies(self, review: Review) -> Iterator[Hold]:
-        yield from private_changes.copies(review, self._originals)
+        yield from copies(review, self._originals)
         scan = review.scan
         self._originals = originals_to_remember(scan.worktree, scan.skips, self._originals)
         scan.skips.note_births()  # Nobody would see that a renamed file is about to be sent.

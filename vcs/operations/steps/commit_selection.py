@@ -17,11 +17,12 @@ from pyvcs.merge.conflicts.names import parse_conflict_name, path_before_aside, 
 from pyvcs.objects.store.tree_files import Changes
 from pyvcs.paths.path_text import in_quotes, path_argument, path_text
 from pyvcs.paths.tree_paths import base_name, folders_above, is_selected, is_within, join
-from pyvcs.queries.taken_changes import Selection, taken_changes
+from pyvcs.queries.taken_changes import Review, Selection, taken_changes
 from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
 from pyvcs.refs.ref import Refs
 from pyvcs.refs.stage import staged_files
 from pyvcs.replica import Replica
+from pyvcs.state.watcher import is_watched
 from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.skipped import GUESSES, HOW_TO_SHARE, Skipped, SkipReason, how_to_ignore
 from pyvcs.worktree.worktree import BARE_MARKERS, Worktree, belongs_to_repository
@@ -64,6 +65,8 @@ def select(
     forced: Collection[bytes],
     matched: Collection[bytes] = (),
     named: Collection[bytes] = (),
+    *,
+    is_unattended: bool = False,
 ) -> Selected:
     """Scan the working tree, and return the changes to commit under `paths` (default: all).
 
@@ -74,6 +77,8 @@ def select(
     """
     if take is Take.WORKTREE:
         scan = WorktreeScan(replica, refs.position.commit, named, forced)
+        if is_unattended:  # The watcher has applied the further guards, and chooses by itself.
+            return Selected(scan, {}, *taken_changes(replica, scan))
         return Selected(scan, {}, *_taken_at(replica, scan, paths, staged=()))
     scan = WorktreeScan(replica, refs.index, named, forced)
     if take is Take.NOTHING:
@@ -85,7 +90,7 @@ def select(
     }
     wanted = tracked_changes(scan) if take is Take.TRACKED else set()
     changes, skipped = (
-        _taken_at(replica, scan, paths, staged=staged) if paths else taken_changes(replica, scan)
+        _taken_at(replica, scan, paths, staged=staged) if paths else _recordable(replica, scan)
     )
     if take is Take.ALL:
         return Selected(scan, staged, changes, skipped)
@@ -100,6 +105,17 @@ def select(
         [change for change in changes if wanted & {change.path, subject_of(change.path)}],
         {path: reason for path, reason in skipped.items() if path in relevant},
     )
+
+
+def _recordable(replica: Replica, scan: WorktreeScan) -> Selection:
+    """Return the `taken_changes`, without the private ones if a watcher would send the commit."""
+    if not is_watched(replica.backend):
+        return taken_changes(replica, scan)
+    # Most commits are not in a watched folder, and needn't load these guards.
+    from pyvcs.operations.steps.private_changes import PRIVATE_CHANGES
+
+    review = Review(replica, scan, PRIVATE_CHANGES)
+    return Selection(review.changes, review.skipped)
 
 
 def tracked_changes(scan: WorktreeScan) -> set[bytes]:
@@ -180,7 +196,11 @@ def unconfirmed_paths(
     while True:  # The next scan looks into a large folder or bare repository, which may have a key.
         scan = WorktreeScan(replica, replica.refs.index, named, forced=found)
         skipped = changes_at(replica, scan, paths).skipped
-        new = stopping_paths(scan.worktree, skipped)
+        # An edit that waits in a watched folder stops no other file, as for the watcher.
+        unknown = {
+            path: why for path, why in skipped.items() if not scan.cache.get(subject_of(path))
+        }
+        new = stopping_paths(scan.worktree, unknown)
         if new.keys() <= found.keys():
             return found
         found |= new
@@ -198,6 +218,8 @@ def check_confirmed(
     if not stopping_paths(replica.worktree, skipped):
         return
     reasons = unconfirmed_paths(replica, paths, named)
+    if not reasons:
+        return
     lines = [f"  {path_text(path)} ({reasons[path].value})" for path in sorted(reasons)]
     ignore_it = f"check each path: {how_to_ignore(replica.worktree.ignore_file())}"
     if staging:
@@ -221,7 +243,7 @@ def _taken_at(
     Unlike `changes_at`, this raises PathUnknown for a path that doesn't exist.
     """
     if not paths:
-        return _without_earlier_edits(replica.refs, taken_changes(replica, scan))
+        return _without_earlier_edits(replica.refs, _recordable(replica, scan))
     selection = changes_at(replica, scan, paths)
     worktree = scan.worktree
     for path in paths:
@@ -235,7 +257,7 @@ def _taken_at(
 
 def changes_at(replica: Replica, scan: WorktreeScan, paths: Collection[bytes]) -> Selection:
     """Return the changes to commit and the skipped files under `paths`, which need not exist."""
-    changes, skipped = taken_changes(replica, scan)
+    changes, skipped = _recordable(replica, scan)
     worktree = scan.worktree
     all_spellings = {*paths, *_case_renames(worktree, changes, paths)}
 

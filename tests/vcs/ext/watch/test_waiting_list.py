@@ -9,10 +9,12 @@ from pathlib import Path
 
 import pytest
 
+from pyvcs import Repository
 from pyvcs.ext.watch import auto_commit
 from pyvcs.ext.watch.guards.settling import MAX_UNSETTLED_POLLS
 from pyvcs.worktree.skipped import SkipReason
 from pyvcs.worktree.unwanted_files import MANY_FILES
+from support.people import ADA
 from support.terminals.terminal import Terminal
 from support.terminals.watched_machines import Machine, two_machines
 
@@ -89,6 +91,56 @@ def test_an_entry_is_listed_until_you_add_it(
     assert "whether staged or not" not in laptop.run("add", entry).err
     assert arrived(pair, file) == laptop.read(file)
     assert entry not in listed(laptop)
+
+
+PRIVATE_CHANGES = [
+    ("cat ../key >> notes/a.md", "notes/a.md"),
+    ("echo a.md >> .pyvcs/exclude; echo more >> notes/a.md", "notes/a.md"),
+    ("mv private/diary notes/a.md", "notes/a.md"),
+    (": > .pyvcsignore", "private/diary"),
+]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("way", ["commit -am work", "commit -Am work", "add .; commit -m work", ""])
+@pytest.mark.parametrize(("command", "file"), PRIVATE_CHANGES)
+def test_no_other_commit_takes_a_private_change_unless_you_name_it(
+    pair: Pair, command: str, file: str, way: str
+) -> None:
+    laptop, _ = pair
+    laptop.type_line(command)
+    laptop.once()
+    laptop.write("notes/b.md", "an ordinary edit\n")
+    if way:
+        results = [laptop.run(*each.split()) for each in way.split(";")]
+        assert "not staged" in results[0].err or "not committed" in results[0].err
+    else:
+        with Repository.open(laptop.folder) as repository:
+            repository.commit("work", author=ADA)
+    assert laptop.committed("notes/b.md") == "an ordinary edit\n"
+    assert arrived(pair, file) == FILES.get(file)
+
+    laptop.run("commit", "-m", "on purpose", file)
+    assert arrived(pair, file) == laptop.read(file)
+
+
+def test_without_a_watcher_a_commit_takes_every_edit_as_in_git(tmp_path: Path) -> None:
+    ann = Terminal.init(tmp_path / "ann")
+    ann.commit("start", {"a": "1\n", "b": "1\n"})
+    ann.commit("edits", {"a": KEY, "b": "2\n", ".gitignore": "b\n"})
+    assert [ann.run("cat", f"main:{name}").out for name in "ab"] == [KEY, "2\n"]
+
+
+@pytest.mark.slow
+def test_the_hint_for_vanished_files_sends_no_key(pair: Pair) -> None:
+    laptop, _ = pair
+    laptop.type_line("cat ../key >> app/src/main.py")
+    laptop.once()
+    laptop.type_line("rm -r notes")
+    assert "`pyvcs commit -am delete`" in laptop.once().err
+    laptop.type_line("pyvcs commit -am delete")
+    assert arrived(pair, "notes/a.md") is None
+    assert arrived(pair, "app/src/main.py") == FILES["app/src/main.py"]
 
 
 @pytest.mark.slow

@@ -5,9 +5,8 @@
     overwritten_versions.py   keeps that version in a conflict
     own_writes.py             tells what a sync merged in from a further edit
     settling.py               holds back a file that is still being written
-    private_changes.py        holds back ignored edits, pasted secrets, and copies of ignored files
     closed_files.py           commits that a file has become private
-    unguarded_files.py        holds back new files while an ignore file is not in force
 
+The guards of private files are in operations/steps/, because other commits have them, too.
 Tests: tests/vcs/ext/watch/guards/, tests/vcs/ext/watch/.
 """

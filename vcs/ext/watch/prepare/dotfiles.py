@@ -10,7 +10,6 @@ from contextlib import suppress
 
 from pyvcs.errors import NotARepository, Refused
 from pyvcs.ext.watch.prepare.check_same_folder import RULE_FILES
-from pyvcs.ext.watch.prepare.scope import contains_home
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import file_at, files_of
 from pyvcs.paths.path_text import some_paths
@@ -22,6 +21,7 @@ from pyvcs.sync.connection import ConnectOptions
 from pyvcs.sync.transfer.merge_refs import are_related, heads_of
 from pyvcs.worktree.changes import oid_if_readable
 from pyvcs.worktree.ignore_rules import worktree_ignore
+from pyvcs.worktree.unusable_ignore_files import contains_home
 
 _MAX_NAMES = 50
 

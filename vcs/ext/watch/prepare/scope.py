@@ -16,8 +16,7 @@ from pyvcs.paths.tree_paths import file_argument
 from pyvcs.replica import Replica
 from pyvcs.state.remote import Remote
 from pyvcs.sync.guards.receivers import watched_remotes
-from pyvcs.worktree.git_excludes import content_or_empty
-from pyvcs.worktree.ignore_rules import has_rules
+from pyvcs.worktree.unusable_ignore_files import contains_home, is_home_without_rules
 
 
 def check_shares_only(replica: Replica, folder: FilePath, remote: Remote | None) -> None:
@@ -49,15 +48,3 @@ def check_home_has_ignore_file(folder: FilePath) -> None:
             hint="change to the folder that should sync; to sync dotfiles, first choose them in"
             f" {path / '.pyvcsignore'}",
         )
-
-
-def is_home_without_rules(folder: str | Path) -> bool:
-    """Return whether a folder contains your home folder, and has no `.pyvcsignore` with a rule."""
-    ignore_file = os.path.join(folder, ".pyvcsignore")
-    return contains_home(folder) and not has_rules(content_or_empty(ignore_file))
-
-
-def contains_home(folder: str | Path) -> bool:
-    """Return whether a folder is your home folder, or one above it."""
-    home = Path(os.path.expanduser("~"))
-    return home.is_dir() and home.resolve().is_relative_to(Path(folder).resolve())

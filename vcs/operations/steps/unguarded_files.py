@@ -1,4 +1,4 @@
-"""Find the new files that a watcher must not commit, because an ignore file is not in force.
+"""Hold the new files of a watched folder while an ignore file is not in force.
 
 A person sees what a commit takes, and can undo it before sending it. A watcher sends it at once.
 It can't know what the rules were meant to cover, so all new files below that ignore file wait.
@@ -15,7 +15,6 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from pyvcs.conflicts.open_conflicts import conflicts_in_worktree
-from pyvcs.ext.watch.prepare.scope import is_home_without_rules
 from pyvcs.paths.tree_paths import base_name, folder_of, is_within
 from pyvcs.queries.taken_changes import Review
 from pyvcs.queries.worktree_scan import WorktreeScan
@@ -23,7 +22,12 @@ from pyvcs.worktree.changes import new_files
 from pyvcs.worktree.ignore_rules import IGNORE_FILES, has_rules, local_excludes, read_rules
 from pyvcs.worktree.private_edits import edited_paths
 from pyvcs.worktree.skipped import HOW_TO_SHARE_ANYWAY, Hold, SkipReason
-from pyvcs.worktree.unusable_ignore_files import IgnoreProblem, ignore_files_above, problem_of
+from pyvcs.worktree.unusable_ignore_files import (
+    IgnoreProblem,
+    ignore_files_above,
+    is_home_without_rules,
+    problem_of,
+)
 
 _HOME_IGNORE_FILE = b".pyvcsignore"
 
@@ -86,6 +90,6 @@ def _problems(scan: WorktreeScan, ignore_files: list[bytes]) -> dict[bytes, Igno
             problems[path] = IgnoreProblem.CONFLICT
         elif problem := problem_of(worktree, path):
             problems[path] = problem
-    if is_home_without_rules(os.fsdecode(worktree.root)):
+    if is_home_without_rules(worktree.root):
         problems.setdefault(_HOME_IGNORE_FILE, IgnoreProblem.MISSING)
     return problems

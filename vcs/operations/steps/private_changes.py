@@ -1,16 +1,21 @@
-"""Hold the changes that may be private, although a commit by hand would take them, as git does."""
+"""Hold the changes of a watched folder that may be private. Elsewhere, commits take them like git.
+
+A watcher sends every commit within seconds, whoever has made it. So `add`, `commit` and the library
+have the `PRIVATE_CHANGES` guards, too.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
 from pyvcs.merge.conflicts.names import subject_of
-from pyvcs.queries.taken_changes import Review
+from pyvcs.operations.steps.unguarded_files import unguarded_files
+from pyvcs.queries.taken_changes import Guard, Review
 from pyvcs.worktree.changes import oid_if_readable
 from pyvcs.worktree.ignore_rules import committed_ignore, worktree_ignore
 from pyvcs.worktree.ignored_copies import Original, copies_of_ignored
 from pyvcs.worktree.private_edits import edited_paths, is_ignored_edit
-from pyvcs.worktree.skipped import Hold, SkipReason, as_arguments
+from pyvcs.worktree.skipped import HOW_TO_SHARE, Hold, SkipReason, as_arguments
 from pyvcs.worktree.unwanted_files import edits_that_add_a_secret
 
 
@@ -54,7 +59,10 @@ def pasted_secrets(review: Review) -> Iterator[Hold]:
     """Hold the edits that turn a committed file into a secret."""
     scan = review.scan
     pasted = edits_that_add_a_secret(scan.store, scan.worktree, scan.cache, review.changes)
-    yield Hold(SkipReason.SECRET, pasted)
+    yield Hold(SkipReason.SECRET, pasted, advice=f"take the secret out, or {HOW_TO_SHARE}")
+
+
+PRIVATE_CHANGES: tuple[Guard, ...] = ignored_edits, uncovered_edits, pasted_secrets, unguarded_files
 
 
 def copies(review: Review, remembered: Iterable[Original]) -> Iterator[Hold]:
