@@ -66,11 +66,15 @@ _ASSIGNMENT = (
 )
 _LOGIN_IN_URL = rb"://[^\s:/@]*:([^\s/@]+)@"
 _NO_VALUE = (
-    rb"(?i)[<{\[(!|>`].*|\$[{(].*|\$[a-z_]+(?:_\w+)?|%[\w(].*[%s]|ENC\[.*|(op|vault)://.*"
+    rb"(?i)[<{\[(!|>`](\D*|.* .*|.*[>)\]`]|\d-?)|\{(\{|\w+\}).*"
+    rb"|\$[{(].*|\$[a-z_]+(?:_\w+)?|%[\w(].*[%s]|ENC\[.*|(op|vault)://.*"
     rb"|\W+|x+|\d{1,3}|true|false|yes|no|on|off|null|none|todo|test"
     rb"|(.* )?(pass(word)?|secret|token|key)"
 )
-"""A variable, a nested or encrypted value, a switch, or words that stand for the real one."""
+"""A variable, a nested or encrypted value, a switch, or words that stand for the real one.
+
+A generated password can begin with a bracket or a `!`, too. But it has a digit, and no space.
+"""
 
 
 def has_token(text: bytes) -> bool:

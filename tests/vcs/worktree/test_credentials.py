@@ -67,6 +67,7 @@ def test_what_only_resembles_a_token_is_no_secret(text):
     ("path", "text"),
     [
         ("prod.env", "PORT=80\nDB_PASSWORD=hunter2\n"),
+        *(("prod.env", f"DB_PASSWORD='{first}xK9vq2Lm7'\n") for first in "!<>{[(|`"),
         ("prod.env.bak", "DB_PASS='$2b$hunter2'\r\n"),
         ("app/Staging.env", "DATABASE_URL=postgres://app:hunter2@db/app\n"),
         (".aws/credentials", "[default]\naws_secret_access_key = hunter2\n"),
@@ -96,6 +97,8 @@ def test_a_file_of_credentials_is_a_secret_if_it_sets_a_password(path, text):
         (".npmrc", "always-auth=true\n//host/:_authToken=${NPM_TOKEN}\n"),
         (".envrc", "export TOKEN=$(pass show api)\nexport SECRET=$OTHER\n"),
         ("secrets.yaml", "password: ENC[AES256_GCM,data:aHVu]\ntoken: {{ .Values.token }}\n"),
+        ("secrets.yaml", "password: !secret db1\ntoken: !vault |\nsecret: >2-\npass: {{ db1 }}\n"),
+        ("prod.env", "PASSWORD=<password 1>\nTOKEN=`pass show s3`\nSECRET={cipher}a1b2\n"),
         ("secrets.yaml", "password:\n  file: /run/password\n"),
         ("credentials.json", '{"token": null, "password": {"type": "string"}, "auth": false}'),
         ("credentials.json", '{"password": "Enter the password", "token": "API token"}'),
