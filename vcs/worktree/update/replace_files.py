@@ -211,7 +211,7 @@ class FileWriter:
             if after is not None and after != before:
                 with reading_file(path):
                     self._stage_file(path, after.mode, self._store.blob_stream(after.oid))
-        staged = list(map(self._worktree.absolute, self._staged.values()))
+        staged = list(self.staged.values())
         mark_unread(staged)
         try:
             flush_paths(staged)
@@ -222,6 +222,11 @@ class FileWriter:
                         self._folders.locate(path)  # It says so if something else is there now.
                         raise _edited(path) from None
             raise
+
+    @property
+    def staged(self) -> dict[bytes, bytes]:
+        """The absolute path of the temporary file for each path."""
+        return {path: self._worktree.absolute(each) for path, each in self._staged.items()}
 
     def rewrite(self, entry: WorktreeEntry, content: Iterable[bytes]) -> None:
         """Replace one file in a single step, with content that is not in the store."""

@@ -53,6 +53,7 @@ class WorktreeUpdater:
     """Applies the plans of its `planner` to one working tree, completely or not at all.
 
     It calls `warn` with what a person should know, such as files that the disk can't store.
+    For `on_staged`, see `Replica`.
     """
 
     def __init__(
@@ -63,12 +64,14 @@ class WorktreeUpdater:
         history: Callable[[], CommitHistory],
         progress: Progress,
         warn: Warn,
+        on_staged: Callable[[int, dict[bytes, bytes]], None] | None = None,
     ) -> None:
         self.planner = UpdatePlanner(store, worktree, stat_cache, history)
         self._store = store
         self._worktree = worktree
         self._progress = progress
         self._warn = warn
+        self._on_staged = on_staged
 
     @contextmanager
     def applying(
@@ -183,6 +186,8 @@ class WorktreeUpdater:
             return
         with writer:
             writer.stage(plan.replacements, self._progress)
+            if self._on_staged:
+                self._on_staged(last_operation + 1, writer.staged)
             write_journal(
                 self._store, self._worktree, plan.replacements, last_operation, plan.carried
             )

@@ -4,6 +4,7 @@ Idea.        A stale save can have the same bytes as a deliberate deletion. But 
              arrived, a program must first read the file (worktree/unread.py). If none has, the
              save is committed as it is, and the next commit adds a conflict with what it overwrote.
              Many editors save by renaming a new file over the old one, so we keep the old one open.
+             We open it even before it gets its name, since a save may come at once.
              The operation log says what else happens to the file until then: more may be merged
              into it, and it may be renamed. A record hands all that over to the next watcher.
 Invariant.   An arrival is followed until a program reads it, a command replaces it, or a commit
@@ -45,6 +46,9 @@ MAX_EDITED_FILES = 3000
 MAX_NEW_FILES = 200
 """The same for new files. They count apart, because no editor can have an old copy of them."""
 
+MAX_EXPECTED_FILES = 200
+"""How many files of one update to open in advance. The others are opened when it has ended."""
+
 MAX_OPERATIONS = 200
 """How far to look back in the operation log."""
 
@@ -85,11 +89,26 @@ class UnreadArrivals:
         self.is_running = False
         """Whether this belongs to a watcher that goes on, unless it is killed."""
         self._arrivals: dict[bytes, _Arrival] = {}
+        self._expected: dict[int, dict[bytes, FileIO]] = {}
+        """The files that updates are about to write, by the number of their operation."""
         self._last_operation = -1
         self._recorded: UnreadRecord | None = None
         self._follows_crash = False
         self._lock = threading.Lock()  # A slow sync has a thread of its own.
-        weakref.finalize(self, _close_all, self._arrivals)
+        weakref.finalize(self, _close_all, self._arrivals, self._expected)
+
+    def expect(self, operation: int, temporary_files: Mapping[bytes, bytes]) -> None:
+        """Open the files of an update before it renames them. This is for `Replica.on_staged`.
+
+        It must not take our lock: the update has that of the repository, which `update` may await.
+        """
+        _close(self._expected.pop(operation, {}).values())  # An earlier attempt has failed.
+        files = {}
+        for path, temporary in islice(temporary_files.items(), MAX_EXPECTED_FILES):
+            with suppress(OSError):
+                if is_unread(os.lstat(temporary)):
+                    files[path] = FileIO(temporary, opener=open_unnoticed)
+        self._expected[operation] = files
 
     def update(self, replica: Replica) -> None:
         """Follow what has arrived, and commit conflicts for what commits have overwritten unread.
@@ -106,6 +125,9 @@ class UnreadArrivals:
                 except PyvcsError:  # `gc` may have removed its commits.
                     self._forget(list(self._arrivals))
                 self._last_operation = operation.number
+            for number in list(self._expected):
+                if number <= self._last_operation:
+                    _close(self._expected.pop(number, {}).values())
             self._keep_to_limits()
             for path, arrival in list(self._arrivals.items()):
                 if not self._is_still_unseen(replica, path, arrival):
@@ -156,6 +178,11 @@ class UnreadArrivals:
         edited = {path: (before.get(path), new) for path, new in operation.files_after().items()}
         if operation.kind in _ARRIVALS:
             self._apply_update(replica, committed, edited)
+            expected = self._expected.get(operation.number, {})
+            for path in expected.keys() & self._arrivals.keys():
+                arrival = self._arrivals[path]
+                if arrival.file is None and not arrival.is_overwritten:
+                    arrival.file = expected.pop(path)
         elif operation.kind is OperationKind.COMMIT and committed:
             self._apply_commit(replica, operation, committed)
         else:
@@ -318,9 +345,16 @@ def _base(head: Mapping[str, Any]) -> WorktreeBase:
     return WorktreeBase(decode_position(head).commit, decode_held(head))
 
 
-def _close_all(arrivals: Mapping[bytes, _Arrival]) -> None:
-    for arrival in arrivals.values():
-        arrival.close()
+def _close_all(
+    arrivals: Mapping[bytes, _Arrival], expected: Mapping[int, Mapping[bytes, FileIO]]
+) -> None:
+    _close(arrivals.values())
+    _close(file for files in expected.values() for file in files.values())
+
+
+def _close(files: Iterable[_Arrival | FileIO]) -> None:
+    for file in files:
+        file.close()
 
 
 def _if_file(version: File | None) -> File | None:

@@ -16,6 +16,7 @@ from pyvcs.ext.watch.auto_commit import AutoCommitter
 from pyvcs.ext.watch.guards import overwritten_versions, unread_arrivals
 from pyvcs.replica import Replica
 from pyvcs.worktree import unread
+from pyvcs.worktree.update.replace_files import FileWriter, Replacement
 from support.terminals.watched_machines import Machine, two_machines
 from support.waiting import wait_until
 
@@ -266,6 +267,33 @@ def test_only_what_has_arrived_since_the_last_read_is_kept(pair: Pair) -> None:
 
 
 # -- whatever else happens before the save is committed ------------------------------------------
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_pushed", [False, True])
+@pytest.mark.parametrize("reloads", [False, True])
+def test_a_save_by_rename_may_come_before_the_sync_has_ended(
+    pair: Pair, monkeypatch: pytest.MonkeyPatch, *, reloads: bool, is_pushed: bool
+) -> None:
+    laptop, desktop = pair
+    put_all = FileWriter.put_all
+
+    def put_and_save(writer: FileWriter, files: list[Replacement]) -> None:
+        put_all(writer, files)
+        if reloads:
+            assert desktop.read("trip.md") == ARRIVED
+        by_rename(desktop, "trip.md", STALE)
+
+    laptop.write("trip.md", ARRIVED)
+    laptop.once()
+    if is_pushed:
+        laptop.run("sync", "--push", "../desktop")
+    with monkeypatch.context() as patch:
+        patch.setattr(FileWriter, "put_all", put_and_save)
+        desktop.once()
+    desktop.once()
+    assert desktop.committed("trip.md") == STALE
+    assert ("passports" in shown_conflicts(desktop)) != reloads
 
 
 def follow(machine: Machine) -> None:
