@@ -10,8 +10,7 @@ tests/laws/test_states.py crosses every command with every state.
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Iterable
 
 from pyvcs.errors import Refused, WouldOverwrite
 from pyvcs.objects.store.object_store import ObjectStore
@@ -23,9 +22,6 @@ from pyvcs.refs.stage import staged_files, unstaged_by
 from pyvcs.worktree.changes import version_of
 from pyvcs.worktree.held_files import check_not_held
 from pyvcs.worktree.worktree import Worktree
-
-if TYPE_CHECKING:
-    from pyvcs.worktree.update.plan_update import UpdatePlan
 
 _WAIT_FOR_A_MERGE = frozenset(
     ("cherry-pick", "filter", "merge", "rebase", "revert", "stash", "stash pop", "sync --reset")
@@ -81,16 +77,16 @@ def check_checkout(store: ObjectStore, worktree: Worktree, *, old: Refs, new: Re
 
 
 def check_held_files(
-    store: ObjectStore, command: str, *, old: Refs, new: Refs, update: UpdatePlan | None
+    store: ObjectStore, command: str, *, old: Refs, new: Refs, edited: Iterable[bytes]
 ) -> None:
-    """Raise Refused if a change stages or edits a file that stays held."""
+    """Raise Refused if a change stages a file that stays held, or if it is among the `edited`."""
     if not new.held:
         return
     if new.stage != old.stage:
         staged = staged_files(store, new).items() - staged_files(store, old).items()
         check_not_held(new.held, sorted(path for path, _ in staged))
-    if update is not None and update.checkout is None and command not in _MAY_EDIT_HELD_FILES:
-        check_not_held(new.held, (file.path for file in update.replacements))
+    if command not in _MAY_EDIT_HELD_FILES:
+        check_not_held(new.held, edited)
 
 
 def check_nothing_staged(store: ObjectStore, refs: Refs, command: str) -> None:
