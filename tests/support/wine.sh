@@ -43,7 +43,8 @@ start_wine() {
 install_python() {
   rm -rf "$python"
   micromamba create --yes --quiet --platform win-64 --prefix "$python" --channel conda-forge \
-    "python=$version" m2-bash
+    "python=$version" m2-bash ||
+    { echo "micromamba could not install Python $version for win-64" >&2; exit 1; }
   rm -rf "${python:?}/lib" # packages for all systems went there, and it would hide `Lib`
   # Libraries written in Rust ask for random bytes by a name that wine 8 doesn't know.
   printf 'LIBRARY bcryptprimitives.dll\nEXPORTS\nProcessPrng = advapi32.SystemFunction036\n' \
