@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import os
 from collections.abc import Sequence
+from contextlib import suppress
 
 from pyvcs.cli.commands.peers import peer_lines
 from pyvcs.cli.exit_codes import DONE, NEEDS_ATTENTION
 from pyvcs.cli.output import info
 from pyvcs.cli.session import Session
+from pyvcs.errors import PyvcsError
 from pyvcs.ext.watch.machines import ALONE
 from pyvcs.ext.watch.prepare.scope import check_shares_only
 from pyvcs.ext.watch.service import (
@@ -20,7 +22,9 @@ from pyvcs.ext.watch.service import (
     service_of,
     starts_at_boot,
 )
+from pyvcs.ext.watch.watcher import unsent_work_warnings
 from pyvcs.operations.remotes.settings import remote_called
+from pyvcs.paths.path_text import some_paths
 from pyvcs.paths.tree_paths import shell_word
 from pyvcs.queries.remotes import remotes
 from pyvcs.replica import Replica
@@ -126,11 +130,25 @@ def remove_service(session: Session) -> int:
         check_shares_only(session.replica, session.folder, None)
         service = service_before_move(session.replica) or service_of(session.replica)
     if service.is_installed:
+        arguments = service.arguments() or []
         service.uninstall()
         info(f"Stopped and disabled the service for {service.folder}; your files and history stay")
+        with suppress(PyvcsError, OSError):  # The repository may be gone.
+            _warn_of_unsent_work(Replica.open(service.folder, search=False), arguments)
     else:
         info(f"No service is installed for {service.folder}")
     return DONE
+
+
+def _warn_of_unsent_work(replica: Replica, arguments: Sequence[str]) -> None:
+    """Say what only this machine has. The service's log has it, too, but you may wipe the disk."""
+    state = WATCHER.read(replica.backend)
+    remote = next((word for word in arguments if not _is_option(word)), None)
+    for warning in unsent_work_warnings(replica, remote, commits=state.commits):
+        info(f"warning: {warning}; start the watcher again to retry")
+    if state.skipped:
+        paths = some_paths(sorted(state.skipped))
+        info(f"warning: the watcher has held back {paths}; `pyvcs status` says why")
 
 
 def has_lost_service(replica: Replica) -> bool:

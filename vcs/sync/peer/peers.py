@@ -7,13 +7,14 @@ never synced, so if it is lost, the user has to add those peers again.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, replace
 from typing import Any
 
 from pyvcs.errors import InvalidObject, NotFound, Refused
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.clock import Stamp
+from pyvcs.objects.oid import Oid
 from pyvcs.replica import Replica
 from pyvcs.state.address_secrets import check_no_secret, without_secret
 from pyvcs.state.remote_state import Negotiation, RemoteState
@@ -300,6 +301,11 @@ def commits_behind(replica: Replica, address: str) -> int | None:
     state = RemoteState.load(replica.backend, address)
     if state is None or state.negotiation is None:
         return None
+    return commits_since(replica, state.negotiation.heads)
+
+
+def commits_since(replica: Replica, heads: Iterable[Oid]) -> int:
+    """Count the commits that we would send to a peer that has these `heads`."""
     ours = replica.store.commits_of(heads_in(named_refs(offered_refs(replica))))
-    theirs = [oid for oid in state.negotiation.heads if replica.store.has(oid)]
+    theirs = replica.store.commits_of([oid for oid in heads if replica.store.has(oid)])
     return len(replica.history.missing(wants=ours, haves=theirs))

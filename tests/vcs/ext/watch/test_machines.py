@@ -15,6 +15,7 @@ from random import Random
 import pytest
 
 from pyvcs.ext.watch.gossip import Gossip, SyncAttempt
+from pyvcs.ext.watch.service import Service
 from pyvcs.replica import Replica
 from pyvcs.state.remote import Remote
 from pyvcs.sync.peer.transports.pipe import KeptPipes
@@ -115,8 +116,67 @@ def test_status_shows_no_error_for_a_laptop_that_calls(tmp_path: Path) -> None:
         once(laptop, *LIST[:2])
         once(laptop)
         said = desktop.run("status", check=False).out
-    assert "fine if it calls" in said
+    assert "Can't reach laptop:notes; that is fine if it connects" in said
     assert "Never reached" not in said
+
+
+def test_status_says_when_a_laptop_has_last_called_and_what_it_lacks(tmp_path: Path) -> None:
+    desktop, laptop = machine(tmp_path, "desktop"), machine(tmp_path, "laptop", "off")
+    with watching(desktop, *LIST[:2]):
+        wait_until(lambda: "255" in desktop.run("peers", check=False).out, "a call")
+        assert "Never reached laptop:notes" in desktop.run("status").out  # It may be mistyped.
+        once(laptop, *LIST[:2])
+    os.utime(desktop.folder / ".pyvcs/watcher-alive", (0, 0))  # The laptop has long been asleep.
+    last_call = r"(?m)^Another machine last connected at 2[-\d :]+"
+    assert re.search(f"{last_call}$", desktop.run("status").out)
+    desktop.write("new.md", "new\n")
+    once(desktop)
+    said = desktop.run("status").out
+    assert re.search(f"{last_call}; 1 commit since$", said)
+    assert "Never reached" not in said
+    once(laptop)
+    assert re.search(f"{last_call}$", desktop.run("status").out)
+
+
+def uninstall(here: Terminal) -> str:
+    """Remove a service of the folder, with a stand-in for systemd, and return the warnings."""
+    home = here.folder.parent
+    (home / "bin").mkdir(exist_ok=True)
+    (home / "bin/systemctl").write_text("#!/bin/sh\n")
+    (home / "bin/systemctl").chmod(0o755)
+    here.environ["PATH"] = f"{home / 'bin'}:{here.environ['PATH']}"
+    unit = home / ".config/systemd/user" / Service(os.path.realpath(here.folder)).name
+    unit.parent.mkdir(parents=True, exist_ok=True)
+    unit.touch()
+    done, _, warnings = here.run("watch", "--uninstall").err.partition("\n")
+    assert done.startswith("Stopped")
+    return warnings
+
+
+@pytest.mark.parametrize("retired_name", ["desktop", "laptop"])
+def test_a_machine_that_you_retire_warns_of_what_only_it_has(
+    tmp_path: Path, retired_name: str
+) -> None:
+    desktop, laptop = machine(tmp_path, "desktop"), machine(tmp_path, "laptop", "off")
+    retired = desktop if retired_name == "desktop" else laptop
+    with watching(desktop, *LIST[:2]):
+        wait_until(lambda: "255" in desktop.run("peers", check=False).out, "a call")
+        once(laptop, *LIST[:2])
+    once(desktop)
+    assert uninstall(retired) == ""
+
+    (tmp_path / "desktop/off").touch()
+    retired.write("last.md", "last words\n")
+    once(retired)
+    assert "not sent to any other machine" in uninstall(retired)
+
+    (tmp_path / "desktop/off").unlink()
+    once(laptop)
+    assert uninstall(retired) == ""
+
+    retired.write("passwords.kdbx", "secret\n")
+    once(retired)
+    assert "passwords.kdbx" in uninstall(retired)
 
 
 def test_a_machine_may_have_pyvcs_only_in_local_bin(tmp_path: Path) -> None:
@@ -422,6 +482,7 @@ def test_a_refused_key_is_a_problem_if_it_has_worked_before(tmp_path: Path) -> N
     with watching(laptop):
         wait_until(lambda: "desktop: Permission denied" in laptop.run("status").out, "the problem")
         assert "waiting" in laptop.run("status").out
+        assert "up to 10 minutes" in laptop.run("status").out  # So your repair may have worked.
 
 
 @pytest.mark.needs("ssh", "ssh-keygen")
