@@ -62,6 +62,7 @@ _COMMENT = rb"(?m)^[ \t]*[#;].*"
 _ASSIGNMENT = (
     rb"(?i)(?:pass(?:word|wd|phrase)|(?<![a-z])(?:pass|pwd?|auth)|secret|token"
     rb"|(?:api|access|secret|private|client)[_-]?key(?:[_-](?:base|data))?)"
+    rb"(?:[_-]?(?:prod(?:uction)?|live|stag(?:e|ing)|dev|test|old|new|\d+))?"  # but not `_FILE`
     rb"""["']?[ \t]*[=:][ \t]*["']?([^\s"',][^\r\n"',#]*)"""
 )
 _LOGIN_IN_URL = rb"://[^\s:/@]*:([^\s/@]+)@"

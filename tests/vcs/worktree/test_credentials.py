@@ -6,6 +6,7 @@ from string import ascii_uppercase
 
 import pytest
 
+from pyvcs.worktree.credentials import assigns_password
 from pyvcs.worktree.unwanted_files import is_secret
 from support.made_up_tokens import made_up_token
 
@@ -109,3 +110,9 @@ def test_a_file_of_credentials_is_a_secret_if_it_sets_a_password(path, text):
 )
 def test_settings_without_a_real_password_are_no_secret(path, text):
     assert not is_secret(path.encode(), text.encode())
+
+
+@pytest.mark.parametrize("name", [b"DB_PASSWORD_PROD", b"API_KEY_2", b"tokenStaging"])
+def test_the_name_of_a_password_may_end_in_its_stage(name):
+    assert assigns_password(b"app.env", name + b"=hunter2")
+    assert not assigns_password(b"app.env", name + b"_FILE=/run/db")
