@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from simulation.contents import Row, Tokens, column_of, header_in
-from simulation.row_merges import RowMerge
+from simulation.row_merges import RowMerge, ids_of
 from simulation.world import World
 
 
@@ -63,9 +63,23 @@ def _writes_in_a_lost_column(merge: RowMerge) -> bool:
         for column in map(column_of, set(old_header) - set(header)):
             # A column with a new name and new values may be another one.
             seems_removed = column not in map(column_of, header) or _has_written(side, base, column)
+            seems_removed |= _adds_a_second_value(column, base=base, renamer=side, writer=other)
             if seems_removed and _has_written(other, base, column):
                 return True
     return False
+
+
+def _adds_a_second_value(
+    column: str, *, base: list[Row], renamer: list[Row], writer: list[Row]
+) -> bool:
+    """Return whether a renamed column had one value in all rows, and the writer has another.
+
+    One value can't show that it is still the same column. A new row that repeats it must merge.
+    """
+    kept = ids_of(renamer)
+    old = [row[column] for row in base if row["id"] in kept and column in row]
+    has_one_value = len(old) > 1 and len(set(old)) == 1
+    return has_one_value and any(row[column] != old[0] for row in writer if column in row)
 
 
 def _has_written(side: list[Row], base: list[Row], column: str) -> bool:
