@@ -62,15 +62,20 @@ _COMMENT = rb"(?m)^[ \t]*[#;].*"
 _ASSIGNMENT = (
     rb"(?i)(?:pass(?:word|wd|phrase)|(?<![a-z])(?:pass|pwd?|auth)|secret|token"
     rb"|(?:api|access|secret|private|client)[_-]?key(?:[_-](?:base|data))?)"
+    rb"(?:[_-]?(?:prod(?:uction)?|live|stag(?:e|ing)|dev|test|old|new|\d+))?"  # but not `_FILE`
     rb"""["']?[ \t]*[=:][ \t]*["']?([^\s"',][^\r\n"',#]*)"""
 )
 _LOGIN_IN_URL = rb"://[^\s:/@]*:([^\s/@]+)@"
 _NO_VALUE = (
-    rb"(?i)[<{\[(!|>`].*|\$[{(].*|\$[a-z_]+(?:_\w+)?|%[\w(].*[%s]|ENC\[.*|(op|vault)://.*"
+    rb"(?i)[<{\[(!|>`](\D*|.* .*|.*[>)\]`]|\d-?)|\{(\{|\w+\}).*"
+    rb"|\$[{(].*|\$[a-z_]+(?:_\w+)?|%[\w(].*[%s]|ENC\[.*|(op|vault)://.*"
     rb"|\W+|x+|\d{1,3}|true|false|yes|no|on|off|null|none|todo|test"
     rb"|(.* )?(pass(word)?|secret|token|key)"
 )
-"""A variable, a nested or encrypted value, a switch, or words that stand for the real one."""
+"""A variable, a nested or encrypted value, a switch, or words that stand for the real one.
+
+A generated password can begin with a bracket or a `!`, too. But it has a digit, and no space.
+"""
 
 
 def has_token(text: bytes) -> bool:
