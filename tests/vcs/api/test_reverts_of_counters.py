@@ -161,3 +161,26 @@ def test_redoing_a_payment_gives_no_hint_about_merged_branches(terminal: Termina
     terminal.run("revert", "HEAD")
     assert terminal.run("revert", "HEAD").err == ""
     assert terminal.read("a.json") == '{"paid": 50}'
+
+
+def test_reverting_a_commit_of_another_branch_does_not_merge_that_branch(
+    terminal: Terminal,
+) -> None:
+    terminal.run("switch", "-c", "topic")
+    terminal.commit("a private draft", {"draft.txt": "draft\n"})
+    terminal.commit("pay", {"a.json": '{"paid": 50}'})
+    terminal.run("switch", "main")
+    terminal.run("cherry-pick", "topic")
+    terminal.run("revert", "topic")
+    assert terminal.read("a.json") == '{"paid": 0}'
+    assert "draft" not in terminal.run("log", "--oneline").out
+    terminal.run("merge", "topic")
+    assert terminal.read("draft.txt") == "draft\n"
+
+
+def test_the_log_shows_what_the_revert_of_a_counter_has_changed(terminal: Terminal) -> None:
+    terminal.commit("pay", {"a.json": '{"paid": 50}', "b.txt": "receipt\n"})
+    terminal.run("revert", "HEAD")
+    assert "-receipt" in terminal.run("log", "-p", "-1").out
+    for options in (["-S", "receipt"], ["--", "*.txt"]):
+        assert 'Revert "pay"' in terminal.run("log", "--oneline", *options).out

@@ -6,8 +6,9 @@ Idea.        A merge adds up what both sides have done to a counter, unless its 
              makes the identical commit, which thus becomes a merge base.
 Invariant.   The revert has the same files as without that parent. It has the form of a merged
              save, so it counts as one commit, whose changes are those since its first parent.
-Not handled. Reverts of different, overlapping parts of a commit. Reverts that are signed with
-             different keys, because a host may refuse a common revert without a signature.
+Not handled. Reverts of different, overlapping parts of a commit, or of one that the branch lacks.
+             Reverts that are signed with different keys, because a host may refuse a common revert
+             without a signature.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ from pyvcs.identity import Identity
 from pyvcs.merge.file.merge_file import merge_versions
 from pyvcs.merge.rules.rules import rules_for_path
 from pyvcs.merge.tree.side import rules_in
-from pyvcs.objects.commit import NONCE, Commit
+from pyvcs.objects.commit import NONCE, REVERT_AUTHOR, Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.tree_files import File, apply_changes, differences, file_at
@@ -29,13 +30,7 @@ from pyvcs.operations.steps.new_commit import CommitInfo, new_commit
 from pyvcs.replica import Replica
 from pyvcs.state.config import SIGN_KEY, is_on
 
-_AUTHOR = Identity("pyvcs revert", "revert@pyvcs.invalid")
 _BODY = "Each revert of the parent merges this same commit, so that a counter changes only once."
-
-
-def is_common_revert(commit: Commit) -> bool:
-    """Return whether a commit only serves as the second parent of reverts."""
-    return commit.author == _AUTHOR and len(commit.parents) == 1
 
 
 def common_revert(replica: Replica, patch: Patch, *, tip: Oid, person: Identity) -> Oid | None:
@@ -43,6 +38,8 @@ def common_revert(replica: Replica, patch: Patch, *, tip: Oid, person: Identity)
     if not patch.after:  # The files of a first commit are just deleted.
         return None
     tree_of, source = replica.history.graph.tree, patch.source
+    if not replica.history.is_ancestor(source, tip):  # The parent would merge that other branch.
+        return None
     overlay, after = patch.after_tree or (OverlayStore(replica.store), tree_of(patch.after[0]))
     files = _counted_files(overlay, before=tree_of(source), after=after, rules_of=tree_of(tip))
     if not files:
@@ -58,11 +55,11 @@ def common_revert(replica: Replica, patch: Patch, *, tip: Oid, person: Identity)
         source = commit.parents[1]
         files = files_in(overlay.commit(source).parents[0])
     tree = apply_changes(overlay, overlay, tree_of(source), files)
-    committer = person if is_on(replica.config, SIGN_KEY) else _AUTHOR
+    committer = person if is_on(replica.config, SIGN_KEY) else REVERT_AUTHOR
     info = CommitInfo(
         (source,),
         f'Revert the counters of "{commit.shown_subject}"\n\n{_BODY}',
-        _AUTHOR,
+        REVERT_AUTHOR,
         request_ms=commit.clock.milliseconds,
         has_old_message=True,
     )
