@@ -34,6 +34,7 @@ from pyvcs.merge.table.named_rows import (
     row_name,
     rows_of,
     start_of_name,
+    text_of,
     top_of,
 )
 from pyvcs.merge.table.preamble import split_preamble
@@ -182,8 +183,7 @@ def is_only_saved(old: bytes, new: bytes) -> bool:
     """
     if old.isascii() or is_utf8(old) == is_utf8(new):
         return is_respelled(old, new, is_saved=b"," in old)
-    texts = {cell.decode("utf-8" if is_utf8(cell) else "cp1252", "replace") for cell in (old, new)}
-    return len(texts) == 1
+    return text_of(old) == text_of(new)
 
 
 def _only_start(row: bytes, text: bytes) -> int | None:

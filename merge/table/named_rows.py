@@ -90,7 +90,15 @@ def first_lines(rows: Iterable[bytes]) -> list[int]:
 
 def start_of_name(name: str) -> bytes:
     """Return a text that a row with this name must contain, however it is quoted or encoded."""
-    return re.split('[,"\ufffd]', name, maxsplit=1)[0].encode(errors="replace")
+    return re.split(r'[,"]|[^\0-\x7f]', name, maxsplit=1)[0].encode()
+
+
+def text_of(cell: bytes) -> str:
+    """Return the text of a cell. If it is no UTF-8, it most likely has the encoding of Excel."""
+    try:
+        return cell.decode()
+    except UnicodeDecodeError:
+        return cell.decode("cp1252", "replace")
 
 
 def cells_of(table: KeyedTable, row: bytes) -> Cells:
@@ -103,7 +111,7 @@ def cells_of(table: KeyedTable, row: bytes) -> Cells:
 
 def row_name(key: Iterable[bytes]) -> str:
     """Return the first step of the pointer for a row with these cells in its key."""
-    return b",".join([cell.strip(b'" \r\n') for cell in key]).decode(errors="replace")
+    return text_of(b",".join([cell.strip(b'" \r\n') for cell in key]))
 
 
 class NamedRows:
@@ -122,8 +130,8 @@ class NamedRows:
         self._starts = first_lines(self._rows)
         self._first_index = len(self._rows) - len(table.body)
         self.columns = [
-            f"{name}.{number}" if number else name  # as pandas numbers a repeated name
-            for name, (_, number) in zip(table.names, table.columns, strict=True)
+            text_of(b"%b.%d" % (name, number) if number else name)  # as in pandas
+            for name, number in table.columns
         ]
 
     @property
@@ -191,7 +199,7 @@ class NamedRows:
     def value(self, address: Address) -> Json:
         """Return the text of a cell, or an object with the cells of a row."""
         cells = cells_of(self._table, self._rows[self._index(address.line)])
-        texts = [cell.decode(errors="replace") for cell in cells]
+        texts = list(map(text_of, cells))
         if address.column is None:
             return dict(zip(self.columns, texts, strict=True))
         return texts[address.column]

@@ -20,7 +20,14 @@ from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.table.dialect import Cells, plain, row_ending, without_ending
 from pyvcs.merge.table.keyed_table import KeyedTable
-from pyvcs.merge.table.named_rows import Address, NamedRows, TableKey, cells_of, key_of_table
+from pyvcs.merge.table.named_rows import (
+    Address,
+    NamedRows,
+    TableKey,
+    cells_of,
+    key_of_table,
+    text_of,
+)
 from pyvcs.merge.table.saved_form import in_one_form
 from pyvcs.merge.text.lines import LF, differ_in_encoding
 from pyvcs.merge.values.change import Change
@@ -235,8 +242,8 @@ class TableComparison:
             is_edit = old is None or new is None or not is_only_saved(old, new)
             if not is_edit and not (old or b"").isascii():
                 continue  # Only the encoding of the file has changed.
-            before = ABSENT if old is None else old.decode(errors="replace")
-            after = ABSENT if new is None else new.decode(errors="replace")
+            before = ABSENT if old is None else text_of(old)
+            after = ABSENT if new is None else text_of(new)
             pointer = f"{self._pointer(row)}/{self._step(column)}"
             yield Change(pointer, before, after, self._records(row), (row, column), is_edit=is_edit)
 
