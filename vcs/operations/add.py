@@ -85,6 +85,11 @@ def add(
         )
     unseen = [path for path in paths if path not in in_conflict and not _is_seen(scan, path)]
     ignored = _ignored_files(scan, unseen, force=force)
+    if only_values and ignored:
+        raise Usage(
+            f"only one version has the file {in_quotes(min(ignored))}, so you can't select a part",
+            hint="leave out --pointer",
+        )
     changes, skipped = changes_at(replica, scan, paths)
     check_no_new_conflict(changes, resolved=in_conflict)
     if new_files:

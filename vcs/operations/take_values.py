@@ -7,18 +7,21 @@ undoes them on the way from your file to the staged one.
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from contextlib import suppress
 from functools import partial
 
 from pyvcs.conflicts.open_conflicts import check_no_markers
 from pyvcs.conflicts.planned_files import PlannedFiles
-from pyvcs.errors import Usage
-from pyvcs.merge.values.compare import Selection
+from pyvcs.errors import InvalidDocument, Refused, Usage
+from pyvcs.merge.values.compare import Selection, compare
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import file_at
 from pyvcs.operations.restore import Restored, describe_replaced
 from pyvcs.operations.steps.recording import Contents
+from pyvcs.paths.path_text import in_quotes, path_argument
 from pyvcs.queries.commit_files import find_entry
-from pyvcs.queries.diff import FileDiff, diff_of_change
+from pyvcs.queries.diff import FileDiff, diff_commits, diff_of_change
+from pyvcs.queries.pathspec import Pathspec
 from pyvcs.queries.value_diff import in_both_versions, select_values
 from pyvcs.queries.worktree_diff import diff_worktree
 from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
@@ -61,6 +64,31 @@ def chosen_values(
     files = [diff_of_change(replica, edit) for edit in edits]
     selections = _select(replica, files, pointers, paths, replica.refs.index, is_reversed=True)
     return {path: selection.undone() for path, selection in selections.items()}
+
+
+def values_to_commit(
+    replica: Replica, paths: Sequence[bytes], pointers: Sequence[str], edits: Iterable[ChangedFile]
+) -> Contents:
+    """Like `chosen_values`, but raise Refused if the commit would include other, staged changes."""
+    chosen, refs = chosen_values(replica, paths, pointers, edits), replica.refs
+    for file in diff_commits(replica, refs.position.commit, refs.index, Pathspec(paths)):
+        if not _has_only(file, pointers):
+            raise Refused(
+                f"you have staged other changes of {in_quotes(file.path)}",
+                hint=f"commit them first, or run `pyvcs restore -S {path_argument(file.path)}`",
+            )
+    return chosen
+
+
+def _has_only(file: FileDiff, pointers: Sequence[str]) -> bool:
+    """Return whether some of the pointers select all changes of a file."""
+    if not (file.before and file.after and file.before.mode is file.after.mode):
+        return False
+    with suppress(InvalidDocument, Refused):
+        old, new = file.old(), file.new()
+        versions = compare(file.path, new, old, file.rules(), selected=pointers, is_reversed=True)
+        return Selection(file.path, versions, pointers).undone() == new
+    return False
 
 
 def _select(

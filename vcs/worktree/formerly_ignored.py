@@ -384,6 +384,7 @@ class SkipTracker:
         The repository must be locked, or this could release what an update has just recorded.
         """
         outdated = self.record.inodes.keys() - self._inodes.keys() - set(edited)
+        named = self.named.difference(uncommitted)
         declined = set(filter(self.is_released, uncommitted))
         unseen = self.record.reasons.keys() - self._inodes.keys()
         gone = set(filter(self._worktree.is_free, unseen)).difference(map(subject_of, uncommitted))
@@ -393,7 +394,7 @@ class SkipTracker:
         decided = {path for path in not_new if not self._worktree.is_free(path)}
 
         def updated(record: Record) -> Record:
-            released = self.named.union(filter(self.is_released, record.formerly_ignored))
+            released = named.union(filter(self.is_released, record.formerly_ignored))
             ignored = self._ignored(record.formerly_ignored)
             formerly_ignored = (record.formerly_ignored - released - ignored - gone) | declined
             inodes = _without(record.inodes, outdated - formerly_ignored)
@@ -411,7 +412,7 @@ class SkipTracker:
             )
 
         self._update(updated)
-        for path in self.named.difference(uncommitted):
+        for path in named:
             self._moves.has_moved_to(path)
         with suppress(OSError):  # At worst, you have to name a file again.
             self._moves.forget_found()

@@ -106,6 +106,57 @@ def test_add_and_commit_record_only_the_selected_values(ann) -> None:
     assert "new.csv" not in ann.run("ls-files").out
 
 
+def test_add_by_pointer_stages_no_ignored_file(ann) -> None:
+    ann.write(".gitignore", "local.json\n")
+    ann.write("local.json", '{"a": 1, "password": "x"}')
+    assert "only one version" in fails(ann, "add -f local.json --pointer /a")
+    assert ann.run("diff", "--staged").out == ""
+
+
+@pytest.mark.parametrize("staged", ["t.csv", "t.csv --pointer /a/zip", "notes.txt", "new.csv"])
+def test_commit_by_pointer_includes_nothing_else_that_is_staged(ann, staged) -> None:
+    ann.write("notes.txt", "b\n")
+    ann.write("new.csv", OLD)
+    ann.run("add", *staged.split())
+    assert "staged other changes" in fails(ann, "commit . --pointer /*/town -m towns")
+
+
+def test_commit_by_pointer_leaves_other_files_staged(ann) -> None:
+    ann.write("notes.txt", "b\n")
+    ann.run("add", "notes.txt")
+    ann.run("add", "t.csv", "--pointer", "/b/zip")
+    ann.run("commit", "t.csv", "--pointer", "/*/zip", "-m", "zips")
+    assert ann.run("cat", "HEAD:t.csv").out == "id,zip,town\na,8,Ayr\nb,12,Rye\n"
+    assert ann.run("status", "-s").out == "M  notes.txt\n M t.csv\n"
+
+
+@pytest.mark.parametrize("command", ["add t.csv", "commit t.csv -m x", "revert HEAD"])
+def test_undo_reverses_a_command_with_a_pointer(ann, command) -> None:
+    if "revert" in command:
+        ann.commit("damage", {})
+
+    def state() -> list[str]:
+        return [ann.read("t.csv"), ann.run("status", "-s").out, ann.run("log").out]
+
+    before = state()
+    ann.run(*command.split(), "--pointer", "/*/zip")
+    assert state() != before
+    ann.run("undo")
+    assert state() == before
+
+
+def test_pointers_have_the_names_of_a_table_in_latin_1(ann) -> None:
+    table = "name,Größe,Grüße\nMüller,%s,%s\nMöller,%s,%s\n"
+    ann.commit("sizes", {"l.csv": (table % ("01", "ä", "02", "ä")).encode("latin-1")})
+    ann.write("l.csv", (table % ("1", "ö", "2", "ö")).encode("latin-1"))
+    shown = ann.run("diff", "--pointer", "/Müller/Grüße", "l.csv").out
+    assert shown.endswith('~ /Müller/Grüße: "ä" -> "ö"\n')
+    assert "sizes" in ann.run("log", "l.csv", "--pointer", "/Möller/Größe").out
+    ann.run("restore", "l.csv", "--pointer", "/*/Größe", "--pointer", "/Möller/Grüße")
+    wanted = table % ("01", "ö", "02", "ä")
+    assert (ann.folder / "l.csv").read_bytes() == wanted.encode("latin-1")
+
+
 def test_for_add_a_number_means_the_position_in_your_file(ann) -> None:
     ann.run("add", "t.csv", "--pointer", "/#2/zip")
     ann.run("commit", "-m", "line")

@@ -325,3 +325,18 @@ def test_add_by_pointer_warns_that_the_watcher_commits_the_rest(pair: Pair) -> N
     laptop.commit("a shop", {"shop.json": '{"price": 1, "n": 1}'})
     laptop.write("shop.json", '{"price": 2, "n": 2}')
     assert "whether staged or not" in laptop.run("add", "shop.json", "--pointer", "/price").err
+
+
+@pytest.mark.parametrize("command", [["add"], ["commit", "-m", "a price"]])
+def test_recording_one_value_does_not_release_an_edit_that_was_ignored(pair: Pair, command) -> None:
+    laptop, _ = pair
+    laptop.write("shop.json", '{"price": 1, "pin": ""}')
+    arrived(pair, "shop.json")
+    laptop.write("private/shop.json", '{"price": 2, "pin": "1234"}')
+    laptop.once()
+    os.replace(laptop.folder / "private/shop.json", laptop.folder / "shop.json")
+    laptop.once()
+    assert listed(laptop) == {"shop.json": SkipReason.FORMERLY_IGNORED}
+    laptop.run(*command, "shop.json", "--pointer", "/price", check=False)
+    assert "1234" not in arrived(pair, "shop.json")
+    assert "1234" not in arrived(pair, "shop.json")

@@ -13,6 +13,7 @@ from pyvcs.operations.commit import commit_worktree
 from pyvcs.operations.rewrite.cherry_pick import cherry_pick, revert
 from pyvcs.operations.rewrite.rebase import rebase
 from support.people import ADA
+from support.terminals.terminal import Terminal
 
 
 @pytest.fixture
@@ -65,3 +66,29 @@ def test_a_retry_is_safe_after_a_rebase_has_straightened_its_merge(shop: Reposit
     rebase(replica_of(shop), "main")
     retry = shop.save({"order.json": {"paid": 110}}, "pay again", onto=shop.lookup(), request="50")
     assert (retry.is_retry, shop.read_json("order.json")) == (True, {"paid": 60})
+
+
+@pytest.mark.parametrize("squash", ["merge --squash work", "reset --soft main"])
+def test_a_retry_is_safe_after_a_squash_by_hand(
+    shop: Repository, tmp_path: Path, squash: str
+) -> None:
+    terminal, start = Terminal(tmp_path), shop.lookup()
+    if "reset" in squash:
+        terminal.run("switch", "work")
+    terminal.run(*squash.split())
+    terminal.write("news", "more\n")
+    terminal.run("add", "news")
+    terminal.run("commit", "-m", "both payments")
+    for amount in (10, 50):
+        order = {"order.json": {"paid": amount}}
+        assert shop.save(order, "pay again", onto=start, request=str(amount)).is_retry
+    assert shop.read_json("order.json") == {"paid": 60}
+
+
+def test_a_squash_that_you_give_up_has_saved_no_request(shop: Repository, tmp_path: Path) -> None:
+    terminal, start = Terminal(tmp_path), shop.lookup()
+    terminal.run("merge", "--squash", "work")
+    terminal.run("reset", "--hard")
+    terminal.commit("other", {"news": "more\n"})
+    shop.save({"order.json": {"paid": 10}}, "pay", onto=start, request="10")
+    assert shop.read_json("order.json") == {"paid": 10}
