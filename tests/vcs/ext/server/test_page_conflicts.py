@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import subprocess
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
 from pathlib import Path
 from typing import Any
@@ -15,6 +15,7 @@ from playwright.sync_api import expect
 from pyvcs.replica import Replica
 from pyvcs.sync.peer.push_rules import ALL_RIGHTS, READ_ONLY, Rights
 from support.browsers import Person
+from support.conflict_pages import diverged, owners_page, submit, type_into
 from support.people import files_in
 from support.processes import STOPPABLE_PYVCS, ask_to_stop
 from support.replication.servers import new_token, serving
@@ -41,37 +42,6 @@ SHOPS = (
     shop("8080", "Kiosk", "Tuesday", "3;10;"),
     shop('"8080"', "", "Friday", "5;7;"),
 )
-
-
-def diverged(folder: Path, versions: Sequence[Mapping[str, bytes]]) -> Terminal:
-    """Given base, ours and theirs, return a clone with ours, whose origin has theirs."""
-    base, ours, theirs = versions
-    ben, ada = Terminal.init(folder / "ben"), Terminal(folder / "ada")
-    ben.commit("Start", base)
-    ada.run("clone", "../ben", ".")
-    ben.commit("His change", theirs)
-    ada.commit("Her change", ours)
-    return ada
-
-
-@contextmanager
-def owners_page(browser: Any, terminal: Terminal) -> Iterator[Any]:
-    with Replica.open(terminal.folder) as replica, serving(replica, owner_token="secret") as url:
-        owner = Person(browser, url, "secret")
-        with closing(owner.context):
-            yield owner.page
-        assert owner.errors == []
-
-
-def type_into(card: Any, **fields: str) -> None:
-    if not card.locator("form").is_visible():
-        card.locator("summary").click()
-    for label, text in fields.items():
-        card.get_by_label(label).fill(text)
-
-
-def submit(card: Any) -> None:
-    card.get_by_role("button", name="Resolve with this").click()
 
 
 @pytest.mark.parametrize("command", ["pull", "watch --once"])
