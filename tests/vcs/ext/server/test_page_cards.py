@@ -52,3 +52,78 @@ def test_undo_reopens_only_the_last_choice_of_a_merge(browser: Any, tmp_path: Pa
         expect(page.locator(".said")).to_contain_text("committed")
     assert files_in(ada.folder) == {"a.json": b'{"n": 7}\n', "c.txt": b"6\n", "new.txt": b"his\n"}
     assert ada.run("status", "--short").out == ""
+
+
+@pytest.mark.parametrize("command", ["pull", "watch --once"])
+def test_after_you_delete_a_column_a_row_has_its_choices_in_the_new_columns(
+    browser: Any, tmp_path: Path, command: str
+) -> None:
+    base = b"sku,name,shelf,qty\nA1,tea,,3\nA2,jam,B2,4\nA3,oil,C1,5\nA4,salt,,6\n"
+    ours = b"sku,name,qty\nA1,tea,3\nA2,jam,4\nA3,oil,5\nA4,salt,60\n"
+    theirs = base.replace(b"tea,", b"tea,Z9").replace(b",6", b",61")
+    ada = diverged(tmp_path, [{"a.csv": each, "b.csv": each} for each in (base, ours, theirs)])
+    ada.run(*command.split(), check=False)
+    with owners_page(browser, ada) as page:
+        page.locator("#waiting a").click()
+        cards = page.locator(".conflict")
+        for left in (3, 2):
+            column = cards.filter(has_text="removed 'shelf'").first
+            buttons = column.locator(".side .actions button")
+            expect(buttons).to_have_text(["Delete the column", "Keep the column"])
+            expect(column.locator(".reverts")).to_contain_text("discards what was newly written")
+            buttons.first.click()
+            expect(cards).to_have_count(left)
+        expect(cards.first.get_by_role("columnheader")).to_have_text(["sku", "name", "qty"])
+        expect(cards.first.locator("tbody th")).to_have_text(["Yours", "Incoming", "Before"])
+        expect(cards.first.locator("tbody td:last-child")).to_have_text(["60", "61", "6"])
+        choose(cards.first, "Yours")
+        expect(cards).to_have_count(1)
+        type_into(cards, qty="62")
+        submit(cards)
+        expect(cards).to_have_count(0)
+    assert files_in(ada.folder) == {"a.csv": ours, "b.csv": ours.replace(b"60", b"62")}
+
+
+@pytest.mark.parametrize("command", ["pull", "watch --once"])
+def test_you_see_and_choose_each_disputed_cell_on_a_phone(
+    browser: Any, tmp_path: Path, command: str
+) -> None:
+    def table(cells: bytes) -> dict[str, bytes]:
+        return {"a.csv": b"sku,about,maker,fee,a/b*\nA1,%s\nA2,jam,Ayr,1,2\n" % cells}
+
+    about, maker = b"Darjeeling_first_flush_in_a_tin", b"Featherstonehaugh_and_daughters"
+    rows = b"tea,Hull,4,10", about + b",Hull,5,11", b"tea," + maker + b",6,12"
+    place = b'[[file.place]]\npointer = ""\nidentity = "sku"\n'
+    rules = {".pyvcs.toml": b'version = 1\n[[file]]\npath = "a.csv"\n' + place}
+    ada = diverged(tmp_path, [table(row) | rules for row in rows])
+    ada.run(*command.split(), check=False)
+    with owners_page(browser, ada) as page:
+        page.set_viewport_size({"width": 360, "height": 800})
+        page.locator("#waiting a").click()
+        card = page.locator(".conflict")
+        expect(card.locator("td mark")).to_have_text(["5", "11", "6", "12"])
+        expect(card.get_by_role("columnheader")).to_have_text(["sku", "fee", "a/b*"])
+        assert card.locator(".table").evaluate("box => box.scrollWidth <= box.clientWidth")
+        expect(card.locator(".reverts")).to_contain_text("undisputed edits of about, maker.")
+        card.locator(".cells .actions", has_text="a/b*").get_by_text("Incoming: 12").click()
+        expect(card.locator("td mark")).to_have_text(["5", "6"])
+        choose(card, "Yours")
+        expect(card).to_have_count(0)
+    assert files_in(ada.folder) == table(b",".join([about, maker, b"5,12"])) | rules
+    assert ada.run("status", "--short").out == ""
+
+
+def test_you_edit_a_row_that_has_crlf_in_its_cells(browser: Any, tmp_path: Path) -> None:
+    def table(fee: int, note: bytes = b"hot") -> dict[str, bytes]:
+        row = b'tea;"in\r\na pot";"%s\r\nor cold";%d\r\n' % (note, fee)
+        return {"a.csv": b"name;how;note;fee\r\n" + row + b"soup;;;1\r\n"}
+
+    ada = diverged(tmp_path, [table(4), table(5), table(6)])
+    ada.run("pull", check=False)
+    with owners_page(browser, ada) as page:
+        page.locator("#waiting a").click()
+        card = page.locator(".conflict")
+        type_into(card, fee="7", note='"warm"\nor cold')
+        submit(card)
+        expect(card).to_have_count(0)
+    assert files_in(ada.folder) == table(7, b'""warm""')

@@ -62,7 +62,7 @@ def test_you_resolve_values_lines_and_a_row_with_your_own(
         expect(port.locator(".origin a")).to_have_text(["Her change", "His change"])
         expect(title.locator(".side .disputed")).to_have_text(['"Kiosk"', '""'])
         expect(row.locator("> .table thead th")).to_have_text(["name", "price", "stock", "note"])
-        expect(row.locator("td mark")).to_have_text(["3", "7", "5", "7"])
+        expect(row.locator("td mark")).to_have_text(["3", "5"])
         expect(row.get_by_text("5", exact=True)).to_have_count(1)
         expect(row.locator("tbody td").first).to_have_text("<b>Tea")
 

@@ -5,5 +5,6 @@ cards.py describes a conflict, answered.py one that is gone, and once.py spots a
 tables.py parses CSV and TSV files, and table_views.py shows them and their changes.
 render.py turns Markdown and code into safe HTML. It also runs as a process, because a thread that
 is stuck in a regular expression can't be stopped. typed.py checks a resolution that you type.
+rows.py describes the cells of a row in conflict, and writes a row that you have edited.
 Tests: tests/vcs/ext/server/.
 """

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from contextlib import suppress
+from functools import cache
 
 from pyvcs.conflicts import open_conflicts
 from pyvcs.conflicts.current_content import CurrentContents
@@ -19,15 +20,18 @@ from pyvcs.ext.server.browse.merging import (
     UnmarkedFiles,
     in_worktree_json,
 )
+from pyvcs.ext.server.browse.rows import present_header, row_json
 from pyvcs.ext.server.browse.table_views import diff_json, dropped_json
-from pyvcs.ext.server.browse.tables import Row
-from pyvcs.ext.server.browse.typed import accepts_text, rows_below, table_header, typed_content
+from pyvcs.ext.server.browse.tables import rows_below
+from pyvcs.ext.server.browse.typed import accepts_text, table_header, typed_content
 from pyvcs.ext.server.documents import Documents, path_json
-from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
+from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict, TableCause
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.value_hunks import decode_content
+from pyvcs.merge.file_format import format_of
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.result import ConflictKind, Suggestion
+from pyvcs.merge.table.preamble import first_header
 from pyvcs.objects.oid import Oid
 from pyvcs.queries.diff import diff_commits, with_renames
 from pyvcs.queries.pathspec import Pathspec
@@ -52,9 +56,20 @@ def cards_in_merge(
 ) -> dict[OpenConflict, dict[str, Json]]:
     """Describe conflicts of a merge in progress, from its draft as far as that is up to date.
 
-    The draft lacks the conflicts that a key has narrowed.
+    The draft lacks the conflicts that a key or a cell has narrowed. It also has the old columns
+    of a table from which another choice has removed one.
     """
-    current = set(open_conflicts.conflicts_in_commit(documents.replica, draft))
+    replica = documents.replica
+    in_draft, on_disk = CommittedFiles(replica, draft), UnmarkedFiles(replica)
+
+    @cache
+    def has_other_columns(path: bytes) -> bool:
+        if format_of(path) != "table" or not (content := on_disk.read(path)):
+            return False
+        return first_header(content, ()) != first_header(in_draft.read(path) or b"", ())
+
+    listed = open_conflicts.conflicts_in_commit(replica, draft)
+    current = {each for each in listed if not has_other_columns(each.path)}
     cards = cards_of(documents, [each for each in selected if each in current], draft)
     cards |= cards_of(documents, [each for each in selected if each not in current], None)
     return {each: card | in_worktree_json(documents.replica, each) for each, card in cards.items()}
@@ -64,8 +79,8 @@ def resolution_of(
     files: PlannedFiles, details: ConflictDetails, take: Json
 ) -> bytes | Suggestion | None:
     """Return the resolution for the `take` of a request. Raises Usage if there is none."""
-    if isinstance(take, dict) and isinstance(text := take.get("text"), str):
-        return typed_content(files, details.conflict, text, is_exact=take.get("exact") is True)
+    if isinstance(take, dict):
+        return typed_content(files, details.conflict, take)
     return resolution_of_choice(files, details, take)
 
 
@@ -74,17 +89,22 @@ def _conflict(
 ) -> dict[str, Json]:
     conflict = details.conflict
     file = conflict_file_of(files, conflict)
-    header = table_header(file, conflict)
+    stored = table_header(file, conflict)
+    header = stored and present_header(details, stored)
 
-    def content_json(content: bytes) -> dict[str, Json]:
-        return _content(files, file, conflict, header, details.to_show(content))
+    def content_json(content: bytes, rows: bytes = b"") -> dict[str, Json]:
+        shape = _content(files, file, conflict, details.to_show(content))
+        if header and "text" in shape:
+            found = rows_below(header, conflict.path, rows or content) or []
+            shape["rows"] = [list(row.cells) for row in found]
+        return shape
 
     def fits_json(take: Json) -> dict[str, Json]:
         return {"fits": still_fits(files, current, details, take)}
 
     sides = [
         _side(documents, details, number)
-        | content_json(details.sides[number - 1].content)
+        | content_json(details.sides[number - 1].content, details.sides[number - 1].rows)
         | fits_json(number)
         for number in side_numbers(details)
     ]
@@ -111,7 +131,12 @@ def _conflict(
         shape["current"] = content_json(current.of(conflict) or b"")
     if edit := _edit_against_deletion(documents, files, details):
         shape["edit"] = edit
-    if header and not is_cut:
+    if problem := conflict.table_problem:
+        shape["cause"] = problem.cause.value
+        if problem.cause is TableCause.DROPPED_COLUMN:
+            shape["removal"] = {"side": problem.actor + 1, "columns": len(problem.about)}
+    if stored and header and not is_cut:
+        shape |= row_json(files, conflict, stored=stored, present=header)
         shape["columns"] = list(header.cells)
         shape["key"] = list(_key_of_rows(details))
     is_renamed = conflict.kind in (ConflictKind.RENAME_RENAME, ConflictKind.RENAME_DELETE)
@@ -123,7 +148,7 @@ def _conflict(
     is_new_document = conflict.pointer == "" and not conflict.hunk.base
     is_new_file = conflict.kind is ConflictKind.ADD_ADD or is_new_document
     if is_renamed or (is_about_content and not is_new_file and not conflict.is_only_moved):
-        shape["base"] = content_json(details.base) | fits_json("base")
+        shape["base"] = content_json(details.base, details.base_rows) | fits_json("base")
     if details.may_keep_both or details.is_about_lookalikes:
         both = chosen_content(files, conflict, "both", details.ours)
         shape["both"] = content_json(both or b"") | fits_json("both")
@@ -177,18 +202,14 @@ def _key_of_rows(details: ConflictDetails) -> Sequence[str]:
 
 
 def _content(
-    files: PlannedFiles,
-    conflict_file: ConflictFile,
-    conflict: OpenConflict,
-    header: Row | None,
-    content: bytes,
+    files: PlannedFiles, conflict_file: ConflictFile, conflict: OpenConflict, content: bytes
 ) -> dict[str, Json]:
     """Return the `value`, `lines`, `file` or `path` of a resolution; nothing if it removes."""
     value = decode_content(conflict.form, content)
     if not isinstance(value, bytes):
         return _value(value)
     if conflict.form in (ConflictForm.LINES, ConflictForm.FILES):
-        return _lines(conflict_file, conflict, header, content)
+        return _lines(conflict_file, conflict, content)
     shape: dict[str, Json] = {"path": path_json(content)}
     is_version = conflict.kind in (ConflictKind.COPY, ConflictKind.MODIFY_DELETE)
     if is_version and (file := files.file(content)):
@@ -196,16 +217,11 @@ def _content(
     return shape
 
 
-def _lines(
-    file: ConflictFile, conflict: OpenConflict, header: Row | None, content: bytes
-) -> dict[str, Json]:
-    """Return the `lines` to show. Unless they are `cut`, add their `text` and a table's `rows`."""
+def _lines(file: ConflictFile, conflict: OpenConflict, content: bytes) -> dict[str, Json]:
+    """Return the `lines` to show. Unless they are `cut`, add their `text`."""
     shape = hunks(side_excerpt(file, conflict.hunk, content))
     if not shape["cut"]:
         shape["text"] = content.decode("utf-8-sig", "replace")
-        if header:
-            rows = rows_below(header, conflict.path, content) or []
-            shape["rows"] = [list(row.cells) for row in rows]
     return shape
 
 

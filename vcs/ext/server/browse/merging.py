@@ -7,6 +7,8 @@ but not a rebase, cherry-pick or revert.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from pyvcs.conflicts.open_conflicts import conflicts_listed_in
 from pyvcs.conflicts.plan_resolutions import SideChoice
 from pyvcs.conflicts.planned_files import CommittedFiles, PlannedFiles
@@ -89,9 +91,12 @@ def _state_of_markers(replica: Replica, conflict: OpenConflict, content: bytes) 
     return "removed" if had_markers else None
 
 
-def resolve_in_draft(replica: Replica, draft: Oid, fingerprint: str, take: Json) -> Oid | None:
+def resolve_in_draft(
+    replica: Replica, draft: Oid, fingerprint: str, take: Json, pointers: Sequence[str]
+) -> Oid | None:
     """Resolve a conflict in the working tree, and return the commit if that finishes the merge.
 
+    With `pointers`, a side decides only some cells of a row.
     Raises Usage for an invalid `take`, NotFound if the conflict is gone, and Refused if the choice
     doesn't fit the file.
     """
@@ -102,13 +107,13 @@ def resolve_in_draft(replica: Replica, draft: Oid, fingerprint: str, take: Json)
     if take == "suggestion":
         accept_suggestions(replica, conflict.path, hunk_id=conflict.hunk.id)
     elif type(take) is int:
-        resolve(replica, conflict.path, hunk_id=conflict.hunk.id, take=take)
+        resolve(replica, conflict.path, hunk_id=conflict.hunk.id, pointers=pointers, take=take)
     elif isinstance(take, str) and take in _CHOICES:
         resolve(replica, conflict.path, hunk_id=conflict.hunk.id, take=_CHOICES[take])
-    elif isinstance(take, dict) and isinstance(text := take.get("text"), str):
+    elif isinstance(take, dict):
         is_in_draft = conflict in conflicts_listed_in(replica.store, draft, conflict.file)
         files = CommittedFiles(replica, draft) if is_in_draft else UnmarkedFiles(replica)
-        content = typed_content(files, conflict, text, is_exact=take.get("exact") is True)
+        content = typed_content(files, conflict, take)
         if conflict.form is ConflictForm.VALUES:
             resolve(replica, conflict.path, hunk_id=conflict.hunk.id, value=content)
         else:

@@ -42,6 +42,12 @@ def read_table(path: bytes, content: bytes, key: Sequence[str] = ()) -> list[Row
     return rows if len(widths) == 1 and rows[0].cells else None
 
 
+def rows_below(header: Row, path: bytes, lines: bytes) -> list[Row] | None:
+    """Return the rows in some lines of a table, or None if they don't fit its columns."""
+    rows = read_table(path, header.text.encode() + lines)
+    return None if rows is None else rows[1:]
+
+
 def _rows(content: bytes, key: Sequence[str]) -> list[Row] | None:
     """Do `read_table` for a table whose rows may have different lengths."""
     preamble, table = split_preamble(content, key)

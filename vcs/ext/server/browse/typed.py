@@ -8,12 +8,14 @@ from pyvcs.conflicts.moved_records import file_following_moves
 from pyvcs.conflicts.plan_resolutions import conflict_file_of
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.errors import InvalidDocument, Usage
-from pyvcs.ext.server.browse.tables import Row, read_table
+from pyvcs.ext.server.browse.rows import written_row
+from pyvcs.ext.server.browse.tables import Row, read_table, rows_below
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.names import has_markers
 from pyvcs.merge.conflicts.take_sides import take_sides
 from pyvcs.merge.json.parse_json import parse_value
+from pyvcs.merge.json.value import Json
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.text.lines import LF, encode_merged, line_ending
 from pyvcs.paths.path_text import in_quotes
@@ -43,20 +45,19 @@ def table_header(file: ConflictFile, conflict: OpenConflict) -> Row | None:
     return rows[0] if are_rows else None
 
 
-def rows_below(header: Row, path: bytes, lines: bytes) -> list[Row] | None:
-    """Return the rows in some lines of a table, or None if they don't fit its columns."""
-    rows = read_table(path, header.text.encode() + lines)
-    return None if rows is None else rows[1:]
+def typed_content(files: PlannedFiles, conflict: OpenConflict, take: dict[str, Json]) -> bytes:
+    """Return the JSON or the lines for the `text` or `row` of a request. Raises Usage.
 
-
-def typed_content(
-    files: PlannedFiles, conflict: OpenConflict, text: str, *, is_exact: bool
-) -> bytes:
-    """Return the JSON or the lines that resolve a conflict. Raises Usage for an invalid text.
-
-    Lines get the line endings of the file, unless the text `is_exact`.
+    Lines get the line endings of the file, unless the text is `exact`.
     """
     file = conflict_file_of(files, conflict)
+    match take:
+        case {"row": list(values)}:
+            text, is_exact = written_row(table_header(file, conflict), conflict, values), True
+        case {"text": str(text)}:
+            is_exact = take.get("exact") is True
+        case _:
+            raise Usage(f"this conflict has no resolution {take!r}")
     if not accepts_text(file, conflict):
         raise Usage("you can't type a resolution for this conflict", hint="take a side")
     try:

@@ -35,14 +35,13 @@ export function typedForm(conflict, send) {
 }
 
 // An editor has a `name`, `fields` that start with a side, and a function to `read` them.
-function editorFor({pointer, sides, base, current, columns}) {
+function editorFor({pointer, sides, base, current, columns, row_columns: order}) {
   if (pointer !== null) {
     const versions = [current ?? {}, ...sides].filter(side => 'value' in side);
     return valueEditor(versions.map(side => side.value));
   }
   const first = sides.find(side => side.text) ?? sides[0];
-  if (first.rows?.[0]?.length && sides.every(side => side.rows.length <= 1))
-    return rowEditor(columns, [first, ...sides].filter(isOneRow), base);
+  if (order && isOneRow(first)) return rowEditor(columns, order, sides.filter(isOneRow), base);
   const {label, read} = field('The lines as they should be', first.text, 'textarea');
   // If the lines have no end, only the server knows which one new lines should get.
   const exact = first.text.includes('\n');
@@ -67,50 +66,21 @@ function valueEditor(values) {
 
 // The fields start with the edits of all sides. Those that are disputed have a mark. If none is,
 // all edits have one, because they may not fit together.
-function rowEditor(columns, sides, base) {
-  const rows = sides.map(parseRow),
-    old = isOneRow(base) ? parseRow(base).cells : [];
-  const versions = columns.map((_, n) => rows.map(row => row.cells[n]));
-  const changes = versions.map((cells, n) => cells.filter(({value}) => value !== old[n]?.value));
-  const counts = changes.map(cells => new Set(cells.map(cell => cell.value)).size);
+// The server writes the row. `order` has the columns that it expects, and null for one that is gone.
+function rowEditor(columns, order, sides, base) {
+  const old = isOneRow(base) ? base.rows[0] : [];
+  const versions = columns.map((_, n) => sides.map(side => side.rows[0][n]));
+  const changes = versions.map((cells, n) => cells.filter(cell => cell !== old[n]));
+  const counts = changes.map(cells => new Set(cells).size);
   const hasDispute = counts.some(count => count > 1);
   const isMarked = n => counts[n] > (hasDispute ? 1 : 0);
   const name = n => (isMarked(n) ? element('mark', {}, columns[n]) : columns[n]);
-  // A side may have changed only the quotes of a cell.
-  const cells = versions.map(
-    (all, n) => changes[n][0] ?? all.find(({text}) => text !== old[n]?.text) ?? all[0],
-  );
-  const fields = cells.map((cell, n) => field(name(n), cell.value));
-  const [{delimiter, ending}] = rows;
-  const written = ({read}, n) => cellText(read(), [cells[n], ...versions[n]], delimiter);
+  const fields = versions.map((cells, n) => field(name(n), changes[n][0] ?? cells[0]));
   return {
     name: 'Edit the row',
-    fields: fields.map(({label}) => label),
-    read: () => ({text: fields.map(written).join(delimiter) + ending, exact: true}),
+    fields: fields.filter((_, n) => order.includes(n)).map(({label}) => label),
+    read: () => ({row: order.map(n => (n === null ? null : fields[n].read()))}),
   };
-}
-
-const quoted = value => `"${value.replaceAll('"', '""')}"`;
-
-// Return the `cells` of a side's row, each with its `value` and its `text` in the file.
-function parseRow({text: row, rows: [values]}) {
-  let position = 0;
-  let delimiter = ',';
-  const cells = values.map((value, n) => {
-    const text = row[position] === '"' ? quoted(value) : value;
-    position += text.length;
-    if (n < values.length - 1) delimiter = row[position++];
-    return {value, text};
-  });
-  return {cells, delimiter, ending: row.slice(position)};
-}
-
-// Write a value as the first of a cell's `versions` that has it. A new one keeps the quotes.
-function cellText(value, versions, delimiter) {
-  const known = versions.find(cell => cell.value === value);
-  if (known) return known.text;
-  const needsQuotes = [delimiter, '"', '\n', '\r'].some(each => value.includes(each));
-  return needsQuotes || versions[0].text.startsWith('"') ? quoted(value) : value;
 }
 
 function field(name, value, tag = /[\r\n]/.test(value) ? 'textarea' : 'input') {

@@ -43,7 +43,7 @@ export const textsWithoutForm = list =>
           `You typed this for a conflict in ${path} that has changed or isn't listed here. ` +
             'It is not saved.',
         ),
-        element('pre', {}, read().text),
+        element('pre', {}, read().text ?? read().row.join('\t')),
         button('Discard', discard),
       );
       return section;
