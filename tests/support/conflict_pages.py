@@ -13,10 +13,11 @@ from support.replication.servers import serving
 from support.terminals.terminal import Terminal
 
 
-def diverged(folder: Path, versions: Sequence[Mapping[str, Any]]) -> Terminal:
+def diverged(folder: Path, versions: Sequence[Mapping[str, Any]], other: str = "Ada") -> Terminal:
     """Given base, ours and theirs, return a clone with ours, whose origin has theirs."""
     base, ours, theirs = versions
     ben, ada = Terminal.init(folder / "ben"), Terminal(folder / "ada")
+    ben.environ["PYVCS_AUTHOR_NAME"] = other
     ben.commit("Start", base)
     ada.run("clone", "../ben", ".")
     ben.commit("His change", theirs)

@@ -12,6 +12,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple
 
 from pyvcs.conflicts.file_rules import is_table, key_of_table, rules_of_file
+from pyvcs.conflicts.missing_items import with_missing_item
 from pyvcs.conflicts.moved_records import file_following_moves
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.conflicts.side_commits import SideCommits
@@ -303,6 +304,8 @@ def _take_sides(
     like = versions_with(files, path, {conflict: sides[conflict] for conflict in group})
     key = key_of_table(files.replica, files.commit, path)
     result = take_sides(file, path, content, by_id, overwrite=overwrite, like=like, key=key)
+    if result is None and len(group) == 1 and file.form is ConflictForm.VALUES:
+        result = with_missing_item(files, group[0], sides[group[0]])
     if result is None:
         return False
     if overwrite:

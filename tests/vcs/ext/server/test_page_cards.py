@@ -127,3 +127,36 @@ def test_you_edit_a_row_that_has_crlf_in_its_cells(browser: Any, tmp_path: Path)
         submit(card)
         expect(card).to_have_count(0)
     assert files_in(ada.folder) == table(7, b'""warm""')
+
+
+@pytest.mark.parametrize("command", ["pull", "watch --once"])
+def test_a_reopened_conflict_names_who_chose_and_each_button_works(
+    browser: Any, tmp_path: Path, command: str
+) -> None:
+    def files(rota: bytes, fee: int) -> dict[str, bytes]:
+        rotas = dict.fromkeys(("a.yaml", "b.yaml"), b"rota: [%s]\n" % rota)
+        return rotas | {"c.json": b'{"fee": %d}\n' % fee}
+
+    moved, deleted = files(b"ann, cy, dee, bob", 5), files(b"ann, cy, bob", 6)
+    ada = diverged(tmp_path, [files(b"dee, ann, cy, bob", 4), moved, deleted], other="Ben")
+    ada.run("watch", "--once", check=False)
+    cara, dan = Terminal(tmp_path / "cara"), Terminal(tmp_path / "dan")
+    for person, author in ((cara, "Ben"), (dan, "Ada")):
+        person.environ["PYVCS_AUTHOR_NAME"] = person.folder.name.title()
+        person.run("clone", "../ada", ".", check=False)
+        person.run("resolve", "--side", author, ".")
+        person.run("commit", "-am", f"Agree with {author}")
+    dan.run("push")
+    cara.run(*command.split(), check=False)
+    with owners_page(browser, cara) as page:
+        page.locator("#waiting a").click()
+        cards = page.locator(".conflict")
+        expect(cards).to_contain_text(["Cara and Dan both resolved"] * 3)
+        expect(cards.last.locator(".side", has_text="Agree with Ada")).to_contain_text("5")
+        choose(cards.first, "Agree with Ada")
+        expect(cards).to_have_count(2)
+        choose(cards.first, "Agree with Ben", "Delete")
+        expect(cards).to_have_count(1)
+        choose(cards, "Agree with Ben")
+        expect(cards).to_have_count(0)
+    assert files_in(cara.folder) == deleted | {"a.yaml": moved["a.yaml"]}

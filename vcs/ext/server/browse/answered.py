@@ -1,16 +1,17 @@
-"""Tell someone whose conflict is no longer open who has resolved it, and how."""
+"""Find who has resolved a conflict, and how: after it is gone, or after it has reopened."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from itertools import islice
 
 from pyvcs.conflicts.current_content import CurrentContents
 from pyvcs.conflicts.messages import conflict_location
-from pyvcs.conflicts.open_conflicts import conflicts_listed_in
+from pyvcs.conflicts.open_conflicts import changed_conflicts, conflicts_listed_in
 from pyvcs.conflicts.planned_files import CommittedFiles
 from pyvcs.errors import NotFound
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict, file_of_fingerprint
+from pyvcs.merge.conflicts.find_files import find_conflict_files
 from pyvcs.objects.oid import Oid
 from pyvcs.paths.path_text import in_quotes, printable
 from pyvcs.replica import Replica
@@ -41,6 +42,46 @@ def already_answered(replica: Replica, tip: Oid, fingerprint: str) -> NotFound |
     return None
 
 
+def rival_answers(
+    replica: Replica, tip: Oid, conflicts: Collection[OpenConflict]
+) -> dict[OpenConflict, list[Oid]]:
+    """Return the commit that chose each side, for the conflicts that such choices have reopened.
+
+    A conflict file can't tell: a choice of what the file has already doesn't change that file.
+    """
+    store, history = replica.store, replica.history
+    wanted = {(each.path, each.hunk.id): each for each in conflicts}
+    files = {each.file for each in conflicts}
+    answers: dict[OpenConflict, dict[Oid, bytes | None]] = {}
+    for oid, parent in _authored_changes(replica, tip) if conflicts else ():
+        before, after = store.commit(parent).tree, store.commit(oid).tree
+        if files.isdisjoint(find_conflict_files(store, before, unless_in=after)):
+            continue
+        left = {(each.path, each.hunk.id) for each in changed_conflicts(store, oid, since=parent)}
+        for old in changed_conflicts(store, parent, since=oid):
+            name = old.path, old.hunk.id
+            if name in wanted and name not in left:
+                later = answers.setdefault(wanted[name], {})
+                if not any(history.is_ancestor(oid, other) for other in later):
+                    later[oid] = _chosen(replica, old, before=parent, after=oid)
+    reopened = {}
+    for conflict, chosen in answers.items():
+        commits = {content: oid for oid, content in chosen.items()}
+        if all(side in commits for side in conflict.hunk.contents):
+            reopened[conflict] = [commits[side] for side in conflict.hunk.contents]
+    return reopened
+
+
+def _chosen(replica: Replica, conflict: OpenConflict, *, before: Oid, after: Oid) -> bytes | None:
+    """Return the value, lines or path that a commit has given a conflict, if we can tell."""
+    resolved = CommittedFiles(replica, after)
+    if conflict.form is ConflictForm.PATHS:
+        return next((path for path in conflict.hunk.contents if path and resolved.file(path)), b"")
+    files = CommittedFiles(replica, before)  # Only its conflict file can locate the conflict.
+    files.changes[conflict.path] = resolved.file(conflict.path)
+    return CurrentContents(files).of(conflict)
+
+
 def _authored_changes(replica: Replica, tip: Oid) -> Iterator[tuple[Oid, Oid]]:
     """Yield the latest commits that are no merges, each with its parent."""
     graph = replica.history.graph
@@ -55,11 +96,9 @@ def _outcome(replica: Replica, conflict: OpenConflict, *, before: Oid, after: Oi
     if file is None:
         is_renamed = conflict.form is ConflictForm.PATHS and b"" not in conflict.hunk.contents
         return "chose another name for the file" if is_renamed else "deleted the file"
-    files = CommittedFiles(replica, before)  # Only its conflict file can locate the conflict.
-    is_replaced = files.file(conflict.path) != file
-    files.changes[conflict.path] = file
-    content = CurrentContents(files).of(conflict)
-    if content is None:
+    is_replaced = CommittedFiles(replica, before).file(conflict.path) != file
+    content = _chosen(replica, conflict, before=before, after=after)
+    if content is None or conflict.form is ConflictForm.PATHS:
         return "chose the other version" if is_replaced else f"kept {in_quotes(conflict.path)}"
     if not content:
         return "deleted it"

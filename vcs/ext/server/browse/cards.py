@@ -4,17 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from contextlib import suppress
+from dataclasses import replace
 from functools import cache
 
 from pyvcs.conflicts import open_conflicts
 from pyvcs.conflicts.current_content import CurrentContents
 from pyvcs.conflicts.describe import ConflictDetails, describe_conflicts
+from pyvcs.conflicts.messages import reopened_sentence
 from pyvcs.conflicts.moved_records import following_moves
 from pyvcs.conflicts.plan_resolutions import chosen_content, conflict_file_of
 from pyvcs.conflicts.planned_files import CommittedFiles, PlannedFiles
 from pyvcs.errors import RevisionUnknown
 from pyvcs.ext.live.choices import resolution_of_choice, side_numbers, still_fits
 from pyvcs.ext.live.document_conflicts import in_file_json, side_excerpt
+from pyvcs.ext.server.browse.answered import rival_answers
 from pyvcs.ext.server.browse.files import file_changes, hunks, preview
 from pyvcs.ext.server.browse.merging import (
     UnmarkedFiles,
@@ -27,6 +30,7 @@ from pyvcs.ext.server.browse.typed import accepts_text, table_header, typed_cont
 from pyvcs.ext.server.documents import Documents, path_json
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict, TableCause
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
+from pyvcs.merge.conflicts.origins import commit_origin
 from pyvcs.merge.conflicts.value_hunks import decode_content
 from pyvcs.merge.file_format import format_of
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
@@ -35,6 +39,7 @@ from pyvcs.merge.table.preamble import first_header
 from pyvcs.objects.oid import Oid
 from pyvcs.queries.diff import diff_commits, with_renames
 from pyvcs.queries.pathspec import Pathspec
+from pyvcs.replica import Replica
 
 
 def cards_of(
@@ -46,9 +51,31 @@ def cards_of(
     followed = [following_moves(files, conflict) for conflict in selected]
     described = zip(selected, describe_conflicts(replica, followed, commit), strict=True)
     current = CurrentContents(files)
-    return {
-        conflict: _conflict(documents, files, current, details) for conflict, details in described
-    }
+    answers = rival_answers(replica, commit, selected) if commit else {}
+    cards: dict[OpenConflict, dict[str, Json]] = {}
+    for conflict, details in described:
+        if conflict in answers:
+            answered = _with_writers(replica, details, answers[conflict])
+            cards[conflict] = _conflict(documents, files, current, answered) | {
+                "message": reopened_sentence(answered.conflict),
+                "reopened": True,
+            }
+        else:
+            cards[conflict] = _conflict(documents, files, current, details)
+    return cards
+
+
+def _with_writers(
+    replica: Replica, details: ConflictDetails, commits: Sequence[Oid]
+) -> ConflictDetails:
+    """Return a conflict as if some commits had written its sides."""
+    hunk = details.conflict.hunk
+    stored, shown = [], []
+    for side, described, commit in zip(hunk.sides, details.sides, commits, strict=True):
+        stored.append(replace(side, origins=(commit_origin(replica.store, commit),)))
+        shown.append(replace(described, commit=commit))
+    conflict = replace(details.conflict, hunk=replace(hunk, sides=tuple(stored)))
+    return replace(details, conflict=conflict, sides=tuple(shown))
 
 
 def cards_in_merge(
