@@ -160,3 +160,16 @@ def test_a_reopened_conflict_names_who_chose_and_each_button_works(
         choose(cards, "Agree with Ben")
         expect(cards).to_have_count(0)
     assert files_in(cara.folder) == deleted | {"a.yaml": moved["a.yaml"]}
+
+
+def test_a_card_shows_the_old_name_of_a_key(browser: Any, tmp_path: Path) -> None:
+    lines = b"timeout: 30", b"timeout_s: 30", b"timeout: 45"
+    ada = diverged(tmp_path, [{"a.yaml": b"a: 1\n%s\nz: 2\n" % line} for line in lines], "Ben")
+    ada.run("pull", check=False)
+    with owners_page(browser, ada) as page:
+        page.locator("#waiting a").click()
+        card = page.locator(".conflict")
+        expect(card).to_contain_text("Ada renamed “timeout” to “timeout_s”")
+        choose(card, "Incoming")
+        expect(card).to_have_count(0)
+    assert ada.read("a.yaml") == "a: 1\ntimeout_s: 45\nz: 2\n"

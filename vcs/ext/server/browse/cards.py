@@ -10,6 +10,7 @@ from functools import cache
 from pyvcs.conflicts import open_conflicts
 from pyvcs.conflicts.current_content import CurrentContents
 from pyvcs.conflicts.describe import ConflictDetails, describe_conflicts
+from pyvcs.conflicts.former_keys import former_key
 from pyvcs.conflicts.messages import reopened_sentence
 from pyvcs.conflicts.moved_records import following_moves
 from pyvcs.conflicts.plan_resolutions import chosen_content, conflict_file_of
@@ -213,6 +214,8 @@ def _side(documents: Documents, details: ConflictDetails, number: int) -> dict[s
         "yours": documents.rights.is_owner and index == details.ours,
         "authors": [{"name": origin.author, "machine": origin.machine} for origin in origins],
     }
+    if (old_key := former_key(documents.replica.store, details, index)) is not None:
+        shape["renamed_from"] = old_key
     if side.cells:
         shape["table"] = diff_json(side.cells)
     if side.dropped:
