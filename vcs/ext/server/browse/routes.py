@@ -54,6 +54,11 @@ def _file_or_folder(documents: Documents, request: Request) -> Json:
     )
 
 
+def _restore_target(documents: Documents, request: Request) -> Json:
+    branch = _query(request, "branch") or documents.branch
+    return files.restore_target(documents, _query(request, "rev"), file_path(request), branch)
+
+
 def _raw(documents: Documents, request: Request) -> Response:
     replica, commit = documents.replica, documents.commit(_query(request, "rev"))
     oid = file_in(replica, commit, file_path(request))
@@ -75,6 +80,7 @@ VIEWS = {
     "/api/commits/{revision:path}": _changes,
     "/api/files": _file_or_folder,
     "/api/files/{path:file}": _file_or_folder,
+    "/api/restore/{path:file}": _restore_target,
     "/api/raw/{path:file}": _raw,
 }
 """The endpoints that change nothing, by their paths."""

@@ -79,7 +79,7 @@ export async function treeView(path, query) {
   const canRestore = session.repository.editable && rev && found.rev !== session.status.rev;
   return [
     head(fileTabs('View', path, rev, {hasText: isText(found)})),
-    ...(canRestore ? restoreOffer(query.now || path, found.rev, path) : []),
+    ...(canRestore ? await restoreOffer(path, found.rev) : []),
     ...(found.note ? [element('p', {className: 'soft'}, found.note)] : []),
     fileCard(found, path, rev),
   ];
@@ -129,21 +129,24 @@ function blameRow({pointer, line, value, writers = [], ...commit}, path, rev) {
 }
 
 // Return the elements that let you commit a version of a file to the current branch.
-// `source` is the name that it had in that version.
-function restoreOffer(path, rev, source) {
+// The server knows which file that is by now.
+async function restoreOffer(path, rev) {
   const {branch} = session.status;
+  const target = await ask(address('restore', path, {rev, branch})).catch(error => ({error}));
+  if (target.error)
+    return [element('p', {className: 'soft'}, failureText('restorable', target.error))];
   const said = element('p', {className: 'said refused', role: 'alert'});
   const restore = button('Restore this version', async () => {
     restore.disabled = true;
     try {
-      const commit = await sendCommit('restore', {path, rev, branch, source});
+      const commit = await sendCommit('restore', {path, rev, branch});
       location.hash = link('commit', commit.rev);
     } catch (error) {
       said.textContent = failureText('restored', error);
     }
     restore.disabled = false;
   });
-  const renamed = path === source ? '' : `, where the file is called ${path}`;
+  const renamed = path === target.path ? '' : `, where the file is called ${target.path}`;
   const note = span('soft', `This makes a new commit on ${branch}${renamed}.`);
   return [element('p', {className: 'offer'}, restore, note), said];
 }
