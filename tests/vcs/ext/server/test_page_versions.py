@@ -9,6 +9,7 @@ from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
 from support.heads import commit_changes
 from support.served_pages import Visit, replica, visit
+from support.waiting import wait_until
 
 __all__ = ["replica", "visit"]
 
@@ -37,3 +38,38 @@ def test_restore_follows_a_file_whose_old_name_another_has_taken(
     ada.go(f"#/tree/x?rev={start}")
     expect(page.locator("main")).to_contain_text("another one has taken its name")
     expect(page.get_by_role("button", name="Restore")).to_have_count(0)
+
+
+def test_the_history_of_a_row_shows_the_cells_that_each_commit_changed(
+    replica: Replica, visit: Visit
+) -> None:
+    def table(name: bytes, price: int) -> dict[str, bytes]:
+        return {"a.csv": b"sku,name,stock,price\nA1,%s,3,%d\nA2,Jam,4,2\n" % (name, price)}
+
+    start = commit_changes(replica, "start", table(b"Tea", 10))
+    commit_changes(replica, "rename", table(b"Green", 10), onto=start)
+    commit_changes(replica, "raise", table(b"Tea", 15), onto=start)
+    ada = visit()
+    ada.go("#/blame/a.csv")
+    ada.page.get_by_role("button", name="History of /A1").click()
+    entries = ada.page.locator("#side li")
+    expect(entries.filter(has_text="rename").locator(".cell")).to_have_text(["name: Tea → Green"])
+    expect(entries.filter(has_text="raise").locator(".cell")).to_have_text(["price: 10 → 15"])
+    expect(entries.last.locator(".cell")).to_have_count(4)
+
+
+@pytest.mark.parametrize("is_live", [False, True])
+def test_set_again_keeps_the_order_of_keys(replica: Replica, visit: Visit, is_live: bool) -> None:
+    old = b'{"rooms": {"10": "a", "2": [{"7": 1, "3": 2}]}}\n'
+    rules = {".pyvcs.toml": b'version = 1\nlive = ["/a.json"]\n'} if is_live else {}
+    commit_changes(replica, "start", {"a.json": old} | rules)
+    commit_changes(replica, "edit", {"a.json": b'{"rooms": {"10": "b"}}\n'})
+    ada = visit()
+    ada.go("#/edit/a.json")
+    tools = ada.page.locator('.member[data-pointer="/rooms"] > .tools')
+    tools.get_by_title("Who set this?").dispatch_event("click")
+    ada.page.get_by_role("button", name="Set again").last.click()
+    if not is_live:
+        ada.save()
+    wait_until(lambda: b'"a"' in read_file(replica, "main", "a.json"), "the value is saved")
+    assert read_file(replica, "main", "a.json") == old

@@ -16,7 +16,8 @@ import {
 import {element} from './form.js';
 
 // Show the history of the value at `pointer` in a file, up to the revision `rev`. If you pass
-// `setAgain`, each entry has a button that calls it with the value. A value that `isNew` has none.
+// `setAgain`, each entry has a button that calls it with the value, and its `parts` if the order of
+// its keys needs them. A value that `isNew` has no history.
 export async function showValueHistory(path, pointer, {rev, isNew, setAgain}) {
   const opener = document.activeElement;
   const close = button('Close', () => {
@@ -37,13 +38,26 @@ export async function showValueHistory(path, pointer, {rev, isNew, setAgain}) {
   }
 }
 
-function entry({value, ...commit}, setAgain) {
+function changedCell({column, before, after}) {
+  return element(
+    'div',
+    {className: 'cell'},
+    span('soft', `${column}: `),
+    before === null ? null : element('del', {}, before || '(empty)'),
+    before === null || after === null ? null : ' → ',
+    after === null ? null : element('ins', {}, after || '(empty)'),
+  );
+}
+
+function entry({value, cells, parts, ...commit}, setAgain) {
   return element(
     'li',
     {},
-    element('pre', {}, isString(value) ? `"${value}"` : shown(value)),
+    cells?.length
+      ? element('div', {}, ...cells.map(changedCell))
+      : element('pre', {}, isString(value) ? `"${value}"` : shown(value)),
     anchor(subject(commit), link('commit', commit.rev)),
     span('soft', [commit.author, when(commit.time)].filter(Boolean).join(' · ')),
-    setAgain && value !== undefined ? button('Set again', () => setAgain(value)) : null,
+    setAgain && value !== undefined ? button('Set again', () => setAgain(value, parts)) : null,
   );
 }
