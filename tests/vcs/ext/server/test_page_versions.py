@@ -73,3 +73,24 @@ def test_set_again_keeps_the_order_of_keys(replica: Replica, visit: Visit, is_li
         ada.save()
     wait_until(lambda: b'"a"' in read_file(replica, "main", "a.json"), "the value is saved")
     assert read_file(replica, "main", "a.json") == old
+
+
+def test_a_file_that_is_not_in_utf8_says_so_and_offers_no_edit(
+    replica: Replica, visit: Visit
+) -> None:
+    files = {"a.csv": "name,fee\nthé,2\n".encode("cp1252"), "caf\udce9.txt": b"open\n"}
+    commit_changes(replica, "start", files)
+    ada = visit()
+    main = ada.page.locator("main")
+    main.get_by_role("link", name="caf").click()
+    expect(main).to_contain_text("can't edit this file here, because its name is not in UTF-8")
+    expect(main.locator(".source")).to_have_text("open")
+    expect(main.locator(".tabs a")).to_have_text(["View", "Blame", "History"])
+    main.get_by_role("link", name="Blame").click()
+    expect(main.locator(".blame")).to_contain_text("open")
+    expect(main.locator(".tabs a")).to_have_text(["View", "Blame", "History"])
+    main.get_by_role("link", name="History").click()
+    expect(main.locator(".graph")).to_contain_text("start")
+    ada.go("#/edit/a.csv")
+    expect(main).to_contain_text("not in UTF-8; save it in that encoding. Until then, you can't")
+    expect(main.locator(".tabs a")).to_have_text(["View", "Blame", "History"])

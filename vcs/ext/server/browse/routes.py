@@ -61,7 +61,7 @@ def _restore_target(documents: Documents, request: Request) -> Json:
 
 def _raw(documents: Documents, request: Request) -> Response:
     replica, commit = documents.replica, documents.commit(_query(request, "rev"))
-    oid = file_in(replica, commit, file_path(request))
+    oid = file_in(replica, commit, documents.stored_path(commit, file_path(request)))
     headers = {**_DOWNLOAD, "content-length": str(replica.store.blob_size(oid))}
     pieces = replica.store.blob_stream(oid)
     return StreamingResponse(pieces, headers=headers, media_type="application/octet-stream")

@@ -30,13 +30,17 @@ import {showValueHistory} from './value_history.js';
 const MAX_IMAGES = 50; // each takes a request; further ones in a Markdown file are links
 const PAGE_ROWS = 2000; // of a blame
 const NOT_SHOWN = {binary: 'A binary file', large: 'Too large to show', image: 'An image'};
+const NOT_EDITABLE = {
+  content: "Until then, you can't edit it here.",
+  name: "You can't edit this file here, because its name is not in UTF-8. Rename it in a clone.",
+};
 
 export const isText = ({kind}) => kind === 'text' || kind === 'markdown';
 
 // Return the links to the views of a file. You can edit it only in the current branch.
-export function fileTabs(current, path, rev, {hasText}) {
+export function fileTabs(current, path, rev, {hasText, isUtf8 = true}) {
   const {branch} = session.status;
-  const canEdit = hasText && session.repository.editable && (rev || branch) === branch;
+  const canEdit = hasText && isUtf8 && session.repository.editable && (rev || branch) === branch;
   return tabs(
     current,
     ['View', link('tree', path, {rev})],
@@ -76,11 +80,13 @@ export async function treeView(path, query) {
       head(anchor('History', link('history', path, {rev}), 'button')),
       ...(await folder(found, path, query)),
     ];
-  const canRestore = session.repository.editable && rev && found.rev !== session.status.rev;
+  const isOld = rev && found.rev !== session.status.rev;
+  const canRestore = session.repository.editable && isOld && found.not_utf8 !== 'name';
+  const note = [found.note, NOT_EDITABLE[found.not_utf8]].filter(Boolean).join(' ');
   return [
-    head(fileTabs('View', path, rev, {hasText: isText(found)})),
+    head(fileTabs('View', path, rev, {hasText: isText(found), isUtf8: !found.not_utf8})),
     ...(canRestore ? await restoreOffer(path, found.rev) : []),
-    ...(found.note ? [element('p', {className: 'soft'}, found.note)] : []),
+    ...(note ? [element('p', {className: 'soft'}, note)] : []),
     fileCard(found, path, rev),
   ];
 }
@@ -91,7 +97,7 @@ export async function blameView(path, query) {
     start = Number(query.skip ?? 0),
     end = start + PAGE_ROWS;
   // The branch may move while you read, and then a pointer into a list may mean another value.
-  const {rev: id} = await ask(address('files', path, {rev}));
+  const {rev: id, not_utf8: notUtf8} = await ask(address('files', path, {rev}));
   const all = await ask(address('blame', path, {rev: id}));
   const entries = all.filter(({pointer}) => pointer !== '' || all.length === 1); // its parts follow
   const rows = entries.slice(start, end).map(entry => blameRow(entry, path, id));
@@ -99,7 +105,7 @@ export async function blameView(path, query) {
     title(
       breadcrumbs(path, rev),
       revisionMenu('blame', path, rev),
-      fileTabs('Blame', path, rev, {hasText: true}),
+      fileTabs('Blame', path, rev, {hasText: true, isUtf8: !notUtf8}),
     ),
     entries.length
       ? element('div', {className: 'card blame'}, ...rows)

@@ -58,7 +58,7 @@ async function editView(path, query, isCurrent) {
   const isLive = found.live ?? live.includes(path); // the list may be outdated
   const canEdit = editable && isText(found);
   const canWatch = branch && isLive && found.kind === 'text';
-  if (!canEdit && !canWatch) return treeView(path, {});
+  if (found.not_utf8 || (!canEdit && !canWatch)) return treeView(path, {});
   return isCurrent() ? documentView(path, {asText: Boolean(query.text), isLive}) : [];
 }
 
