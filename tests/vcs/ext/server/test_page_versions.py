@@ -5,9 +5,12 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
+from pyvcs import Repository
+from pyvcs.ext.server import revoke_token
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
 from support.heads import commit_changes
+from support.people import root_of
 from support.served_pages import Visit, replica, visit
 from support.waiting import wait_until
 
@@ -94,3 +97,42 @@ def test_a_file_that_is_not_in_utf8_says_so_and_offers_no_edit(
     ada.go("#/edit/a.csv")
     expect(main).to_contain_text("not in UTF-8; save it in that encoding. Until then, you can't")
     expect(main.locator(".tabs a")).to_have_text(["View", "Blame", "History"])
+
+
+def test_signing_out_clears_other_tabs(replica: Replica, visit: Visit) -> None:
+    commit_changes(replica, "start", {"salaries.txt": b"a million\n"})
+    ada = visit()
+    viewer, editor = ada.open("#/tree/salaries.txt"), ada.open("#/edit/salaries.txt")
+    expect(viewer.locator(".source")).to_have_text("a million")
+    expect(editor.locator("textarea")).to_have_value("a million\n")
+    ada.page.get_by_role("button", name="Sign out").click()
+    for tab in (viewer, editor):
+        expect(tab.get_by_label("Token")).to_be_visible()
+        expect(tab.locator("main")).to_be_empty()
+        assert "salaries" not in tab.content() + tab.title()
+
+
+def test_after_your_token_is_revoked_your_words_stay_out_of_the_password_box(
+    replica: Replica, visit: Visit
+) -> None:
+    rules = b'version = 1\nlive = ["/a.txt"]\n'
+    commit_changes(replica, "start", {"a.txt": b"", ".pyvcs.toml": rules})
+    ada = visit()
+    page = ada.page
+    ada.go("#/edit/a.txt")
+    page.locator("textarea").click()
+    with Repository.open(root_of(replica)) as store:
+        revoke_token(store, "ada")
+    page.keyboard.type("so")
+    expect(page.get_by_label("Token")).to_be_visible()
+    page.keyboard.type(" my words\ngo on")
+    expect(page.get_by_label("Token")).to_have_value("")
+    expect(page.locator("#who")).to_have_text("Your token is no longer valid.")
+
+
+def test_a_view_says_that_the_server_does_not_respond(replica: Replica, visit: Visit) -> None:
+    commit_changes(replica, "start", {"a.txt": b""})
+    ada = visit()
+    ada.page.route("**/api/**", lambda route: route.abort())
+    ada.go("#/tree/a.txt")
+    expect(ada.page.locator("main")).to_contain_text("The server does not respond")

@@ -41,10 +41,17 @@ function use(token) {
 }
 
 // Open the dialog, with the `error` that a token has met, if any.
-export function askForToken(error) {
+export function askForToken(error, {isWanted = false} = {}) {
   if ($('login').open) return;
   showProblem(error);
   $('login').showModal();
+  // If the page was in use, you may still be typing. Neither your words nor Tab must reach the box.
+  if (session.status && !isWanted) $('login-help').focus();
+}
+
+// Correct the menu after the server has refused a token that it used to accept.
+export function showRefusedToken() {
+  if (session.token) $('who').textContent = 'Your token is no longer valid.';
 }
 
 function showProblem(error) {
@@ -74,7 +81,8 @@ async function signOut() {
   location.reload();
 }
 
-$('sign').onclick = () => (session.token && session.status ? signOut() : askForToken());
+$('sign').onclick = () =>
+  session.token && session.status ? signOut() : askForToken(undefined, {isWanted: true});
 $('login').querySelector('form').onsubmit = async event => {
   event.preventDefault();
   try {

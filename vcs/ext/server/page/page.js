@@ -1,6 +1,6 @@
 // The page around the views: the list of files, and which view a URL shows.
 
-import {askForToken, resumeSession, showAccount} from './account.js';
+import {askForToken, resumeSession, showAccount, showRefusedToken} from './account.js';
 import {commitView, compareView} from './changes.js';
 import {
   $,
@@ -112,8 +112,10 @@ async function route() {
 }
 
 function fail(error) {
+  const isUnanswered = error instanceof TypeError && /fetch|load failed/i.test(error.message);
+  const reason = isUnanswered ? 'The server does not respond. Try again later.' : error.message;
   const textContent = navigator.onLine
-    ? error.message
+    ? reason
     : 'You are offline. This page loads when you are online again.';
   if (error.status === 401) askForToken(session.token ? error : undefined);
   else $('main').replaceChildren(element('p', {className: 'empty', role: 'alert', textContent}));
@@ -244,7 +246,10 @@ function showWatcher(problems = []) {
 
 // Load what the menu shows, and return whether a branch or tag has moved.
 async function refresh() {
-  const status = await ask('status'),
+  const status = await ask('status').catch(error => {
+      if (error.status === 401) showRefusedToken();
+      throw error;
+    }),
     old = session.status,
     refs = each => JSON.stringify({...each, worktree: null});
   const isOutdated =
@@ -281,6 +286,19 @@ async function start() {
   if (!hasDraft()) await route(); // a new login must leave it as it is
 }
 
+// Remove what only a token may read. A draft stays, because it is saved nowhere else.
+function clearPage() {
+  visits++; // a view may still be loading
+  if (session.repository) session.repository.files = [];
+  $('files').listed = '';
+  for (const id of ['files', 'side', 'waiting', 'open', 'people']) $(id).replaceChildren();
+  $('side').hidden = true;
+  if (hasDraft()) return;
+  closeDocument();
+  for (const id of ['main', 'state', 'branch']) $(id).replaceChildren();
+  showTitle();
+}
+
 // A view opens without waiting for the menu. If the refs have moved meanwhile, it loads again,
 // unless you may be typing in it.
 async function catchUp() {
@@ -311,9 +329,13 @@ addEventListener('focus', () => {
 addEventListener('online', () => {
   if (!isEditing()) start();
 }); // a document reconnects by itself
-session.addEventListener('login', () => askForToken());
+session.addEventListener('login', () => {
+  showRefusedToken();
+  askForToken();
+});
 session.addEventListener('account', () => {
   if (session.repository) session.repository.rev = ''; // what you may edit depends on the token
+  if (!session.token) clearPage();
   start();
 });
 let pause; // while you type, each commit would ask for the status of the working tree
