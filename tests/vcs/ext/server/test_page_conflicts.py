@@ -389,10 +389,13 @@ def test_after_you_resolve_one_row_the_other_can_still_be_merged(
     with owners_page(browser, ada) as page:
         page.locator("#waiting a").click()
         page.locator(".side", has_text="Yours").get_by_text("Keep this").first.click()
+        expect(page.locator(".said")).to_contain_text("would drop the other side's unrelated edits")
+        page.locator(".sides > div", has_text="Before").get_by_role("button").first.click()
         expect(page.locator(".conflict")).to_have_count(1)
         page.get_by_role("button", name="Merge again").click()
         expect(page.locator(".conflict")).to_have_count(0)
-    assert files_in(ada.folder)["a.csv"] == wide_table(14, 35).replace(b",35\n", b",40\n", 1)
+    expected = wide_table(14, 35).replace(b",35\n", b",40\n", 1).replace(b"\n14,", b"\n12,", 1)
+    assert files_in(ada.folder)["a.csv"] == expected
 
 
 def test_a_running_watcher_shares_the_key_that_you_declare(browser: Any, tmp_path: Path) -> None:
