@@ -7,14 +7,15 @@ Not handled. Tables that `diff` shows by lines: those without a key, or with a n
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections import Counter
+from collections.abc import Hashable, Sequence
 from itertools import filterfalse, islice
-from typing import NamedTuple
 
-from pyvcs.merge.display.like_changes import may_be_damage
+from pyvcs.merge.display.like_changes import may_be_damage, patterns_of_saving
 from pyvcs.merge.display.table_diff import (
     MIN_BULK_ROWS,
     BulkChange,
+    CellChange,
     cells_by_column,
     compare_tables,
 )
@@ -25,19 +26,14 @@ MAX_SAMPLE_ROWS = 2_000
 """Enough that the samples of 100,000 rows still overlap after a sort."""
 
 
-class DamagedColumn(NamedTuple):
-    """The cells of a column that are only written differently, and how many others were edited."""
-
-    damage: BulkChange
-    edit_count: int
-
-
-def damaged_columns(before: bytes, after: bytes, key: Sequence[str] = ()) -> list[DamagedColumn]:
+def damaged_columns(before: bytes, after: bytes, key: Sequence[str] = ()) -> list[BulkChange]:
     r"""Return the columns in which many cells, or most, have only changed their spelling.
 
+    A few cells of a column are enough if many cells of the table have changed in the same way.
+
     >>> [column] = damaged_columns(b"id,zip\na,008\nb,012\nc,7\n", b"id,zip\na,8\nb,12\nc,9\n")
-    >>> column.damage.row_count, column.edit_count
-    (2, 1)
+    >>> column.row_count
+    2
     """
     old, new = (KeyedTable(text, header_with=key) for text in (before, after))
     gone, added = _changed_rows(old, new), _changed_rows(new, old)
@@ -58,13 +54,29 @@ def _are_many(count: int, row_count: int) -> bool:
     return count >= MIN_BULK_ROWS or (count > 1 and 2 * count > row_count)
 
 
-def _compare(before: bytes, after: bytes, key: Sequence[str]) -> list[DamagedColumn]:
+def _compare(before: bytes, after: bytes, key: Sequence[str]) -> list[BulkChange]:
     if (diff := compare_tables(before, after, key)) is None:
         return []
+    columns = list(cells_by_column(diff).values())
+    suspects = [[each for each in cells if _may_be_damage(each[1])] for cells in columns]
+    counts = Counter(p for cells in suspects for _, cell in cells for p in _patterns(cell))
+    widespread = {pattern for pattern, count in counts.items() if count >= MIN_BULK_ROWS}
     found = []
-    for cells in cells_by_column(diff).values():
-        damaged = [(key, cell) for key, cell in cells if may_be_damage(cell.before, cell.after)]
+    for cells, damaged in zip(columns, suspects, strict=True):
         edit_count = len(cells) - len(damaged)
-        if len(damaged) > edit_count and _are_many(len(damaged), diff.shared_rows):
-            found.append(DamagedColumn(BulkChange(len(damaged), *damaged[0]), edit_count))
+        is_evident = len(damaged) > edit_count and _are_many(len(damaged), diff.shared_rows)
+        # Where pandas has cleared `NA` for North America, it has also cleared Namibia's code.
+        is_like_others = len(damaged) >= edit_count and all(
+            widespread.intersection(_patterns(cell)) for _, cell in damaged
+        )
+        if is_evident or is_like_others:
+            found.append(BulkChange(len(damaged), *damaged[0]))
     return found
+
+
+def _may_be_damage(cell: CellChange) -> bool:
+    return may_be_damage(cell.before, cell.after)
+
+
+def _patterns(cell: CellChange) -> list[Hashable]:
+    return patterns_of_saving(cell.before, cell.after)

@@ -15,6 +15,11 @@ from pyvcs.merge.table.dialect import plain
 
 _NUMBER = re.compile(rb"(-?\d{1,40})(?:\.(\d{1,40}))?")
 _DIGITS = re.compile(rb"\d{1,40}")
+_THOUSANDS = re.compile(rb"-?\d{1,3}(?:,\d{3})+")
+_LONG_ID = re.compile(rb"\d{12,40}")
+_SCIENTIFIC = re.compile(rb"\d(?:\.(\d{1,20}))?E\+\d{2,3}", re.IGNORECASE)
+_DAY_AND_MONTH = re.compile(rb"(\d\d?)[/-](\d\d?)")
+_WITH_YEAR = re.compile(rb"(\d\d?)[/.-](\d\d?)[/.-](\d\d|\d{4})")
 _NEW_LEADING_ZEROS = ("zeros", True)
 _MISSING_FOR_PANDAS = frozenset(bytes.split(b"NA N/A n/a #N/A <NA> NULL null None NaN nan"))
 
@@ -55,6 +60,8 @@ def patterns_of_saving(before: bytes, after: bytes) -> list[Hashable]:
         return [zeros]
     if _differ_in_last_digits(before, after):
         return ["last digits"]
+    if conversion := _pattern_of_conversion(before, after):
+        return [conversion]
     return list(_patterns_of_layout(before, after))
 
 
@@ -95,6 +102,31 @@ def _differ_in_last_digits(before: bytes, after: bytes) -> bool:
     if b"." not in before or not (_NUMBER.fullmatch(before) and _NUMBER.fullmatch(after)):
         return False  # A long whole number is an id, which has lost its end.
     return math.isclose(float(before), float(after), rel_tol=1e-14)
+
+
+def _pattern_of_conversion(before: bytes, after: bytes) -> Hashable:
+    """Return what a spreadsheet has taken a text for, or None.
+
+    >>> _pattern_of_conversion(b"+4930", b"4930"), _pattern_of_conversion(b"1/4", b"01/04/27")
+    ('plus sign', ('year', b'27'))
+    """
+    if before == b"+" + after and _NUMBER.fullmatch(after):
+        return "plus sign"
+    if (
+        before.endswith(b"%")
+        and after.endswith(b"%")
+        and _pattern_of_zeros(before[:-1], after[:-1])
+    ):
+        return "percentage"
+    if _THOUSANDS.fullmatch(before) and before.replace(b",", b"") == after:
+        return "thousands"
+    if _LONG_ID.fullmatch(before) and (rounded := _SCIENTIFIC.fullmatch(after)):
+        digits = len(rounded[1] or b"")
+        return "exponent" if float(f"{int(before):.{digits}e}") == float(after) else None
+    old, new = _DAY_AND_MONTH.fullmatch(before), _WITH_YEAR.fullmatch(after)
+    if old and new and sorted(map(int, old.groups())) == sorted(map(int, new.group(1, 2))):
+        return "year", new[3]
+    return None
 
 
 def _patterns_of_layout(before: bytes, after: bytes) -> Iterator[Hashable]:

@@ -7,6 +7,7 @@ from random import Random
 
 import pytest
 
+from pyvcs.cli.reports.damaged_tables import MAX_KEPT_EDITS
 from pyvcs.merge.display.damaged_columns import MAX_SAMPLE_ROWS, damaged_columns
 from support.counted_work import counted_calls
 from support.terminals.terminal import Terminal
@@ -24,8 +25,11 @@ def commit(tmp_path, old: str, new: str, path: str = "t.csv"):
 
 
 def follow_the_hint(terminal: Terminal, hint: str) -> None:
-    [command] = re.findall("`(pyvcs revert .*)`", hint)
-    assert terminal.type_line(command).code == 0
+    commands = re.findall("`(pyvcs [^`]*)`", hint)
+    assert commands
+    for command in commands:
+        done = terminal.type_line(command)
+        assert done.code == 0, done
 
 
 DAMAGE = {
@@ -33,6 +37,15 @@ DAMAGE = {
     "many cells, but not most": (["008"] * 10 + ["710"] * 90, ["8"] * 10 + ["710"] * 90, 10),
     "dates": (["2024-03-25", "2024-11-26"], ["3/25/24", "11/26/24"], 2),
     "cleared by pandas": (["NA"] * 12 + ["EU"] * 30, [""] * 12 + ["EU"] * 30, 12),
+    "phone numbers": (["+4930123", "+4989456"], ["4930123", "4989456"], 2),
+    "percentages": (["63%", "4.5%"], ["63.00%", "4.50%"], 2),
+    "lists taken for thousands": (['"356,064"', '"91,267"'], ["356064", "91267"], 2),
+    "fractions taken for dates": (["1/4", "3/8"], ["01/04/27", "03/08/27"], 2),
+    "long ids": (
+        ["4006381333931", "123456789012345678"],
+        ["4.00638E+12", "1.23456789012346E+017"],
+        2,
+    ),
 }
 
 
@@ -46,7 +59,7 @@ def test_the_hint_puts_the_cells_back_and_keeps_other_edits(tmp_path, what) -> N
     assert ann.read("t.csv") == table(old, note="new")
 
 
-@pytest.mark.parametrize("title", ["zip *", "a/b~", "Bob's", "id"])
+@pytest.mark.parametrize("title", ["zip *", "a/b~", "Bob's", "id", '"a,b"', " zip "])
 def test_the_hint_works_for_any_name(tmp_path, title) -> None:
     old = table(["008", "012"], title)
     ann, done = commit(tmp_path, old, table(["8", "12"], title), "my data/t.csv")
@@ -66,7 +79,50 @@ def test_the_hint_counts_the_edits_that_it_would_undo(tmp_path) -> None:
     assert "it also undoes 1 real edit there" in done.err
 
 
+@pytest.mark.parametrize("zeros", ["", "00"], ids=["same keys", "damaged keys"])
+def test_the_hints_keep_a_real_edit_in_a_damaged_column(tmp_path, zeros) -> None:
+    def members(zeros: str, zips: list[str]) -> str:
+        rows = (f"{zeros}{n},{cell},name {n}\n" for n, cell in enumerate(zips, start=1))
+        return "id,zip,name\n" + "".join(rows)
+
+    old = members(zeros, ["01067", "04109", "06108", "20095"])
+    ann, done = commit(tmp_path, old, members("", ["1067", "4109", "6108", "99999"]))
+    assert "it also undoes 1 real edit there" in done.err
+    follow_the_hint(ann, done.err)
+    assert ann.read("t.csv") == old.replace("20095", "99999")
+
+
+@pytest.mark.parametrize("count", [MAX_KEPT_EDITS, MAX_KEPT_EDITS + 1])
+def test_too_many_real_edits_are_only_counted(tmp_path, count) -> None:
+    _, done = commit(tmp_path, table(["008"] * 60), table(["8"] * (60 - count) + ["9"] * count))
+    assert f"it also undoes {count} real edits there" in done.err
+    assert ("pyvcs restore" in done.err) == (count == MAX_KEPT_EDITS)
+
+
+def test_the_hint_includes_single_cells_only_if_they_have_the_same_damage(
+    tmp_path,
+) -> None:
+    rows = "".join(f"K{n},c{n},NA,town\n" for n in range(12))
+    old = f"id,code,continent,capital\n{rows}NAM,NA,AF,windhoek\n"
+    wanted = old.replace("windhoek", "Windhoek")
+    ann, done = commit(tmp_path, old, wanted.replace(",NA,", ",,"))
+    assert "in 1 cell of column code, such as NAM" in done.out
+    follow_the_hint(ann, done.err)
+    assert ann.read("t.csv") == wanted
+
+
+def test_damage_is_noticed_if_it_is_spread_over_many_columns(tmp_path) -> None:
+    rows = ([f"K{n}", *("0.920" if n == c else "0.873" for c in range(10))] for n in range(30))
+    old = "".join(",".join(row) + "\n" for row in (["id", *"abcdefghij"], *rows))
+    ann, done = commit(tmp_path, old, old.replace("0.920", "0.92"))
+    follow_the_hint(ann, done.err)
+    assert ann.read("t.csv") == old
+
+
 EDITS = {
+    "versions": (["3.1", "3.2"], ["3.1.12", "3.2.12"]),
+    "other percentages": (["63%", "4.5%"], ["64.00%", "45%"]),
+    "other long ids": (["4006381333931", "4006381333948"], ["4.1E+12", "5E+12"]),
     "one cell": (["008"], ["8"]),
     "a few of many": (["008"] * 40, ["8"] * 9 + ["008"] * 31),
     "a repair": (["8", "12"], ["008", "012"]),
@@ -97,4 +153,4 @@ def test_a_large_table_is_compared_in_full_only_if_a_sample_shows_damage() -> No
     header, *rows = table(["8"] * count).encode().splitlines(keepends=True)
     Random(0).shuffle(rows)
     [column] = damaged_columns(old, header + b"".join(rows))
-    assert column.damage.row_count == count
+    assert column.row_count == count
