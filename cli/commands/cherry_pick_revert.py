@@ -104,7 +104,9 @@ def revert_command(
     if after == []:  # An empty variable in a script must not revert everything.
         raise Usage("no path follows `--`", hint="leave it out to revert the whole commit")
     if after is None:
-        _check_no_paths(session, revisions)
+        options = [word for pointer in pointers for word in ("--pointer", pointer)]
+        options += ["--parent", str(parent)] if parent else []
+        _check_no_paths(session, revisions, options)
     files = Files(session.paths(after), may_be_patterns=True) if after else None
     part = Values(pointers, files) if pointers else files
     result = revert(session.replica, *revisions, parent=parent, part=part)
@@ -118,13 +120,18 @@ def revert_command(
     return code
 
 
-def _check_no_paths(session: Session, words: Sequence[str]) -> None:
-    """Raise RevisionUnknown with a hint about `--` if a word after the first is no revision."""
+def _check_no_paths(session: Session, words: Sequence[str], options: Sequence[str]) -> None:
+    """Raise RevisionUnknown with a hint about `--` if a word after the first is no revision.
+
+    The hint repeats the `options`, because without `--pointer`, it would revert whole files.
+    """
     for index, word in enumerate(words[1:], start=1):
         try:
             resolve_range(session.replica, word)
         except RevisionUnknown as error:
-            command = shlex.join(["pyvcs", "revert", *words[:index], "--", *words[index:]])
+            command = shlex.join(
+                ["pyvcs", "revert", *words[:index], *options, "--", *words[index:]]
+            )
             error.set_hint(f"if it is a path, put `--` before it: `{command}`")
             raise
 

@@ -22,7 +22,10 @@ class Selector(NamedTuple):
         """Raises Usage if the text is no pointer."""
         first, *steps = pointer.split("/")
         if first:
-            raise Usage(f"not a JSON pointer: {pointer!r} does not start with '/'")
+            raise Usage(
+                f"not a JSON pointer: {pointer!r} does not start with '/'",
+                hint=f"write {'/' + pointer!r} for a key, or {'/*/' + first!r} for a column",
+            )
         if "**" in steps:
             raise Usage("`**` only works in rules", hint="write one `*` for each step")
         return cls(tuple(steps))

@@ -180,7 +180,8 @@ class SelectedConflicts:
             if columns != self._tables[conflict.file].columns(conflict.hunk, "*"):
                 raise Usage(
                     f"a part of a row in {conflict_location(conflict)} needs a side or a value",
-                    hint="or select the whole row",
+                    hint="add --ours, --theirs or --value",
+                    python="pass a side or a value, or select the whole row",
                 )
 
     def with_value(self, value: bytes) -> Resolutions:

@@ -18,6 +18,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.paths.path_text import in_quotes, path_argument
 from pyvcs.queries.blame_search import FileVersion, FileVersions, Suspects
 from pyvcs.queries.commit_files import file_in
+from pyvcs.queries.pointer_hints import nothing_in_table
 
 type Position = Address | str
 """A row or a cell, or the pointer of one that this version lacks."""
@@ -99,7 +100,8 @@ class TableValues:
 
     def nothing_at(self, pointer: str) -> PathUnknown:
         """Return the error for a pointer that leads nowhere."""
-        return self._unknown(f"has nothing at {pointer}")
+        table, key = KeyedTable(self._read(self.newest)), self._key(self.newest)
+        return nothing_in_table(self.newest.path, pointer, table, key.columns)
 
     def _unknown(self, problem: str) -> PathUnknown:
         path = self.newest.path

@@ -7,6 +7,7 @@ from collections.abc import Callable, Collection, Iterable, Sequence
 from pyvcs.errors import PathUnknown, Usage
 from pyvcs.merge.file_format import format_of
 from pyvcs.merge.json.value_rules import FileRules
+from pyvcs.merge.rules.rules import declared_key
 from pyvcs.merge.values.compare import Selection, compare
 from pyvcs.merge.values.selector import Selector
 from pyvcs.paths.path_text import in_quotes, path_argument, printable
@@ -30,7 +31,7 @@ def select_values(
     """
     for pointer in pointers:  # Even if no file has changed, it has to be a pointer.
         Selector.parse(pointer)
-    selections = {}
+    selections, by_path = {}, {}
     for file in files:
         if file.path in named or _has_values(file):
             old, new = file.old() if file.before else None, file.new() if file.after else None
@@ -42,15 +43,29 @@ def select_values(
                 file.path, old, new, rules(file), selected=pointers, is_reversed=is_reversed
             )
             selections[file.path] = Selection(file.path, versions, pointers)
+            by_path[file.path] = file
     for pointer in pointers:
         if selections and all(pointer in each.unfit for each in selections.values()):
-            path = min(selections)
-            raise PathUnknown(
-                f"{in_quotes(path)} has nothing at {printable(pointer)}",
-                hint=f"`pyvcs blame {path_argument(path)} --pointer ''` lists all pointers",
-                python="`blame` lists all pointers",
-            )
+            file = by_path[min(selections)]
+            raise _nothing_at(file, pointer, rules(file))
     return {path: selection for path, selection in selections.items() if selection.changes}
+
+
+def _nothing_at(file: FileDiff, pointer: str, rules: FileRules) -> PathUnknown:
+    if format_of(file.path) != "table":
+        return PathUnknown(
+            f"{in_quotes(file.path)} has nothing at {printable(pointer)}",
+            hint=f"`pyvcs blame {path_argument(file.path)} --pointer ''` lists all pointers",
+            python="`blame` lists all pointers",
+        )
+    # A document needs no parser for tables.
+    from pyvcs.merge.table.keyed_table import KeyedTable
+    from pyvcs.merge.table.named_rows import key_of_table
+    from pyvcs.queries.pointer_hints import nothing_in_table
+
+    declared = declared_key(file.path, rules)
+    table = KeyedTable(file.new() or file.old(), header_with=declared)
+    return nothing_in_table(file.path, pointer, table, key_of_table(table, declared).columns)
 
 
 def _has_values(file: FileDiff) -> bool:
