@@ -8,6 +8,7 @@ from pyvcs.cli.format.table_changes import shown_cell
 from pyvcs.cli.format.text import counted
 from pyvcs.cli.output import info, write_data
 from pyvcs.merge.display.like_changes import may_be_damage
+from pyvcs.merge.table.named_rows import text_of
 from pyvcs.merge.values.compare import Selection, compare
 from pyvcs.merge.values.selector import literal, step_for
 from pyvcs.objects.oid import Oid
@@ -35,7 +36,7 @@ def print_damaged_columns(replica: Replica, parent: Oid, oid: Oid, tables: Itera
                 f" {example}"
             )
             _, repeats = cell.column
-            name = cell.title.decode(errors="replace") + (f".{repeats}" if repeats else "")
+            name = text_of(cell.title) + (f".{repeats}" if repeats else "")
             pointers.append(f"/*/{step_for(name)}")
         if pointers:
             _print_repair(oid, file, pointers)

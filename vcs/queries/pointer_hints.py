@@ -8,7 +8,7 @@ from difflib import get_close_matches
 from pyvcs.errors import PathUnknown
 from pyvcs.merge.json.pointer import join_pointer
 from pyvcs.merge.table.keyed_table import KeyedTable
-from pyvcs.merge.table.named_rows import Address, NamedRows, cells_of, start_of_name
+from pyvcs.merge.table.named_rows import Address, NamedRows, cells_of, start_of_name, text_of
 from pyvcs.merge.values.selector import Selector, fits, is_pattern, literal, name_in, step_for
 from pyvcs.paths.path_text import in_quotes, printable
 from pyvcs.paths.tree_paths import shell_word
@@ -69,9 +69,12 @@ class _Adviser:
 
     def _only_line_with(self, text: str) -> int | None:
         """Return the line of the only row that has this text in a cell."""
-        start, cell = start_of_name(text), text.encode(errors="replace")
-        rows = zip(self._rows.lines, self._table.body, strict=True)
-        lines = [n for n, row in rows if start in row and cell in cells_of(self._table, row)]
+        start, rows = start_of_name(text), zip(self._rows.lines, self._table.body, strict=True)
+        lines = [
+            line
+            for line, row in rows
+            if start in row and text in map(text_of, cells_of(self._table, row))
+        ]
         return lines[0] if len(lines) == 1 else None
 
     def _naming(self) -> str:

@@ -67,6 +67,13 @@ def test_the_hint_works_for_any_name(tmp_path, title) -> None:
     assert ann.read("my data/t.csv") == old
 
 
+def test_the_hint_works_for_a_table_in_the_encoding_of_excel(tmp_path) -> None:
+    ann, old = Terminal.init(tmp_path), table(["008", "012"], "Größe").encode("cp1252")
+    ann.commit("start", {"t.csv": old})
+    follow_the_hint(ann, ann.commit("save", {"t.csv": old.replace(b",0", b",")}).err)
+    assert (tmp_path / "t.csv").read_bytes() == old
+
+
 def test_one_command_repairs_all_columns_of_a_table(tmp_path) -> None:
     old = "id,zip,price\na,008,2.50\nb,012,3.10\n"
     ann, done = commit(tmp_path, old, "id,zip,price\na,8,2.5\nb,12,3.1\n")
