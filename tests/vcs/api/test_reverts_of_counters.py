@@ -125,10 +125,12 @@ def test_a_revert_counts_once_after_a_rebase(
     assert terminal.read("a.json") == f'{{"paid": {50 * (payments - 1)}}}'
 
 
+@pytest.mark.parametrize("options", [(), pytest.param(("-i",), marks=pytest.mark.posix)])
 @pytest.mark.parametrize("is_reverted_there", [False, True])
 def test_a_rebased_revert_still_counts_once_with_that_of_another_branch(
-    terminal: Terminal, *, is_reverted_there: bool
+    terminal: Terminal, options: tuple[str, ...], *, is_reverted_there: bool
 ) -> None:
+    terminal.environ["PYVCS_SEQUENCE_EDITOR"] = "true"
     terminal.commit("pay", {"a.json": '{"paid": 50}'})
     terminal.run("tag", "payment")
     terminal.run("branch", "topic")
@@ -138,7 +140,7 @@ def test_a_rebased_revert_still_counts_once_with_that_of_another_branch(
     terminal.run("switch", "topic")
     terminal.commit("own", {"c.txt": "c\n"})
     terminal.run("revert", "payment")
-    terminal.run("rebase", "main" if is_reverted_there else "base")
+    terminal.run("rebase", *options, "main" if is_reverted_there else "base")
     terminal.run("merge", "main")
     assert terminal.read("a.json") == '{"paid": 0}'
 
@@ -184,3 +186,21 @@ def test_the_log_shows_what_the_revert_of_a_counter_has_changed(terminal: Termin
     assert "-receipt" in terminal.run("log", "-p", "-1").out
     for options in (["-S", "receipt"], ["--", "*.txt"]):
         assert 'Revert "pay"' in terminal.run("log", "--oneline", *options).out
+
+
+@pytest.mark.parametrize("options", [(), pytest.param(("-i",), marks=pytest.mark.posix)])
+@pytest.mark.parametrize(("answer", "paid"), [("--skip", 50), ("--continue", 0)])
+def test_a_rebase_can_stop_at_the_revert_of_a_counter(
+    terminal: Terminal, options: tuple[str, ...], answer: str, paid: int
+) -> None:
+    terminal.environ["PYVCS_SEQUENCE_EDITOR"] = "true"
+    terminal.commit("pay", {"a.json": '{"paid": 50}', "b.txt": "paid\n"})
+    terminal.run("branch", "topic")
+    terminal.commit("edit", {"b.txt": "thanks\n"})
+    terminal.run("switch", "topic")
+    terminal.run("revert", "HEAD")
+    assert terminal.run("rebase", *options, "main", check=False).code == 1
+    if answer == "--continue":
+        terminal.run("resolve", "b.txt", "--side", "upstream")
+    terminal.run("rebase", answer)
+    assert (terminal.read("a.json"), terminal.read("b.txt")) == (f'{{"paid": {paid}}}', "thanks\n")

@@ -139,7 +139,7 @@ def skip(replica: Replica) -> Oid:
     with transaction(replica, "skip") as tx:
         merging = in_progress(tx.refs)
         parents = replica.store.commit(merging.draft).parents if merging.draft else ()
-        if merging.command == "revert":
+        if len(parents) == 2 and replica.store.commit(parents[1]).is_common_revert:
             parents = parents[:1]  # A second one has no work of its own; see common_revert.py.
         if len(parents) != 1:
             raise Refused(f"the {merging.command} has no commit to skip here", hint=merging.hint)
