@@ -19,10 +19,15 @@ from functools import partial
 from operator import eq
 
 from pyvcs.errors import InvalidDocument
+from pyvcs.merge.display.missing_identity import stable_field
+from pyvcs.merge.documents.check_quotes import with_spellings
+from pyvcs.merge.documents.document import Document
 from pyvcs.merge.documents.read_document import first_valid, formats_of
 from pyvcs.merge.file.merge_document import sides_by_value
+from pyvcs.merge.file.merged_file import FileConflict
 from pyvcs.merge.json.equality import ValueKeys, equal_values
-from pyvcs.merge.json.merge_json import merge_values
+from pyvcs.merge.json.lists.match_items import field_ids
+from pyvcs.merge.json.merge_json import MergedValue, merge_values
 from pyvcs.merge.json.pointer import join_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, all_values
 from pyvcs.merge.json.value_conflict import take
@@ -38,8 +43,6 @@ type _Rows = Mapping[int, Cells]
 """Some rows of a table, by their index."""
 
 _COMMENT_LINE = re.compile(rb"(?m)^[ \t]*+(?:#|//).*")
-_MEMBER = re.compile(r"(?m)^[ \t-]*+([^:= \t\r\n]++) *+[:=] *+([^#\r\n]*[^# \r\n])")
-"""A line of YAML or TOML, with its key and its value."""
 _MAX_QUOTED = 40
 """How many characters of a row, line or item its name has."""
 
@@ -73,37 +76,53 @@ def dropped_from_document(name: str, texts: Versions[bytes], rules: FileRules) -
 
     The lines of a rejected side may not fit those that have merged. Then only lines can be named.
     """
+    renumbered: list[str] = []
+    respelled: set[str] = set()
     with suppress(InvalidDocument):
         documents, wanted = sides_by_value(name, texts, rules)
+        merged = _merged(documents.map(lambda document: document.value), rules)
+        for conflict in merged.conflicts:
+            renumbered += dropped_records(FileConflict.of(conflict, merged.value), rules)
+        # Loaded data doesn't show a dispute about quotes, zeros or dotted keys.
         if equal_values(documents.ours.value, wanted.ours):
-            return []  # Loaded data doesn't show a dispute about quotes, zeros or dotted keys.
+            return renumbered
+        respelled = _respelled(documents, rules)
     load = partial(_loaded, name)
     try:
         ours = load(texts.ours)
     except InvalidDocument:
         return []
     try:
-        names = dropped_values(Versions(load(texts.base), ours, load(texts.theirs)), rules)
+        names = _dropped_values(Versions(load(texts.base), ours, load(texts.theirs)), rules)
     except InvalidDocument:
         base, _, theirs = lines = texts.map(partial(_COMMENT_LINE.sub, b""))
         # A deleted line may change no value, as when it repeated what an alias provides.
         return [] if set(theirs.splitlines()) <= set(base.splitlines()) else dropped_lines(lines)
-    disputed = tuple(f"/{key}" for key in _written_differently(texts.base, texts.ours))
-    return [each for each in names if not each.endswith(disputed)]
+    return [each for each in names if each not in respelled] + renumbered
 
 
-def _written_differently(base: bytes, side: bytes) -> set[str]:
-    """Return the keys whose quotes or zeros a side has changed. Their values seem to be equal.
+def dropped_records(conflict: FileConflict, rules: FileRules) -> list[str]:
+    """Name what ours lacks in a conflict about renumbered records, if another field tells them.
 
-    >>> _written_differently(b"country: NO", b'country: "NO"')
-    {'country'}
+    That field replaces the position in each name. Numbers mean nothing here, so two new records
+    with the same number don't dispute each other.
     """
-    old, new = (set(_MEMBER.findall(text.decode())) for text in (base, side))
-    before, after = (
-        {(key, value.strip("\"'").rstrip("0")) for key, value in members}
-        for members in (old - new, new - old)
-    )
-    return {key for key, _ in before & after}
+    field = stable_field(conflict, rules)
+    if field is None:
+        return []
+
+    def by_field(records: list[Json]) -> Json:
+        return dict(zip(map(str, field_ids(records, field, ValueKeys())), records, strict=True))
+
+    lists = Versions(conflict.base, conflict.ours, conflict.theirs)
+    return _dropped_values(lists.map(by_field), FileRules(), conflict.pointer or "")
+
+
+def _respelled(documents: Versions[Document], rules: FileRules) -> set[str]:
+    """Name the changes of ours that only concern quotes or zeros, as from `NO` to `"NO"`."""
+    base, ours, _ = with_spellings(documents, rules)
+    plain = _differences("", documents.base.value, documents.ours.value)
+    return set(_differences("", base, ours)).difference(plain)
 
 
 def _loaded(name: str, text: bytes) -> Json:
@@ -116,13 +135,13 @@ def _loaded(name: str, text: bytes) -> Json:
     return load_yaml(document.text)
 
 
-def dropped_values(values: Versions[Json], rules: FileRules, pointer: str = "") -> list[str]:
-    """Name what a merge by value would add to ours, if ours won all its conflicts.
+def _merged(values: Versions[Json], rules: FileRules) -> MergedValue:
+    return merge_values(base=values.base, ours=values.ours, theirs=values.theirs, rules=rules)
 
-    >>> dropped_values(Versions({"a": 1, "b": 1}, {"a": 2, "b": 1}, {"a": 3, "b": 4}), FileRules())
-    ['the change of /b']
-    """
-    merged = merge_values(base=values.base, ours=values.ours, theirs=values.theirs, rules=rules)
+
+def _dropped_values(values: Versions[Json], rules: FileRules, pointer: str = "") -> list[str]:
+    """Name what a merge by value would add to ours, if ours won all its conflicts."""
+    merged = _merged(values, rules)
     wanted = take(merged.value, [(conflict, conflict.sides[0]) for conflict in merged.conflicts])
     return list(_differences(pointer, values.ours, wanted))
 

@@ -54,8 +54,10 @@ def missing_identities_in(merged: MergedFile, rules: FileRules) -> dict[str, str
 
 def stable_field(conflict: FileConflict, rules: FileRules) -> str | None:
     """Return a field that identifies the records of a conflict, if a side has renumbered them."""
+    if conflict.pointer is None or conflict.kind is ConflictKind.ORDER:
+        return None
     lists = [conflict.base, conflict.ours, conflict.theirs]
-    if not are_renumbered(lists) or _has_rule(rules, conflict.pointer or ""):
+    if not are_renumbered(lists) or _has_rule(rules, conflict.pointer):
         return None
     return _best_field(lists)
 

@@ -20,15 +20,15 @@ from pyvcs.merge.display.dropped_edits import (
     dropped_from_document,
     dropped_from_table,
     dropped_lines,
-    dropped_values,
+    dropped_records,
     in_one_encoding,
 )
 from pyvcs.merge.display.missing_identity import pattern_for, stable_field
 from pyvcs.merge.file.merged_file import FileConflict, MergedFile, SideCost
 from pyvcs.merge.file_format import BY_VALUE, is_binary, is_lock_file
 from pyvcs.merge.json.value import ABSENT, SideValue
-from pyvcs.merge.json.value_rules import FileRules, PointerPattern, ValueRule
-from pyvcs.merge.result import ConflictKind, SideName
+from pyvcs.merge.json.value_rules import FileRules
+from pyvcs.merge.result import SideName
 from pyvcs.merge.rules.rules import merge_format
 from pyvcs.merge.suggestions.better_key import is_better_key, stable_key
 from pyvcs.merge.suggestions.new_identity import Key
@@ -103,13 +103,9 @@ def _cost_of_renumbering(choice: Choice) -> SideCost:
     dropped: list[str] = []
     keys = {}
     for conflict in choice.values:
-        if conflict.pointer is None or conflict.kind is ConflictKind.ORDER:
-            continue
         if field := stable_field(conflict, choice.rules):
-            by_field = PointerPattern.parse(""), ValueRule(identity=field, is_declared=True)
-            lists = Versions(conflict.base, conflict.ours, conflict.theirs)
-            dropped += dropped_values(lists, FileRules(value_rules=(by_field,)), conflict.pointer)
-            keys[pattern_for(choice.document, conflict.pointer)] = (field,)
+            dropped += dropped_records(conflict, choice.rules)
+            keys[pattern_for(choice.document, conflict.pointer or "")] = (field,)
     return SideCost(dropped, keys)
 
 
@@ -156,6 +152,8 @@ def _is_narrow(rows: Versions[bytes], rules: FileRules) -> bool:
     """
     if not rows.base:
         return not all(rows.heads) or is_cautious(rules)
+    if any(b"\r" in text.rstrip(b"\r\n") and b"\n" not in text for text in rows):
+        return False  # Lines that end with a carriage return alone only pass for one row.
     dialect = dialect_of(rows)
     return all(len(dialect.rows(text)) <= 1 for text in rows)
 

@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 
+from pyvcs.errors import Refused
+from pyvcs.merge import merge_file
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.suggestions.side_cost import Choice, side_cost
 from pyvcs.merge.versions import Versions
@@ -67,3 +71,45 @@ def test_an_alias_counts_as_the_value_of_its_anchor() -> None:
 @pytest.mark.parametrize("driver", ["always-review", "text", "binary"])
 def test_no_side_is_refused_if_the_rules_ask_for_wide_conflicts(driver) -> None:
     assert not dropped("a.yaml", "a: 1", "a: 2", "a: 1|b: 1", rules=FileRules(driver=driver))
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [("80", "8000"), ("NO", '"NO"'), ("3.1", "3.10")],
+    ids=["tens", "quotes", "zero"],
+)
+def test_a_respelled_value_disputes_only_itself(old: str, new: str) -> None:
+    base = f"web:|  v: {old}|db:|  v: 1"
+    ours, theirs = base.replace(old, new), "web:|  v: 7|db:|  v: 2"
+    assert dropped("a.yaml", base, ours, theirs) == ["the change of /db/v"]
+
+
+def test_rows_that_end_with_a_carriage_return_are_not_one_row() -> None:
+    theirs = BASE.replace("10", "12").replace("30", "31")
+    texts = (text.replace("|", "\r") + "\r" for text in (BASE, OURS, theirs))
+    cost = side_cost(Choice(b"a.csv", FileRules(), [Versions(*map(str.encode, texts))]))
+    assert cost is not None
+    assert cost.dropped == ['the change of the line "3,oak,30"']
+
+
+def numbered(ages: dict[str, int]) -> str:
+    trees = enumerate(ages.items(), start=1)
+    return json.dumps({"trees": [{"id": n, "name": name, "age": age} for n, (name, age) in trees]})
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-16"])
+@pytest.mark.parametrize(
+    ("edit", "name"),
+    [({"elm": 21}, "the change of /trees/elm/age"), ({"yew": 5}, "the new key /trees/yew")],
+    ids=["edit", "new record whose id is taken"],
+)
+def test_a_side_that_has_renumbered_records(edit: dict[str, int], name: str, encoding: str) -> None:
+    ages = {"ash": 10, "elm": 20, "oak": 30, "fir": 40}
+    merged = merge_file(
+        "a.json",
+        base=numbered(ages).encode(),
+        ours=numbered({"box": 1} | ages).encode(encoding),
+        theirs=numbered(ages | edit).encode(),
+    )
+    with pytest.raises(Refused, match=f"edits: {name}\n"):
+        merged.take("ours")
