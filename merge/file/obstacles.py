@@ -77,8 +77,8 @@ def anchor_obstacle(path: bytes, base: bytes, sides: Sequence[bytes]) -> str:
     if not disputed:
         return ""
     return (
-        f"one side has removed or renamed the anchor &{min(disputed)}; check its aliases and"
-        " their written-out copies by hand, because taking a side can lose edits"
+        f"one side has removed or renamed the anchor &{min(disputed)}, so check its aliases and"
+        " their written-out copies"
     )
 
 

@@ -92,7 +92,10 @@ def _resolve(
         return _why_refused(path, result.cost)
     if side and not (result.accepted or result.is_clean):
         command = f"git checkout --{side} -- {git_argument(path)}"
-        return f"pyvcs can't take a part of that side; `{command}` takes the whole file"
+        return (
+            "pyvcs can't take a part of that side; edit the file and `git add` it,"
+            f" or drop all edits of the other side with `{command}`"
+        )
     if result.content is None or not (result.accepted or result.is_clean):
         return result
     return _write(git, path, versions, result) or result
