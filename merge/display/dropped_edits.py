@@ -19,14 +19,14 @@ from functools import partial
 from operator import eq
 
 from pyvcs.errors import InvalidDocument
-from pyvcs.merge.display.missing_identity import stable_field
+from pyvcs.merge.display.missing_identity import best_field, is_about_renumbering
 from pyvcs.merge.documents.check_quotes import with_spellings
 from pyvcs.merge.documents.document import Document
 from pyvcs.merge.documents.read_document import first_valid, formats_of
 from pyvcs.merge.file.merge_document import sides_by_value
-from pyvcs.merge.file.merged_file import FileConflict
+from pyvcs.merge.file.merged_file import FileConflict, SideCost
 from pyvcs.merge.json.equality import ValueKeys, equal_values
-from pyvcs.merge.json.lists.match_items import field_ids
+from pyvcs.merge.json.lists.match_items import ID_FIELDS, field_ids
 from pyvcs.merge.json.merge_json import MergedValue, merge_values
 from pyvcs.merge.json.pointer import join_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, all_values
@@ -34,7 +34,7 @@ from pyvcs.merge.json.value_conflict import take
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.table.dialect import Cells
 from pyvcs.merge.table.encodings import in_utf8
-from pyvcs.merge.table.keyed_table import Column, KeyedTable
+from pyvcs.merge.table.keyed_table import Column, KeyedTable, replaced_columns
 from pyvcs.merge.table.take_apart import take_apart
 from pyvcs.merge.text.lines import is_utf8
 from pyvcs.merge.versions import Versions
@@ -82,7 +82,7 @@ def dropped_from_document(name: str, texts: Versions[bytes], rules: FileRules) -
         documents, wanted = sides_by_value(name, texts, rules)
         merged = _merged(documents.map(lambda document: document.value), rules)
         for conflict in merged.conflicts:
-            renumbered += dropped_records(FileConflict.of(conflict, merged.value), rules)
+            renumbered += dropped_records(FileConflict.of(conflict, merged.value), rules).dropped
         # Loaded data doesn't show a dispute about quotes, zeros or dotted keys.
         if equal_values(documents.ours.value, wanted.ours):
             return renumbered
@@ -101,21 +101,30 @@ def dropped_from_document(name: str, texts: Versions[bytes], rules: FileRules) -
     return [each for each in names if each not in respelled] + renumbered
 
 
-def dropped_records(conflict: FileConflict, rules: FileRules) -> list[str]:
-    """Name what ours lacks in a conflict about renumbered records, if another field tells them.
+def dropped_records(conflict: FileConflict, rules: FileRules) -> SideCost:
+    """Name what ours lacks if a conflict is about renumbered records, and a field to tell them by.
 
-    That field replaces the position in each name. Numbers mean nothing here, so two new records
-    with the same number don't dispute each other.
+    Their numbers mean nothing, so two new records with one number don't dispute each other.
     """
-    field = stable_field(conflict, rules)
-    if field is None:
-        return []
-
-    def by_field(records: list[Json]) -> Json:
-        return dict(zip(map(str, field_ids(records, field, ValueKeys())), records, strict=True))
-
+    if not is_about_renumbering(conflict, rules):
+        return SideCost([], {})
+    pointer, keys = conflict.pointer or "", ValueKeys()
     lists = Versions(conflict.base, conflict.ours, conflict.theirs)
-    return _dropped_values(lists.map(by_field), FileRules(), conflict.pointer or "")
+    field = best_field(lists)
+
+    def without_number(record: Json) -> Json:
+        if not isinstance(record, dict):
+            return record
+        number = next(filter(record.__contains__, ID_FIELDS), None)
+        return {key: value for key, value in record.items() if key != number}
+
+    def matchable(records: list[Json]) -> Json:
+        if field is None:
+            return list(map(without_number, records))
+        return dict(zip(map(str, field_ids(records, field, keys)), records, strict=True))
+
+    names = _dropped_values(lists.map(matchable), FileRules(), pointer)
+    return SideCost(names, {pointer: (field,)} if field else {})
 
 
 def _respelled(documents: Versions[Document], rules: FileRules) -> set[str]:
@@ -234,11 +243,7 @@ def dropped_from_table(texts: Versions[bytes], key: Sequence[str] = ()) -> list[
 
 def _columns_by_old_name(old: KeyedTable, side: KeyedTable) -> dict[Column, Column]:
     """Return the columns of a side. One that stands in place of an old column has that name."""
-    renamed = {
-        new: before
-        for before, new in zip(old.columns, side.columns, strict=False)
-        if before not in side.columns and new not in old.columns
-    }
+    renamed = {side.columns[index]: column for index, column in replaced_columns(old, side)}
     return {renamed.get(column, column): column for column in side.columns}
 
 

@@ -41,7 +41,7 @@ def missing_identities(
     for pointer, own in pointers.items():
         lists = [_value_at(document, pointer) for document in documents]
         are_lists = len(lists) == 3 and all(isinstance(items, list) and items for items in lists)
-        field = _best_field(lists) if are_lists and not _has_rule(rules, pointer) else None
+        field = best_field(lists) if are_lists and not _has_rule(rules, pointer) else None
         if field and any(_may_resolve(field, conflict) for conflict in own):
             fields[pattern_for(documents[0], pointer)] = field
     return fields
@@ -52,14 +52,12 @@ def missing_identities_in(merged: MergedFile, rules: FileRules) -> dict[str, str
     return missing_identities(merged.conflicts, (each.value for each in merged.parsed), rules)
 
 
-def stable_field(conflict: FileConflict, rules: FileRules) -> str | None:
-    """Return a field that identifies the records of a conflict, if a side has renumbered them."""
+def is_about_renumbering(conflict: FileConflict, rules: FileRules) -> bool:
+    """Return whether a conflict covers a list of records because a side may have renumbered it."""
     if conflict.pointer is None or conflict.kind is ConflictKind.ORDER:
-        return None
+        return False
     lists = [conflict.base, conflict.ours, conflict.theirs]
-    if not are_renumbered(lists) or _has_rule(rules, conflict.pointer):
-        return None
-    return _best_field(lists)
+    return are_renumbered(lists) and not _has_rule(rules, conflict.pointer)
 
 
 def _has_rule(rules: FileRules, pointer: str) -> bool:
@@ -115,7 +113,7 @@ def _may_resolve(field: str, conflict: FileConflict) -> bool:
     return not merge_values(base=base, ours=ours, theirs=theirs, rules=SAME_RECORDS).conflicts
 
 
-def _best_field(lists: Sequence[list[Json]]) -> str | None:
+def best_field(lists: Sequence[list[Json]]) -> str | None:
     """Return the unique field that traces the most records, if that is over half of them."""
     keys = ValueKeys()
     found = item_ids(lists, keys)

@@ -23,7 +23,7 @@ from pyvcs.merge.display.dropped_edits import (
     dropped_records,
     in_one_encoding,
 )
-from pyvcs.merge.display.missing_identity import pattern_for, stable_field
+from pyvcs.merge.display.missing_identity import pattern_for
 from pyvcs.merge.file.merged_file import FileConflict, MergedFile, SideCost
 from pyvcs.merge.file_format import BY_VALUE, is_binary, is_lock_file
 from pyvcs.merge.json.value import ABSENT, SideValue
@@ -101,11 +101,11 @@ def choice_of_values(
 
 def _cost_of_renumbering(choice: Choice) -> SideCost:
     dropped: list[str] = []
-    keys = {}
+    keys: dict[str, Key] = {}
     for conflict in choice.values:
-        if field := stable_field(conflict, choice.rules):
-            dropped += dropped_records(conflict, choice.rules)
-            keys[pattern_for(choice.document, conflict.pointer or "")] = (field,)
+        cost = dropped_records(conflict, choice.rules)
+        dropped += cost.dropped
+        keys |= {pattern_for(choice.document, pointer): key for pointer, key in cost.keys.items()}
     return SideCost(dropped, keys)
 
 

@@ -76,7 +76,7 @@ def test_a_side_has_its_own_disputed_records_and_all_other_changes(seed: int, fi
         ours=as_list(written["ours"], field),
         theirs=as_list(written["theirs"], field),
     )
-    taken = {side: by_title(merged.take(side)) for side in SIDES}
+    taken = {side: by_title(merged.take(attrgetter(side))) for side in SIDES}
     for side, other_side in permutations(SIDES):
         for title in NUMBERS:
             old, own, other = (

@@ -178,7 +178,12 @@ def plan_resolutions(
     """
     sides = {conflict: content for conflict, content in chosen.items() if content is not None}
     if sides and not force:
-        _check_sides(files, sides)
+        # A commit that closes conflicts takes no side, so it needn't load this.
+        from pyvcs.conflicts.costly_sides import check_sides
+
+        for group in by_conflict_file(files.replica, sides):
+            file = conflict_file_of(files, group[0])
+            check_sides(files, file, {conflict: sides[conflict] for conflict in group})
     resolved = (chosen.keys() - sides.keys()) | set(in_file)
     sides = {conflict: content for conflict, content in sides.items() if conflict not in resolved}
     for group in by_conflict_file(files.replica, sides):
@@ -196,15 +201,6 @@ def plan_resolutions(
     close_hunks(files, resolved)
     _take_paths(files, about_paths)
     return resolved
-
-
-def _check_sides(files: PlannedFiles, sides: Mapping[OpenConflict, bytes]) -> None:
-    from pyvcs.conflicts.costly_sides import (
-        check_sides,  # A commit that closes conflicts takes none.
-    )
-
-    for group in by_conflict_file(files.replica, sides):
-        check_sides(files, conflict_file_of(files, group[0]), {each: sides[each] for each in group})
 
 
 def _plan_group(

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import json
+from typing import Any
 
 import pytest
 
 from pyvcs.errors import Refused
-from pyvcs.merge import merge_file
+from pyvcs.merge import merge_file, merge_json
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.suggestions.side_cost import Choice, side_cost
 from pyvcs.merge.versions import Versions
@@ -113,3 +114,21 @@ def test_a_side_that_has_renumbered_records(edit: dict[str, int], name: str, enc
     )
     with pytest.raises(Refused, match=f"edits: {name}\n"):
         merged.take("ours")
+
+
+@pytest.mark.parametrize(
+    ("side", "name"), [("ours", "the change of /1/y"), ("theirs", "the deletion of the item")]
+)
+def test_renumbered_records_that_no_field_identifies(side: Any, name: str) -> None:
+    def numbered_points(*points: tuple[int, int]) -> list[dict[str, int]]:
+        return [{"id": n, "x": x, "y": y} for n, (x, y) in enumerate(points, start=1)]
+
+    a, b, c, d = (10, 15), (20, 25), (30, 35), (40, 45)
+    merged = merge_json(
+        base=numbered_points(a, b, c, d),
+        ours=numbered_points(b, c, d),
+        theirs=numbered_points(a, b, (30, 36), d),
+    )
+    with pytest.raises(Refused, match=name) as refusal:
+        merged.take(side)
+    assert "identity" not in str(refusal.value)

@@ -57,7 +57,7 @@ COSTLY = {
         tasks(lint=4, test=5, ship=8),
         tasks(sign=2, lint=4, test=5, ship=8),
         tasks(lint=4, test=60, ship=8),
-        "of /2/minutes",
+        "of /test/minutes",
     ),
     "two encodings": Case(
         "a.txt",

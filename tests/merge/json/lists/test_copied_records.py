@@ -79,13 +79,13 @@ def test_a_side_of_renumbered_records_is_refused_if_a_key_keeps_both(
     assert json.loads(ann.read("tasks.json")) == ours
 
 
-def test_a_side_is_taken_if_no_key_could_help(tmp_path: Path) -> None:
+def test_no_key_is_proposed_if_none_could_help(tmp_path: Path) -> None:
     def rooms(*sizes: int) -> list[dict[str, int]]:
         return [{"id": number, "size": size} for number, size in enumerate(sizes)]
 
     theirs = [*rooms(10), {"id": 1, "size": 20, "beds": 2}]
     ann = in_conflict(tmp_path, rooms(10, 20), rooms(5, 10, 20), theirs)
-    ann.run("resolve", "--theirs", "tasks.json")
+    insist_without_a_key(ann, "tasks.json", "--theirs", dropped="the new item")
     assert json.loads(ann.read("tasks.json")) == theirs
 
 
