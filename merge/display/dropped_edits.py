@@ -111,6 +111,9 @@ def dropped_records(conflict: FileConflict, rules: FileRules) -> SideCost:
     pointer, keys = conflict.pointer or "", ValueKeys()
     lists = Versions(conflict.base, conflict.ours, conflict.theirs)
     field = best_field(lists)
+    members = (value for records in lists for record in records for value in all_values(record))
+    if field is None and any(isinstance(value, list) for value in members):
+        return SideCost([], {})  # The columns of a board look renumbered if they exchange cards.
 
     def without_number(record: Json) -> Json:
         if not isinstance(record, dict):
