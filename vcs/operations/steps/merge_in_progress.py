@@ -40,7 +40,7 @@ from pyvcs.paths.path_text import some_in_quotes
 from pyvcs.queries.taken_changes import taken_changes
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.refs.operation_log import OperationKind
-from pyvcs.refs.ref import Merging, Position, Refs, Verb
+from pyvcs.refs.ref import Held, Merging, Position, Refs, Verb
 from pyvcs.refs.ref_codec import decode_merging, decode_position
 from pyvcs.refs.stage import staged_files
 from pyvcs.replica import Replica
@@ -82,7 +82,8 @@ def begin(
     position = tx.refs.position
     scan = WorktreeScan(replica, position.commit)
     touched = _changed_paths(replica, position.commit, merging.draft)
-    touched |= _paths_in_conflict(replica, merging.draft)
+    held = still_held(replica.store, WorktreeBase(position.commit, tx.refs.held), merging.draft)
+    touched |= _paths_to_resolve(replica, merging.draft, held)
     touched.update(filter(parse_conflict_name, scan.changes))
     if scan.changes:
         touched.update(_paths_of_picks(replica, merging.todo[1:]))  # The first is the draft.
@@ -330,7 +331,7 @@ def _discard_draft(
     """
     before, after = tx.refs.position.commit, refs.position.commit
     draft = in_progress(tx.refs).draft
-    in_conflict = _paths_in_conflict(replica, draft) if draft else set()
+    in_conflict = _paths_to_resolve(replica, draft, tx.refs.held) if draft else set()
     # An ignored file is no change, so it stays. No conflict file was changed before `begin`.
     changes = WorktreeScan(replica, before).changes
     paths = [path for path in changes if path in in_conflict or parse_conflict_name(path)]
@@ -372,6 +373,19 @@ def _created_meanwhile(replica: Replica) -> set[bytes]:
             added = {path for path, old, _ in differences if old is None}
             created |= added - _paths_in_conflict(replica, before)
     return created
+
+
+def _paths_to_resolve(replica: Replica, draft: Oid, held: Held) -> set[bytes]:
+    """Return the paths whose edits count as a resolution, and so are discarded with the draft.
+
+    A held file with an older conflict isn't one of them. It gets no markers, so its edits are
+    ordinary work.
+    """
+    paths = _paths_in_conflict(replica, draft)
+    if paths.isdisjoint(held):
+        return paths
+    new = {path for conflict in new_conflicts(replica, draft) for path in conflict.paths}
+    return paths.difference(held) | new
 
 
 def _paths_in_conflict(replica: Replica, commit: Oid) -> set[bytes]:
