@@ -65,7 +65,8 @@ def correct_by_history(
     if len(commits) < 2:  # the trees show all that happened
         return allowed
     guessed = [guesses[old] for old in doubtful & guesses.keys()]
-    walk = _Walk(objects, doubtful, strict=strict, guessed=guessed)
+    live = set(filter(rules.is_live, doubtful))
+    walk = _Walk(objects, doubtful, strict=strict, live=live, guessed=guessed)
     locations = walk.follow(commits, side)
     old_by_new = {new: old for old, new in allowed.items() if old not in locations}
     for old, location in sorted(locations.items()):
@@ -85,7 +86,7 @@ def follow_files(
 
     `commits` must list parents before their children. Deleted files are left out of the result.
     """
-    walk = _Walk(objects, paths, strict=set(), guessed=())
+    walk = _Walk(objects, paths, strict=set(), live=set(), guessed=())
     locations = walk.visit(commits)[commits[-1]]
     return {old: location.path for old, location in locations.items() if location.exists}
 
@@ -138,11 +139,13 @@ class _Walk:
         paths: AbstractSet[bytes],
         *,
         strict: AbstractSet[bytes],
+        live: AbstractSet[bytes],
         guessed: Iterable[bytes],
     ) -> None:
         self._objects = objects
         self._paths = paths
         self._strict = strict
+        self._live = live
         self._by_commit: dict[Oid, _Locations] = {}
         self.added_blobs: dict[bytes, set[bytes]] = {path: set() for path in guessed}
 
@@ -222,7 +225,8 @@ class _Walk:
         folders = DirectoryCache(objects)  # a shared one would keep the folders of every commit
         before = entries_of(objects.tree(objects.commit(parent).tree))
         after = entries_of(objects.tree(tree))
-        renames = renames_between(objects, folders, before, after, relevant, contested)
+        live = {at.path for old, at in self._by_commit[parent].items() if old in self._live}
+        renames = renames_between(objects, folders, before, after, relevant, contested, live=live)
         strict = {at.path for old, at in self._by_commit[parent].items() if old in self._strict}
         return {
             old: new
