@@ -56,11 +56,11 @@ def with_slips(keys: str, chance: Random) -> str:
     return "".join("qz<<" * (key != " " and chance.random() < 0.1) + key for key in keys)
 
 
-def in_turns(keys: Mapping[Page, str], chance: Random) -> Iterator[tuple[Page, str]]:
+def in_turns[P](keys: Mapping[P, str], chance: Random, most: int = 4) -> Iterator[tuple[P, str]]:
     """Yield the keys of each page, a few at a time, in random turns."""
     left = dict(keys)
     while typing := [page for page, rest in left.items() if rest]:
-        page, number = chance.choice(typing), chance.randint(1, 4)
+        page, number = chance.choice(typing), chance.randint(1, most)
         yield page, left[page][:number]
         left[page] = left[page][number:]
 

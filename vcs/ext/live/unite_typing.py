@@ -2,34 +2,32 @@
 
 Idea.        A merge sees only versions, so it can't tell whose letter or blank is whose. Splices
              can: those of each side are moved past those of the other. At one position ours come
-             first, as the caret does, so each person's letters stay in one piece. If their words
-             would touch, a separator goes between them, until our own line break replaces it.
-Invariant.   The result has exactly the words and numbers that the sides wrote. None of them is in a
-             line that the other side has joined or removed, or below another item than before.
-Cost.        The product of the numbers of splices. Words are compared only in the edited item.
+             first, as the caret does, so each person's letters stay in one piece. If both begin in
+             an empty line, a separator goes between them, until our own line break replaces it.
+Invariant.   The result has exactly the characters and numbers that the sides wrote, apart from that
+             separator. None of them is in or next to a selection that the other side has removed.
+Cost.        The product of the numbers of splices, and a copy of the text for each splice.
 Source.      Nichols et al., "High-latency, low-bandwidth windowing in the Jupiter collaboration
              system" (UIST 1995).
-Not handled. Two people in one word, which in a language without blanks is a whole sentence.
+Not handled. Words. If both add the missing `l` to `helo`, they see `helllo`, and correct it.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Sequence
+from dataclasses import replace
 from typing import NamedTuple
 
 from pyvcs.merge.json.json_patch import Splice
-from pyvcs.merge.text.merge_words import keeps_words
+from pyvcs.merge.text.merge_words import keeps_numbers
 
-MAX_SAME_KEYS = 3
-"""If both sides add more and end with the same text, they have made one correction twice."""
+_EMPTY_LINE = re.compile(r"(\r?\n|\A)(?=[\r\n]|\Z)")
+"""The line break before an empty line, or nothing if that is the first line."""
 
-_BEFORE_ITEM = re.compile(r"\n(?=\S)")
-"""An item is a line that isn't indented, with the indented and empty lines below it."""
 
-_EMPTY_LINE = re.compile(r"(\r?\n)(?=[\r\n]|\Z)")
-"""The line break before an empty line."""
+class Key(Splice):
+    """A splice that is still right behind the character after which it was typed."""
 
 
 class _Separator(Splice):
@@ -52,65 +50,19 @@ def unite_typing(*, base: str, ours: list[Splice], theirs: list[Splice]) -> Cros
     [(0, 'tea'), (3, ' ')]
     >>> unite_typing(base="10", ours=[Splice("", 2, 0, "0")], theirs=[Splice("", 2, 0, "5")])
     """
-    old = _Excerpt.around(base, ours)
-    our_side, their_side = old.after(ours), old.after(theirs)
-    if not their_side.is_edited:
-        return _crossed(ours, theirs)
-    is_same = (
-        our_side.text == their_side.text and len(our_side.text) - len(old.text) > MAX_SAME_KEYS
-    )
-    if is_same or our_side.has_joined_lines or their_side.has_joined_lines:
-        return None
-    if _may_adopt(old, our_side, their_side) or _may_adopt(old, their_side, our_side):
-        return None
-    was_at_word = _is_before_word(our_side.whole, ours[-1])
+    our_text, their_text = _after(base, ours), _after(base, theirs)
+    crossed = _crossed(ours, theirs)
     separator = _separator_at(base, ours[0].at)
-    for crossed in filter(None, _candidates(our_side.whole, ours, theirs, separator)):
-        merged = their_side.after(crossed.ours)
-        # Our next key must not become a part of their word.
-        last = crossed.ours[len(ours) - 1]
-        is_apart = was_at_word or _ends_line(last) or not _is_before_word(merged.whole, last)
-        if is_apart and keeps_words(
-            base=old.text, ours=our_side.text, theirs=their_side.text, merged=merged.text
-        ):
-            return _without_needless_separator(crossed)
-    return None
-
-
-def _separator_at(text: str, at: int) -> str:
-    """Return what keeps two texts apart. If they begin in an empty line, each gets its own line."""
-    before = _EMPTY_LINE.finditer(text, max(at - 2, 0), at + 1)
-    return next((found[0] for found in before if found.end() == at), " ")
-
-
-def _without_needless_separator(crossed: Crossed) -> Crossed:
-    """Let a line break that we have typed replace the separator behind it."""
-    last = crossed.ours[-1]
-    if not (_ends_line(last) and crossed.theirs and isinstance(crossed.theirs[0], _Separator)):
-        return crossed
-    separator, *rest = crossed.theirs
-    without = _crossed([Splice(separator.path, separator.at, len(separator.value), "")], rest)
-    if without is None or without.ours[0].at != _caret_after(last):
-        return crossed
-    if last.value.endswith(separator.value):  # To others, a removal would look like joined lines.
-        ending = [replace(last, value=last.value.removesuffix(separator.value))]
-    else:
-        ending = [last, *without.ours]
-    return Crossed([*crossed.ours[:-1], *ending], without.theirs)
-
-
-def _candidates(
-    text: str, ours: list[Splice], theirs: list[Splice], separator: str
-) -> Iterator[Crossed | None]:
-    """Yield the ways to unite the splices, the best one first. `text` is our version."""
-    yield _crossed(ours, theirs)
-    caret = _caret_after(ours[-1])
-    if not text[caret - 1 : caret].isdigit():  # Two rival numbers must not become a list.
-        between = ours[-1].path, caret, 0, separator
+    if crossed and separator and _needs_separator(crossed.ours, their_text):
+        between = ours[-1].path, _caret_after(ours[-1]), 0, separator
         if apart := _crossed([*ours, Splice(*between)], theirs):
-            yield Crossed(apart.ours, [_Separator(*between), *apart.theirs])
-    if swapped := _crossed(theirs, ours):  # They may have continued the word before our caret.
-        yield Crossed(ours=swapped.theirs, theirs=swapped.ours)
+            crossed = Crossed(apart.ours, [_Separator(*between), *apart.theirs])
+    if crossed is None:
+        return None
+    crossed = _without_needless_separator(crossed)
+    merged = _after(their_text, crossed.ours)
+    is_clean = keeps_numbers(base=base, ours=our_text, theirs=their_text, merged=merged)
+    return crossed if is_clean else None
 
 
 def _crossed(ours: Sequence[Splice], theirs: Sequence[Splice]) -> Crossed | None:
@@ -121,91 +73,79 @@ def _crossed(ours: Sequence[Splice], theirs: Sequence[Splice]) -> Crossed | None
     """
     crossed = Crossed([], list(theirs))
     for splice in ours:
-        at = splice.at
+        moved = splice
         for index, other in enumerate(crossed.theirs):
-            if at + splice.remove <= other.at:
-                crossed.theirs[index] = replace(other, at=other.at + _growth(splice))
-            elif other.at + other.remove <= at:
-                at += _growth(other)
+            gap = 1 if _must_not_touch(moved, other) else 0
+            if moved.at + moved.remove + gap <= other.at and not _splits_word(moved, other):
+                crossed.theirs[index] = _behind(other, moved)
+            elif other.at + other.remove + gap <= moved.at:
+                moved = _behind(moved, other)
             else:
                 return None
-        crossed.ours.append(replace(splice, at=at))
+        crossed.ours.append(moved)
     return crossed
 
 
-def _growth(splice: Splice) -> int:
-    return len(splice.value) - splice.remove
+def _must_not_touch(ours: Splice, theirs: Splice) -> bool:
+    """Return whether a side has removed a selection, which a key at its edge may belong to.
+
+    If you delete `Bob comes` while I append ` not`, that must not land in the line above.
+    """
+    return theirs.remove > 1 or (ours.remove > 1 and isinstance(theirs, Key))
+
+
+def _splits_word(ours: Splice, theirs: Splice) -> bool:
+    """Return whether we type a blank at the end of a word that they are still typing."""
+    is_tie = ours.at == theirs.at and not ours.remove and not theirs.remove
+    return is_tie and ours.value[:1].isspace() and isinstance(theirs, Key)
+
+
+def _behind(splice: Splice, earlier: Splice) -> Splice:
+    """Return a splice as it applies after one at an earlier position, or at the same."""
+    at = splice.at + len(earlier.value) - earlier.remove
+    if isinstance(splice, Key) and splice.at == earlier.at:
+        return Splice(splice.path, at, splice.remove, splice.value)
+    return replace(splice, at=at)
+
+
+def _after(text: str, splices: Sequence[Splice]) -> str:
+    for each in splices:
+        text = text[: each.at] + each.value + text[each.at + each.remove :]
+    return text
 
 
 def _caret_after(splice: Splice) -> int:
     return splice.at + len(splice.value)
 
 
-def _ends_line(splice: Splice) -> bool:
-    return splice.value.endswith("\n")
+# -- two people in one empty line --------------------------------------------------------------
 
 
-def _is_before_word(text: str, last: Splice) -> bool:
-    caret = _caret_after(last)
-    return bool(text[caret : caret + 1].strip())
+def _separator_at(text: str, at: int) -> str:
+    """Return what keeps apart two texts that begin at a position; "" unless its line is empty."""
+    before = _EMPTY_LINE.finditer(text, max(at - 2, 0), at + 1)
+    return next((found[0] or " " for found in before if found.end() == at), "")
 
 
-@dataclass(frozen=True, slots=True)
-class _Excerpt:
-    """Some items of the text `whole`, with the line breaks before and after them."""
-
-    whole: str
-    start: int
-    end: int
-    is_edited: bool = False
-    has_joined_lines: bool = False
-
-    @classmethod
-    def around(cls, text: str, splices: Sequence[Splice]) -> _Excerpt:
-        """Return the items that splices will change."""
-        first, last, growth = len(text), 0, 0
-        for splice in splices:
-            first = min(first, splice.at)
-            last = max(last, splice.at + splice.remove - growth)
-            growth += _growth(splice)
-        earlier = [found.start() for found in _BEFORE_ITEM.finditer(text, 0, first + 1)]
-        later = _BEFORE_ITEM.search(text, last)
-        return cls(text, max(earlier, default=0), later.end() if later else len(text))
-
-    @property
-    def text(self) -> str:
-        """The items."""
-        return self.whole[self.start : self.end]
-
-    @property
-    def lines(self) -> list[str]:
-        """Their lines that aren't blank."""
-        return [line for line in self.text.split("\n") if line.strip()]
-
-    def after(self, splices: Sequence[Splice]) -> _Excerpt:
-        """Return the same items after splices. They include what is added at their two ends."""
-        whole, start, end = self.whole, self.start, self.end
-        is_edited = has_joined_lines = False
-        for splice in splices:
-            stop = splice.at + splice.remove
-            if stop < start:
-                start += _growth(splice)
-                end += _growth(splice)
-            elif splice.at <= end:
-                is_edited = True
-                has_joined_lines |= "\n" in whole[max(start, splice.at) : min(end, stop)]
-                start = min(start, splice.at)
-                end = max(end, stop) + _growth(splice)
-            whole = whole[: splice.at] + splice.value + whole[stop:]
-        return _Excerpt(whole, start, end, is_edited, has_joined_lines)
+def _needs_separator(ours: Sequence[Splice], their_text: str) -> bool:
+    """Return whether our splices leave an unfinished line in front of their text."""
+    last = ours[-1]
+    following = _after(their_text, ours)[_caret_after(last) :][:1]
+    return last.value[-1:] not in ("", "\n") and following not in ("", "\r", "\n")
 
 
-def _may_adopt(base: _Excerpt, side: _Excerpt, other: _Excerpt) -> bool:
-    """Return whether a side has a new line, below which a line of the other could be nested."""
-    old = set(base.lines)
-    depths, other_depths = (
-        [len(line) - len(line.lstrip()) for line in each.lines if line not in old]
-        for each in (side, other)
-    )
-    has_new_line = len(side.lines) > len(base.lines)
-    return has_new_line and min(depths, default=0) < max(other_depths, default=0)
+def _without_needless_separator(crossed: Crossed) -> Crossed:
+    """Let a line break that we have typed replace the separator behind it."""
+    last = crossed.ours[-1]
+    has_separator = crossed.theirs and isinstance(crossed.theirs[0], _Separator)
+    if not (has_separator and last.value.endswith("\n")):
+        return crossed
+    separator, *rest = crossed.theirs
+    without = _crossed([Splice(separator.path, separator.at, len(separator.value), "")], rest)
+    if without is None or without.ours[0].at != _caret_after(last):
+        return crossed
+    if last.value.endswith(separator.value):  # A removal could overlap with the next key of others.
+        ending = [replace(last, value=last.value.removesuffix(separator.value))]
+    else:
+        ending = [last, *without.ours]
+    return Crossed([*crossed.ours[:-1], *ending], without.theirs)

@@ -4,32 +4,44 @@ The server commits such an edit on its base, as it does any other. It then unite
 others have typed, and commits the result as a merge. That is an ordinary commit, so no replica has
 to compute it again. In any doubt, the server leaves the edit to the canonical merge, which is also
 where the typing on two servers meets.
+
+If that merge has a conflict, people go on typing before they see it. Their keys then go into the
+heads that were merged, so that no side stays half-typed.
 """
 
 from __future__ import annotations
 
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from pyvcs.errors import PyvcsError
 from pyvcs.ext.live.document_version import DocumentReader, DocumentVersion
 from pyvcs.ext.live.edit_document import DocumentEdit
-from pyvcs.ext.live.typed_steps import Operation, Step
-from pyvcs.ext.live.unite_typing import unite_typing
+from pyvcs.ext.live.prose import edited_string, is_prose_file, is_prose_string
+from pyvcs.ext.live.typed_steps import Step
+from pyvcs.ext.live.unite_typing import Key, unite_typing
 from pyvcs.ext.server.splices import MAX_SPLICES, operations_between
 from pyvcs.merge.conflicts.find_files import conflict_files_about
+from pyvcs.merge.heads.virtual_bases import side_of
 from pyvcs.merge.json.json_patch import Splice, patched
-from pyvcs.merge.json.pointer import resolve_pointer, split_pointer
-from pyvcs.merge.json.value import Json
-from pyvcs.merge.rules.rules import merge_format, rules_for_path
+from pyvcs.merge.json.pointer import resolve_pointer
+from pyvcs.merge.rules.rules import rules_for_path
+from pyvcs.merge.tree.merge_trees import merge_trees
 from pyvcs.merge.tree.side import rules_in
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.steps.new_commit import CommitInfo, write_commit
+from pyvcs.objects.store.object_store import ObjectReader
+from pyvcs.objects.store.overlay import OverlayStore
+from pyvcs.operations.steps.commit_contents import existing_branch
+from pyvcs.operations.steps.heads import publish, with_heads
+from pyvcs.operations.steps.new_commit import CommitInfo, new_commit, write_commit
 from pyvcs.queries.revision import is_included
 from pyvcs.replica import Replica
 
 MAX_KEYS = 100
 """An edit with more splices and characters than this was not typed just now, and isn't united."""
+
+MAX_COMMITS = 1_000
+"""If a conflict is older than so many commits, the canonical merge gets the keys of its typists."""
 
 
 def merge_typed(reader: DocumentReader, edit: DocumentEdit, tip: Oid, own: Oid) -> Oid | None:
@@ -37,37 +49,134 @@ def merge_typed(reader: DocumentReader, edit: DocumentEdit, tip: Oid, own: Oid) 
 
     This runs in the transaction, or it could bring back a tip that a reset has just dropped.
     """
-    replica, seen = reader.replica, edit.seen
     keys = _recent_keys([each for each in edit.operations if isinstance(each, Splice)])
     # Another server may have committed this request while we were waiting for the lock.
-    if not (keys and _is_only_typing(edit)) or is_included(replica, own, tips=[tip]):
+    if not (keys and _is_only_typing(edit)) or is_included(reader.replica, own, tips=[tip]):
         return None
     _span_other_commits(reader, tip)
-    if tip == seen.commit:
-        reader.steps.add(tip, Step(own, seen.path, seen.is_text, keys, is_all=True))
-        return own
     with suppress(PyvcsError):  # For example, the tip no longer has the file.
-        now = reader.read(tip, seen.path, as_text=seen.is_text)
-        if now.is_text == seen.is_text and _is_prose(replica, now, keys[0].path):
-            return _commit_united(reader, edit, keys, now, own)
+        return _Typing(reader, edit, keys, own).merged_into(tip)
     return None
 
 
-def _commit_united(
-    reader: DocumentReader, edit: DocumentEdit, keys: list[Splice], now: DocumentVersion, own: Oid
-) -> Oid | None:
-    """Commit the version `now` of the tip with the keys, if they can be united."""
-    replica, seen, tip = reader.replica, edit.seen, now.commit
-    united = _united(reader, seen, keys, now)
-    if united is None:
-        return None
-    merged, from_tip, from_own = united
-    info = _merge_info(replica, edit, tip, own)
-    merge, _ = write_commit(replica, info, {seen.path: merged.content}, None)
-    reader.add(replace(merged, commit=merge))
-    reader.steps.add(tip, Step(merge, seen.path, seen.is_text, from_tip, is_all=True))
-    reader.steps.add(own, Step(merge, seen.path, seen.is_text, from_own, is_all=False))
-    return merge
+@dataclass(frozen=True, slots=True)
+class _Typing:
+    """The keys of an edit, and `own`, the commit that has them on top of what their typist saw."""
+
+    reader: DocumentReader
+    edit: DocumentEdit
+    keys: list[Splice]
+    own: Oid
+
+    def merged_into(self, tip: Oid) -> Oid | None:
+        """Return a commit that has the keys and the tip, or None if a merge has to decide."""
+        if self._has_new_conflict(tip):
+            return self._merged_into_sides(tip)
+        return self._united_with(tip)
+
+    def _has_new_conflict(self, head: Oid) -> bool:
+        store, seen = self.reader.replica.store, self.edit.seen
+        if head == seen.commit:
+            return False
+        old, new = (_conflict_files(store, oid, seen.path) for oid in (seen.commit, head))
+        return not new <= old
+
+    def _united_with(self, head: Oid) -> Oid | None:
+        """Move the keys past what others have changed until `head`, and commit the result."""
+        reader, seen, pointer = self.reader, self.edit.seen, self.keys[0].path
+        if head == seen.commit:
+            reader.steps.add(head, Step(self.own, seen.path, seen.is_text, self.keys, is_all=True))
+            return self.own
+        now = reader.read(head, seen.path, as_text=seen.is_text)
+        if now.is_text != seen.is_text:
+            return None
+        operations = operations_between(reader, seen, now)
+        if len(operations) > MAX_SPLICES:
+            return None
+        theirs = [each for each in operations if isinstance(each, Splice) and each.path == pointer]
+        rest = [each for each in operations if not isinstance(each, Splice) or each.path != pointer]
+        base = str(resolve_pointer(seen.value, pointer))
+        crossed = unite_typing(base=base, ours=self.keys, theirs=theirs)
+        if crossed is None:
+            return None
+        from_own = [*crossed.theirs, *rest]
+        value = patched(now.value, crossed.ours)
+        # These differ if one of the other operations has replaced the string, or moved it.
+        if value != patched(seen.value, [*self.keys, *from_own]):
+            return None
+        merged = now.with_value(value)
+        if not self._is_prose(now, merged):
+            return None
+        info = _merge_info(reader.replica, self.edit, head, self.own)
+        merge, _ = write_commit(reader.replica, info, {seen.path: merged.content}, None)
+        reader.add(replace(merged, commit=merge))
+        reader.steps.add(head, Step(merge, seen.path, seen.is_text, crossed.ours, is_all=True))
+        reader.steps.add(self.own, Step(merge, seen.path, seen.is_text, from_own, is_all=False))
+        return merge
+
+    def _is_prose(self, now: DocumentVersion, merged: DocumentVersion) -> bool:
+        """Return whether the keys were typed in live prose, and are in the same in `merged`."""
+        read, store, seen = self.reader.read, self.reader.replica.store, self.edit.seen
+        rules = rules_for_path(rules_in(store, store.commit(now.commit).tree), now.path)
+        if not rules.is_live:
+            return False
+        if not seen.is_text:
+            return is_prose_string(seen.value, now.value, self.keys[0].path, rules)
+        if is_prose_file(now, rules):
+            return True
+        # In the text of a JSON file, the keys must not change its syntax, or reach another card.
+        old, new = read(seen.commit, seen.path), read(now.commit, seen.path)
+        pointer = edited_string(old, read(self.own, seen.path))
+        if pointer is None or pointer != edited_string(new, merged.as_json()):
+            return False
+        return is_prose_string(old.value, new.value, pointer, rules)
+
+    def _merged_into_sides(self, tip: Oid) -> Oid | None:
+        """Repeat the merge that has caused a conflict, with the keys in each head that they fit."""
+        replica, seen = self.reader.replica, self.edit.seen
+        cause = _cause_of_conflicts(replica.store, tip, seen.path)
+        if cause is None or not is_included(replica, seen.commit, tips=[cause]):
+            return None
+        heads = {self.own}
+        for head in replica.store.commit(cause).parents:
+            has_seen = is_included(replica, seen.commit, tips=[head])
+            may_fit = has_seen and not self._has_new_conflict(head)
+            united = self._united_with(head) if may_fit else None
+            heads.add(united or head)
+        branch = existing_branch(replica.refs, self.edit.branch)
+        again = with_heads(replica, replica.refs, branch, heads).tips[branch]
+        return again if cause == tip else self._with_merge_replaced(tip, old=cause, new=again)
+
+    def _with_merge_replaced(self, tip: Oid, *, old: Oid, new: Oid) -> Oid | None:
+        """Commit the tip as if it were built on the merge `new`, unless that adds a conflict."""
+        replica = self.reader.replica
+        overlay = OverlayStore(replica.store)
+        base, ours, theirs = (side_of(overlay, oid) for oid in (old, tip, new))
+        tree = merge_trees(overlay, base=base, ours=ours, theirs=theirs).tree
+        info = _merge_info(replica, self.edit, tip, new)
+        merge = overlay.put(new_commit(replica, info, tree, unstored=overlay))
+        path = self.edit.seen.path
+        if _conflict_files(overlay, merge, path) != _conflict_files(overlay, new, path):
+            return None
+        publish(replica, overlay, merge)
+        return merge
+
+
+def _cause_of_conflicts(objects: ObjectReader, tip: Oid, path: bytes) -> Oid | None:
+    """Return the automatic merge that has written the conflicts of a file, if it was one."""
+    commit, files = tip, _conflict_files(objects, tip, path)
+    for _ in range(MAX_COMMITS):
+        parents = objects.commit(commit).parents
+        inherited = [oid for oid in parents if _conflict_files(objects, oid, path) == files]
+        if not inherited:
+            return commit if objects.commit(commit).is_automatic else None
+        commit = inherited[-1]  # `_with_merge_replaced` has the newer merge as its last parent.
+    return None
+
+
+def _conflict_files(objects: ObjectReader, commit: Oid, path: bytes) -> set[Oid]:
+    files = conflict_files_about(objects, objects.commit(commit).tree, [path])
+    return {entry.oid for entry in files.values() if entry.mode.is_file}
 
 
 def _merge_info(replica: Replica, edit: DocumentEdit, tip: Oid, own: Oid) -> CommitInfo:
@@ -103,7 +212,7 @@ def _recent_keys(splices: list[Splice]) -> list[Splice]:
     return [_without_deleted(each, splices[index + 1 :]) for index, each in enumerate(splices)]
 
 
-def _without_deleted(splice: Splice, later: list[Splice]) -> Splice:
+def _without_deleted(splice: Splice, later: list[Splice]) -> Key:
     """Mask what later splices remove again. Other pages get the keys, but no commit has these."""
 
     def stays(position: int) -> bool:
@@ -116,77 +225,4 @@ def _without_deleted(splice: Splice, later: list[Splice]) -> Splice:
 
     keys = enumerate(splice.value, start=splice.at)
     masked = (key if key.isspace() or stays(position) else "?" for position, key in keys)
-    return replace(splice, value="".join(masked))
-
-
-def _united(
-    reader: DocumentReader, seen: DocumentVersion, keys: list[Splice], now: DocumentVersion
-) -> tuple[DocumentVersion, list[Splice], list[Operation]] | None:
-    """Return the tip's version with the keys, and the operations to it from tip and edit."""
-    replica, pointer = reader.replica, keys[0].path
-    # The keys may continue a side of a new conflict, and then belong to that side.
-    old, new = (_conflict_files(replica, oid, seen.path) for oid in (seen.commit, now.commit))
-    if new - old:
-        return None
-    operations = operations_between(reader, seen, now)
-    if len(operations) > MAX_SPLICES or not _is_in_same_record(seen.value, now.value, pointer):
-        return None
-    theirs = [each for each in operations if isinstance(each, Splice) and each.path == pointer]
-    rest = [each for each in operations if not isinstance(each, Splice) or each.path != pointer]
-    base = str(resolve_pointer(seen.value, pointer))
-    crossed = unite_typing(base=base, ours=keys, theirs=theirs)
-    if crossed is None:
-        return None
-    from_own = [*crossed.theirs, *rest]
-    value = patched(now.value, crossed.ours)
-    # These differ if one of the other operations has replaced the string, or moved it meanwhile.
-    if value != patched(seen.value, [*keys, *from_own]):
-        return None
-    return now.with_value(value), crossed.ours, from_own
-
-
-def _conflict_files(replica: Replica, commit: Oid, path: bytes) -> set[Oid]:
-    files = conflict_files_about(replica.store, replica.store.commit(commit).tree, [path])
-    return {entry.oid for entry in files.values() if entry.mode.is_file}
-
-
-def _is_prose(replica: Replica, version: DocumentVersion, pointer: str) -> bool:
-    """Return whether a string is live prose, and no rule for it or around it asks for more."""
-    store = replica.store
-    rules = rules_for_path(rules_in(store, store.commit(version.commit).tree), version.path)
-    steps = tuple(split_pointer(pointer))
-    levels = [
-        [rule for pattern, rule in rules.value_rules if pattern.matches(steps[:depth])]
-        for depth in range(len(steps) + 1)
-    ]
-    is_guarded = any(rule.whole or rule.together or rule.strict for on in levels for rule in on)
-    if is_guarded or not rules.is_live:
-        return False
-    if version.is_text:  # A table, or the text of a YAML file, has values that must not be mixed.
-        has_no_format = merge_format(version.path, rules, version.content) is None
-        return rules.driver == "words" or (rules.driver == "auto" and has_no_format)
-    *outer, inner = ({rule.name for rule in on if rule.merger} for on in levels)
-    return rules.driver == "auto" and inner == {"words"} and not any(outer)
-
-
-def _is_in_same_record(old: Json, new: Json, pointer: str) -> bool:
-    """Return whether a pointer leads through the same items of lists in two versions.
-
-    An item without an id is known only by the items around it.
-    """
-    for step in split_pointer(pointer):
-        if isinstance(old, dict) and isinstance(new, dict) and step in new:
-            old, new = old[step], new[step]
-        elif isinstance(old, list) and isinstance(new, list) and int(step) < len(new):
-            index = int(step)
-            has_same_others = old[:index] == new[:index] and old[index + 1 :] == new[index + 1 :]
-            old, new = old[index], new[index]
-            if _id_of(old) != _id_of(new) or (_id_of(old) is None and not has_same_others):
-                return False
-        else:
-            return False
-    return True
-
-
-def _id_of(item: Json) -> Json:
-    return item.get("id") if isinstance(item, dict) else None
+    return Key(splice.path, splice.at, splice.remove, "".join(masked))

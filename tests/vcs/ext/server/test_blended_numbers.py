@@ -1,6 +1,8 @@
-"""People type groups of digits after one number, in a given order, and with fixed commit ids."""
+"""People type groups of digits after one number, in any order, and with fixed commit ids."""
 
 from __future__ import annotations
+
+from random import Random
 
 import pytest
 
@@ -10,8 +12,9 @@ from pyvcs.ext.server.edit_together import EditRequest, edit_together
 from pyvcs.ext.server.typed_edits import MAX_KEYS
 from pyvcs.sync.peer.push_rules import ALL_RIGHTS
 from support.heads import commit_changes
-from support.known_bugs import known_bug
 from support.people import ADA, new_repository
+from support.seeds import seed_range
+from support.typists import in_turns
 
 ANN, BOB, CLEO = "Ann", "Bob", "Cleo"
 
@@ -33,6 +36,14 @@ class Typing:
 
     def documents(self, person):
         return Documents(self.reader, ALL_RIGHTS, person)
+
+    def create(self, name):
+        documents = self.documents(CLEO)
+        body = {"id": name, "rev": self.reader.replica.rev(documents.tip()), "value": name}
+        [created] = edit_together(
+            self.reader, [EditRequest(documents, name.encode(), body, method="PUT")]
+        )
+        assert "mine" in created
 
     def in_one_batch(self, *turns):
         requests = []
@@ -131,9 +142,7 @@ def test_a_long_edit_still_merges_with_another_word_of_its_line(tmp_path, name):
     assert typing.offered() == {f"pay 5{LONG_RUN} euro by May 12"}
 
 
-@pytest.mark.parametrize(
-    "name", ["m.md", pytest.param("m.json", marks=known_bug("a string is in conflict as a whole"))]
-)
+@in_text_and_string
 def test_typing_in_another_paragraph_stays_out_of_the_conflict(tmp_path, name):
     typing = Typing(tmp_path, name, text="pay 5 euro\n\nEnd")
     typing.carets[CLEO] = len("pay 5 euro\n\nEnd")
@@ -227,3 +236,30 @@ def test_a_side_has_no_digit_of_somebody_else(tmp_path, name):
     typing = Typing(tmp_path, name)
     typing.in_turns((ANN, " 000 net"), (BOB, " "), (BOB, "5"), (BOB, "00"))
     assert_unblended(typing, " 000 net", " 500")
+
+
+RUNS = [
+    (" 000", " 500"),
+    (" 000 net", " 500"),
+    (" 000", " 250 000"),
+    (",000 net", ",500 gross"),
+    ("00", "25 gross"),
+    (" 000 net", " 250 gross", " 75 tax"),
+]
+
+
+@in_text_and_string
+@pytest.mark.parametrize("is_busy", [False, True])
+@pytest.mark.parametrize("seed", seed_range(12))
+def test_any_order_of_keys_offers_just_what_each_person_typed(tmp_path, name, is_busy, seed):
+    """On a busy server, a commit of another file builds on the conflict while people still type."""
+    chance, runs = Random(seed), RUNS[seed % len(RUNS)]
+    typing = Typing(tmp_path, name, salt=seed)
+    turns = list(in_turns(dict(zip([ANN, BOB, CLEO], runs, strict=False)), chance, most=2))
+    for number, turn in enumerate(turns):
+        typing.in_turns(turn)
+        if is_busy and chance.random() < 0.4:
+            typing.create(f"{number}.md")
+    # A side may have the blank or the comma that somebody typed before their first digit.
+    offered = {text.replace(", ", " ") for text in typing.offered()}
+    assert offered == {f"pay 5{run} euro" for run in runs}, turns

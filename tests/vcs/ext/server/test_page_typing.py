@@ -91,8 +91,8 @@ def type_at_once(people: Pair, *keys: str) -> None:
 @pytest.mark.parametrize(
     ("name", "carets", "first", "expected"),
     [
-        ("end.md", (4, 4), " ", "One. bravo fox alpha echo\nTwo.\n"),
-        ("enter.md", (4, 4), "\n", "One.\nbravo fox\nalpha echo\nTwo.\n"),
+        ("end.md", (4, 4), " ", "One. alpha echo bravo fox\nTwo.\n"),
+        ("enter.md", (4, 4), "\n", "One.\nalpha echo\nbravo fox\nTwo.\n"),
         ("lines.rst", (4, 9), " ", "One. alpha echo\nTwo. bravo fox\n"),
     ],
 )
@@ -107,6 +107,88 @@ def test_two_people_keep_their_words(
     for person, field in zip(people, fields, strict=True):
         expect(field).to_have_value(expected)
         expect(located(person, "main .conflict")).to_have_count(0)
+
+
+def place_carets(fields: list[Locator], before: str) -> None:
+    for field in fields:
+        caret = field.input_value().index(before) + len(before)
+        field.evaluate(SELECT, [caret, caret])
+
+
+@pytest.mark.parametrize(
+    ("name", "content", "query"),
+    [
+        ("front.md", "Paint the boat\n", ""),
+        ("details.json", '{"details": "Paint the boat"}', ""),
+        ("tab.json", '{"text": "Paint the boat"}', "?text=1"),
+    ],
+)
+def test_two_people_type_in_front_of_a_word(
+    people: Pair, start: Start, name: str, content: str, query: str
+) -> None:
+    fields = start(name, content)
+    for person, field in zip(people, fields, strict=True) if query else ():
+        person.go(f"#/edit/live/{name}{query}")
+        expect(field).to_have_value(content)
+    expected = fields[0].input_value().replace("the ", "the old grey big red ")
+    place_carets(fields, "the ")
+    for keys in ("b", "o"), ("ig r", "ld g"), ("ed", "rey"), (" ", " "):
+        type_at_once(people, *keys)
+    for person, field in zip(people, fields, strict=True):
+        expect(field).to_have_value(expected)
+        expect(located(person, "main .conflict")).to_have_count(0)
+
+
+def test_two_people_who_begin_in_an_empty_line_get_one_each(people: Pair, start: Start) -> None:
+    fields = start("empty.md", "Plan\n\nEnd\n")
+    place_carets(fields, "Plan\n")
+    for keys in ("t", "t"), ("he b", "wo o"), ("oat", "ars"):
+        type_at_once(people, *keys)
+    for field in fields:
+        expect(field).to_have_value("Plan\ntwo oars\nthe boat\nEnd\n")
+
+
+def test_two_people_type_through_an_input_method(
+    people: Pair, replica: Replica, start: Start
+) -> None:
+    fields = start("japanese.md", "明日は船を塗る\n")
+    place_carets(fields, "明日は")
+    methods = [person.context.new_cdp_session(person.page) for person in people]
+    for words in (
+        [("あかい", "赤い"), ("ふるい", "古い")],
+        [("おおきな", "大きな"), ("きの", "木の")],
+    ):
+        for person, method, (spelling, word) in zip(people, methods, words, strict=True):
+            person.page.evaluate(HOLD_EDITS)
+            for end in range(1, len(spelling) + 1):
+                unfinished = {"text": spelling[:end], "selectionStart": end, "selectionEnd": end}
+                method.send("Input.imeSetComposition", unfinished)
+            person.page.keyboard.insert_text(word)
+        for person in people:
+            person.page.evaluate("sendEdits()")
+            person.sees_state("Saved")
+    expected = "明日は古い木の赤い大きな船を塗る\n"
+    for field in fields:
+        expect(field).to_have_value(expected)
+    assert read_file(replica, "main", "live/japanese.md").decode() == expected
+
+
+def test_a_conflict_about_a_number_offers_what_each_has_typed(people: Pair, start: Start) -> None:
+    fields = start("amount.json", json.dumps({"text": "pay 5 euro"}))
+    place_carets(fields, "5")
+    for person in people:
+        person.page.evaluate(NEVER_PAUSE)
+    for keys in (" ", " "), ("0", "5"), ("0", "0"), ("0", "0"), (" net", " gross"):
+        type_at_once(people, *keys)
+    for person, field in zip(people, fields, strict=True):
+        person.page.evaluate("void (window.setTimeout = usualTimeout)")
+        field.blur()
+    for person in people:
+        sides = located(person, "main .conflict .side:has(button) pre")
+        expect(sides.filter(has_text="gross")).to_be_visible()
+        texts = (side.strip('"').split() for side in sides.all_inner_texts())
+        offered = {" ".join(words) for words in texts} - {"pay 5 euro"}
+        assert offered == {"pay 5 000 net euro", "pay 5 500 gross euro"}
 
 
 @pytest.mark.parametrize(("name", "group"), [("thousands.md", ",000"), ("cents.md", ".50")])
@@ -194,11 +276,13 @@ def test_undo_brings_back_what_you_replaced(people: Pair, start: Start) -> None:
 
 
 @ALSO_BEHIND_NGINX
-@pytest.mark.parametrize("is_typing", [False, True])
+@pytest.mark.parametrize(("is_typing", "has_twin"), [(False, False), (True, False), (True, True)])
 def test_the_page_follows_a_rename(
-    people: Pair, replica: Replica, start: Start, is_typing: bool
+    people: Pair, replica: Replica, start: Start, is_typing: bool, has_twin: bool
 ) -> None:
-    old, new = f"live/old{is_typing}.md", f"live/new{is_typing}.md"
+    old, new = (f"live/{name}{is_typing}{has_twin}.md" for name in ("old", "new"))
+    if has_twin:
+        commit_changes(replica, "twin", {"live/twin.md": b"We meet"}, author=ADA)
     ada = people[0]
     ours, theirs = start(old.removeprefix("live/"), "We meet")
     ours.evaluate(SELECT, [7, 7])

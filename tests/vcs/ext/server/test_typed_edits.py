@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+import time
 from collections.abc import Iterator
 from itertools import count, pairwise, permutations
 from pathlib import Path
@@ -15,7 +16,7 @@ from pyvcs.ext.live.document_version import DocumentReader
 from pyvcs.ext.live.edit_document import DocumentEdit, edit_documents
 from pyvcs.ext.live.typed_steps import Step, TypedSteps
 from pyvcs.ext.server.documents import Documents
-from pyvcs.ext.server.edit_together import EditRequest, edit_together
+from pyvcs.ext.server.edit_together import MAX_DELAY_MS, EditRequest, edit_together
 from pyvcs.ext.server.limits import Limits
 from pyvcs.merge.json.json_patch import Splice
 from pyvcs.objects.oid import Oid
@@ -91,7 +92,7 @@ def test_each_run_stays_in_one_piece(api: httpx.Client, seed: int) -> None:
     value = result(api, url)
     text = value["cards"][0]["text"] if isinstance(value, dict) else value
     assert all(run in text for run in RUNS), text
-    assert sorted(text.split()) == sorted(" ".join([start, *RUNS]).split())
+    assert sorted(text) == sorted(first.join([start, *RUNS]))
 
 
 @pytest.mark.parametrize("seed", seed_range(24))
@@ -153,10 +154,10 @@ def test_two_groups_of_digits_after_blanks_make_no_other_amount(
 
 
 def test_a_number_elsewhere_keeps_no_passing_conflict_open(api: httpx.Client) -> None:
-    url = create(api, "m.md", "Room 12: hel")
+    url = create(api, "m.md", "Room 12: hex")
     ann, bob = Page(api, url, 12), Page(api, url, 12)
-    ann.type("lo")
-    bob.type("l")
+    ann.type("<llo")
+    bob.type("<ll")
     assert result(api, url) == "conflict"
     bob.type("o")
     assert result(api, url) == "Room 12: hello"
@@ -191,33 +192,132 @@ def test_a_conflict_about_a_number_names_its_authors_and_can_be_resolved(api: ht
         ("is 100 euro", (5, "<5"), (4, "<2"), "conflict"),
         ("is 100 euro", (6, "0"), (6, "5"), "conflict"),
         ("is 100 euro", (3, "1"), (6, "0"), "conflict"),
-        ("a cat", (3, "o"), (4, "r"), "conflict"),
-        ("- [ ] buy milk", (4, "<x"), (14, "<<<<oil"), "conflict"),
-        ("helo", (3, "l"), (3, "l"), "hello"),
+        ("on 2027-03-01", (10, "<4"), (13, "<<15"), "conflict"),
+        ("the boat", (4, "big "), (4, "old "), "the old big boat"),
+        ("a\n\nb", (2, "the boat"), (2, "two oars"), "a\ntwo oars\nthe boat\nb"),
         ("ech", (3, "o"), (3, " golf"), "echo golf"),
         ("is  euro", (3, "150"), (3, "200"), "conflict"),
         ("", (0, "tea"), (0, "rice"), "rice tea"),
         ("- a\n", (4, "- tea"), (4, "- rice"), "- a\n- rice\n- tea"),
-        ("Go.", (3, " On"), (3, "\n"), "Go.\n On"),
+        ("Go.", (3, " On"), (3, "\n"), "Go. On\n"),
         ("pay 5 euro", (5, ",000"), (5, ",000"), "pay 5,000 euro"),
         ("pay 5 euro", (5, ",50"), (5, ",50"), "pay 5,50 euro"),
         ("pay 500", (4, "1 "), (4, "1 "), "pay 1 500"),
         ("buy 5", (5, ", tea"), (5, "<6"), "buy 6, tea"),
-        ("rooms 1", (7, ", 2"), (7, ", 3"), "rooms 1, 2, 3"),
-        ("Do go", (2, " not"), (2, " not"), "Do not go"),
-        ("Ann comes\nBob comes\n", (19, "<" * 10), (19, " not"), "conflict"),
+        ("rooms 1", (7, ", 2"), (7, ", 3"), "rooms 1, 3, 2"),
         ("- a\n", (3, "\n  - b"), (3, "\n- c"), "- a\n  - b\n- c\n"),
-        ("- a\n  - b\n", (9, "\n  - c"), (9, "\n  - d"), "- a\n  - b\n  - d\n  - c\n"),
-        ("keep\ndrop\nrest\n", (5, "DONE "), (10, "<" * 5), "conflict"),
+        ("- a\n  - b\n", (9, "\n  - c"), (9, "\n  - d"), "- a\n  - b\n  - c\n  - d\n"),
     ],
 )
-def test_no_word_is_blended(
+def test_keys_are_united_but_no_number_is_blended(
     api: httpx.Client, text: str, ann: tuple[int, str], bob: tuple[int, str], expected: str
 ) -> None:
     url = create(api, "b.md", text)
     for page, keys in [(Page(api, url, caret), keys) for caret, keys in (ann, bob)]:
         page.type(keys)
     assert result(api, url) == expected
+
+
+def splice_at(at: int, remove: int, value: str) -> dict[str, Any]:
+    return {"op": "splice", "path": "", "at": at, "remove": remove, "value": value}
+
+
+def result_of_both(api: httpx.Client, url: str, first: Any, second: Any) -> Any:
+    """Send two requests that are based on one version."""
+    rev = api.get(url).json()["rev"]
+    for body in first, second:
+        api.post(url, json={"id": str(next(_ids)), "rev": rev, **body}).raise_for_status()
+    return result(api, url)
+
+
+@pytest.mark.parametrize("how", ["typed", "offline", "by a program"])
+@pytest.mark.parametrize(
+    ("text", "ann", "bob", "united", "merged"),
+    [
+        ("a cat", (3, "o"), (4, "r"), "a coart", "conflict"),
+        ("- [ ] buy milk", (4, "<x"), (14, "<<<<oil"), "- [x] buy oil", "conflict"),
+        ("helo", (3, "l"), (3, "l"), "helllo", "hello"),
+        ("Do go", (2, " not"), (2, " not"), "Do not not go", "Do not go"),
+        ("Ann comes\nBob comes\n", (19, "<" * 10), (19, " not"), "Ann comes not\n", "conflict"),
+        ("keep\ndrop\nrest\n", (5, "DONE "), (10, "<" * 5), "keep\nDONE rest\n", "conflict"),
+    ],
+)
+def test_words_are_checked_unless_people_see_each_other_type(
+    api: httpx.Client,
+    monkeypatch: pytest.MonkeyPatch,
+    how: str,
+    *,
+    text: str,
+    ann: tuple[int, str],
+    bob: tuple[int, str],
+    united: str,
+    merged: str,
+) -> None:
+    url = create(api, "b.md", text)
+    first, second = Page(api, url, ann[0]), Page(api, url, bob[0])
+    first.type(ann[1])
+    second.edit(bob[1])
+    second.body |= {"time": time.time_ns() // 1_000_000, "typed": how != "by a program"}
+    if how == "offline":
+        monkeypatch.setattr("pyvcs.ext.server.edit_together.MAX_DELAY_MS", -1)
+    second.send()
+    assert result(api, url) == (united if how == "typed" else merged)
+
+
+@pytest.mark.parametrize("step", [1, -1])
+@pytest.mark.parametrize("key", [splice_at(19, 0, " not"), splice_at(9, 0, " too")])
+def test_a_key_at_a_removed_selection_is_left_to_the_merge(
+    api: httpx.Client, step: int, key: Any
+) -> None:
+    url = create(api, "b.md", "Ann comes\nBob comes\nCy comes")
+    edits = [{"ops": [splice_at(9, 10, "")]}, {"ops": [key]}][::step]
+    expected = ["conflict"] if key["at"] == 19 else ["conflict", "Ann comes too\nCy comes"]
+    assert result_of_both(api, url, *edits) in expected
+
+
+@pytest.mark.parametrize("field", ["text", "details"])
+@pytest.mark.parametrize("is_text_tab", [False, True])
+def test_people_type_in_any_string_of_several_words(
+    api: httpx.Client, field: str, is_text_tab: bool
+) -> None:
+    url = create(api, "c.json", {field: "Paint the boat"})
+    where = (url, 10, f"/{field}")
+    if is_text_tab:
+        where = (url + "?text=1", result(api, url + "?text=1").index("boat"), "")
+    keys = {Page(api, *where): run for run in ("big red ", "old grey ")}
+    for page, some in in_turns(keys, random.Random(0)):
+        page.type(some)
+    assert result(api, url)[field] in (
+        "Paint the big red old grey boat",
+        "Paint the old grey big red boat",
+    )
+
+
+@pytest.mark.parametrize(
+    ("value", "before", "keys"),
+    [
+        ({"owner": ""}, '"owner": "', ("Ann Lee", "Bob Ray")),
+        ({"owner": "Ann"}, "Ann", (" Lee", " Ray")),
+        ({"a": "x y"}, '"x y"', (', "due": "May"', ', "due": "June"')),
+        ({"a b": "x y"}, '"a ', ("c", "d")),
+    ],
+)
+def test_the_text_of_json_has_values_and_syntax_that_are_never_combined(
+    api: httpx.Client, value: Any, before: str, keys: tuple[str, str]
+) -> None:
+    url = create(api, "c.json", value) + "?text=1"
+    at = result(api, url).index(before) + len(before)
+    edits = ({"ops": [splice_at(at, 0, each)]} for each in keys)
+    assert result_of_both(api, url, *edits) == "conflict"
+
+
+def test_typing_in_the_text_of_json_stays_in_its_card(api: httpx.Client) -> None:
+    rope, tar = {"id": "a", "text": "Buy some rope"}, {"id": "b", "text": "Buy some tar"}
+    url = create(api, "c.json", [rope, tar])
+    ann = Page(api, url + "?text=1", result(api, url + "?text=1").index("some"))
+    patch(api, url, {"op": "move", "from": "/0", "path": "/1"})
+    ann.type("me ")
+    assert result(api, url) == [tar, rope | {"text": "Buy me some rope"}]
 
 
 @pytest.mark.parametrize(("name", "field"), [("c.json", "status"), ("whole.json", "text")])
@@ -229,13 +329,32 @@ def test_other_strings_are_never_combined(api: httpx.Client, name: str, field: s
     assert result(api, url) == "conflict"
 
 
+@pytest.mark.parametrize(("beyond", "expected"), [(0, "helllo"), (1, "hello")])
+def test_the_age_at_which_an_edit_counts_as_offline(
+    tmp_path: Path, beyond: int, expected: str
+) -> None:
+    replica = new_repository(tmp_path)
+    commit_changes(replica, "start", {".pyvcs.toml": RULES, "a.md": b"helo"}, author=ADA)
+    documents = Documents(DocumentReader(replica), ALL_RIGHTS, "Ann")
+    typed_at = replica.now_ms()
+    replica.now_ms = lambda: typed_at + MAX_DELAY_MS + beyond
+    body: Any = {
+        "rev": replica.rev(documents.tip()),
+        "time": typed_at,
+        "ops": [splice_at(3, 0, "l")],
+    }
+    for name in "Ann", "Bob":
+        edit_together(documents.reader, [EditRequest(documents, b"a.md", body | {"id": name})])
+    assert documents.read(b"a.md", "", as_text=False)["value"] == expected
+
+
 def test_a_repeated_request_counts_once(api: httpx.Client) -> None:
     url = create(api, "d.md", "Go")
     ann, bob = Page(api, url, 2), Page(api, url, 2)
     ann.type(" a")
     bob.type(" b")
     bob.repeat()
-    assert result(api, url) == "Go b a"
+    assert result(api, url) == "Go a b"
 
 
 def test_typing_follows_a_card_that_has_moved(api: httpx.Client) -> None:
@@ -267,7 +386,7 @@ def test_a_batch_of_typed_edits_is_one_transaction(tmp_path: Path) -> None:
     edits = [[splice | {"value": " " + key}] for key in "abc"]
     bodies: list[Any] = [{"id": "1", "rev": rev, "ops": ops} for ops in edits]
     edit_together(reader, [EditRequest(documents, b"a.md", body) for body in bodies])
-    assert reader.read(documents.tip(), b"a.md").value == "Go c b a"
+    assert reader.read(documents.tip(), b"a.md").value == "Go a c b"
     assert len(swaps) == 1
 
 

@@ -4,7 +4,7 @@
 // yours in mid-word, or you would go on in their word. So such news waits until you leave the field,
 // or pause. Your edits stay on your own line of commits meanwhile, and a conflict gets whole values.
 //
-// If you both begin at one position, the server puts a separator behind your text, which your own
+// If you both begin in one empty line, the server puts a separator behind your text, which your own
 // line break replaces. It can do so only while you haven't seen it, so that news waits, too.
 //
 // A new item without an id is known only by its content, so the blank ones of two people would become
@@ -24,7 +24,8 @@ export class Typist {
 
   constructor(doc, parent) {
     this.#doc = doc;
-    parent.addEventListener('input', ({target}) => this.#type(target), {capture: true});
+    for (const type of ['input', 'compositionend'])
+      parent.addEventListener(type, ({target}) => this.#type(target), {capture: true});
     parent.addEventListener('focusout', ({relatedTarget}) => this.#stop(relatedTarget));
   }
 
@@ -48,7 +49,8 @@ export class Typist {
     return splice(op.path, old, op.value, selectionOf(this.#field).end);
   }
 
-  // Return whether news would change the word at the caret, or bring a conflict about its field.
+  // Return whether news would remove the key before the caret, change a number there, fill your
+  // empty line, or bring a conflict about the field.
   isDisturbedBy(news) {
     if (!this.#field?.isConnected || news.error) return false;
     const doc = this.#doc,
@@ -63,8 +65,18 @@ export class Typist {
     const now = after && valueAt(news.ops.reduce(applied, doc.value), after.pointer);
     if (typeof text !== 'string')
       return now !== undefined && JSON.stringify(now) !== JSON.stringify(text);
-    if (separatesAt(news.ops, pointer, text, caret)) return true;
-    return typeof now === 'string' && wordAt(text, caret) !== wordAt(now, after.end);
+    if (typeof now !== 'string') return false;
+    const last = followed(
+      {pointer, start: Math.max(caret - 1, 0), end: caret},
+      doc.value,
+      news.ops,
+    );
+    return (
+      now.slice(last.start, last.end) !== text.slice(0, caret).slice(-1) ||
+      numberAt(text, caret) !== numberAt(now, after.end) ||
+      (isInEmptyLine(text, caret) && !isInEmptyLine(now, after.end)) ||
+      separatesAt(news.ops, pointer, text, caret)
+    );
   }
 
   #type(field) {
@@ -87,9 +99,12 @@ function separatesAt(ops, pointer, text, caret) {
   return isSeparator && units(text, at) === caret && ops.length < MAX_UNSEEN;
 }
 
-// Return the word at a caret, with the numbers next to it. In `5 000`, they are one with it.
-function wordAt(text, caret) {
+const isInEmptyLine = (text, caret) =>
+  !/[^\r\n]/.test(text.slice(Math.max(caret - 1, 0), caret + 1));
+
+// Return the digits at a caret, with the groups next to them, as in `5 000` or `9:30`.
+function numberAt(text, caret) {
   const before = [...text.slice(0, caret).split('\n').at(-1)].reverse().join(''),
-    toEnd = side => side.match(/^\S*( +\d+)*/)[0];
-  return `${toEnd(before)}\n${toEnd(text.slice(caret))}`;
+    digits = side => side.match(/^(?:[ ,.:/-]*\d)*/)[0];
+  return `${digits(before)}\n${digits(text.slice(caret))}`;
 }
