@@ -322,6 +322,98 @@ def test_undo_brings_back_the_card_that_you_have_just_removed(board: Board) -> N
     board.is_saved_as({"cards": [card(number) for number in range(2, 6)], "later": [card(6)]})
 
 
+@pytest.mark.parametrize("second", [0, 1])
+def test_undo_brings_back_several_cards_in_their_order(board: Board, second: int) -> None:
+    board.open(five_cards())
+    for index in 1, second:
+        board.tool(f"/cards/{index}", "Remove").press("Enter")
+    for _ in range(2):
+        board.page.keyboard.press("Control+z")
+    board.is_saved_as(five_cards())
+
+
+def test_the_keyboard_moves_a_card(board: Board) -> None:
+    board.open(five_cards())
+    board.tool("/cards/2", "Move up").focus()
+    for key in "Enter", "Enter", "Enter", "Tab", "Enter":
+        board.page.keyboard.press(key)
+    board.is_saved_as({"cards": [card(n) for n in (1, 3, 2, 4, 5)], "later": [card(6)]})
+    for key in "Tab", "Enter", "Escape":
+        board.page.keyboard.press(key)
+    expect(board.page.get_by_role("group", name="Move to")).to_have_count(0)
+    for key in "Enter", "Enter":
+        board.page.keyboard.press(key)
+    board.is_saved_as({"cards": [card(n) for n in (1, 2, 4, 5)], "later": [card(6), card(3)]})
+    expect(board.tool("/later/1", "Move to another list")).to_be_focused()
+
+
+def test_each_click_moves_the_same_card_further(board: Board) -> None:
+    board.open(five_cards())
+    board.tool("/cards/3", "Move up").hover()
+    for _ in range(2):
+        board.page.mouse.down()
+        board.page.mouse.up()
+    board.is_saved_as({"cards": [card(n) for n in (1, 4, 2, 3, 5)], "later": [card(6)]})
+
+
+def test_a_card_moves_with_what_somebody_is_typing_in_it(
+    board: Board, visitors: tuple[Person, Person]
+) -> None:
+    def columns(*lists: list[Any]) -> Any:
+        named = zip(("Open", "Doing", "Done"), lists, strict=True)
+        return {"columns": [{"id": name[1:], "name": name, "cards": each} for name, each in named]}
+
+    bob = visitors[1]
+    board.open(columns([card(1), card(2)], [], []))
+    bob.go(f"#/edit/{board.path}")
+    bob.field("/columns/0/cards/0/text").press("End")
+    bob.context.set_offline(True)
+    bob.page.keyboard.type(" is")
+    expect(board.tool("/columns/0", "Move to another list")).to_be_hidden()
+    board.tool("/columns/0/cards/0", "Move to another list").click()
+    choices = board.page.get_by_role("group", name="Move to").get_by_role("button")
+    expect(choices).to_have_text(["Doing / cards", "Done / cards"])
+    choices.last.click()
+    board.is_saved_as(columns([card(2)], [], [card(1)]))
+    bob.context.set_offline(False)
+    bob.sees("/columns/2/cards/0/text", "task 1 is")
+    bob.page.keyboard.type(" done")
+    board.ada.sees("/columns/2/cards/0/text", "task 1 is done")
+    board.is_saved_as(columns([card(2)], [], [card(1) | {"text": "task 1 is done"}]))
+    assert not board.has_conflict()
+
+
+def test_a_draft_moves_a_card(board: Board) -> None:
+    board.path = board.path.removeprefix("live/")
+    board.open(five_cards())
+    board.tool("/cards/0", "Move down").press("Enter")
+    board.ada.save()
+    assert board.value()["cards"] == [card(n) for n in (2, 1, 3, 4, 5)]
+
+
+@pytest.mark.parametrize(
+    ("shift", "has_ids"), [(move_to_top, True), (move_to_other_list, True), (move_to_top, False)]
+)
+def test_the_caret_in_the_text_follows_its_card(
+    board: Board, shift: Callable[[Any], None], has_ids: bool
+) -> None:
+    value = five_cards()
+    for each in () if has_ids else value["cards"]:
+        del each["id"]
+    third = value["cards"][2]
+    board.open(value, "?text=1")
+    field = board.page.locator("textarea.whole")
+    caret = field.input_value().index("task 3") + len("task 3")
+    field.evaluate("(field, at) => { field.focus(); field.setSelectionRange(at, at); }", caret)
+    shift(value)
+    third["text"] = "my task 3" if has_ids else "task 3"
+    board.commit(value)
+    expect(field).to_have_value(json.dumps(value, indent=2))
+    board.page.keyboard.type(" now")
+    third["text"] += " now"
+    board.is_saved_as(value)
+
+
 def test_undo_does_not_double_a_card_that_is_back(board: Board) -> None:
     board.open(five_cards())
     board.tool("/cards/2", "Remove").click()

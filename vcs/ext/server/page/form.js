@@ -2,6 +2,7 @@
 // buttons, its focus and a half-typed number stay with their record when a list shifts.
 
 import {parseJson} from './live.js';
+import {Columns, listName} from './moves.js';
 import {onTyping, setText} from './text_field.js';
 
 export function element(tag, properties = {}, ...children) {
@@ -64,6 +65,8 @@ let fieldCount = 0;
 
 export class Form {
   #rows = new WeakMap(); // by place
+  #root;
+  #columns;
 
   // `actions` has edit(op), hold(held), at(pointer), save(), history(place, row), newItem(place),
   // added(value, row) and remove(place, fieldset); `editable` may be false.
@@ -75,6 +78,7 @@ export class Form {
   update(old, place, notes) {
     const {value, pointer} = place,
       kind = kindOf(value);
+    if (pointer === '') [this.#root, this.#columns] = [place, new Columns(place)];
     const shown = old?.dataset.kind === kind ? old : this[kind](place);
     const hasMoved = shown === old && shown.dataset.pointer !== pointer;
     Object.assign(shown.dataset, {kind, pointer});
@@ -174,10 +178,47 @@ export class Form {
     if (this.editable)
       tool('∅', 'Set to null again', () => this.replace(row.querySelector('[data-kind]'), null));
     tool('◷', 'Who set this?', () => this.actions.history(place, row));
-    if (isList && this.editable)
+    if (isList && this.editable) {
+      const moveBy = step => () =>
+        this.move(place, place.list, place.list.members.indexOf(place) + step);
+      tool('↑', 'Move up', moveBy(-1));
+      tool('↓', 'Move down', moveBy(1));
+      tool('→', 'Move to another list', () => this.offerLists(place, row), 'elsewhere');
       tool('✕', 'Remove', () => this.actions.remove(place, row.parentNode), 'remove');
+    }
     row.append(element('label', {className: 'name'}), tools);
     return row;
+  }
+
+  // Move an item as one operation, so that what others type in it meanwhile goes with it.
+  move(place, list, index) {
+    if (list === place.list && !list.members[index]) return; // it is at that end already
+    this.actions.edit({op: 'move', from: place.pointer, path: `${list.pointer}/${index}`});
+  }
+
+  // Show a button for each list that a card can move to, until you choose one or leave them.
+  offerLists(place, row) {
+    const opener = row.querySelector(':scope > .tools > .elsewhere'),
+      menu = element('span', {className: 'lists', role: 'group', ariaLabel: 'Move to'}, 'Move to');
+    const choice = list =>
+      element('button', {
+        type: 'button',
+        textContent: listName(list, this.#root),
+        onclick: () => {
+          const isStillThere = this.#columns.othersFor(place).includes(list);
+          if (isStillThere) this.move(place, list, list.members.length);
+          opener.focus();
+        },
+      });
+    menu.append(...this.#columns.othersFor(place).map(choice));
+    menu.addEventListener('keydown', ({key}) => key === 'Escape' && opener.focus());
+    menu.onmousedown = event => event.preventDefault(); // Safari would take the focus away
+    menu.addEventListener('focusout', ({relatedTarget}) => {
+      if (!menu.contains(relatedTarget))
+        setTimeout(() => menu.matches(':focus-within') || menu.remove());
+    });
+    opener.parentNode.after(menu);
+    menu.querySelector('button').focus();
   }
 
   fill(row, key, place, notes) {
@@ -198,6 +239,8 @@ export class Form {
     row.classList.toggle('deep', isDeep);
     row.wasNull ||= value === null; // other values may not allow it
     if (this.editable) tools.firstChild.hidden = !row.wasNull || value === null;
+    const elsewhere = tools.querySelector('.elsewhere');
+    if (elsewhere) elsewhere.hidden = !this.#columns.hasOtherFor(place);
     name.textContent = key;
     shown.id ||= `field-${++fieldCount}`;
     if (isDeep || value === null) shown.ariaLabel = name.textContent;

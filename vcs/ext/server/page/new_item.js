@@ -1,6 +1,8 @@
 // What "Add" puts into a list.
 
-import {newId} from './live.js';
+import {newId, parent} from './live.js';
+
+export const withoutIndices = path => path.replaceAll(/\/\d+(?=\/|$)/g, '/-');
 
 // Return a new item for the list at a place in a document: an empty one like its last item. An
 // empty list takes after its former items, or after other lists. If nothing shows what it holds, a
@@ -14,15 +16,13 @@ export function newItem(list, root, {isLive}) {
 // Return an item of the same list in another record, or else a card of a neighbouring list.
 function modelFor({pointer}, root) {
   const lists = [...listsIn(root)].filter(list => list.value.length);
-  const withoutIndices = path => path.replaceAll(/\/\d+(?=\/|$)/g, '/-');
-  const parent = path => path.slice(0, path.lastIndexOf('/'));
   const isTwin = list => withoutIndices(list.pointer) === withoutIndices(pointer);
   const isColumn = list =>
     parent(list.pointer) === parent(pointer) && list.value.at(-1)?.id !== undefined;
   return (lists.find(isTwin) ?? lists.find(isColumn))?.value.at(-1);
 }
 
-function* listsIn(place) {
+export function* listsIn(place) {
   if (Array.isArray(place.value)) yield place;
   for (const member of place.members.values()) yield* listsIn(member);
 }

@@ -1,7 +1,8 @@
 // While the changes of others are shown, what you work on stays where it is: the focus, the caret
 // in its text, and the row under the mouse.
 
-import {select, selectionOf} from './text_field.js';
+import {followedInJson} from './json_caret.js';
+import {select, selectionOf, textOf} from './text_field.js';
 
 export class Steady {
   #parent;
@@ -28,7 +29,8 @@ export class Steady {
 
   // Let `show` update the parent after a change.
   during(change, show) {
-    const isOwn = change?.own?.length > 0;
+    // A card that you move stays under the mouse, so that the next click moves it further.
+    const isOwn = change?.own?.some(({op}) => op !== 'move');
     const restoreFocus = this.#rememberFocus(change);
     if (isOwn || !this.#parent.isConnected) {
       show();
@@ -89,7 +91,9 @@ export class Steady {
     const {pointer} = focused.dataset,
       direction = focused.selectionDirection;
     const hasCaret = change?.ops.length > 0 && pointer !== undefined && Boolean(direction);
-    const selection = hasCaret && change.follow({pointer, ...selectionOf(focused)});
+    const old = hasCaret && selectionOf(focused),
+      selection = hasCaret && change.follow({pointer, ...old});
+    const wholeText = selection && focused.matches('.whole') && textOf(focused);
     // `follow` knows only strings. If you have selected a number, no digit of its successor may remain.
     const isWholeNumber =
       hasCaret && 'number' in focused && selectedLength(focused) === focused.value.length;
@@ -97,6 +101,8 @@ export class Steady {
       if (!focused.isConnected) return;
       if (document.activeElement !== focused) focused.focus({preventScroll: true});
       if (isWholeNumber) focused.select();
+      else if (wholeText)
+        select(focused, followedInJson(old, wholeText, textOf(focused), selection), direction);
       else if (selection) select(focused, selection, direction);
     };
   }
