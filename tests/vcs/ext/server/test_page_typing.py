@@ -173,19 +173,23 @@ def test_two_people_type_through_an_input_method(
     assert read_file(replica, "main", "live/japanese.md").decode() == expected
 
 
-def test_a_conflict_about_a_number_offers_what_each_has_typed(people: Pair, start: Start) -> None:
+def test_a_conflict_about_a_number_offers_what_each_has_typed(
+    people: Pair, replica: Replica, start: Start
+) -> None:
     fields = start("amount.json", json.dumps({"text": "pay 5 euro"}))
     place_carets(fields, "5")
     for person in people:
         person.page.evaluate(NEVER_PAUSE)
-    for keys in (" ", " "), ("0", "5"), ("0", "0"), ("0", "0"), (" net", " gross"):
+    for keys in (" ", " 0"), ("50", "0"), ("0 ", "0"), ("gross", " net"):
         type_at_once(people, *keys)
+        commit_changes(replica, "elsewhere", {"live/other.md": str(keys).encode()}, author=ADA)
     for person, field in zip(people, fields, strict=True):
         person.page.evaluate("void (window.setTimeout = usualTimeout)")
         field.blur()
     for person in people:
         sides = located(person, "main .conflict .side:has(button) pre")
-        expect(sides.filter(has_text="gross")).to_be_visible()
+        for last_word in "gross", "net":
+            expect(sides.filter(has_text=last_word)).to_be_visible()
         texts = (side.strip('"').split() for side in sides.all_inner_texts())
         offered = {" ".join(words) for words in texts} - {"pay 5 euro"}
         assert offered == {"pay 5 000 net euro", "pay 5 500 gross euro"}
