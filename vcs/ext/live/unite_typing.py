@@ -2,8 +2,8 @@
 
 Idea.        A merge sees only versions, so it can't tell whose letter or blank is whose. Splices
              can: those of each side are moved past those of the other. At one position ours come
-             first, as the caret does, so each person's letters stay in one piece. If both begin in
-             an empty line, a separator goes between them, until our own line break replaces it.
+             first, as the caret does, so each person's letters stay in one piece. If both begin
+             between blanks, a separator goes between them, until our own line break replaces it.
 Invariant.   The result has exactly the characters and numbers that the sides wrote, apart from that
              separator. None of them is in or next to a selection that the other side has removed.
 Cost.        The product of the numbers of splices, and a copy of the text for each splice.
@@ -22,8 +22,8 @@ from typing import NamedTuple
 from pyvcs.merge.json.json_patch import Splice
 from pyvcs.merge.text.merge_words import keeps_numbers
 
-_EMPTY_LINE = re.compile(r"(\r?\n|\A)(?=[\r\n]|\Z)")
-"""The line break before an empty line, or nothing if that is the first line."""
+_EMPTY_LINE = re.compile(r"(\r?\n)(?=[\r\n]|\Z)")
+"""The line break before an empty line."""
 
 
 class Key(Splice):
@@ -52,13 +52,14 @@ def unite_typing(*, base: str, ours: list[Splice], theirs: list[Splice]) -> Cros
     """
     our_text, their_text = _after(base, ours), _after(base, theirs)
     crossed = _crossed(ours, theirs)
+    if crossed is None:
+        return None
     separator = _separator_at(base, ours[0].at)
-    if crossed and separator and _needs_separator(crossed.ours, their_text):
+    meets_their_word = _is_before_word(_after(their_text, crossed.ours), crossed.ours[-1])
+    if separator and meets_their_word and not _is_before_word(our_text, ours[-1]):
         between = ours[-1].path, _caret_after(ours[-1]), 0, separator
         if apart := _crossed([*ours, Splice(*between)], theirs):
             crossed = Crossed(apart.ours, [_Separator(*between), *apart.theirs])
-    if crossed is None:
-        return None
     crossed = _without_needless_separator(crossed)
     merged = _after(their_text, crossed.ours)
     is_clean = keeps_numbers(base=base, ours=our_text, theirs=their_text, merged=merged)
@@ -118,20 +119,21 @@ def _caret_after(splice: Splice) -> int:
     return splice.at + len(splice.value)
 
 
-# -- two people in one empty line --------------------------------------------------------------
+# -- two people in one gap ---------------------------------------------------------------------
 
 
 def _separator_at(text: str, at: int) -> str:
-    """Return what keeps apart two texts that begin at a position; "" unless its line is empty."""
+    """Return what keeps apart two texts that begin at a position; "" if a word touches it."""
+    if text[max(at - 1, 0) : at + 1].strip():
+        return ""
     before = _EMPTY_LINE.finditer(text, max(at - 2, 0), at + 1)
-    return next((found[0] or " " for found in before if found.end() == at), "")
+    return next((found[0] for found in before if found.end() == at), " ")
 
 
-def _needs_separator(ours: Sequence[Splice], their_text: str) -> bool:
-    """Return whether our splices leave an unfinished line in front of their text."""
-    last = ours[-1]
-    following = _after(their_text, ours)[_caret_after(last) :][:1]
-    return last.value[-1:] not in ("", "\n") and following not in ("", "\r", "\n")
+def _is_before_word(text: str, last: Splice) -> bool:
+    """Return whether a splice leaves the caret in an unfinished line, and in front of a word."""
+    caret = _caret_after(last)
+    return not last.value.endswith("\n") and bool(text[caret : caret + 1].strip())
 
 
 def _without_needless_separator(crossed: Crossed) -> Crossed:

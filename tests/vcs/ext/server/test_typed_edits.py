@@ -92,7 +92,7 @@ def test_each_run_stays_in_one_piece(api: httpx.Client, seed: int) -> None:
     value = result(api, url)
     text = value["cards"][0]["text"] if isinstance(value, dict) else value
     assert all(run in text for run in RUNS), text
-    assert sorted(text) == sorted(first.join([start, *RUNS]))
+    assert sorted(text.split()) == sorted(" ".join([start, *RUNS]).split())
 
 
 @pytest.mark.parametrize("seed", seed_range(24))
@@ -193,6 +193,7 @@ def test_a_conflict_about_a_number_names_its_authors_and_can_be_resolved(api: ht
         ("is 100 euro", (6, "0"), (6, "5"), "conflict"),
         ("is 100 euro", (3, "1"), (6, "0"), "conflict"),
         ("on 2027-03-01", (10, "<4"), (13, "<<15"), "conflict"),
+        ("a \nb c", (6, "d"), (3, "<x"), "a xb cd"),
         ("the boat", (4, "big "), (4, "old "), "the old big boat"),
         ("a\n\nb", (2, "the boat"), (2, "two oars"), "a\ntwo oars\nthe boat\nb"),
         ("ech", (3, "o"), (3, " golf"), "echo golf"),

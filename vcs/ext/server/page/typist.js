@@ -4,7 +4,7 @@
 // yours in mid-word, or you would go on in their word. So such news waits until you leave the field,
 // or pause. Your edits stay on your own line of commits meanwhile, and a conflict gets whole values.
 //
-// If you both begin in one empty line, the server puts a separator behind your text, which your own
+// If you both begin between blanks, the server puts a separator behind your text, which your own
 // line break replaces. It can do so only while you haven't seen it, so that news waits, too.
 //
 // A new item without an id is known only by its content, so the blank ones of two people would become
