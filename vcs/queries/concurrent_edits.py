@@ -79,11 +79,14 @@ def _lost_to_no_edit(waiting: list[Found], merged: SideValue) -> list[ValueChang
     That happens if the other side's whole row wins a conflict.
     """
     lost = [change for change, is_written in waiting if is_written]
-    for merge, is_written in waiting:
-        has_kept_it = not is_written and equal_values(merge.after, merged)
-        if has_kept_it and any(equal_values(edit.after, merge.before) for edit in lost):
+    merges = [change for change, is_written in waiting if not is_written]
+    keeping = [merge for merge in merges if equal_values(merge.after, merged)]
+    for merge in keeping:
+        if any(equal_values(edit.after, merge.before) for edit in lost):
             return [merge, *lost]
-    return lost
+    # An edit may have lost to a third value in one merge, and that to the old value in a later one.
+    hides_the_value = bool(lost) and not equal_values(lost[0].after, merged)
+    return [*keeping[:1], *lost] if hides_the_value else lost
 
 
 def as_last_edit(change: ValueChange, value: SideValue) -> ValueChange | None:

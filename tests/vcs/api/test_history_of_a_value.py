@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import UTC, datetime
 from random import Random
 
 import pytest
@@ -477,3 +478,25 @@ def test_however_replicas_sync_each_edit_is_listed_once_and_the_present_value_fi
     changes = story(store, path, "/r")
     assert sorted(name for name, _, _ in changes if len(name) == 1) == list("0abcdefgh")
     assert now.items() <= changes[0][2].items()
+
+
+@pytest.mark.parametrize("day", range(1, 9))  # The ids of the commits decide which row wins.
+def test_the_present_value_comes_first_after_an_edit_has_lost_twice(store, day) -> None:
+    def write(replica, letter, x, y):
+        table, time = f"id,x,y\nr,{x},{y}\ns,8,9\n".encode(), datetime(2026, 1, day, tzinfo=UTC)
+        replica.save({"a.csv": table}, letter, onto="main", author=ADA, time=time)
+
+    write(store, "0", 0, 0)
+    replicas = [Repository.in_memory() for _ in range(3)]
+    for replica in replicas:
+        replica.sync(store)
+    # Each step has a replica, a field, its new value, and `!` if that replica then syncs.
+    for index, field, letter, *syncs in str.split("2xa! 1xb! 2yc 2yd! 0ye! 0yf 2xg! 2yh"):
+        replica = replicas[int(index)]
+        values = dict(zip("xy", present(replica, "a.csv"), strict=True)) | {field: letter}
+        write(replica, letter, **values)
+        if syncs:
+            replica.sync(store)
+    for replica in replicas:
+        replica.sync(store)
+    assert story(store, "a.csv", "/r/x")[0][2] == present(store, "a.csv")[0]
