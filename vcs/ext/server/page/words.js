@@ -58,7 +58,7 @@ function commonIndices(one, other) {
     }
   }
   const common = new Set();
-  for (let i = 0, j = 0; i < one.length && j < other.length; ) {
+  for (let i = 0, j = 0; i < one.length && j < other.length;) {
     if (one[i] === other[j]) {
       common.add(i);
       i++;
