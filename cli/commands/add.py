@@ -38,7 +38,7 @@ def add_command(
     conflict marks it as resolved. If a watcher holds a PATH back, this lets it send that PATH.
 
     \b
-    Examples:
+    Example:
       pyvcs add settings.json
       pyvcs add stock.csv --pointer '/*/price'
     """

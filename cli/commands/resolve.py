@@ -175,7 +175,7 @@ def resolve_command(session: Session, /, paths: tuple[str, ...], **typed: Any) -
     you have edited.
 
     \b
-    Examples:
+    Example:
       pyvcs resolve package.json --pointer /version --theirs
       pyvcs resolve stock.csv --pointer '/*/price' --ours
     """

@@ -52,7 +52,7 @@ def restore_command(
     In a pointer, `*` stands for any row, record or key.
 
     \b
-    Examples:
+    Example:
       pyvcs restore --source HEAD~1 settings.json
       pyvcs restore people.csv --pointer '/*/zip'
     """

@@ -92,7 +92,7 @@ def test_a_binary_file_stays_open_with_a_command_that_works(tmp_path: Path) -> N
     ann = stopped(tmp_path, "my logo", ["\0a", "\0b", "\0c"])
     done = ann.run("resolve", "--theirs", ".", check=False)
     assert done.code == CONFLICTS
-    ann.type_line(done.out.split("`")[1])
+    ann.type_line(done.out.split("`")[-2])
     assert ann.read("my logo") == "\0c"
 
 
