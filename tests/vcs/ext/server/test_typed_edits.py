@@ -265,6 +265,24 @@ def test_words_are_checked_unless_people_see_each_other_type(
     assert result(api, url) == (united if how == "typed" else merged)
 
 
+@pytest.mark.parametrize(
+    ("field", "first", "second", "expected"),
+    [
+        ("title", "red ", "red ", "Paint the red boat"),
+        ("details", "red ", "old ", "conflict"),
+        ("title", "re ", "ol ", "Paint the ol re boat"),
+    ],
+)
+def test_the_client_of_rc6_types_only_a_few_keys_at_once(
+    api: httpx.Client, field: str, first: str, second: str, expected: str
+) -> None:
+    """Its `set` sends a splice with a `time`, and doesn't say whether that was `typed`."""
+    url = create(api, "c.json", {field: "Paint the boat"})
+    splices = (splice_at(10, 0, value) | {"path": f"/{field}"} for value in (first, second))
+    edits = ({"time": time.time_ns() // 1_000_000, "ops": [splice]} for splice in splices)
+    assert result_of_both(api, url, *edits) in (expected, {field: expected})
+
+
 @pytest.mark.parametrize("step", [1, -1])
 @pytest.mark.parametrize("key", [splice_at(19, 0, " not"), splice_at(9, 0, " too")])
 def test_a_key_at_a_removed_selection_is_left_to_the_merge(
@@ -342,6 +360,7 @@ def test_the_age_at_which_an_edit_counts_as_offline(
     body: Any = {
         "rev": replica.rev(documents.tip()),
         "time": typed_at,
+        "typed": True,
         "ops": [splice_at(3, 0, "l")],
     }
     for name in "Ann", "Bob":
