@@ -8,7 +8,6 @@ Not handled. A part of a value in a document, of a deleted row, or of a conflict
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from functools import cache, cached_property, partial
@@ -24,7 +23,7 @@ from pyvcs.merge.file_format import format_of
 from pyvcs.merge.json.parse_json import parse_value
 from pyvcs.merge.json.pointer import split_pointer
 from pyvcs.merge.table import named_rows
-from pyvcs.merge.table.dialect import unquoted, without_ending
+from pyvcs.merge.table.dialect import spelled, unquoted, without_ending
 from pyvcs.merge.table.keyed_table import KeyedTable
 from pyvcs.merge.text.lines import LF, is_utf8
 from pyvcs.merge.values.compare import compare
@@ -103,8 +102,7 @@ class _Table:
         cell = parsed.encode(errors="replace") if isinstance(parsed, str) else value.strip()
         if not cell.isascii() and not is_utf8(self._text):
             raise Refused("the table is not in UTF-8", hint="write that value into it yourself")
-        if re.search(rb'["\r\n%b]' % self._dialect.delimiter, cell):
-            cell = b'"%b"' % cell.replace(b'"', b'""')
+        cell = spelled(cell, self._dialect.delimiter)
         return self._with_cells(hunk.shown, dict.fromkeys(columns, cell))
 
     def decided(self, hunk: ConflictHunk, columns: Columns, chosen: bytes) -> ConflictHunk:

@@ -11,7 +11,7 @@ from pyvcs.errors import Usage
 from pyvcs.ext.server.browse.tables import Row, read_table, rows_below
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.json.value import Json
-from pyvcs.merge.table.dialect import dialect_of, unquoted, without_ending
+from pyvcs.merge.table.dialect import dialect_of, spelled, unquoted, without_ending
 from pyvcs.merge.table.keyed_table import KeyedTable
 from pyvcs.merge.table.named_rows import NamedRows
 from pyvcs.merge.text.lines import CRLF, LF
@@ -96,6 +96,4 @@ def _cell(value: str, versions: Sequence[bytes], delimiter: bytes) -> bytes:
             return version
     if CRLF in versions[0]:
         cell = cell.replace(CRLF, LF).replace(LF, CRLF)
-    needs_quotes = any(each in cell for each in (delimiter, b'"', b"\r", LF))
-    is_quoted = needs_quotes or versions[0].startswith(b'"')
-    return b'"%b"' % cell.replace(b'"', b'""') if is_quoted else cell
+    return spelled(cell, delimiter, with_quotes=versions[0].startswith(b'"'))
