@@ -11,7 +11,7 @@ from pyvcs.conflicts.open_conflicts import command_to_declare, command_to_resolv
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.conflicts.removed_markers import MAX_OPERATIONS
 from pyvcs.conflicts.side_commits import SideCommits
-from pyvcs.errors import Refused
+from pyvcs.errors import WouldDropEdits
 from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, OpenConflict
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.layout_hunks import layout_question
@@ -33,7 +33,7 @@ from pyvcs.worktree.conflict_notes import CONFLICT_NOTES
 def check_sides(
     files: PlannedFiles, file: ConflictFile, chosen: Mapping[OpenConflict, bytes]
 ) -> None:
-    """Raise Refused if the sides that were `chosen` in one conflict `file` drop unrelated edits."""
+    """Raise WouldDropEdits if the sides `chosen` in one conflict `file` drop unrelated edits."""
     sides = {
         conflict: content
         for conflict, content in chosen.items()
@@ -157,7 +157,7 @@ def _commit_below_edits(replica: Replica, copy: OpenConflict) -> Oid | None:
     return None
 
 
-def _refusal(path: bytes, cost: SideCost) -> Refused:
+def _refusal(path: bytes, cost: SideCost) -> WouldDropEdits:
     hint = (
         f"edit the file until it has what you want, and run `{command_to_resolve(path)}`;"
         " to drop these edits, repeat the side with --force"
@@ -171,4 +171,4 @@ def _refusal(path: bytes, cost: SideCost) -> Refused:
         condition = f"if {key_text(key)} identifies the records"
         hint = f"{condition}, `{command_to_declare(path, key)}` keeps both; otherwise {hint}"
         python = f"{condition}, declare it as their `identity`; for now, {python}"
-    return Refused(f"in {in_quotes(path)}, {cost.message}", hint=hint, python=python)
+    return WouldDropEdits(f"in {in_quotes(path)}, {cost.message}", hint=hint, python=python)

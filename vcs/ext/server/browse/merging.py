@@ -8,6 +8,7 @@ but not a rebase, cherry-pick or revert.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 
 from pyvcs.conflicts.open_conflicts import conflicts_listed_in
 from pyvcs.conflicts.plan_resolutions import SideChoice
@@ -92,32 +93,39 @@ def _state_of_markers(replica: Replica, conflict: OpenConflict, content: bytes) 
 
 
 def resolve_in_draft(
-    replica: Replica, draft: Oid, fingerprint: str, take: Json, pointers: Sequence[str]
+    replica: Replica,
+    draft: Oid,
+    fingerprint: str,
+    take: Json,
+    pointers: Sequence[str],
+    *,
+    force: bool,
 ) -> Oid | None:
     """Resolve a conflict in the working tree, and return the commit if that finishes the merge.
 
-    With `pointers`, a side decides only some cells of a row.
-    Raises Usage for an invalid `take`, NotFound if the conflict is gone, and Refused if the choice
-    doesn't fit the file.
+    With `pointers`, a side decides only some cells of a row. With `force`, it may drop undisputed
+    edits. Raises Usage for an invalid `take`, NotFound if the conflict is gone, and Refused if the
+    choice doesn't fit the file.
     """
     conflict = conflict_among(undecided_conflicts(replica, draft), fingerprint)
     if key := requested_key(take):
         resolve_by_identity(replica, conflict.path, key=key)
         return finish_if_resolved(replica, draft)
+    resolve_it = partial(resolve, replica, conflict.path, hunk_id=conflict.hunk.id, force=force)
     if take == "suggestion":
         accept_suggestions(replica, conflict.path, hunk_id=conflict.hunk.id)
     elif type(take) is int:
-        resolve(replica, conflict.path, hunk_id=conflict.hunk.id, pointers=pointers, take=take)
+        resolve_it(pointers=pointers, take=take)
     elif isinstance(take, str) and take in _CHOICES:
-        resolve(replica, conflict.path, hunk_id=conflict.hunk.id, take=_CHOICES[take])
+        resolve_it(take=_CHOICES[take])
     elif isinstance(take, dict):
         is_in_draft = conflict in conflicts_listed_in(replica.store, draft, conflict.file)
         files = CommittedFiles(replica, draft) if is_in_draft else UnmarkedFiles(replica)
         content = typed_content(files, conflict, take)
         if conflict.form is ConflictForm.VALUES:
-            resolve(replica, conflict.path, hunk_id=conflict.hunk.id, value=content)
+            resolve_it(value=content)
         else:
-            resolve(replica, conflict.path, hunk_id=conflict.hunk.id, lines=content)
+            resolve_it(lines=content)
     else:
         raise Usage(f"this conflict has no resolution {take!r}")
     if conflict in undecided_conflicts(replica, draft):

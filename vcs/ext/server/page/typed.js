@@ -34,6 +34,9 @@ export function typedForm(conflict, send) {
   return {form: element('details', {className: 'typed', ontoggle}, summary, form), read};
 }
 
+// Return the label of the button that opens the form of a conflict.
+export const formName = conflict => editorFor(conflict).name;
+
 // An editor has a `name`, `fields` that start with a side, and a function to `read` them.
 function editorFor({pointer, sides, base, current, columns, row_columns: order}) {
   if (pointer !== null) {
