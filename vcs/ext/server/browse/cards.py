@@ -40,6 +40,7 @@ from pyvcs.merge.table.preamble import first_header
 from pyvcs.objects.oid import Oid
 from pyvcs.queries.diff import diff_commits, with_renames
 from pyvcs.queries.pathspec import Pathspec
+from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
 
 
@@ -101,6 +102,26 @@ def cards_in_merge(
     cards = cards_of(documents, [each for each in selected if each in current], draft)
     cards |= cards_of(documents, [each for each in selected if each not in current], None)
     return {each: card | in_worktree_json(documents.replica, each) for each, card in cards.items()}
+
+
+def cards_of_narrowed(
+    documents: Documents, committed: Sequence[OpenConflict]
+) -> dict[OpenConflict, dict[str, Json]]:
+    """Describe what is left of those `committed` conflicts that the owner has resolved in part.
+
+    `resolve --pointer` writes the chosen cell into all sides, but only in the working tree.
+    """
+    if not committed:
+        return {}
+    replica = documents.replica
+    scan = WorktreeScan(replica, replica.refs.position.commit)
+    by_id = {(each.file, each.hunk.id): each for each in committed}
+    narrowed = {
+        now: old
+        for now in open_conflicts.conflicts_in_worktree(scan)
+        if (old := by_id.get((now.file, now.hunk.id))) and now.fingerprint != old.fingerprint
+    }
+    return {narrowed[now]: card for now, card in cards_of(documents, list(narrowed), None).items()}
 
 
 def resolution_of(
