@@ -108,7 +108,12 @@ def column_of(name: str) -> str:
 
 def rows_in(text: str) -> list[Row]:
     """Return the rows of a table, except those between markers."""
-    columns = list(map(column_of, header_in(text)))
+    header = header_in(text)
+    first_names = list(map(column_of, header))
+    # A resolution can keep a column beside its renamed form. Then they are two.
+    columns = [
+        name if first_names.count(column_of(name)) > 1 else column_of(name) for name in header
+    ]
     rows = (
         {column: cell for column, cell in zip(columns, cells, strict=False) if cell}
         for cells in cells_in(BLOCK.sub("", text))[1:]
