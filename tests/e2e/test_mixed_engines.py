@@ -95,6 +95,7 @@ def test_we_resolve_the_conflicts_that_the_old_release_has_committed(
     assert len(list(ada.folder.glob("*.conflict"))) == len(PATHS)
 
     ada.run("rm", "later.txt")
-    ada.run("resolve", ".", "--ours")
+    assert "would drop" in ada.run("resolve", ".", "--ours", check=False).err  # a new row
+    ada.run("resolve", ".", "--ours", "--force")
     ada.commit("resolve", {})
     assert converged(old=bob, new=ada) == as_files(*ADA)

@@ -87,8 +87,9 @@ def test_either_release_resolves_the_conflicts_that_the_old_one_has_stored(
     commit_on_top(bob)
     assert sum(path.endswith(".conflict") for path in converged(old=bob, new=ada)) == len(BASE)
 
-    run, side = (bob.run_process, "--theirs") if resolver == "old" else (ada.run, "--ours")
-    run("resolve", ".", side)
+    # These conflicts are wide, so the new release takes a side only if you insist.
+    run, side = (bob.run_process, "--theirs") if resolver == "old" else (ada.run, "--ours --force")
+    run("resolve", ".", *side.split())
     run("commit", "-A", "-m", "resolve")
     assert converged(old=bob, new=ada) == ADA | {"later.txt": "more\n"}
 

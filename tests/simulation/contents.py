@@ -108,17 +108,18 @@ def column_of(name: str) -> str:
 
 def rows_in(text: str) -> list[Row]:
     """Return the rows of a table, except those between markers."""
-    header = header_in(text)
-    first_names = list(map(column_of, header))
-    # A resolution can keep a column beside its renamed form. Then they are two.
-    columns = [
-        name if first_names.count(column_of(name)) > 1 else column_of(name) for name in header
-    ]
-    rows = (
-        {column: cell for column, cell in zip(columns, cells, strict=False) if cell}
-        for cells in cells_in(BLOCK.sub("", text))[1:]
-    )
+    columns = list(map(column_of, header_in(text)))
+    rows = (_row(columns, cells) for cells in cells_in(BLOCK.sub("", text))[1:])
     return [row for row in rows if "id" in row]
+
+
+def _row(columns: list[str], cells: list[str]) -> Row:
+    """Return the cells by column. If a column was kept beside its renamed form, both count."""
+    row: Row = {}
+    for column, cell in zip(columns, cells, strict=False):
+        if cell:
+            row[column] = " ".join(sorted([row[column], cell])) if column in row else cell
+    return row
 
 
 def lists_in(document: Any) -> dict[str, list[Row]]:
