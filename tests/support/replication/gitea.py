@@ -115,7 +115,9 @@ class Gitea:
         self.post("user/emails", emails=[email])
         self.post("user/keys", title=email, key=public_key)
         # People prove on a web page that a key is theirs. The API has no call for that.
-        with closing(sqlite3.connect(self._data / "gitea.db", PATIENCE_SECONDS)) as database:
+        with closing(
+            sqlite3.connect(self._data / "gitea.db", timeout=PATIENCE_SECONDS)
+        ) as database:
             database.execute("UPDATE public_key SET verified = 1 WHERE name = ?", [email])
             database.commit()
 
