@@ -15,9 +15,10 @@ from collections.abc import Collection, Iterable, Mapping
 
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
-from pyvcs.objects.store.tree_files import File, commit_differences
+from pyvcs.objects.store.tree_files import File
 from pyvcs.paths.tree_paths import base_name, folder_of, folders_above, join
 from pyvcs.worktree.ignore_rules import committed_ignore
+from pyvcs.worktree.repeated_folders import checkout_differences
 
 
 def untracked_files(
@@ -30,7 +31,7 @@ def untracked_files(
         parents = objects.commit(commit).parents
         if len(parents) != 1:
             continue
-        differences = list(commit_differences(objects, parents[0], commit))
+        differences = checkout_differences(objects, parents[0], commit).found
         removed = {path: old for path, old, new in differences if old and not new}
         added = {path: new for path, old, new in differences if new and not old}
         untracked -= {first_paths[path] for path in added if path in first_paths}
