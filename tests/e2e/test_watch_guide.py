@@ -118,6 +118,7 @@ def test_the_names_of_secrets_are_those_of_the_code():
         "the ending": set(unwanted_files._ENDINGS),
         "the ending and the content": set(unwanted_files._KEY_ENDINGS),
         "the content": set(),
+        "the whole content": set(),
         "a token in the content": set(),
     }
 

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Sequence
-from itertools import permutations
+from itertools import permutations, product
+from operator import attrgetter
 from random import Random
 
 from pyvcs.merge import merge_file
@@ -79,9 +80,11 @@ def test_one_side_of_all_conflicts_is_that_side_of_the_markers(count: int) -> No
             rules={"": {"identity": "id"}} if key else None,
         )
         shown = past.files(merged)["t.csv"].encode()
-        for in_order in permutations(files):
-            assert with_side_of(ann, shown, in_order, key) == marked.take("ours"), number
-            assert with_side_of(bob, shown, in_order, key) == marked.take("theirs"), number
+        for in_order, (head, side) in product(
+            permutations(files), ((ann, "ours"), (bob, "theirs"))
+        ):
+            taken = marked.take(attrgetter(side))  # A function insists on a side that is refused.
+            assert with_side_of(head, shown, in_order, key) == taken, number
     assert file_counts[1] + file_counts[2] > count // 4
 
 
