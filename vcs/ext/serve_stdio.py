@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from functools import partial
 
 from pyvcs.arguments import FilePath, path_bytes
 from pyvcs.errors import PyvcsError
@@ -10,7 +11,7 @@ from pyvcs.find_replica import open_replica
 from pyvcs.objects.backends.directory import write_all
 from pyvcs.sync.peer.push_rules import ALL_RIGHTS, READ_ONLY
 from pyvcs.sync.peer.transports.pipe import serve_pipe
-from pyvcs.sync.protocol.messages import failure_of
+from pyvcs.sync.protocol.messages import News, failure_of
 from pyvcs.sync.protocol.session import Role, SyncSession
 
 
@@ -24,9 +25,17 @@ def serve_stdio(
     print it: ssh forwards stderr, so the user would read it twice.
     """
     try:
-        replica = open_replica(os.fsdecode(path_bytes("path", path)))
+        address = os.fsdecode(path_bytes("path", path))
+        replica = open_replica(address)
     except PyvcsError as error:
         write_all(outgoing, SyncSession(Role.SERVER).send(failure_of(error)))
         return error
-    serve_pipe(replica, incoming, outgoing, rights=READ_ONLY if read_only else ALL_RIGHTS)
+    rights = READ_ONLY if read_only else ALL_RIGHTS
+    serve_pipe(replica, incoming, outgoing, rights=rights, wait=partial(_wait, address))
     return None
+
+
+def _wait(address: str, last: News) -> News:
+    from pyvcs.ext.wait_for_news import wait_for_news  # A sync needn't load file events.
+
+    return wait_for_news(address, last)
