@@ -1,0 +1,142 @@
+"""`Summary`: whether the watcher of a machine holds files back or has stopped.
+
+Idea.        A replica that has had trouble writes a summary of itself, with a version that it
+             increases at each change. All replicas pass on the newest summaries that they have, so
+             a hub or a third machine connects two that never meet. A machine repeats its trouble
+             once a day, and a summary that is a week old, by the listener's own clock, is ignored.
+Invariant.   Only a higher version replaces a summary, so an exchange without news writes nothing.
+             Silence is no alarm: a machine that is off can't be told from one that nobody can call.
+
+operations/remotes/other_machines.py has the functions that send and receive summaries, and says
+when to call them.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Mapping
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from typing import Any
+
+from pyvcs.errors import DECODE_ERRORS
+from pyvcs.objects.clock import ReplicaId
+from pyvcs.state.state_file import StateFile
+from pyvcs.state.watcher import MAX_AGE_MS
+
+MAX_SUMMARY_BYTES = 64 * 1024
+"""The longest result of `encode_summaries`. It follows from the next three limits."""
+MAX_MACHINES = 200
+MAX_NAME = 40
+MAX_NUMBER = 2**53
+
+_REPEAT_MS = 24 * 60 * 60 * 1000
+_MIN_CORRECTION_MS = 60 * 1000
+_MAX_KEPT_MS = 4 * MAX_AGE_MS
+"""A summary is kept after it has expired, or it would count as new if someone passed it on late."""
+
+
+@dataclass(frozen=True, slots=True)
+class Summary:
+    """How the watcher of a replica is. `held` counts the files and folders that it leaves out."""
+
+    name: str = ""
+    held: int = 0
+    has_stopped: bool = False
+    version: int = 0
+    heard_ms: int = 0
+    """When this version arrived here. It is never sent."""
+
+    @property
+    def is_alarm(self) -> bool:
+        """Whether edits on that machine may be missing on the others."""
+        return self.has_stopped or self.held > 0
+
+    def is_within(self, duration_ms: int, now_ms: int) -> bool:
+        """Return whether it has arrived recently. The clock may have been set back since."""
+        return abs(now_ms - self.heard_ms) < duration_ms
+
+
+type Summaries = Mapping[ReplicaId, Summary]
+
+
+def plain_name(name: str) -> str:
+    """Return a name that means nothing to a terminal, a shell, or the markup of a notification."""
+    return re.sub(r"[^\w .-]", "_", name[:MAX_NAME])
+
+
+def recent(known: Summaries, now_ms: int) -> Summaries:
+    """Return the summaries that have not expired."""
+    return {key: each for key, each in known.items() if each.is_within(MAX_AGE_MS, now_ms)}
+
+
+def with_own(known: Summaries, own_id: ReplicaId, own: Summary, now_ms: int) -> Summaries:
+    """Return `known` with a new version of our `own` summary, if one is due."""
+    old = known.get(own_id, Summary())
+    is_same = (old.held, old.has_stopped) == (own.held, own.has_stopped)
+    if is_same and (not own.is_alarm or old.is_within(_REPEAT_MS, now_ms)):
+        return known
+    version = min(max(old.version + 1, now_ms), MAX_NUMBER)  # The time helps if `old` was lost.
+    return {**known, own_id: replace(own, version=version, heard_ms=now_ms)}
+
+
+def with_heard(known: Summaries, own_id: ReplicaId, heard: Summaries, now_ms: int) -> Summaries:
+    """Return `known` with what is newer in `heard`. `with_own` corrects what it says about us."""
+    kept = {key: each for key, each in known.items() if each.is_within(_MAX_KEPT_MS, now_ms)}
+    for key, new in heard.items():
+        old = kept.get(key, Summary())
+        # Two copies of a disk have the same id, and would correct each other without a break.
+        is_too_soon = key == own_id and old.is_within(_MIN_CORRECTION_MS, now_ms)
+        has_room = key in kept or len(kept) < MAX_MACHINES - 1  # One place is for our own.
+        if new.version > old.version and has_room and not is_too_soon:
+            kept[key] = replace(new, heard_ms=now_ms)
+    return kept
+
+
+def without_alarms(known: Summaries, now_ms: int) -> Summaries:
+    """Return `known` with each alarm replaced by a next version that says that all is well."""
+    return {**known} | {
+        key: Summary(version=min(each.version + 1, MAX_NUMBER), heard_ms=now_ms)
+        for key, each in known.items()
+        if each.is_alarm
+    }
+
+
+def encode_summaries(summaries: Summaries) -> bytes:
+    """Return the bytes for another replica, which are b"" if there are no summaries."""
+    entries = {key: _fields(each) for key, each in summaries.items()}
+    return json.dumps(entries, sort_keys=True, ensure_ascii=False).encode() if entries else b""
+
+
+def decode_summaries(received: bytes) -> Summaries:
+    """Parse those bytes. Invalid ones have no summaries: they must not stop the news of commits."""
+    if len(received) <= MAX_SUMMARY_BYTES:
+        with suppress(*DECODE_ERRORS):
+            return {ReplicaId(key): _summary(each) for key, each in json.loads(received).items()}
+    return {}
+
+
+def _fields(each: Summary) -> dict[str, Any]:
+    state = {"held": each.held, "stopped": each.has_stopped}
+    return {"name": each.name, "version": each.version, **state}
+
+
+def _summary(fields: dict[str, Any], heard_ms: int = 0) -> Summary:
+    held, version = fields["held"], fields["version"]
+    if not all(type(number) is int and 0 <= number <= MAX_NUMBER for number in (held, version)):
+        raise ValueError("a number of a summary is out of range")
+    return Summary(plain_name(fields["name"]), held, fields["stopped"] is True, version, heard_ms)
+
+
+def _to_json(known: Summaries) -> dict[str, Any]:
+    entries = {key: _fields(each) | {"heard": each.heard_ms} for key, each in known.items()}
+    return {"machines": entries}
+
+
+def _from_json(document: dict[str, Any]) -> Summaries:
+    entries = document["machines"].items()
+    return {ReplicaId(key): _summary(fields, int(fields["heard"])) for key, fields in entries}
+
+
+SUMMARIES = StateFile[Summaries]("summaries", _to_json, _from_json, dict)
