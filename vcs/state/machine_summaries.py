@@ -53,6 +53,23 @@ class Summary:
         """Whether edits on that machine may be missing on the others."""
         return self.has_stopped or self.held > 0
 
+    @property
+    def trouble(self) -> str:
+        """What is wrong, if it `is_alarm`.
+
+        >>> Summary("nas", held=2, has_stopped=True).trouble
+        'the watcher on nas has stopped and holds back 2 files'
+        """
+        facts = ["has stopped"] if self.has_stopped else []
+        if self.held:
+            facts.append("holds back 1 file" if self.held == 1 else f"holds back {self.held} files")
+        return f"the watcher on {self.name or 'another machine'} {' and '.join(facts)}"
+
+    @property
+    def sentence(self) -> str:
+        """The `trouble`, and what to do about it."""
+        return f"{self.trouble}; run `pyvcs status` there to see why, and what to do"
+
     def is_within(self, duration_ms: int, now_ms: int) -> bool:
         """Return whether it has arrived recently. The clock may have been set back since."""
         return abs(now_ms - self.heard_ms) < duration_ms

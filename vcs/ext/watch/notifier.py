@@ -5,7 +5,8 @@ Idea.        Each problem belongs to a topic, such as "sync". After each round, 
              The reported topics are stored, because a service manager may restart a failing
              watcher every few seconds, and because people often restart it to fix a problem.
              A file can wait for years, so each file counts by itself, as "commit PATH" or
-             "conflict PATH". With a further file, its topic begins again.
+             "conflict PATH". With a further file, its topic begins again. So does "machine", with
+             each change in the trouble of another machine.
 Invariant.   No round waits for the hook, which may need a click, or the network that is down.
 """
 
@@ -20,6 +21,7 @@ from threading import Thread
 from pyvcs.conflicts.open_conflicts import conflicts_without_pointers
 from pyvcs.errors import PyvcsError
 from pyvcs.hooks import Hooks
+from pyvcs.operations.remotes.other_machines import alarms
 from pyvcs.paths.path_text import path_text, printable, some_of, some_paths
 from pyvcs.replica import Replica
 from pyvcs.state.watcher import WATCHER
@@ -53,26 +55,34 @@ class Notifier:
     def poll(self, replica: Replica, problems: Problems, waiting: Collection[bytes] = ()) -> None:
         """Start the hook if the `problems` of this round call for it, unless it is still running.
 
-        The `waiting` paths are not committed. This adds the topics "conflict" and "exit". A
-        beginning that the hook fails to report is retried after the same delay.
+        The `waiting` paths are not committed. This adds the topics "conflict", "machine" and
+        "exit". A beginning that the hook fails to report is retried after the same delay.
         """
         if Hooks(replica).find("notify") is None:
             return
         problems = dict(problems)
-        files = {"commit": waiting}
+        items = {"commit": _texts(waiting)}
         with suppress(PyvcsError, OSError):  # A damaged repository must not hide the other topics.
-            files["conflict"] = _conflict_paths(replica)
-            problems["conflict"] = _conflict_lines(files["conflict"])
+            others = alarms(replica)
+            items["machine"] = [each.trouble for each in others]
+            problems["machine"] = [each.sentence for each in others]
+            paths = _conflict_paths(replica)
+            items["conflict"] = _texts(paths)
+            problems["conflict"] = _conflict_lines(paths)
         if not problems["sync"]:  # Until a sync works, the watcher may well exit again.
             problems["exit"] = []
         now = self._clock()
         later = now + self._delay
-        current = {each: _keys(each, files.get(each, ())) for each in problems if problems[each]}
+        current = {each: _keys(each, items.get(each, ())) for each in problems if problems[each]}
         self._due_at = {
             key: self._due_at.get(key, later) for keys in current.values() for key in keys
         }
         if self._thread and self._thread.is_alive():
             return
+        # One machine may hold a file for years. Meanwhile, each stop of another one is news.
+        self._notified -= {
+            key for key in self._notified if key.startswith("machine ") and key not in self._due_at
+        }
         begun = {key for key, due_at in self._due_at.items() if due_at <= now} - self._notified
         ended = {topic for topic, lines in problems.items() if not lines} & self._notified
         self._due_at.update(dict.fromkeys(begun, later))
@@ -117,8 +127,12 @@ class Notifier:
             self._notified = others | keys
 
 
-def _keys(topic: str, paths: Collection[bytes]) -> frozenset[str]:
-    return frozenset([topic, *(f"{topic} {path_text(path)}" for path in paths)])
+def _keys(topic: str, items: Collection[str]) -> frozenset[str]:
+    return frozenset([topic, *(f"{topic} {item}" for item in items)])
+
+
+def _texts(paths: Collection[bytes]) -> list[str]:
+    return [path_text(path) for path in paths]
 
 
 def _conflict_paths(replica: Replica) -> set[bytes]:

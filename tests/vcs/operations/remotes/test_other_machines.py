@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import json
+import re
 from itertools import pairwise
 from pathlib import Path
 
 import pytest
 
+from pyvcs.ext.watch.notifier import Notifier
 from pyvcs.ext.watch.reporter import Reporter
 from pyvcs.objects.clock import ReplicaId
 from pyvcs.operations.remotes.other_machines import (
@@ -204,3 +206,53 @@ def test_the_number_of_machines_is_limited(machines):
     everything = summaries_to_send(hub.replica)
     assert len(json.loads(everything)) == MAX_MACHINES
     assert len(everything) <= MAX_SUMMARY_BYTES
+
+
+def test_status_and_peers_name_the_machine_until_a_peer_is_removed(machines):
+    desktop, _, laptop = machines
+    here = laptop.terminal
+    here.commit("first", {"a": "1"})
+    here.run("init", "--bare", "../store")
+    here.run("remote", "add", "origin", "../store")
+    here.run("sync")
+    here.run("peers", "add", "desktop:notes")
+    laptop.run_round()
+    desktop.run_round(b"id_rsa")
+    meet(desktop, laptop)
+    warning = "the watcher on desktop holds back 1 file; run `pyvcs status` there"
+    assert warning in here.run("peers").out
+    assert warning in (out := here.run("status").out)
+    assert re.search("Up to date with origin, .*, but edits on another machine may be", out)
+    (shape,) = json.loads(here.run("status", "--json").out)["machines"]
+    heard = alarms(laptop.replica)[0].heard_ms
+    assert shape == {"name": "desktop", "held": 1, "stopped": False, "heard": heard}
+    here.run("peers", "remove", "desktop:notes")
+    assert "machine" not in here.run("status").out
+    assert json.loads(here.run("status", "--json").out)["machines"] == []
+
+
+@pytest.mark.posix
+def test_the_hook_hears_of_each_stop_while_another_machine_holds_a_file(machines):
+    desktop, hub, laptop = machines
+    laptop.terminal.write(".pyvcs/hooks/notify", "#!/bin/sh\nread why; echo $@ $why >> ../told\n")
+    (laptop.terminal.folder / ".pyvcs/hooks/notify").chmod(0o755)
+    notifier = Notifier(laptop.replica, every=0)
+
+    def poll():
+        meet(*machines)
+        notifier.poll(laptop.replica, {"sync": []})
+        notifier.wait()
+
+    hub.run_round(b"id_rsa")
+    for _ in range(2):
+        desktop.run_round()
+        poll()
+        desktop.reporter.release_lock()
+        poll()
+        poll()
+    desktop.run_round()
+    hub.run_round()
+    poll()
+    first, *rest = laptop.terminal.read("../told").splitlines()
+    assert first.startswith("machine begin the watcher on hub holds back 1 file; run")
+    assert rest == [*2 * ["machine begin new: the watcher on desktop has stopped"], "machine end"]
