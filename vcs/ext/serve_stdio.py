@@ -3,7 +3,11 @@
 from __future__ import annotations
 
 import os
-from functools import partial
+import select
+import sys
+from collections.abc import Callable
+from functools import cache
+from threading import Thread
 
 from pyvcs.arguments import FilePath, path_bytes
 from pyvcs.errors import PyvcsError
@@ -31,11 +35,23 @@ def serve_stdio(
         write_all(outgoing, SyncSession(Role.SERVER).send(failure_of(error)))
         return error
     rights = READ_ONLY if read_only else ALL_RIGHTS
-    serve_pipe(replica, incoming, outgoing, rights=rights, wait=partial(_wait, address))
+
+    @cache
+    def waiter() -> Callable[[News], News]:
+        from pyvcs.ext.wait_for_news import WaitingServer  # A sync needn't load file events.
+
+        server = WaitingServer(address, may_write=not read_only)
+        Thread(target=_after_hangup, args=(incoming, server.changes.close), daemon=True).start()
+        return server.answer
+
+    serve_pipe(replica, incoming, outgoing, rights=rights, wait=lambda request: waiter()(request))
     return None
 
 
-def _wait(address: str, last: News) -> News:
-    from pyvcs.ext.wait_for_news import wait_for_news  # A sync needn't load file events.
-
-    return wait_for_news(address, last)
+def _after_hangup(descriptor: int, end_wait: Callable[[], None]) -> None:
+    """End the wait when the client has gone. On other systems, it lasts until its time is over."""
+    if sys.platform == "linux":
+        poll = select.poll()
+        poll.register(descriptor, select.POLLRDHUP)
+        poll.poll()
+        end_wait()

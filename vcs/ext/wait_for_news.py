@@ -1,66 +1,179 @@
-"""Answer the request `News` of `pyvcs serve --stdio`: sleep until the repository changes.
+"""Wait until a repository or a plain folder on this machine changes.
 
-File events only say when to look. The last look, at the end of the time, finds what they missed.
+Idea.        File events only say when to look. Without them, we look once a second, which costs
+             little: Linux gives each account only 128 instances of inotify, and a hub over ssh has
+             a process for each client. The look at the end of a wait finds what events have missed.
 """
 
 from __future__ import annotations
 
 import os
 import time
-from contextlib import ExitStack
+from collections.abc import Callable, Iterable
+from contextlib import suppress
+from functools import partial
 from threading import Event
 
 from blake3 import blake3
 from watchdog import events
 from watchdog.observers import Observer
 
-from pyvcs.errors import Refused
+from pyvcs.errors import ConnectionLost
 from pyvcs.find_replica import open_replica
+from pyvcs.operations.remotes.other_machines import SUMMARY_KEYS, note_summaries, summaries_to_send
 from pyvcs.replica import Replica
-from pyvcs.state.location import REFS_KEY
+from pyvcs.state.location import REFS_KEY, RepositoryLocation
+from pyvcs.state.remote import LocalPath
+from pyvcs.sync.peer.news_line import CannotWait
 from pyvcs.sync.peer.peers import PEERS_KEY
 from pyvcs.sync.protocol.messages import MAX_WAIT_SECONDS, News
 from pyvcs.sync.protocol.ref_digest import digest_of, named_refs
+from pyvcs.sync.storage.segment import SEGMENTS
 from pyvcs.sync.transfer.merge_refs import offered_refs
 from pyvcs.worktree.mounts import mounts_of
 
 NEWS_KEYS = (REFS_KEY, PEERS_KEY)
 """The files of a repository whose change is a reason to sync. They are replaced by a rename."""
 
-
-class _Changes(events.FileSystemEventHandler):
-    def __init__(self) -> None:
-        self.seen = Event()
-
-    def on_any_event(self, event: events.FileSystemEvent) -> None:
-        if os.path.basename(event.dest_path or event.src_path) in NEWS_KEYS:
-            self.seen.set()
+LOOK_SECONDS = 1.0
+"""How often to look at a folder that has no file events."""
 
 
-def wait_for_news(address: str, last: News, seconds: float = MAX_WAIT_SECONDS) -> News:
-    """Return the mark of a repository once it differs from `last`, or after `seconds`.
-
-    Raises Refused or OSError if there are no file events, so that the client keeps asking.
-    """
-    directory = open_replica(address).directory
-    if directory is None or any(mount.is_shared for mount in mounts_of(directory)):
-        raise Refused("other machines can change this repository unnoticed", hint="")
-    changes, observer = _Changes(), Observer()
-    kinds = [events.FileMovedEvent, events.FileCreatedEvent]
-    # A pack moves into a subfolder. If that looks like a move away, all events are 0.5 s late.
-    observer.schedule(changes, directory, recursive=True, event_filter=kinds)
-    deadline = time.monotonic() + seconds
-    with ExitStack() as stack:
-        observer.start()
-        stack.callback(observer.stop)
-        # It is opened anew each time, because another repository may have taken its place.
-        while (news := _mark(open_replica(address))) == last and time.monotonic() < deadline:
-            changes.seen.wait(deadline - time.monotonic())
-            changes.seen.clear()
-    return news
-
-
-def _mark(replica: Replica) -> News:
+def mark_of(replica: Replica, *, with_peers: bool = True) -> bytes:
     """Hash what a sync would tell, so that work on a private branch changes nothing."""
     refs = digest_of(named_refs(offered_refs(replica)), 1).root
-    return News(blake3(refs + (replica.backend.read(PEERS_KEY) or b"")).digest())
+    peers = replica.backend.read(PEERS_KEY) if with_peers else None
+    return blake3(refs + (peers or b"")).digest()
+
+
+def news_of(replica: Replica, *, may_write: bool) -> News:
+    """Return a server's answer. A client that may only read learns nothing of other machines."""
+    summaries = summaries_to_send(replica) if may_write else b""
+    return News(mark_of(replica, with_peers=may_write), blake3(summaries).digest(), summaries)
+
+
+def local_folder(directory: str | None) -> str:
+    """Return the real path of a repository's folder. Raises CannotWait unless its disk is ours."""
+    folder = directory and os.path.realpath(directory)
+    if not folder or any(mount.is_shared for mount in mounts_of(folder)):
+        raise CannotWait("other machines can change this repository unnoticed", hint="")
+    return folder
+
+
+def file_versions(folder: str, names: Iterable[str] = (*NEWS_KEYS, *SUMMARY_KEYS)) -> object:
+    """Return a value that changes when one of these files is replaced, without reading them."""
+    versions = {}
+    for name in names:
+        with suppress(OSError):
+            stat = os.lstat(os.path.join(folder, name))
+            versions[name] = (stat.st_ino, stat.st_size, stat.st_mtime_ns)
+    return versions
+
+
+class FolderChanges(events.FileSystemEventHandler):
+    """Listens to a folder until `close`. `look` returns a value that tells its states apart."""
+
+    def __init__(self, folder: str, look: Callable[[], object]) -> None:
+        self._folder, self._look = folder, look
+        self._identity = os.stat(folder)
+        self._seen: object = None
+        self._is_closed = False
+        self._may_have_changed = Event()
+        self._observer = Observer()
+        kinds = [events.FileMovedEvent, events.FileCreatedEvent]
+        with suppress(OSError):
+            # A pack moves into a subfolder. If that looks like a move away, events are 0.5 s late.
+            self._observer.schedule(self, folder, recursive=True, event_filter=kinds)
+            self._observer.start()
+
+    def on_any_event(self, event: events.FileSystemEvent) -> None:  # noqa: ARG002
+        """Let `wait` look at the folder."""
+        self._may_have_changed.set()
+
+    def wait(self, seconds: float = MAX_WAIT_SECONDS) -> bool:
+        """Return True once the folder differs from the last call, or False after `seconds`."""
+        deadline = time.monotonic() + seconds
+        pause = seconds if self._has_events() else LOOK_SECONDS
+        while not self._is_closed:
+            before, self._seen = self._seen, self._look()
+            if self._seen != before:
+                return True
+            remaining = deadline - time.monotonic()
+            if remaining <= 0:
+                break
+            self._may_have_changed.wait(min(pause, remaining))
+            self._may_have_changed.clear()
+        return False
+
+    def close(self) -> None:
+        """Stop listening, and end a running `wait`. Any thread may call this."""
+        self._is_closed = True
+        self._may_have_changed.set()
+        self._observer.stop()
+
+    def _has_events(self) -> bool:
+        """Return whether we listen to the folder, and not to one that it has replaced."""
+        is_same = os.path.samestat(os.stat(self._folder), self._identity)
+        return is_same and any(emitter.is_alive() for emitter in self._observer.emitters)
+
+
+class WaitingServer:
+    """Answers the requests `News` of one client over ssh. Raises CannotWait for a network disk."""
+
+    def __init__(self, address: str, *, may_write: bool) -> None:
+        self._address, self._may_write = address, may_write
+        folder = local_folder(open_replica(address).directory)
+        self.changes = FolderChanges(folder, partial(file_versions, folder))
+        self._news = News()
+
+    def answer(self, request: News, seconds: float = MAX_WAIT_SECONDS) -> News:
+        """Return the news once they differ from those of the request, or after `seconds`."""
+        deadline = time.monotonic() + seconds
+        if self._may_write and request.summaries:
+            note_summaries(open_replica(self._address), request.summaries)
+        is_waiting = True
+        while is_waiting:
+            has_changed = request != self._news or self.changes.wait(deadline - time.monotonic())
+            # It is opened anew each time, because another repository may have taken its place.
+            self._news = news_of(open_replica(self._address), may_write=self._may_write)
+            is_waiting = self._news == request and has_changed and time.monotonic() < deadline
+        return self._news
+
+
+class FolderLine:
+    """Like `NewsLine`, for a repository or a plain folder on a disk of this machine.
+
+    Creating it raises CannotWait for a network disk, and NotARepository if nothing is there.
+    """
+
+    def __init__(self, remote: LocalPath) -> None:
+        self._remote = remote
+        look: Callable[[], object]
+        if remote.is_storage_now():
+            folder = local_folder(remote.address)
+            look = partial(_segments, folder)
+        else:
+            folder = local_folder(os.fsdecode(RepositoryLocation.at(remote.address).folder))
+            look = partial(file_versions, folder, NEWS_KEYS)
+        self._changes = FolderChanges(folder, look)
+
+    def wait(self) -> bool:
+        """Return True once it has changed since the last call, or at once in the first one.
+
+        Returns False after about a minute, and after `close`. Raises ConnectionLost if it is gone.
+        """
+        try:
+            return self._changes.wait()
+        except OSError as error:
+            raise ConnectionLost(f"{self._remote} can't be read: {error.strerror}") from None
+
+    def close(self) -> None:
+        """Stop listening, and end a running `wait`. Any thread may call this."""
+        self._changes.close()
+
+
+def _segments(folder: str) -> set[str]:
+    """Return the names of the segments in a plain folder. Some disks keep no time for folders."""
+    with suppress(FileNotFoundError):
+        return set(os.listdir(os.path.join(folder, SEGMENTS)))
+    return set()

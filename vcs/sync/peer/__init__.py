@@ -2,6 +2,7 @@
 
     client.py         lists, receives and sends, as every `Connection` does
     channel.py        makes one round trip with the messages of ../protocol/
+    news_line.py      waits until a remote has changed, so that a watcher knows when to sync
     transports/       carry their bytes: within this process, over ssh, or over HTTP
     server.py         responds on the other side
     push_rules.py     decides what that server lets a client push

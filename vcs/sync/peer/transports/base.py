@@ -32,3 +32,10 @@ class Transport(Protocol):
         Read a response to its end before the next request. Raises ConnectionLost if the peer can't
         be reached or does not respond. If the connection breaks later, the response just ends.
         """
+
+
+class NewsTransport(Transport, Protocol):
+    """A transport for requests that wait."""
+
+    def abort(self) -> None:
+        """Break off the running request, and fail all later ones. Any thread may call this."""
