@@ -60,6 +60,8 @@ class WorktreeScan:
 
     def committed(self, path: bytes) -> list[bytes]:
         """Return the files of the commit at or below a path, sorted, including deleted ones."""
+        if not self.cache.holds_folder(path):  # A shell's `*` can name thousands of files.
+            return [] if self.cache.get(path) is None else [path]
         return sorted(file for file, _ in self.cache.items() if is_within(file, path))
 
     def below(self, path: bytes) -> list[bytes]:
