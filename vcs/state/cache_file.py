@@ -28,9 +28,17 @@ def with_checksum(magic: bytes, value: Any) -> bytes:
 
 def read_cache(backend: Backend, key: str, magic: bytes) -> Any:
     """Return the value that `with_checksum` has encoded, or None if the file can't be used."""
-    if backend.is_foreign:
-        return None
-    body = checked_body(magic, backend.read(key))
+    return parse_cache(magic, cache_bytes(backend, key))
+
+
+def cache_bytes(backend: Backend, key: str) -> bytes | None:
+    """Return the bytes of a cache file, unless it is missing, or belongs to a peer."""
+    return None if backend.is_foreign else backend.read(key)
+
+
+def parse_cache(magic: bytes, content: bytes | None) -> Any:
+    """Return the value in the result of `cache_bytes`, or None if that can't be used."""
+    body = checked_body(magic, content)
     if body is None:
         return None
     try:

@@ -20,6 +20,7 @@ Start with changes.py, which reports each difference from the commit as a `Chang
 queries/taken_changes.py then decides which of the changes a commit takes. It asks these:
 
     ignore_rules.py       which new files are ignored; git_excludes.py adds git's own lists
+    ignored_files.py      which of them a watcher has already looked at
     birth.py              when a file was created, to recognize it after a rename
     formerly_ignored.py   what commits have left out: it stays out when an update removes its rule
     ignored_moves.py      where a watcher has seen ignored files, to recognize them after a move

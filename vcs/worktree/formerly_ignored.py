@@ -29,7 +29,7 @@ import os
 from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from functools import cached_property
+from functools import cached_property, lru_cache
 from typing import Any
 
 from pyvcs.arguments import path_str
@@ -40,10 +40,11 @@ from pyvcs.paths.tree_paths import base_name, folder_of, folders_above, is_withi
 from pyvcs.state.state_file import StateFile
 from pyvcs.worktree.birth import birth_ns
 from pyvcs.worktree.ignore_rules import Ignore, IgnoreRule, is_temporary, worktree_ignore
+from pyvcs.worktree.ignored_files import IgnoredFiles
 from pyvcs.worktree.ignored_moves import IgnoredMoves
 from pyvcs.worktree.skipped import SkipReason
 from pyvcs.worktree.stat_scan import scan
-from pyvcs.worktree.worktree import Worktree
+from pyvcs.worktree.worktree import Numbers, Worktree
 
 _MAX_OUTDATED = 10_000
 """With more outdated inodes, a scan forgets them, since some machines never commit."""
@@ -52,7 +53,7 @@ _NO_INODE = 0
 """Some disks report this for every folder."""
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Record:
     """What is left out. Secrets and databases need no record, because the file shows them."""
 
@@ -80,6 +81,14 @@ class Record:
     """For each path that a watcher skips, the deletions that turned up together with it."""
     is_new: bool = False
     """True from `init` until the first commit of these files. A pull or a save doesn't end it."""
+
+    @cached_property
+    def paths_by_name(self) -> dict[bytes, dict[int, list[bytes]]]:
+        """The paths of `inodes` by their last name, and then by their inode."""
+        paths: dict[bytes, dict[int, list[bytes]]] = {}
+        for path, inode in self.inodes.items():
+            paths.setdefault(base_name(path), {}).setdefault(inode, []).append(path)
+        return paths
 
 
 def _to_json(record: Record) -> dict[str, Any]:
@@ -125,7 +134,14 @@ def _path_of(text: str) -> bytes:
     return bytes(text, "utf-8", "surrogateescape")
 
 
-_RECORD = StateFile[Record](
+class _RecordFile(StateFile[Record]):
+    @lru_cache(maxsize=1)  # noqa: B019 - There is only one instance.
+    def decode(self, content: bytes | None) -> Record:
+        """Parse equal bytes only once: they list each ignored file, and every scan reads them."""
+        return super().decode(content)
+
+
+_RECORD = _RecordFile(
     "kept-ignored",
     _to_json,
     _from_json,
@@ -164,6 +180,8 @@ class SkipTracker:
         self._reasons: dict[bytes, SkipReason] = {}
         self._released: set[bytes] = set()
         self._inodes: dict[bytes, int] = {}
+        self._file_rules: dict[bytes, IgnoreRule] = {}
+        self._file_stats: dict[bytes, Numbers] = {}
         self._folder_births: dict[bytes, int] = {}
         """This has each folder that is noted, or has a noted file."""
         self._folder_inodes: dict[bytes, int] = {}
@@ -179,6 +197,14 @@ class SkipTracker:
         folder = path if is_dir else folder_of(path)
         if folder and folder not in self._folder_births:  # The top folder is never another one.
             self._folder_births[folder] = birth_ns(self._worktree.absolute(folder))
+
+    def note_files(self, ignored: IgnoredFiles) -> None:
+        """Note all the files that a rule ignores, at one step for each folder."""
+        for folder, files in ignored.by_folder.items():
+            self.note(next(iter(files.rules)), is_dir=False)
+            self._inodes |= dict.fromkeys(files.rules, self._folder_inodes[folder])
+            self._file_rules |= files.rules
+            self._file_stats |= files.stats
 
     def hides(self, path: bytes, *, is_dir: bool) -> bool:
         """Return whether a new file or folder stays out without a rule, and note it if so."""
@@ -253,7 +279,7 @@ class SkipTracker:
         return self._has_moved[path]
 
     def _has_moved_with_folder(self, path: bytes, *, is_dir: bool) -> bool:
-        namesakes = self._paths_by_name.get(base_name(path))
+        namesakes = self.record.paths_by_name.get(base_name(path))
         if namesakes is None:
             return False
         inode = self._nearest_inode(path, is_dir=is_dir)
@@ -269,14 +295,6 @@ class SkipTracker:
             return False
         old_folders = (folder_of(old) for paths in namesakes.values() for old in paths)
         return not all(map(self._worktree.is_folder, old_folders))
-
-    @cached_property
-    def _paths_by_name(self) -> dict[bytes, dict[int, list[bytes]]]:
-        """The recorded paths by their last name, and then by the inode of their nearest folder."""
-        paths: dict[bytes, dict[int, list[bytes]]] = {}
-        for path, inode in self.record.inodes.items():
-            paths.setdefault(base_name(path), {}).setdefault(inode, []).append(path)
-        return paths
 
     def _nearest_inode(self, path: bytes, *, is_dir: bool) -> int:
         folder = path if is_dir else folder_of(path)
@@ -298,8 +316,9 @@ class SkipTracker:
     def rules(self) -> dict[bytes, IgnoreRule]:
         """The rule of each `noted` path that is still ignored."""
         ignore, folders = worktree_ignore(self._worktree), self._folder_births
-        found = ((path, ignore.rule_for(path, is_dir=path in folders)) for path in self._inodes)
-        return {path: rule for path, rule in found if rule}
+        others = self._inodes.keys() - self._file_rules.keys()
+        found = ((path, ignore.rule_for(path, is_dir=path in folders)) for path in others)
+        return self._file_rules | {path: rule for path, rule in found if rule}
 
     def is_private(self, path: bytes) -> bool:
         """Return whether a `noted` path is left out for its own sake, and not for its name."""
@@ -361,7 +380,7 @@ class SkipTracker:
         if updated(self.record) != self.record:
             self._update(updated)
         if self._follows_moves:  # Only now, because it forgets the moves that we have recorded.
-            self._moves.follow(self._inodes, self.rules)
+            self._moves.follow(self._inodes, self.rules, self._file_stats)
 
     def _found_elsewhere(self, paths: set[bytes]) -> set[bytes]:
         """Return those recorded paths whose file or folder the scan has found at another path.

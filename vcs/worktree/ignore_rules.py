@@ -13,7 +13,7 @@ import re
 from codecs import BOM_UTF8
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
-from functools import partial
+from functools import cached_property, partial
 
 from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.merge.rules.gitignore_pattern import Pattern, parse_line
@@ -41,7 +41,7 @@ _TEMPORARY_FOLDER = rb"(?i).\.(te?mp|staging|new|part(ial)?|(cr)?download|incomp
 """Only an ending counts, because people keep their own things in a folder such as `temp`."""
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class IgnoreRule:
     """A line of an ignore file. `source` is a path in the working tree, or an absolute one."""
 
@@ -50,7 +50,7 @@ class IgnoreRule:
     text: bytes
     pattern: Pattern
 
-    @property
+    @cached_property
     def names_in_full(self) -> bool:
         """Whether it spells out a name, as `private/` does, but not `*.log` or `private/*`."""
         name = base_name(self.text.rstrip(b"/ "))
@@ -113,6 +113,10 @@ class Ignore:
             return self.rule_for(conflict_name.subject, is_dir=False)
         return self._own_rule(path, is_dir=False)
 
+    def files_for(self, folder: bytes) -> list[Mapping[bytes, bytes | None]]:
+        """Return the contents of the ignore files that decide about the files of a folder."""
+        return [rules.files for rules in self._rules_for(folder)]
+
     def _rule_for_folder(self, folder: bytes) -> IgnoreRule | None:
         if folder not in self._ignored_folders:
             inherited = self._rule_for_folder(folder_of(folder))
@@ -148,6 +152,7 @@ class _FolderRules:
 
     def __init__(self, prefix: bytes, files: Mapping[bytes, bytes | None], inner: bytes) -> None:
         self._prefix = prefix
+        self.files = files
         self.lines: list[IgnoreRule] = []
         for source, content in files.items():
             if not content:

@@ -4,20 +4,21 @@ Idea.        Equal content alone proves little: a build copies its sources, and 
              the same license. So the ignored file must be the older one, and must not belong to a
              tool. Content that is committed already is no secret.
 Cost.        Nothing without new files. Otherwise, one `lstat` for each ignored file that could be
-             an original. Only files of equal size are read. A running watcher also reads each small
-             file that a rule names in full, whenever that has changed.
+             an original. Only files of equal size are read, and only about as far as they are
+             equal. A running watcher also reads each small file that a rule names in full, whenever
+             that has changed.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator
 from functools import cache, partial
 from itertools import chain, islice
 from typing import NamedTuple
 
 from pyvcs.objects.oid import Oid
-from pyvcs.paths.tree_paths import base_name, path_prefixes
+from pyvcs.paths.tree_paths import base_name, folder_of
 from pyvcs.worktree.birth import birth_ns
 from pyvcs.worktree.changes import ChangedFile, oid_if_readable
 from pyvcs.worktree.formerly_ignored import SkipTracker
@@ -25,7 +26,7 @@ from pyvcs.worktree.ignore_rules import is_temporary, worktree_ignore
 from pyvcs.worktree.ignored_moves import is_tool_folder
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.stat_scan import scan
-from pyvcs.worktree.worktree import Worktree, WorktreeEntry
+from pyvcs.worktree.worktree import Worktree, WorktreeEntry, entry_of_stat
 
 MAX_SEARCHED_FILES = 20_000
 """In an ignored folder with more files, the rest is not compared, or each new note would wait."""
@@ -34,6 +35,8 @@ MIN_COPY_BYTES = 5
 """Shorter files, such as `{}` with a line break, are equal by chance."""
 
 _MAX_REMEMBERED_BYTES = 1 << 20
+
+_MIN_COMPARED_BYTES = 4096
 
 _MAX_UNPACKING_NS = 300 * 10**9
 """Old files that were created here within this time of each other have come as one tree."""
@@ -59,13 +62,12 @@ def originals_to_remember(
     You often copy a file just before you edit it, so the next scan would find no equal one.
     """
     known = {original.entry: original for original in earlier}
+    named = [path for path, rule in skips.rules.items() if rule.names_in_full]
+    small = range(_MAX_REMEMBERED_BYTES + 1)
     return [
         known.get(entry)
         or Original(entry, oid_if_readable(worktree, entry), _created_ns(worktree, entry))
-        for entry in _originals(worktree, skips, in_folders=False)
-        if entry.stat.size <= _MAX_REMEMBERED_BYTES
-        and entry.path in skips.rules
-        and skips.is_private(entry.path)
+        for entry in _originals(worktree, skips, named, small, in_folders=False)
     ]
 
 
@@ -88,10 +90,13 @@ def copies_of_ignored(
     if not new_by_size:
         return []
     oid_of = cache(partial(oid_if_readable, worktree))
+    ignored_by_size: dict[int, list[WorktreeEntry]] = {}
+    for entry in _originals(worktree, skips, skips.noted, new_by_size):
+        ignored_by_size.setdefault(entry.stat.size, []).append(entry)
     present = (
         Original(entry, oid_of(entry), _created_ns(worktree, entry))
-        for entry in _originals(worktree, skips)
-        if entry.stat.size in new_by_size
+        for size, ignored in ignored_by_size.items()
+        for entry in _with_equal_start(worktree, ignored, new_by_size[size], size)
     )
     # If you have removed its rule, a file is no longer private.
     ignore = worktree_ignore(worktree)
@@ -116,10 +121,31 @@ def _may_be_private(entry: WorktreeEntry) -> bool:
     return entry.mode.is_file and entry.stat.size >= MIN_COPY_BYTES and not is_license
 
 
+def _with_equal_start(
+    worktree: Worktree, ignored: list[WorktreeEntry], new: list[WorktreeEntry], size: int
+) -> list[WorktreeEntry]:
+    """Return the `ignored` files that begin like a `new` one. All have the same `size`.
+
+    Uncompressed images often have one size. They may share a header and a blank margin, too, so
+    we compare ever longer starts.
+    """
+    length = _MIN_COMPARED_BYTES
+    while ignored and length < size // 2:
+        starts = {hash(worktree.start_of(entry, length)) for entry in new}
+        ignored = [entry for entry in ignored if hash(worktree.start_of(entry, length)) in starts]
+        length *= 8
+    return ignored
+
+
 def _originals(
-    worktree: Worktree, skips: SkipTracker, *, in_folders: bool = True
+    worktree: Worktree,
+    skips: SkipTracker,
+    paths: Iterable[bytes],
+    sizes: Container[int],
+    *,
+    in_folders: bool = True,
 ) -> Iterator[WorktreeEntry]:
-    """Yield the files that are left out, and those in ignored folders.
+    """Yield the files of these `sizes` among some noted `paths`, and in the folders among them.
 
     A rule for any name, such as `/*` or `.*`, says nothing about a folder: it can cover most
     of a home folder. All folders that other wildcards cover count as one for MAX_SEARCHED_FILES.
@@ -129,22 +155,26 @@ def _originals(
 
     @cache
     def is_yours(folder: bytes) -> bool:
-        return not is_tool_folder(searched, folder)
+        """Return whether neither a folder nor one above it belongs to a tool."""
+        return not folder or (is_yours(folder_of(folder)) and not is_tool_folder(searched, folder))
+
+    def search(folders: Iterable[bytes]) -> Iterator[WorktreeEntry]:
+        files = (file for folder in folders for file in scan(searched, is_yours, folder))
+        return (file for file in islice(files, MAX_SEARCHED_FILES) if file.stat.size in sizes)
 
     by_wildcard = []
-    for path in sorted(skips.noted):
-        if not all(map(is_yours, path_prefixes(path)[:-1])):
+    for path in sorted(paths):
+        if not is_yours(folder_of(path)) or (status := searched.listed_status(path)) is None:
             continue
-        if entry := searched.look(path):
-            if not is_temporary(path, is_dir=False):
+        if entry := entry_of_stat(path, status):
+            if entry.stat.size in sizes and not is_temporary(path, is_dir=False):
                 yield entry
         elif in_folders and is_yours(path) and not is_temporary(path, is_dir=True):
             if skips.is_private(path):
-                yield from islice(scan(searched, is_yours, path), MAX_SEARCHED_FILES)
+                yield from search([path])
             elif (rule := skips.rules.get(path)) and not re.fullmatch(_ANY_NAME, rule.text):
                 by_wildcard.append(path)
-    files = (file for folder in by_wildcard for file in scan(searched, is_yours, folder))
-    yield from islice(files, MAX_SEARCHED_FILES)
+    yield from search(by_wildcard)
 
 
 def _came_first(worktree: Worktree, original: Original, copy: WorktreeEntry) -> bool:

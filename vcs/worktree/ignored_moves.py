@@ -11,9 +11,9 @@ Idea.        Each poll notes the stat of what is left out, also inside ignored f
              A file that was rewritten on its way, as by `gzip`, is recognized by its name.
 Invariant.   What one poll no longer finds is kept for the next, which may be the first to see it
              at its new path.
-Cost.        For each poll, one `lstat` for each ignored folder, and for each ignored file outside
-             of these. A folder is listed only if it has changed. Other commands read the stats only
-             if there is a new file, and only a watched folder has any.
+Cost.        For each poll, one `lstat` for each ignored folder, which is listed only if it has
+             changed. The scan supplies the stats of the other files. Other commands read the stats
+             only if there is a new file, and only a watched folder has any.
 Format.      The cache file `ignored-files` has the three fields of `_Sightings`.
 """
 
@@ -25,18 +25,18 @@ import time
 from collections import Counter, deque
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
-from functools import cached_property
+from dataclasses import dataclass
+from functools import cached_property, lru_cache
 from itertools import chain
-from operator import itemgetter
 from stat import S_ISDIR
-from typing import Final, NamedTuple
+from typing import Final
 
 from pyvcs.objects.backends.base import Backend
 from pyvcs.paths.tree_paths import base_name, folder_of, folders_above, join, path_prefixes
-from pyvcs.state.cache_file import read_cache, with_checksum
+from pyvcs.state.cache_file import cache_bytes, parse_cache, with_checksum
 from pyvcs.worktree.birth import birth_ns
 from pyvcs.worktree.ignore_rules import IgnoreRule, is_temporary, worktree_ignore
-from pyvcs.worktree.worktree import FileStat, Worktree, belongs_to_repository
+from pyvcs.worktree.worktree import FileStat, Numbers, Worktree, belongs_to_repository
 from pyvcs.worktree.writers import Writers
 
 MAX_FOLLOWED_FILES = 20_000
@@ -64,19 +64,27 @@ _HIDDEN_WHILE_WRITTEN = rb"\.%b\.(\w{6}|sw.)"
 
 _BACKUP_ENDING = rb"(?i)([._-](bak|backup|old|orig|save|\d+)|\.(gz|bz2|xz|zst|lz4|lzma|zip|7z))$"
 
-type _Numbers = tuple[int, int, int, int]
-"""Those of a `FileStat`, which `marshal` can't write. A folder has the size `_FOLDER_SIZE`."""
-
-type _Sighting = tuple[bytes, _Numbers]
+type _Sighting = tuple[bytes, Numbers]
 
 
-class _Sightings(NamedTuple):
-    seen: dict[bytes, _Numbers]
-    """What the last poll has found, by path."""
+@dataclass(frozen=True)
+class _Sightings:
+    seen: dict[bytes, Numbers]
+    """What the last poll has found, by path. A folder has the size `_FOLDER_SIZE`."""
     listings: dict[bytes, list[bytes]]
     """The paths in each folder. They are valid while the folder has the stat in `seen`."""
-    lost: dict[bytes, _Numbers]
+    lost: dict[bytes, Numbers]
     """What an earlier poll has found, and the last one hasn't."""
+
+    @cached_property
+    def numbers(self) -> set[int]:
+        """All inodes and times. This rules out most files, and is much faster than an index."""
+        return set(chain(*self.seen.values(), *self.lost.values()))
+
+
+@lru_cache(maxsize=1)  # Each scan reads it, but it only changes when an ignored file does.
+def _parse(content: bytes | None) -> _Sightings:
+    return _Sightings(*parse_cache(_MAGIC, content) or ({}, {}, {}))
 
 
 def is_tool_folder(worktree: Worktree, folder: bytes) -> bool:
@@ -111,7 +119,7 @@ class IgnoredMoves:
 
     def has_moved_to(self, path: bytes, *, also_by_name: bool = False) -> bool:
         """Return whether the file or folder at `path` was ignored at another one."""
-        now = self._stat(path) if self._sightings else None
+        now = self._stat(path) if self._stored.numbers or self._births else None
         if now is None:
             return False
         origins = list(self._origins_by_stat(path, now))
@@ -123,7 +131,9 @@ class IgnoredMoves:
         return bool(origins)
 
     def _origins_by_stat(self, path: bytes, now: FileStat) -> Iterator[bytes]:
-        if self._all_numbers.isdisjoint((now.inode, now.modified)):
+        # A folder often has the time of its newest file.
+        traits = (now.inode,) if now.size == _FOLDER_SIZE else (now.inode, now.modified)
+        if self._stored.numbers.isdisjoint(traits) and not self._births:
             return
         for old, then in self._candidates(now.inode, but=path):
             existed = 0 < birth_ns(self._worktree.absolute(path)) <= then.changed
@@ -165,11 +175,6 @@ class IgnoredMoves:
         return [*self._stored.seen.items(), *self._stored.lost.items(), *older.items()]
 
     @cached_property
-    def _all_numbers(self) -> set[int]:
-        """All inodes and times. This rules out most files, and is much faster than an index."""
-        return set(chain.from_iterable(map(itemgetter(1), self._sightings)))
-
-    @cached_property
     def _all_names(self) -> set[bytes]:
         return {path.rpartition(b"/")[2] for path, _ in self._sightings}
 
@@ -188,14 +193,14 @@ class IgnoredMoves:
 
     @cached_property
     def _stored(self) -> _Sightings:
-        return _Sightings._make(read_cache(self._backend, _KEY, _MAGIC) or ({}, {}, {}))
+        return _parse(cache_bytes(self._backend, _KEY))
 
     def _stat(self, path: bytes) -> FileStat | None:
         """Return the stat of a path, if it exists in this spelling."""
         numbers = self._listed_stat(path) if self._worktree.on_disk(path) == path else None
         return None if numbers is None else FileStat._make(numbers)
 
-    def _listed_stat(self, path: bytes) -> _Numbers | None:
+    def _listed_stat(self, path: bytes) -> Numbers | None:
         try:
             status = os.lstat(self._worktree.absolute(path))
         except OSError:
@@ -205,15 +210,23 @@ class IgnoredMoves:
 
     # -- noting ----------------------------------------------------------------------------------
 
-    def follow(self, topmost: Collection[bytes], rules: Mapping[bytes, IgnoreRule]) -> None:
-        """Note what is left out now: the `topmost` paths, some by `rules`, and what is in them."""
+    def follow(
+        self,
+        topmost: Collection[bytes],
+        rules: Mapping[bytes, IgnoreRule],
+        stats: Mapping[bytes, Numbers],
+    ) -> None:
+        """Note what is left out now: the `topmost` paths, some by `rules`, and what is in them.
+
+        The scan has already found the `stats` of some.
+        """
         old = self._stored
         new = _Sightings({}, {}, {})
         entered = set(chain.from_iterable(map(path_prefixes, set(map(folder_of, topmost)))))
         builds = self._build_folders(entered)
         folders: list[tuple[bytes, object]] = []
         for path in topmost:
-            if (stat := self._listed_stat(path)) is None:
+            if (stat := stats.get(path) or self._listed_stat(path)) is None:
                 continue
             is_dir = stat[_SIZE] == _FOLDER_SIZE
             if not is_dir and old.seen.get(path) == stat:
@@ -244,7 +257,7 @@ class IgnoredMoves:
             if ignore.is_ignored(join(folder, b"\0\0"), is_dir=False)
         }
 
-    def _was_private(self, path: bytes, stat: _Numbers) -> bool:
+    def _was_private(self, path: bytes, stat: Numbers) -> bool:
         """Return whether a temporary name is only a stop, as on the way from `pay` to `wages`."""
         if path in self._stored.seen:
             return self._stored.seen[path][_INODE] == stat[_INODE]
@@ -271,7 +284,7 @@ class IgnoredMoves:
             counts[rule] += len(found)
             waiting += ((path, rule) for path in found if found[path][_SIZE] == _FOLDER_SIZE)
 
-    def _list(self, folder: bytes, limit: int) -> dict[bytes, _Numbers]:
+    def _list(self, folder: bytes, limit: int) -> dict[bytes, Numbers]:
         with suppress(OSError):  # It may be unreadable, or gone by now.
             if not is_tool_folder(self._worktree, folder):
                 names = os.listdir(self._worktree.absolute(folder))[:limit]
@@ -285,16 +298,17 @@ class IgnoredMoves:
     def forget_found(self) -> None:
         """Forget the old paths of what has turned up, now that it is committed, or on record."""
         if self._found:
-            seen, listings, lost = self._stored
-            seen, lost = self._not_found(seen.items()), self._not_found(lost.items())
-            self._write(_Sightings(seen, listings, lost))
+            old = self._stored
+            seen, lost = self._not_found(old.seen.items()), self._not_found(old.lost.items())
+            self._write(_Sightings(seen, old.listings, lost))
 
-    def _not_found(self, sightings: Iterable[_Sighting]) -> dict[bytes, _Numbers]:
+    def _not_found(self, sightings: Iterable[_Sighting]) -> dict[bytes, Numbers]:
         found = self._found
         return {path: stat for path, stat in sightings if found.isdisjoint(path_prefixes(path))}
 
     def _write(self, sightings: _Sightings) -> None:
-        self._backend.append(_KEY, with_checksum(_MAGIC, tuple(sightings)), at=0, durable=False)
+        fields = sightings.seen, sightings.listings, sightings.lost
+        self._backend.append(_KEY, with_checksum(_MAGIC, fields), at=0, durable=False)
 
 
 def _is_unfinished(path: bytes) -> bool:

@@ -56,6 +56,9 @@ class FileStat(NamedTuple):
     inode: int
 
 
+type Numbers = tuple[int, int, int, int]
+"""Those of a `FileStat` as a plain tuple, which `marshal` can write."""
+
 stat_numbers = attrgetter("st_mtime_ns", "st_ctime_ns", "st_size", "st_ino")
 """Returns the numbers of a `FileStat` from the result of `lstat`."""
 
