@@ -147,9 +147,12 @@ class NewPermissions:
     ) -> dict[bytes, bytes]:
         """Return the old path of each file that gets the content of another one."""
         changed = [file for file in files if file.before != file.after]
-        leaving = list(filter(self._may_be_source, changed))
-        removed = {file.path: file.before for file in leaving if file.before and not file.after}
         created = {file.path: file.after for file in changed if file.after and not file.before}
+        arriving = {file.after for file in changed}
+        # Only a new path can get a file that is merely similar. Otherwise, we look at equal ones.
+        candidates = changed if created else [file for file in changed if file.before in arriving]
+        leaving = list(filter(self._may_be_source, candidates))
+        removed = {file.path: file.before for file in leaving if file.before and not file.after}
         protected = [file for file in leaving if self._is_protected(file.path)]
         protected.sort(key=self._readers_of, reverse=True)  # Of equal files, the last one counts.
         by_version = {version: path for path, version in removed.items()}
