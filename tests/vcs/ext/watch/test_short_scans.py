@@ -17,7 +17,11 @@ from pyvcs.ext.watch.file_events import FileEvents
 from pyvcs.objects.codec import encode, oid_of
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
+from pyvcs.worktree.skipped import SkipReason
 from pyvcs.worktree.stat_scan import QuietFolders
+from pyvcs.worktree.worktree import PIECE
+from support.counted_work import counted_calls
+from support.made_up_tokens import made_up_token
 from support.terminals.terminal import Terminal
 from support.waiting import wait_until
 
@@ -116,3 +120,24 @@ def test_an_edit_rewrites_only_a_part_of_the_stat_cache(here: Terminal) -> None:
     assert recent.stat().st_size < recent.with_name("stat-cache").stat().st_size / 2
     recent.write_bytes(b"damaged")
     assert here.run("status", "--short").out == ""
+
+
+def test_a_long_text_is_searched_for_tokens_only_where_it_has_changed(tmp_path: Path) -> None:
+    here = Terminal.init(tmp_path / "here")
+    text = "".join(f"{tmp_path} {number}\n" for number in range(20_000))
+    committer = AutoCommitter()
+
+    def searches_to_commit(content: str) -> int:
+        here.write("log", content)
+        with here.inside(), counted_calls() as calls:
+            for _ in range(2):
+                with opened(here, None) as replica:
+                    committer.poll(replica)
+        return calls["has_token"]
+
+    pieces = len(text) // PIECE + 1
+    assert searches_to_commit(text) == pieces > 10
+    assert searches_to_commit(text + "more\n") == 1
+    searches_to_commit(text.replace(" 10000\n", f" {made_up_token('ghp_', 36)}\n"))
+    assert committer.waiting == {b"log": SkipReason.SECRET}
+    assert here.run("cat", "main:log").out == text + "more\n"
