@@ -10,6 +10,7 @@ import yaml
 from pyvcs import ABSENT, Repository
 from pyvcs.errors import NothingToCommit, PathUnknown, Refused, WouldConflict
 from pyvcs.merge.json.json_diff import diff_json
+from support.counted_work import counted_calls
 from support.people import ADA
 from support.sample_sizes import sweep
 
@@ -305,3 +306,13 @@ def test_each_parent_of_a_merge_has_its_own_revert(store) -> None:
     for parent in (2, 1):
         store.revert(merge, parent=parent, author=ADA)
     assert (store.files(), store.read_json("a.json")) == (["a.json"], [0])
+
+
+def test_the_reverts_of_other_commits_are_not_examined(store) -> None:
+    save(store, {"n": 0})
+    first, *others = [save(store, {"n": 0}, {"n": 1}, path=f"{n}.json") for n in range(20)]
+    for commit in others:
+        store.revert(commit, author=ADA)
+    with counted_calls() as calls:
+        store.revert(first, author=ADA)
+    assert calls["id_for_message"] < 5

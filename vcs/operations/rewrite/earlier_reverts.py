@@ -136,14 +136,14 @@ def undone_places(replica: Replica, commit: Oid, parent: Oid | None, *, tip: Oid
         if said := _SENTENCE.search(later.message):
             places = list(_places_in(later.message)) if said["part"] else None
             reverts[said["commit"]].append(_Revert(oid, said["parent"], places))
-    if not reverts:
+    chain = [each for oid in (commit, *twins) for each in _reverts_of(replica, reverts, oid)]
+    if not chain:
         return []
+    for revert in chain:  # The list grows as we go, because a chain of reverts can be long.
+        chain.extend(_reverts_of(replica, reverts, revert.oid))
     undone: dict[Oid, list[Undone]] = {}
-    # Newest first, so that the reverts of each revert are known. A chain of them can be long.
-    is_revert = {each.oid for same in reverts.values() for each in same}
-    for oid in reversed(replica.history.missing(wants=is_revert, haves=[commit])):
-        if oid in is_revert:
-            undone[oid] = _undone_by(replica, reverts, undone, oid, _first_parent(replica, oid))
+    for oid, _, _ in reversed(chain):  # so that the reverts of each revert are known
+        undone[oid] = _undone_by(replica, reverts, undone, oid, _first_parent(replica, oid))
     found = _undone_by(replica, reverts, undone, commit, parent)
     for twin in twins if parent == _first_parent(replica, commit) else ():
         for each in _undone_by(replica, reverts, undone, twin, _first_parent(replica, twin)):
@@ -165,7 +165,7 @@ def _undone_by(
     if parent == _first_parent(replica, commit):
         parent_ids.add(None)
     found = []
-    for revert in (each for name in _ids(replica, commit) for each in reverts.get(name, ())):
+    for revert in _reverts_of(replica, reverts, commit):
         if revert.parent not in parent_ids:
             continue
         places = revert.places
@@ -193,6 +193,10 @@ def _not_redone(
         for each in standing
         if each.place.path not in whole
     ]
+
+
+def _reverts_of(replica: Replica, reverts: dict[str, list[_Revert]], commit: Oid) -> list[_Revert]:
+    return [each for name in _ids(replica, commit) for each in reverts.get(name, ())]
 
 
 def _ids(replica: Replica, commit: Oid) -> set[str]:
