@@ -18,7 +18,7 @@ from blake3 import blake3
 
 from pyvcs.errors import PyvcsError
 from pyvcs.history.commit_history import CommitHistory
-from pyvcs.objects.commit import PRIVATE, Commit
+from pyvcs.objects.commit import PRIVATE
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.state.state_file import StateFile
@@ -84,9 +84,12 @@ def _extended(
     if known.heads == set(heads):
         return known
     commits = history.missing(wants=heads, haves=list(filter(store.has, known.heads)))
-    found = (each for oid in commits for each in _listed_in(store.commit(oid)))
+    found = (each for oid in commits for each in _listed_in(store, oid))
     return _Listed(frozenset(heads), known.hashes.union(found))
 
 
-def _listed_in(commit: Commit) -> list[str]:
-    return b" ".join(value for _, value in commit.private_fields).decode(errors="replace").split()
+def _listed_in(store: ObjectStore, commit: Oid) -> list[str]:
+    if PRIVATE.encode() not in store.canonical(commit):  # Decoding takes most of the time.
+        return []
+    fields = store.commit(commit).private_fields
+    return b" ".join(value for _, value in fields).decode(errors="replace").split()

@@ -12,6 +12,7 @@ import pytest
 
 from pyvcs.replica import Replica
 from pyvcs.worktree.stat_scan import QuietFolders
+from support.counted_work import counted_calls
 from support.real_release import RELEASES, unpack_release, with_release
 from support.terminals.terminal import Terminal
 from support.terminals.watched_machines import Machine, two_machines
@@ -397,3 +398,12 @@ def test_a_repository_without_a_watcher_keeps_the_modes_of_git(tmp_path: Path) -
     ann.commit("first", {"page.html": "hello\n"})
     ann.run("clone", ".", "../clone")
     assert modes(Terminal(tmp_path / "clone")) == {"bank": 0o755, "key": 0o644, "page.html": 0o644}
+
+
+def test_a_clone_does_not_decode_commits_that_list_no_private_path(tmp_path: Path) -> None:
+    ann = Terminal.init(tmp_path / "ann")
+    for number in range(20):
+        ann.commit("edit", {"list": f"{number}\n"})
+    with counted_calls() as calls:
+        ann.run("clone", ".", "../bob")
+    assert calls["_decode_commit"] < 10
