@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from contextlib import suppress
 from datetime import datetime, timedelta, timezone
 
 from pyvcs.errors import Usage
@@ -81,11 +82,10 @@ def _ago(word: str) -> timedelta | None:
 
 def _calendar(word: str) -> datetime | None:
     """Parse a date; return None if it doesn't exist."""
+    with suppress(ValueError):
+        return datetime.fromisoformat(word)
     from email.utils import parsedate_to_datetime  # loads much of `email` and `socket`
 
-    for read in (datetime.fromisoformat, parsedate_to_datetime):
-        try:
-            return read(word)
-        except ValueError, TypeError, OverflowError:
-            continue
+    with suppress(ValueError, TypeError, OverflowError):
+        return parsedate_to_datetime(word)
     return None
