@@ -235,8 +235,9 @@ def unstage(replica: Replica, paths: Sequence[bytes], source: Oid | None = None)
         source = source or (refs.position.commit and resolve_commit(replica))
         _check_known(replica, paths, [source, refs.index])
         differences = commit_differences(replica.store, refs.index, source)
+        named = set(paths)
         files = {
-            path: file for path, _, file in differences if is_selected(subject_of(path), paths)
+            path: file for path, _, file in differences if is_selected(subject_of(path), named)
         }
         tx.commit(with_staged(replica.store, refs, files), command_text("reset", paths))
 

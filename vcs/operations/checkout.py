@@ -22,7 +22,7 @@ from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.operations.restore import Restored, describe_replaced, overlay
 from pyvcs.operations.rewrite.stash import stashes
 from pyvcs.paths.path_text import in_quotes, path_argument, some_in_quotes
-from pyvcs.paths.tree_paths import is_selected, is_within
+from pyvcs.paths.tree_paths import is_selected, with_folders
 from pyvcs.queries.patterns import expand, expand_tracked
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.refs.operation_log import command_text
@@ -65,7 +65,7 @@ def check_out_side(replica: Replica, paths: Sequence[bytes], *, theirs: bool) ->
     paths = expand(replica, paths, conflicts_of_merge(replica, ()))
     files = conflicts_of_merge(replica, paths)
     sides = _sides(replica, merging) if merging and files else ()
-    has_all_paths = all(any(is_within(file, path) for file in files) for path in paths)
+    has_all_paths = with_folders(files).issuperset(paths)
     if len(sides) != 2 or not has_all_paths:
         # A pop that meets a conflict keeps its stash.
         about_stash = "; unlike git, it calls a popped stash ours" if stashes(replica) else ""
@@ -93,8 +93,9 @@ def check_out_conflicts(replica: Replica, paths: Sequence[bytes]) -> list[Restor
         here = tx.refs.position.commit
         paths = expand(replica, paths, _unresolved_versions(replica, ()))
         files = _unresolved_versions(replica, paths)
+        in_conflict = with_folders(files)
         for path in paths:
-            if not any(is_within(file, path) for file in files):
+            if path not in in_conflict:
                 raise Refused(
                     f"{in_quotes(path or b'.')} has no conflict to bring back",
                     hint="`pyvcs op log` lists the commands that you can undo",

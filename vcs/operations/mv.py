@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import posixpath
+from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from pyvcs.arguments import FilePath
@@ -14,7 +15,7 @@ from pyvcs.objects.store.tree_files import File
 from pyvcs.objects.tree import check_path
 from pyvcs.operations.rm import without_local_deletions
 from pyvcs.paths.path_text import in_quotes
-from pyvcs.paths.tree_paths import folder_of, is_within
+from pyvcs.paths.tree_paths import folder_of, folders_above, is_within, path_prefixes
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.refs.operation_log import command_text
 from pyvcs.refs.ref import Refs
@@ -97,12 +98,10 @@ def _plan_moves(
     """
     removals = replica.planner.plan_overwrite(commit, dict.fromkeys(paths)).replacements
     replacements = []
+    targets = dict(moves)
     for removal in removals:
-        new_path = next(
-            target + removal.path.removeprefix(source)
-            for source, target in moves
-            if is_within(removal.path, source)
-        )
+        source = next(path for path in path_prefixes(removal.path) if path in targets)
+        new_path = targets[source] + removal.path.removeprefix(source)
         replacements.append(removal)
         replacements.append(Replacement.creating(new_path, removal.before))
     check_spellings(replica.worktree, replacements)
@@ -138,10 +137,10 @@ def _plan_targets(
         (path, posixpath.join(target, posixpath.basename(path)) if into_folder else target)
         for path in sources
     ]
-    targets = [new for _, new in moves]
+    named, targets = set(sources), Counter(new for _, new in moves)
     for source, new in moves:
-        _check_move(worktree, source, new, is_only_source=targets.count(new) == 1)
-        if any(is_within(source, folder) for folder in sources if folder != source):
+        _check_move(worktree, source, new, is_only_source=targets[new] == 1)
+        if not named.isdisjoint(folders_above(source)):
             raise Usage(f"{in_quotes(source)} is inside another folder that you want to move")
     return moves
 

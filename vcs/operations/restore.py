@@ -14,7 +14,7 @@ from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File, commit_differences
 from pyvcs.paths.path_text import in_quotes, path_argument
-from pyvcs.paths.tree_paths import is_within
+from pyvcs.paths.tree_paths import folders_above, is_selected, is_within, with_folders
 from pyvcs.queries.commit_files import find_entry
 from pyvcs.queries.log import last_commit_with
 from pyvcs.queries.revision import Revision, resolve_revision, revision_text
@@ -70,8 +70,8 @@ def restore(
             def is_reopened(conflict: OpenConflict) -> bool:
                 # If you took the side that the file showed, only its conflict file has changed.
                 is_changed = conflict.path in file_paths or conflict.file in file_paths
-                is_selected = any(is_within(conflict.path, asked) for asked in selected)
-                return is_changed and is_selected and bool(replica.worktree.look(conflict.file))
+                is_named = is_selected(conflict.path, selected)
+                return is_changed and is_named and bool(replica.worktree.look(conflict.file))
 
             write_markers(replica, tx, list(filter(is_reopened, conflicts)))
     return restored
@@ -202,20 +202,20 @@ def _files_to_restore(
     target = {path: change.before for path, change in scan.changes.items()}
     commit = scan.cache.commit
     target |= {path: after for path, _, after in commit_differences(replica.store, commit, source)}
-    wanted = {}
+    known = with_folders([*target, *scan.cache.held])
     for asked in paths:
-        matches = [path for path in target if is_within(path, asked)]
-        is_held = any(is_within(path, asked) for path in scan.cache.held)
-        if not (matches or is_held or scan.is_committed(asked)):
+        if not (asked in known or scan.is_committed(asked)):
             raise _nothing_to_restore(replica, source, asked)
-        for path in matches:
-            change = scan.changes.get(path)
-            is_new = change is not None and change.before is None and target[path] is None
-            if not is_new or path == asked:
-                wanted[path] = target[path]
+    named = set(paths)
+    wanted = {}
+    for path, file in target.items():
+        change = scan.changes.get(path)
+        is_new = change is not None and change.before is None and file is None
+        if path in named or not (is_new or named.isdisjoint(folders_above(path))):
+            wanted[path] = file
     if source == commit:  # a file that loses its resolution is in conflict again
         wanted |= {
-            path: file for path, file in target.items() if file and subject_of(path) in paths
+            path: file for path, file in target.items() if file and subject_of(path) in named
         }
         # If you have left only the shown side between the markers, the file is unchanged. It is
         # still restored, so that the next commit no longer takes it for your resolution.

@@ -77,8 +77,16 @@ def is_within(path: bytes, folder: bytes) -> bool:
 
 
 def is_selected(path: bytes, paths: Collection[bytes]) -> bool:
-    """Return whether `path` is at or below one of `paths`. An empty collection selects all."""
-    return not paths or any(is_within(path, selected) for selected in paths)
+    """Return whether `path` is at or below one of `paths`. An empty collection selects all.
+
+    A shell's `*` can name thousands of paths, so pass a set if you ask about many files.
+    """
+    return not paths or path in paths or any(folder in paths for folder in folders_above(path))
+
+
+def with_folders(files: Iterable[bytes]) -> set[bytes]:
+    """Return all paths that select one of `files`: these themselves, and the folders above them."""
+    return {path for file in files for path in (file, *folders_above(file))}
 
 
 def has_wildcards(path: bytes) -> bool:

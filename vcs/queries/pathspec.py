@@ -55,7 +55,7 @@ def parse_pathspec(replica: Replica, paths: Collection[bytes], *commits: Oid | N
         rest = path.removeprefix(literal)
         if has_wildcards(rest):
             patterns.append(_escaped(literal) + rest)
-    return Pathspec(tuple(paths), tuple(patterns))
+    return Pathspec(frozenset(paths), tuple(patterns))
 
 
 def _exists(replica: Replica, path: bytes, commits: Iterable[Oid | None]) -> bool:

@@ -35,6 +35,7 @@ from pyvcs.objects.store.tree_files import (
 from pyvcs.operations.rewrite.earlier_reverts import Place, Undone, revert_record, undone_places
 from pyvcs.operations.rewrite.pick import Patch
 from pyvcs.paths.path_text import in_quotes, printable, some_in_quotes
+from pyvcs.paths.tree_paths import with_folders
 from pyvcs.queries.concurrent_edits import ValueChange, as_last_edit
 from pyvcs.queries.diff import FileDiff, diff_commits, with_renames
 from pyvcs.queries.pathspec import Pathspec, parse_pathspec
@@ -92,26 +93,31 @@ class Files:
     def changed(self, replica: Replica, commit: Oid, parent: Oid | None) -> list[FileDiff]:
         """Return the selected files. Raises PathUnknown for a path that has no change."""
         changed = with_renames(diff_commits(replica, parent, commit))
-        selected: list[FileDiff] = []
-        for path in self.paths:
-            pathspec = Pathspec([path])
+
+        def parse(paths: Collection[bytes]) -> Pathspec:
             if self.may_be_patterns:
-                pathspec = parse_pathspec(replica, [path], commit, parent)
-            found = [file for file in changed if _is_selected(file, pathspec)]
-            if not found:
+                return parse_pathspec(replica, paths, commit, parent)
+            return Pathspec(frozenset(paths))
+
+        known = with_folders(name for file in changed for name in _names(file))
+        for path in self.paths:
+            if path not in known and not _selected(changed, parse([path])):
                 names = some_in_quotes([file.path for file in changed]) if changed else "no file"
                 raise PathUnknown(
                     f"{commit.short()} didn't change {in_quotes(path)}; it changed {names}",
                     hint=f"use the paths that `pyvcs show --stat {commit.short()}` lists",
                     python="use the paths that `changes` returns for this commit",
                 )
-            selected += found
-        return selected
+        return _selected(changed, parse(self.paths)) if self.paths else []
 
 
-def _is_selected(file: FileDiff, pathspec: Pathspec) -> bool:
-    names = [file.path, file.source or file.path]
-    return any(pathspec.selects(name) or pathspec.selects(subject_of(name)) for name in names)
+def _selected(files: list[FileDiff], pathspec: Pathspec) -> list[FileDiff]:
+    return [file for file in files if any(map(pathspec.selects, _names(file)))]
+
+
+def _names(file: FileDiff) -> set[bytes]:
+    paths = {file.path, file.source or file.path}
+    return paths | set(map(subject_of, paths))
 
 
 @dataclass(frozen=True, slots=True)

@@ -16,7 +16,14 @@ from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.conflicts.names import parse_conflict_name, path_before_aside, subject_of
 from pyvcs.objects.store.tree_files import Changes
 from pyvcs.paths.path_text import in_quotes, path_argument, path_text
-from pyvcs.paths.tree_paths import base_name, folders_above, is_selected, is_within, join
+from pyvcs.paths.tree_paths import (
+    base_name,
+    folders_above,
+    is_selected,
+    is_within,
+    join,
+    with_folders,
+)
 from pyvcs.queries.taken_changes import Review, Selection, taken_changes
 from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
 from pyvcs.refs.ref import Refs
@@ -246,9 +253,10 @@ def _taken_at(
         return _without_earlier_edits(replica.refs, _recordable(replica, scan))
     selection = changes_at(replica, scan, paths)
     worktree = scan.worktree
+    has_staged = with_folders(staged)
     for path in paths:
         exists = worktree.look(path) is not None or worktree.is_folder(path)
-        if not (exists or scan.is_committed(path) or any(is_within(each, path) for each in staged)):
+        if not (exists or scan.is_committed(path) or path in has_staged):
             raise unknown_path(path)
     if not (selection.changes or staged):
         _check_none_is_left_out(scan, paths)
@@ -262,13 +270,12 @@ def changes_at(replica: Replica, scan: WorktreeScan, paths: Collection[bytes]) -
     all_spellings = {*paths, *_case_renames(worktree, changes, paths)}
 
     def is_chosen(path: bytes) -> bool:
-        # `is_selected` would try each spelling, and a renamed folder has two for each of its files.
-        return not all_spellings.isdisjoint([path, subject_of(path), *folders_above(path)])
+        return is_selected(path, all_spellings) or subject_of(path) in all_spellings
 
     chosen = [change for change in changes if not paths or is_chosen(change.path)]
     # A file in a large folder can be committed by name, but not one in a folder the scan skips.
     new = [path for path in paths if not scan.is_committed(path)]
-    above = {folder for folder in worktree.skipped if any(is_within(path, folder) for path in new)}
+    above = with_folders(new).intersection(worktree.skipped)
     skipped_here = {
         path: reason
         for path, reason in skipped.items()
