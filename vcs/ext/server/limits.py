@@ -28,7 +28,7 @@ class Limits:
     bytes_per_second: int = 1024
     """The lowest speed of a request, after the first `idle_seconds`."""
     connections: int = 256
-    """The most open connections."""
+    """The most open connections. As many further clients may wait for news."""
     repositories: int = 64
     """The most repositories that `serve --all` keeps open, unless more have running requests."""
 

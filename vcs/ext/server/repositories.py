@@ -26,6 +26,7 @@ from pyvcs.ext.server.api import Api
 from pyvcs.ext.server.app import app_with, health
 from pyvcs.ext.server.limits import Limits, RateLimit
 from pyvcs.ext.server.named_access import NamedAccess
+from pyvcs.ext.server.news_endpoint import NewsEndpoint, WaitingRoom
 from pyvcs.ext.server.page_files import page_routes
 from pyvcs.ext.server.repository_root import NAME_RULE, RepositoryRoot, is_valid_name
 from pyvcs.ext.server.request import route_path
@@ -37,8 +38,11 @@ _QUERY_CACHE_BYTES = 4 * 1024 * 1024
 class Repositories:
     """The `app` for the repositories below `root`."""
 
-    def __init__(self, root: RepositoryRoot, *, limits: Limits, origins: Collection[str]) -> None:
+    def __init__(
+        self, root: RepositoryRoot, room: WaitingRoom, *, limits: Limits, origins: Collection[str]
+    ) -> None:
         self._root = root
+        self._room = room
         self._limits = limits
         self._rate = RateLimit(limits.per_minute)
         self._sync_slots = asyncio.Semaphore(limits.at_once)
@@ -79,7 +83,7 @@ class Repositories:
         await access.admit(request)
         repository = self._open.pop(name, None)
         if repository is None:
-            repository = _OpenRepository(access, self._limits, self._sync_slots)
+            repository = _OpenRepository(access, self._limits, self._sync_slots, self._room)
         self._open[name] = repository
         try:
             with repository.counting(request):
@@ -103,8 +107,11 @@ class Repositories:
 class _OpenRepository:
     """The routes, threads and caches for one name. The first request creates them."""
 
-    def __init__(self, access: NamedAccess, limits: Limits, sync_slots: asyncio.Semaphore) -> None:
+    def __init__(
+        self, access: NamedAccess, limits: Limits, sync_slots: asyncio.Semaphore, room: WaitingRoom
+    ) -> None:
         self.access = access
+        self._news = NewsEndpoint(access, room)
         self.requests = 0
         self._streams = 0
         self._limits = limits
@@ -118,10 +125,10 @@ class _OpenRepository:
         """Count a running request. Raises HTTPException if the repository has used up its share.
 
         It gets half of the server's connections. Event streams get only half of those, so that its
-        pages can still save.
+        pages can still save. Clients that wait for news have a limit of their own.
         """
         is_stream = route_path(request).startswith(b"/api/events/")
-        if self.requests >= max(1, self._limits.connections // 2):
+        if self.requests - self._news.waiting >= max(1, self._limits.connections // 2):
             raise _too_many("requests at the same time")
         if is_stream and self._streams >= max(1, self._limits.connections // 4):
             raise _too_many("open live documents")
@@ -155,7 +162,7 @@ class _OpenRepository:
     def _load(self) -> None:
         self.access.open_replica().ref_store.read()  # This fills the cache of a bucket.
         api = Api(self.access, _QUERY_CACHE_BYTES)
-        sync = SyncEndpoint(self.access, self._limits, self._sync_slots)
+        sync = SyncEndpoint(self.access, self._limits, self._news, self._sync_slots)
         self._router.routes = [*sync.routes, *api.routes]
         self._api = api
 

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import asyncio
 import ctypes
 import os
 import socket
 from collections.abc import Callable, Collection
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import partial
 from threading import Timer
 from types import FrameType
 
@@ -16,6 +18,8 @@ from starlette.types import ASGIApp
 
 from pyvcs.errors import Usage
 from pyvcs.ext.server.limits import Limits
+from pyvcs.ext.server.news_endpoint import WaitingRoom
+from pyvcs.ext.wait_for_news import LOOK_SECONDS
 
 _STOP_SECONDS = 5.0
 """How long running requests may take to finish when the server stops."""
@@ -35,9 +39,29 @@ class Tls:
 class StoppableServer(uvicorn.Server):
     """A server that stops soon. It calls `end_streams`, as they never finish by themselves."""
 
-    def __init__(self, config: uvicorn.Config, end_streams: Callable[[], None]) -> None:
+    def __init__(
+        self, config: uvicorn.Config, end_streams: Callable[[], None], room: WaitingRoom
+    ) -> None:
         super().__init__(config)
-        self._end_streams = end_streams
+        self._end_streams, self._room = end_streams, room
+        self._wake: Callable[[], object] = lambda: None
+
+    async def main_loop(self) -> None:
+        """Do the regular work once a second. uvicorn's own loop wakes up ten times as often."""
+        woken = asyncio.Event()
+        self._wake = partial(asyncio.get_running_loop().call_soon_threadsafe, woken.set)
+        connections = self.config.limit_concurrency or 0
+        while not await self.on_tick(0):
+            self._room.check()
+            self.config.limit_concurrency = connections + self._room.most_clients
+            with suppress(TimeoutError):
+                await asyncio.wait_for(woken.wait(), LOOK_SECONDS)
+
+    def stop(self) -> None:
+        """Stop when the running requests have finished. Any thread may call this."""
+        self.should_exit = True
+        with suppress(RuntimeError):  # It has stopped already.
+            self._wake()
 
     def handle_exit(self, sig: int, frame: FrameType | None) -> None:
         """Stop when the running requests have finished, or else after `_STOP_SECONDS`.
@@ -48,10 +72,12 @@ class StoppableServer(uvicorn.Server):
         end.daemon = True
         end.start()
         super().handle_exit(sig, frame)
+        self.stop()
 
     async def shutdown(self, sockets: list[socket.socket] | None = None) -> None:
         """Stop accepting connections, and wait for the running requests."""
         self._end_streams()
+        self._room.stop()
         await super().shutdown(sockets)
 
 
@@ -115,6 +141,7 @@ def is_loopback(listening: socket.socket) -> bool:
 def prepare(
     app: ASGIApp,
     end_streams: Callable[[], None],
+    room: WaitingRoom,
     *,
     limits: Limits,
     tls: Tls | None,
@@ -150,4 +177,4 @@ def prepare(
     except OSError as error:
         name = None if tls is None else tls.certificate
         raise OSError(error.errno, error.strerror, name) from None
-    return StoppableServer(config, end_streams)
+    return StoppableServer(config, end_streams, room)
