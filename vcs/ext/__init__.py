@@ -5,7 +5,7 @@
     live/            reads and edits live documents for the server
     server/          serves syncs and pages over HTTP
     serve_stdio.py   answers a sync over ssh
-    wait_for_news.py tells a watcher there when to sync
+    wait_for_news.py waits until a repository or folder changes
     watch/           commits and syncs in the background
 
 Tests: tests/vcs/ext/.

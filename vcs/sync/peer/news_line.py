@@ -15,7 +15,14 @@ from contextlib import ExitStack
 from dataclasses import replace
 from threading import Event, Lock
 
-from pyvcs.errors import ConnectionLost, InvalidToken, NotARepository, Refused, RemoteProtocolError
+from pyvcs.errors import (
+    ConnectionLost,
+    InvalidToken,
+    NotARepository,
+    PyvcsError,
+    Refused,
+    RemoteProtocolError,
+)
 from pyvcs.operations.remotes.other_machines import note_summaries, summaries_to_send
 from pyvcs.replica import Replica
 from pyvcs.state.remote import Http, Remote, Ssh
@@ -72,13 +79,17 @@ class NewsLine:
         earliest = time.monotonic() + _MIN_QUIET_SECONDS
         with self._in_use:
             before = self._last.mark
-            self._is_interrupted = False
+            if self._is_interrupted:  # perhaps too late for the last request to notice
+                self._disconnect()
+                self._is_interrupted = False
             try:
                 if not self._is_closed.is_set():
                     self._last = self._ask_past_proxy()
             except ConnectionLost:
                 if not self._was_aborted():
                     raise
+        if self._is_closed.is_set():
+            self.close()  # The other thread couldn't disconnect.
         if self._last.mark != before:
             return True
         self._is_closed.wait(earliest - time.monotonic())
@@ -131,18 +142,13 @@ class NewsLine:
         return isinstance(self._remote, Ssh) and is_old_login(self._connected_at)
 
     def _exchange(self, request: News) -> News:
-        answer = None
         try:
-            answer = Channel(self._replica, self._connect()).wait(request)
-        except (Refused, RemoteProtocolError, NotARepository, ConnectionLost) as error:
-            is_outage = isinstance(error, ConnectionLost) and not is_refusal(error.message)
-            if is_outage or isinstance(error, InvalidToken):
-                raise
-            raise CannotWait(error.message, hint="") from None
-        finally:
-            if answer is None or self._was_aborted():
-                self._disconnect()
-        return answer
+            return Channel(self._replica, self._connect()).wait(request)
+        except (PyvcsError, OSError) as error:
+            self._disconnect()
+            if isinstance(error, PyvcsError) and _is_final(error):
+                raise CannotWait(error.message, hint="") from None
+            raise
 
     def _connect(self) -> NewsTransport:
         if self._transport is None:
@@ -154,5 +160,15 @@ class NewsLine:
         return self._transport
 
     def _disconnect(self) -> None:
-        self._transport = None
+        transport, self._transport = self._transport, None
+        if transport is not None:
+            transport.abort()  # A frozen ssh wouldn't end by itself.
         self._connection.close()
+
+
+def _is_final(error: PyvcsError) -> bool:
+    """Return whether asking again won't help. Older servers don't know the message, or its URL."""
+    if isinstance(error, ConnectionLost):
+        return is_refusal(error.message)
+    is_refused = isinstance(error, Refused | RemoteProtocolError | NotARepository)
+    return is_refused and not isinstance(error, InvalidToken)
