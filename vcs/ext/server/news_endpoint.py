@@ -107,7 +107,8 @@ class NewsEndpoint:
             with self._room.counting(self):
                 last = await _read_request(request, session)
                 answer = await self._answer(client, request, last)
-            content = b"".join(map(session.send, (answer.hello, answer.news, EndOfMessage())))
+            content = session.send(answer.hello) + session.send(answer.news)
+            content += session.send(EndOfMessage())
             event_of(scope).is_routine = True
         except ConnectionLost:
             raise  # The bucket is down, so the client gets the status 503.
