@@ -61,6 +61,13 @@ def test_a_short_command_loads_fewer_modules(terminal, line):
     assert loaded_by(terminal, AS_A_COMMAND, line) < loaded_by(terminal, IN_A_PROGRAM, line)
 
 
+def test_status_loads_neither_completions_nor_the_encoding_of_commits(tmp_path):
+    # No file, because one that is so new would be hashed.
+    loaded = loaded_by(Terminal.init(tmp_path), AS_A_COMMAND, "status")
+    assert "pyvcs.objects.store.tree_files" in loaded
+    assert not loaded & {"click.shell_completion", "pyvcs.objects.commit"}
+
+
 @pytest.mark.parametrize(
     "call", [IN_A_PROGRAM, "run()", "import pyvcs; pyvcs.Repository.open('.').status()"]
 )

@@ -55,6 +55,8 @@ def expand_to_record(
     These are the files of the index and of `commits`, and with `new_files` the untracked ones.
     Files that commits skip, such as a new secret, are left out with a warning.
     """
+    if not any(map(has_wildcards, paths)):
+        return list(paths)
     pathspec = parse_pathspec(replica, list(filter(has_wildcards, paths)))
     if not pathspec.patterns:
         return list(paths)
