@@ -13,7 +13,7 @@ from __future__ import annotations
 import json
 import re
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
 from operator import eq
@@ -32,6 +32,7 @@ from pyvcs.merge.json.pointer import join_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, all_values
 from pyvcs.merge.json.value_conflict import take
 from pyvcs.merge.json.value_rules import FileRules
+from pyvcs.merge.sequence.merge_order import deleted_after_a_move
 from pyvcs.merge.table.dialect import Cells
 from pyvcs.merge.table.encodings import in_utf8
 from pyvcs.merge.table.keyed_table import Column, KeyedTable, replaced_columns
@@ -111,9 +112,6 @@ def dropped_records(conflict: FileConflict, rules: FileRules) -> SideCost:
     pointer, keys = conflict.pointer or "", ValueKeys()
     lists = Versions(conflict.base, conflict.ours, conflict.theirs)
     field = best_field(lists)
-    members = (value for records in lists for record in records for value in all_values(record))
-    if field is None and any(isinstance(value, list) for value in members):
-        return SideCost([], {})  # The columns of a board look renumbered if they exchange cards.
 
     def without_number(record: Json) -> Json:
         if not isinstance(record, dict):
@@ -126,8 +124,23 @@ def dropped_records(conflict: FileConflict, rules: FileRules) -> SideCost:
             return list(map(without_number, records))
         return dict(zip(map(str, field_ids(records, field, keys)), records, strict=True))
 
-    names = _dropped_values(lists.map(matchable), FileRules(), pointer)
+    matched = lists.map(matchable)
+    if field is None and _loose_parts(matched.ours, keys) == _loose_parts(matched.theirs, keys):
+        return SideCost([], {})  # The columns of a board only look renumbered: no card is lost.
+    names = _dropped_values(matched, FileRules(), pointer)
     return SideCost(names, {pointer: (field,)} if field else {})
+
+
+def _loose_parts(records: Json, keys: ValueKeys) -> Counter[Hashable]:
+    """Count the items in the lists of some records, whichever has them, and the rest of each."""
+    assert isinstance(records, list)
+    parts: list[Json] = []
+    for record in records:
+        members = record if isinstance(record, dict) else {"": record}
+        parts += (item for value in members.values() if isinstance(value, list) for item in value)
+        if rest := {key: value for key, value in members.items() if not isinstance(value, list)}:
+            parts.append(rest)
+    return Counter(map(keys.of, parts))
 
 
 def _respelled(documents: Versions[Document], rules: FileRules) -> set[str]:
@@ -225,10 +238,12 @@ def dropped_from_table(texts: Versions[bytes], key: Sequence[str] = ()) -> list[
         index for index, (name, _) in enumerate(shared) if name.decode(errors="replace") in key
     ]
     in_ours, in_theirs = (_pair(rows.base, side, key_indexes) for side in rows.heads)
+    orders = (sorted(pairs, key=pairs.__getitem__) for pairs in (in_ours, in_theirs))
+    moved = deleted_after_a_move([rows.base, *orders])
     for index, our_index in in_ours.items():
         before, ours = rows.base[index], rows.ours[our_index]
         if index not in in_theirs:
-            if ours == before:
+            if ours == before and index not in moved:
                 names.append(f"the deletion of the row {_quoted(old.body[index])}")
             continue
         row = _quoted(tables.theirs.body[in_theirs[index]])

@@ -47,6 +47,16 @@ def test_a_side_of_a_table(ours: str, theirs: str, names: list[str]) -> None:
 
 
 @pytest.mark.parametrize(
+    ("ours", "names"),
+    [("bcdea", []), ("edcba", ['the deletion of the row "a,1"'])],
+    ids=["moved", "sorted"],
+)
+def test_moving_a_row_disputes_its_deletion(ours: str, names: list[str]) -> None:
+    tables = ("|".join(["tree,n", *(f"{n},1" for n in rows)]) for rows in ("abcde", ours, "bcde"))
+    assert dropped("a.csv", *tables) == names
+
+
+@pytest.mark.parametrize(
     ("theirs", "names"),
     [
         ("a: 3|b: [x]", []),
@@ -132,3 +142,21 @@ def test_renumbered_records_that_no_field_identifies(side: Any, name: str) -> No
     with pytest.raises(Refused, match=name) as refusal:
         merged.take(side)
     assert "identity" not in str(refusal.value)
+
+
+@pytest.mark.parametrize("more", [{}, {"width": 1}], ids=["only lists", "other members"])
+@pytest.mark.parametrize(
+    ("side", "name"), [("ours", "/1/points"), ("theirs", "the deletion of the item")]
+)
+def test_renumbered_records_that_hold_lists(side: Any, name: str, more: dict[str, int]) -> None:
+    def numbered_lines(*lines: list[int]) -> list[dict[str, Any]]:
+        return [{"id": n, "points": points} | more for n, points in enumerate(lines, start=1)]
+
+    a, b, c, d = [1, 2], [3, 4], [5, 6], [7, 8]
+    merged = merge_json(
+        base=numbered_lines(a, b, c, d),
+        ours=numbered_lines(b, c, d),
+        theirs=numbered_lines(a, b, [*c, 9], d),
+    )
+    with pytest.raises(Refused, match=name):
+        merged.take(side)
