@@ -93,8 +93,8 @@ def test_after_a_pull_the_row_gets_markers_and_the_column_a_sentence(tmp_path: P
     assert sorted(messages(ann).values()) == [
         "Ann and Bob both changed the same row in t.csv",
         (
-            "Ann removed 'bin' from t.csv, but Bob wrote in or moved that column;"
-            " keep it, or lose its values"
+            "Ann removed 'bin' from t.csv or replaced it, but Bob wrote in, renamed or moved"
+            " that column; keep it, or lose its values"
         ),
     ]
     assert ann.read("t.csv").startswith("sku,price,bin\nbolt,10,A\n<<<<<<<")

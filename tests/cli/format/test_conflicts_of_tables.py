@@ -57,7 +57,12 @@ CAUSES = {
         "Staff,2026|Source,HR|last,first|Lee,Ann|",
         "Staff,2026|Source,HR|first,last|Ann,Lee|Cy,Orr|",
     ),
-    "removed 'n' from t.csv, but the other wrote in": (
+    "removed 'tree' from t.csv or replaced it, but the other wrote in, renamed": (
+        STOCK,
+        STOCK.replace("name", "tree"),
+        "id,wood,price|a,ASH,1|b,BOX,2|c,ELM,3|",
+    ),
+    "removed 'n' from t.csv or replaced it, but the other wrote in": (
         VISITS,
         VISITS.replace(",n", "").replace(",1", ""),
         VISITS.replace("oil,1", "oil,2"),

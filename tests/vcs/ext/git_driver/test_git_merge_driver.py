@@ -460,7 +460,7 @@ def test_a_conflict_about_a_column_says_what_is_at_stake(tmp_path: Path) -> None
     git = three_versions(tmp_path / "git", *tables, name="t.csv")
     person = install(git)
     printed = attempt(git, "merge", "topic")[1]
-    assert "One side removed 'n' from t.csv, but the other wrote in" in printed
+    assert "One side removed 'n' from t.csv or replaced it, but the other wrote in" in printed
     assert 'theirs: ~ c n: "" -> 6' in printed
     person.run("resolve", "--ours", "t.csv")
     assert person.read("t.csv") == "id,m\na,1\nb,3\nc,5\n"
