@@ -20,7 +20,7 @@ EXCUSES = {
     "equal-additions": "the sides added some equal strings",
     "rows-under-open-columns": "the rows weren't checked, because the columns are in conflict",
     "columns-after-a-conflict": "the columns are in conflict, and a side has had a conflict before",
-    "first-row-may-be-data": "both sides changed the header, and one of them replaced a name",
+    "unproven-rename": "both sides changed the header, and a renamed column may be another one",
     # Files
     "copied-token": "a token is twice in a file, and a conflict or an old buffer has copied it",
     "built-on-our-side": "markers show our lines below, in a side that others have built on",
@@ -30,6 +30,7 @@ EXCUSES = {
     "rewound-branch": "tokens or commits are gone from a branch that somebody has taken back",
     "staged-and-reverted": "a commit left a file modified that was staged, and reverted on disk",
     "untracked-after-abort": "--abort left a file that was first committed during the merge",
+    "below-disputed-rules": "a commit skipped a new file, because its ignore file is in conflict",
     # Commands that fail, and undo
     "partial-exchange": "a failed sync, fetch or pull has kept the branches or tags that it got",
     "partial-rebase": "a rebase failed after one of its picks",
