@@ -120,9 +120,7 @@ def test_a_renumbering_drops_only_the_edits_of_the_records_that_it_shifts(index:
     ours, theirs = numbered(titles), numbered(TITLES, sold=True)
     merged = merge_json(base=numbered(TITLES), ours=ours, theirs=theirs)
     assert merged.take(attrgetter("ours")) == theirs[:index] + ours[index:]
-    # To insert a record before the last one looks like copying that one, and the copy stays.
-    copies = ours[-1:] if index == len(TITLES) - 1 else []
-    assert merged.take(attrgetter("theirs")) == theirs + copies
+    assert merged.take(attrgetter("theirs")) == theirs
 
 
 @pytest.mark.parametrize(

@@ -98,6 +98,18 @@ def _doubtful_columns(_dice: Dice) -> str:
     )
 
 
+def _shifted_edits(_dice: Dice) -> str:
+    """Edit one of several equal rows, and a record before which the other side has inserted one."""
+    grids = (
+        "".join(f"- [0, {tile}]\n" for tile in tiles) for tiles in ("000000", "001000", "200003")
+    )
+    tasks = (
+        json.dumps([{"id": n, "task": task, "size": size} for n, (task, size) in enumerate(each)])
+        for each in (("a1", "b2"), ("a1", "x7", "b2"), ("a1", "b3"))
+    )
+    return merged_as_written("a.yaml", [*grids]) + merged_as_written("a.json", [*tasks])
+
+
 def _histories(_dice: Dice) -> str:
     """Dispute a cell of a row that is edited again later. Then settle it beside another edit."""
     table = "id,dish,size\na,egg,S\nc,{},{}\n".format
@@ -187,6 +199,7 @@ def _typing(_dice: Dice) -> str:
 FAMILIES: dict[str, tuple[Family, int]] = {
     "close calls": (_files, 1),
     "doubtful columns": (_doubtful_columns, 1),
+    "shifted edits": (_shifted_edits, 1),
     "close calls in histories": (_histories, 1),
     "moves after a criss-cross": (_moves_after_a_criss_cross, 1),
     "a moved id": (_moved_id, 1),

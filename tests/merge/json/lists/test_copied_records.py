@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 
+from pyvcs.errors import Refused
 from pyvcs.merge import merge_json
 from support.terminals.terminal import Terminal
 
@@ -21,7 +22,7 @@ def numbered(*names: str) -> list[dict[str, Any]]:
     return [task(number, name) for number, name in enumerate(names, 1)]
 
 
-@pytest.mark.parametrize("copied", [0, 1, 2])
+@pytest.mark.parametrize("copied", [0, 1])
 def test_only_the_original_of_a_copy_is_in_conflict(copied: int) -> None:
     base = numbered("lint", "test", "ship")
     other = (copied + 1) % 3
@@ -35,6 +36,26 @@ def test_only_the_original_of_a_copy_is_in_conflict(copied: int) -> None:
         wanted = [*ours, theirs[-1]]
         wanted[copied] = version[copied]
         assert sorted(taken, key=lambda each: each["id"]) == wanted
+
+
+@pytest.mark.parametrize("spelling", [int, "q{}".format, "part-{}".format])
+@pytest.mark.parametrize("inserted", [["sign"], ["sign", "pack"]])
+@pytest.mark.parametrize("last", [[task(9, "ship", minutes=60)], []], ids=["edited", "deleted"])
+def test_an_insertion_before_the_last_record_is_no_copy(
+    last: list[Any], inserted: list[str], spelling: Any
+) -> None:
+    """It can't be told from a copy of the last record, but a side must not drop the new one."""
+    names = [*"abcdefgh", "ship"]
+    versions = numbered(*names), numbered(*names[:-1], *inserted, "ship"), numbered(*names[:-1])
+    base, ours, theirs = (
+        [record | {"id": spelling(record["id"])} for record in records]
+        for records in (*versions[:2], versions[2] + last)
+    )
+    merged = merge_json(base=base, ours=ours, theirs=theirs)
+    with pytest.raises(Refused, match="the new key /sign"):
+        merged.take("theirs")
+    assert merged.take(attrgetter("ours")) == ours
+    assert merged.take(attrgetter("theirs")) == theirs
 
 
 def test_a_renumbering_leaves_the_records_out_that_it_has_not_shifted() -> None:
