@@ -48,9 +48,13 @@ _inotify_log = logging.getLogger("watchdog.observers.inotify")
 
 
 class FileEvents(events.FileSystemEventHandler):
-    """Listens to the working tree at `root`, from the first `needs_scan` until `close`."""
+    """Listens to the working tree at `root`, from the first `needs_scan` until `close`.
 
-    def __init__(self, root: str) -> None:
+    It sets `wake` at the first write after each scan.
+    """
+
+    def __init__(self, root: str, wake: Event | None = None) -> None:
+        self._wake = wake or Event()
         self._root = os.path.realpath(root)
         self._quiet = QuietFolders()
         self._own_folder = os.fsdecode(RepositoryLocation.of_worktree(self._root).folder) + os.sep
@@ -68,10 +72,26 @@ class FileEvents(events.FileSystemEventHandler):
         """Whether a file was written after a quiet round. A busy log must not hurry every round."""
         return self._written.is_set() and not self._was_written
 
+    def is_quiet(self) -> bool:
+        """Return whether the files and their rules are as at the last scan, for all we can tell."""
+        if self._written.is_set() or self._folder_left.is_set() or not self._is_listening:
+            return False
+        try:
+            return self._find_location() == self._location and self._has_same_rules()
+        except OSError:
+            return False
+
+    @property
+    def _is_listening(self) -> bool:
+        return any(emitter.is_alive() for emitter in self._observer.emitters)
+
+    def _find_location(self) -> tuple[int, tuple[Mount, ...]]:
+        """Return the inode of the root, and its mounts. No event says that a drive came or went."""
+        return os.stat(self._root).st_ino, mounts_of(self._root)
+
     def needs_scan(self, replica: Replica) -> bool:
         """Return whether the status may have changed since the last call. If so, you must scan."""
-        mounts = mounts_of(self._root)  # No event says that a drive was mounted or unmounted.
-        location = (os.stat(self._root).st_ino, mounts)
+        location = _, mounts = self._find_location()
         # The system still reports on the folders that were here, and watchdog can lose a folder
         # that moves into a new one.
         if location != self._location or self._folder_left.is_set():
@@ -84,13 +104,14 @@ class FileEvents(events.FileSystemEventHandler):
         inputs = (location, refs.position, refs.held, refs.stage, released_paths(replica))
         now_ms = replica.now_ms()
         is_recent = 0 <= now_ms - self._scanned_ms < MAX_SCAN_AGE_MS
-        is_listening = any(emitter.is_alive() for emitter in self._observer.emitters)
         replica.quiet_folders = self._quiet
-        self._was_written = self._written.is_set()
-        if not (is_listening and is_recent):
+        is_written = self._written.is_set()
+        # If the commit has changed, the writes may have been those of a sync.
+        self._was_written = is_written and inputs == self._scan_inputs
+        if not (self._is_listening and is_recent):
             self._quiet.forget()
             self._scanned_ms = now_ms
-        elif not self._was_written and inputs == self._scan_inputs and self._has_same_rules():
+        elif not is_written and inputs == self._scan_inputs and self._has_same_rules():
             return False
         self._rule_files = _rule_files(replica.worktree)
         self._written.clear()
@@ -109,7 +130,9 @@ class FileEvents(events.FileSystemEventHandler):
             if isinstance(event, _LOSES_TRACK):
                 self._folder_left.set()
             self._quiet.written.update(map(os.path.dirname, paths))
-            self._written.set()
+            if not self._written.is_set():
+                self._written.set()
+                self._wake.set()
 
     def _notice_limit(self, record: logging.LogRecord) -> bool:
         """Filter watchdog's log, where alone it says that a new folder is beyond the limit.

@@ -1,0 +1,399 @@
+"""A watcher rests until there is news, even after a mishap. A script stands in for ssh."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import signal
+import subprocess
+import sys
+import time
+from collections.abc import Iterator
+from contextlib import AbstractContextManager, contextmanager, suppress
+from dataclasses import dataclass
+from pathlib import Path
+
+import pytest
+
+import pyvcs
+from pyvcs.ext.watch import gossip, watch
+from pyvcs.operations.remotes.other_machines import alarms
+from pyvcs.replica import Replica
+from pyvcs.state.remote_state import recorded_states
+from pyvcs.sync.peer.peers import list_peers
+from support.real_release import unpack_release
+from support.replication.servers import new_token, serving
+from support.terminals.terminal import Terminal
+from support.waiting import wait_until
+
+pytestmark = [pytest.mark.slow, pytest.mark.posix]
+
+SSH = """\
+#!/bin/sh
+cd "$(dirname "$0")" && test ! -e "$1.off" || exit 255
+test -e "$1.locked" && echo "$1: Permission denied (publickey)." >&2 && exit 255
+test -e "$1.release" && export PYTHONPATH="$(cat "$1.release")"
+echo $$ >> "$1.logins"
+exec sh -c "$2"
+"""
+
+COUNTING_WATCHER = """
+import os, signal, time
+from pyvcs.cli.main import main
+from pyvcs.ext.watch import background, gossip, news, watcher
+from pyvcs.queries.worktree_scan import WorktreeScan
+
+def count(owner, name, letter):
+    inner = getattr(owner, name)
+    setattr(owner, name, lambda *args, **named: os.write(1, letter) and inner(*args, **named))
+
+def end_suspend(*_, now=time.time):
+    time.time = lambda: now() + 600
+
+count(watcher.Watcher, "run_round", b"r")
+count(background, "sync", b"y")
+count(WorktreeScan, "__init__", b"s")
+count(gossip.Gossip, "_look_seconds", b".")
+signal.signal(signal.SIGUSR1, end_suspend)
+gossip._REST_ROUNDS = gossip._REST_SECONDS = 10**6
+{changes}
+main()
+"""
+"""Prints a letter for each round, sync and scan, and a dot for each look during a pause.
+
+Its rests never end by themselves, so they can't cover up for lost news.
+"""
+
+SHORT_WAITS = """
+def wait(self, asked=set(), real={each: each.wait for each in (news.NewsLine, news.FolderLine)}):
+    if self in asked:
+        return bool(time.sleep(0.05))
+    asked.add(self)
+    return real[type(self)](self)
+
+news.NewsLine.wait = news.FolderLine.wait = wait
+gossip._REST_ROUNDS = 12
+"""
+"""Neither a rest nor a wait without news takes its real minute."""
+
+
+@dataclass(frozen=True)
+class Watcher:
+    here: Terminal
+    process: subprocess.Popen[bytes]
+
+    def letters(self) -> str:
+        return self.here.folder.with_suffix(".counts").read_text()
+
+    def wait_for(self, letters: str) -> None:
+        start = len(self.letters())
+        wait_until(lambda: letters in self.letters()[start:], f"the letters {letters}")
+
+    def wait_for_rest(self) -> None:
+        self.wait_for("." * 25)  # An ordinary pause has at most eight looks without an event.
+
+
+@contextmanager
+def started(here: Terminal, *command: str) -> Iterator[Watcher]:
+    with (
+        here.folder.with_suffix(".counts").open("w") as counts,
+        subprocess.Popen(
+            command, cwd=here.folder, env=here.environ, stdout=counts, start_new_session=True
+        ) as process,
+    ):
+        try:
+            yield Watcher(here, process)
+        finally:
+            with suppress(ProcessLookupError):
+                os.killpg(process.pid, signal.SIGKILL)
+
+
+def counting(here: Terminal, *options: str, changes: str = "") -> AbstractContextManager[Watcher]:
+    program = COUNTING_WATCHER.format(changes=changes)
+    return started(here, sys.executable, "-c", program, "watch", "--every=0.02", *options)
+
+
+@contextmanager
+def resting(here: Terminal, *options: str, changes: str = "") -> Iterator[Watcher]:
+    with counting(here, *options, changes=changes) as watcher:
+        watcher.wait_for_rest()
+        yield watcher
+
+
+@pytest.fixture
+def there(tmp_path: Path) -> Terminal:
+    (tmp_path / "ssh").write_text(SSH)
+    (tmp_path / "ssh").chmod(0o755)
+    there = Terminal.init(tmp_path / "there")
+    there.commit("first", {f"{name}.txt": f"all about {name}\n" for name in "abcd"})
+    there.environ["PYVCS_SSH"] = str(tmp_path / "ssh")
+    return there
+
+
+def clone(there: Terminal, address: str = "nas:there", name: str = "here") -> Terminal:
+    there.run("clone", ".", f"../{name}")
+    here = there.at(there.folder.with_name(name))
+    here.environ = dict(there.environ)
+    here.run("config", "remote.origin.url", address)
+    return here
+
+
+def logins(there: Terminal) -> list[int]:
+    return list(map(int, there.folder.with_name("nas.logins").read_text().split()))
+
+
+def signal_logins(there: Terminal, number: int) -> None:
+    """Send a signal to the far end of each connection that is still open."""
+    listed = subprocess.check_output(["ps", "-eo", "pid=,ppid=,args="], text=True).splitlines()
+    for pid, parent, command in (line.split(maxsplit=2) for line in listed):
+        if "serve" in command and {int(pid), int(parent)} & set(logins(there)):
+            with suppress(ProcessLookupError):
+                os.kill(int(pid), number)
+
+
+def expect_commit(writer: Terminal, reader: Terminal, name: str) -> None:
+    writer.commit(name, {name: "1\n"})
+    wait_until((reader.folder / name).exists, name)
+
+
+def has(terminal: Terminal, name: str) -> bool:
+    return name in terminal.run("log", "--name-only", "main").out
+
+
+@pytest.fixture(params=["ssh", "http", "folder"])
+def here(request: pytest.FixtureRequest, there: Terminal) -> Iterator[Terminal]:
+    if request.param != "http":
+        yield clone(there, "nas:there" if request.param == "ssh" else str(there.folder))
+        return
+    replica = Replica.open(str(there.folder))
+    with serving(replica) as url:
+        here = clone(there, url)
+        here.run("config", "remote.origin.token", new_token(replica))
+        yield here
+
+
+def test_a_rest_ends_for_a_commit_there_and_for_an_edit_here(
+    here: Terminal, there: Terminal
+) -> None:
+    with resting(here) as watcher:
+        expect_commit(there, here, "theirs")
+        watcher.wait_for_rest()
+        here.write("ours", "1\n")
+        wait_until(lambda: has(there, "ours"), "the edit")
+        watcher.wait_for_rest()
+
+
+def test_the_round_after_a_rest_records_the_contact_without_a_sync(here: Terminal) -> None:
+    def seen() -> int:
+        return max(each.seen_ms for each in recorded_states(Replica.open(here.folder).backend))
+
+    with counting(here, changes=SHORT_WAITS) as watcher:
+        watcher.wait_for("y")
+        wait_until(lambda: watcher.letters().rpartition("y")[2].count("r") > 5, "quiet rounds")
+        syncs, now_ms = watcher.letters().count("y"), 1000 * time.time()
+        wait_until(lambda: seen() > now_ms, "a later contact")
+        assert watcher.letters().count("y") == syncs
+
+
+@pytest.mark.parametrize("option", ["--pull", "--no-commit"])
+def test_a_watcher_that_commits_nothing_rests(there: Terminal, option: str) -> None:
+    here = clone(there)
+    with resting(here, option) as watcher:
+        expect_commit(there, here, "theirs")
+        watcher.wait_for_rest()
+        if option == "--pull":
+            here.write("a.txt", "a hotfix\n")
+            wait_until(lambda: "edited here" in here.run("status").out, "the warning")
+        else:
+            here.commit("by hand", {"ours": "1\n"})
+            wait_until(lambda: has(there, "ours"), "the commit")
+
+
+def test_the_library_hears_of_saves_on_both_sides(
+    here: Terminal, there: Terminal, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("PYVCS_SSH", here.environ["PYVCS_SSH"])
+    monkeypatch.setattr(gossip.Random, "uniform", lambda *_: 10**6)  # It never polls again.
+    repository, changed = pyvcs.Repository.open(here.folder), []
+    with watch(repository, every=0.02, on_change=changed.extend):
+        for name in "one", "two":
+            there.commit(name, {name: "1\n"})
+            wait_until(lambda name=name: name in changed, "their commit")
+        repository.save({"ours.json": {"price": 2}}, "save")
+        wait_until(lambda: "ours.json" in changed and has(there, "ours.json"), "our save")
+
+
+def test_a_stick_may_come_and_go(there: Terminal, tmp_path: Path) -> None:
+    stick, away = tmp_path / "stick", tmp_path / "away"
+    there.run("init", "--folder", str(stick))
+    there.run("sync", str(stick))
+    here = clone(there, str(stick))
+    with resting(here) as watcher:
+        shutil.copytree(stick, away)
+        shutil.rmtree(stick)
+        wait_until(lambda: "nothing to sync with" in here.run("status").out, "the warning")
+        here.write("ours", "1\n")
+        wait_until(lambda: has(here, "ours"), "a commit")
+        watcher.wait_for_rest()
+        there.commit("theirs", {"theirs": "1\n"})
+        there.run("sync", str(away))
+        away.rename(stick)
+        wait_until((here.folder / "theirs").exists, "their commit")
+        watcher.wait_for_rest()
+    there.run("sync", str(stick))
+    assert has(there, "ours")
+
+
+def test_lost_events_only_delay_a_folder_and_a_commit_by_hand(there: Terminal) -> None:
+    here = clone(there, str(there.folder))
+    deaf = "news.FolderChanges.dispatch = lambda *_: None"
+    with resting(here, "--no-commit", changes=deaf) as watcher:
+        expect_commit(there, here, "theirs")
+        watcher.wait_for_rest()
+        here.commit("by hand", {"ours": "1\n"})
+        wait_until(lambda: has(there, "ours"), "the commit")
+
+
+def test_a_rest_ends_for_add_and_for_a_new_remote(there: Terminal, tmp_path: Path) -> None:
+    here, other = clone(there), clone(there, name="other")
+    here.write("talk.key", "slides\n")
+    with resting(here) as watcher:
+        assert not has(there, "talk.key")
+        here.run("add", "talk.key")
+        wait_until(lambda: has(there, "talk.key"), "the released file")
+        watcher.wait_for_rest()
+        here.run("config", "remote.origin.url", str(tmp_path / "other"))
+        wait_until(lambda: has(other, "talk.key"), "a sync with the new remote")
+
+
+def test_a_rest_waits_for_the_hooks_notify_and_deploy(there: Terminal) -> None:
+    here = clone(there)
+    here.write(".pyvcs/hooks/notify", '#!/bin/sh\necho "$@" >> ../notified\n')
+    here.write(".pyvcs/hooks/deploy", "#!/bin/sh\ntest -e ../notified && touch ../deployed\n")
+    for hook in (here.folder / ".pyvcs/hooks").iterdir():
+        hook.chmod(0o755)
+    with counting(here):
+        wait_until(here.folder.with_name("deployed").exists, "a retry after the notification")
+        here.write("talk.key", "slides\n")
+        wait_until(lambda: "commit begin" in here.read("../notified"), "the next notification")
+
+
+def test_a_machine_that_nobody_can_call_says_that_it_holds_a_file(there: Terminal) -> None:
+    here = clone(there)
+    with resting(here):
+        here.write("talk.key", "slides\n")
+        wait_until(lambda: bool(alarms(Replica.open(there.folder))), "the summary")
+
+
+def test_a_deletion_is_sent_after_a_rest(there: Terminal) -> None:
+    here = clone(there)
+    with resting(here):
+        (here.folder / "a.txt").unlink()
+        wait_until(lambda: "Delete a.txt" in there.run("log", "main").out, "the deletion")
+
+
+def test_news_does_not_end_the_wait_for_a_file_that_is_being_written(there: Terminal) -> None:
+    here = clone(there, str(there.folder))
+    # Only the second poll of a new edit can end such a pause, and not its time.
+    changes = "gossip.Random.uniform = lambda *_: 10**6"
+    changes += "\nfrom pyvcs.ext.watch.guards.settling import Settling"
+    changes += "\nSettling.has_new_edit = False"
+    with resting(here, changes=changes) as watcher:
+        here.write("slow", "the first half\n")
+        wait_until(lambda: watcher.letters().rstrip(".").endswith("s"), "a scan")
+        watcher.wait_for_rest()
+        there.commit("noise", {"noise": "1\n"})
+        watcher.wait_for_rest()
+        assert not has(here, "slow")
+
+
+def test_an_ignored_log_causes_no_sync(there: Terminal) -> None:
+    there.commit("ignore", {".pyvcsignore": "*.log\n"})
+    here = clone(there)
+    with resting(here) as watcher:
+        syncs = watcher.letters().count("y")
+        for number in range(200):
+            here.write("busy.log", str(number))
+        watcher.wait_for_rest()
+        assert watcher.letters().count("y") == syncs
+
+
+def test_killed_connections_are_replaced(there: Terminal) -> None:
+    here = clone(there)
+    with resting(here) as watcher:
+        signal_logins(there, signal.SIGKILL)
+        expect_commit(there, here, "one")
+        watcher.wait_for_rest()
+        expect_commit(there, here, "two")
+
+
+def test_silent_connections_are_replaced_after_a_suspend(there: Terminal) -> None:
+    here = clone(there)
+    with resting(here) as watcher:
+        signal_logins(there, signal.SIGSTOP)
+        there.commit("one", {"one": "1\n"})
+        watcher.process.send_signal(signal.SIGUSR1)
+        wait_until((here.folder / "one").exists, "what came during the suspend")
+        watcher.wait_for_rest()
+        expect_commit(there, here, "two")
+
+
+def test_a_frozen_peer_delays_no_other_and_catches_up(there: Terminal) -> None:
+    here, other = clone(there), clone(there, name="other")
+    here.run("peers", "add", "desktop:other")
+    with resting(here):
+        signal_logins(there, signal.SIGSTOP)
+        here.write("ours", "1\n")
+        wait_until(lambda: has(other, "ours"), "the edit")
+        expect_commit(other, here, "theirs")
+        signal_logins(there, signal.SIGCONT)
+        wait_until(lambda: has(there, "ours") and has(there, "theirs"), "both")
+    assert all(peer.record.seen_ms for peer in list_peers(Replica.open(here.folder)))
+
+
+def test_a_revoked_key_neither_reads_nor_writes(there: Terminal) -> None:
+    here = clone(there)
+    with resting(here) as watcher:
+        there.folder.with_name("nas.locked").touch()
+        watcher.process.send_signal(signal.SIGUSR1)  # Its logins are now ten minutes old.
+        wait_until(lambda: "Permission denied" in here.run("status").out, "the warning")
+        there.commit("secret", {"secret": "1\n"})
+        here.write("unwanted", "1\n")
+        wait_until(lambda: has(here, "unwanted"), "a commit")
+        watcher.wait_for_rest()
+    assert not has(here, "secret")
+    assert not has(there, "unwanted")
+
+
+def test_a_revoked_token_reads_nothing(there: Terminal) -> None:
+    replica = Replica.open(str(there.folder))
+    with serving(replica) as url:
+        here = clone(there, url)
+        here.run("config", "remote.origin.token", new_token(replica))
+        with resting(here):
+            there.run("token", "revoke", "ada")
+            there.commit("secret", {"secret": "1\n"})
+            wait_until(lambda: "token" in here.run("status").out, "the warning")
+    assert not has(here, "secret")
+
+
+@pytest.mark.parametrize("old_name", ["here", "there"])
+def test_rc6_and_this_release_converge(there: Terminal, tmp_path: Path, old_name: str) -> None:
+    """`here` connects to `there`, and both have a watcher."""
+    release = str(unpack_release("1.0.0rc6", tmp_path / "rc6"))
+    here = clone(there)
+    there.run("peers", "add", "laptop:here")
+    (tmp_path / "laptop.off").touch()
+    (tmp_path / "nas.release").write_text(release if old_name == "there" else "")
+    old, new = (here, there) if old_name == "here" else (there, here)
+    old.environ["PYTHONPATH"] = release
+    with (
+        started(old, sys.executable, "-m", "pyvcs", "watch", "--every=0.1"),
+        counting(new) as watcher,
+    ):
+        for writer, reader in (old, new), (new, old):
+            writer.write(f"from {writer.folder.name}", "1\n")
+            wait_until((reader.folder / f"from {writer.folder.name}").exists, "the edit")
+        if new is here:  # It polls, without a scan, and without asking for news again.
+            wait_until(lambda: watcher.letters().rpartition("s")[2].count("y") > 5, "polls")
+            assert len(logins(there)) <= 3
