@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import errno
+import os
 import shutil
+import sys
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
@@ -13,13 +15,16 @@ import pytest
 
 from pyvcs.errors import ConnectionLost, Refused
 from pyvcs.ext import wait_for_news
+from pyvcs.ext.serve_stdio import serve_stdio
 from pyvcs.ext.wait_for_news import FolderChanges, FolderLine, WaitingServer
 from pyvcs.replica import Replica
 from pyvcs.state.remote import LocalPath
 from pyvcs.sync.peer.channel import Channel
 from pyvcs.sync.peer.news_line import CannotWait
 from pyvcs.sync.peer.transports.local import LocalTransport
-from pyvcs.sync.protocol.messages import News
+from pyvcs.sync.protocol.messages import EndOfMessage, News
+from pyvcs.sync.protocol.session import Role, SyncSession
+from pyvcs.sync.transfer.send import hello
 from pyvcs.worktree.mounts import Mount
 from support.terminals.terminal import Terminal
 
@@ -120,3 +125,16 @@ def test_a_folder_line_fails_if_its_folder_is_gone(here, tmp_path) -> None:
         shutil.rmtree(tmp_path / "hub")
         with pytest.raises(ConnectionLost, match="can't be read"):
             line.wait()
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="elsewhere, it ends when its time is over")
+def test_a_hangup_ends_the_wait(here, server, tmp_path) -> None:
+    session = SyncSession(Role.CLIENT)
+    last = server.answer(News())
+    incoming, client = os.pipe()
+    for message in (hello(Replica.in_memory()), last, EndOfMessage()):
+        os.write(client, session.send(message))
+    os.close(client)
+    with open(incoming, "rb"), open(tmp_path / "out", "wb") as out, ThreadPoolExecutor() as pool:
+        assert pool.submit(serve_stdio, here.folder, incoming, out.fileno()).result(30) is None
+    assert session.receive((tmp_path / "out").read_bytes())[1] == last
