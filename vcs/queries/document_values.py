@@ -119,10 +119,9 @@ class DocumentValues:
         """Return the earlier pointer of each value that is equal there, or missing in both."""
         if not (self.is_valid(earlier) and self.is_valid(later)):
             return [None] * len(suspects.positions)
-        new = self._document(later)
-        present = [each for each in suspects.positions if resolve_pointer(new, each) is not ABSENT]
-        found = self._previous(earlier, later, present, changed_too=False)
-        for missing in set(suspects.positions).difference(present):
+        found = self._previous(earlier, later, suspects.positions, changed_too=False)
+        others = set(suspects.positions).difference(found)
+        for missing in (each for each in others if self.value(later, each) is ABSENT):
             before = self.follow(earlier, later, missing)
             if before is not None and self.value(earlier, before) is ABSENT:
                 found[missing] = before
