@@ -5,28 +5,33 @@ Idea.        Rows with the same text match first, wherever they stand. The other
              differs. Without a key, rows match if at least half of their cells are equal.
 Invariant.   No row matches two others.
 Cost.        A diff of the changed parts. Only rows that differ are split into cells.
+             A question about one row usually needs only a search for its text or its key.
 Not handled. Below a stray quote, a row of several lines may count as several rows.
              A row whose key has changed together with another cell, or in a sort, counts as new.
 """
 
 from __future__ import annotations
 
+import re
 from collections import Counter, defaultdict, deque
-from collections.abc import Hashable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from functools import cached_property
 from io import BytesIO
-from itertools import islice, pairwise
+from itertools import chain, islice, pairwise
+from operator import itemgetter
 from typing import NamedTuple
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.display.bit_vector_lcs import quick_matched_runs
 from pyvcs.merge.display.changed_parts import Part, changed_parts, count_lines
-from pyvcs.merge.table.dialect import Cells, Rows, is_respelled, plain
+from pyvcs.merge.table.dialect import Cells, Rows, is_respelled, plain, without_ending
 from pyvcs.merge.table.encodings import in_utf8
 from pyvcs.merge.table.guess_key import has_renumbered_rows
 from pyvcs.merge.table.keyed_table import KeyedTable, match_rows
 from pyvcs.merge.table.named_rows import (
+    Address,
+    NamedRows,
     TableKey,
     Top,
     cells_of,
@@ -41,6 +46,8 @@ from pyvcs.merge.table.preamble import split_preamble
 from pyvcs.merge.table.saved_form import SAMPLE_LINES, in_one_form
 from pyvcs.merge.text.lines import LF, is_utf8
 from pyvcs.merge.versions import Versions
+
+_TEXT = re.compile(rb"(?!-?\d).", re.DOTALL)
 
 
 class EditedRow(NamedTuple):
@@ -64,6 +71,9 @@ class RowOrigins:
     def __init__(self, before: bytes, after: bytes, key: TableKey, top: Top | None = None) -> None:
         self._before, self._after, self._key = before, after, key
         self._top = top or top_of(before)
+        self._head = self._top.preamble + self._top.header
+        self._has_same_top = after.startswith(self._head)
+        self._found_by_key: dict[int, EditedRow | None] = {}
 
     @cached_property
     def _parts(self) -> _Parts:
@@ -101,18 +111,50 @@ class RowOrigins:
 
     def same_line(self, line: int) -> int | None:
         """Return `same[line]` for a row. That needs no diff if both versions have its text once."""
-        *_, rest = self._after.split(LF, line - 1)
-        row = self._top.dialect.first_row(rest)
+        row = self._row_at(self._after, line)
+        if row not in self._before and not self._before.endswith(without_ending(row)):
+            return None
         start = _only_start(row, self._before)
         if start is None or _only_start(row, self._after) is None:
             return self.same[line]
         return self._before.count(LF, 0, start) + 1
 
+    def _row_at(self, text: bytes, line: int) -> bytes:
+        *_, rest = text.split(LF, line - 1)
+        return self._top.dialect.first_row(rest)
+
+    def edited_row(self, line: int) -> EditedRow | None:
+        """Return `edited.get(line)`. That needs no other row if a key clearly identifies it."""
+        if line not in self._found_by_key:
+            self._found_by_key[line] = self._find_by_key(line)
+        return self._found_by_key[line] or self.edited.get(line)
+
+    def _find_by_key(self, line: int) -> EditedRow | None:
+        first = self._head.count(LF) + 1
+        if not (self._has_same_top and self._key.columns and line >= first):
+            return None
+        key, texts = self._key.columns, (self._before, self._after)
+        before, after = (KeyedTable(text, preamble=self._top.preamble) for text in texts)
+        pointer = NamedRows(after, key).pointer(Address(line))
+        if pointer.startswith("/#") or (found := NamedRows(before, key).find(pointer)) is None:
+            return None
+        old, new = self._row_at(self._before, found.line), self._row_at(self._after, line)
+        if not self._key.is_declared and not _keeps_its_name(
+            cells_of(before, old),
+            cells_of(after, new),
+            _indexes_of(key, after),
+            is_unique=lambda cell: all(text.count(cell) == 1 for text in texts),
+        ):
+            return None
+        edit = RowOrigins(self._head + old, self._head + new, self._key, self._top).edited.get(
+            first
+        )
+        return edit and edit._replace(line=found.line)
+
     @cached_property
     def _edits(self) -> _Edits:
         _, old_text, new_text, old_numbers, new_numbers = self._parts
-        has_same_top = self._after.startswith(self._top.preamble + self._top.header)
-        preamble = self._top.preamble if has_same_top else None
+        preamble = self._top.preamble if self._has_same_top else None
         old = _Version(old_text, old_numbers, self._top.preamble)
         new = _Version(new_text, new_numbers, preamble)
         old_index = {line: index for index, line in enumerate(old.lines)}
@@ -125,7 +167,7 @@ class RowOrigins:
         may_be_a_rank = not self._key.is_declared and edits.passes_values_between_keys()
         with suppress(InvalidDocument):  # A header with a carriage return can't have a key.
             if may_be_a_rank and has_renumbered_rows(old_text, new_text):
-                return _Edits(old, new, matches, key=())
+                return _Edits(old, new, matches, key=(), rank=self._key.columns)
         return edits
 
     @cached_property
@@ -133,15 +175,17 @@ class RowOrigins:
         """The rows whose text differs. An empty cell in a new column is no change."""
         return self._edits.find() if self._before and self._after else {}
 
-    @property
+    @cached_property
     def columns(self) -> dict[int, int]:
         """The old index of each column that isn't new."""
+        if self._has_same_top:
+            return {index: index for index in range(len(self._top.dialect.cells(self._top.header)))}
         return self._edits.columns
 
     def changed_columns(self, line: int) -> frozenset[int] | None:
         """Return the columns with new values in a row, or None if it can't be compared."""
-        if line in self.edited:
-            return self.edited[line].changed
+        if edit := self.edited_row(line):
+            return edit.changed
         # The same text means other cells under a header with another delimiter or width.
         old, new = (
             (top.dialect.delimiter, len(top.dialect.cells(top.header)))
@@ -184,6 +228,22 @@ def is_only_saved(old: bytes, new: bytes) -> bool:
     if old.isascii() or is_utf8(old) == is_utf8(new):
         return is_respelled(old, new, is_saved=b"," in old)
     return text_of(old) == text_of(new)
+
+
+def _keeps_its_name(
+    old: Cells, new: Cells, key: Sequence[int], is_unique: Callable[[bytes], bool]
+) -> bool:
+    """Return whether two rows with the same key are one, even if that key is only a rank.
+
+    Besides the key, they must agree in all texts, or in a unique one. Numbers and dates may differ.
+    """
+    pairs = (pair for index, pair in enumerate(zip(old, new, strict=True)) if index not in key)
+    texts = [(a, b) for a, b in pairs if _TEXT.match(a) or _TEXT.match(b)]
+    return all(a == b for a, b in texts) or any(a == b and is_unique(a) for a, b in texts)
+
+
+def _indexes_of(names: Iterable[str], table: KeyedTable) -> list[int]:
+    return [table.names.index(name) for name in names if name in table.names]
 
 
 def _only_start(row: bytes, text: bytes) -> int | None:
@@ -253,12 +313,17 @@ class _Edits:
     """Matches the rows whose text differs. Rows are known by their indexes in a `_Version`."""
 
     def __init__(
-        self, old: _Version, new: _Version, matches: Mapping[int, int], key: Sequence[str]
+        self,
+        old: _Version,
+        new: _Version,
+        matches: Mapping[int, int],
+        key: Sequence[str],
+        rank: Sequence[str] = (),
     ) -> None:
         self._old, self._new, self._matches = old, new, dict(matches)
         self._gone = _cells_of_the_rest(old, matches.values())
         self._added = _cells_of_the_rest(new, matches)
-        self._key = [new.table.names.index(name) for name in key if name in new.table.names]
+        self._key, self._rank = _indexes_of(key, new.table), _indexes_of(rank, new.table)
         self.columns = _old_columns(old.table, new.table, key)
         self._before = {index: self._in_new_columns(row) for index, row in self._gone.items()}
 
@@ -283,6 +348,8 @@ class _Edits:
         else:
             self._match_by(sorted(self.columns))
             self._match_similar()
+            if self._rank:
+                self._match_kept_ranks()
         return {
             self._new.lines[new]: EditedRow(self._old.lines[old], self.changed(new, old))
             for new, old in self._matches.items()
@@ -330,6 +397,17 @@ class _Edits:
             if index in new and old_index in old and 2 * count <= len(new[index]):
                 self._matches[index] = old_index
                 del new[index], old[old_index]
+
+    def _match_kept_ranks(self) -> None:
+        old, new = self._rest()
+        counts = Counter(chain(*self._before.values(), *self._added.values()))
+        rank_of = itemgetter(*self._rank)
+        by_rank = {rank_of(row): index for index, row in old.items()}
+        for index, row in new.items():
+            was = by_rank.get(rank_of(row))
+            if was in old and _keeps_its_name(old[was], row, self._rank, lambda c: counts[c] == 2):
+                self._matches[index] = was
+                del old[was]
 
     def changed(self, index: int, old_index: int) -> frozenset[int]:
         """Return the columns in which a new row differs from an old one."""

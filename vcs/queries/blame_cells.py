@@ -64,16 +64,14 @@ class _RowParts:
         origins = self._table.origins(earlier, later)
         same: Sequence[int | None] | dict[int, int | None]
         first, _ = suspects.positions[0]
-        if all(line == first for line, _ in suspects.positions):
-            same = {first: origins.same_line(first)}
-        else:
-            same = origins.same
+        is_one_row = all(line == first for line, _ in suspects.positions)
+        same = {first: origins.same_line(first)} if is_one_row else origins.same
         found = [
             (old, columns) if (old := same[line]) else None for line, columns in suspects.positions
         ]
         for index in [index for index, position in enumerate(found) if position is None]:
             line, _ = suspects.positions[index]
-            if edited := origins.edited.get(line):
+            if edited := origins.edited_row(line) if is_one_row else origins.edited.get(line):
                 if _split_off_changed(suspects, index, edited):
                     found.append(None)
                 _, columns = suspects.positions[index]

@@ -184,9 +184,8 @@ def _old_address(origins: RowOrigins, address: Address) -> Address | None:
     line, column = address
     if (old_line := origins.same_line(line)) is not None:
         return Address(old_line, column)
-    if line not in origins.edited:
+    if (edit := origins.edited_row(line)) is None:
         return None
-    old_line = origins.edited[line].line
     if column is None:
-        return Address(old_line)
-    return Address(old_line, origins.columns[column]) if column in origins.columns else None
+        return Address(edit.line)
+    return Address(edit.line, origins.columns[column]) if column in origins.columns else None

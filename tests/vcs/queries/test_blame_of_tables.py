@@ -242,6 +242,39 @@ def test_following_one_row_needs_no_diff_where_only_others_change() -> None:
     assert (calls["same_line"], calls["changed_parts"]) == (18, 0)
 
 
+@pytest.mark.parametrize("stamp", ["{}", "run {}"])
+def test_following_one_row_splits_no_others_even_if_all_change(stamp) -> None:
+    twins = Twins()
+    for number in range(4):
+        seen = stamp.format(number)
+        rows = [f'{n},"item {n}, large",{number // 2},{n * number},{seen}|' for n in range(500)]
+        Random(number).shuffle(rows)
+        parents = [f"c{number - 1}"] if number else []
+        commit(twins, f"c{number}", parents, "id,name,price,stock,seen|" + "".join(rows))
+    replica, tip = twins.repository, twins.oids["c3"]
+    with counted_calls() as calls:
+        changes = list(value_history(replica, tip, "t.csv", "/123/price"))
+        [(_, _, blamed)] = blame_values(replica, "t.csv", "/123/name", tip)
+    assert [twins.name_of(change.commit) for change in changes] == ["c2", "c0"]
+    assert twins.name_of(blamed.commit) == "c0"
+    assert calls["cells_of"] < 100
+
+
+def test_the_history_of_a_row_follows_its_name_if_its_key_is_a_rank() -> None:
+    twins = Twins()
+    commit(twins, "c0", [], "rank,name,team,born|1,Ann,red,1990|2,Bob,red,1985|3,Cy,red,1970|")
+    commit(twins, "c1", ["c0"], "rank,name,team,born|1,Bob,red,1985|2,Ann,red,1990|3,Cy,red,1970|")
+    [change] = value_history(twins.repository, twins.oids["c1"], "t.csv", "/1/name")
+    assert (change.pointer, change.after) == ("/2/name", "Bob")
+
+
+def test_a_row_that_keeps_its_rank_and_its_name_is_the_same_although_most_cells_change() -> None:
+    twins, header = Twins(), "rank,name,games,goals,points|"
+    commit(twins, "c0", [], header + "1,Ann,5,30,90|2,Bob,6,20,80|3,Cy,7,10,70|")
+    commit(twins, "c1", ["c0"], header + "1,Ann,8,33,99|2,Cy,7,10,70|3,Bob,6,20,60|")
+    assert writers(twins, "c1")["/1/name"] == writers(twins, "c1", "/1")["/1/name"] == "c0"
+
+
 @pytest.mark.parametrize("seed", sweep(range(150), quick=5))
 def test_any_text_can_be_blamed_and_one_row_gets_the_same_answer_as_all(seed: int) -> None:
     rng, twins = Random(seed), Twins()
