@@ -22,6 +22,8 @@ from pyvcs.queries.blame_search import FileVersion, FileVersions, Suspects
 from pyvcs.queries.commit_files import file_in
 
 _MAX_CACHED_DOCUMENTS = 8
+_SAMPLE_COUNT = 8
+_SAMPLE_BYTES = 1_000
 
 
 class DocumentValues:
@@ -56,7 +58,9 @@ class DocumentValues:
                 self._keys = ValueKeys()  # They would keep all versions in memory.
             try:
                 content = self._versions.read(file)
-                self._latest = parse_document(file.path, content, like=self._latest)
+                is_alike = self._latest and _have_common_text(self._latest.content, content)
+                like = self._latest if is_alike else None
+                self._latest = parse_document(file.path, content, like=like)
                 self._documents[file.oid] = self._latest.value
             except InvalidDocument as error:
                 self._documents[file.oid] = error
@@ -162,3 +166,9 @@ class DocumentValues:
             keys=self._keys,
             rules=self.rules,
         )
+
+
+def _have_common_text(old: bytes, new: bytes) -> bool:
+    """Return False if nearly all records differ. Then it is quicker to parse `new` by itself."""
+    starts = range(0, len(new), len(new) // _SAMPLE_COUNT + 1)
+    return any(new[start : start + _SAMPLE_BYTES] in old for start in starts)
