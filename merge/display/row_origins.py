@@ -30,8 +30,6 @@ from pyvcs.merge.table.encodings import in_utf8
 from pyvcs.merge.table.guess_key import has_renumbered_rows
 from pyvcs.merge.table.keyed_table import KeyedTable, match_rows
 from pyvcs.merge.table.named_rows import (
-    Address,
-    NamedRows,
     TableKey,
     Top,
     cells_of,
@@ -134,11 +132,15 @@ class RowOrigins:
         if not (self._has_same_top and self._key.columns and line >= first):
             return None
         key, texts = self._key.columns, (self._before, self._after)
-        before, after = (KeyedTable(text, preamble=self._top.preamble) for text in texts)
-        pointer = NamedRows(after, key).pointer(Address(line))
-        if pointer.startswith("/#") or (found := NamedRows(before, key).find(pointer)) is None:
+        try:
+            before, after = (KeyedTable(text, key, preamble=self._top.preamble) for text in texts)
+        except InvalidDocument:
             return None
-        old, new = self._row_at(self._before, found.line), self._row_at(self._after, line)
+        new = self._row_at(self._after, line)
+        olds, news = (_rows_with_key(table, after.key_of(new)) for table in (before, after))
+        if len(olds) != 1 or len(news) != 1:
+            return None
+        old, old_line = before.body[olds[0]], first + b"".join(before.body[: olds[0]]).count(LF)
         if not self._key.is_declared and not _keeps_its_name(
             cells_of(before, old),
             cells_of(after, new),
@@ -149,7 +151,7 @@ class RowOrigins:
         edit = RowOrigins(self._head + old, self._head + new, self._key, self._top).edited.get(
             first
         )
-        return edit and edit._replace(line=found.line)
+        return edit and edit._replace(line=old_line)
 
     @cached_property
     def _edits(self) -> _Edits:
@@ -228,6 +230,14 @@ def is_only_saved(old: bytes, new: bytes) -> bool:
     if old.isascii() or is_utf8(old) == is_utf8(new):
         return is_respelled(old, new, is_saved=b"," in old)
     return text_of(old) == text_of(new)
+
+
+def _rows_with_key(table: KeyedTable, key: Cells) -> list[int]:
+    """Return the indexes of the rows that have a key, with or without spare zeros."""
+    wanted = list(map(plain, key))
+    part = wanted[0].removeprefix(b"-")  # Only the rows that contain it are split into cells.
+    rows = ((index, row) for index, row in enumerate(table.body) if part in row)
+    return [index for index, row in rows if list(map(plain, table.key_of(row))) == wanted]
 
 
 def _keeps_its_name(

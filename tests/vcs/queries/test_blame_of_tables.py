@@ -275,6 +275,13 @@ def test_a_row_that_keeps_its_rank_and_its_name_is_the_same_although_most_cells_
     assert writers(twins, "c1")["/1/name"] == writers(twins, "c1", "/1")["/1/name"] == "c0"
 
 
+def test_a_row_whose_key_has_lost_a_zero_is_not_taken_for_the_one_that_had_this_key() -> None:
+    twins = Twins()
+    commit(twins, "c0", [], "id,qty|07,1|7,2|8,3|")
+    commit(twins, "c1", ["c0"], "id,qty|7,1|8,3|")
+    assert writers(twins, "c1", "/7/qty") == {"/7/qty": "c0"}
+
+
 @pytest.mark.parametrize("seed", sweep(range(150), quick=5))
 def test_any_text_can_be_blamed_and_one_row_gets_the_same_answer_as_all(seed: int) -> None:
     rng, twins = Random(seed), Twins()
