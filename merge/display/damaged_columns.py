@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Hashable, Sequence
+from functools import cache
 from itertools import filterfalse, islice
 
 from pyvcs.merge.display.like_changes import may_be_damage, patterns_of_saving
@@ -59,17 +60,19 @@ def _compare(before: bytes, after: bytes, key: Sequence[str]) -> list[BulkChange
         return []
     columns = list(cells_by_column(diff).values())
     suspects = [[each for each in cells if _may_be_damage(each[1])] for cells in columns]
-    counts = Counter(p for cells in suspects for _, cell in cells for p in _patterns(cell))
-    widespread = {pattern for pattern, count in counts.items() if count >= MIN_BULK_ROWS}
+
+    @cache
+    def widespread() -> set[Hashable]:
+        counts = Counter(p for cells in suspects for _, cell in cells for p in _patterns(cell))
+        return {pattern for pattern, count in counts.items() if count >= MIN_BULK_ROWS}
+
     found = []
     for cells, damaged in zip(columns, suspects, strict=True):
         edit_count = len(cells) - len(damaged)
         is_evident = len(damaged) > edit_count and _are_many(len(damaged), diff.shared_rows)
         # Where pandas has cleared `NA` for North America, it has also cleared Namibia's code.
-        is_like_others = len(damaged) >= edit_count and all(
-            widespread.intersection(_patterns(cell)) for _, cell in damaged
-        )
-        if is_evident or is_like_others:
+        are_like_others = (widespread().intersection(_patterns(cell)) for _, cell in damaged)
+        if is_evident or (len(damaged) >= edit_count and all(are_like_others)):
             found.append(BulkChange(len(damaged), *damaged[0]))
     return found
 

@@ -99,9 +99,11 @@ def _unique_pairs(old: Records, new: Records, name: Callable[[Record], Hashable]
 
     def by_name(records: Records) -> dict[Hashable, int]:
         names = list(map(name, records.values()))
+        named = dict(zip(names, records, strict=True))
+        if len(named) == len(names) and all(names):
+            return named
         counts = Counter(names)
-        named = zip(names, records, strict=True)
-        return {each: at for each, at in named if each and counts[each] == 1}
+        return {each: at for each, at in named.items() if each and counts[each] == 1}
 
     before = by_name(old)
     return {at: before[each] for each, at in by_name(new).items() if each in before}

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Callable, Collection, Hashable, Iterator, Sequence
-from functools import cache, cached_property
+from functools import cache, cached_property, partial
 from operator import itemgetter
 from typing import Any
 
@@ -55,17 +55,14 @@ class _Version:
         self.body = dict(zip(self.named.lines, table.body, strict=True))
         blank = table.dialect.delimiter + b" \r\n"
         self.lines = [line for line, row in self.body.items() if row.lstrip(blank)]
+        self.key = [table.names.index(name) for name in key if name in table.names]
+        self.split = cache(partial(_split, table))
 
     def row(self, line: int) -> bytes:
         return self.body.get(line, self.table.header)
 
     def cells(self, line: int | None) -> Cells:
-        if line is None:
-            return ()
-        row = self.row(line)
-        cells = row.rstrip(b"\r\n").split(self.named.delimiter)
-        is_simple = len(cells) == len(self.columns) and b'"' not in row  # Most rows are.
-        return tuple(cells) if is_simple else cells_of(self.table, row)
+        return () if line is None else self.split(self.row(line))
 
     def width(self, line: int | None) -> int:
         return 0 if line is None else len(self.table.dialect.spelled_cells(self.row(line)))
@@ -82,11 +79,16 @@ class _Version:
 
     def records(self, *columns: Sequence[Any]) -> dict[int, Record]:
         """Return the rows for `match_records`, given the columns for each field of a `Record`."""
-        key_of, selected_of, others_of = map(_picker, columns)
-        return {
-            line: Record(key if any(key := key_of(row)) else None, selected_of(row), others_of(row))
-            for line, row in zip(self.lines, map(self.cells, self.lines), strict=True)
-        }
+        rows = list(map(self.split, map(self.body.__getitem__, self.lines)))
+        keys, selected, others = (map(_picker(each), rows) for each in columns)
+        records = map(Record, [key if any(key) else None for key in keys], selected, others)
+        return dict(zip(self.lines, records, strict=True))
+
+
+def _split(table: KeyedTable, row: bytes) -> Cells:
+    cells = row.rstrip(b"\r\n").split(table.dialect.delimiter)
+    is_simple = len(cells) == len(table.columns) and b'"' not in row  # Most rows are.
+    return tuple(cells) if is_simple else cells_of(table, row)
 
 
 def _picker(columns: Sequence[int]) -> Callable[[Cells], Cells]:
@@ -130,6 +132,8 @@ class TableComparison:
         )
         self._old = _Version(old, before, self._old_key)
         self._new = _Version(new, after, found.columns)
+        if before.header == after.header and self._has_both:  # They share most rows.
+            self._old.split = self._new.split
         self._has_two_encodings = differ_in_encoding([old, new])
 
     @cached_property
@@ -207,19 +211,22 @@ class TableComparison:
             rows = [(o, n) for o, n in rows if not (o and n) or old.body[o] != new.body[n]]
         return rows, self._selected_columns(selector)
 
-    def _latest(self, row: Pair) -> tuple[NamedRows, int]:
+    def _latest(self, row: Pair) -> tuple[_Version, int]:
         """Return the later version that has a row, and its line there."""
         version, line = (self._new, row[1]) if row[1] else (self._old, row[0])
         assert line is not None
-        return version.named, line
+        return version, line
 
     def _pointer(self, row: Pair) -> str:
-        named, line = self._latest(row)
-        return named.pointers[line]
+        version, line = self._latest(row)
+        return version.named.pointers[line]
 
     def _records(self, row: Pair) -> tuple[dict[str, Json], ...]:
-        named, line = self._latest(row)
-        return (record,) if (record := named.record(line)) else ()
+        version, line = self._latest(row)
+        cells = version.cells(line)
+        return (
+            ({version.columns[n]: text_of(cells[n]) for n in version.key},) if version.key else ()
+        )
 
     def _step(self, column: Pair) -> str:
         title = self._old.name(column[0]) if column[1] is None else self._new.name(column[1])
