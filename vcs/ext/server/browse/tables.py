@@ -14,6 +14,8 @@ from pyvcs.merge.text.lines import LF, is_utf8
 MAX_BYTES = 1024 * 1024
 """The largest file that is read as a table."""
 
+_CHECKED_ROWS = 50
+
 
 @dataclass(frozen=True, slots=True)
 class Row:
@@ -40,6 +42,17 @@ def read_table(path: bytes, content: bytes, key: Sequence[str] = ()) -> list[Row
         return None
     widths = {len(row.cells) for row in rows if row.cells}
     return rows if len(widths) == 1 and rows[0].cells else None
+
+
+def header_of(path: bytes, content: bytes) -> Row | None:
+    """Return the first row that `read_table` would. Of a long table, this checks only both ends."""
+    if format_of(path) != "table" or not is_utf8(content):
+        return None
+    preamble, table = split_preamble(content)
+    rows = list(dialect_of([table]).rows(table))
+    del rows[_CHECKED_ROWS:-_CHECKED_ROWS]
+    found = read_table(path, preamble + b"".join(rows))
+    return found[0] if found else None
 
 
 def rows_below(header: Row, path: bytes, lines: bytes) -> list[Row] | None:

@@ -9,7 +9,7 @@ from pyvcs.conflicts.plan_resolutions import conflict_file_of
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.errors import InvalidDocument, Usage
 from pyvcs.ext.server.browse.rows import written_row
-from pyvcs.ext.server.browse.tables import Row, read_table, rows_below
+from pyvcs.ext.server.browse.tables import Row, header_of, rows_below
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.names import has_markers
@@ -37,12 +37,12 @@ def table_header(file: ConflictFile, conflict: OpenConflict) -> Row | None:
     if conflict.form is not ConflictForm.LINES:
         return None
     above = ConflictFile(file.form, file.parts[: file.parts.index(conflict.hunk)])
-    rows = read_table(conflict.path, above.text_with({}))
-    if rows is None:
+    header = header_of(conflict.path, above.text_with({}))
+    if header is None:
         return None
     versions = conflict.hunk.base, *conflict.hunk.contents
-    are_rows = all(rows_below(rows[0], conflict.path, lines) is not None for lines in versions)
-    return rows[0] if are_rows else None
+    are_rows = all(rows_below(header, conflict.path, lines) is not None for lines in versions)
+    return header if are_rows else None
 
 
 def typed_content(files: PlannedFiles, conflict: OpenConflict, take: dict[str, Json]) -> bytes:

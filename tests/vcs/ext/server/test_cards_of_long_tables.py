@@ -1,0 +1,34 @@
+"""The cards of a table's conflicts don't read all the rows above each conflict."""
+
+from __future__ import annotations
+
+from pyvcs.ext.live.document_version import DocumentReader
+from pyvcs.ext.server.browse.conflicts import conflicts
+from pyvcs.ext.server.documents import Documents
+from pyvcs.replica import Replica
+from pyvcs.sync.peer.push_rules import ALL_RIGHTS
+from support.conflict_pages import diverged
+from support.counted_work import counted_calls
+
+ROWS = b"sku,note,price\n" + b"".join(b'K%d,"a,\nb",1\n' % number for number in range(1_000))
+
+
+def only_card(folder, table):
+    ada = diverged(folder, [{"a.csv": table % price} for price in (b"12", b"14", b"13")])
+    ada.run("watch", "--once", check=False)
+    with Replica.open(ada.folder) as replica, counted_calls() as calls:
+        listed = conflicts(Documents(DocumentReader(replica), ALL_RIGHTS, "cleo"), "", 0)
+    [card] = listed["conflicts"]
+    return card, calls
+
+
+def test_a_card_of_the_last_row_has_its_cells(tmp_path) -> None:
+    card, calls = only_card(tmp_path, ROWS + b"Z,x,%b\n")
+    assert card["columns"] == ["sku", "note", "price"]
+    assert sorted(side["rows"] for side in card["sides"]) == [[["Z", "x", p]] for p in ("13", "14")]
+    assert 0 < calls["_is_malformed"] < 1_000
+
+
+def test_lines_below_an_open_quote_are_not_shown_as_rows(tmp_path) -> None:
+    card, _ = only_card(tmp_path, ROWS + b'Y,1,"list\nZ,x,%b\n')
+    assert "columns" not in card
