@@ -138,7 +138,8 @@ def _loose_parts(records: Json, keys: ValueKeys) -> Counter[Hashable]:
     for record in records:
         members = record if isinstance(record, dict) else {"": record}
         parts += (item for value in members.values() if isinstance(value, list) for item in value)
-        if rest := {key: value for key, value in members.items() if not isinstance(value, list)}:
+        rest: Json = {key: value for key, value in members.items() if not isinstance(value, list)}
+        if rest:
             parts.append(rest)
     return Counter(map(keys.of, parts))
 
