@@ -40,6 +40,14 @@ def test_listing(terminal, line):
     assert all(path in out for path in PATHS)
 
 
+def test_adding_new_folders(tmp_path):
+    terminal = Terminal.init(tmp_path)
+    for path in PATHS:
+        terminal.write(f"{path}/file", "new\n")
+    run_with_all_paths(terminal, "add")
+    assert terminal.run("diff", "--staged").out.count("+new\n") == len(PATHS)
+
+
 @pytest.mark.parametrize("line", ["commit -m third", "stash push --", "reset --"])
 def test_taking_staged_files(terminal, line):
     for path in PATHS:

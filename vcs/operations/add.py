@@ -32,7 +32,7 @@ from pyvcs.operations.steps.recording import (
 )
 from pyvcs.operations.steps.released_paths import record_release, related_names
 from pyvcs.paths.path_text import in_quotes, some_in_quotes, some_paths
-from pyvcs.paths.tree_paths import is_selected, is_within, path_prefixes
+from pyvcs.paths.tree_paths import is_selected, path_prefixes, with_folders
 from pyvcs.queries.commit_files import find_entry
 from pyvcs.queries.pathspec import parse_pathspec
 from pyvcs.queries.patterns import expand_to_record, expand_tracked, expanded_by_shell
@@ -83,7 +83,8 @@ def add(
             f"you can't stage a part of {in_quotes(min(in_conflict))}, which is in conflict",
             hint="decide them with `pyvcs resolve --pointer` first",
         )
-    unseen = [path for path in paths if path not in in_conflict and not _is_seen(scan, path)]
+    seen = in_conflict | with_folders(scan.changes)
+    unseen = [path for path in paths if path not in seen and not _is_tracked_or_empty(scan, path)]
     ignored = _ignored_files(scan, unseen, force=force)
     if only_values and ignored:
         raise Usage(
@@ -166,12 +167,11 @@ def _files_to_resolve(
     return files & {*conflicts_of_merge(replica, paths), *edited, *named}
 
 
-def _is_seen(scan: WorktreeScan, path: bytes) -> bool:
-    """Return whether `path` is or contains a tracked or new file, or is an empty folder."""
-    if not path or path in scan.changes or scan.is_committed(path):
+def _is_tracked_or_empty(scan: WorktreeScan, path: bytes) -> bool:
+    """Return whether `path` is or contains a tracked file, or is an empty folder."""
+    if not path or scan.is_committed(path):
         return True
-    is_empty = scan.worktree.is_folder(path) and not os.listdir(scan.worktree.absolute(path))
-    return is_empty or any(is_within(file, path) for file in scan.changes)
+    return scan.worktree.is_folder(path) and not os.listdir(scan.worktree.absolute(path))
 
 
 def _ignored_files(scan: WorktreeScan, paths: Sequence[bytes], *, force: bool) -> Contents:
