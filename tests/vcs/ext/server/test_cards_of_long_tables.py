@@ -1,9 +1,10 @@
-"""The cards of a table's conflicts don't read all the rows above each conflict."""
+"""Neither a conflict's card nor the check of an edit reads all rows of a long table."""
 
 from __future__ import annotations
 
 from pyvcs.ext.live.document_version import DocumentReader
 from pyvcs.ext.server.browse.conflicts import conflicts
+from pyvcs.ext.server.browse.tables import overlong_row_warning
 from pyvcs.ext.server.documents import Documents
 from pyvcs.replica import Replica
 from pyvcs.sync.peer.push_rules import ALL_RIGHTS
@@ -27,6 +28,13 @@ def test_a_card_of_the_last_row_has_its_cells(tmp_path) -> None:
     assert card["columns"] == ["sku", "note", "price"]
     assert sorted(side["rows"] for side in card["sides"]) == [[["Z", "x", p]] for p in ("13", "14")]
     assert 0 < calls["_is_malformed"] < 1_000
+
+
+def test_the_check_of_an_edit_reads_only_the_edited_row_if_that_fits() -> None:
+    with counted_calls() as calls:
+        assert not overlong_row_warning(b"a.csv", before=ROWS, after=ROWS.replace(b"K77,", b"L,"))
+    assert calls["spelled_cells"] < 100
+    assert "4 cells" in overlong_row_warning(b"a.csv", before=ROWS, after=ROWS + b"Z,x,2,50\n")
 
 
 def test_lines_below_an_open_quote_are_not_shown_as_rows(tmp_path) -> None:

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from codecs import BOM_UTF8
+from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 
 from pyvcs.merge.file_format import format_of
 from pyvcs.merge.table.dialect import dialect_of, unquoted, without_ending
+from pyvcs.merge.table.keyed_table import KeyedTable
 from pyvcs.merge.table.preamble import split_preamble
 from pyvcs.merge.text.lines import LF, is_utf8
 
@@ -85,7 +87,7 @@ def overlong_row_warning(path: bytes, *, before: bytes, after: bytes) -> str:
     >>> overlong_row_warning(b"a.csv", before=b"name,fee\n", after=b"name,fee\ntea,2,50\n")
     'the row in line 2 has 3 cells, but the header has 2'
     """
-    if format_of(path) != "table":
+    if format_of(path) != "table" or _changed_rows_fit(before, after):
         return ""
     old, new = _overlong_rows(before), _overlong_rows(after)
     if len(new) <= len(old):
@@ -93,6 +95,17 @@ def overlong_row_warning(path: bytes, *, before: bytes, after: bytes) -> str:
     known = {row.text for row, _ in old}
     row, width = next((each for each in new if each[0].text not in known), new[-1])
     return f"the row in line {row.line} has {len(row.cells)} cells, but the header has {width}"
+
+
+def _changed_rows_fit(before: bytes, after: bytes) -> bool:
+    """Return whether an edit keeps the header, and each row that it touches has its width."""
+    old, new = KeyedTable(before), KeyedTable(after)
+    gone, added = Counter(old.body), Counter(new.body)
+    changed = (row for row, _ in gone.items() ^ added.items())
+    cells = map(new.dialect.spelled_cells, changed)
+    return old.header == new.header and all(
+        len(row) == len(new.columns) and not any(map(_is_malformed, row)) for row in cells
+    )
 
 
 def _overlong_rows(content: bytes) -> list[tuple[Row, int]]:
