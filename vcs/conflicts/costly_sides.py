@@ -45,19 +45,6 @@ def check_sides(
             raise _refusal(choice.path, cost if file.max_sides == 2 else cost._replace(keys={}))
 
 
-def refused_sides(files: PlannedFiles, file: ConflictFile, conflict: OpenConflict) -> list[int]:
-    """Return the numbers, from 1, of the sides of a value that `check_sides` would refuse."""
-    if not isinstance(decode_value(conflict.hunk.base), list):
-        return []  # A page asks this after each key, and only a list can have a cost.
-    numbers = []
-    for number, content in enumerate(conflict.hunk.contents, start=1):
-        try:
-            check_sides(files, file, {conflict: content})
-        except WouldDropEdits:
-            numbers.append(number)
-    return numbers
-
-
 def _choices(
     files: PlannedFiles, file: ConflictFile, sides: Mapping[OpenConflict, bytes]
 ) -> Iterator[Choice]:
