@@ -1,9 +1,9 @@
 """Tell from file events whether a scan could find anything new, so that an idle watcher can rest.
 
 Events are only a hint: what is committed always comes from scans. Some changes cause no event in
-the working tree. Each round compares those that are cheap to read: the checked-out commit, this
-machine's ignore files, git's settings, and the mounts. A scan each minute finds the others, such as
-a write through a memory map, or through a hard link elsewhere.
+the working tree. Each round, and each look during a rest, compares those that are cheap to read:
+the checked-out commit, this machine's ignore files, git's settings, and the mounts. A scan each
+minute finds the others, such as a write through a memory map, or through a hard link elsewhere.
 """
 
 from __future__ import annotations
@@ -72,9 +72,10 @@ class FileEvents(events.FileSystemEventHandler):
         """Whether a file was written after a quiet round. A busy log must not hurry every round."""
         return self._written.is_set() and not self._was_written
 
-    def is_quiet(self) -> bool:
-        """Return whether the files and their rules are as at the last scan, for all we can tell."""
-        if self._written.is_set() or self._folder_left.is_set() or not self._is_listening:
+    def is_quiet(self, now_ms: int) -> bool:
+        """Return whether the last scan is recent, and nothing hints at a change since then."""
+        has_event = self._written.is_set() or self._folder_left.is_set()
+        if has_event or not (self._is_listening and self._is_scan_recent(now_ms)):
             return False
         try:
             return self._find_location() == self._location and self._has_same_rules()
@@ -84,6 +85,9 @@ class FileEvents(events.FileSystemEventHandler):
     @property
     def _is_listening(self) -> bool:
         return any(emitter.is_alive() for emitter in self._observer.emitters)
+
+    def _is_scan_recent(self, now_ms: int) -> bool:
+        return 0 <= now_ms - self._scanned_ms < MAX_SCAN_AGE_MS
 
     def _find_location(self) -> tuple[int, tuple[Mount, ...]]:
         """Return the inode of the root, and its mounts. No event says that a drive came or went."""
@@ -103,12 +107,11 @@ class FileEvents(events.FileSystemEventHandler):
         refs = replica.refs
         inputs = (location, refs.position, refs.held, refs.stage, released_paths(replica))
         now_ms = replica.now_ms()
-        is_recent = 0 <= now_ms - self._scanned_ms < MAX_SCAN_AGE_MS
         replica.quiet_folders = self._quiet
         is_written = self._written.is_set()
         # If the commit has changed, the writes may have been those of a sync.
         self._was_written = is_written and inputs == self._scan_inputs
-        if not (self._is_listening and is_recent):
+        if not (self._is_listening and self._is_scan_recent(now_ms)):
             self._quiet.forget()
             self._scanned_ms = now_ms
         elif not is_written and inputs == self._scan_inputs and self._has_same_rules():

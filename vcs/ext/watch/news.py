@@ -10,6 +10,7 @@ Invariant.   News only says when to sync. Whatever happens to a line, its remote
 from __future__ import annotations
 
 import os
+import sys
 import time
 from collections.abc import Callable
 from contextlib import closing, suppress
@@ -103,6 +104,8 @@ class Contact:
 
     def listen(self, new_line: Callable[[], Line]) -> None:
         """Begin to listen, unless we do already, or the last line has just failed."""
+        if sys.platform == "win32" and isinstance(self._remote, LocalPath):
+            return  # Windows can't eject a drive while we listen to it.
         if self._line is self._heard_line and not self.is_heard:
             self.hang_up()
         if self._line is None and not _is_recent(self._retry_at, self._retry_seconds):

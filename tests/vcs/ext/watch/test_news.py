@@ -40,7 +40,7 @@ exec sh -c "$2"
 COUNTING_WATCHER = """
 import os, signal, time
 from pyvcs.cli.main import main
-from pyvcs.ext.watch import background, gossip, news, watcher
+from pyvcs.ext.watch import background, file_events, gossip, news, watcher
 from pyvcs.queries.worktree_scan import WorktreeScan
 
 def count(owner, name, letter):
@@ -56,6 +56,7 @@ count(WorktreeScan, "__init__", b"s")
 count(gossip.Gossip, "_look_seconds", b".")
 signal.signal(signal.SIGUSR1, end_suspend)
 gossip._REST_ROUNDS = gossip._REST_SECONDS = 10**6
+file_events.MAX_SCAN_AGE_MS *= 1000
 {changes}
 main()
 """
@@ -252,6 +253,14 @@ def test_lost_events_only_delay_a_folder_and_a_commit_by_hand(there: Terminal) -
         watcher.wait_for_rest()
         here.commit("by hand", {"ours": "1\n"})
         wait_until(lambda: has(there, "ours"), "the commit")
+
+
+def test_the_periodic_scan_finds_an_edit_whose_event_was_lost(there: Terminal) -> None:
+    here = clone(there)
+    deaf = "file_events.FileEvents.dispatch = lambda *_: None; file_events.MAX_SCAN_AGE_MS = 2000"
+    with resting(here, changes=deaf):
+        here.write("ours", "1\n")
+        wait_until(lambda: has(there, "ours"), "the edit")
 
 
 def test_a_rest_ends_for_add_and_for_a_new_remote(there: Terminal, tmp_path: Path) -> None:
