@@ -7,6 +7,7 @@ import os
 import signal
 import subprocess
 import sys
+import uuid
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, suppress
 from functools import partial
@@ -83,6 +84,7 @@ class Machine:
         links = self.links.values()
         for link in links:
             link.hold()
+        self.type("tag", f"hold-{uuid.uuid4()}")  # Without news, it would rest.
         self.wait_until(lambda: all(link.is_holding for link in links), "two syncs at once")
 
     def release_syncs(self) -> None:

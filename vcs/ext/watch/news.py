@@ -54,7 +54,7 @@ def _suspended_seconds() -> float:
 class Contact:
     """What we know of one remote since its last sync. Its thread sets `wake` if that changes.
 
-    A folder that isn't heard counts as unchanged for at most `rest` seconds.
+    A folder gets a sync after `rest` seconds anyway, because only that finds a damaged file.
     """
 
     def __init__(self, remote: Remote, wake: Event, rest: float) -> None:
@@ -86,7 +86,7 @@ class Contact:
     @property
     def needs_polling(self) -> bool:
         """Whether it needs a sync even without a sign of a change."""
-        limit = MAX_QUIET_SECONDS if self.is_heard else self._rest
+        limit = self._rest if isinstance(self._remote, LocalPath) else MAX_QUIET_SECONDS
         return not (self.is_followed and self.is_complete and _is_recent(self._synced_at, limit))
 
     def has_news(self) -> bool:

@@ -66,13 +66,13 @@ Its rests never end by themselves, so they can't cover up for lost news.
 """
 
 SHORT_WAITS = """
-def wait(self, asked=set(), real={each: each.wait for each in (news.NewsLine, news.FolderLine)}):
+def wait(self, asked=set(), real=news.NewsLine.wait):
     if self in asked:
         return bool(time.sleep(0.05))
     asked.add(self)
-    return real[type(self)](self)
+    return real(self)
 
-news.NewsLine.wait = news.FolderLine.wait = wait
+news.NewsLine.wait = wait
 gossip._REST_ROUNDS = 12
 """
 """Neither a rest nor a wait without news takes its real minute."""
@@ -184,6 +184,7 @@ def test_a_rest_ends_for_a_commit_there_and_for_an_edit_here(
         watcher.wait_for_rest()
 
 
+@pytest.mark.parametrize("here", ["ssh", "http"], indirect=True)
 def test_the_round_after_a_rest_records_the_contact_without_a_sync(here: Terminal) -> None:
     def seen() -> int:
         return max(each.seen_ms for each in recorded_states(Replica.open(here.folder).backend))
