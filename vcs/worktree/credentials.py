@@ -3,12 +3,14 @@
 Idea.        Vendors begin their tokens with a fixed prefix, so that leaks can be found. A password
              has no such mark, so it counts only in a file whose name promises one. Manuals and
              templates have both, but with a placeholder instead of the random part.
-Cost.        One fast search for each kind of token. Its pattern runs only if that finds something.
+Cost.        One pass to find the long words, and a fast search among them for each kind of token.
+             Its pattern runs only if that finds something.
 """
 
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from typing import NamedTuple
 
 from pyvcs.paths.tree_paths import base_name, folder_of
@@ -28,7 +30,7 @@ _TOKENS = {
     "Anthropic": [_Token(b"sk-ant-", rb"[a-z]+\d\d-[\w-]{80,}")],
     "Docker": [_Token(b"dckr_pat_", rb"[\w-]{27,}")],
     "GitHub": [
-        *(_Token(b"gh%c_" % kind, rb"[A-Za-z0-9]{36,}") for kind in b"pousr"),
+        _Token(b"gh", rb"[pousr]_[A-Za-z0-9]{36,}"),
         _Token(b"github_pat_", rb"[A-Za-z0-9]{22}_\w{59,}"),
     ],
     "GitLab": [_Token(b"glpat-", rb"[\w-]{20,}")],
@@ -44,7 +46,10 @@ _TOKENS = {
 
 _MADE_UP = rb"(?i)example|sample|dummy|redacted|placeholder|your[_-]|change[_-]?(me|this)|xxxxx"
 _RANDOM_BYTES = 20
-"""Every token ends in at least this many random characters."""
+"""Every token is at least this long, and this many characters at its end look random."""
+_AS_MASK = re.sub(rb"[^x]", b" ", re.sub(rb"[\w-]", b"x", bytes(range(256))))
+"""Translates each byte that a token can have to `x`, and all others to a space."""
+_STRETCH_BYTES = 512
 _NOT_RANDOM = rb"(?i)(.)\1{5}|abcdefg|1234567|3namBGewQe"  # The last is from Google's manual.
 
 _FILE_OF_PASSWORDS = (
@@ -84,14 +89,27 @@ def has_token(text: bytes) -> bool:
     >>> has_token(b"Tokens look like ghp_" + b"x" * 36)
     False
     """
-    kinds = (kind for kinds in _TOKENS.values() for kind in kinds if kind.fixed in text)
-    return any(_has_token_of(kind, text) for kind in kinds)
+    words = b" ".join(_long_words(text))
+    if not words:
+        return False
+    # A pattern that begins with text is much faster than the whole one.
+    kinds = [kind for kinds in _TOKENS.values() for kind in kinds if kind.fixed in words]
+    likely = [kind for kind in kinds if re.search(kind.fixed + kind.rest, words)]
+    return any(_has_token_of(kind, text) for kind in likely)
+
+
+def _long_words(text: bytes) -> Iterator[bytes]:
+    """Yield stretches with all words that are long enough, so a list of hashes takes few steps."""
+    mask = text.translate(_AS_MASK)
+    end = 0
+    while (start := mask.find(b"x" * _RANDOM_BYTES, end)) >= 0:
+        space = mask.find(b" ", start + _STRETCH_BYTES)
+        end = space if space >= 0 else len(text)
+        yield text[start:end]
 
 
 def _has_token_of(kind: _Token, text: bytes) -> bool:
     pattern = rb"(?:(?<![\w-])|(?<=\\n))%b%b%b(?![\w-])" % (kind.before, kind.fixed, kind.rest)
-    if not re.search(kind.fixed + kind.rest, text):  # A pattern that begins with text is faster.
-        return False
     return any(_is_random(token) for token in re.findall(pattern, text))
 
 

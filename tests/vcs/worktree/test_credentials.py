@@ -6,8 +6,9 @@ from string import ascii_uppercase
 
 import pytest
 
-from pyvcs.worktree.credentials import assigns_password
+from pyvcs.worktree.credentials import assigns_password, has_token
 from pyvcs.worktree.unwanted_files import is_secret
+from support.counted_work import at_most_steps
 from support.made_up_tokens import made_up_token
 
 AWS = made_up_token("AKIA", 15, ascii_uppercase) + "7"
@@ -36,6 +37,17 @@ def test_a_token_is_a_secret_in_any_text(token):
     for text in ("{}", "Use {}.", 'key="{}"', "https://ann:{}@host/", '"log in:\\n{}\\n"'):
         assert is_secret(b"note.md", text.format(token).encode())
     assert is_secret(b"note.md", token.encode("utf-16"))
+
+
+def test_a_token_is_found_at_any_distance_from_other_long_words():
+    for distance in range(600):
+        text = f"{'a' * 20}{' ' * distance} {AWS} {'b' * distance}"
+        assert has_token(text.encode())
+
+
+def test_a_list_of_hashes_takes_no_step_for_each_of_them():
+    with at_most_steps(5000):
+        assert not has_token(b"".join(b"%040x\n" % number for number in range(10_000)))
 
 
 @pytest.mark.parametrize("prefix", LENGTHS)
