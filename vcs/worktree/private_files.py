@@ -5,9 +5,9 @@ from __future__ import annotations
 import os
 import stat
 import sys
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
-from functools import cached_property
+from functools import cache, cached_property
 from struct import iter_unpack
 from typing import Any
 
@@ -78,11 +78,28 @@ def _with_folders(paths: Iterable[bytes]) -> set[bytes]:
 
 def _unless_open(worktree: Worktree, path: bytes, bits: int) -> Permissions | None:
     """Return the permissions at a path, unless it has all these bits, which is quicker to ask."""
-    with suppress(OSError):
-        status = os.lstat(worktree.absolute(path))
-        if status.st_mode & bits != bits:
-            return Permissions.of(worktree.absolute(path), status)
-    return None
+    try:
+        status = os.lstat(absolute := worktree.absolute(path))
+    except OSError:
+        return None
+    return None if status.st_mode & bits == bits else Permissions.of(absolute, status)
+
+
+def permissions_reader(worktree: Worktree) -> Callable[[bytes], Permissions | None]:
+    """Return a function that asks the disk once for each path, and not below a missing folder.
+
+    A symlink, or what is behind one, has no permissions.
+    """
+    is_folder = cache(worktree.is_folder)
+
+    @cache
+    def permissions_of(path: bytes) -> Permissions | None:
+        status = worktree.status(path) if is_folder(folder_of(path)) else None
+        if status is None or stat.S_ISLNK(status.st_mode):
+            return None
+        return Permissions.of(worktree.absolute(path), status)
+
+    return permissions_of
 
 
 _Record = dict[str, Permissions]
@@ -131,7 +148,8 @@ class LastPermissions:
 
     def record_removed(self, paths: Iterable[bytes]) -> None:
         """Record files that we are about to remove, and their folders."""
-        self._save({path: self._worktree.permissions(path) for path in _with_folders(paths)})
+        permissions_of = permissions_reader(self._worktree)
+        self._save({path: permissions_of(path) for path in _with_folders(paths)})
 
     def record_seen(self, paths: Iterable[bytes]) -> None:
         """Record files that a scan has found, and their folders, since you may delete them.

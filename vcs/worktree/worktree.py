@@ -27,7 +27,6 @@ from pyvcs.objects.tree import folded, is_own_folder
 from pyvcs.paths.path_text import in_quotes
 from pyvcs.paths.tree_paths import folder_of, is_within, join, path_prefixes
 from pyvcs.state.location import FOLDER, is_plain_folder, is_repository
-from pyvcs.state.permissions import Permissions
 from pyvcs.state.private_folders import is_own_home
 from pyvcs.state.trust import REPOSITORY_FOLDERS
 from pyvcs.worktree import disk
@@ -299,13 +298,6 @@ class Worktree:
                 return None
             raise
 
-    def permissions(self, path: bytes) -> Permissions | None:
-        """Return those of a file or folder. A symlink, or what is behind one, has none."""
-        status = self.status(path)
-        if status is None or stat.S_ISLNK(status.st_mode) or not self.is_folder(folder_of(path)):
-            return None
-        return Permissions.of(self.absolute(path), status)
-
     def start_of(self, entry: WorktreeEntry | None, size: int) -> bytes:
         """Return the first bytes of a file, or none if it is missing, unreadable or a symlink."""
         if entry is None or not entry.mode.is_file:
@@ -452,6 +444,9 @@ class Worktree:
             else:
                 descriptor = retry_if_in_use(open_unnoticed, path, os.O_RDONLY | _NOFOLLOW)
                 try:
+                    if may_change:
+                        yield descriptor
+                        return
                     before = os.fstat(descriptor)
                     yield descriptor
                     after = os.fstat(descriptor)

@@ -16,11 +16,12 @@ from stat import S_IRWXG, S_IRWXO, S_ISDIR, S_IWUSR, S_IXGRP, S_IXOTH
 from pyvcs.errors import PyvcsError
 from pyvcs.merge.conflicts.names import may_be_shortened, parse_conflict_name, path_before_aside
 from pyvcs.objects.codec import encode, oid_of
+from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.store.tree_files import Difference
+from pyvcs.objects.store.tree_files import Difference, File
 from pyvcs.paths.tree_paths import folder_of, folders_above, is_within, path_prefixes
 from pyvcs.state.permissions import OWNER_ONLY_FILE, OWNER_ONLY_FOLDER, Permissions
-from pyvcs.worktree.private_files import LastPermissions, is_closed, usual_mode
+from pyvcs.worktree.private_files import LastPermissions, is_closed, permissions_reader, usual_mode
 from pyvcs.worktree.worktree import Worktree
 
 _EMPTY = oid_of(encode(b""))
@@ -38,7 +39,7 @@ class NewPermissions:
         self._worktree = worktree
         self._recorded = recorded or {}
         self._last = LastPermissions(worktree)
-        self._current: dict[bytes, Permissions | None] = {}
+        self._current = permissions_reader(worktree)
         self._sources: dict[bytes, bytes] = {}
         self._renamed_folders: dict[bytes, Permissions | None] = {}
 
@@ -89,9 +90,7 @@ class NewPermissions:
         return recorded and (self._last.of(path) or recorded)
 
     def _now(self, path: bytes, *, is_folder: bool) -> Permissions | None:
-        if path not in self._current:
-            self._current[path] = self._worktree.permissions(path)
-        return _if_kind(self._current[path], is_folder=is_folder)
+        return _if_kind(self._current(path), is_folder=is_folder)
 
     def _for_new(
         self, path: bytes, moved: Permissions | None, *, is_folder: bool
@@ -148,24 +147,32 @@ class NewPermissions:
         """Return the old path of each file that gets the content of another one."""
         changed = [file for file in files if file.before != file.after]
         created = {file.path: file.after for file in changed if file.after and not file.before}
-        arriving = {file.after for file in changed}
+        arriving = {
+            file.path: _content(file.after)
+            for file in changed
+            if file.after and _content(file.after) != _content(file.before)
+        }
+        wanted = set(arriving.values())
         # Only a new path can get a file that is merely similar. Otherwise, we look at equal ones.
-        candidates = changed if created else [file for file in changed if file.before in arriving]
+        candidates = (file for file in changed if created or _content(file.before) in wanted)
         leaving = list(filter(self._may_be_source, candidates))
         removed = {file.path: file.before for file in leaving if file.before and not file.after}
         protected = [file for file in leaving if self._is_protected(file.path)]
         protected.sort(key=self._readers_of, reverse=True)  # Of equal files, the last one counts.
-        by_version = {version: path for path, version in removed.items()}
-        by_version |= {file.before: file.path for file in protected if file.before}
-        sources = {
-            file.path: by_version[file.after] for file in changed if file.after in by_version
-        }
+        by_content = {_content(version): path for path, version in removed.items()}
+        by_content |= {_content(file.before): file.path for file in protected}
+        sources = {path: by_content[each] for path, each in arriving.items() if each in by_content}
         if created and any(file.path in removed for file in protected):
             from pyvcs.merge.tree.renames.detect import detect_renames  # Few updates need it.
 
             with suppress(PyvcsError):  # A damaged old version must not stop the update.
                 sources |= detect_renames(store, removed, created)
         return sources
+
+
+def _content(file: File | None) -> tuple[Oid, bool] | None:
+    """Return a key that stays the same if a file becomes executable."""
+    return file and (file.oid, file.mode.is_file)
 
 
 def _readers(permissions: Permissions) -> tuple[int, int]:

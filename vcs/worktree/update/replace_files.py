@@ -237,15 +237,14 @@ class FileWriter:
         _replace(self._temporary_folders.locate(staged), self._folders.locate(entry.path))
 
     def _stage_file(self, path: bytes, mode: Mode, content: Iterable[bytes]) -> None:
+        is_link = mode is Mode.SYMLINK and self._worktree.has_symlinks
+        target = b"".join(content) if is_link else None
         with self._errors_about(path):
             staged = self._staged[path] = self._names.next_in(self._staging_folder(folder_of(path)))
             name, directory = self._temporary_folders.locate(staged)
-        if mode is Mode.SYMLINK and self._worktree.has_symlinks:
-            target = b"".join(content)
-            with self._errors_about(path):
+            if target is not None:
                 os.symlink(target, name, dir_fd=directory)
-            return
-        with self._errors_about(path):
+                return
             descriptor = _create_file((name, directory), mode, self._permissions.of_file(path))
         try:
             for piece in content:

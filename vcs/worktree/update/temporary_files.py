@@ -16,7 +16,7 @@ from itertools import count
 from stat import S_ISDIR
 
 from pyvcs.objects.backends.base import Backend
-from pyvcs.paths.tree_paths import folders_above, join
+from pyvcs.paths.tree_paths import folder_of, folders_above, join
 from pyvcs.state.location import TEMPORARY_KEY
 from pyvcs.worktree.disk import is_reachable
 from pyvcs.worktree.worktree import Worktree
@@ -36,7 +36,8 @@ class TemporaryNames:
     def reserve_beside(self, paths: Iterable[bytes]) -> None:
         """Record the nearest folder that exists above each path, before you create anything."""
         is_folder = cache(self._worktree.is_folder)
-        folders = {next(filter(is_folder, folders_above(path))) for path in paths}
+        one_per_folder = {folder_of(path): path for path in paths}.values()
+        folders = {next(filter(is_folder, folders_above(path))) for path in one_per_folder}
         if folders:
             self._backend.append(TEMPORARY_KEY, b"\0".join([self._prefix, *sorted(folders)]), at=0)
 

@@ -10,6 +10,7 @@ from stat import S_IMODE
 
 import pytest
 
+from support.counted_work import counted_calls
 from support.failing_writes import tried
 from support.terminals.terminal import Terminal
 
@@ -151,6 +152,10 @@ def pair(tmp_path: Path) -> tuple[Terminal, Terminal]:
     [
         ("mv pay wage && echo more >> wage", "wage", "640"),
         ("mv pay site/page", "site site/page", "755 640"),
+        ("mv pay site/page && chmod +x site/page", "site/page", "750"),
+        ("mv pay x && mv site/page pay && mv x site/page", "pay site/page", "640 640"),
+        ("mv diary/2027/may site/page", "site/page", "600"),
+        ("mv pay site/page && rm -r diary", "site/page", "640"),
         ("cp pay pay.1 && echo new > pay", "pay pay.1", "640 640"),
         ("mv diary journal", "journal journal/2027 journal/2027/may", "700 755 600"),
         ("mv diary journal && echo more >> journal/2027/may", "journal", "700"),
@@ -158,6 +163,7 @@ def pair(tmp_path: Path) -> tuple[Terminal, Terminal]:
         ("mv diary/2027/may site/", "site site/may", "755 600"),
         ("mv diary/2027 site/", "site site/2027/may", "755 600"),
         # These have nothing to do with what is closed.
+        ("rm pay && echo new > site/page", "site/page", "644"),
         ("mv site www", "www www/page", "755 644"),
         ("rm -r pay diary && mkdir new && seq 7 > new/a && touch new/b", "new new/a", "755 644"),
         ("mv diary/2027/may diary/may", "diary diary/may", "700 644"),
@@ -191,6 +197,17 @@ def test_a_group_can_still_read_the_files_of_its_renamed_folder(
     do(there, f"mv site www; {COMMIT}")
     do(here, "chmod 750 site; pyvcs pull")
     assert modes(here, "www www/page") == "750 644"
+
+
+def test_a_switch_looks_at_a_folder_once_and_not_for_each_of_its_files(here: Terminal) -> None:
+    here.commit("many", {f"a/b/{number}": f"{number}\n" for number in range(100)})
+    with counted_calls() as leaving:
+        here.run("switch", "main")
+    with counted_calls() as arriving:
+        here.run("switch", "later")
+    assert leaving["permissions_of"] >= 100 > leaving["_is_protected"]
+    assert leaving["is_folder"] < 150  # The plan asks once for each file.
+    assert arriving["permissions_of"] >= 100 > arriving["listed_status"]
 
 
 def readable_by_all(folder: Path) -> set[bytes]:
