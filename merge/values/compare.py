@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Sequence
 
-from pyvcs.errors import CannotWrite, InvalidDocument, Refused
+from pyvcs.errors import CannotWrite, InvalidDocument, PathUnknown, Refused
 from pyvcs.merge.file_format import format_of, is_binary
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.rules.rules import declared_key
@@ -83,13 +83,7 @@ class Selection:
         self.changes = list(by_place.values())
 
     def undone(self) -> bytes:
-        r"""Return the later version without the changes. Raises Refused if that needs a guess.
-
-        >>> old, new, pointers = b"id,zip,n\na,008,1\n", b"id,zip,n\na,8,2\n", ["/*/zip"]
-        >>> versions = compare(b"t.csv", old, new, FileRules(), selected=pointers)
-        >>> Selection(b"t.csv", versions, pointers).undone()
-        b'id,zip,n\na,008,2\n'
-        """
+        """Return the later version without the changes. Raises Refused if that needs a guess."""
         if tied := self.versions.linked(self.changes):
             raise Refused(
                 f"in {display(self.path)}, a rule ties {_listed(tied)} to your selection",
@@ -97,6 +91,21 @@ class Selection:
                 python="pass a list of pointers that selects it, too",
             )
         return without(self.path, self.versions, self.changes)
+
+
+def take(
+    path: bytes, pointers: Sequence[str], *, source: bytes, into: bytes, rules: FileRules
+) -> tuple[bytes, list[Change]]:
+    r"""Return `into` with the selected values of `source`, and the changes that this takes back.
+
+    >>> old, new = b"id,zip,n\na,008,1\n", b"id,zip,n\na,8,2\n"
+    >>> take(b"t.csv", ["/*/zip"], source=old, into=new, rules=FileRules())[0]
+    b'id,zip,n\na,008,2\n'
+    """
+    selection = Selection(path, compare(path, source, into, rules, selected=pointers), pointers)
+    if selection.unfit:
+        raise PathUnknown(f"{display(path)} has nothing at {on_one_line(selection.unfit[0])}")
+    return selection.undone() if selection.changes else into, selection.changes
 
 
 def without(path: bytes, versions: Comparison, changes: Collection[Change]) -> bytes:

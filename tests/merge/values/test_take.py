@@ -1,4 +1,4 @@
-"""An undo gives the selected values their old text, changes no other byte, and never guesses."""
+"""`take` gives the selected values their old text, changes no other byte, and never guesses."""
 
 from __future__ import annotations
 
@@ -10,16 +10,8 @@ import pytest
 from pyvcs.errors import InvalidDocument, PathUnknown, Refused, Usage
 from pyvcs.merge.json.value_rules import NO_RULES
 from pyvcs.merge.rules.rules_file import rules_from
-from pyvcs.merge.values.compare import Selection, compare
+from pyvcs.merge.values.compare import take
 from support.sample_sizes import sweep
-
-
-def take(path, pointers, *, source, into, rules):
-    """Return `into` with the selected values of `source`, and the changes that this takes back."""
-    selection = Selection(path, compare(path, source, into, rules, selected=pointers), pointers)
-    if selection.unfit:
-        raise PathUnknown(f"nothing at {selection.unfit[0]}")
-    return selection.undone() if selection.changes else into, selection.changes
 
 
 def restored(name, old, new, *pointers, rule="", at=""):
