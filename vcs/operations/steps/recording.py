@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 from collections.abc import Iterable, Mapping
 
 from pyvcs.conflicts.open_conflicts import (
@@ -40,11 +41,12 @@ def warn_of_secrets(replica: Replica, scan: WorktreeScan, changes: list[ChangedF
 
 def check_no_markers_left(replica: Replica, contents: Contents) -> None:
     """Raise Refused if the content to record for a file still has its conflict markers."""
+    worktree = functools.cache(lambda: replica.worktree)  # A bare repository has none.
     for path, content in contents.items():
         if isinstance(content, bytes):
             check_no_markers(replica, path, content)
         elif isinstance(content, WorktreeEntry):
-            check_no_markers_on_disk(replica, content)
+            check_no_markers_on_disk(replica, worktree(), content)
 
 
 def update_cache(cache: StatCache, recorded: Mapping[bytes, object], files: Changes) -> None:
