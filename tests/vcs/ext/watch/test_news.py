@@ -26,7 +26,10 @@ from support.replication.servers import new_token, serving
 from support.terminals.terminal import Terminal
 from support.waiting import wait_until
 
-pytestmark = [pytest.mark.slow, pytest.mark.posix]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.skipif(sys.platform != "linux", reason="it needs /proc"),
+]
 
 SSH = """\
 #!/bin/sh
@@ -145,11 +148,11 @@ def logins(there: Terminal) -> list[int]:
 
 def signal_logins(there: Terminal, number: int) -> None:
     """Send a signal to the far end of each connection that is still open."""
-    listed = subprocess.check_output(["ps", "-eo", "pid=,ppid=,args="], text=True).splitlines()
-    for pid, parent, command in (line.split(maxsplit=2) for line in listed):
-        if "serve" in command and {int(pid), int(parent)} & set(logins(there)):
-            with suppress(ProcessLookupError):
-                os.kill(int(pid), number)
+    for path in Path("/proc").glob("[0-9]*/stat"):
+        with suppress(OSError):
+            pid, parent = int(path.parent.name), int(path.read_text().rpartition(")")[2].split()[1])
+            if {pid, parent} & set(logins(there)):
+                os.kill(pid, number)
 
 
 def expect_commit(writer: Terminal, reader: Terminal, name: str) -> None:
