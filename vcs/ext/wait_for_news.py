@@ -23,7 +23,7 @@ from pyvcs.find_replica import open_replica
 from pyvcs.operations.remotes.other_machines import SUMMARY_KEYS, note_summaries, summaries_to_send
 from pyvcs.replica import Replica
 from pyvcs.state.location import REFS_KEY, RepositoryLocation
-from pyvcs.state.remote import LocalPath
+from pyvcs.state.remote import LocalPath, parse_remote
 from pyvcs.sync.peer.news_line import CannotWait
 from pyvcs.sync.peer.peers import PEERS_KEY
 from pyvcs.sync.protocol.messages import MAX_WAIT_SECONDS, News
@@ -52,7 +52,14 @@ def news_of(replica: Replica, *, may_write: bool) -> News:
     return News(mark_of(replica, with_peers=may_write), blake3(summaries).digest(), summaries)
 
 
-def local_folder(directory: str | None) -> str:
+def folder_to_follow(replica: Replica) -> str:
+    """Return the folder that shows each change of a repository. Raises CannotWait if none does."""
+    # The folder of a bucket is only a cache.
+    is_local = isinstance(parse_remote(replica.address or "."), LocalPath)
+    return _local_folder(replica.directory if is_local else None)
+
+
+def _local_folder(directory: str | None) -> str:
     """Return the real path of a repository's folder. Raises CannotWait unless its disk is ours."""
     folder = directory and os.path.realpath(directory)
     if not folder or any(mount.is_shared for mount in mounts_of(folder)):
@@ -118,11 +125,11 @@ class FolderChanges(events.FileSystemEventHandler):
 
 
 class WaitingServer:
-    """Answers the requests `News` of one client over ssh. Raises CannotWait for a network disk."""
+    """Answers the requests `News` of one client over ssh. Raises like `folder_to_follow`."""
 
     def __init__(self, address: str, *, may_write: bool) -> None:
         self._address, self._may_write = address, may_write
-        folder = local_folder(open_replica(address).directory)
+        folder = folder_to_follow(open_replica(address))
         self.changes = FolderChanges(folder, partial(file_versions, folder))
         self._news = News()
 
@@ -150,10 +157,10 @@ class FolderLine:
         self._remote = remote
         look: Callable[[], object]
         if remote.is_storage_now():
-            folder = local_folder(remote.address)
+            folder = _local_folder(remote.address)
             look = partial(_segments, folder)
         else:
-            folder = local_folder(os.fsdecode(RepositoryLocation.at(remote.address).folder))
+            folder = _local_folder(os.fsdecode(RepositoryLocation.at(remote.address).folder))
             look = partial(file_versions, folder, NEWS_KEYS)
         self._changes = FolderChanges(folder, look)
 

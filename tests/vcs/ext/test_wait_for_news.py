@@ -17,6 +17,7 @@ from pyvcs.errors import ConnectionLost, Refused
 from pyvcs.ext import wait_for_news
 from pyvcs.ext.serve_stdio import serve_stdio
 from pyvcs.ext.wait_for_news import FolderChanges, FolderLine, WaitingServer
+from pyvcs.find_replica import create_replica
 from pyvcs.replica import Replica
 from pyvcs.state.remote import LocalPath
 from pyvcs.sync.peer.channel import Channel
@@ -26,6 +27,7 @@ from pyvcs.sync.protocol.messages import EndOfMessage, News
 from pyvcs.sync.protocol.session import Role, SyncSession
 from pyvcs.sync.transfer.send import hello
 from pyvcs.worktree.mounts import Mount
+from support.replication.moto_service import moto_bucket
 from support.terminals.terminal import Terminal
 
 
@@ -138,3 +140,12 @@ def test_a_hangup_ends_the_wait(here, server, tmp_path) -> None:
     with open(incoming, "rb"), open(tmp_path / "out", "wb") as out, ThreadPoolExecutor() as pool:
         assert pool.submit(serve_stdio, here.folder, incoming, out.fileno()).result(30) is None
     assert session.receive((tmp_path / "out").read_bytes())[1] == last
+
+
+@pytest.mark.slow
+def test_a_bucket_behind_ssh_lets_clients_poll(tmp_path, monkeypatch) -> None:
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
+    address = moto_bucket().address()
+    create_replica(address, branch="main", bare=True)
+    with pytest.raises(CannotWait, match="unnoticed"):
+        WaitingServer(address, may_write=True)

@@ -21,12 +21,11 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.types import Receive, Scope, Send
 
-from pyvcs.bucket.bucket_repository import BucketReplica
 from pyvcs.errors import ConnectionLost, PyvcsError
 from pyvcs.ext.server.access import Access, AdmittedClient
 from pyvcs.ext.server.request import read_body
 from pyvcs.ext.server.request_log import event_of
-from pyvcs.ext.wait_for_news import file_versions, local_folder, news_of
+from pyvcs.ext.wait_for_news import file_versions, folder_to_follow, news_of
 from pyvcs.operations.remotes.other_machines import note_summaries
 from pyvcs.state.machine_summaries import MAX_SUMMARY_BYTES
 from pyvcs.sync.peer.news_line import CannotWait
@@ -183,8 +182,7 @@ class NewsEndpoint:
         return _Answer(hello(replica), news_of(replica, may_write=may_write), time.monotonic())
 
     def _find_folder(self) -> str:
-        replica = self._access.open_replica()
-        return local_folder(None if isinstance(replica, BucketReplica) else replica.directory)
+        return folder_to_follow(self._access.open_replica())
 
     def _note(self, client: AdmittedClient, summaries: bytes) -> None:
         replica = self._access.open_replica()
