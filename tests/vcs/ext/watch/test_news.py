@@ -80,6 +80,16 @@ gossip._REST_ROUNDS = 12
 """
 """Neither a rest nor a wait without news takes its real minute."""
 
+STALLING_SYNCS = """
+def sync(*args, real=background.sync, **named):
+    while os.path.exists("../stalled"):
+        os.write(1, b"w")
+        time.sleep(0.1)
+    return real(*args, **named)
+
+background.sync = sync
+"""
+
 
 @dataclass(frozen=True)
 class Watcher:
@@ -164,6 +174,10 @@ def has(terminal: Terminal, name: str) -> bool:
     return name in terminal.run("log", "--name-only", "main").out
 
 
+def seen_ms(here: Terminal) -> int:
+    return max(each.seen_ms for each in recorded_states(Replica.open(here.folder).backend))
+
+
 @pytest.fixture(params=["ssh", "http", "folder"])
 def here(request: pytest.FixtureRequest, there: Terminal) -> Iterator[Terminal]:
     if request.param != "http":
@@ -189,15 +203,22 @@ def test_a_rest_ends_for_a_commit_there_and_for_an_edit_here(
 
 @pytest.mark.parametrize("here", ["ssh", "http"], indirect=True)
 def test_the_round_after_a_rest_records_the_contact_without_a_sync(here: Terminal) -> None:
-    def seen() -> int:
-        return max(each.seen_ms for each in recorded_states(Replica.open(here.folder).backend))
-
     with counting(here, changes=SHORT_WAITS) as watcher:
         watcher.wait_for("y")
         wait_until(lambda: watcher.letters().rpartition("y")[2].count("r") > 5, "quiet rounds")
         syncs, now_ms = watcher.letters().count("y"), 1000 * time.time()
-        wait_until(lambda: seen() > now_ms, "a later contact")
+        wait_until(lambda: seen_ms(here) > now_ms, "a later contact")
         assert watcher.letters().count("y") == syncs
+
+
+def test_news_that_a_slow_sync_has_not_brought_yet_is_not_up_to_date(there: Terminal) -> None:
+    here = clone(there)
+    with resting(here, changes=STALLING_SYNCS) as watcher:
+        there.folder.with_name("stalled").touch()
+        before_ms = 1000 * time.time()
+        there.commit("large", {"large": "1\n"})
+        wait_until(lambda: watcher.letters().partition("w")[2].count("r") > 2, "further rounds")
+        assert seen_ms(here) <= before_ms
 
 
 @pytest.mark.parametrize("option", ["--pull", "--no-commit"])
