@@ -238,7 +238,8 @@ def test_a_watcher_that_commits_nothing_rests(there: Terminal, option: str) -> N
 def test_the_library_hears_of_saves_on_both_sides(
     here: Terminal, there: Terminal, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setenv("PYVCS_SSH", here.environ["PYVCS_SSH"])
+    for variable in "PYVCS_SSH", "PATH":  # The far end needs our pyvcs.
+        monkeypatch.setenv(variable, here.environ[variable])
     monkeypatch.setattr(gossip.Random, "uniform", lambda *_: 10**6)  # It never polls again.
     repository, changed = pyvcs.Repository.open(here.folder), []
     with watch(repository, every=0.02, on_change=changed.extend):
