@@ -22,7 +22,7 @@ from pyvcs.errors import ConnectionLost
 from pyvcs.find_replica import open_replica
 from pyvcs.operations.remotes.other_machines import SUMMARY_KEYS, note_summaries, summaries_to_send
 from pyvcs.replica import Replica
-from pyvcs.state.location import REFS_KEY, RepositoryLocation
+from pyvcs.state.location import FOLDER, FORMAT_KEY, REFS_KEY, RepositoryLocation
 from pyvcs.state.remote import LocalPath, parse_remote
 from pyvcs.sync.peer.news_line import CannotWait
 from pyvcs.sync.peer.peers import PEERS_KEY
@@ -75,6 +75,18 @@ def file_versions(folder: str, names: Iterable[str] = (*NEWS_KEYS, *SUMMARY_KEYS
             stat = os.lstat(os.path.join(folder, name))
             versions[name] = (stat.st_ino, stat.st_size, stat.st_mtime_ns)
     return versions
+
+
+def folder_state(remote: LocalPath) -> object:
+    """Return a value that changes when a repository or plain folder comes, goes or gets commits."""
+    found: list[object] = []
+    for folder in remote.address, os.path.join(remote.address, os.fsdecode(FOLDER)):
+        # To open a folder makes a network disk ask its server again.
+        with suppress(OSError), os.scandir(folder):
+            found.append(file_versions(folder, (FORMAT_KEY, *NEWS_KEYS)))
+    with suppress(OSError):  # Some disks keep no time for folders.
+        found.append(set(os.listdir(os.path.join(remote.address, SEGMENTS))))
+    return found
 
 
 class FolderChanges(events.FileSystemEventHandler):
@@ -155,14 +167,10 @@ class FolderLine:
 
     def __init__(self, remote: LocalPath) -> None:
         self._remote = remote
-        look: Callable[[], object]
-        if remote.is_storage_now():
-            folder = _local_folder(remote.address)
-            look = partial(_segments, folder)
-        else:
-            folder = _local_folder(os.fsdecode(RepositoryLocation.at(remote.address).folder))
-            look = partial(file_versions, folder, NEWS_KEYS)
-        self._changes = FolderChanges(folder, look)
+        folder = remote.address
+        if not remote.is_storage_now():
+            folder = os.fsdecode(RepositoryLocation.at(folder).folder)
+        self._changes = FolderChanges(_local_folder(folder), partial(folder_state, remote))
 
     def wait(self) -> bool:
         """Return True once it has changed since the last call, or at once in the first one.
@@ -177,10 +185,3 @@ class FolderLine:
     def close(self) -> None:
         """Stop listening, and end a running `wait`. Any thread may call this."""
         self._changes.close()
-
-
-def _segments(folder: str) -> set[str]:
-    """Return the names of the segments in a plain folder. Some disks keep no time for folders."""
-    with suppress(FileNotFoundError):
-        return set(os.listdir(os.path.join(folder, SEGMENTS)))
-    return set()

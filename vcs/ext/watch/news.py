@@ -9,7 +9,6 @@ Invariant.   News only says when to sync. Whatever happens to a line, its remote
 
 from __future__ import annotations
 
-import os
 import sys
 import time
 from collections.abc import Callable
@@ -19,14 +18,19 @@ from threading import Event, Thread
 from watchdog.events import FileSystemEvent
 
 from pyvcs.errors import PyvcsError
-from pyvcs.ext.wait_for_news import NEWS_KEYS, FolderChanges, FolderLine, file_versions
+from pyvcs.ext.wait_for_news import (
+    NEWS_KEYS,
+    FolderChanges,
+    FolderLine,
+    file_versions,
+    folder_state,
+)
 from pyvcs.operations.remotes.other_machines import SUMMARY_KEYS
 from pyvcs.replica import Replica
 from pyvcs.state.config import user_path
-from pyvcs.state.location import FOLDER, FORMAT_KEY, TOKENS_KEY
+from pyvcs.state.location import TOKENS_KEY
 from pyvcs.state.remote import LocalPath, Remote
 from pyvcs.sync.peer.news_line import SILENT_SECONDS, CannotWait, NewsLine
-from pyvcs.sync.storage.segment import SEGMENTS
 
 MAX_QUIET_SECONDS = 60 * 60.0
 """After this time, a heard remote gets a sync anyway, and one that couldn't wait is asked again."""
@@ -84,6 +88,11 @@ class Contact:
         return self.is_heard or isinstance(self._remote, LocalPath)
 
     @property
+    def needs_looks(self) -> bool:
+        """Whether `has_news` would notice a change there, but no event would say so."""
+        return self.is_followed and not self.is_heard
+
+    @property
     def needs_polling(self) -> bool:
         """Whether it needs a sync even without a sign of a change."""
         limit = self._rest if isinstance(self._remote, LocalPath) else MAX_QUIET_SECONDS
@@ -91,7 +100,7 @@ class Contact:
 
     def has_news(self) -> bool:
         """Return whether the remote has changed since the last sync began."""
-        return self._was_told or _look_at(self._remote) != self._folder_state
+        return self._was_told or self._look() != self._folder_state
 
     def has_changed(self, our_state: object) -> bool:
         """Return whether it is followed, and either side has changed since the last sync began."""
@@ -100,7 +109,7 @@ class Contact:
     def note_start(self, our_state: object) -> None:
         """Call this before a sync, so that a change during it leads to another one."""
         self._was_told, self._synced_at = False, time.time()
-        self._our_state, self._folder_state = our_state, _look_at(self._remote)
+        self._our_state, self._folder_state = our_state, self._look()
 
     def listen(self, new_line: Callable[[], Line]) -> None:
         """Begin to listen, unless we do already, or the last line has just failed."""
@@ -124,6 +133,9 @@ class Contact:
         if line is not None:
             line.close()
 
+    def _look(self) -> object:
+        return folder_state(self._remote) if isinstance(self._remote, LocalPath) else None
+
     def _hear(self, line: Line) -> None:
         started_at, pause = time.time(), 0.0
         try:
@@ -144,20 +156,6 @@ class Contact:
             if self._line is line:
                 self._retry_at, self._retry_seconds, self._line = time.time(), pause, None
                 self._wake.set()
-
-
-def _look_at(remote: Remote) -> object:
-    """Return a value that changes when a folder comes, goes, or gets commits. Others have None."""
-    if not isinstance(remote, LocalPath):
-        return None
-    found: list[object] = []
-    for folder in remote.address, os.path.join(remote.address, os.fsdecode(FOLDER)):
-        # To open a folder makes a network disk ask its server again.
-        with suppress(OSError), os.scandir(folder):
-            found.append(file_versions(folder, (FORMAT_KEY, *NEWS_KEYS)))
-    with suppress(OSError):  # Some disks keep no time for folders.
-        found.append(set(os.listdir(os.path.join(remote.address, SEGMENTS))))
-    return found
 
 
 class OwnChanges(FolderChanges):

@@ -43,7 +43,7 @@ exec sh -c "$2"
 COUNTING_WATCHER = """
 import os, signal, time
 from pyvcs.cli.main import main
-from pyvcs.ext.watch import background, file_events, gossip, news, watcher
+from pyvcs.ext.watch import background, file_events, gossip, news, pace, watcher
 from pyvcs.queries.worktree_scan import WorktreeScan
 
 def count(owner, name, letter):
@@ -56,9 +56,9 @@ def end_suspend(*_, now=time.time):
 count(watcher.Watcher, "run_round", b"r")
 count(background, "sync", b"y")
 count(WorktreeScan, "__init__", b"s")
-count(gossip.Gossip, "_look_seconds", b".")
+count(pace.Pace, "_look_seconds", b".")
 signal.signal(signal.SIGUSR1, end_suspend)
-gossip._REST_ROUNDS = gossip._REST_SECONDS = 10**6
+pace._REST_ROUNDS = pace._REST_SECONDS = 10**6
 file_events.MAX_SCAN_AGE_MS *= 1000
 {changes}
 main()
@@ -76,7 +76,7 @@ def wait(self, asked=set(), real=news.NewsLine.wait):
     return real(self)
 
 news.NewsLine.wait = wait
-gossip._REST_ROUNDS = 12
+pace._REST_ROUNDS = 12
 """
 """Neither a rest nor a wait without news takes its real minute."""
 
@@ -238,11 +238,9 @@ def test_a_watcher_that_commits_nothing_rests(there: Terminal, option: str) -> N
 def test_the_library_hears_of_saves_on_both_sides(
     here: Terminal, there: Terminal, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    for variable in "PYVCS_SSH", "PATH":  # The far end needs our pyvcs.
-        monkeypatch.setenv(variable, here.environ[variable])
     monkeypatch.setattr(gossip.Random, "uniform", lambda *_: 10**6)  # It never polls again.
     repository, changed = pyvcs.Repository.open(here.folder), []
-    with watch(repository, every=0.02, on_change=changed.extend):
+    with here.inside(), watch(repository, every=0.02, on_change=changed.extend):
         for name in "one", "two":
             there.commit(name, {name: "1\n"})
             wait_until(lambda name=name: name in changed, "their commit")
