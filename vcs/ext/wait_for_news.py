@@ -18,13 +18,12 @@ from blake3 import blake3
 from watchdog import events
 from watchdog.observers import Observer
 
-from pyvcs.errors import ConnectionLost
+from pyvcs.errors import CannotWait, ConnectionLost
 from pyvcs.find_replica import open_replica
 from pyvcs.operations.remotes.other_machines import SUMMARY_KEYS, note_summaries, summaries_to_send
 from pyvcs.replica import Replica
 from pyvcs.state.location import FOLDER, FORMAT_KEY, REFS_KEY, RepositoryLocation
 from pyvcs.state.remote import LocalPath, parse_remote
-from pyvcs.sync.peer.news_line import CannotWait
 from pyvcs.sync.peer.peers import PEERS_KEY
 from pyvcs.sync.protocol.messages import MAX_WAIT_SECONDS, News
 from pyvcs.sync.protocol.ref_digest import digest_of, named_refs

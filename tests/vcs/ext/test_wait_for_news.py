@@ -13,7 +13,7 @@ from pathlib import Path, PurePosixPath
 
 import pytest
 
-from pyvcs.errors import ConnectionLost, Refused
+from pyvcs.errors import CannotWait, ConnectionLost, Refused
 from pyvcs.ext import wait_for_news
 from pyvcs.ext.serve_stdio import serve_stdio
 from pyvcs.ext.wait_for_news import FolderChanges, FolderLine, WaitingServer
@@ -21,7 +21,6 @@ from pyvcs.find_replica import create_replica
 from pyvcs.replica import Replica
 from pyvcs.state.remote import LocalPath
 from pyvcs.sync.peer.channel import Channel
-from pyvcs.sync.peer.news_line import CannotWait
 from pyvcs.sync.peer.transports.local import LocalTransport
 from pyvcs.sync.protocol.messages import EndOfMessage, News
 from pyvcs.sync.protocol.session import Role, SyncSession

@@ -21,14 +21,13 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.types import Receive, Scope, Send
 
-from pyvcs.errors import ConnectionLost, PyvcsError
+from pyvcs.errors import CannotWait, ConnectionLost, PyvcsError
 from pyvcs.ext.server.access import Access, AdmittedClient
 from pyvcs.ext.server.request import read_body
 from pyvcs.ext.server.request_log import event_of
 from pyvcs.ext.wait_for_news import file_versions, folder_to_follow, news_of
 from pyvcs.operations.remotes.other_machines import note_summaries
 from pyvcs.state.machine_summaries import MAX_SUMMARY_BYTES
-from pyvcs.sync.peer.news_line import CannotWait
 from pyvcs.sync.peer.transports.base import MEDIA_TYPE
 from pyvcs.sync.protocol.messages import MAX_WAIT_SECONDS, EndOfMessage, Hello, News, failure_of
 from pyvcs.sync.protocol.session import Role, SyncSession

@@ -17,7 +17,7 @@ from threading import Event, Thread
 
 from watchdog.events import FileSystemEvent
 
-from pyvcs.errors import PyvcsError
+from pyvcs.errors import CannotWait, PyvcsError
 from pyvcs.ext.wait_for_news import (
     NEWS_KEYS,
     FolderChanges,
@@ -30,7 +30,7 @@ from pyvcs.replica import Replica
 from pyvcs.state.config import user_path
 from pyvcs.state.location import TOKENS_KEY
 from pyvcs.state.remote import LocalPath, Remote
-from pyvcs.sync.peer.news_line import SILENT_SECONDS, CannotWait, NewsLine
+from pyvcs.sync.peer.news_line import SILENT_SECONDS, NewsLine
 
 MAX_QUIET_SECONDS = 60 * 60.0
 """After this time, a heard remote gets a sync anyway, and one that couldn't wait is asked again."""

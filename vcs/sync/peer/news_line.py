@@ -16,6 +16,7 @@ from dataclasses import replace
 from threading import Event, Lock
 
 from pyvcs.errors import (
+    CannotWait,
     ConnectionLost,
     InvalidToken,
     NotARepository,
@@ -41,14 +42,6 @@ _MIN_CUT_SECONDS = 5.0
 
 _MIN_QUIET_SECONDS = 1.0
 """A wait without news takes at least this long, so that no server can keep us busy."""
-
-
-class CannotWait(Refused):
-    """The remote can't tell when it changes, so sync with it at intervals.
-
-    It may run 1.0.0rc6, serve a bucket, or refuse a login that can't show a prompt. Don't ask again
-    soon, because a host may ban us for refused logins.
-    """
 
 
 class NewsLine:

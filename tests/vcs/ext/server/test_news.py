@@ -11,11 +11,12 @@ import pytest
 
 from pyvcs import Repository
 from pyvcs.api.repository import replica_of
+from pyvcs.errors import CannotWait
 from pyvcs.ext.server import create_app, news_endpoint, revoke_token, run
 from pyvcs.ext.server.news_endpoint import WaitingRoom
 from pyvcs.replica import Replica
 from pyvcs.state.remote import Http
-from pyvcs.sync.peer.news_line import CannotWait, NewsLine
+from pyvcs.sync.peer.news_line import NewsLine
 from pyvcs.sync.peer.transports.base import MEDIA_TYPE
 from pyvcs.sync.protocol.messages import EndOfMessage, Failure, News
 from pyvcs.sync.protocol.session import Role, SyncSession

@@ -12,14 +12,14 @@ from pathlib import Path
 import pytest
 import trustme
 
-from pyvcs.errors import ConnectionLost
+from pyvcs.errors import CannotWait, ConnectionLost
 from pyvcs.operations.remotes.other_machines import alarms, summaries_to_send
 from pyvcs.replica import Replica
 from pyvcs.state.remote import Http, Remote, Ssh
 from pyvcs.state.watcher import WATCHER
 from pyvcs.sync.peer import news_line
 from pyvcs.sync.peer.channel import Channel
-from pyvcs.sync.peer.news_line import CannotWait, NewsLine
+from pyvcs.sync.peer.news_line import NewsLine
 from pyvcs.sync.peer.push_rules import ALL_RIGHTS, READ_ONLY
 from pyvcs.sync.peer.transports import pipe
 from support.people import commit, new_repository, root_of
