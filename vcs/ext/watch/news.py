@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import sys
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import closing, suppress
 from threading import Event, Thread
 
@@ -39,6 +39,9 @@ _MIN_LINE_SECONDS, _FIRST_RETRY_SECONDS = 10.0, 1.0
 """Each line that breaks sooner doubles the pause before the next one, which costs a login."""
 
 _MIN_SUSPEND_SECONDS = 5.0
+
+_MAX_GOODBYE_SECONDS = 10.0
+"""How long a watcher that has failed waits for remotes. It must exit, so that it can restart."""
 
 _OWN_KEYS = (*NEWS_KEYS, *SUMMARY_KEYS, TOKENS_KEY, "config", "hooks")
 """What commands, servers and lines write when they leave work for a round."""
@@ -143,9 +146,10 @@ class Contact:
                 while self._line is line:
                     has_news = line.wait()
                     if self._line is line:
-                        self._heard_line, self.heard_at = line, time.time()
-                        if has_news:
+                        if has_news:  # first, or a round could take this for "nothing new"
                             self._was_told = True
+                        self.heard_at, self._heard_line = time.time(), line
+                        if has_news:
                             self._wake.set()
         except CannotWait:
             pause = MAX_QUIET_SECONDS
@@ -156,6 +160,24 @@ class Contact:
             if self._line is line:
                 self._retry_at, self._retry_seconds, self._line = time.time(), pause, None
                 self._wake.set()
+
+
+def send_summaries(lines: Sequence[Line], stop: Event) -> None:
+    """Let new lines tell their remotes how the machines are, and close them. `stop` ends it."""
+
+    def send(line: Line) -> None:
+        with suppress(PyvcsError, OSError):
+            line.wait()  # The first one carries the summaries, and is answered at once.
+
+    threads = [Thread(target=send, args=(line,), daemon=True) for line in lines]
+    deadline = time.monotonic() + _MAX_GOODBYE_SECONDS
+    for thread in threads:
+        thread.start()
+    for thread in threads:
+        while thread.is_alive() and not stop.is_set() and time.monotonic() < deadline:
+            thread.join(0.05)
+    for line in lines:
+        line.close()
 
 
 class OwnChanges(FolderChanges):

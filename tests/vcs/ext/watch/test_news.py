@@ -12,6 +12,7 @@ from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
+from random import Random
 
 import pytest
 
@@ -20,11 +21,12 @@ from pyvcs.ext.watch import gossip, watch
 from pyvcs.operations.remotes.other_machines import alarms
 from pyvcs.replica import Replica
 from pyvcs.state.remote_state import recorded_states
+from pyvcs.state.watcher import ALIVE_KEY
 from pyvcs.sync.peer.peers import list_peers
 from support.real_release import unpack_release
 from support.replication.servers import new_token, serving
 from support.terminals.terminal import Terminal
-from support.waiting import wait_until
+from support.waiting import PATIENCE_SECONDS, wait_until
 
 pytestmark = [
     pytest.mark.slow,
@@ -75,10 +77,15 @@ def wait(self, asked=set(), real=news.NewsLine.wait):
     asked.add(self)
     return real(self)
 
+def look_seconds(self, signs, real=pace.Pace._look_seconds):
+    if os.path.exists("../short"):
+        self.rest_seconds = 0.2
+    return real(self, signs)
+
 news.NewsLine.wait = wait
-pace._REST_ROUNDS = 12
+pace.Pace._look_seconds = look_seconds
 """
-"""Neither a rest nor a wait without news takes its real minute."""
+"""A wait without news doesn't take its real minute. Nor does a rest, once `short` exists."""
 
 STALLING_SYNCS = """
 def sync(*args, real=background.sync, **named):
@@ -203,10 +210,9 @@ def test_a_rest_ends_for_a_commit_there_and_for_an_edit_here(
 
 @pytest.mark.parametrize("here", ["ssh", "http"], indirect=True)
 def test_the_round_after_a_rest_records_the_contact_without_a_sync(here: Terminal) -> None:
-    with counting(here, changes=SHORT_WAITS) as watcher:
-        watcher.wait_for("y")
-        wait_until(lambda: watcher.letters().rpartition("y")[2].count("r") > 5, "quiet rounds")
+    with resting(here, changes=SHORT_WAITS) as watcher:
         syncs, now_ms = watcher.letters().count("y"), 1000 * time.time()
+        here.folder.with_name("short").touch()
         wait_until(lambda: seen_ms(here) > now_ms, "a later contact")
         assert watcher.letters().count("y") == syncs
 
@@ -255,7 +261,7 @@ def test_a_stick_may_come_and_go(there: Terminal, tmp_path: Path) -> None:
     here = clone(there, str(stick))
     with resting(here) as watcher:
         shutil.copytree(stick, away)
-        shutil.rmtree(stick)
+        shutil.rmtree(stick.rename(tmp_path / "gone"))  # all at once, or a sync would refill it
         wait_until(lambda: "nothing to sync with" in here.run("status").out, "the warning")
         here.write("ours", "1\n")
         wait_until(lambda: has(here, "ours"), "a commit")
@@ -318,6 +324,87 @@ def test_a_machine_that_nobody_can_call_says_that_it_holds_a_file(there: Termina
         wait_until(lambda: bool(alarms(Replica.open(there.folder))), "the summary")
 
 
+CRASH = """
+def run_round(self, real=watcher.Watcher.run_round, **named):
+    assert not os.path.exists("crash")
+    return real(self, **named)
+
+watcher.Watcher.run_round = run_round
+news._MAX_GOODBYE_SECONDS = 10**6
+"""
+
+
+@pytest.mark.parametrize("here", ["ssh", "http"], indirect=True)
+def test_a_watcher_that_crashes_tells_its_remote(here: Terminal, there: Terminal) -> None:
+    with resting(here, changes=CRASH) as watcher:
+        here.write("crash", "")
+        assert watcher.process.wait(PATIENCE_SECONDS) != 0
+    assert [each.has_stopped for each in alarms(Replica.open(there.folder))] == [True]
+    assert "it crashed" in here.run("status").out
+
+
+def test_a_signal_ends_the_wait_of_a_crashed_watcher_for_a_silent_remote(there: Terminal) -> None:
+    here = clone(there)
+    with resting(here, changes=CRASH) as watcher:
+        there.folder.with_name("ssh").write_text("#!/bin/sh\ntouch ../called; exec sleep 600\n")
+        here.write("crash", "")
+        wait_until(there.folder.with_name("called").exists, "the last login")
+        watcher.process.terminate()
+        assert watcher.process.wait(PATIENCE_SECONDS) != 0  # Its thread has ended, with the error.
+
+
+def test_a_watcher_that_is_stopped_raises_no_alarm(there: Terminal) -> None:
+    here = clone(there)
+    with resting(here) as watcher:
+        before = logins(there)
+        watcher.process.terminate()
+        assert watcher.process.wait(PATIENCE_SECONDS) == 0
+    assert logins(there) == before
+    assert not alarms(Replica.open(there.folder))
+
+
+def test_a_stranger_at_the_address_of_a_remote_learns_of_no_machine(there: Terminal) -> None:
+    here = clone(there)
+    here.run("sync")
+    shutil.rmtree(there.folder)
+    Terminal.init(there.folder).commit("another project", {"other": "1\n"})
+    with counting(here) as watcher:
+        assert watcher.process.wait(PATIENCE_SECONDS) != 0
+    assert not alarms(Replica.open(there.folder))
+
+
+@pytest.mark.parametrize(
+    ("is_called", "has_answered", "retries"),
+    [(True, False, 2), (True, True, 10), (False, False, 10)],
+)
+def test_only_a_machine_that_can_call_us_and_has_never_answered_is_retried_rarely(
+    there: Terminal, is_called: bool, has_answered: bool, retries: int
+) -> None:
+    here = clone(there)
+    here.run("remote", "remove", "origin")
+    here.run("peers", "add", "nas:there")
+    if has_answered:
+        here.run("sync", "nas:there")
+    if is_called:
+        here.write(f".pyvcs/{ALIVE_KEY}", "")
+    there.folder.with_name("nas.off").touch()
+    minutes = 0
+
+    def open_replica() -> Replica:
+        replica = Replica.open(here.folder)
+        replica.now_ms = lambda: 60_000 * minutes
+        return replica
+
+    peers = gossip.Gossip(open_replica, Random(0), every=600)
+    with here.inside():
+        assert peers.step()[0].is_absent
+        attempts = []
+        while minutes < 10:
+            minutes += 1
+            attempts += peers.step()
+    assert len(attempts) == retries
+
+
 def test_a_deletion_is_sent_after_a_rest(there: Terminal) -> None:
     here = clone(there)
     with resting(here):
@@ -332,8 +419,9 @@ def test_news_does_not_end_the_wait_for_a_file_that_is_being_written(there: Term
     changes += "\nfrom pyvcs.ext.watch.guards.settling import Settling"
     changes += "\nSettling.has_new_edit = False"
     with resting(here, changes=changes) as watcher:
+        scans = watcher.letters().count("s")
         here.write("slow", "the first half\n")
-        wait_until(lambda: watcher.letters().rstrip(".").endswith("s"), "a scan")
+        wait_until(lambda: watcher.letters().count("s") > scans, "a scan")
         watcher.wait_for_rest()
         there.commit("noise", {"noise": "1\n"})
         watcher.wait_for_rest()
