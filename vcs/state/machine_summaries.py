@@ -15,7 +15,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Any
@@ -54,6 +54,11 @@ class Summary:
         return self.has_stopped or self.held > 0
 
     @property
+    def shown_name(self) -> str:
+        """What a warning calls the machine."""
+        return self.name or "another machine"
+
+    @property
     def trouble(self) -> str:
         """What is wrong, if it `is_alarm`.
 
@@ -63,7 +68,7 @@ class Summary:
         facts = ["has stopped"] if self.has_stopped else []
         if self.held:
             facts.append("holds back 1 file" if self.held == 1 else f"holds back {self.held} files")
-        return f"the watcher on {self.name or 'another machine'} {' and '.join(facts)}"
+        return f"the watcher on {self.shown_name} {' and '.join(facts)}"
 
     @property
     def sentence(self) -> str:
@@ -92,7 +97,8 @@ def with_own(known: Summaries, own_id: ReplicaId, own: Summary, now_ms: int) -> 
     """Return `known` with a new version of our `own` summary, if one is due."""
     old = known.get(own_id, Summary())
     is_same = (old.held, old.has_stopped) == (own.held, own.has_stopped)
-    if is_same and (not own.is_alarm or old.is_within(_REPEAT_MS, now_ms)):
+    is_current = old.name == own.name and old.is_within(_REPEAT_MS, now_ms)
+    if is_same and (is_current or not own.is_alarm):
         return known
     version = min(max(old.version + 1, now_ms), MAX_NUMBER)  # The time helps if `old` was lost.
     return {**known, own_id: replace(own, version=version, heard_ms=now_ms)}
@@ -111,12 +117,13 @@ def with_heard(known: Summaries, own_id: ReplicaId, heard: Summaries, now_ms: in
     return kept
 
 
-def without_alarms(known: Summaries, now_ms: int) -> Summaries:
-    """Return `known` with each alarm replaced by a next version that says that all is well."""
+def without_alarms(known: Summaries, names: Collection[str], now_ms: int) -> Summaries:
+    """Return `known` with a next version that says that all is well on the named machines."""
+    folded = {name.casefold() for name in names}  # as in the names of hosts
     return {**known} | {
         key: Summary(version=min(each.version + 1, MAX_NUMBER), heard_ms=now_ms)
         for key, each in known.items()
-        if each.is_alarm
+        if each.is_alarm and each.shown_name.casefold() in folded
     }
 
 

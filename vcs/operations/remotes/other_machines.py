@@ -12,7 +12,7 @@ does. Each side passes what it gets to `note_summaries`, a server before it begi
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from contextlib import suppress
 
 from pyvcs.errors import PyvcsError
@@ -46,6 +46,7 @@ def own_summary(replica: Replica) -> Summary:
         return Summary()
     stopped_ms = watcher.stopped_ms
     stays_stopped = stopped_ms is not None and replica.now_ms() - stopped_ms >= MIN_STOP_MS
+    replica.reload_config()  # A line or a server may have opened it long before a new name.
     name = plain_name(name_for_peers(replica.config))
     return Summary(name, len(watcher.skipped), has_died or stays_stopped)
 
@@ -70,12 +71,12 @@ def alarms(replica: Replica) -> list[Summary]:
     return sorted(others, key=lambda each: each.name)
 
 
-def withdraw_alarms(replica: Replica) -> None:
-    """End all alarms, on all machines. A machine that still takes part raises its own again.
+def withdraw_alarms(replica: Replica, names: Collection[str]) -> bool:
+    """End the alarms of the named machines everywhere, and return whether there were any.
 
-    Call it when a peer is removed: an address doesn't say which of the summaries is that peer's.
+    A machine that still takes part raises its own again.
     """
-    _update(replica, lambda known: without_alarms(known, replica.now_ms()))
+    return _update(replica, lambda known: without_alarms(known, names, replica.now_ms()))
 
 
 def _update(replica: Replica, change: Callable[[Summaries], Summaries]) -> bool:

@@ -150,13 +150,37 @@ def test_a_withdrawn_alarm_returns_only_from_its_own_machine(machines):
     desktop, hub, laptop = machines
     desktop.run_round(b"id_rsa")
     meet(*machines)
-    withdraw_alarms(laptop.replica)
+    withdraw_alarms(laptop.replica, {"desktop"})
     meet(hub, laptop)
     assert hub.alarms() == laptop.alarms() == []
     desktop.ahead_ms = MIN_STOP_MS
     meet(desktop, hub)
     meet(*machines)
     assert laptop.alarms() == [("desktop", 1, False)]
+
+
+@pytest.mark.parametrize("word", ["desktop", "ada@Desktop.local:notes", "https://desktop:8080/"])
+def test_peers_remove_ends_only_the_warning_of_the_machine_that_it_names(machines, word):
+    desktop, hub, laptop = machines
+    desktop.run_round(b"id_rsa")
+    hub.run_round(b"id_rsa")
+    meet(*machines)
+    here = laptop.terminal
+    here.run("peers", "add", "nas:typo")
+    here.run("peers", "remove", "nas:typo")
+    assert "there is no peer" in here.run("peers", "remove", "nas", check=False).err
+    assert len(laptop.alarms()) == 2
+    assert "no peer was removed" in here.run("peers", "remove", word).err
+    assert laptop.alarms() == [("hub", 1, False)]
+
+
+def test_a_warning_follows_a_new_name_of_its_machine(machines):
+    desktop, _, laptop = machines
+    desktop.run_round(b"id_rsa")
+    meet(*machines)
+    desktop.terminal.run("config", "user.machine", "attic")
+    meet(*machines)
+    assert laptop.alarms() == [("attic", 1, False)]
 
 
 def test_two_copies_of_a_disk_do_not_correct_each_other_without_a_break(machines):
