@@ -15,6 +15,8 @@ from __future__ import annotations
 from collections.abc import Callable, Collection
 from contextlib import suppress
 
+from blake3 import blake3
+
 from pyvcs.errors import PyvcsError
 from pyvcs.replica import Replica
 from pyvcs.state.machine import name_for_peers
@@ -48,7 +50,8 @@ def own_summary(replica: Replica) -> Summary:
     stays_stopped = stopped_ms is not None and replica.now_ms() - stopped_ms >= MIN_STOP_MS
     replica.reload_config()  # A line or a server may have opened it long before a new name.
     name = plain_name(name_for_peers(replica.config))
-    return Summary(name, len(watcher.skipped), has_died or stays_stopped)
+    fails_to_send = watcher.is_blocked and replica.may_send
+    return Summary(name, len(watcher.skipped), has_died or stays_stopped or fails_to_send)
 
 
 def summaries_to_send(replica: Replica) -> bytes:
@@ -56,6 +59,12 @@ def summaries_to_send(replica: Replica) -> bytes:
     now_ms = replica.now_ms()
     _update(replica, lambda known: with_own(known, replica.id, own_summary(replica), now_ms))
     return encode_summaries(recent(SUMMARIES.read(replica.backend), now_ms))
+
+
+def summaries_hash(replica: Replica) -> str:
+    """Return a hash of `summaries_to_send`, or "" if there are none."""
+    summaries = summaries_to_send(replica)
+    return blake3(summaries).hexdigest(16) if summaries else ""
 
 
 def note_summaries(replica: Replica, received: bytes) -> bool:

@@ -324,6 +324,47 @@ def test_a_machine_that_nobody_can_call_says_that_it_holds_a_file(there: Termina
         wait_until(lambda: bool(alarms(Replica.open(there.folder))), "the summary")
 
 
+@pytest.mark.parametrize("cause", ["vanished files", "pre-push"])
+def test_a_watcher_that_cannot_send_counts_as_stopped(there: Terminal, cause: str) -> None:
+    def stops() -> list[bool]:
+        return [each.has_stopped for each in alarms(Replica.open(there.folder))]
+
+    there.commit("more", {f"many/{number}": f"note {number}\n" for number in range(40)})
+    here = clone(there)
+    hook, many = here.folder / ".pyvcs/hooks/pre-push", here.folder / "many"
+    with resting(here):
+        if cause == "pre-push":
+            here.write(".pyvcs/hooks/pre-push", "#!/bin/sh\n")
+            hook.chmod(0o755)
+            here.write("ours", "1\n")
+        else:
+            many.rename(here.folder.with_name("away"))
+        wait_until(lambda: stops() == [True], "the alarm")
+        if cause == "pre-push":
+            hook.unlink()
+        else:
+            here.folder.with_name("away").rename(many)
+        wait_until(lambda: not stops(), "its end")
+
+
+def test_a_single_round_ends_a_warning_and_logs_in_again_only_for_that(there: Terminal) -> None:
+    def count_logins_of_a_round() -> int:
+        before = len(logins(there))
+        here.run("watch", "--once", "--every=0.01")
+        return len(logins(there)) - before
+
+    here = clone(there)
+    here.run("sync")
+    usual = count_logins_of_a_round()
+    with resting(here):
+        here.write("id_rsa", "a private key\n")
+        wait_until(lambda: bool(alarms(Replica.open(there.folder))), "the summary")
+    here.run("add", "id_rsa")
+    assert count_logins_of_a_round() == usual + 1
+    assert not alarms(Replica.open(there.folder))
+    assert count_logins_of_a_round() == usual
+
+
 CRASH = """
 def run_round(self, real=watcher.Watcher.run_round, **named):
     assert not os.path.exists("crash")

@@ -114,6 +114,15 @@ def test_a_kill_or_a_failure_is_an_alarm_at_once(machines):
     assert b"secret" not in summaries_to_send(failed.replica)
 
 
+def test_a_blocked_watcher_is_no_alarm_if_it_is_not_meant_to_send(machines):
+    desktop = machines[0]
+    desktop.run_round()
+    desktop.reporter.record_round(["most files have vanished"], commits=True, is_blocked=True)
+    assert own_summary(desktop.replica).has_stopped
+    desktop.terminal.run("config", "sync.push", "false")
+    assert not own_summary(desktop.replica).is_alarm
+
+
 def test_an_orderly_stop_is_an_alarm_only_if_the_machine_stays_on(machines):
     desktop = machines[0]
     desktop.run_round()
