@@ -13,7 +13,7 @@ import pytest
 from pyvcs.replica import Replica
 from pyvcs.worktree.stat_scan import QuietFolders
 from support.counted_work import counted_calls
-from support.real_release import RELEASES, unpack_release, with_release
+from support.real_release import unpack_release, with_release
 from support.terminals.terminal import Terminal
 from support.terminals.watched_machines import Machine, two_machines
 
@@ -174,7 +174,7 @@ def test_a_machine_closes_after_its_upgrade_what_has_arrived_before(
     laptop, desktop = pair
     laptop.type_line(SECRETS)
     laptop.once()
-    old = with_release(Terminal(desktop.folder), unpack_release(RELEASES[-1], tmp_path / "release"))
+    old = with_release(Terminal(desktop.folder), unpack_release("1.0.0rc5", tmp_path / "release"))
     old.run_process("sync")
     assert mode(desktop, "key") == 0o644
     desktop.once()
@@ -256,7 +256,7 @@ def test_an_older_release_passes_the_field_on_and_has_the_same_commits(
     laptop.once()
     laptop.type_line("chmod 700 diary")
     laptop.once()
-    release = unpack_release(RELEASES[-1], tmp_path / "release")
+    release = unpack_release("1.0.0rc5", tmp_path / "release")
     old = with_release(Terminal(tmp_path / "old"), release)
     old.run_process("clone", "../hub", ".")
     old.run_process("fsck")
