@@ -1,4 +1,4 @@
-"""Each note, example and rule of docs/reference/assumptions.md is true, and the help agrees."""
+"""Each note and its rules in docs/reference/wrong-merges.md are true, and the help agrees."""
 
 from __future__ import annotations
 
@@ -12,15 +12,19 @@ import pytest
 
 from pyvcs.cli.commands.help import topic_text
 from pyvcs.merge.assumptions import AssumptionKind
-from support.page_examples import Example, examples_of, index_of, reference_page
+from support.page_examples import Example, examples_of, reference_page
 
-PAGE = reference_page("assumptions.md")
-EXAMPLES = examples_of(PAGE)
+PAGE = reference_page("wrong-merges.md")
+[ON_THE_PAGE] = examples_of(PAGE).values()
+EXAMPLES = {
+    "both-sides-added-items": Example(ON_THE_PAGE.text + "The kind is `order-of-new-items`."),
+    **examples_of(Path(__file__).with_name("assumption_examples.md").read_text(encoding="utf-8")),
+}
 each_example = pytest.mark.parametrize("example", EXAMPLES.values(), ids=EXAMPLES)
 
 
 def kind_of(example: Example) -> str:
-    [kind] = re.findall(r"Programs see this assumption as `(.*?)`", example.text)
+    [kind] = re.findall(r"The kind is `(.*?)`", example.text)
     return kind
 
 
@@ -28,15 +32,25 @@ def is_confirming(rule: str) -> bool:
     return rule.splitlines()[-1].startswith(("order =", "identity ="))
 
 
+def settings_tried(example: Example) -> set[str]:
+    """Return the last line of each rule, as a table of notes would write it."""
+    last_lines = (rule.splitlines()[-1].partition("  #")[0] for rule in example.rules_to_try)
+    return {re.sub(r"identity = .*", 'identity = "FIELD"', line) for line in last_lines}
+
+
 def test_each_kind_has_an_example() -> None:
     assert set(map(kind_of, EXAMPLES.values())) == set(get_args(AssumptionKind.__value__))
 
 
-def test_the_words_of_each_note_lead_to_its_example_and_to_no_other() -> None:
-    index = index_of(PAGE)
-    assert list(index) == [anchor for anchor, example in EXAMPLES.items() if example.message]
-    for anchor, words in index.items():
-        assert [each for each in EXAMPLES if words in EXAMPLES[each].message] == [anchor]
+def test_the_words_of_each_note_lead_to_its_rules_and_to_no_others() -> None:
+    _header, *rows = re.findall(r"^\| (.*?) \|.*?\|(.*?)\|(.*?)\|$", PAGE, re.MULTILINE)
+    with_a_note = [example for example in EXAMPLES.values() if example.message]
+    for (words, *rules), example in zip(rows, with_a_note, strict=True):
+        assert [each for each in with_a_note if words in each.message] == [example]
+        to_turn_off, to_conflict = (set(re.findall("`(.*?)`", cell)) for cell in rules)
+        tried = settings_tried(example)
+        assert to_turn_off == set(filter(is_confirming, tried))
+        assert to_conflict == tried - to_turn_off
 
 
 @pytest.mark.slow
@@ -81,9 +95,8 @@ def test_the_help_gives_the_rules_of_the_page() -> None:
     )
     for example in filter(lambda each: each.message, EXAMPLES.values()):
         listed = [rules for words, *rules in rows if words in example.message] or [for_others]
-        last_lines = (rule.splitlines()[-1].partition("  #")[0] for rule in example.rules_to_try)
-        tried = {re.sub(r"identity = .*", 'identity = "FIELD"', line) for line in last_lines}
+        tried = settings_tried(example)
         assert [set(rules) - {"-"} for rules in listed] == [tried], example.message
 
     [complete_rule] = re.findall(r"^  version = 1\n.*?\n(?=\n\S)", text, re.MULTILINE | re.DOTALL)
-    assert dedent(complete_rule).rstrip() in EXAMPLES["both-sides-added-items"].text
+    assert dedent(complete_rule).rstrip() in ON_THE_PAGE.text

@@ -12,7 +12,7 @@ from pyvcs.merge import merge_file, merge_json
 from pyvcs.merge.display.assumption_text import assumed_line
 from pyvcs.merge.json.value_rules import FileRules
 from support import file_merges
-from support.page_examples import examples_of, reference_page
+from support.page_examples import Example, reference_page
 from support.terminals.terminal import Terminal
 from support.terminals.transcripts import check
 
@@ -93,7 +93,8 @@ def test_a_deleted_record_comes_back_unless_it_has_an_id() -> None:
 
 def test_the_rule_for_invoices_keeps_an_approval_from_another_amount(tmp_path: Path) -> None:
     terminal = Terminal(tmp_path)
-    terminal.write("rules.toml", PAGE.partition("```toml\n")[2].partition("```")[0])
+    [rules] = Example(section("Two changes don't fit together")).blocks("version", "toml")
+    terminal.write("rules.toml", rules)
     for name, row in (("invoices", "120,yes"), ("base", "120,no"), ("theirs", "1200,no")):
         terminal.write(f"{name}.csv", f"invoice,amount,approved\nr1,90,no\nr2,{row}\n")
     files = ("invoices.csv", "base.csv", "theirs.csv")
@@ -101,9 +102,32 @@ def test_the_rule_for_invoices_keeps_an_approval_from_another_amount(tmp_path: P
     assert terminal.run("merge-file", "--rules", "rules.toml", *files, check=False).code == 1
 
 
+TALK = """\
+The file is `talk.yaml`.
+
+```text
+base    {start: 0, slides: [intro, plan]}
+ours    {start: 1, slides: [intro, plan]}
+theirs  {start: 0, slides: [title, intro, plan]}
+result  {start: 1, slides: [title, intro, plan]}
+```
+
+```toml
+version = 1
+
+[[file]]
+path = "talk.yaml"
+
+[[file.place]]
+pointer = ""
+together = ["start", "slides"]  # reports a conflict instead
+```
+"""
+
+
 @pytest.mark.slow
 def test_an_index_points_at_another_item_unless_it_belongs_with_its_list(tmp_path: Path) -> None:
-    example = examples_of(PAGE)["numbers-that-refer-to-a-position"]
+    example = Example(TALK)
     for name, rules in ("default", ""), ("strict", STRICT.replace("plans.json", example.path)):
         assert example.merge(tmp_path / name, rules).err == ""
         assert (tmp_path / name / example.path).read_text() == example.versions["result"]
