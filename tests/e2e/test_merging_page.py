@@ -7,12 +7,14 @@ from pathlib import Path
 
 import pytest
 
-from pyvcs.merge import merge_file
+from pyvcs.merge import merge_file, merge_json
 from support.page_examples import Example, examples_of, index_of, reference_page
 from support.terminals.terminal import Terminal
 
 PAGE = reference_page("merging.md")
-CONFLICTS = examples_of(PAGE)
+CONFLICTS = examples_of(PAGE) | examples_of(
+    Path(__file__).with_name("conflict_examples.md").read_text(encoding="utf-8")
+)
 _HEADER, *ROWS = re.findall(r"^\| (.*) \|$", PAGE.partition("\n## ")[0], re.MULTILINE)
 
 TEA, PIE = "- {id: tea, n: 40}|", "- {id: pie, n: 25}|"
@@ -58,6 +60,27 @@ def test_each_row_predicts_whether_you_get_a_conflict(
         base, ours, theirs = (text.replace("|", "\n").encode() for text in versions)
         merged = merge_file(name, base=base, ours=ours, theirs=theirs)
         assert bool(merged.conflicts) == ("Conflict" in row), versions
+
+
+def test_a_merge_preserves_comments_and_the_order_of_keys() -> None:
+    merged = merge_file(
+        "menu.yaml",
+        base=b"tea: 2  # a cup\nsoup: 4\ntags: [hot]\n",
+        ours=b"tea: 3  # a cup\nsoup: 4\ntags: [hot, new]\n",
+        theirs=b"tea: 2  # a cup\nsoup: 5\ntags: [hot, vegan]\n",
+    )
+    assert merged.value == b"tea: 3  # a cup\nsoup: 5\ntags: [hot, new, vegan]\n"
+
+
+def test_new_command_line_options_of_both_sides_need_no_rule() -> None:
+    merged = merge_json(base=["-x"], ours=["-x", "--quiet"], theirs=["-x", "--fast"])
+    assert sorted(merged.value) == ["--fast", "--quiet", "-x"]
+
+
+def test_a_column_of_one_value_can_be_removed_beside_a_new_row_with_that_value() -> None:
+    base = b"sku,price,unit\ntea,2,EUR\npie,5,EUR\n"
+    ours, theirs = b"sku,price\ntea,2\npie,5\n", base + b"jam,3,EUR\n"
+    assert merge_file("a.csv", base=base, ours=ours, theirs=theirs).value == ours + b"jam,3\n"
 
 
 def test_the_words_of_each_conflict_lead_to_its_example_and_to_no_other() -> None:
