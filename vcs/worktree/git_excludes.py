@@ -85,7 +85,7 @@ def _configured_paths(root: bytes) -> list[str]:
     settings = git_settings(_KEY, os.environ, os.fsdecode(root)) if may_be_set else {}
     if settings is not None:
         chosen = _chosen_by_condition(os.fsdecode(root)) if b"[include" in config.lower() else []
-        # Git would use only the chosen file, but a watcher would then publish what 0.9.0 ignored.
+        # Git would use only the chosen file, but a watcher would then send what the other ignores.
         return ([settings[_KEY]] if _KEY in settings else default) + chosen
     included = b"\n".join(map(content_or_empty, sorted(settings_paths(root))))
     named = list(map(os.fsdecode, _values(b"excludesfile", included)))
