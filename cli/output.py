@@ -5,7 +5,8 @@
 If origin is a git host, people know a commit by git's id. So `write`, `info` and `prompt` look for
 each `oid.short()` in their text, and replace it. This is the one exception to our rule that text
 for people is never parsed: otherwise, every message would need a replica to name a commit. No other
-function replaces ids, so print the user's own data with `write_data` or `info_data`.
+function replaces ids, so print the user's own data with `write_data` or `info_data`. Where a
+report repeats a name or an excerpt, a word that is exactly a short id is replaced, too.
 
 Why not call `print`? Paths and commit messages come from other people, and an escape sequence
 could control your terminal. So `write` and `info` escape control characters, and our own colours

@@ -6,6 +6,7 @@ Idea.        Say Ann and Bob have each merged the same commits, but in another o
              all merge bases have, so a move among those is somebody's edit.
 Cost.        A parse of the file in each merge base, and only if a move would be lost.
 Not handled. The moves of items that a merge base has added or edited. They get a note.
+             No move counts in a list that is declared `appended`.
 """
 
 from __future__ import annotations

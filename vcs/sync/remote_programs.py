@@ -22,7 +22,8 @@ UNSHARED_SSH_OPTIONS = (
 )
 """A watcher shares nothing with your own logins, or each would end or outlast the other.
 
-Put these after the user's own options, because ssh takes the first value.
+Put these after the user's own options, because ssh takes the first value. A wrapper around ssh,
+and the connection to a jump host, still follow `~/.ssh/config`.
 """
 
 _started: WeakSet[Popen[bytes]] = WeakSet()

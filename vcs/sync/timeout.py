@@ -1,4 +1,11 @@
-"""The setting `sync.timeout`: how long a remote may stay silent before a command gives up."""
+"""The setting `sync.timeout`: how long a remote may stay silent before a command gives up.
+
+A slow download is not silent, so it may take longer. So may typing a passphrase.
+
+Not handled. A bucket or a push to git can take three times as long, and a git host over HTTP a few
+             seconds longer. A large upload to a bucket has its own timeout: see storage/bucket.py.
+             There is no timeout for a path, nor on Windows for a pyvcs repository behind ssh.
+"""
 
 from __future__ import annotations
 

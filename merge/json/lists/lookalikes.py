@@ -9,7 +9,8 @@ Idea.        Ann adds the host `heron` with port 81, and Bob with port 82. All o
 Invariant.   It doesn't matter which side is ours.
 Cost.        Linear in the size of the new items, or of the whole list if they share a value.
 Not handled. Two forms of one thing that share no such value, like `-O2` and `-O3`. At different
-             positions, only `namesakes` are found.
+             positions, only `namesakes` are found. While a conflict about look-alikes is open,
+             further ones in that list may be missed, or join it. The list still has all items.
 """
 
 from __future__ import annotations
