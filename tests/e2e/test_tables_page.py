@@ -31,7 +31,15 @@ def test_the_page_about_single_values_runs_as_it_is_shown(tmp_path: Path) -> Non
 @pytest.mark.slow
 @pytest.mark.posix
 def test_the_history_of_a_value_in_the_page_for_scripts(tmp_path: Path) -> None:
-    check((ROOT / "docs/reference/scripting.md").read_text(encoding="utf-8"), Terminal(tmp_path))
+    page = (ROOT / "docs/reference/scripting.md").read_text(encoding="utf-8")
+    one_line_for_each_value = """
+```console
+$ pyvcs log --json -n 1 --pointer '/*/price' menu.json
+{"id": ..., "pointer": "/1/price", "before": 2, "after": 3, "records": [{"id": "tea"}]}
+{"id": ..., "pointer": "/0/price", "after": 4, "records": [{"id": "jam"}]}
+```
+"""
+    check(page + one_line_for_each_value, Terminal(tmp_path))
 
 
 @pytest.mark.slow

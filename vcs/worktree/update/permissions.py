@@ -1,5 +1,10 @@
 """Decide who may read each file and folder that an update writes. Commits don't record that.
 
+Idea.        A new version of a file gets the mode, the group and, on Linux, the access control list
+             of the old one. A renamed file or folder keeps those of its old name. A file that
+             leaves a closed folder gets mode 600, unless a folder above its new path is closed.
+             What comes back gets the permissions that we last saw, if they kept anyone out.
+             A conflict file gets no more than the file that it is about.
 Invariant.   Nothing becomes more readable than it was on this machine. What has no past here gets
              what its folder gives to any new file, unless it `is_private`.
 Not handled. A file that was renamed while it was not in the working tree, or that was rewritten so
