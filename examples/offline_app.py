@@ -4,7 +4,7 @@
 
 It needs the extra `server`, FastAPI and pydantic. The server and two tablets run in this one
 process, and talk over HTTP. Each has a repository in FOLDER, which must be new or empty.
-docs/guides/library.md says how to migrate such records, and how to restore the server from a
+docs/guides/offline.md says how to migrate such records, and how to restore the server from a
 backup.
 """
 
