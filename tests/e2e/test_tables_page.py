@@ -1,4 +1,4 @@
-"""docs/guides/tables.md, typed as it stands."""
+"""docs/guides/tables.md and values.md, typed as they stand."""
 
 from __future__ import annotations
 
