@@ -1,4 +1,4 @@
-"""The steps of docs/guides/repair.md bring the data of 0.2.0 to 0.8.0 up to date.
+"""The steps at the end of CHANGELOG.md bring the data of 0.2.0 to 0.8.0 up to date.
 
 The samples come from the history of this repository. Up to 0.7.0, `.env` is erased in them.
 """
@@ -38,9 +38,9 @@ def beside(version: str, sample: str, tmp_path: Path) -> Terminal:
 
 
 def follow(heading: str, ada: Terminal, releases: dict[str, Path]) -> None:
-    """Run the commands below a heading of the guide. `pyvcs-0.8.0` starts that release."""
-    guide = (ROOT / "docs/guides/repair.md").read_text(encoding="utf-8")
-    section = guide.split(f"### {heading}\n")[1]
+    """Run the commands below a heading of the changelog. `pyvcs-0.8.0` starts that release."""
+    changelog = (ROOT / "CHANGELOG.md").read_text(encoding="utf-8")
+    section = changelog.split(f"### {heading}\n")[1]
     for line in section.split("```sh\n")[1].split("```")[0].splitlines():
         program, *arguments = shlex.split(line.replace("file://$PWD", ada.folder.as_uri()))
         if program == "unset":
