@@ -11,6 +11,16 @@ from support.project_files import ROOT
 from support.terminals.terminal import Terminal
 from support.terminals.transcripts import check
 
+AFTER_A_REVIEW = """
+```console
+$ pyvcs commit -q --amend -m "Serve six guests"
+$ pyvcs push --force-with-lease
+pushed 1 commit to origin
+  guests: ... -> ...
+note: dropped from guests: ... more guests
+```
+"""
+
 
 @pytest.mark.git
 @pytest.mark.slow
@@ -21,5 +31,7 @@ def test_the_page_runs_as_it_is_shown(tmp_path: Path) -> None:
     url = "https://git.example.org/ann/soup.git"
     ann.write("gitconfig", f'[url "{host.folder.as_uri()}"]\ninsteadOf = {url}\n')
     ann.environ["GIT_CONFIG_GLOBAL"] = str(ann.folder / "gitconfig")
-    check((ROOT / "docs/guides/git-hosts.md").read_text(encoding="utf-8"), ann)
+    page = (ROOT / "docs/guides/git-hosts.md").read_text(encoding="utf-8")
+    pull_request, _, rest = page.partition("## Connect")
+    check(pull_request + AFTER_A_REVIEW + rest, ann)
     assert host.git("log", "--format=%s", "guests") == "Serve six guests\na recipe"
