@@ -1,4 +1,4 @@
-"""docs/guides/watch.md shows what a watcher prints, and says which files it holds back."""
+"""The guide to watching shows what a watcher prints, and its reference what counts as a secret."""
 
 from __future__ import annotations
 
@@ -16,17 +16,19 @@ from support.terminals.transcripts import check, matches, steps
 from support.waiting import wait_until
 
 PAGE = (ROOT / "docs/guides/watch.md").read_text(encoding="utf-8")
+REFERENCE = (ROOT / "docs/reference/watcher.md").read_text(encoding="utf-8")
 NOTES = {"soup.md": "Leeks, potatoes and cream.\n", "todo.md": "Buy milk. Call Ann.\n"}
 TIME_OR_ID = re.compile(r"\d{4}-\d\d-\d\d[T ][\d:]{8}Z?|\b[0-9a-f]{12}\b")
 
 
-def section(heading):
-    return PAGE.partition(f"# {heading}\n")[2].partition("\n## ")[0]
+def section(heading, page=PAGE):
+    return page.partition(f"# {heading}\n")[2].partition("\n## ")[0]
 
 
 def table(heading):
-    """Return the first table below a heading, as a dict from its first column to its second."""
-    _header, _rule, *rows = re.search(r"(?m)(^\|.*\n)+", section(heading))[0].splitlines()
+    """Return the table below a heading of the reference, from its first column to its second."""
+    text = section(heading, REFERENCE)
+    _header, _rule, *rows = re.search(r"(?m)(^\|.*\n)+", text)[0].splitlines()
     return dict(row.strip("| ").split(" | ") for row in rows)
 
 

@@ -57,6 +57,7 @@ def test_the_guide_is_true(tmp_path: Path) -> None:
     at_ann, _, at_ben = sent.partition("When Ben next syncs")
     ann = Terminal.init(tmp_path / "ann")
     ann.commit("start the menu", {"menu.txt": "tea\n"})
+    ann.commit("take notes", {"notes.txt": "wifi: hunter2\n"})
     check(unsent, ann)
 
     ann.write(".env", "TOKEN=swordfish\n")
