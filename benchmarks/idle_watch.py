@@ -1,4 +1,8 @@
-"""A round of `pyvcs watch` with nothing to do: after a busy day, beside one after a quiet day."""
+"""An idle `pyvcs watch` checks its folder remote: after a busy day, beside after a quiet day.
+
+With default settings, a watcher syncs with an unchanged folder once a minute. A small `--every`
+shortens the rest between two such syncs, so that we needn't wait for it.
+"""
 
 from __future__ import annotations
 
@@ -9,20 +13,20 @@ from measure import Row, Scale, check, cpu_ms_of_daemons, daemon, run, wait_unti
 from pyvcs import Repository
 
 QUIET_PUSHES = 10
-WARM_UP_ROUNDS = 3
-COUNTING_HOOK = "#!/bin/sh\necho synced >> ../rounds.log\n"
+WARM_UP_SYNCS = 3
+COUNTING_HOOK = "#!/bin/sh\necho synced >> ../syncs.log\n"
 
 
 def benchmark(folder: Path, scale: Scale) -> list[Row]:
     """Push edits to two sticks, and then watch each of them."""
     pushes = scale.size(900)
-    rounds = scale.size(50)
+    syncs = scale.size(50)
     _push_edits(folder / "busy", pushes)
     _push_edits(folder / "quiet", QUIET_PUSHES)
-    row = Row(f"an idle round of `watch`, after {pushes} pushes")
+    row = Row(f"an idle sync of `watch` with a folder, after {pushes} pushes")
     for _ in scale.runs(3):
-        row.add("pyvcs", _cpu_ms_of_a_round(folder / "busy", rounds))
-        row.add(f"pyvcs after {QUIET_PUSHES} pushes", _cpu_ms_of_a_round(folder / "quiet", rounds))
+        row.add("pyvcs", _cpu_ms_of_a_sync(folder / "busy", syncs))
+        row.add(f"pyvcs after {QUIET_PUSHES} pushes", _cpu_ms_of_a_sync(folder / "quiet", syncs))
     return [row]
 
 
@@ -38,22 +42,22 @@ def _push_edits(folder: Path, count: int) -> None:
     check(len(list(desktop.log())) == count, "the stick lacks commits")
 
 
-def _cpu_ms_of_a_round(folder: Path, rounds: int) -> float:
-    """Return the average of at least `rounds` rounds. A hook counts those that succeed."""
+def _cpu_ms_of_a_sync(folder: Path, syncs: int) -> float:
+    """Return the average of at least `syncs` syncs, each with its rest. A hook counts them."""
     hook = folder / "laptop/.pyvcs/hooks/post-sync"
     hook.parent.mkdir(exist_ok=True)
     hook.write_text(COUNTING_HOOK)
     hook.chmod(0o755)
-    log = folder / "rounds.log"
+    log = folder / "syncs.log"
     log.write_text("")
 
-    def rounds_done() -> int:
+    def syncs_done() -> int:
         return len(log.read_text().splitlines())
 
     with daemon(folder / "laptop", "pyvcs", "watch", "--every=0.01", "../stick") as watcher:
-        wait_until(lambda: rounds_done() >= WARM_UP_ROUNDS, "watch does not sync")
-        rounds_before = rounds_done()
+        wait_until(lambda: syncs_done() >= WARM_UP_SYNCS, "watch does not sync")
+        syncs_before = syncs_done()
         cpu_ms_before = cpu_ms_of_daemons([watcher])
-        wait_until(lambda: rounds_done() >= rounds_before + rounds, "watch stopped syncing")
+        wait_until(lambda: syncs_done() >= syncs_before + syncs, "watch stopped syncing")
         cpu_ms = cpu_ms_of_daemons([watcher]) - cpu_ms_before
-        return cpu_ms / (rounds_done() - rounds_before)
+        return cpu_ms / (syncs_done() - syncs_before)

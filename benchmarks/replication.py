@@ -13,7 +13,6 @@ import time
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass
-from functools import partial
 from pathlib import Path
 
 from measure import Row, Scale, check, daemon, run, wait_until
@@ -26,8 +25,7 @@ FIRST_EDIT = {"hello.txt": b"The machines know each other, and notice edits.\n"}
 REST_MS = 3_000
 """How long the daemons get to finish their work after an edit has arrived."""
 
-# Syncthing waits for a second after a change, too.
-WATCH = ["pyvcs", "watch", "--every=1", "../stick"]
+WATCH = ["pyvcs", "watch", "../stick"]
 
 
 @dataclass(frozen=True)
@@ -88,18 +86,14 @@ def benchmark(folder: Path, scale: Scale) -> list[Row]:
 
 
 def watched_edit(folder: Path, scale: Scale) -> list[Row]:
-    """Measure single edits in a large folder, with the default settings of `watch`."""
+    """Measure single edits in a large folder, with a pause after each."""
     files = text_files(scale.size(20_000))
     cost = Row(f"a watched edit in 1 of {len(files):,} files")
     delay = Row(f"{cost.work}, elapsed time")
-    watchers = partial(_watcher_pair, command=["pyvcs", "watch", "../stick"])
-    for program, pair in {
-        "pyvcs": watchers(folder / "pyvcs"),
-        "Syncthing": _syncthing_pair(folder / "Syncthing"),
-    }.items():
+    for program, start_pair in {"pyvcs": _watcher_pair, "Syncthing": _syncthing_pair}.items():
         machines = folder / program
         write_files(machines / "laptop", files)
-        with pair as daemons:
+        with start_pair(machines) as daemons:
             _wait_for_arrival(machines, files)
             for warm_up in (FIRST_FILE, FIRST_EDIT):
                 _change_and_wait(machines, warm_up)
@@ -163,12 +157,12 @@ def _measure_commands(row: Row, folder: Path, changes: Files) -> None:
 
 
 @contextmanager
-def _watcher_pair(folder: Path, command: list[str] = WATCH) -> Iterator[list[int]]:
+def _watcher_pair(folder: Path) -> Iterator[list[int]]:
     """Keep `laptop` and `desktop` in `folder` in sync, and yield the ids of both processes."""
     run(folder, "sh", "-ec", SCRIPTS["pyvcs"].connect)
     with (
-        daemon(folder / "laptop", *command) as laptop_process,
-        daemon(folder / "desktop", *command) as desktop_process,
+        daemon(folder / "laptop", *WATCH) as laptop_process,
+        daemon(folder / "desktop", *WATCH) as desktop_process,
     ):
         yield [laptop_process, desktop_process]
 

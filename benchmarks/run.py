@@ -31,6 +31,7 @@ import many_writers
 import rebase
 import replication
 import report
+import restore_column
 import servers
 import sync_conflict
 import web_backend
@@ -47,6 +48,7 @@ BENCHMARKS = {
     "git_host": git_host.benchmark,
     "large_documents": large_documents.benchmark,
     "large_table": large_table.benchmark,
+    "restore_column": restore_column.benchmark,
     "lock_conflict": lock_conflict.benchmark,
     "sync_conflict": sync_conflict.benchmark,
     "conflict_memory": conflict_memory.benchmark,
@@ -60,6 +62,7 @@ BENCHMARKS = {
     "many_writers": many_writers.benchmark,
     "watched_edit": replication.watched_edit,
     "fleet": fleet.benchmark,
+    "fleet_with_hub": fleet.with_hub,
     "idle_watch": idle_watch.benchmark,
 }
 

@@ -69,7 +69,7 @@ class Editor:
 
     def open(self) -> None:
         """Wait until a server has the repository in its cache."""
-        wait_until(lambda: _succeeds(self._url, self._headers), f"no server opens {self._url}")
+        wait_until(lambda: succeeds(self._url, self._headers), f"no server opens {self._url}")
 
     def edit(self, count: int) -> None:
         """Read the document, and append a number to it, `count` times."""
@@ -173,7 +173,7 @@ def _minio(folder: Path) -> Iterator[str]:
         daemon(folder, "minio", "server", "--quiet", f"--address={address}", data),
     ):
         wait_until(
-            lambda: _succeeds(f"http://{address}/minio/health/cluster"), "MinIO does not start"
+            lambda: succeeds(f"http://{address}/minio/health/cluster"), "MinIO does not start"
         )
         yield f"http://{address}"
 
@@ -207,11 +207,12 @@ def _server(folder: Path, prefix: str, address: str) -> Iterator[int]:
     cache = f"XDG_CACHE_HOME={folder / secrets.token_hex(4)}"
     options = (f"--http={address}", "--trust-proxy=127.0.0.1", "--max-rate=1000000")
     with daemon(folder, "env", cache, "pyvcs", "serve", *options, "--all", prefix) as process_id:
-        wait_until(lambda: _succeeds(f"http://{address}/healthz"), "a server does not start")
+        wait_until(lambda: succeeds(f"http://{address}/healthz"), "a server does not start")
         yield process_id
 
 
-def _succeeds(url: str, headers: dict[str, str] | None = None) -> bool:
+def succeeds(url: str, headers: dict[str, str] | None = None) -> bool:
+    """Return whether a server answers a GET of this URL without an error."""
     try:
         return httpx.get(url, headers=headers, timeout=TIMEOUT_SECONDS).is_success
     except httpx.TransportError:
