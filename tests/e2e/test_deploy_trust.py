@@ -263,6 +263,20 @@ def test_a_failed_reload_fails_the_script_until_it_has_worked(folder_site: Site)
     assert site.server.read("../loaded") == "shut\nlocked\n"
 
 
+def test_a_commit_with_a_conflict_is_not_loaded_until_it_is_resolved(folder_site: Site) -> None:
+    site, ada = folder_site, folder_site.ada
+    laptop = ada.at(site.top / "laptop")
+    laptop.run("clone", site.url, ".")
+    for person in (laptop, ada):
+        person.write("door", f"{person.folder.name}\n")
+        person.run("watch", "--once", "--every", "0.01", check=False)
+    done = site.choose(oid_of(ada, "origin/main"))
+    assert (done.code, site.server.read("../loaded")) == (1, "shut\n")
+    assert "has a conflict" in done.err
+    ada.run("resolve", "door", "--ours")
+    site.deploys("bolted\n")
+
+
 def test_a_sync_from_habit_deploys_no_forgery(folder_site: Site) -> None:
     unsigned_commit(folder_site)
     folder_site.refuses("has no good signature")
