@@ -22,7 +22,7 @@ CONSTANTS = {
     "a new file": "worktree.unwanted_files.MAX_NEW_BYTES",
     "the ignored files of one rule": "worktree.ignored_moves.MAX_FOLLOWED_FILES",
     "the files of an ignored folder": "worktree.ignored_copies.MAX_SEARCHED_FILES",
-    "the files of one update": "ext.watch.guards.unread_arrivals.MAX_EXPECTED_FILES",
+    "the updated files": "ext.watch.guards.unread_arrivals.MAX_EDITED_FILES",
     "a new message": "arguments.MAX_MESSAGE_LENGTH",
     "`.pyvcs.toml`": "merge.rules.rules_file.MAX_RULES_BYTES",
     "nested folders": "objects.tree.MAX_DEPTH",

@@ -10,7 +10,8 @@ Idea.        A stale save can have the same bytes as a deliberate deletion. But 
 Invariant.   An arrival is followed until a program reads it, a command replaces it, or a commit
              overwrites it, unless it is beyond the limits of open files.
 Not handled. After any read, even that of a backup, a save counts as an ordinary edit. So it
-             does if the file was replaced while no watcher was running, except right after a crash.
+             does if the file was replaced while no watcher was running, except right after a crash,
+             or between a pull by another process and our next look.
 """
 
 from __future__ import annotations
@@ -31,6 +32,7 @@ from pyvcs.ext.watch.guards.unread_record import UNREAD, UnreadRecord, UnseenVer
 from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.merge.file_format import MAX_MERGE_BYTES
 from pyvcs.objects.store.tree_files import Difference, File
+from pyvcs.paths.tree_paths import base_name
 from pyvcs.queries.renames import stored_renames
 from pyvcs.refs.operation_log import FileChanges, LoggedOperation, OperationKind
 from pyvcs.refs.ref_codec import decode_held, decode_position
@@ -45,9 +47,6 @@ MAX_EDITED_FILES = 3000
 
 MAX_NEW_FILES = 200
 """The same for new files. They count apart, because no editor can have an old copy of them."""
-
-MAX_EXPECTED_FILES = 200
-"""How many files of one update to open in advance. The others are opened when it has ended."""
 
 MAX_OPERATIONS = 200
 """How far to look back in the operation log."""
@@ -104,11 +103,22 @@ class UnreadArrivals:
         """
         _close(self._expected.pop(operation, {}).values())  # An earlier attempt has failed.
         files = {}
-        for path, temporary in islice(temporary_files.items(), MAX_EXPECTED_FILES):
+        for path, temporary in self._to_open_in_advance(temporary_files):
             with suppress(OSError):
                 if is_unread(os.lstat(temporary)):
                     files[path] = FileIO(temporary, opener=open_unnoticed)
         self._expected[operation] = files
+
+    def _to_open_in_advance(self, temporaries: Mapping[bytes, bytes]) -> list[tuple[bytes, bytes]]:
+        """Return the files that we will follow. If descriptors are short, edits get them."""
+        new, edited = [], []
+        for path, temporary in temporaries.items():
+            beside = os.path.join(os.path.dirname(temporary), base_name(path))
+            (edited if os.path.lexists(beside) else new).append((path, temporary))
+        wanted = new[-MAX_NEW_FILES:] + edited[-MAX_EDITED_FILES:]
+        in_use = len(self._arrivals) + sum(map(len, list(self._expected.values())))
+        room = _descriptors_for(in_use + len(wanted)) - in_use
+        return wanted[-max(room, MAX_NEW_FILES) :]
 
     def update(self, replica: Replica) -> None:
         """Follow what has arrived, and commit conflicts for what commits have overwritten unread.

@@ -296,6 +296,34 @@ def test_a_save_by_rename_may_come_before_the_sync_has_ended(
     assert ("passports" in shown_conflicts(desktop)) != reloads
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("are_new", [False, True])
+def test_such_an_early_save_is_noticed_among_many_other_files(
+    pair: Pair, monkeypatch: pytest.MonkeyPatch, *, are_new: bool
+) -> None:
+    laptop, desktop = pair
+    put_all = FileWriter.put_all
+
+    def put_and_save(writer: FileWriter, files: list[Replacement]) -> None:
+        put_all(writer, files)
+        by_rename(desktop, "trip.md", STALE)
+
+    names = [f"a/{number}.md" for number in range(unread_arrivals.MAX_NEW_FILES + 10)]
+    if not are_new:
+        for name in names:
+            laptop.write(name, name)
+        arrive(pair, "newer\n", "other.md")
+    for name in names:
+        laptop.write(name, f"{name} is newer\n")
+    laptop.write("trip.md", ARRIVED)
+    laptop.once()
+    with monkeypatch.context() as patch:
+        patch.setattr(FileWriter, "put_all", put_and_save)
+        desktop.once()
+    desktop.once()
+    assert "passports" in shown_conflicts(desktop)
+
+
 def follow(machine: Machine) -> None:
     """Let the running watcher look at what has arrived, but commit nothing."""
     with machine.inside(), Replica.open(machine.folder) as replica:
@@ -449,6 +477,28 @@ def test_the_soft_limit_of_open_files_is_raised_as_far_as_allowed() -> None:
 
 
 # -- whom it must not hurt -----------------------------------------------------------------------
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(sys.platform != "linux", reason="only Linux marks unread files")
+def test_large_updates_leave_the_watcher_descriptors_for_its_other_work(tmp_path: Path) -> None:
+    program = (
+        "import os\n"
+        "from resource import *\n"
+        "from pyvcs.ext.watch.guards.unread_arrivals import UnreadArrivals\n"
+        "from pyvcs.worktree.unread import mark_unread\n"
+        "setrlimit(RLIMIT_NOFILE, (1024, 2000))\n"
+        "files = {b'%d' % number: b'%d' % number for number in range(1500)}\n"
+        "for path in files:\n"
+        "    with open(path, 'w') as file: file.write('x')\n"
+        "mark_unread(files)\n"
+        "files = {path: os.path.abspath(path) for path in files}\n"
+        "arrivals = UnreadArrivals()\n"
+        "for operation in (1, 2):\n"
+        "    arrivals.expect(operation, files)\n"
+        "others = [os.open('.', os.O_RDONLY) for _ in range(700)]"
+    )
+    subprocess.run([sys.executable, "-c", program], cwd=tmp_path, check=True)
 
 
 @pytest.mark.parametrize("save", [Machine.write, pytest.param(by_rename, marks=pytest.mark.slow)])
