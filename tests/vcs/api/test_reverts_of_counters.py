@@ -53,6 +53,16 @@ def test_two_replicas_that_revert_one_payment_subtract_it_once(shop: Shop, part:
     assert shop.synced() == 157
 
 
+def test_a_redo_before_the_sync_restores_the_counter_together_with_its_file(shop: Shop) -> None:
+    order = {"paid": 210, "to": "Quay"}
+    payment = shop.one.save({"a.json": order}, "pay", onto="main", author=ADA).merged
+    shop.synced()
+    ours, _ = shop.revert(payment, payment)
+    shop.one.revert(ours, author=ADA)
+    shop.synced()
+    assert shop.one.read_json("a.json") == order
+
+
 def test_a_merged_save_counts_once_whichever_of_its_commits_is_reverted(shop: Shop) -> None:
     assert shop.second.ours is not None
     shop.revert(shop.second.merged, shop.second.ours)
