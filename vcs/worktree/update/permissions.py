@@ -146,6 +146,9 @@ class NewPermissions:
     def _readers_of(self, file: Difference) -> tuple[int, int]:
         return _readers(self._now(file.path, is_folder=False) or OWNER_ONLY_FILE)
 
+    def _is_readable_by_others(self, file: Difference) -> bool:
+        return any(self._readers_of(file))
+
     def _find_sources(
         self, store: ObjectStore, files: Collection[Difference]
     ) -> dict[bytes, bytes]:
@@ -158,8 +161,11 @@ class NewPermissions:
             if file.after and _content(file.after) != _content(file.before)
         }
         wanted = set(arriving.values())
-        # Only a new path can get a file that is merely similar. Otherwise, we look at equal ones.
-        candidates = (file for file in changed if created or _content(file.before) in wanted)
+        candidates = (
+            file
+            for file in changed
+            if created or _content(file.before) in wanted or (arriving and not file.after)
+        )
         leaving = list(filter(self._may_be_source, candidates))
         removed = {file.path: file.before for file in leaving if file.before and not file.after}
         protected = [file for file in leaving if self._is_protected(file.path)]
@@ -167,12 +173,45 @@ class NewPermissions:
         by_content = {_content(version): path for path, version in removed.items()}
         by_content |= {_content(file.before): file.path for file in protected}
         sources = {path: by_content[each] for path, each in arriving.items() if each in by_content}
-        if created and any(file.path in removed for file in protected):
+        gone = {file.path: removed[file.path] for file in protected if file.path in removed}
+        if created and gone:
             from pyvcs.merge.tree.renames.detect import detect_renames  # Few updates need it.
 
             with suppress(PyvcsError):  # A damaged old version must not stop the update.
                 sources |= detect_renames(store, removed, created)
+        for source in sources.values():
+            gone.pop(source, None)
+        if gone:
+            edited = (
+                file for file in changed if file.path in arriving and file.path not in sources
+            )
+            with suppress(PyvcsError):
+                sources |= _moved_onto(store, gone, filter(self._is_readable_by_others, edited))
         return sources
+
+
+def _moved_onto(
+    store: ObjectStore, removed: Mapping[bytes, File], edited: Iterable[Difference]
+) -> dict[bytes, bytes]:
+    """Return the old path of each file that is more like a removed one than like its last version.
+
+    So `.env.example` stays open if one commit edits it and removes the similar `.env`.
+    """
+    # Few updates need these.
+    from pyvcs.merge.tree.renames.detect import detect_renames
+    from pyvcs.merge.tree.renames.similarity import MAX_BYTES, Spans, similarity, spans_of
+
+    def spans(file: File) -> Spans:
+        return spans_of(store.blob_up_to(file.oid, MAX_BYTES) or b"")
+
+    versions = {path: (before, after) for path, before, after in edited if before and after}
+    renames = detect_renames(store, removed, {path: new for path, (_, new) in versions.items()})
+    sources = {}
+    for path, source in renames.items():
+        old, new = map(spans, versions[path])
+        if similarity(spans(removed[source]), new) > similarity(old, new):
+            sources[path] = source
+    return sources
 
 
 def _content(file: File | None) -> tuple[Oid, bool] | None:

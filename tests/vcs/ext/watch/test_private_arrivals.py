@@ -108,6 +108,19 @@ def test_they_stay_private_when_another_machine_renames_or_edits_them(pair: Pair
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("move", ["mv key page.html", "cat key > page.html && rm key"])
+def test_a_file_stays_private_that_another_machine_edits_and_moves_onto_an_open_one(
+    pair: Pair, move: str
+) -> None:
+    laptop, desktop = pair
+    laptop.type_line("seq 50 > key && chmod 600 key")
+    sync(pair)
+    desktop.type_line(f"{move} && echo more >> page.html")
+    sync((desktop, laptop))
+    assert mode(laptop, "page.html") == 0o600
+
+
+@pytest.mark.slow
 def test_a_clone_without_a_watcher_lists_only_what_was_private_before_a_rename(pair: Pair) -> None:
     laptop, desktop = pair
     laptop.type_line(SECRETS)

@@ -152,6 +152,8 @@ def pair(tmp_path: Path) -> tuple[Terminal, Terminal]:
     [
         ("mv pay wage && echo more >> wage", "wage", "640"),
         ("mv pay site/page", "site site/page", "755 640"),
+        ("mv pay site/page && echo more >> site/page", "site/page", "640"),
+        ("mv diary/2027/may site/page && echo more >> site/page", "site/page", "600"),
         ("mv pay site/page && chmod +x site/page", "site/page", "750"),
         ("mv pay x && mv site/page pay && mv x site/page", "pay site/page", "640 640"),
         ("mv diary/2027/may site/page", "site/page", "600"),
@@ -176,6 +178,19 @@ def test_a_rename_from_elsewhere_opens_nothing_and_closes_nothing_else(
     do(there, f"{change}; {COMMIT}")
     do(here, "chmod 640 pay && chmod 700 diary; pyvcs pull")
     assert modes(here, paths) == after
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("change", "after"), [("mv pay example", "600"), ("rm pay", "644")])
+def test_a_file_that_resembles_a_private_one_is_closed_only_if_that_replaces_it(
+    pair: tuple[Terminal, Terminal], change: str, after: str
+) -> None:
+    here, there = pair
+    do(there, f"seq 100 147 > example; {COMMIT}")
+    do(here, "chmod 600 pay; pyvcs pull")
+    do(there, f"{change} && echo more >> example; {COMMIT}")
+    do(here, "pyvcs pull")
+    assert modes(here, "example") == after
 
 
 @pytest.mark.slow
