@@ -10,7 +10,8 @@ import pytest
 
 from pyvcs import Repository
 from pyvcs.api.repository import replica_of
-from pyvcs.errors import ConnectionLost
+from pyvcs.errors import ConnectionLost, Refused
+from pyvcs.ext.server.tokens import add_token
 from pyvcs.find_replica import open_replica
 from pyvcs.refs.ref import NO_REFS, Ref
 from pyvcs.sync.storage import remote
@@ -22,7 +23,9 @@ from support.heads import commit_changes
 from support.people import ADA
 from support.replication.machines import Machines
 from support.replication.moto_service import moto_bucket
+from support.replication.servers import Server, client_of
 from support.replication.storage_remotes import clone_of
+from support.terminals.terminal import Terminal
 
 pytestmark = pytest.mark.slow
 
@@ -158,14 +161,7 @@ def test_a_cache_keeps_its_refs_after_two_pushes_of_one_branch_have_crossed(
     assert "rolled back" not in caplog.text
 
 
-NO_CURRENT_BRANCH = pytest.mark.xfail(
-    raises=AssertionError, strict=True, reason="a bucket doesn't record a current branch"
-)
-
-
-@pytest.mark.parametrize(
-    "first", ["main", "master", pytest.param("trunk", marks=NO_CURRENT_BRANCH)]
-)
+@pytest.mark.parametrize("first", ["main", "master"])
 def test_a_new_cache_has_the_same_current_branch_as_an_old_one(
     first: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -175,3 +171,55 @@ def test_a_new_cache_has_the_same_current_branch_as_an_old_one(
     store.save({"a": b"1"}, "first", author=ADA)
     store.create_branch("dev")
     assert machines.open("new").refs.position == machines.open("old").refs.position
+
+
+@pytest.fixture
+def with_trunk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Machines:
+    """A bucket with `trunk` and `dev`, which the machine "old" has known from the start."""
+    machines = Machines(tmp_path, monkeypatch, moto_bucket().address())
+    machines.use("old")
+    store = Repository.init(machines.address, branch="trunk")
+    store.save({"a.json": {"n": 1}}, "first", author=ADA)
+    store.create_branch("dev")
+    return machines
+
+
+def test_a_new_cache_does_not_guess_among_branches_with_other_names(with_trunk: Machines) -> None:
+    old, new = Repository(with_trunk.open("old")), Repository(with_trunk.open("new"))
+    assert (old.branch, new.branch) == ("trunk", None)
+    uses: list[Callable[[], object]] = [
+        new.files,
+        new.lookup,
+        new.conflicts,
+        lambda: list(new.log()),
+        lambda: new.read_bytes("a.json"),
+        lambda: new.create_branch("third"),
+        lambda: new.save({"b": b"1"}, "edit", author=ADA),
+    ]
+    for use in uses:
+        with pytest.raises(Refused, match="none of them is the current one"):
+            use()
+    new.save({"b": b"1"}, "edit", branch="dev", author=ADA)
+    assert new.sync(Repository.in_memory()).pushed == 2
+    new.switch("trunk")
+    new.save({"c": b"1"}, "edit", author=ADA)
+    assert Repository(with_trunk.open("old")).files() == ["a.json", "c"]
+
+
+def test_a_server_without_a_current_branch_syncs_but_shows_no_document(
+    with_trunk: Machines, tmp_path: Path
+) -> None:
+    token = add_token(with_trunk.open("new"), "ada")
+    with Server(with_trunk.address) as server, client_of(server.url, token) as web:
+        assert "none of them is the current one" in web.get("documents/a.json").text
+        assert Repository.in_memory().sync(server.url, token=token).pulled == 1
+        Terminal(tmp_path).run("-C", with_trunk.address, "switch", "trunk")
+        assert web.get("documents/a.json").json()["value"] == {"n": 1}
+
+
+def test_a_cache_without_a_current_branch_takes_main_when_that_appears(
+    with_trunk: Machines,
+) -> None:
+    assert Repository(with_trunk.open("new")).branch is None
+    Repository(with_trunk.open("old")).create_branch("main")
+    assert Repository(with_trunk.open("new")).branch == "main"

@@ -79,6 +79,7 @@ def existing_branch(refs: Refs, branch: str | None) -> str:
 def _branch_or_current(refs: Refs, branch: str | None) -> str:
     if name := branch or refs.position.branch:
         return name
+    refs.check_branch_is_chosen()
     raise Usage("there is no branch to commit to", hint="switch to one first")
 
 
