@@ -15,6 +15,7 @@ from pathlib import Path
 import click
 
 from pyvcs.cli.command_list import COMMANDS, SECTIONS
+from pyvcs.cli.commands.help import topic_text
 from pyvcs.cli.root import root
 
 PAGE = Path(__file__).parent / "reference/cli.md"
@@ -26,7 +27,7 @@ HEAD = """\
 
 This is the output of `pyvcs COMMAND --help` on one page. `pyvcs -C DIR COMMAND` runs a command as
 if started in DIR. [Output for scripts](scripting.md) lists the exit codes and the fields of
-`--json`.
+`--json`. The page ends with a list of [all settings](#all-settings).
 """
 
 TEXT_OR_CODE = re.compile(r"(`[^`]*`)")
@@ -49,7 +50,7 @@ def every_command() -> dict[str, click.Command]:
 
 def page() -> str:
     """Return the complete page as Markdown."""
-    return "\n".join([HEAD, *_contents(), *_blocks()])
+    return "\n".join([HEAD, *_contents(), *_blocks(), *_settings()])
 
 
 def examples(command: click.Command) -> list[str]:
@@ -73,6 +74,12 @@ def _blocks() -> Iterator[str]:
             for path, command in commands.items():
                 if path.split()[0] == name:
                     yield from _command(path, command)
+
+
+def _settings() -> Iterator[str]:
+    yield "## All settings\n"
+    yield "This is the output of `pyvcs help config`.\n"
+    yield f"```text\n{topic_text('config')}\n```\n"
 
 
 def _command(path: str, command: click.Command) -> Iterator[str]:
