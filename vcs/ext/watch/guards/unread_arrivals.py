@@ -111,7 +111,8 @@ class UnreadArrivals:
 
     def _to_open_in_advance(self, temporaries: Mapping[bytes, bytes]) -> list[tuple[bytes, bytes]]:
         """Return the files that we will follow. If descriptors are short, edits get them."""
-        new, edited = [], []
+        new: list[tuple[bytes, bytes]] = []
+        edited: list[tuple[bytes, bytes]] = []
         for path, temporary in temporaries.items():
             beside = os.path.join(os.path.dirname(temporary), base_name(path))
             (edited if os.path.lexists(beside) else new).append((path, temporary))
