@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import stat
 import sys
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
 from functools import cache, cached_property
 from struct import iter_unpack
@@ -14,12 +14,16 @@ from typing import Any
 from blake3 import blake3
 
 from pyvcs.objects.backends.directory import DirectoryBackend
+from pyvcs.objects.codec import encode, oid_of
+from pyvcs.objects.oid import Oid
 from pyvcs.paths.tree_paths import folder_of, path_prefixes
 from pyvcs.state.location import FORMAT_KEY
 from pyvcs.state.permissions import EVERYONE, Permissions
 from pyvcs.state.private_folders import is_own_home
 from pyvcs.state.state_file import StateFile
 from pyvcs.worktree.worktree import Worktree
+
+EMPTY_CONTENT = oid_of(encode(b""))
 
 _NOTHING_FOR_THE_GROUP = (4, 0)
 """The tag and the rights of that entry in an access control list."""
@@ -132,6 +136,7 @@ class LastPermissions:
     """The restricted paths as we last saw them, so that they are so again when they come back.
 
     The record stays on this machine. It has hashes, so that a name doesn't outlive a filter.
+    A closed file that is away also has an entry for its content, since someone may rename it.
     """
 
     def __init__(self, worktree: Worktree) -> None:
@@ -146,10 +151,40 @@ class LastPermissions:
         """Return the last permissions of a path, if they were restricted."""
         return self._record.get(_key(path)) if self._record else None
 
-    def record_removed(self, paths: Iterable[bytes]) -> None:
+    def of_renamed(self, created: Mapping[bytes, Oid]) -> dict[bytes, Permissions]:
+        """Return the permissions of those new files that were closed under another name."""
+        if not self._record:
+            return {}
+        under_old_name = {oid for path, oid in created.items() if self.of(path)}
+        return {
+            path: last
+            for path, oid in created.items()
+            if oid not in under_old_name and (last := self._record.get(_content_key(oid)))
+        }
+
+    def record_removed(self, contents: Mapping[bytes, Oid | None]) -> None:
         """Record files that we are about to remove, and their folders."""
         permissions_of = permissions_reader(self._worktree)
-        self._save({path: permissions_of(path) for path in _with_folders(paths)})
+        found = {path: permissions_of(path) for path in _with_folders(contents)}
+        self._save(found)
+        usual = usual_mode(self._worktree)
+        by_content: dict[Oid, Permissions | None] = {}
+        for path, oid in contents.items():
+            if oid and oid != EMPTY_CONTENT and (own := found[path]):
+                # If an equal file is open, such as a template, that one must come back open.
+                is_secret = is_closed(own, usual) and by_content.get(oid, own) is not None
+                by_content[oid] = own if is_secret else None
+        self._save_contents(by_content)
+
+    def record_returned(self, contents: Iterable[Oid]) -> None:
+        """Forget contents that are back, because their files may get other permissions now."""
+        with suppress(OSError):  # At worst, a file comes back closed.
+            self._save_contents(dict.fromkeys(contents))
+
+    def _save_contents(self, found: Mapping[Oid, Permissions | None]) -> None:
+        if self._record or any(found.values()):
+            keyed = ((_content_key(oid), each) for oid, each in found.items())
+            self._write({key: each for key, each in keyed if each != self._record.get(key)})
 
     def record_seen(self, paths: Iterable[bytes]) -> None:
         """Record files that a scan has found, and their folders, since you may delete them.
@@ -168,6 +203,9 @@ class LastPermissions:
             for path, each in kept.items()
             if each != self.of(path) and os.path.lexists(self._worktree.absolute(path))
         }
+        self._write(changed)
+
+    def _write(self, changed: dict[str, Permissions | None]) -> None:
         if changed:
             self._record = _RECORD.update(
                 self._backend, lambda old: {key: it for key, it in (old | changed).items() if it}
@@ -176,3 +214,7 @@ class LastPermissions:
 
 def _key(path: bytes) -> str:
     return blake3(path).hexdigest(8)
+
+
+def _content_key(oid: Oid) -> str:
+    return _key(b"\0" + oid)  # No path has this byte.

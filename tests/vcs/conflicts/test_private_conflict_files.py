@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import os
+import sys
 from pathlib import Path
 
 import pytest
@@ -9,6 +11,7 @@ import pytest
 from pyvcs.sync.clone import clone
 from pyvcs.sync.sync import sync
 from support.people import Files, commit, new_repository
+from support.terminals.terminal import Terminal
 
 LONG = "key" + "é" * 120
 
@@ -41,3 +44,23 @@ def test_files_beside_a_private_one_are_private(
     assert {path.stat().st_mode & 0o777 for path in folder.glob("key*") if path.is_file()} == {
         0o600
     }
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="needs names that aren't UTF-8")
+@pytest.mark.parametrize("name", [b"key" + b"\xe9" * 230, b"\xe9" * 230], ids=["start", "nothing"])
+@pytest.mark.parametrize("mode", [0o600, 0o644])
+def test_a_long_name_may_lose_most_of_its_bytes_in_that_of_the_copy(
+    tmp_path: Path, name: bytes, mode: int
+) -> None:
+    you = Terminal.init(tmp_path / "you")
+    file = you.folder / os.fsdecode(name)
+    you.commit("base", {file.name: "\0a"})
+    you.run("switch", "-c", "other")
+    you.commit("theirs", {file.name: "\0b"})
+    you.run("switch", "main")
+    you.commit("ours", {file.name: "\0c"})
+    usual = file.stat().st_mode & 0o777
+    file.chmod(mode)
+    you.run("merge", "other", check=False)
+    modes = {path.stat().st_mode & 0o777 for path in you.folder.glob("*conflict*")}
+    assert modes == {0o600 if mode == 0o600 else usual}

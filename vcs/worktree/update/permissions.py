@@ -7,29 +7,40 @@ Idea.        A new version of a file gets the mode, the group and, on Linux, the
              A conflict file gets no more than the file that it is about.
 Invariant.   Nothing becomes more readable than it was on this machine. What has no past here gets
              what its folder gives to any new file, unless it `is_private`.
-Not handled. A file that was renamed while it was not in the working tree, or that was rewritten so
-             much that it is no longer similar. Both look like new files.
+Not handled. A renamed file that was rewritten so much that it is no longer similar. If it was not
+             in the working tree, we only know it by the exact content that an update removed.
 """
 
 from __future__ import annotations
 
+import os
 from collections.abc import Collection, Iterable, Mapping
 from contextlib import suppress
-from functools import cached_property, partial
+from functools import cache, cached_property, partial
 from stat import S_IRWXG, S_IRWXO, S_ISDIR, S_IWUSR, S_IXGRP, S_IXOTH
 
 from pyvcs.errors import PyvcsError
-from pyvcs.merge.conflicts.names import may_be_shortened, parse_conflict_name, path_before_aside
-from pyvcs.objects.codec import encode, oid_of
+from pyvcs.merge.conflicts.names import (
+    MAX_NAME,
+    may_be_shortened,
+    parse_conflict_name,
+    path_before_aside,
+)
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import Difference, File
-from pyvcs.paths.tree_paths import folder_of, folders_above, is_within, path_prefixes
+from pyvcs.paths.tree_paths import folder_of, folders_above, is_within, join, path_prefixes
 from pyvcs.state.permissions import OWNER_ONLY_FILE, OWNER_ONLY_FOLDER, Permissions
-from pyvcs.worktree.private_files import LastPermissions, is_closed, permissions_reader, usual_mode
+from pyvcs.worktree.private_files import (
+    EMPTY_CONTENT,
+    LastPermissions,
+    is_closed,
+    permissions_reader,
+    usual_mode,
+)
 from pyvcs.worktree.worktree import Worktree
 
-_EMPTY = oid_of(encode(b""))
+_MIN_SHORTENED = MAX_NAME - len(" (aside 3f2a9c1e00)")
 
 
 class NewPermissions:
@@ -47,10 +58,15 @@ class NewPermissions:
         self._current = permissions_reader(worktree)
         self._sources: dict[bytes, bytes] = {}
         self._renamed_folders: dict[bytes, Permissions | None] = {}
+        self._returning: dict[bytes, Permissions] = {}
+        self._has_unrecognizable_file = cache(self._find_unrecognizable_file)
 
     def follow_renames(self, store: ObjectStore, files: Collection[Difference]) -> None:
         """Let files and folders take their permissions along. Call this before any has changed."""
         self._sources = self._find_sources(store, files)
+        self._returning = self._last.of_renamed(
+            {file.path: file.after.oid for file in files if file.after and not file.before}
+        )
         for path, source in self._sources.items():
             left = self._folders_left(source, path)
             for old, new in zip(folders_above(source), folders_above(path), strict=False):
@@ -68,7 +84,7 @@ class NewPermissions:
             own = self._for_new(path, moved, is_folder=False)
         elif _is_restricted(moved):
             own = _narrowest([own, moved])
-        if own is None and may_be_shortened(path):
+        if own is None and self._may_lack_name_of_subject(path):
             return OWNER_ONLY_FILE  # The name doesn't tell which file's content this is.
         # A conflict file quotes its subject, and a file that is renamed aside is a version of it.
         limit = None
@@ -87,6 +103,26 @@ class NewPermissions:
             self._before_the_update(path, is_folder=True)
             or self._now(path, is_folder=True)
             or self._for_new(path, self._renamed_folders.get(path), is_folder=True)
+        )
+
+    def _may_lack_name_of_subject(self, path: bytes) -> bool:
+        if not (parse_conflict_name(path) or path_before_aside(path)):
+            return False
+        return may_be_shortened(path) or self._has_unrecognizable_file(folder_of(path))
+
+    def _find_unrecognizable_file(self, folder: bytes) -> bool:
+        """Return whether a folder has a restricted file with a long name that isn't UTF-8.
+
+        A shortened name lacks all invalid bytes, so its length doesn't show that it was cut.
+        """
+        try:
+            names = os.listdir(self._worktree.absolute(folder))
+        except OSError:
+            return False
+        return any(
+            _is_restricted(self._now(join(folder, name), is_folder=False))
+            for name in names
+            if len(name) > _MIN_SHORTENED and name.decode(errors="ignore").encode() != name
         )
 
     def _before_the_update(self, path: bytes, *, is_folder: bool) -> Permissions | None:
@@ -115,7 +151,7 @@ class NewPermissions:
         """Return the permissions that a file brings along from the path that it is renamed from."""
         source = self._sources.get(path)
         if source is None:
-            return None
+            return self._returning.get(path)
         own = self._now(source, is_folder=False)
         for folder in self._folders_left(source, path):
             old = self._now(folder, is_folder=True)
@@ -141,7 +177,8 @@ class NewPermissions:
         """All empty files are equal, so they count only if they have something to protect."""
         if file.before is None:
             return False
-        return file.before.oid != _EMPTY or _is_restricted(self._now(file.path, is_folder=False))
+        is_empty = file.before.oid == EMPTY_CONTENT
+        return not is_empty or _is_restricted(self._now(file.path, is_folder=False))
 
     def _readers_of(self, file: Difference) -> tuple[int, int]:
         return _readers(self._now(file.path, is_folder=False) or OWNER_ONLY_FILE)

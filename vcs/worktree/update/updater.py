@@ -104,6 +104,8 @@ class WorktreeUpdater:
             self.recover(last_operation(), log, writer.untouched)
             raise
         remove_journal(self._store)
+        if written := [file.after.oid for file in plan.replacements if file.after]:
+            LastPermissions(self._worktree).record_returned(written)
         if skips is not None:
             with suppress(OSError):  # The update is done, and the next commit releases them, too.
                 skips.release_after_update()
@@ -176,8 +178,9 @@ class WorktreeUpdater:
         """Write the journal, and then change the files."""
         if not plan.replacements:
             return
-        removed = (file.path for file in plan.replacements if file.found and file.after is None)
-        LastPermissions(self._worktree).record_removed(removed)
+        removed = (file for file in plan.replacements if file.found and file.after is None)
+        contents = {file.path: file.before and file.before.oid for file in removed}
+        LastPermissions(self._worktree).record_removed(contents)
         if plan.moves:
             write_journal(
                 self._store, self._worktree, plan.replacements, last_operation, plan.carried

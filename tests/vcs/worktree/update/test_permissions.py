@@ -128,6 +128,45 @@ def test_a_file_that_you_have_opened_again_comes_back_open(here: Terminal, steps
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(
+    ("change", "steps", "paths", "after"),
+    [
+        ("mv pay wage", "true", "wage", "600"),
+        ("mv pay site/wage && chmod +x site/wage", "true", "site site/wage", "755 700"),
+        # These have nothing to do with what is closed, or you have opened them since.
+        ("rm pay && echo new > wage", "true", "wage", "644"),
+        ("mv site/page site/home", "true", "pay site/home", "600 644"),
+        (
+            "mv pay wage",
+            "chmod 644 wage; pyvcs status; rm wage; pyvcs restore wage",
+            "wage",
+            "644",
+        ),
+    ],
+)
+def test_a_file_may_be_renamed_while_it_is_away(
+    pair: tuple[Terminal, Terminal], change: str, steps: str, paths: str, after: str
+) -> None:
+    here, there = pair
+    do(here, "chmod 600 pay; pyvcs switch -c away; pyvcs rm -r pay site; pyvcs commit -m gone")
+    do(there, f"{change}; {COMMIT}")
+    do(here, f"pyvcs fetch; pyvcs reset --hard origin/main; {steps}")
+    assert modes(here, paths) == after
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("steps", ["true", "pyvcs rm own/settings; pyvcs commit -m gone"])
+def test_a_template_stays_open_although_a_private_file_was_equal(
+    here: Terminal, steps: str
+) -> None:
+    do(here, f"seq 9 > template; {COMMIT}; pyvcs switch -c third; cp template own/settings")
+    do(here, f"chmod 600 own/settings; {COMMIT}; {steps}; pyvcs switch main; pyvcs switch later")
+    assert modes(here, "template") == "644"
+    do(here, "pyvcs switch main; pyvcs switch third")
+    assert modes(here, "template") == "644"
+
+
+@pytest.mark.slow
 def test_the_record_keeps_no_name_and_reaches_no_clone(here: Terminal) -> None:
     do(here, f"echo 1 > salary && chmod 600 salary; {COMMIT}; pyvcs switch main; pyvcs merge later")
     do(here, "pyvcs clone . ../clone")
