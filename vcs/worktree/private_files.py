@@ -23,10 +23,14 @@ from pyvcs.state.private_folders import is_own_home
 from pyvcs.state.state_file import StateFile
 from pyvcs.worktree.worktree import Worktree
 
-EMPTY_CONTENT = oid_of(encode(b""))
-
 _NOTHING_FOR_THE_GROUP = (4, 0)
 """The tag and the rights of that entry in an access control list."""
+
+
+@cache
+def empty_content() -> Oid:
+    """Return the id of an empty file. As a constant, it would make `status` load the codec."""
+    return oid_of(encode(b""))
 
 
 def usual_mode(worktree: Worktree) -> int:
@@ -170,7 +174,7 @@ class LastPermissions:
         usual = usual_mode(self._worktree)
         by_content: dict[Oid, Permissions | None] = {}
         for path, oid in contents.items():
-            if oid and oid != EMPTY_CONTENT and (own := found[path]):
+            if oid and oid != empty_content() and (own := found[path]):
                 # If an equal file is open, such as a template, that one must come back open.
                 is_secret = is_closed(own, usual) and by_content.get(oid, own) is not None
                 by_content[oid] = own if is_secret else None

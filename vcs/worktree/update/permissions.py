@@ -32,8 +32,8 @@ from pyvcs.objects.store.tree_files import Difference, File
 from pyvcs.paths.tree_paths import folder_of, folders_above, is_within, join, path_prefixes
 from pyvcs.state.permissions import OWNER_ONLY_FILE, OWNER_ONLY_FOLDER, Permissions
 from pyvcs.worktree.private_files import (
-    EMPTY_CONTENT,
     LastPermissions,
+    empty_content,
     is_closed,
     permissions_reader,
     usual_mode,
@@ -177,7 +177,7 @@ class NewPermissions:
         """All empty files are equal, so they count only if they have something to protect."""
         if file.before is None:
             return False
-        is_empty = file.before.oid == EMPTY_CONTENT
+        is_empty = file.before.oid == empty_content()
         return not is_empty or _is_restricted(self._now(file.path, is_folder=False))
 
     def _readers_of(self, file: Difference) -> tuple[int, int]:
