@@ -299,6 +299,11 @@ def test_updates_go_on_after_a_forgery_is_undone(site: Site, forge: Callable[[Si
     site.ada.run("pull")
     site.ada.commit("repair", {"door": "repaired\n"})
     site.ada.run("push")
+    if site.ada.run("pull", check=False).code:  # The repair conflicts with the forgery.
+        site.ada.write("door", "repaired\n")
+        site.ada.run("resolve", "door")
+        site.ada.run("commit", "-am", "resolve")
+        site.ada.run("push")
     site.refuses("has no good signature")
     assert site.choose(oid_of(site.ada, "origin/main")).code == 0
     assert site.files["door"] == "repaired\n"
