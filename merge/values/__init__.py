@@ -4,6 +4,7 @@
     change.py         what a change is, and what each format provides
     compare.py        the way in: what pointers select in a file, and the file without that
     documents.py      JSON, YAML, TOML and INI
+    quotes.py         keeps `"no"` from becoming `no` when a document is written
     tables.py         CSV and TSV
     match_records.py  which record was which, if some of their fields are damaged
     records_in_lists.py  prepares the items of a list for that

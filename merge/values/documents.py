@@ -11,13 +11,13 @@ from __future__ import annotations
 
 import sys
 from collections import Counter, defaultdict
-from collections.abc import Callable, Collection, Hashable, Iterator, Sequence
+from collections.abc import Collection, Hashable, Iterator, Sequence
 from functools import cache
 from typing import Any, NamedTuple
 
 from pyvcs.errors import CannotWrite, InvalidDocument, Usage
 from pyvcs.merge.documents.document import Document, replace_value, with_parts
-from pyvcs.merge.documents.node import Node
+from pyvcs.merge.documents.node import Member, Node
 from pyvcs.merge.documents.write_document import EditedPart
 from pyvcs.merge.file_format import JSON_FORMATS
 from pyvcs.merge.json.address import record_identity
@@ -30,6 +30,7 @@ from pyvcs.merge.json.value_rules import FileRules, Path
 from pyvcs.merge.sequence.matching import longest_increasing
 from pyvcs.merge.values.change import Change
 from pyvcs.merge.values.match_records import Matches, aligned
+from pyvcs.merge.values.quotes import Original, with_quotes_of
 from pyvcs.merge.values.records_in_lists import match_listed_records
 from pyvcs.merge.values.selector import Selector, fits, is_pattern, on_one_line, step_for
 
@@ -105,6 +106,23 @@ class _Hit(NamedTuple):
     is_guess: bool = False
 
 
+class _Kept(NamedTuple):
+    """The old or new value of a slot. It has `members` if they may be of different versions."""
+
+    slot: _Slot
+    is_old: bool
+    members: dict[_Slot, _Kept] | None = None
+
+    def value(self) -> Json:
+        whole = self.slot.before if self.is_old else self.slot.after
+        assert whole is not ABSENT
+        if self.members is None:
+            return whole
+        if isinstance(whole, dict):
+            return {str(slot.path[-1]): part.value() for slot, part in self.members.items()}
+        return [part.value() for part in self.members.values()]
+
+
 class DocumentComparison:
     """The `Comparison` of two documents; see `compare`. None stands for a missing file."""
 
@@ -121,7 +139,7 @@ class DocumentComparison:
         self._selectors, self._is_reversed = selectors, is_reversed
         # Only JSON has no quotes that change the type of a value for some loaders.
         self._sees_text = bool(selectors and old and new and new.format.name not in JSON_FORMATS)
-        self._nodes_in = cache(self._find_nodes)
+        self._members_in = cache(self._find_members)
         before, after = (each.value if each else ABSENT for each in (old, new))
         self._root = _Slot(None, None, None, before, after)
         self._has_far_moves = False
@@ -180,17 +198,23 @@ class DocumentComparison:
         """Return where a version has the value of a slot in its text."""
         slot = (slot.origin or slot) if is_old else slot
         if slot.parent:
-            return self._nodes_in(slot.parent, is_old=is_old)(slot.old if is_old else slot.new)
+            return self._member(slot, is_old=is_old).node
         document = self._old if is_old else self._new
         assert document is not None
         return document.node(document.style)
 
-    def _find_nodes(self, slot: _Slot, *, is_old: bool) -> Callable[[_Step], Node]:
+    def _member(self, slot: _Slot, *, is_old: bool) -> Member:
+        members, indexes = self._members_in(slot.parent, is_old=is_old)
+        return members[indexes[slot.old if is_old else slot.new]]
+
+    def _find_members(
+        self, slot: _Slot, *, is_old: bool
+    ) -> tuple[Sequence[Member], dict[_Step, int]]:
+        """Return the members of a container in the text, and the index of each step among them."""
         node = self._node(slot, is_old=is_old)
         assert isinstance(node.value, dict | list)
-        members = node.members
         indexes = {step: index for index, (step, _) in enumerate(members_of(node.value))}
-        return lambda step: members[indexes[step]].node
+        return node.members, indexes
 
     def _texts(self, slot: _Slot) -> tuple[str, str]:
         old, new = self._node(slot, is_old=True), self._node(slot, is_old=False)
@@ -454,7 +478,8 @@ class DocumentComparison:
         document, undone = self._new, {change.place for change in changes}
         if document is None:
             raise CannotWrite("the file is gone")
-        value = self._value_without(undone)
+        kept = self._kept(undone)
+        value = kept.value()
         scalars = {slot for slot in undone if slot.is_scalar}
         try:
             document = self._with_old_texts(document, scalars, value if scalars == undone else None)
@@ -464,7 +489,44 @@ class DocumentComparison:
         if identical_values(document.value, value):
             return document.content
         olds = [self._old] if self._old else []
-        return replace_value(document, value, [old.content for old in olds], parsed=olds).content
+        written = replace_value(document, value, [old.content for old in olds], parsed=olds)
+        if self._sees_text:
+            written = written.as_stream() if document.is_stream else written
+            written = with_quotes_of(self._original(kept), written)
+        self._check_trivia(written, undone)
+        return written.content
+
+    def _check_trivia(self, written: Document, undone: set[_Slot]) -> None:
+        """Raise CannotWrite if the writer has dropped a tag, or the comment of another value.
+
+        It does so if it has to write a container anew, for example between brackets.
+        """
+        assert self._new is not None
+        trivia, needed = written.format.trivia, self._new.trivia.copy()
+        if not (needed or (self._old and self._old.trivia)):
+            return
+        replaced = [slot for slot in undone if not slot.target]
+        for slot in replaced:
+            if slot.after is not ABSENT:
+                needed.subtract(trivia(self._text_with_comments(slot)))
+            if slot.before is not ABSENT:
+                old = self._node(slot, is_old=True)
+                in_old = trivia(f" {old.text[old.start : old.end]}").elements()  # as after a key
+                needed.update(each for each in in_old if each.startswith(("!", "&")))
+        if _unindented(needed) - _unindented(written.trivia):
+            raise CannotWrite("a comment, an anchor or a tag would be lost")
+
+    def _text_with_comments(self, slot: _Slot) -> str:
+        """Return the new text of a member, from the end of what comes before it."""
+        assert self._new is not None
+        if slot.parent is None:
+            return self._new.text
+        members, indexes = self._members_in(slot.parent, is_old=False)
+        if index := indexes[slot.new]:
+            start = members[index - 1].end
+        else:
+            start = self._member(slot.parent, is_old=False).label_end if slot.parent.parent else 0
+        return self._new.text[start : members[index].end]
 
     def _with_old_texts(self, document: Document, slots: set[_Slot], value: Json) -> Document:
         if not slots:
@@ -474,41 +536,52 @@ class DocumentComparison:
             old, new = self._node(slot, is_old=True), self._node(slot, is_old=False)
             parts.append(EditedPart(new.start, new.end, old.text[old.start : old.end], old.value))
         parts.sort(key=lambda part: part.start)
-        return with_parts(document, parts, self._value_without(slots) if value is None else value)
+        return with_parts(document, parts, self._kept(slots).value() if value is None else value)
 
-    def _value_without(self, undone: set[_Slot]) -> Json:
+    def _kept(self, undone: set[_Slot]) -> _Kept:
+        """Return what the later version consists of without some changes."""
         touched = {up for slot in undone for end in _ends(slot) for up in end.upwards()}
         returned: set[_Slot] = set()
 
-        def value_of(slot: _Slot, *, is_undone: bool = False) -> SideValue:
+        def kept_of(slot: _Slot, *, is_undone: bool = False) -> _Kept | None:
             is_undone = is_undone or slot in undone
-            value = slot.before if is_undone else slot.after
-            if value is ABSENT:
-                return ABSENT
+            if (slot.before if is_undone else slot.after) is ABSENT:
+                return None
             returned.add(slot)
             if not (is_undone or slot in touched) or not self._members(slot):
-                return value
-            members: dict[_Slot, SideValue] = {}
+                return _Kept(slot, is_undone)
+            members: dict[_Slot, _Kept | None] = {}
             for member in self._members(slot):
                 if member.target and member in undone:
                     returned.add(member)
-                    members[member] = value_of(member.target)
+                    members[member] = kept_of(member.target)
                 elif not member.target and member.origin not in undone:
-                    members[member] = value_of(member, is_undone=is_undone)
-            kept = [(each.path[-1], part) for each, part in members.items() if part is not ABSENT]
-            if isinstance(value, dict):
-                return {str(key): part for key, part in kept}
-            return [part for _, part in kept]
+                    members[member] = kept_of(member, is_undone=is_undone)
+            return _Kept(slot, is_undone, {each: part for each, part in members.items() if part})
 
-        value = value_of(self._root)
-        if value is ABSENT or any(slot.after is ABSENT for slot in undone - returned):
+        kept = kept_of(self._root)
+        if kept is None or any(slot.after is ABSENT for slot in undone - returned):
             raise CannotWrite("the value that it was in is gone")
-        return value
+        return kept
+
+    def _original(self, kept: _Kept, label: str = "") -> Original:
+        """Return the text that each part has in the version that it comes from."""
+        if kept.members is None:
+            return Original(label, self._node(kept.slot, is_old=kept.is_old))
+        members: dict[str | int, Original] = {}
+        for index, (slot, part) in enumerate(kept.members.items()):
+            key = Original.of(self._member(slot, is_old=slot.new is None)).label
+            members[index if slot.is_item else slot.path[-1]] = self._original(part, key)
+        return Original(label, members)
 
 
 def _ends(slot: _Slot) -> tuple[_Slot, ...]:
     """Return the slot of a change, and for a move also its target."""
     return (slot, slot.target) if slot.target else (slot,)
+
+
+def _unindented(trivia: Counter[str]) -> Counter[str]:
+    return Counter(" ".join(text.split()) for text in trivia.elements())
 
 
 def _is_telling(value: Json) -> bool:

@@ -4,8 +4,9 @@ Idea.        A field that you want back is no evidence. Records match by their k
              only if all their other fields are equal.
 Invariant.   A declared key decides. Without one, everything that rests on a resemblance or on a
              position is a *doubt*, so that no record gets the value of another.
-Cost.        Linear in the fields of all records.
-Not handled. Without a key, a new record counts as a deleted one if all other fields are equal.
+Cost.        Linear in the fields of all records, apart from sorting their positions.
+Not handled. Without a key, a new record counts as a deleted one if all other fields are equal, and
+             it has taken its place or the records were sorted. An edit looks just the same.
 """
 
 from __future__ import annotations
@@ -16,7 +17,9 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
 from itertools import pairwise
 from typing import Literal, NamedTuple
 
-_LETTER = re.compile("[A-Za-z]")
+from pyvcs.merge.sequence.matching import longest_increasing
+
+_LETTER = re.compile(r"[A-Za-z]|[^\x00-\x7f]")
 
 type Pair = tuple[int | None, int | None]
 """The old and the new position of a record or a column. A version that lacks it has None."""
@@ -75,6 +78,8 @@ def match_records(
         added = {at: record._replace(key=None) for at, record in added.items()}
 
     twins = _match_by_other_fields(gone, added, pairs)
+    edited = {n for n, o in pairs.items() if n in added and gone[o].selected != added[n].selected}
+    doubts |= _maybe_replaced(old, pairs, edited)
     gone, added = unmatched(gone, pairs.values()), unmatched(added, pairs)
     places = _in_same_place(old, new, pairs) if gone and added and _is_in_order(pairs) else []
     in_place = [(o, n) for o, n in places if gone[o].key == added[n].key]
@@ -115,10 +120,12 @@ def _passed_keys(old: Records, new: Records, pairs: dict[int, int], kind: KeyKin
     if not edited:
         return set()
     edited_before = set(edited.values())
-    for n, o in _unique_pairs(old, new, lambda record: record.others).items():
-        # Two amounts are often equal by chance.
-        if (n in edited or o in edited_before) and (kind == "selected" or _has_words(new[n])):
-            return {(before, after) for after, before in edited.items()}
+    alike = _unique_pairs(old, new, lambda record: record.others)
+    passed = [new[n] for n, o in alike.items() if n in edited or o in edited_before]
+    # Two amounts are often equal by chance, but not most of those that have changed.
+    are_most = len(passed) > max(1, len(edited) / 2)
+    if are_most or any(kind == "selected" or _has_words(record) for record in passed):
+        return {(before, after) for after, before in edited.items()}
     return set()
 
 
@@ -148,6 +155,21 @@ def _match_by_other_fields(gone: Records, added: Records, pairs: dict[int, int])
             pairs |= {n: o for o, n in _zip(*same)}
         doubts |= _as_doubts(olds, news)
     return doubts
+
+
+def _maybe_replaced(old: Records, pairs: dict[int, int], edited: set[int]) -> set[Pair]:
+    """Return the `edited` pairs, which only their other fields have matched, if that is too little.
+
+    `tea,Ann,3` is gone from the top of a list, and `tea,Ann,9` is new at its end. Only a sort
+    explains such a move, and then the other fields must tell the record from those that stayed.
+    """
+    if not edited or _is_in_order(pairs):
+        return set()
+    sure = {n: o for n, o in pairs.items() if n not in edited}
+    in_order = longest_increasing([pairs[n] for n in sorted(pairs)])
+    is_sorted = not _is_in_order(sure) or 2 * len(in_order) < len(pairs)
+    common = {old[o].others for o in sure.values()}
+    return {(pairs[n], n) for n in edited if not is_sorted or old[pairs[n]].others in common}
 
 
 def _grouped(

@@ -70,6 +70,12 @@ class _Version:
     def name(self, column: int | None) -> SideValue:
         return ABSENT if column is None else self.columns[column]
 
+    def has_as_row(self, header: Sequence[str]) -> bool:
+        """Return whether another header starts a row here, as after a sort that included it."""
+        if not header or header[0] in self.columns:
+            return False
+        return any(text_of(self.cells(line)[0]) == header[0] for line in self.lines)
+
     def line(self, step: str) -> int | None:
         """Return the row that a step without a star means. Raises Usage if there are several."""
         found = self.named.find("/" + escape_token(name_in(step)))
@@ -320,6 +326,8 @@ class TableComparison:
         old, new = self._old, self._new
         if not new.text or (old.text and old.named.delimiter != new.named.delimiter):
             raise CannotWrite("the versions are not tables of one form")
+        if old.has_as_row(new.columns) or new.has_as_row(old.columns):
+            raise CannotWrite("the header of one version is a row of the other")
         places = {change.place for change in changes}
         columns = {column for row, column in places if row is None}
         layout = [each for each in self._columns if each[0 if each in columns else 1] is not None]

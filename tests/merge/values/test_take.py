@@ -96,6 +96,19 @@ UNCLEAR = {
         "name,town,zip|Anne,Ayr,1|Bob,Rye,2|",
     ),
     "a replaced row": ("a,b,zip|x,p,01|x,q,01|x,q,01|", "a,b,zip|x,r,Jan|x,q,01|x,q,01|"),
+    "a ranking in another script": (
+        "no,name,zip|1,Иван,01|2,Юрий,02|",
+        "no,name,zip|1,Юрий,2|",
+    ),
+    "renumbered amounts": ("no,n,zip|1,10,01|2,20,02|3,30,03|", "no,n,zip|1,20,2|2,30,3|"),
+    "a new row like a deleted one": (
+        "what,zip|tea,3|jam,4|jam,4|",
+        "what,zip|jam,4|jam,4|tea,9|",
+    ),
+    "a new row among sorted ones that look alike": (
+        "zip,land|01,DE|02,DE|03,DE|",
+        "zip,land|03,DE|01,DE|77,DE|",
+    ),
     "one of two twins": ("a,zip|x,01|x,02|y,03|y,03|", "a,zip|x,Jan|y,03|y,03|"),
 }
 
@@ -104,6 +117,36 @@ UNCLEAR = {
 def test_without_a_key_nothing_is_guessed(story) -> None:
     with pytest.raises(Refused, match=r"(?s)unclear which records.*identity"):
         restored("t.csv", *UNCLEAR[story], "/*/zip")
+
+
+def test_a_new_record_does_not_get_the_value_of_a_deleted_one() -> None:
+    tea, jam, pie = ({"what": what, "n": 3} for what in ("tea", "jam", "pie"))
+    with pytest.raises(Refused, match="unclear which records"):
+        restored_json([tea, jam, pie], [jam, pie, tea | {"n": 9}], "/*/n")
+
+
+def test_sorted_rows_without_a_key_are_found_by_their_other_cells() -> None:
+    old = "a,b,zip|x,p,01|x,q,01|y,p,02|y,q,02|"
+    new = "a,b,zip|y,q,Jan|y,p,Jan|x,q,Jan|x,p,Jan|"
+    assert restored("t.csv", old, new, "/*/zip") == "a,b,zip|y,q,02|y,p,02|x,q,01|x,p,01|"
+
+
+def test_amounts_that_are_equal_by_chance_are_no_renumbering() -> None:
+    old, new = "id,n,zip|a,1,01|b,2,02|c,3,03|", "id,n,zip|a,2,1|b,7,2|c,8,3|"
+    assert restored("t.csv", old, new, "/*/zip") == "id,n,zip|a,2,01|b,7,02|c,8,03|"
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "pointer"),
+    [
+        ("id,zip|a,01|x,03|", "a,1|id,zip|x,3|", "/*/zip"),
+        ("a,01|b,03|c,04|", "c,4|a,1|b,3|", "/*/*"),
+    ],
+    ids=["a sorted header", "no header"],
+)
+def test_a_row_in_the_first_line_is_not_overwritten_as_a_header(old, new, pointer) -> None:
+    with pytest.raises(Refused, match="header of one version is a row of the other"):
+        restored("t.csv", old, new, pointer)
 
 
 def test_a_declared_key_decides() -> None:
@@ -177,6 +220,61 @@ def test_values_that_a_rule_ties_together_must_all_be_selected() -> None:
 )
 def test_a_value_gets_its_old_text(name, old, new, pointer, wanted) -> None:
     assert restored(name, old, new, pointer) == wanted
+
+
+@pytest.mark.parametrize(
+    ("name", "old", "new", "pointer", "wanted"),
+    [
+        ("t.yaml", "a: 'no'|b: 1|", "{b: 2}|", "/a", "{a: 'no', b: 2}|"),
+        ("t.yaml", "{'no': '22:22', b: 1}|", "b: 2|", "/no", "'no': '22:22'|b: 2|"),
+        ("t.yaml", "a: x, y|b: 1|", "{a: z, b: 2}|", "/a", '{a: "x, y", b: 2}|'),
+        (
+            "t.yaml",
+            "a:|- id: 1|b: []|",
+            "a: []|b:|- id: 1|  'on': 'no'|",
+            "/a",
+            "a:|- id: 1|  'on': 'no'|b: []|",
+        ),
+        (
+            "t.toml",
+            '[t]|d = "2027-01-02"|n = 1|',
+            "t = {n = 2}|",
+            "/t/d",
+            't = {d = "2027-01-02", n = 2}|',
+        ),
+    ],
+)
+def test_quotes_survive_in_another_layout(name, old, new, pointer, wanted) -> None:
+    assert restored(name, old, new, pointer) == wanted
+
+
+@pytest.mark.parametrize(
+    ("name", "old", "new", "pointer"),
+    [
+        ("t.yaml", "d: {a: 1, k: [1]}|", "d:|  # mine|  a: 2|", "/d/k"),
+        ("t.yaml", "d: {a: 1, k: [1]}|", "d:|  a: !Ref mine|", "/d/k"),
+        ("t.yaml", "d:|  k: !Ref old|  a: 1|", "d: {a: 2}|", "/d/k"),
+        ("t.yaml", "a:|  k: v|", "b:|  k: v # mine|", "/a"),
+        ("t.jsonc", '{"a": [{"id": 1}], "b": []}', '{"a": [], "b": [{ // mine|"id": 1}]}', "/a"),
+    ],
+)
+def test_no_tag_and_no_other_comment_is_dropped(name, old, new, pointer) -> None:
+    with pytest.raises(Refused, match="would be lost"):
+        restored(name, old, new, pointer)
+
+
+@pytest.mark.parametrize(
+    ("name", "old", "new", "pointer"),
+    [
+        ("t.yaml", "a: !Ref x # b|", "a: !Ref x # b|# c|n: !Ref y # d|", "/n"),
+        ("t.yaml", "l:|  - x # a|", "l:|  - x # a|  # b|  - k: &y 1 # c|", "/l/1"),
+        ("t.yaml", "a: 1|b:|  c: !Ref x # a|", "a: 1|", "/b"),
+        ("t.toml", "[a]|n = 1 # a|", "[a]|n = 1 # a||# b|[b] # c|# d|n = 1 # e|", "/b"),
+        ("t.ini", "[a]|n = 1|", "[a]|n = 1|; a|m = 2|", "/[a]/m"),
+    ],
+)
+def test_comments_and_tags_come_and_go_with_their_value(name, old, new, pointer) -> None:
+    assert restored(name, old, new, pointer) == old
 
 
 TEA, JAM = {"id": 1, "name": "tea"}, {"id": 0, "name": "jam"}
