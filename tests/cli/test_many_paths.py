@@ -55,3 +55,16 @@ def test_taking_staged_files(terminal, line):
     run_with_all_paths(terminal, "add")
     run_with_all_paths(terminal, line)
     assert not terminal.run("diff", "--staged").out
+
+
+@pytest.mark.parametrize(
+    ("line", "left"), [("mv {} to", "to/"), ("rm -r {}", None), ("rm -r --cached {}", None)]
+)
+def test_moving_and_removing_folders(tmp_path, line, left):
+    terminal = Terminal.init(tmp_path)
+    terminal.commit("first", {f"{path}/file": f"{path}\n" for path in PATHS} | {"to/x": "x\n"})
+    with counted_calls() as calls:
+        terminal.run(*line.format(" ".join(PATHS)).split())
+    assert calls["is_within"] + calls["is_selected"] < 10 * len(PATHS)
+    moved = [f"{left}{path.removeprefix('d/')}/file" for path in PATHS] if left else []
+    assert set(terminal.run("ls-files").out.split()) == {"to/x", *moved}

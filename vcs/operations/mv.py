@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import posixpath
 from collections import Counter
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping
 
 from pyvcs.arguments import FilePath
 from pyvcs.conflicts.open_conflicts import conflicts_in_worktree
@@ -15,7 +15,7 @@ from pyvcs.objects.store.tree_files import File
 from pyvcs.objects.tree import check_path
 from pyvcs.operations.rm import without_local_deletions
 from pyvcs.paths.path_text import in_quotes
-from pyvcs.paths.tree_paths import folder_of, folders_above, is_within, path_prefixes
+from pyvcs.paths.tree_paths import folder_of, folders_above, is_within, path_prefixes, with_folders
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.refs.operation_log import command_text
 from pyvcs.refs.ref import Refs
@@ -51,32 +51,35 @@ def move(
         refs = tx.refs
         moves = _plan_targets(worktree, selected, target)
         scan = WorktreeScan(replica, refs.index)
-        paths: list[bytes] = []
+        paths = scan.below(*selected)
+        known = with_folders(paths)
         for source, _ in moves:
-            if not (below := scan.below(source)):
+            if source not in known:
                 raise scan.unknown(source)
             if worktree.look(source) is None and not worktree.is_folder(source):
                 raise Refused(
                     f"{in_quotes(source)} can't be checked out here, so it can't be moved",
                     hint="`pyvcs status` says why; move it on a replica that has it",
                 )
-            paths += below
         following = _moves_of_conflict_files(scan, dict(moves))
-        update = _plan_moves(
-            replica, refs.position.commit, [*moves, *following.items()], [*paths, *following]
-        )
-        refs = _with_moves(scan, refs, [*moves, *following.items()])
+        all_moves = dict(moves) | following
+        update = _plan_moves(replica, refs.position.commit, all_moves, [*paths, *following])
+        refs = _with_moves(scan, refs, all_moves)
         command = command_text("mv", (*selected, target))
         record_moves(replica.backend, tx.refs.operation + 1, command, moves)
         tx.commit(refs, command, update.carrying(worktree, moves))
     return moves
 
 
-def _with_moves(scan: WorktreeScan, refs: Refs, moves: Iterable[tuple[bytes, bytes]]) -> Refs:
+def _new_path(path: bytes, moves: Mapping[bytes, bytes]) -> bytes:
+    """Return where a file ends up that is moved itself, or with a folder."""
+    source = next(each for each in path_prefixes(path) if each in moves)
+    return moves[source] + path.removeprefix(source)
+
+
+def _with_moves(scan: WorktreeScan, refs: Refs, moves: Mapping[bytes, bytes]) -> Refs:
     """Return `refs` with the moves staged. As in git, edits of moved files stay unstaged."""
-    targets = {
-        path: new + path.removeprefix(old) for old, new in moves for path in scan.committed(old)
-    }
+    targets = {path: _new_path(path, moves) for path in scan.committed(*moves)}
     files: dict[bytes, File | None] = {}
     for path in without_local_deletions(scan, targets):
         if becomes_secret(scan.worktree, path, targets[path]):
@@ -89,7 +92,7 @@ def _with_moves(scan: WorktreeScan, refs: Refs, moves: Iterable[tuple[bytes, byt
 def _plan_moves(
     replica: Replica,
     commit: Oid | None,
-    moves: Sequence[tuple[bytes, bytes]],
+    moves: Mapping[bytes, bytes],
     paths: Iterable[bytes],
 ) -> UpdatePlan:
     """Plan the working tree update for `moves`. `paths` lists every file that they affect.
@@ -98,14 +101,11 @@ def _plan_moves(
     """
     removals = replica.planner.plan_overwrite(commit, dict.fromkeys(paths)).replacements
     replacements = []
-    targets = dict(moves)
     for removal in removals:
-        source = next(path for path in path_prefixes(removal.path) if path in targets)
-        new_path = targets[source] + removal.path.removeprefix(source)
         replacements.append(removal)
-        replacements.append(Replacement.creating(new_path, removal.before))
+        replacements.append(Replacement.creating(_new_path(removal.path, moves), removal.before))
     check_spellings(replica.worktree, replacements)
-    return UpdatePlan.of_edits(replacements, moves)
+    return UpdatePlan.of_edits(replacements, list(moves.items()))
 
 
 def _moves_of_conflict_files(

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from itertools import chain
 
 from pyvcs.arguments import FilePath
 from pyvcs.conflicts.open_conflicts import conflicts_about, conflicts_in_worktree, open_conflicts
 from pyvcs.conflicts.returned_files import returned_files
-from pyvcs.errors import Refused, WouldOverwrite
+from pyvcs.errors import PyvcsError, Refused, WouldOverwrite
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import commit_differences
@@ -25,7 +26,7 @@ from pyvcs.operations.update_files.update_worktree import (
     waiting_conflicts,
 )
 from pyvcs.paths.path_text import in_quotes, path_argument, printable, quoted_path, some_of
-from pyvcs.paths.tree_paths import is_selected, is_within
+from pyvcs.paths.tree_paths import folders_above, is_selected
 from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
 from pyvcs.refs.operation_log import LoggedCommand, command_text
 from pyvcs.refs.stage import staged_files, with_staged
@@ -52,9 +53,7 @@ def remove(
     with transaction(replica, "rm") as tx:
         refs = tx.refs
         scan = WorktreeScan(replica, refs.index)
-        wanted = {
-            file for path in selected for file in _files_to_remove(scan, path, recursive=recursive)
-        }
+        wanted = set(chain(*_files_to_remove(scan, selected, recursive=recursive).values()))
         edited = set(filter(scan.is_edited, wanted))
         edited.update(
             filter(scan.worktree.look, wanted.intersection(staged_files(replica.store, refs)))
@@ -91,9 +90,7 @@ def stage_removal(replica: Replica, paths: Sequence[bytes], *, recursive: bool) 
     """Stage the removal of the files at `paths`, but keep them on disk. Return them."""
     with transaction(replica, "rm") as tx:
         scan = WorktreeScan(replica, tx.refs.index)
-        files = [
-            file for path in paths for file in _files_to_remove(scan, path, recursive=recursive)
-        ]
+        files = list(chain(*_files_to_remove(scan, paths, recursive=recursive).values()))
         refs = with_staged(replica.store, tx.refs, dict.fromkeys(files))
         tx.commit(refs, command_text("rm --cached", paths))
     return files
@@ -161,7 +158,7 @@ def _untrack_here(
 
     def only_removals(_changes: object) -> Contents:
         scan = WorktreeScan(replica, replica.refs.position.commit)
-        files = {path: _files_to_remove(scan, path, recursive=recursive) for path in paths}
+        files = _files_to_remove(scan, paths, recursive=recursive)
         removals = _checked_removals(replica, scan.cache.commit, files)
         conflict_files = [file for file in scan.committed(b"") if subject_of(file) in removals]
         return removals | dict.fromkeys(conflict_files)
@@ -182,11 +179,7 @@ def _untrack_at_tip(
     assert tip is not None
     tracked = [change.path for change in commit_differences(replica.store, None, tip)]
     subjects = sorted({subject_of(file) for file in tracked})
-    files = {path: [file for file in subjects if is_within(file, path)] for path in paths}
-    for path, below in files.items():
-        if not below:
-            raise unknown_path(path)
-        _check_recursive(path, below, recursive=recursive)
+    files = _by_path(subjects, paths, unknown_path, recursive=recursive)
     removals = _checked_removals(replica, tip, files)
     with_conflict_files = {file: None for file in tracked if subject_of(file) in removals}
     with transaction(replica, "rm") as tx:
@@ -245,16 +238,29 @@ def _check_can_untrack(
         )
 
 
-def _files_to_remove(scan: WorktreeScan, path: bytes, *, recursive: bool) -> list[bytes]:
-    """Return the tracked files at or below `path`. A folder requires `recursive`."""
-    files = scan.committed(path)
-    if not files:
-        raise scan.unknown(path)
-    _check_recursive(path, files, recursive=recursive)
-    return files
+def _files_to_remove(
+    scan: WorktreeScan, paths: Collection[bytes], *, recursive: bool
+) -> dict[bytes, list[bytes]]:
+    """Return the tracked files at or below each path. A folder requires `recursive`."""
+    return _by_path(scan.committed(*paths), paths, scan.unknown, recursive=recursive)
 
 
-def _check_recursive(path: bytes, files: Collection[bytes], *, recursive: bool) -> None:
-    if path not in files and not recursive:
-        what = in_quotes(path) if path else "the working tree"
-        raise Refused(f"{what} is a folder", hint="add `-r` to include the files in it")
+def _by_path(
+    files: Iterable[bytes],
+    paths: Collection[bytes],
+    unknown: Callable[[bytes], PyvcsError],
+    *,
+    recursive: bool,
+) -> dict[bytes, list[bytes]]:
+    """Return the files that each path selects. Raises the `unknown` error if there are none."""
+    selected: dict[bytes, list[bytes]] = {path: [] for path in paths}
+    for file in files:
+        for path in selected.keys() & (file, *folders_above(file)):
+            selected[path].append(file)
+    for path, below in selected.items():
+        if not below:
+            raise unknown(path)
+        if path not in below and not recursive:
+            what = in_quotes(path) if path else "the working tree"
+            raise Refused(f"{what} is a folder", hint="add `-r` to include the files in it")
+    return selected

@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable
 from pyvcs.errors import PathUnknown, PyvcsError, WouldOverwrite
 from pyvcs.objects.oid import Oid
 from pyvcs.paths.path_text import in_quotes
-from pyvcs.paths.tree_paths import is_within
+from pyvcs.paths.tree_paths import is_selected
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile, ChangeKind, changes
 from pyvcs.worktree.formerly_ignored import SkipTracker
@@ -58,17 +58,23 @@ class WorktreeScan:
         """Return whether the commit has a file or folder at a path."""
         return self.cache.get(path) is not None or self.cache.holds_folder(path)
 
-    def committed(self, path: bytes) -> list[bytes]:
-        """Return the files of the commit at or below a path, sorted, including deleted ones."""
-        if not self.cache.holds_folder(path):  # A shell's `*` can name thousands of files.
-            return [] if self.cache.get(path) is None else [path]
-        return sorted(file for file, _ in self.cache.items() if is_within(file, path))
+    def committed(self, *paths: bytes) -> list[bytes]:
+        """Return the files of the commit at or below some paths, sorted, including deleted ones.
 
-    def below(self, path: bytes) -> list[bytes]:
-        """Return the files at or below a path, sorted, including new ones, but not ignored ones."""
-        unchanged = [file for file in self.committed(path) if file not in self.changes]
-        edited = [file for file in self.changes if is_within(file, path) and self.is_edited(file)]
-        return sorted(unchanged + edited)
+        A folder costs a look at all files, so ask about all paths at once.
+        """
+        named = set(paths)
+        files = {path for path in named if self.cache.get(path)}
+        if not any(map(self.cache.holds_folder, named - files)):
+            return sorted(files)
+        return sorted(file for file, _ in self.cache.items() if is_selected(file, named))
+
+    def below(self, *paths: bytes) -> list[bytes]:
+        """Like `committed`, but return the files that exist: also new ones, but no ignored ones."""
+        named = set(paths)
+        unchanged = [file for file in self.committed(*paths) if file not in self.changes]
+        edited = filter(self.is_edited, self.changes if named else ())
+        return sorted(unchanged + [file for file in edited if is_selected(file, named)])
 
     def unknown(self, path: bytes) -> PyvcsError:
         """Return the error for a path without a committed file."""
