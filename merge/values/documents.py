@@ -9,6 +9,7 @@ Not handled. Comments, and the order of keys. A value without an id that was bot
 
 from __future__ import annotations
 
+import re
 import sys
 from collections import Counter, defaultdict
 from collections.abc import Collection, Hashable, Iterator, Sequence
@@ -513,7 +514,7 @@ class DocumentComparison:
                 old = self._node(slot, is_old=True)
                 in_old = trivia(f" {old.text[old.start : old.end]}").elements()  # as after a key
                 needed.update(each for each in in_old if each.startswith(("!", "&")))
-        if _unindented(needed) - _unindented(written.trivia):
+        if _without_spaces(needed) - _without_spaces(written.trivia):
             raise CannotWrite("a comment, an anchor or a tag would be lost")
 
     def _text_with_comments(self, slot: _Slot) -> str:
@@ -580,8 +581,8 @@ def _ends(slot: _Slot) -> tuple[_Slot, ...]:
     return (slot, slot.target) if slot.target else (slot,)
 
 
-def _unindented(trivia: Counter[str]) -> Counter[str]:
-    return Counter(" ".join(text.split()) for text in trivia.elements())
+def _without_spaces(trivia: Counter[str]) -> Counter[str]:
+    return Counter(re.sub(r"[ \t]+", "", text) for text in trivia.elements())
 
 
 def _is_telling(value: Json) -> bool:
