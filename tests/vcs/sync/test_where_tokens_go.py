@@ -306,6 +306,19 @@ def test_a_global_remote_leaves_its_token_and_says_so(ann: Terminal) -> None:
     assert not ann.run("config", "remote.hub.token", check=False).out
 
 
+def test_a_token_of_a_repository_does_not_follow_a_global_url(ann: Terminal) -> None:
+    ann.run("config", "remote.hub.token", TOKEN)
+    for url in ("https://example.org/", "https://example.net/"):
+        ann.run("config", "--global", "remote.hub.url", url)
+    with ann._here(""), Replica.open(ann.folder) as replica:
+        assert token_for(replica, parse_remote(url), None) is None
+    assert "add `--global`" in ann.run("config", "remote.hub.token", TOKEN, check=False).err
+    ann.run("config", "remote.hub.url", url)
+    ann.run("config", "remote.hub.token", TOKEN)
+    with ann._here(""), Replica.open(ann.folder) as replica:
+        assert token_for(replica, parse_remote(url), None) == TOKEN
+
+
 def test_a_token_that_another_process_has_set_stays_behind(tmp_path: Path) -> None:
     config = Replica.init(tmp_path / "app").config
     config.set("remote.origin.url", "https://example.org/")
