@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from pyvcs import Commit, Identity, Repository
-from pyvcs.errors import NothingToCommit
+from pyvcs.errors import NothingToCommit, Refused
 from support.people import ADA
 from support.terminals.terminal import Terminal
 
@@ -214,3 +214,176 @@ def test_a_rebase_can_stop_at_the_revert_of_a_counter(
         terminal.run("resolve", "b.txt", "--side", "upstream")
     terminal.run("rebase", answer)
     assert (terminal.read("a.json"), terminal.read("b.txt")) == (f'{{"paid": {paid}}}', "thanks\n")
+
+
+class Stock:
+    """Two replicas with a sale of three items in two files. The sale also changes a note."""
+
+    def __init__(self, *, is_merged: bool = False, new_name: str = "a.json") -> None:
+        self.one, self.two = Repository.in_memory(), Repository.in_memory()
+        self.name = new_name
+        self.one.set_rules("*.json", {"/items/*/n": "counter", "/n": "counter"}, author=ADA)
+        files: Any = {"a.json": self.document("new", x=10, y=20), "b.json": {"n": 30}}
+        start = self.one.save(files, "new", onto="main", author=ADA).merged
+        if is_merged:
+            files = {"a.json": self.document("new", x=10, y=20, z=5)}
+            self.one.save(files, "add", onto=start, author=ADA)
+        files = {new_name: self.document("sold", x=9, y=19), "b.json": {"n": 29}}
+        self.sale = self.one.save({"a.json": None} | files, "sell", onto=start, author=ADA).merged
+        assert self.synced() == (9, 19, 29)
+
+    @staticmethod
+    def document(note: str, **counts: int) -> Any:
+        return {"note": note, "items": [{"id": name, "n": n} for name, n in counts.items()]}
+
+    def synced(self) -> tuple[int, int, int]:
+        """Sync the replicas, and return the counts of the three items."""
+        self.two.sync(self.one)
+        assert self.one.lookup() == self.two.lookup()
+        assert self.one.conflicts() == []
+        name = self.name if self.name in self.one.files() else "a.json"
+        counts = {item["id"]: item["n"] for item in self.one.read_json(name)["items"]}
+        return counts["x"], counts["y"], self.one.read_json("b.json")["n"]
+
+
+ONE_FILE: Any = {"paths": ["b.json"]}
+OTHER_FILE: Any = {"paths": ["a.json"]}
+ONE_ITEM: Any = {"pointer": "/items/0/n"}
+ITEM_AND_FILE: Any = {"pointer": ["/items/1/n", "/n"]}
+
+
+@pytest.mark.parametrize("is_merged", [False, True])
+@pytest.mark.parametrize(
+    ("ours", "theirs", "counts"),
+    [
+        ({}, {}, (10, 20, 30)),
+        ({}, ONE_FILE, (10, 20, 30)),
+        ({}, OTHER_FILE, (10, 20, 30)),
+        ({}, ONE_ITEM, (10, 20, 30)),
+        (OTHER_FILE, ITEM_AND_FILE, (10, 20, 30)),
+        (ONE_FILE, ITEM_AND_FILE, (9, 20, 30)),
+        (ONE_ITEM, ONE_FILE, (10, 19, 30)),
+    ],
+)
+def test_reverts_of_different_parts_change_each_counter_once(
+    ours: Any, theirs: Any, counts: tuple[int, int, int], *, is_merged: bool
+) -> None:
+    stock = Stock(is_merged=is_merged)
+    stock.one.revert(stock.sale, author=ADA, **ours)
+    stock.two.revert(stock.sale, author=BOB, **theirs)
+    assert stock.synced() == counts
+
+
+def test_a_part_counts_once_although_a_merge_has_shifted_its_item() -> None:
+    stock = Stock(is_merged=True)
+    before = stock.one.lookup()
+    for counts in ({"w": 1, "x": 9, "y": 19, "z": 5}, {"x": 8, "y": 18, "z": 5}):
+        files = {"a.json": stock.document("sold", **counts)}
+        sale = stock.one.save(files, "edit", onto=before, author=ADA).merged
+    stock.synced()
+    stock.one.revert(sale, author=ADA)
+    stock.two.revert(sale, author=BOB, pointer="/items/1/n")
+    assert stock.synced() == (9, 19, 29)
+
+
+def test_a_part_counts_once_although_the_commit_has_renamed_its_file() -> None:
+    stock = Stock(new_name="c.json")
+    stock.one.revert(stock.sale, author=ADA)
+    stock.two.revert(stock.sale, author=BOB, **ONE_ITEM)
+    assert stock.synced() == (10, 20, 30)
+
+
+@pytest.mark.parametrize("is_merged", [False, True])
+def test_reverts_of_different_parts_are_redone_once_on_two_replicas(*, is_merged: bool) -> None:
+    stock = Stock(is_merged=is_merged)
+    whole = stock.one.revert(stock.sale, author=ADA)
+    part = stock.two.revert(stock.sale, author=BOB, **ONE_ITEM)
+    stock.synced()
+    stock.one.revert(whole, author=ADA)
+    stock.two.revert(part, author=BOB)
+    assert stock.synced() == (9, 19, 29)
+
+
+@pytest.mark.parametrize("part", [ONE_ITEM, ONE_FILE])
+def test_a_redo_counts_for_every_revert_of_the_same_counter(part: Any) -> None:
+    stock = Stock()
+    whole = stock.one.revert(stock.sale, author=ADA)
+    other = stock.two.revert(stock.sale, author=BOB, **part)
+    stock.synced()
+    redo = stock.one.revert(whole, author=ADA)
+    for commit in (other, stock.sale):
+        with pytest.raises(Refused, match="could be subtracted twice"):
+            stock.one.revert(commit, author=ADA)
+    assert stock.synced() == (9, 19, 29)
+    stock.one.revert(redo, author=ADA)
+    assert stock.synced() == (10, 20, 30)
+
+
+def test_a_payment_can_be_reverted_again_after_a_redo_of_one_of_two_reverts(shop: Shop) -> None:
+    ours, _ = shop.revert(shop.first.merged, shop.first.merged)
+    shop.synced()
+    shop.one.revert(ours, author=ADA)
+    shop.one.revert(shop.first.merged, author=ADA)
+    assert shop.synced() == 150
+
+
+def test_a_program_sees_one_commit_for_a_revert_of_several_counters() -> None:
+    stock = Stock()
+    revert = stock.one.revert(stock.sale, author=BOB)
+    assert list(stock.one.log(since=stock.sale)) == [revert]
+    assert stock.one.blame("b.json")["/n"] == revert
+    assert [commit for commit, _ in stock.one.history("b.json", "/n")][:2] == [revert, stock.sale]
+
+
+@pytest.mark.parametrize(("limit", "commits"), [(4, 5), (3, 2)])
+def test_a_commit_with_very_many_changes_is_not_split(
+    monkeypatch: pytest.MonkeyPatch, limit: int, commits: int
+) -> None:
+    monkeypatch.setattr("pyvcs.operations.rewrite.common_revert.MAX_CHANGES", limit)
+    stock = Stock()
+    revert = stock.one.revert(stock.sale, author=ADA)
+    assert stock.two.sync(stock.one).pulled == commits
+    assert stock.two.revert(revert, author=BOB)
+    assert stock.synced() == (9, 19, 29)
+
+
+@pytest.mark.parametrize("options", [(), pytest.param(("-i",), marks=pytest.mark.posix)])
+@pytest.mark.parametrize("onto", ["main", "base", "early"])
+def test_a_rebased_revert_of_two_counters_counts_once_with_that_of_one(
+    terminal: Terminal, options: tuple[str, ...], onto: str
+) -> None:
+    terminal.environ["PYVCS_SEQUENCE_EDITOR"] = "true"
+    terminal.commit("open", {"b.json": '{"paid": 0}'})
+    terminal.run("switch", "-c", "early")
+    terminal.commit("early", {"e.txt": "e\n"})
+    terminal.run("switch", "main")
+    terminal.commit("pay", {"a.json": '{"paid": 50}', "b.json": '{"paid": 7}'})
+    terminal.run("tag", "payment")
+    terminal.run("branch", "topic")
+    terminal.commit("other", {"b.txt": "b\n"})
+    terminal.run("branch", "base")
+    terminal.run("revert", "payment", "--", "a.json")
+    terminal.run("switch", "topic")
+    terminal.commit("own", {"c.txt": "c\n"})
+    terminal.run("revert", "payment")
+    terminal.run("rebase", *options, onto)
+    if onto != "early":  # There, the payment itself was copied.
+        terminal.run("merge", "main")
+    assert terminal.read("a.json") == terminal.read("b.json") == '{"paid": 0}'
+
+
+@pytest.mark.parametrize("options", [(), pytest.param(("-i",), marks=pytest.mark.posix)])
+@pytest.mark.parametrize("names", [["a.json"], ["a.json", "b.json"]])
+def test_a_redo_counts_once_after_a_rebase(
+    terminal: Terminal, options: tuple[str, ...], names: list[str]
+) -> None:
+    terminal.environ["PYVCS_SEQUENCE_EDITOR"] = "true"
+    terminal.commit("open", {"b.json": '{"paid": 0}'})
+    terminal.commit("pay", dict.fromkeys(names, '{"paid": 50}'))
+    terminal.run("branch", "topic")
+    terminal.commit("other", {"b.txt": "b\n"})
+    terminal.run("switch", "topic")
+    for _ in range(2):
+        terminal.run("revert", "HEAD")
+    terminal.run("rebase", *options, "main")
+    assert set(map(terminal.read, names)) == {'{"paid": 50}'}

@@ -121,36 +121,76 @@ class _Revert(NamedTuple):
     places: list[Place] | None
 
 
+def single_edits(replica: Replica, commit: Oid) -> tuple[Oid, ...]:
+    """Return the reverts of single counters that a common revert joins, or else the commit."""
+    stored = replica.store.commit(commit)
+    return stored.parents[1:] if stored.is_common_revert and stored.parents[1:] else (commit,)
+
+
 def undone_places(replica: Replica, commit: Oid, parent: Oid | None, *, tip: Oid) -> list[Undone]:
     """Return what the history of `tip` has reverted of the changes from `parent` to `commit`."""
     reverts: dict[str, list[_Revert]] = defaultdict(list)
-    twins = []  # A save that was merged is several commits, and you can revert any of them.
-    edit = commit
-    if (stored := replica.store.commit(commit)).is_merged_save:
-        edit = stored.parents[1]
-        twins.append(edit)
-    for oid in replica.history.missing(wants=[tip], haves=[commit, *twins]):
+    twins = _Twins(replica, commit)
+    for oid in replica.history.missing(wants=[tip], haves=[commit]):
         later = replica.store.commit(oid)
-        if later.is_merged_save and later.parents[1] in (commit, edit):
-            twins.append(oid)
+        if later.is_merged_save:
+            twins.add(oid)
         if said := _SENTENCE.search(later.message):
             places = list(_places_in(later.message)) if said["part"] else None
             reverts[said["commit"]].append(_Revert(oid, said["parent"], places))
-    chain = [each for oid in (commit, *twins) for each in _reverts_of(replica, reverts, oid)]
+    same = (commit, *twins.of(commit))
+    chain = [each for oid in same for each in _reverts_of(replica, reverts, oid)]
     if not chain:
         return []
     for revert in chain:  # The list grows as we go, because a chain of reverts can be long.
         chain.extend(_reverts_of(replica, reverts, revert.oid))
     undone: dict[Oid, list[Undone]] = {}
+
+    def undone_of(oid: Oid, parent: Oid | None) -> list[Undone]:
+        found = _undone_by(replica, reverts, undone, oid, parent)
+        for twin in twins.of(oid) if parent == _first_parent(replica, oid) else ():
+            is_whole = twins.are_equal(oid, twin)
+            for each in _undone_by(replica, reverts, undone, twin, _first_parent(replica, twin)):
+                # In the twin, a pointer may mean another item of a list.
+                is_certain = is_whole and each.is_certain and not each.place.pointer
+                found.append(Undone(each.revert, Place(each.place.path), is_certain))
+        return found
+
     for oid, _, _ in reversed(chain):  # so that the reverts of each revert are known
-        undone[oid] = _undone_by(replica, reverts, undone, oid, _first_parent(replica, oid))
-    found = _undone_by(replica, reverts, undone, commit, parent)
-    for twin in twins if parent == _first_parent(replica, commit) else ():
-        for each in _undone_by(replica, reverts, undone, twin, _first_parent(replica, twin)):
-            # In the twin, a pointer may mean another item of a list.
-            is_certain = each.is_certain and not each.place.pointer
-            found.append(Undone(each.revert, Place(each.place.path), is_certain))
-    return found
+        undone[oid] = undone_of(oid, _first_parent(replica, oid))
+    return undone_of(commit, parent)
+
+
+class _Twins:
+    """The commits that share an edit, which a revert of any of them undoes.
+
+    A save that was merged is several commits. So are concurrent reverts of one counter.
+    """
+
+    def __init__(self, replica: Replica, commit: Oid) -> None:
+        self._replica = replica
+        self._edits: dict[Oid, Oid] = {}
+        self._by_single_edit: dict[Oid, list[Oid]] = defaultdict(list)
+        if (stored := replica.store.commit(commit)).is_merged_save:
+            self.add(stored.parents[1])
+        self.add(commit)
+
+    def add(self, oid: Oid) -> None:
+        """Make a commit known, after its parents."""
+        commit = self._replica.store.commit(oid)
+        edit = commit.parents[1] if commit.is_merged_save else oid
+        self._edits[oid] = edit = self._edits.get(edit, edit)
+        for single in single_edits(self._replica, edit):
+            self._by_single_edit[single].append(oid)
+
+    def of(self, oid: Oid) -> list[Oid]:
+        """Return the other commits that have the edit of a commit, or a part of it."""
+        singles = single_edits(self._replica, self._edits[oid]) if oid in self._edits else ()
+        return sorted({twin for each in singles for twin in self._by_single_edit[each]} - {oid})
+
+    def are_equal(self, oid: Oid, twin: Oid) -> bool:
+        """Return whether two commits have all of their edit in common."""
+        return self._edits[oid] == self._edits[twin]
 
 
 def _undone_by(
