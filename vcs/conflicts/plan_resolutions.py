@@ -177,15 +177,17 @@ def plan_resolutions(
     If a resolution decides only a part, the conflict stays open, with its `remaining` sides.
 
     Raises Refused if a file is ignored, or if the chosen lines would make a data file invalid.
-    Without `force`, it also refuses a side that would drop edits that nobody disputes.
+    Without `force`, it also refuses a side that would drop edits that nobody disputes, or that
+    would lose or double a moved card, together with the answer to its other conflict.
     """
     sides = {conflict: content for conflict, content in chosen.items() if content is not None}
     remaining = remaining or {}
-    if not force and (final := {each: sides[each] for each in sides if each not in remaining}):
+    checked = {} if force else {each: sides[each] for each in sides if each not in remaining}
+    if checked:
         # A commit that closes conflicts takes no side, so it needn't load this.
         from pyvcs.conflicts.costly_sides import check_sides
 
-        for group in by_conflict_file(files.replica, final):
+        for group in by_conflict_file(files.replica, checked):
             file = conflict_file_of(files, group[0])
             check_sides(files, file, {conflict: sides[conflict] for conflict in group})
     resolved = (chosen.keys() - sides.keys()) | set(in_file)
@@ -197,6 +199,14 @@ def plan_resolutions(
         resolved.update(_plan_group(files, group, sides, overwrite=overwrite))
         if before is not None:
             _check_stays_valid(files, path, before=before)
+    if checked:
+        from pyvcs.conflicts.linked_conflicts import check_cards  # late, as above
+
+        for group in by_conflict_file(files.replica, resolved):
+            if group[0].form in (ConflictForm.VALUES, ConflictForm.LINES):
+                answers = {conflict: checked.get(conflict) for conflict in group}
+                content = files.read(group[0].path) or b""
+                check_cards(files, conflict_file_of(files, group[0]), answers, content)
     about_paths = {
         conflict: content
         for conflict, content in chosen.items()

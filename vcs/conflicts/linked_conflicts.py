@@ -1,0 +1,193 @@
+"""Refuse different sides in the stored conflicts of one moved card or row.
+
+The answers may come one by one, and each removes its conflict from the conflict file. So the
+earlier versions of that file tell `disputed_cards` which conflicts belong together, and the file
+itself tells how they were answered.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Hashable, Iterator, Mapping, Sequence
+from itertools import islice, takewhile
+from typing import NamedTuple
+
+from pyvcs.conflicts.choose_sides import by_same_writer
+from pyvcs.conflicts.file_rules import is_table, rules_of_file
+from pyvcs.conflicts.planned_files import PlannedFiles
+from pyvcs.conflicts.removed_markers import MAX_OPERATIONS
+from pyvcs.errors import WouldDropEdits
+from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, OpenConflict
+from pyvcs.merge.conflicts.conflict_file import ConflictFile, parse_conflict_file
+from pyvcs.merge.conflicts.origins import last_change
+from pyvcs.merge.conflicts.value_hunks import (
+    decode_value,
+    document_value,
+    hides_sides,
+    is_about_an_item,
+)
+from pyvcs.merge.json.address import Addresses, Path
+from pyvcs.merge.json.equality import ValueKeys
+from pyvcs.merge.json.lists.disputed_cards import (
+    DisputedCard,
+    Position,
+    card_name,
+    cards_in,
+    disputed_cards,
+)
+from pyvcs.merge.json.value import ABSENT, Json
+from pyvcs.merge.table.row_cards import RowCards
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import content_at
+from pyvcs.paths.path_text import in_quotes
+from pyvcs.replica import Replica
+
+type _Harm = tuple[DisputedCard[str], int]
+"""A card, and how often a file would have it instead of once."""
+
+
+def check_cards(
+    files: PlannedFiles,
+    file: ConflictFile,
+    answers: Mapping[OpenConflict, bytes | None],
+    content: bytes,
+) -> None:
+    """Raise WouldDropEdits if the new `content` of a file has lost or doubled a moved card.
+
+    `file` is its conflict file, which still lists the conflicts that the `answers` close.
+    An answer that is no side, such as a value of your own, is never refused.
+    """
+    with_side = (conflict for conflict in answers if answers[conflict] in conflict.hunk.contents)
+    answered = list(filter(_may_have_a_card, with_side))
+    if not answered:
+        return
+    path = answered[0].path
+    is_document = file.form is ConflictForm.VALUES
+    if not is_document and not is_table(path, rules_of_file(files.replica, files.commit, path)):
+        return
+    versions = [*_earlier_files(files, answered[0]), file]
+    conflicts = _Conflicts(
+        files.replica,
+        hunks={hunk.id: hunk for each in versions for hunk in each.hunks if hides_sides(hunk)},
+        answered={conflict.hunk.id for conflict in answered},
+        still_open={hunk.id for hunk in file.hunks} - {conflict.hunk.id for conflict in answers},
+    )
+    if len(conflicts.hunks) < 2:
+        return
+    if is_document:
+        harm = next(_harm_to_document(conflicts, path, content, file.format), None)
+    else:
+        harm = next(_harm_to_table(conflicts, versions[0].parts, content), None)
+    if harm:
+        card, copies = harm
+        advice = "choose the same side in all of them; if you want this result,"
+        raise WouldDropEdits(
+            f"in {in_quotes(path)}, {card.problem(copies)}",
+            hint=f"{advice} repeat the side with --force",
+            python=f"{advice} pass force=True to `resolve`",
+        )
+
+
+def _may_have_a_card(conflict: OpenConflict) -> bool:
+    """Return whether the sides may have different cards. Otherwise, we needn't read the history."""
+    hunk = conflict.hunk
+    if conflict.form is ConflictForm.VALUES:
+        return hides_sides(hunk) and any(not side or b"[" in side for side in hunk.contents)
+    is_one_row = all(len(side.splitlines()) == 1 for side in (hunk.base, *hunk.contents))
+    return conflict.form is ConflictForm.LINES and not is_one_row
+
+
+class _Conflicts(NamedTuple):
+    """The present and former conflicts of a file by id. Some have just been `answered`."""
+
+    replica: Replica
+    hunks: Mapping[str, ConflictHunk]
+    answered: set[str]
+    still_open: set[str]
+
+    def cards(self, positions: Mapping[str, Position], keys: ValueKeys) -> list[DisputedCard[str]]:
+        """Return the disputed cards that the new answers concern."""
+        cards = disputed_cards(positions, self._same_writer, keys)
+        return [card for card in cards if not self.answered.isdisjoint(card.conflicts)]
+
+    def _same_writer(self, one: str, side: int, other: str) -> Iterator[int]:
+        sides = self.hunks[other].sides
+        return map(sides.index, by_same_writer(self.replica, sides, self.hunks[one].sides[side]))
+
+
+def _harm_to_document(
+    conflicts: _Conflicts, path: bytes, content: bytes, file_format: str
+) -> Iterator[_Harm]:
+    keys = ValueKeys()
+    positions = {
+        key: Position(decode_value(hunk.base), [*map(decode_value, hunk.contents)])
+        for key, hunk in conflicts.hunks.items()
+    }
+    cards = conflicts.cards(positions, keys)
+    if not cards:
+        return
+    addresses = Addresses(document_value(path, content, file_format))
+    by_path: dict[Path, Collection[Hashable]] = {}
+
+    def cards_at(address: Sequence[Json]) -> Collection[Hashable]:
+        at, value = addresses.locate(address)
+        if value is not ABSENT and at not in by_path:
+            by_path[at] = cards_in(value, keys)
+        return () if value is ABSENT else by_path[at]
+
+    def cards_around(hunk: ConflictHunk) -> Collection[Hashable]:
+        # The index of an item doesn't survive other answers, so look at its whole list.
+        address = decode_value(hunk.address)
+        return cards_at(address[:-1] if is_about_an_item(hunk) else address)
+
+    for card in cards:
+        holders = {key for key in card.conflicts if card.name in cards_around(conflicts.hunks[key])}
+        # A record may have moved on to a list that is in no conflict.
+        is_lost = not holders and not (isinstance(card.value, dict) and card.name in cards_at([]))
+        is_doubled = len(holders - conflicts.still_open) > 1 and holders & conflicts.answered
+        if is_lost or is_doubled:
+            yield card, len(holders)
+
+
+def _harm_to_table(
+    conflicts: _Conflicts, parts: Sequence[bytes | ConflictHunk], content: bytes
+) -> Iterator[_Harm]:
+    """Count a row once all its conflicts are closed. Until then, a hidden side may have it."""
+    keys = ValueKeys()
+    rows = RowCards([part for part in parts if isinstance(part, bytes)], content)
+    positions = {
+        key: rows.position(each.base, each.contents) for key, each in conflicts.hunks.items()
+    }
+    cards = conflicts.cards(positions, keys)
+    counts = Counter(card_name(row, keys) for row in rows.of(content)) if cards else Counter()
+    for card in cards:
+        if conflicts.still_open.isdisjoint(card.conflicts) and counts[card.name] != 1:
+            yield card, counts[card.name]
+
+
+def _earlier_files(files: PlannedFiles, conflict: OpenConflict) -> Iterator[ConflictFile]:
+    """Yield the conflict file as it was when a conflict arose, and as it is committed now."""
+    store = files.replica.store
+
+    def content_in(commit: Oid) -> bytes:
+        return content_at(store, store.commit(commit).tree, conflict.file) or b""
+
+    def has_conflict(content: bytes) -> bool:
+        # To parse each version would take far longer. Only values have an address.
+        return bool(content) and conflict.hunk.address in content
+
+    if files.commit and has_conflict(committed := content_in(files.commit)):
+        merge = last_change(store, files.commit, lambda commit: has_conflict(content_in(commit)))
+        contents = [content_in(merge), committed]
+    else:  # It was never committed, as after `stash pop`.
+        contents = [*takewhile(has_conflict, _written_versions(files.replica, conflict.file))][-1:]
+    parsed = (parse_conflict_file(conflict.file, content) for content in dict.fromkeys(contents))
+    return (file for file in parsed if file and file.form is conflict.form)
+
+
+def _written_versions(replica: Replica, path: bytes) -> Iterator[bytes]:
+    """Yield what recent commands have written to a file, newest first. A deletion is empty."""
+    for operation in islice(replica.ref_store.operations(), MAX_OPERATIONS):
+        if path in (written := operation.files_after()):
+            file = written[path]
+            yield replica.store.blob(file.oid) if file and replica.store.has(file.oid) else b""
