@@ -1,10 +1,11 @@
 """Decide whether you may take a side. The commands, the library and the pages all ask here.
 
 Idea.        Some conflicts are wider than the dispute: a data file has fallen back to lines or to
-             one conflict for the whole file, or a side has renumbered its records. A side of such a
-             conflict can lack edits that nobody disputes. Then it is refused, unless you insist.
+             one conflict for the whole file, a side has renumbered its records, or it has wrapped a
+             paragraph again that merges by sentences. A side of such a conflict can lack edits that
+             nobody disputes. Then it is refused, unless you insist.
 Not handled. A conflict about one value or one row is narrow already, and you can see all that it
-             covers. Neither a text nor a file that both sides added has undisputed parts in its
+             covers. Neither other texts nor a file that both sides added have undisputed parts in
              conflicts, a lock file is generated again, and `always-review` disputes every edit.
 """
 
@@ -35,6 +36,7 @@ from pyvcs.merge.suggestions.new_identity import Key
 from pyvcs.merge.table.assumed import is_cautious
 from pyvcs.merge.table.dialect import dialect_of
 from pyvcs.merge.text.lines import differ_in_encoding
+from pyvcs.merge.text.merge_sentences import rewrapped_sentences
 from pyvcs.merge.versions import Versions
 
 type Parts = Sequence[bytes | Versions[bytes]]
@@ -123,7 +125,14 @@ def _cost_of_lines(choice: Choice) -> SideCost:
         return SideCost(dropped_from_document(file_format, readable, rules), {})
     is_whole_file = len(choice.parts) == 1
     has_two_encodings = differ_in_encoding(texts) or any(map(is_binary, texts))
-    return SideCost(dropped_lines(readable) if is_whole_file and has_two_encodings else [], {})
+    if is_whole_file and has_two_encodings:
+        return SideCost(dropped_lines(readable), {})
+    return _cost_of_sentences(choice.parts) if rules.driver == "sentences" else SideCost([], {})
+
+
+def _cost_of_sentences(parts: Parts) -> SideCost:
+    wide = (rewrapped_sentences(part) for part in parts if isinstance(part, Versions))
+    return SideCost([name for texts in wide if texts for name in dropped_lines(texts)], {})
 
 
 def _cost_of_rows(choice: Choice) -> SideCost:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import textwrap
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -271,3 +272,34 @@ def test_a_refusal_names_only_the_first_edits() -> None:
     )
     with pytest.raises(Refused, match="/k4, and 3 more"):
         merged.take("ours")
+
+
+TRIP = (
+    "We meet on {} at the old station near the river. "
+    "Please bring the tent and {} lamps for the night. The fee is ten euros."
+)
+
+
+def in_a_note(folder: Path, *notes: str) -> bytes:
+    """Take our side in a note that merges by sentences, and that an editor has wrapped."""
+    base, ours, theirs = (textwrap.fill(note, 40).encode() + b"\n" for note in notes)
+    repository, save = saving(folder, Case("a.md", base, ours, theirs, ""))
+    rules = b'version = 1\n[[file]]\npath = "*.md"\ndriver = "sentences"\n'
+    repository.save({".pyvcs.toml": rules}, "rules")
+    own = save(on_conflict="store").ours
+    [conflict] = repository.conflicts()
+    repository.resolve(conflict, side=next(s for s in conflict.sides if s.commit == own.id))
+    return repository.read_bytes("a.md")
+
+
+def test_a_side_that_lacks_a_sentence_of_a_rewrapped_paragraph_is_refused(tmp_path: Path) -> None:
+    edits = ("Monday", "two"), ("Tuesday", "two"), ("Friday afternoon", "three")
+    with pytest.raises(Refused, match="Please bring the tent and two lamps"):
+        in_a_note(tmp_path, *(TRIP.format(*each) for each in edits))
+
+
+@pytest.mark.parametrize("lamps", [("two", "two"), ("three", "two"), ("three", "four")])
+def test_any_other_side_of_a_rewrapped_paragraph_is_taken(tmp_path: Path, lamps: Any) -> None:
+    edits = ("Monday", "two"), ("Tuesday", lamps[0]), ("Friday afternoon", lamps[1])
+    base, ours, theirs = (TRIP.format(*each) for each in edits)
+    assert in_a_note(tmp_path, base, ours, theirs).decode().split() == ours.split()
