@@ -9,12 +9,13 @@ Cost.        Linear in the size of the conflicts, and quadratic in the number th
 
 from __future__ import annotations
 
+import json
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from itertools import product
 from typing import NamedTuple
 
-from pyvcs.merge.json.equality import ValueKeys, canonical_text
+from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.lists.doubled_items import is_copy
 from pyvcs.merge.json.lists.match_items import id_members, identity_of, permanent_ids
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, all_values
@@ -39,7 +40,7 @@ class DisputedCard[K](NamedTuple):
 
     def problem(self, copies: int) -> str:
         """Say why a result that doesn't have the card once is refused."""
-        text = canonical_text(id_members(self.value) or self.value)
+        text = json.dumps(id_members(self.value) or self.value, ensure_ascii=False, default=str)
         name = text if len(text) <= _MAX_QUOTED else text[:_MAX_QUOTED] + "..."
         harm = "duplicate" if copies else "lose"
         return f"{name} has moved, and different sides in its conflicts would {harm} it"

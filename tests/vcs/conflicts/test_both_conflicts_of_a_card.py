@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from datetime import date
 from itertools import permutations, product
 
 import pytest
@@ -180,7 +181,7 @@ def test_two_commands_must_agree(tmp_path, commands, first, second):
     ada.run("resolve", "a.json", "--pointer", "/done/0", first)
     before = ada.read("a.json")
     refusal = ada.run("resolve", "a.json", second, check=False)
-    assert '{"id":"t"} has moved' in refusal.err
+    assert '{"id": "t"} has moved' in refusal.err
     assert ada.read("a.json") == before
     ada.run("resolve", "a.json", first)
     assert json.loads(ada.read("a.json")) in (ours, theirs)
@@ -227,3 +228,9 @@ def test_a_row_in_a_table_that_merges_by_lines_stays_single(tmp_path, sides):
         else:
             with pytest.raises(Refused, match="has moved"):
                 way()
+
+
+def test_a_card_may_have_values_that_json_lacks():
+    versions = moved_apart({"day": date(2027, 1, 8), "tags": {"red"}, 7: (1, 2)}, JAM)
+    with pytest.raises(Refused, match="has moved"):
+        in_one_call(as_values, versions, ("ours", "theirs"))
