@@ -22,8 +22,6 @@ CONSTANTS = {
     "a new file": "worktree.unwanted_files.MAX_NEW_BYTES",
     "the ignored files of one rule": "worktree.ignored_moves.MAX_FOLLOWED_FILES",
     "the files of an ignored folder": "worktree.ignored_copies.MAX_SEARCHED_FILES",
-    "the updated files": "ext.watch.guards.unread_arrivals.MAX_EDITED_FILES",
-    "the newly arrived files": "ext.watch.guards.unread_arrivals.MAX_NEW_FILES",
     "the versions of a file": "ext.watch.guards.overwritten_versions.MAX_SIDES",
     "a new message": "arguments.MAX_MESSAGE_LENGTH",
     "`.pyvcs.toml`": "merge.rules.rules_file.MAX_RULES_BYTES",

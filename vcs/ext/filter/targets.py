@@ -55,6 +55,7 @@ OUTDATED = (
     "message.txt", "partial", "damaged", "virtual-bases", "checked-merges",
     "conflict-listing", "stat-cache", "stat-cache-recent", "storages", "git-ids", "git-hashes",
     "git-mirrors", "private-paths", "closed-paths", "changed-paths", "requests", "unread",
+    "unread-links",
 )  # fmt: skip
 """The files and folders of a repository that a filter deletes: they have old ids or content."""
 

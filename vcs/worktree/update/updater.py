@@ -38,6 +38,7 @@ from pyvcs.worktree.obstacles import entered_repositories, is_open_database
 from pyvcs.worktree.private_edits import edited_paths, is_ignored_edit
 from pyvcs.worktree.private_files import LastPermissions
 from pyvcs.worktree.stat_cache import StatCache
+from pyvcs.worktree.unread_links import link_for_watcher, remove_unwatched_links
 from pyvcs.worktree.update.journal import read_journal, remove_journal, write_journal
 from pyvcs.worktree.update.move_paths import Moves, backwards, carry, move_paths
 from pyvcs.worktree.update.plan_checkout import CheckoutPlan
@@ -53,7 +54,6 @@ class WorktreeUpdater:
     """Applies the plans of its `planner` to one working tree, completely or not at all.
 
     It calls `warn` with what a person should know, such as files that the disk can't store.
-    For `on_staged`, see `Replica`.
     """
 
     def __init__(
@@ -64,14 +64,12 @@ class WorktreeUpdater:
         history: Callable[[], CommitHistory],
         progress: Progress,
         warn: Warn,
-        on_staged: Callable[[int, dict[bytes, bytes]], None] | None = None,
     ) -> None:
         self.planner = UpdatePlanner(store, worktree, stat_cache, history)
         self._store = store
         self._worktree = worktree
         self._progress = progress
         self._warn = warn
-        self._on_staged = on_staged
 
     @contextmanager
     def applying(
@@ -104,6 +102,7 @@ class WorktreeUpdater:
             self.recover(last_operation(), log, writer.untouched)
             raise
         remove_journal(self._store)
+        remove_unwatched_links(self._worktree.repository_folder)
         if written := [file.after.oid for file in plan.replacements if file.after]:
             LastPermissions(self._worktree).record_returned(written)
         if skips is not None:
@@ -189,8 +188,7 @@ class WorktreeUpdater:
             return
         with writer:
             writer.stage(plan.replacements, self._progress)
-            if self._on_staged:
-                self._on_staged(last_operation + 1, writer.staged)
+            link_for_watcher(self._worktree.repository_folder, last_operation + 1, writer.staged)
             write_journal(
                 self._store, self._worktree, plan.replacements, last_operation, plan.carried
             )

@@ -3,58 +3,50 @@
 Idea.        A stale save can have the same bytes as a deliberate deletion. But to edit what has
              arrived, a program must first read the file (worktree/unread.py). If none has, the
              save is committed as it is, and the next commit adds a conflict with what it overwrote.
-             Many editors save by renaming a new file over the old one, so we keep the old one open.
-             We open it even before it gets its name, since a save may come at once.
+             Many editors save by renaming a new file over the old one, so we pin the old one
+             (pinned_files.py), from before it gets its name, since a save may come at once.
              The operation log says what else happens to the file until then: more may be merged
              into it, and it may be renamed. A record hands all that over to the next watcher.
 Invariant.   An arrival is followed until a program reads it, a command replaces it, or a commit
-             overwrites it, unless it is beyond the limits of open files.
+             overwrites it.
+Cost.        One `lstat` for each unread file in each round.
 Not handled. After any read, even that of a backup, a save counts as an ordinary edit. So it
-             does if the file was replaced while no watcher was running, except right after a crash,
-             or between a pull by another process and our next look.
+             does if the file was replaced while no watcher was running, except right after a crash.
 """
 
 from __future__ import annotations
 
 import os
-import sys
 import threading
 import weakref
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
-from io import FileIO
+from functools import cached_property
 from itertools import islice, takewhile
 from typing import Any
 
 from pyvcs.errors import ChangedWhileRead, PyvcsError
+from pyvcs.ext.watch.guards.pinned_files import Pin, PinnedFiles
 from pyvcs.ext.watch.guards.unread_record import UNREAD, UnreadRecord, UnseenVersion
 from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.merge.file_format import MAX_MERGE_BYTES
 from pyvcs.objects.store.tree_files import Difference, File
-from pyvcs.paths.tree_paths import base_name
 from pyvcs.queries.renames import stored_renames
 from pyvcs.refs.operation_log import FileChanges, LoggedOperation, OperationKind
 from pyvcs.refs.ref_codec import decode_held, decode_position
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import oid_of_file
 from pyvcs.worktree.held_files import WorktreeBase, base_differences
-from pyvcs.worktree.unread import is_unread, open_unnoticed
-from pyvcs.worktree.worktree import WorktreeEntry
-
-MAX_EDITED_FILES = 3000
-"""How many unread edits to follow. Each needs a descriptor, and the newest ones get them."""
-
-MAX_NEW_FILES = 200
-"""The same for new files. They count apart, because no editor can have an old copy of them."""
+from pyvcs.worktree.stat_cache import StatCache
+from pyvcs.worktree.unread import is_unread
+from pyvcs.worktree.worktree import FileStat, Worktree, WorktreeEntry
 
 MAX_OPERATIONS = 200
 """How far to look back in the operation log."""
 
 MAX_RESTART_MS = 2 * 60 * 1000
 """For this long, what a killed watcher found unread counts as unread, even if it is replaced."""
-
-_OTHER_DESCRIPTORS = 800
 
 _ARRIVALS = (OperationKind.FOLLOW, OperationKind.MERGE)  # by a sync, or by a `pull`
 
@@ -64,21 +56,41 @@ class _Arrival:
     unseen: UnseenVersion
     is_overwritten: bool = False
     """From then on, a read no longer counts: it would see the save, and not what had arrived."""
-    file: FileIO | None = None
-    found: WorktreeEntry | None = None
-    """What was at its path when we last looked."""
+    pin: Pin | None = None
+    found: FileStat | None = None
+    """The stat of what was at its path when we last looked."""
 
-    @property
-    def was_read(self) -> bool:
-        """Whether we know of a read. We don't, if the file was replaced before we could open it."""
-        if self.is_overwritten or self.file is None:
+    def is_untouched(self, absolute: bytes) -> bool:
+        """Return whether the file is unread, and as we last found it, apart from its links."""
+        if self.found is None:
             return False
-        return not is_unread(os.fstat(self.file.fileno()))
+        try:
+            status = os.lstat(absolute)
+        except OSError:
+            return False
+        modified, _, size, inode = self.found
+        is_same = (status.st_mtime_ns, status.st_size, status.st_ino) == (modified, size, inode)
+        return is_same and is_unread(status)
 
-    def close(self) -> None:
-        if self.file is not None:
-            self.file.close()
-        self.file = None
+
+class _Files:
+    """The working tree during one look at all arrivals."""
+
+    def __init__(self, replica: Replica, worktree: Worktree) -> None:
+        self.store = replica.store
+        self.worktree = worktree
+
+    @cached_property
+    def _stat_cache(self) -> StatCache:
+        return StatCache.load(self.store.backend)
+
+    def has_version(self, found: WorktreeEntry, version: File) -> bool:
+        """Return whether a file has the content of a version."""
+        cached = self._stat_cache.get(found.path)
+        if cached is not None and cached.stat == found.stat:  # Or each start would read them all.
+            return cached.oid == version.oid
+        has_same_size = found.stat.size == self.store.blob_size(version.oid)
+        return has_same_size and oid_of_file(self.worktree, found) == version.oid
 
 
 class UnreadArrivals:
@@ -88,46 +100,22 @@ class UnreadArrivals:
         self.is_running = False
         """Whether this belongs to a watcher that goes on, unless it is killed."""
         self._arrivals: dict[bytes, _Arrival] = {}
-        self._expected: dict[int, dict[bytes, FileIO]] = {}
-        """The files that updates are about to write, by the number of their operation."""
+        self._pins = PinnedFiles()
         self._last_operation = -1
         self._recorded: UnreadRecord | None = None
         self._follows_crash = False
         self._lock = threading.Lock()  # A slow sync has a thread of its own.
-        weakref.finalize(self, _close_all, self._arrivals, self._expected)
-
-    def expect(self, operation: int, temporary_files: Mapping[bytes, bytes]) -> None:
-        """Open the files of an update before it renames them. This is for `Replica.on_staged`.
-
-        It must not take our lock: the update has that of the repository, which `update` may await.
-        """
-        _close(self._expected.pop(operation, {}).values())  # An earlier attempt has failed.
-        files = {}
-        for path, temporary in self._to_open_in_advance(temporary_files):
-            with suppress(OSError):
-                if is_unread(os.lstat(temporary)):
-                    files[path] = FileIO(temporary, opener=open_unnoticed)
-        self._expected[operation] = files
-
-    def _to_open_in_advance(self, temporaries: Mapping[bytes, bytes]) -> list[tuple[bytes, bytes]]:
-        """Return the files that we will follow. If descriptors are short, edits get them."""
-        new: list[tuple[bytes, bytes]] = []
-        edited: list[tuple[bytes, bytes]] = []
-        for path, temporary in temporaries.items():
-            beside = os.path.join(os.path.dirname(temporary), base_name(path))
-            (edited if os.path.lexists(beside) else new).append((path, temporary))
-        wanted = new[-MAX_NEW_FILES:] + edited[-MAX_EDITED_FILES:]
-        in_use = len(self._arrivals) + sum(map(len, list(self._expected.values())))
-        room = _descriptors_for(in_use + len(wanted)) - in_use
-        return wanted[-max(room, MAX_NEW_FILES) :]
+        weakref.finalize(self, self._pins.close)
 
     def update(self, replica: Replica) -> None:
         """Follow what has arrived, and commit conflicts for what commits have overwritten unread.
 
-        Call this after each sync, and both before and after each commit.
+        Call this before the first sync, after each one, and both before and after each commit.
         """
         # A damaged log must not stop commits. After a full disk, the next call goes on from here.
         with self._lock, suppress(PyvcsError, OSError):
+            worktree = replica.worktree
+            self._pins.attach(worktree.repository_folder)
             if self._recorded is None:
                 self._resume(replica)
             for operation in self._new_operations(replica):
@@ -136,15 +124,20 @@ class UnreadArrivals:
                 except PyvcsError:  # `gc` may have removed its commits.
                     self._forget(list(self._arrivals))
                 self._last_operation = operation.number
-            for number in list(self._expected):
-                if number <= self._last_operation:
-                    _close(self._expected.pop(number, {}).values())
-            self._keep_to_limits()
+            files = _Files(replica, worktree)
             for path, arrival in list(self._arrivals.items()):
-                if not self._is_still_unseen(replica, path, arrival):
+                if not self._is_still_unseen(files, path, arrival):
                     self._forget([path])
             self._follows_crash = False
+            self._pins.remove_links(worktree.repository_folder, self._last_operation)
             self._record(replica)
+
+    def close(self) -> None:
+        """Stop following, so that updates make no more links. The record has all that we know."""
+        with self._lock:
+            self._forget(list(self._arrivals))
+            self._recorded = None
+            self._pins.close()
 
     def _resume(self, replica: Replica) -> None:
         self._recorded = record = UNREAD.read(replica.backend)
@@ -188,18 +181,19 @@ class UnreadArrivals:
         before = operation.files_before()
         edited = {path: (before.get(path), new) for path, new in operation.files_after().items()}
         if operation.kind in _ARRIVALS:
-            self._apply_update(replica, committed, edited)
-            expected = self._expected.get(operation.number, {})
-            for path in expected.keys() & self._arrivals.keys():
-                arrival = self._arrivals[path]
-                if arrival.file is None and not arrival.is_overwritten:
-                    arrival.file = expected.pop(path)
+            self._apply_update(replica, operation, committed, edited)
         elif operation.kind is OperationKind.COMMIT and committed:
             self._apply_commit(replica, operation, committed)
         else:
             self._forget([*committed, *edited])
 
-    def _apply_update(self, replica: Replica, committed: FileChanges, edited: FileChanges) -> None:
+    def _apply_update(
+        self,
+        replica: Replica,
+        operation: LoggedOperation,
+        committed: FileChanges,
+        edited: FileChanges,
+    ) -> None:
         """Follow what an update has written. The `edited` files had uncommitted changes."""
         written = {**committed, **edited}
         old_paths = self._renames(replica, written)
@@ -215,12 +209,15 @@ class UnreadArrivals:
                 _, theirs = committed.get(path, (None, None))  # It has all that the save lacks.
                 version = _if_file(theirs) or earlier.unseen.version
                 new[path] = _Arrival(earlier.unseen._replace(version=version), is_overwritten=True)
-            elif earlier and not has_save and not earlier.was_read:
+            elif earlier and not has_save and not self._was_read(earlier):
                 new[path] = _Arrival(earlier.unseen._replace(version=after))
             else:
                 new[path] = _Arrival(UnseenVersion(_if_file(before), after))
         self._forget(written)
         self._arrivals.update(new)
+        for path, arrival in new.items():
+            if not arrival.is_overwritten:
+                arrival.pin = self._pins.take(operation.number, path)
 
     def _apply_commit(
         self, replica: Replica, operation: LoggedOperation, committed: FileChanges
@@ -233,7 +230,12 @@ class UnreadArrivals:
         for path, (_, after) in committed.items():
             source = old_paths.get(path, path)
             arrival = self._arrivals.get(source)
-            if arrival is None or arrival.was_read or after is None or not after.mode.is_file:
+            if (
+                arrival is None
+                or self._was_read(arrival)
+                or after is None
+                or not after.mode.is_file
+            ):
                 continue
             unseen = arrival.unseen
             if _begins_with(replica, after, unseen.version):  # as after `chmod`, `mv` or `>>`
@@ -258,74 +260,64 @@ class UnreadArrivals:
         is_any_gone = any(path in self._arrivals and not new for path, (_, new) in changes.items())
         return stored_renames(replica, changes) if is_any_gone else {}
 
+    def _was_read(self, arrival: _Arrival) -> bool:
+        """Return whether it was read, or may have been. Without a pin, we know of no read."""
+        if arrival.is_overwritten or arrival.pin is None:
+            return False
+        status = self._pins.status(arrival.pin)
+        return status is None or not is_unread(status)
+
     def _is_unseen(self, arrival: _Arrival) -> bool:
         """Return whether we have reason to believe that no program has read it."""
-        if arrival.is_overwritten or arrival.file is not None:
-            return not arrival.was_read
+        if arrival.is_overwritten or arrival.pin is not None:
+            return not self._was_read(arrival)
         return self._follows_crash
 
-    def _is_still_unseen(self, replica: Replica, path: bytes, arrival: _Arrival) -> bool:
+    def _is_still_unseen(self, files: _Files, path: bytes, arrival: _Arrival) -> bool:
         """Return whether no program knows the version, and note it if one has overwritten it."""
         try:
-            now = replica.worktree.look(path)  # A read just before that write must still count.
-            if arrival.was_read:
+            if arrival.is_untouched(files.worktree.absolute(path)):
+                return True
+            now = files.worktree.look(path)  # A read just before that write must still count.
+            if self._was_read(arrival):
                 return False
             if now is None or not now.mode.is_file:  # It may be on its way to another name.
-                return self._is_unseen(arrival) and replica.store.has(arrival.unseen.version.oid)
-            if now == arrival.found:
+                return self._is_unseen(arrival) and files.store.has(arrival.unseen.version.oid)
+            if now.stat == arrival.found:
                 return True
-            if not (self._is_unseen(arrival) or _open_unread(replica, path, arrival)):
+            if not (self._is_unseen(arrival) or self._pin_unread(files.worktree, path, arrival)):
                 return False
-            arrival.is_overwritten = not _has_version(replica, now, arrival.unseen.version)
-            arrival.found = now
+            arrival.is_overwritten = not files.has_version(now, arrival.unseen.version)
+            arrival.found = now.stat
             # After `chmod`, it is still unread. If a generator has renamed the very same bytes
             # over it, the new file can't tell us.
-            return arrival.is_overwritten or _open_unread(replica, path, arrival)
+            return arrival.is_overwritten or self._pin_unread(files.worktree, path, arrival)
         except ChangedWhileRead:
             return True
         except PyvcsError, OSError:
             return False
 
-    def _keep_to_limits(self) -> None:
-        waiting = {path: each for path, each in self._arrivals.items() if not each.is_overwritten}
-        new = [path for path, each in waiting.items() if each.unseen.base is None]
-        edited = [path for path, each in waiting.items() if each.unseen.base is not None]
-        limit = _descriptors_for(min(len(edited), MAX_EDITED_FILES))
-        self._forget([*new[:-MAX_NEW_FILES], *edited[: len(edited) - limit]])
+    def _pin_unread(self, worktree: Worktree, path: bytes, arrival: _Arrival) -> bool:
+        """Pin the file at `path` if it is unread, and return whether it is."""
+        absolute = worktree.absolute(path)
+        status = os.lstat(absolute)
+        if not is_unread(status):
+            return False
+        pinned = arrival.pin and self._pins.status(arrival.pin)
+        if not (pinned and os.path.samestat(pinned, status)):
+            self._unpin(arrival)
+            arrival.pin = self._pins.pin(absolute, status)
+        return True
+
+    def _unpin(self, arrival: _Arrival) -> None:
+        if arrival.pin is not None:
+            self._pins.release(arrival.pin)
+        arrival.pin = None
 
     def _forget(self, paths: Iterable[bytes]) -> None:
         for path in paths:
             if arrival := self._arrivals.pop(path, None):
-                arrival.close()
-
-
-def _open_unread(replica: Replica, path: bytes, arrival: _Arrival) -> bool:
-    """Keep the file at `path` open if it is unread, and return whether it is."""
-    absolute = replica.worktree.absolute(path)
-    if not is_unread(os.lstat(absolute)):
-        return False
-    file = FileIO(absolute, opener=open_unnoticed)
-    arrival.close()
-    arrival.file = file
-    return True
-
-
-def _descriptors_for(files: int) -> int:
-    """Return how many of `files` we may open. Raise the soft limit, often 1,024, if necessary."""
-    if sys.platform != "linux" or files <= MAX_NEW_FILES:
-        return files
-    import resource  # Windows has none.
-
-    others = MAX_NEW_FILES + _OTHER_DESCRIPTORS
-    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
-    limit = max(soft, min(files + others, hard))
-    resource.setrlimit(resource.RLIMIT_NOFILE, (limit, hard))
-    return min(files, max(limit - others, MAX_NEW_FILES))
-
-
-def _has_version(replica: Replica, found: WorktreeEntry, version: File) -> bool:
-    has_same_size = found.stat.size == replica.store.blob_size(version.oid)
-    return has_same_size and oid_of_file(replica.worktree, found) == version.oid
+                self._unpin(arrival)
 
 
 def _begins_with(replica: Replica, file: File, start: File) -> bool:
@@ -354,18 +346,6 @@ def _base_changes(replica: Replica, operation: LoggedOperation) -> Sequence[Diff
 
 def _base(head: Mapping[str, Any]) -> WorktreeBase:
     return WorktreeBase(decode_position(head).commit, decode_held(head))
-
-
-def _close_all(
-    arrivals: Mapping[bytes, _Arrival], expected: Mapping[int, Mapping[bytes, FileIO]]
-) -> None:
-    _close(arrivals.values())
-    _close(file for files in expected.values() for file in files.values())
-
-
-def _close(files: Iterable[_Arrival | FileIO]) -> None:
-    for file in files:
-        file.close()
 
 
 def _if_file(version: File | None) -> File | None:

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 from pyvcs.ext.watch.auto_commit import AutoCommitter
-from pyvcs.ext.watch.guards import overwritten_versions, unread_arrivals
+from pyvcs.ext.watch.guards import overwritten_versions, pinned_files, unread_arrivals
 from pyvcs.replica import Replica
 from pyvcs.worktree import unread
 from pyvcs.worktree.update.replace_files import FileWriter, Replacement
@@ -219,14 +219,50 @@ def test_what_arrives_next_may_conflict_with_the_save(pair: Pair) -> None:
 
 
 @pytest.mark.slow
-def test_what_you_have_pulled_by_hand_is_kept_too(pair: Pair) -> None:
+@pytest.mark.parametrize("save", [Machine.write, by_rename])
+@pytest.mark.parametrize("has_read", [False, True])
+def test_what_you_have_pulled_by_hand_is_kept_too(
+    pair: Pair, save: Save, *, has_read: bool
+) -> None:
     laptop, desktop = pair
+    desktop.poll()
     laptop.write("trip.md", ARRIVED)
     laptop.once()
     desktop.run("pull")
-    desktop.write("trip.md", STALE)
+    if has_read:
+        desktop.read("trip.md")
+    save(desktop, "trip.md", STALE)
     desktop.round()
-    assert "passports" in desktop.run("conflicts", check=False).out
+    assert ("passports" in shown_conflicts(desktop)) != has_read
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("restarts", [False, True])
+def test_every_file_is_guarded_however_few_descriptors_there_are(
+    pair: Pair, monkeypatch: pytest.MonkeyPatch, *, restarts: bool
+) -> None:
+    monkeypatch.setattr(pinned_files, "MAX_OPEN_FILES", 2)
+    laptop, desktop = pair
+    names = [f"{number}.md" for number in range(6)]
+    for name in names:
+        laptop.write(name, f"{name} from the train\n")
+    arrive(pair)
+    assert sum(file.stat().st_nlink == 1 for file in desktop.folder.glob("[0-9t]*.md")) == 2
+    if restarts:
+        restart(desktop)
+        desktop.round()
+    for name in names[::5]:
+        desktop.read(name)
+    for name in names:
+        by_rename(desktop, name, "from the desk\n")
+    desktop.round()
+    shown = shown_conflicts(desktop)
+    assert [name for name in names if f"{name} from the train" in shown] == names[1:5]
+    assert not links(desktop)
+
+
+def links(machine: Machine) -> list[Path]:
+    return list((machine.folder / ".pyvcs/unread-links").iterdir())
 
 
 @pytest.mark.slow
@@ -308,7 +344,8 @@ def test_such_an_early_save_is_noticed_among_many_other_files(
         put_all(writer, files)
         by_rename(desktop, "trip.md", STALE)
 
-    names = [f"a/{number}.md" for number in range(unread_arrivals.MAX_NEW_FILES + 10)]
+    monkeypatch.setattr(pinned_files, "MAX_OPEN_FILES", 2)
+    names = [f"a/{number}.md" for number in range(5)]
     if not are_new:
         for name in names:
             laptop.write(name, name)
@@ -401,9 +438,12 @@ def test_an_update_that_renames_a_conflict_file_resolves_nothing(pair: Pair) -> 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("are_new", [False, True])
-def test_many_other_files_may_arrive(pair: Pair, *, are_new: bool) -> None:
+def test_many_other_files_may_arrive(
+    pair: Pair, monkeypatch: pytest.MonkeyPatch, *, are_new: bool
+) -> None:
+    monkeypatch.setattr(pinned_files, "MAX_OPEN_FILES", 2)
     laptop, desktop = pair
-    names = [f"z/{number}.md" for number in range(unread_arrivals.MAX_NEW_FILES + 50)]
+    names = [f"z/{number}.md" for number in range(5)]
     if not are_new:
         for name in names:
             laptop.write(name, name)
@@ -462,20 +502,6 @@ def test_a_save_by_rename_between_two_watchers_counts_only_right_after_a_crash(
     assert has_conflict(desktop) == (gap == "short crash")
 
 
-@pytest.mark.slow
-@pytest.mark.skipif(sys.platform != "linux", reason="only Linux marks unread files")
-def test_the_soft_limit_of_open_files_is_raised_as_far_as_allowed() -> None:
-    program = (
-        "from resource import *\n"
-        "from pyvcs.ext.watch.guards.unread_arrivals import _descriptors_for\n"
-        "setrlimit(RLIMIT_NOFILE, (1024, 2000))\n"
-        "for files in (10, 500, 3000):\n"
-        "    print(_descriptors_for(files), getrlimit(RLIMIT_NOFILE)[0])"
-    )
-    shown = subprocess.check_output([sys.executable, "-c", program], text=True)
-    assert shown.splitlines() == ["10 1024", "500 1500", "1000 2000"]
-
-
 # -- whom it must not hurt -----------------------------------------------------------------------
 
 
@@ -485,20 +511,55 @@ def test_large_updates_leave_the_watcher_descriptors_for_its_other_work(tmp_path
     program = (
         "import os\n"
         "from resource import *\n"
-        "from pyvcs.ext.watch.guards.unread_arrivals import UnreadArrivals\n"
-        "from pyvcs.worktree.unread import mark_unread\n"
+        "from pyvcs.ext.watch.guards.pinned_files import PinnedFiles\n"
         "setrlimit(RLIMIT_NOFILE, (1024, 2000))\n"
-        "files = {b'%d' % number: b'%d' % number for number in range(1500)}\n"
-        "for path in files:\n"
-        "    with open(path, 'w') as file: file.write('x')\n"
-        "mark_unread(files)\n"
-        "files = {path: os.path.abspath(path) for path in files}\n"
-        "arrivals = UnreadArrivals()\n"
-        "for operation in (1, 2):\n"
-        "    arrivals.expect(operation, files)\n"
-        "others = [os.open('.', os.O_RDONLY) for _ in range(700)]"
+        "pins = PinnedFiles()\n"
+        "pins.attach(b'.')\n"
+        "open('file', 'w').close()\n"
+        "assert all(pins.pin(b'file', os.stat('file')) for _ in range(1500))\n"
+        "others = [os.open('.', os.O_RDONLY) for _ in range(700)]\n"
+        "print(len(os.listdir('unread-links')), getrlimit(RLIMIT_NOFILE)[0])"
     )
-    subprocess.run([sys.executable, "-c", program], cwd=tmp_path, check=True)
+    shown = subprocess.check_output([sys.executable, "-c", program], cwd=tmp_path, text=True)
+    assert shown == "300 2000\n"
+
+
+def test_an_unread_file_has_no_second_name_that_would_stop_gzip(pair: Pair) -> None:
+    _, desktop = pair
+    arrive(pair)
+    assert (desktop.folder / "trip.md").stat().st_nlink == 1
+    assert (desktop.folder / ".pyvcs/unread-links").stat().st_mode & 0o077 == 0
+
+
+@pytest.mark.slow
+def test_without_a_watcher_a_pull_makes_no_links_and_removes_the_old_ones(
+    pair: Pair, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(pinned_files, "MAX_OPEN_FILES", 0)
+    laptop, desktop = pair
+    laptop.write("trip.md", ARRIVED)
+    laptop.once()
+    desktop.once()
+    assert links(desktop)
+    laptop.write("other.md", "newer\n")
+    laptop.once()
+    desktop.run("pull")
+    assert not links(desktop)
+
+
+@pytest.mark.slow
+def test_the_watcher_changes_no_stat_while_a_command_compares_them(pair: Pair) -> None:
+    laptop, desktop = pair
+    desktop.poll()
+    laptop.write("trip.md", ARRIVED)
+    laptop.once()
+    desktop.run("pull")
+    with Replica.open(desktop.folder) as replica, replica.locked("switch"):
+        before = replica.worktree.look(b"trip.md")
+        follow(desktop)
+        assert replica.worktree.look(b"trip.md") == before
+    follow(desktop)
+    assert not links(desktop)
 
 
 @pytest.mark.parametrize("save", [Machine.write, pytest.param(by_rename, marks=pytest.mark.slow)])
@@ -617,22 +678,6 @@ def test_programs_that_keep_overwriting_a_status_file_do_not_pile_up_conflicts(
     assert pair[1].read("status") == f"{start}run 7\n"
     kept = "".join(file.read_text() for file in pair[1].folder.glob("status*conflict*"))
     assert kept.count("run") <= 4
-
-
-@pytest.mark.slow
-def test_a_large_arrival_takes_few_descriptors_and_edited_files_get_them(
-    pair: Pair, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(unread_arrivals, "MAX_NEW_FILES", 1)
-    laptop, desktop = pair
-    for number in range(5):
-        laptop.write(f"z{number}.md", "new\n")
-    arrive(pair)
-    targets = [os.path.realpath(descriptor) for descriptor in Path("/proc/self/fd").iterdir()]
-    assert sum(Path(target).parent == desktop.folder.resolve() for target in targets) == 2
-    by_rename(desktop, "trip.md", STALE)
-    desktop.round()
-    assert has_conflict(desktop)
 
 
 @pytest.mark.slow
