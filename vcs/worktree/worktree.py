@@ -451,7 +451,7 @@ class Worktree:
                     yield descriptor
                     after = os.fstat(descriptor)
                 finally:
-                    os.close(descriptor)
+                    self.own_files.close(descriptor)
         except FileNotFoundError as error:
             if error.filename != path:
                 raise

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import sqlite3
 import subprocess
 import sys
@@ -12,6 +13,7 @@ from pathlib import Path
 import pytest
 
 from pyvcs import Repository
+from pyvcs.worktree import own_files
 from pyvcs.worktree.update.replace_files import close_paths
 from pyvcs.worktree.worktree import PIECE
 from support.people import commit, new_repository
@@ -53,6 +55,26 @@ def test_a_locked_file_is_compared_and_committed_but_stays_locked(
         assert is_locked(path)
     assert here.run("cat", "main:data").out == "2" * size
     assert not is_locked(path)
+
+
+@pytest.mark.slow
+def test_a_file_that_gets_locked_during_a_long_read_stays_locked(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(own_files, "_REUSE_FACTOR", 0)  # The read outlasts the list of open files.
+    replica = new_repository(tmp_path)
+    commit(replica, {"data": "1" * 3 * PIECE, "note": "milk"})
+    path, worktree = tmp_path / "data", replica.worktree
+    descriptors = len(os.listdir("/dev/fd"))
+    pieces = iter(worktree.stream(worktree.look(b"data")).pieces())
+    next(pieces)
+    with path.open("r+") as file:
+        fcntl.lockf(file, fcntl.LOCK_EX)
+        assert len(list(pieces)) == 2
+        assert replica.worktree.read(b"note") == b"milk"
+        assert is_locked(path)
+    replica.worktree.read(b"note")
+    assert len(os.listdir("/dev/fd")) <= descriptors
 
 
 @pytest.mark.slow
