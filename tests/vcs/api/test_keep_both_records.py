@@ -42,6 +42,16 @@ def store_with_their_panels(rules):
     return store, seen
 
 
+def test_the_provisional_result_tells_which_ids_are_free():
+    level, rain, wind = board("Level")["panels"][0], {"text": "Rain"}, {"text": "Wind"}
+    merged = merge_json(
+        base=[level], ours=[level, rain | {"id": 2}], theirs=[level, wind | {"id": 2}]
+    )
+    free = max(record["id"] for record in merged.shown) + 1
+    taken = merged.take(lambda clash: SeveralItems([clash.theirs, clash.ours | {"id": free}]))
+    assert taken == [level, wind | {"id": 2}, rain | {"id": 3}]
+
+
 @pytest.mark.parametrize("rules", RULES)
 def test_take_keeps_both(rules):
     merged = merge_json(base=BASE, ours=OURS, theirs=THEIRS, rules=rules)
