@@ -13,24 +13,17 @@ from typing import Any
 
 from blake3 import blake3
 
+from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.objects.backends.directory import DirectoryBackend
-from pyvcs.objects.codec import encode, oid_of
-from pyvcs.objects.oid import Oid
-from pyvcs.paths.tree_paths import folder_of, path_prefixes
+from pyvcs.paths.tree_paths import folder_of, join, path_prefixes
 from pyvcs.state.location import FORMAT_KEY
-from pyvcs.state.permissions import EVERYONE, Permissions
+from pyvcs.state.permissions import EVERYONE, OWNER_ONLY, Permissions
 from pyvcs.state.private_folders import is_own_home
 from pyvcs.state.state_file import StateFile
 from pyvcs.worktree.worktree import Worktree
 
 _NOTHING_FOR_THE_GROUP = (4, 0)
 """The tag and the rights of that entry in an access control list."""
-
-
-@cache
-def empty_content() -> Oid:
-    """Return the id of an empty file. As a constant, it would make `status` load the codec."""
-    return oid_of(encode(b""))
 
 
 def usual_mode(worktree: Worktree) -> int:
@@ -110,6 +103,21 @@ def permissions_reader(worktree: Worktree) -> Callable[[bytes], Permissions | No
     return permissions_of
 
 
+def restrict_conflict_files(worktree: Worktree, subjects: Mapping[bytes, Permissions]) -> None:
+    """Take from conflict files the rights that the files they are about don't give any more."""
+    for folder in set(map(folder_of, subjects)):
+        with suppress(OSError, NotImplementedError):  # It may be gone, or somebody else's.
+            for entry in list(os.scandir(worktree.absolute(folder))):
+                name = parse_conflict_name(join(folder, entry.name))
+                limit = name and subjects.get(name.subject)
+                if limit and stat.S_ISREG(limit.mode) and entry.is_file(follow_symlinks=False):
+                    # With an access list, the bits of the group don't say what the group may do.
+                    allowed = OWNER_ONLY if limit.access_lists else limit.mode | OWNER_ONLY
+                    mode = stat.S_IMODE(entry.stat().st_mode)
+                    if mode & ~allowed:
+                        os.chmod(entry.path, mode & allowed, follow_symlinks=False)
+
+
 _Record = dict[str, Permissions]
 
 
@@ -139,8 +147,8 @@ _RECORD = StateFile[_Record]("permissions", _to_json, _from_json, dict)
 class LastPermissions:
     """The restricted paths as we last saw them, so that they are so again when they come back.
 
-    The record stays on this machine. It has hashes, so that a name doesn't outlive a filter.
-    A closed file that is away also has an entry for its content, since someone may rename it.
+    The record stays on this machine. It has hashes, so that a name doesn't outlive a filter. It
+    must have no hash of a content, which would confirm a guessed password after a filter.
     """
 
     def __init__(self, worktree: Worktree) -> None:
@@ -151,63 +159,52 @@ class LastPermissions:
     def _record(self) -> _Record:
         return _RECORD.read(self._backend)
 
+    @property
+    def is_empty(self) -> bool:
+        """Whether no path was restricted."""
+        return not self._record
+
     def of(self, path: bytes) -> Permissions | None:
         """Return the last permissions of a path, if they were restricted."""
         return self._record.get(_key(path)) if self._record else None
 
-    def of_renamed(self, created: Mapping[bytes, Oid]) -> dict[bytes, Permissions]:
-        """Return the permissions of those new files that were closed under another name."""
-        if not self._record:
-            return {}
-        under_old_name = {oid for path, oid in created.items() if self.of(path)}
-        return {
-            path: last
-            for path, oid in created.items()
-            if oid not in under_old_name and (last := self._record.get(_content_key(oid)))
-        }
-
-    def record_removed(self, contents: Mapping[bytes, Oid | None]) -> None:
+    def record_removed(self, paths: Iterable[bytes]) -> None:
         """Record files that we are about to remove, and their folders."""
         permissions_of = permissions_reader(self._worktree)
-        found = {path: permissions_of(path) for path in _with_folders(contents)}
-        self._save(found)
-        usual = usual_mode(self._worktree)
-        by_content: dict[Oid, Permissions | None] = {}
-        for path, oid in contents.items():
-            if oid and oid != empty_content() and (own := found[path]):
-                # If an equal file is open, such as a template, that one must come back open.
-                is_secret = is_closed(own, usual) and by_content.get(oid, own) is not None
-                by_content[oid] = own if is_secret else None
-        self._save_contents(by_content)
+        self._save({path: permissions_of(path) for path in _with_folders(paths)})
 
-    def record_returned(self, contents: Iterable[Oid]) -> None:
-        """Forget contents that are back, because their files may get other permissions now."""
-        with suppress(OSError):  # At worst, a file comes back closed.
-            self._save_contents(dict.fromkeys(contents))
+    def record_renamed(self, renamed: Mapping[bytes, Permissions | None]) -> None:
+        """Record the new names of restricted paths, which may get here only later."""
+        changed: dict[str, Permissions | None] = {
+            _key(path): each
+            for path, each in renamed.items()
+            if each and each.is_restricted and not self._worktree.status(path)
+        }
+        self._write(changed)
 
-    def _save_contents(self, found: Mapping[Oid, Permissions | None]) -> None:
-        if self._record or any(found.values()):
-            keyed = ((_content_key(oid), each) for oid, each in found.items())
-            self._write({key: each for key, each in keyed if each != self._record.get(key)})
+    def record_seen(self, paths: Iterable[bytes]) -> dict[bytes, Permissions]:
+        """Record paths that a scan has found, and their folders, since you may delete them.
 
-    def record_seen(self, paths: Iterable[bytes]) -> None:
-        """Record files that a scan has found, and their folders, since you may delete them.
-
+        Returns those that have got new, restricted permissions.
         What the umask restricts anyway is left out, or the record would list every file.
         """
         if prefixes := _with_folders(paths):
             bits = usual_mode(self._worktree) & (stat.S_IRGRP | stat.S_IROTH)
+            found = {path: _unless_open(self._worktree, path, bits) for path in prefixes}
             with suppress(OSError):  # You can ask for the status on a read-only disk.
-                self._save({path: _unless_open(self._worktree, path, bits) for path in prefixes})
+                return {path: each for path, each in self._save(found).items() if each}
+        return {}
 
-    def _save(self, found: dict[bytes, Permissions | None]) -> None:
+    def _save(self, found: dict[bytes, Permissions | None]) -> dict[bytes, Permissions | None]:
+        """Record the permissions of existing paths, and return those that have changed."""
         kept = {path: each if each and each.is_restricted else None for path, each in found.items()}
         changed = {
-            _key(path): each
+            path: each
             for path, each in kept.items()
             if each != self.of(path) and os.path.lexists(self._worktree.absolute(path))
         }
-        self._write(changed)
+        self._write({_key(path): each for path, each in changed.items()})
+        return changed
 
     def _write(self, changed: dict[str, Permissions | None]) -> None:
         if changed:
@@ -218,7 +215,3 @@ class LastPermissions:
 
 def _key(path: bytes) -> str:
     return blake3(path).hexdigest(8)
-
-
-def _content_key(oid: Oid) -> str:
-    return _key(b"\0" + oid)  # No path has this byte.

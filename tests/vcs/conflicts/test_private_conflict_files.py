@@ -64,3 +64,23 @@ def test_a_long_name_may_lose_most_of_its_bytes_in_that_of_the_copy(
     you.run("merge", "other", check=False)
     modes = {path.stat().st_mode & 0o777 for path in you.folder.glob("*conflict*")}
     assert modes == {0o600 if mode == 0o600 else usual}
+
+
+@pytest.mark.posix
+@pytest.mark.parametrize(("name", "form"), [("key", "\0%d"), ("key.json", '{"a": %d}')])
+def test_the_next_command_closes_the_conflict_files_of_a_file_that_you_have_closed(
+    tmp_path: Path, name: str, form: str
+) -> None:
+    peer = new_repository(tmp_path / "peer")
+    commit(peer, {name: form % 1})
+    folder = tmp_path / "you"
+    you = clone(tmp_path / "peer", folder)
+    commit(peer, {name: form % 2})
+    commit(you, {name: form % 3})
+    assert sync(you, peer).conflicts
+    for path in folder.glob("key*"):
+        path.chmod(0o644)
+    Terminal(folder).run("status", check=False)
+    (folder / name).chmod(0o640)
+    Terminal(folder).run("status", check=False)
+    assert {path.stat().st_mode & 0o777 for path in folder.glob("key*conflict*")} == {0o640}

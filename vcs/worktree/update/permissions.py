@@ -1,46 +1,44 @@
 """Decide who may read each file and folder that an update writes. Commits don't record that.
 
-Idea.        A new version of a file gets the mode, the group and, on Linux, the access control list
-             of the old one. A renamed file or folder keeps those of its old name. A file that
-             leaves a closed folder gets mode 600, unless a folder above its new path is closed.
-             What comes back gets the permissions that we last saw, if they kept anyone out.
-             A conflict file gets no more than the file that it is about.
+Idea.        A new version of a file gets the mode, the group and the access control list of the
+             old one. What comes back gets the permissions that we last saw, if they kept anyone
+             out. A renamed file or folder keeps those of its old name, whether that is here or
+             not. We look for renames in each commit on the way, and in the update as a whole.
+             A file that leaves a closed folder gets mode 600, unless a folder above its new path
+             is closed. A conflict file gets no more than the file that it is about.
 Invariant.   Nothing becomes more readable than it was on this machine. What has no past here gets
              what its folder gives to any new file, unless it `is_private`.
-Not handled. A renamed file that was rewritten so much that it is no longer similar. If it was not
-             in the working tree, we only know it by the exact content that an update removed.
+Cost.        If any path was restricted, each commit on the way is compared with its parent.
+Not handled. A commit that renames a file, and rewrites so much that it is no longer similar.
 """
 
 from __future__ import annotations
 
 import os
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 from functools import cache, cached_property, partial
 from stat import S_IRWXG, S_IRWXO, S_ISDIR, S_IWUSR, S_IXGRP, S_IXOTH
 
 from pyvcs.errors import PyvcsError
+from pyvcs.history.commit_history import CommitHistory
 from pyvcs.merge.conflicts.names import (
     MAX_NAME,
     may_be_shortened,
     parse_conflict_name,
     path_before_aside,
 )
+from pyvcs.objects.codec import encode, oid_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.store.tree_files import Difference, File
+from pyvcs.objects.store.tree_files import Difference, File, commit_differences
 from pyvcs.paths.tree_paths import folder_of, folders_above, is_within, join, path_prefixes
 from pyvcs.state.permissions import OWNER_ONLY_FILE, OWNER_ONLY_FOLDER, Permissions
-from pyvcs.worktree.private_files import (
-    LastPermissions,
-    empty_content,
-    is_closed,
-    permissions_reader,
-    usual_mode,
-)
+from pyvcs.worktree.private_files import LastPermissions, is_closed, permissions_reader, usual_mode
 from pyvcs.worktree.worktree import Worktree
 
 _MIN_SHORTENED = MAX_NAME - len(" (aside 3f2a9c1e00)")
+_EMPTY = oid_of(encode(b""))
 
 
 class NewPermissions:
@@ -56,32 +54,44 @@ class NewPermissions:
         self._recorded = recorded or {}
         self._last = LastPermissions(worktree)
         self._current = permissions_reader(worktree)
-        self._sources: dict[bytes, bytes] = {}
-        self._renamed_folders: dict[bytes, Permissions | None] = {}
-        self._returning: dict[bytes, Permissions] = {}
+        self._renamed: dict[bytes, Permissions | None] = {}  # by the new path
         self._has_unrecognizable_file = cache(self._find_unrecognizable_file)
+
+    def follow_commits(self, store: ObjectStore, steps: Iterable[list[Difference]]) -> None:
+        """Follow the renames in each step through the history, and remember the new names."""
+        if self._last.is_empty:
+            return
+        with suppress(PyvcsError, OSError):  # A damaged old commit must not stop the update.
+            for files in steps:
+                self.follow_renames(store, files)
+            self._last.record_renamed(self._renamed)
 
     def follow_renames(self, store: ObjectStore, files: Collection[Difference]) -> None:
         """Let files and folders take their permissions along. Call this before any has changed."""
-        self._sources = self._find_sources(store, files)
-        self._returning = self._last.of_renamed(
-            {file.path: file.after.oid for file in files if file.after and not file.before}
-        )
-        for path, source in self._sources.items():
+        sources = self._find_sources(store, files)
+        for path, source in sources.items():
             left = self._folders_left(source, path)
             for old, new in zip(folders_above(source), folders_above(path), strict=False):
-                if old in left:
-                    both = self._renamed_folders.get(new), self._now(old, is_folder=True)
-                    self._renamed_folders[new] = _narrowest(both)
+                if old in left and not self._now(new, is_folder=True):
+                    self._bring(new, self._known(old, is_folder=True))
+        # Two files may swap their names, so look at all of them first.
+        brought = {path: self._of_source(source, path) for path, source in sources.items()}
+        for path, permissions in brought.items():
+            self._bring(path, permissions)
+
+    def _bring(self, path: bytes, permissions: Permissions | None) -> None:
+        if permissions:
+            earlier = _if_kind(self._renamed.get(path), is_folder=S_ISDIR(permissions.mode))
+            self._renamed[path] = _narrowest([earlier, permissions])
 
     def of_file(self, path: bytes) -> Permissions | None:
         """Return the permissions of a file, or None for the default ones."""
         if earlier := self._before_the_update(path, is_folder=False):
             return earlier
         own = self._now(path, is_folder=False)
-        moved = self._of_source(path)
+        moved = _if_kind(self._renamed.get(path), is_folder=False)
         if own is None:
-            own = self._for_new(path, moved, is_folder=False)
+            own = self._for_new(path, is_folder=False)
         elif _is_restricted(moved):
             own = _narrowest([own, moved])
         if own is None and self._may_lack_name_of_subject(path):
@@ -102,7 +112,7 @@ class NewPermissions:
         return (
             self._before_the_update(path, is_folder=True)
             or self._now(path, is_folder=True)
-            or self._for_new(path, self._renamed_folders.get(path), is_folder=True)
+            or self._for_new(path, is_folder=True)
         )
 
     def _may_lack_name_of_subject(self, path: bytes) -> bool:
@@ -133,12 +143,15 @@ class NewPermissions:
     def _now(self, path: bytes, *, is_folder: bool) -> Permissions | None:
         return _if_kind(self._current(path), is_folder=is_folder)
 
-    def _for_new(
-        self, path: bytes, moved: Permissions | None, *, is_folder: bool
-    ) -> Permissions | None:
-        """Return the permissions for a free path, to which something may have `moved`."""
-        last = _if_kind(self._last.of(path), is_folder=is_folder)
-        known = _narrowest([last, moved])
+    def _known(self, path: bytes, *, is_folder: bool) -> Permissions | None:
+        """Return what a path has or last had here, or what a rename has brought to it."""
+        last = self._last.of(path)
+        own = self._now(path, is_folder=is_folder) or _if_kind(last, is_folder=is_folder)
+        return _narrowest([own, _if_kind(self._renamed.get(path), is_folder=is_folder)])
+
+    def _for_new(self, path: bytes, *, is_folder: bool) -> Permissions | None:
+        """Return the permissions for a free path."""
+        known = self._known(path, is_folder=is_folder)
         if self._worktree.is_private(path) and not (known and is_closed(known, self._usual_mode)):
             return OWNER_ONLY_FOLDER if is_folder else OWNER_ONLY_FILE
         return known
@@ -147,14 +160,11 @@ class NewPermissions:
     def _usual_mode(self) -> int:
         return usual_mode(self._worktree)
 
-    def _of_source(self, path: bytes) -> Permissions | None:
+    def _of_source(self, source: bytes, path: bytes) -> Permissions | None:
         """Return the permissions that a file brings along from the path that it is renamed from."""
-        source = self._sources.get(path)
-        if source is None:
-            return self._returning.get(path)
-        own = self._now(source, is_folder=False)
+        own = self._known(source, is_folder=False)
         for folder in self._folders_left(source, path):
-            old = self._now(folder, is_folder=True)
+            old = self._known(folder, is_folder=True)
             if old is None or old.mode & S_IXOTH:
                 continue
             # A group may need the file's own bits, so the folder that we create for it counts, too.
@@ -167,21 +177,22 @@ class NewPermissions:
     def _folders_left(self, source: bytes, path: bytes) -> list[bytes]:
         """Return the restricted folders that a file leaves when it is renamed."""
         left = (each for each in path_prefixes(folder_of(source)) if not is_within(path, each))
-        return [each for each in left if _is_restricted(self._now(each, is_folder=True))]
+        return [each for each in left if _is_restricted(self._known(each, is_folder=True))]
 
     def _is_protected(self, path: bytes) -> bool:
-        own = self._now(path, is_folder=False)
+        own = self._known(path, is_folder=False)
         return _is_restricted(own) or bool(self._folders_left(path, b""))
 
     def _may_be_source(self, file: Difference) -> bool:
         """All empty files are equal, so they count only if they have something to protect."""
         if file.before is None:
             return False
-        is_empty = file.before.oid == empty_content()
-        return not is_empty or _is_restricted(self._now(file.path, is_folder=False))
+        is_empty = file.before.oid == _EMPTY
+        return not is_empty or _is_restricted(self._known(file.path, is_folder=False))
 
     def _readers_of(self, file: Difference) -> tuple[int, int]:
-        return _readers(self._now(file.path, is_folder=False) or OWNER_ONLY_FILE)
+        known = self._known(file.path, is_folder=False)
+        return _readers(known) if known else (S_IRWXO, S_IRWXG)
 
     def _is_readable_by_others(self, file: Difference) -> bool:
         return any(self._readers_of(file))
@@ -225,6 +236,30 @@ class NewPermissions:
             with suppress(PyvcsError):
                 sources |= _moved_onto(store, gone, filter(self._is_readable_by_others, edited))
         return sources
+
+
+def steps_between(
+    store: ObjectStore, history: CommitHistory, old: Collection[Oid], new: Collection[Oid]
+) -> Iterator[list[Difference]]:
+    """Yield the changes of each commit, back from `old` to a common ancestor, and on to `new`."""
+    for commit in reversed(history.missing(wants=old, haves=new)):
+        for files in _changes_of(store, commit):
+            yield [Difference(path, after, before) for path, before, after in files]
+    for commit in history.missing(wants=new, haves=old):
+        yield from _changes_of(store, commit)
+
+
+def _changes_of(store: ObjectStore, commit: Oid) -> list[list[Difference]]:
+    """Return the changes from each parent. Of a merge, only those that may be its own renames.
+
+    It repeats the renames of its parents, and you may have opened such a file since.
+    """
+    parents = store.commit(commit).parents
+    changes = [list(commit_differences(store, parent, commit)) for parent in parents]
+    if len(parents) < 2:
+        return changes
+    new = set.intersection(*({file.path for file in each if not file.before} for each in changes))
+    return [[file for file in each if file.path in new or not file.after] for each in changes]
 
 
 def _moved_onto(

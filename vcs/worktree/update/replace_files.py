@@ -180,10 +180,10 @@ class FileWriter:
     ) -> None:
         self.untouched: set[bytes] = set()
         """The paths that were given to `stage`, and that this writer has not tried to change."""
+        self.permissions = NewPermissions(worktree, recorded)
         self._store = store
         self._worktree = worktree
-        self._permissions = NewPermissions(worktree, recorded)
-        self._folders = OpenFolders(worktree, self._permissions.of_folder)
+        self._folders = OpenFolders(worktree, self.permissions.of_folder)
         self._temporary_folders = OpenFolders(worktree)
         self._names = TemporaryNames(store.backend, worktree)
         self._staging_folders = {b"": b""}  # where the files of each folder are written first
@@ -202,7 +202,7 @@ class FileWriter:
         """Write each new file beside its path, and flush it to disk."""
         self.untouched = {file.path for file in replacements}
         versions = [Difference(path, found and old, new) for path, found, old, new in replacements]
-        self._permissions.follow_renames(self._store, versions)
+        self.permissions.follow_renames(self._store, versions)
         self._names.reserve_beside(
             file.path for file in replacements if file.after not in (None, file.before)
         )
@@ -245,7 +245,7 @@ class FileWriter:
             if target is not None:
                 os.symlink(target, name, dir_fd=directory)
                 return
-            descriptor = _create_file((name, directory), mode, self._permissions.of_file(path))
+            descriptor = _create_file((name, directory), mode, self.permissions.of_file(path))
         try:
             for piece in content:
                 with self._errors_about(path):
@@ -263,7 +263,7 @@ class FileWriter:
             staging = folder
             if not self._worktree.is_folder(folder):
                 staging = self._staging_folder(folder_of(folder))
-                if permissions := self._permissions.of_folder(folder):
+                if permissions := self.permissions.of_folder(folder):
                     staging = self._names.next_in(staging)
                     _create_folder(self._temporary_folders.locate(staging), permissions)
             self._staging_folders[folder] = staging

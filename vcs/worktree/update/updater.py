@@ -21,15 +21,18 @@ from dataclasses import replace
 
 from pyvcs.errors import WouldOverwrite
 from pyvcs.history.commit_history import CommitHistory
-from pyvcs.merge.conflicts.names import subject_of
+from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.progress import Progress, Warn
 from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.store.tree_files import Difference
 from pyvcs.objects.tree import check_name
 from pyvcs.paths.path_text import in_quotes, some_in_quotes, some_of
 from pyvcs.paths.tree_paths import base_name, folders_above, path_prefixes
 from pyvcs.refs.operation_log import FileChanges
+from pyvcs.refs.ref import Refs
+from pyvcs.state.remote_state import recorded_heads
 from pyvcs.worktree.changes import changes
 from pyvcs.worktree.formerly_ignored import SkipTracker
 from pyvcs.worktree.git_excludes import settings_paths
@@ -41,6 +44,7 @@ from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.unread_links import link_for_watcher, remove_unwatched_links
 from pyvcs.worktree.update.journal import read_journal, remove_journal, write_journal
 from pyvcs.worktree.update.move_paths import Moves, backwards, carry, move_paths
+from pyvcs.worktree.update.permissions import steps_between
 from pyvcs.worktree.update.plan_checkout import CheckoutPlan
 from pyvcs.worktree.update.plan_update import UpdatePlan, UpdatePlanner
 from pyvcs.worktree.update.replace_files import FileWriter
@@ -62,12 +66,15 @@ class WorktreeUpdater:
         worktree: Worktree,
         stat_cache: Callable[[Oid | None], StatCache],
         history: Callable[[], CommitHistory],
+        refs: Callable[[], Refs],
         progress: Progress,
         warn: Warn,
     ) -> None:
         self.planner = UpdatePlanner(store, worktree, stat_cache, history)
         self._store = store
         self._worktree = worktree
+        self._history = history
+        self._refs = refs
         self._progress = progress
         self._warn = warn
 
@@ -103,8 +110,6 @@ class WorktreeUpdater:
             raise
         remove_journal(self._store)
         remove_unwatched_links(self._worktree.repository_folder)
-        if written := [file.after.oid for file in plan.replacements if file.after]:
-            LastPermissions(self._worktree).record_returned(written)
         if skips is not None:
             with suppress(OSError):  # The update is done, and the next commit releases them, too.
                 skips.release_after_update()
@@ -175,11 +180,11 @@ class WorktreeUpdater:
 
     def _write_files(self, plan: UpdatePlan, writer: FileWriter, last_operation: int) -> None:
         """Write the journal, and then change the files."""
+        removed = (file.path for file in plan.replacements if file.found and file.after is None)
+        LastPermissions(self._worktree).record_removed(removed)
+        writer.permissions.follow_commits(self._store, self._steps_to_sources(plan))
         if not plan.replacements:
             return
-        removed = (file for file in plan.replacements if file.found and file.after is None)
-        contents = {file.path: file.before and file.before.oid for file in removed}
-        LastPermissions(self._worktree).record_removed(contents)
         if plan.moves:
             write_journal(
                 self._store, self._worktree, plan.replacements, last_operation, plan.carried
@@ -194,6 +199,23 @@ class WorktreeUpdater:
             )
             self._carry(plan.carried)
             writer.put_all(plan.replacements)
+
+    def _steps_to_sources(self, plan: UpdatePlan) -> Iterator[list[Difference]]:
+        """Yield the way through the history to the commits that the new files come from.
+
+        A plan doesn't say where `restore` or a conflict has found a file. It may be any branch.
+        """
+        created = [file.path for file in plan.replacements if file.is_creation]
+        checkout = plan.checkout
+        if checkout and checkout.cache.commit and checkout.commit:
+            old, new = [checkout.cache.commit], [checkout.commit]
+            yield from steps_between(self._store, self._history(), old, new)
+        if created and (checkout is None or any(map(parse_conflict_name, created))):
+            refs = self._refs()
+            current = list(filter(None, [refs.position.commit]))
+            fetched = filter(self._store.has, recorded_heads(self._store.backend))
+            heads = {*current, *refs.tips.values(), *fetched}
+            yield from steps_between(self._store, self._history(), current, heads)
 
     def _carry(self, moves: Moves) -> None:
         if stayed := carry(self._worktree, moves):

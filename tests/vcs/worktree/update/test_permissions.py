@@ -154,6 +154,69 @@ def test_a_file_may_be_renamed_while_it_is_away(
     assert modes(here, paths) == after
 
 
+AWAY = "pyvcs rm -r pay diary; pyvcs commit -m gone"
+BY_HAND = "pyvcs status; rm -r pay diary"
+RESET = "pyvcs reset --hard origin/main"
+EDIT = "echo more >> wage && echo more >> journal/2027/may"
+REWRITE = f"{COMMIT}; seq 500 550 > wage && seq 600 650 > journal/2027/may"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("leave", "change", "come_back"),
+    [
+        (AWAY, EDIT, RESET),
+        (BY_HAND, EDIT, RESET),
+        (f"{BY_HAND}; pyvcs commit -am gone", "true", RESET),
+        ("true", REWRITE, "pyvcs pull"),
+        (AWAY, REWRITE, RESET),
+        (AWAY, EDIT, "pyvcs restore --source origin/main wage journal"),
+        (AWAY, EDIT, "! pyvcs cherry-pick origin/main"),
+        (AWAY, EDIT, "! pyvcs merge origin/main"),
+        (AWAY, f"{COMMIT}; rm -r wage journal", f"{RESET}; pyvcs revert HEAD"),
+    ],
+)
+def test_renames_are_followed_through_the_history(
+    pair: tuple[Terminal, Terminal], leave: str, change: str, come_back: str
+) -> None:
+    here, there = pair
+    do(here, f"pyvcs status; chmod 600 pay && chmod 700 diary; {leave}")
+    do(there, f"mv pay wage && mv diary journal; {change}; {COMMIT}")
+    do(here, f"pyvcs fetch; {come_back}")
+    assert modes(here, "wage journal site/page") == "600 700 644"
+
+
+@pytest.mark.slow
+def test_a_merge_does_not_close_a_renamed_file_that_you_have_opened(
+    pair: tuple[Terminal, Terminal],
+) -> None:
+    here, there = pair
+    do(there, f"pyvcs branch side; mv pay wage; {COMMIT}")
+    do(here, "chmod 600 pay; pyvcs pull; chmod 644 wage")
+    do(there, f"pyvcs switch side; echo more >> pay; {COMMIT}; pyvcs merge main")
+    do(there, "pyvcs switch main; pyvcs merge side")
+    do(here, "pyvcs pull")
+    assert (here.read("wage")[-5:], modes(here, "wage")) == ("more\n", "644")
+
+
+@pytest.mark.slow
+def test_a_file_is_closed_under_its_older_name(here: Terminal) -> None:
+    do(here, f"mv own/diary journal; {COMMIT}; chmod 600 journal; echo new > journal; {COMMIT}")
+    do(here, "rm journal; pyvcs commit -am gone; pyvcs switch main")
+    assert modes(here, "own/diary") == "600"
+
+
+@pytest.mark.slow
+def test_the_record_says_nothing_about_the_content_of_a_file(tmp_path: Path) -> None:
+    """A hash of it would confirm a guessed password, even after a filter."""
+    records = set()
+    for password in ("sesame", "hunter2"):
+        here = Terminal.init(tmp_path / password)
+        do(here, f"echo {password} > login && chmod 600 login; {COMMIT}; pyvcs rm login")
+        records.add(here.read(".pyvcs/permissions"))
+    assert len(records) == 1
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("steps", ["true", "pyvcs rm own/settings; pyvcs commit -m gone"])
 def test_a_template_stays_open_although_a_private_file_was_equal(
