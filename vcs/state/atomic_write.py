@@ -11,7 +11,7 @@ from typing import IO
 
 from pyvcs.objects.backends.files_in_use import retry_if_in_use
 from pyvcs.objects.backends.flush import flush_file
-from pyvcs.state.permissions import Permissions, copy_permissions
+from pyvcs.state.permissions import OWNER_ONLY_FILE, Permissions, copy_permissions
 
 STDOUT = "/dev/stdout"
 """This path means the standard output on every system, also on Windows."""
@@ -44,13 +44,17 @@ def replacing_file(path: str, *, is_owner_only: bool = False) -> Iterator[IO[byt
             with open(path, "wb") as file:
                 yield file
             return
-        may_be_private = is_owner_only or old is not None
-        with open(temporary, "xb", opener=_open_owner_only if may_be_private else None) as file:
+        permissions = OWNER_ONLY_FILE if is_owner_only else old and Permissions.of(target, old)
+        with open(temporary, "xb", opener=_open_owner_only if permissions else None) as file:
+            if permissions:
+                copy_permissions(
+                    permissions,
+                    os.fsencode(temporary),
+                    file.fileno(),
+                    is_executable=bool(permissions.mode & stat.S_IXUSR),
+                    name=os.fsencode(path),
+                )
             yield file
-            if old is not None and not is_owner_only:
-                is_executable = bool(old.st_mode & stat.S_IXUSR)
-                permissions = Permissions.of(target, old)
-                copy_permissions(permissions, file.fileno(), is_executable=is_executable)
             file.flush()
             flush_file(file.fileno())
         retry_if_in_use(os.replace, temporary, target)

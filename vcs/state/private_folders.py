@@ -7,6 +7,7 @@ import stat
 import sys
 from contextlib import suppress
 
+from pyvcs.state.access_lists import read_access_lists
 from pyvcs.state.trust import upwards
 
 
@@ -64,10 +65,8 @@ def _is_as_mkdir_left_it(path: str) -> bool:
     is_yours = (status.st_uid, status.st_gid) == (os.geteuid(), os.getegid())
     if not is_yours or not status.st_mode & (stat.S_IRWXG | stat.S_IRWXO):
         return False
-    if sys.platform == "linux":
-        with suppress(OSError):  # The disk may have no access lists.
-            if any(name.startswith("system.posix_acl") for name in os.listxattr(path)):
-                return False
+    if read_access_lists(os.fsencode(os.path.realpath(path))):
+        return False
     return stat.S_IMODE(status.st_mode) == default_mode(path)
 
 

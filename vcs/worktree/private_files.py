@@ -67,7 +67,7 @@ def private_among(worktree: Worktree, paths: Iterable[bytes], usual: int = EVERY
     prefixes = _with_folders(paths)
     if not is_own_home(worktree.root):  # On another machine, it may have a `public_html`.
         prefixes.add(b"")
-    found = {path: _unless_open(worktree, path, stat.S_IROTH) for path in prefixes}
+    found = {path: _unless_usual(worktree, path, stat.S_IROTH) for path in prefixes}
     return [path for path, each in found.items() if each and is_closed(each, usual)]
 
 
@@ -77,13 +77,13 @@ def _with_folders(paths: Iterable[bytes]) -> set[bytes]:
     return paths.union(*map(path_prefixes, folders))
 
 
-def _unless_open(worktree: Worktree, path: bytes, bits: int) -> Permissions | None:
-    """Return the permissions at a path, unless it has all these bits, which is quicker to ask."""
+def _unless_usual(worktree: Worktree, path: bytes, bits: int) -> Permissions | None:
+    """Return the permissions at a path, unless it has all these bits, and no access list."""
     try:
-        status = os.lstat(absolute := worktree.absolute(path))
+        found = Permissions.of(absolute := worktree.absolute(path), os.lstat(absolute))
     except OSError:
         return None
-    return None if status.st_mode & bits == bits else Permissions.of(absolute, status)
+    return None if found.mode & bits == bits and not found.access_lists else found
 
 
 def permissions_reader(worktree: Worktree) -> Callable[[bytes], Permissions | None]:
@@ -190,7 +190,7 @@ class LastPermissions:
         """
         if prefixes := _with_folders(paths):
             bits = usual_mode(self._worktree) & (stat.S_IRGRP | stat.S_IROTH)
-            found = {path: _unless_open(self._worktree, path, bits) for path in prefixes}
+            found = {path: _unless_usual(self._worktree, path, bits) for path in prefixes}
             with suppress(OSError):  # You can ask for the status on a read-only disk.
                 return {path: each for path, each in self._save(found).items() if each}
         return {}

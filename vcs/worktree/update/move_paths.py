@@ -8,13 +8,13 @@ from __future__ import annotations
 
 import errno
 import os
-import shutil
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import closing, suppress
 
 from pyvcs.errors import WouldOverwrite
 from pyvcs.paths.tree_paths import folder_of, folders_above, join
-from pyvcs.worktree.update.replace_files import OpenFolders, rename_paths
+from pyvcs.state.permissions import Permissions
+from pyvcs.worktree.update.replace_files import OpenFolders, create_folder, rename_paths
 from pyvcs.worktree.worktree import Worktree
 
 type Moves = Sequence[tuple[bytes, bytes]]
@@ -92,8 +92,5 @@ def _create_like(worktree: Worktree, old: bytes, new: bytes) -> None:
     if not worktree.is_folder(folder_of(new)):
         return  # A symlink may lead out of the working tree.
     model, folder = worktree.absolute(old), worktree.absolute(new)
-    os.mkdir(folder, 0o700 if os.name == "posix" else 0o777)
-    with suppress(OSError, AttributeError):  # Only root can give it to any account.
-        os.chown(folder, os.lstat(model).st_uid, os.lstat(model).st_gid)
-    shutil.copystat(model, folder)
+    create_folder((folder, None), folder, Permissions.of(model, os.lstat(model)))
     worktree.listings.forget()

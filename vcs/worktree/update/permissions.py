@@ -15,6 +15,7 @@ Not handled. A commit that renames a file, and rewrites so much that it is no lo
 from __future__ import annotations
 
 import os
+import sys
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 from functools import cache, cached_property, partial
@@ -163,8 +164,11 @@ class NewPermissions:
     def _of_source(self, source: bytes, path: bytes) -> Permissions | None:
         """Return the permissions that a file brings along from the path that it is renamed from."""
         own = self._known(source, is_folder=False)
-        for folder in self._folders_left(source, path):
+        for folder in reversed(self._folders_left(source, path)):
             old = self._known(folder, is_folder=True)
+            if sys.platform == "win32" and old and not (own and own.access_lists):
+                # It has only inherited its list, and would get that of its new folder instead.
+                own = (own or OWNER_ONLY_FILE)._replace(access_lists=old.access_lists)
             if old is None or old.mode & S_IXOTH:
                 continue
             # A group may need the file's own bits, so the folder that we create for it counts, too.
@@ -305,7 +309,9 @@ def _keeps_out_as_many(barrier: Permissions, folder: Permissions) -> bool:
 
 
 def _narrowest(candidates: Iterable[Permissions | None]) -> Permissions | None:
-    return min(filter(None, candidates), key=_readers, default=None)
+    """Of equal modes, which all are on Windows, prefer one with an access list."""
+    present = filter(None, candidates)
+    return min(present, key=lambda each: (_readers(each), not each.access_lists), default=None)
 
 
 def _is_restricted(permissions: Permissions | None) -> bool:

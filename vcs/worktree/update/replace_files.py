@@ -245,7 +245,13 @@ class FileWriter:
             if target is not None:
                 os.symlink(target, name, dir_fd=directory)
                 return
-            descriptor = _create_file((name, directory), mode, self.permissions.of_file(path))
+            permissions = self.permissions.of_file(path)
+            descriptor = _create_file((name, directory), mode, is_open=permissions is None)
+            if permissions is not None:
+                absolute, is_executable = self._worktree.absolute(staged), mode is Mode.EXECUTABLE
+                copy_permissions(
+                    permissions, absolute, descriptor, is_executable=is_executable, name=path
+                )
         try:
             for piece in content:
                 with self._errors_about(path):
@@ -265,7 +271,8 @@ class FileWriter:
                 staging = self._staging_folder(folder_of(folder))
                 if permissions := self.permissions.of_folder(folder):
                     staging = self._names.next_in(staging)
-                    _create_folder(self._temporary_folders.locate(staging), permissions)
+                    location = self._temporary_folders.locate(staging)
+                    create_folder(location, self._worktree.absolute(staging), permissions)
             self._staging_folders[folder] = staging
         return self._staging_folders[folder]
 
@@ -418,32 +425,30 @@ def _remove_empty(name: bytes, directory: int | None) -> None:
     os.rmdir(name, dir_fd=directory)
 
 
-def _create_file(location: Location, mode: Mode, permissions: Permissions | None) -> int:
-    """Create and open a file. Without `permissions`, its folder and the umask decide."""
+def _create_file(location: Location, mode: Mode, *, is_open: bool) -> int:
+    """Create and open a file for its owner. If it `is_open`, its folder and the umask decide."""
     name, directory = location
     flags = os.O_WRONLY | os.O_CREAT | os.O_EXCL | getattr(os, "O_BINARY", 0)
+    bits = EVERYONE if is_open else OWNER_ONLY
     is_executable = mode is Mode.EXECUTABLE
-    bits = EVERYONE if permissions is None else OWNER_ONLY
-    descriptor = os.open(name, flags, bits if is_executable else bits & ~EXECUTE, dir_fd=directory)
-    if permissions is not None:
-        copy_permissions(permissions, descriptor, is_executable=is_executable)
-    return descriptor
+    return os.open(name, flags, bits if is_executable else bits & ~EXECUTE, dir_fd=directory)
 
 
-def _create_folder(location: Location, permissions: Permissions | None) -> None:
+def create_folder(location: Location, absolute: bytes, permissions: Permissions | None) -> None:
     """Create a folder. Without `permissions`, its parent and the umask decide."""
     name, directory = location
     is_open = permissions is None or bool(os.name == "nt" and permissions.mode & S_IROTH)
     # Windows makes an access list for the owner out of mode 700, and ignores other modes.
     os.mkdir(name, EVERYONE if is_open else OWNER_ONLY, dir_fd=directory)
-    if permissions is None or os.name == "nt":  # Windows can't open a folder.
+    if permissions is None:
         return
-    descriptor = os.open(name, _DIRECTORY, dir_fd=directory)
-    try:
+    with ExitStack() as stack:
+        descriptor = -1
+        if os.name != "nt":  # Windows can't open a folder.
+            descriptor = os.open(name, _DIRECTORY, dir_fd=directory)
+            stack.callback(os.close, descriptor)
         writable = permissions._replace(mode=permissions.mode | OWNER_ONLY)
-        copy_permissions(writable, descriptor, is_executable=True)
-    finally:
-        os.close(descriptor)
+        copy_permissions(writable, absolute, descriptor, is_executable=True, name=absolute)
 
 
 class OpenFolders:
@@ -528,4 +533,5 @@ class OpenFolders:
 
     def _create_if_missing(self, path: bytes, name: bytes, directory: int | None) -> None:
         with suppress(FileExistsError):
-            _create_folder((name, directory), self._permissions_of(path))
+            absolute = self._worktree.absolute(path)
+            create_folder((name, directory), absolute, self._permissions_of(path))

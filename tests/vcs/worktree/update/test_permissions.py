@@ -387,6 +387,27 @@ def test_a_file_keeps_its_access_list(
 
 
 @pytest.mark.needs("setfacl")
+def test_a_deleted_file_comes_back_closed_to_one_account(here: Terminal) -> None:
+    before = do(here, "setfacl -m u:1234:- own/diary; pyvcs status; getfacl own/diary")
+    assert do(here, "rm own/diary; pyvcs restore own; getfacl own/diary") == before
+
+
+@pytest.mark.needs("setfacl")
+def test_a_file_whose_access_list_is_refused_is_closed_with_a_warning(
+    here: Terminal, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
+) -> None:
+    def refuse(*_: object) -> None:
+        raise OSError(errno.ENOSPC, "no space for attributes")
+
+    here.commit("edit", {"own/diary": "Tuesday\n"})
+    do(here, "setfacl -m u:1234:- own/diary")
+    monkeypatch.setattr(os, "setxattr", refuse)
+    here.run("switch", "main")
+    assert (here.read("own/diary"), modes(here, "own/diary")) == ("Monday\n", "600")
+    assert "could not give 'own/diary' its access control list" in caplog.text
+
+
+@pytest.mark.needs("setfacl")
 def test_a_rollback_restores_access_lists(pair: tuple[Terminal, Terminal]) -> None:
     here, there = pair
     do(there, f"rm pay && echo more >> site/page; {COMMIT}")
