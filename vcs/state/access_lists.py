@@ -11,13 +11,35 @@ import re
 import sys
 from contextlib import suppress
 from functools import cache
-from typing import Any
+from struct import iter_unpack
+from typing import Any, cast
 
 type AccessLists = tuple[tuple[str, bytes], ...]
 """Names and values. It is empty if there is nothing to keep."""
 
 _UNREADABLE: AccessLists = (("unreadable", b""),)
 """No system accepts this, so that writing it fails."""
+
+_GROUP, _NAMED = 4, (2, 8)
+"""On Linux, the tags of the entry for the file's group, and of those for other users and groups."""
+
+
+def denies_group(lists: AccessLists) -> bool:
+    """Return whether a list gives the file's group nothing, whatever the mode says."""
+    return (_GROUP, 0) in _linux_entries(lists)
+
+
+def denies_someone(lists: AccessLists) -> bool:
+    """Return whether a list on Linux or macOS has an entry that keeps someone out of a folder."""
+    rights_of_named = (rights for tag, rights in _linux_entries(lists) if tag in _NAMED)
+    is_denied_on_linux = any(not rights & os.X_OK for rights in rights_of_named)
+    return is_denied_on_linux or b":deny" in dict(lists).get("acl", b"")
+
+
+def _linux_entries(lists: AccessLists) -> list[tuple[int, int]]:
+    value = dict(lists).get("system.posix_acl_access", b"")
+    return [(tag, rights) for tag, rights, _ in iter_unpack("<HHI", value[4:])]
+
 
 if sys.platform == "win32":
     _DACL_SECURITY_INFORMATION = 4
@@ -87,7 +109,7 @@ elif sys.platform == "darwin":
             (libc.acl_set_fd_np, c_int, c_int, c_void_p, c_int),
             (libc.acl_free, c_int, c_void_p),
         ):
-            function.restype, function.argtypes = result, arguments
+            function.restype, function.argtypes = result, cast("Any", arguments)
         return libc
 
     def read_access_lists(path: bytes) -> AccessLists:

@@ -8,7 +8,6 @@ import sys
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
 from functools import cache, cached_property
-from struct import iter_unpack
 from typing import Any
 
 from blake3 import blake3
@@ -16,14 +15,12 @@ from blake3 import blake3
 from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.paths.tree_paths import folder_of, join, path_prefixes
+from pyvcs.state.access_lists import denies_group
 from pyvcs.state.location import FORMAT_KEY
 from pyvcs.state.permissions import EVERYONE, OWNER_ONLY, Permissions
 from pyvcs.state.private_folders import is_own_home
 from pyvcs.state.state_file import StateFile
 from pyvcs.worktree.worktree import Worktree
-
-_NOTHING_FOR_THE_GROUP = (4, 0)
-"""The tag and the rights of that entry in an access control list."""
 
 
 def usual_mode(worktree: Worktree) -> int:
@@ -51,9 +48,7 @@ def is_closed(permissions: Permissions, usual: int) -> bool:
 
 
 def _admits_group(permissions: Permissions) -> bool:
-    access_list = dict(permissions.access_lists).get("system.posix_acl_access", b"")
-    entries = (entry[:2] for entry in iter_unpack("<HHI", access_list[4:]))
-    return bool(permissions.mode & stat.S_IRWXG) and _NOTHING_FOR_THE_GROUP not in entries
+    return bool(permissions.mode & stat.S_IRWXG) and not denies_group(permissions.access_lists)
 
 
 def private_among(worktree: Worktree, paths: Iterable[bytes], usual: int = EVERYONE) -> list[bytes]:

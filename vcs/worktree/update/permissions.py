@@ -34,6 +34,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import Difference, File, commit_differences
 from pyvcs.paths.tree_paths import folder_of, folders_above, is_within, join, path_prefixes
+from pyvcs.state.access_lists import denies_someone
 from pyvcs.state.permissions import OWNER_ONLY_FILE, OWNER_ONLY_FOLDER, Permissions
 from pyvcs.worktree.private_files import LastPermissions, is_closed, permissions_reader, usual_mode
 from pyvcs.worktree.worktree import Worktree
@@ -65,7 +66,13 @@ class NewPermissions:
         with suppress(PyvcsError, OSError):  # A damaged old commit must not stop the update.
             for files in steps:
                 self.follow_renames(store, files)
-            self._last.record_renamed(self._renamed)
+            self._last.record_renamed(
+                {
+                    path: self._known(path, is_folder=S_ISDIR(brought.mode))
+                    for path, brought in self._renamed.items()
+                    if brought
+                }
+            )
 
     def follow_renames(self, store: ObjectStore, files: Collection[Difference]) -> None:
         """Let files and folders take their permissions along. Call this before any has changed."""
@@ -169,7 +176,7 @@ class NewPermissions:
             if sys.platform == "win32" and old and not (own and own.access_lists):
                 # It has only inherited its list, and would get that of its new folder instead.
                 own = (own or OWNER_ONLY_FILE)._replace(access_lists=old.access_lists)
-            if old is None or old.mode & S_IXOTH:
+            if old is None or (old.mode & S_IXOTH and not denies_someone(old.access_lists)):
                 continue
             # A group may need the file's own bits, so the folder that we create for it counts, too.
             of_folder = self.of_folder if old.mode & S_IXGRP else partial(self._now, is_folder=True)
@@ -303,7 +310,7 @@ def _readers(permissions: Permissions) -> tuple[int, int]:
 def _keeps_out_as_many(barrier: Permissions, folder: Permissions) -> bool:
     """Return whether a file or folder keeps out all accounts that a closed `folder` does."""
     if barrier.mode & S_IRWXO:
-        return False
+        return barrier == folder
     is_same_group = (barrier.group, barrier.access_lists) == (folder.group, folder.access_lists)
     return not barrier.mode & S_IRWXG or (is_same_group and bool(folder.mode & S_IXGRP))
 

@@ -200,6 +200,14 @@ def test_a_merge_does_not_close_a_renamed_file_that_you_have_opened(
 
 
 @pytest.mark.slow
+def test_an_older_name_does_not_open_a_file_that_you_have_closed_further(here: Terminal) -> None:
+    do(here, f"chmod 640 own/diary; pyvcs mv own/diary journal; {COMMIT}; chmod 600 journal")
+    do(here, "pyvcs switch main; chmod 640 own/diary")
+    do(here, "pyvcs switch later")
+    assert modes(here, "journal") == "600"
+
+
+@pytest.mark.slow
 def test_a_file_is_closed_under_its_older_name(here: Terminal) -> None:
     do(here, f"mv own/diary journal; {COMMIT}; chmod 600 journal; echo new > journal; {COMMIT}")
     do(here, "rm journal; pyvcs commit -am gone; pyvcs switch main")
@@ -405,6 +413,24 @@ def test_a_file_whose_access_list_is_refused_is_closed_with_a_warning(
     here.run("switch", "main")
     assert (here.read("own/diary"), modes(here, "own/diary")) == ("Monday\n", "600")
     assert "could not give 'own/diary' its access control list" in caplog.text
+
+
+@pytest.mark.needs("setfacl")
+@pytest.mark.parametrize(
+    ("entry", "change", "path", "after"),
+    [
+        ("u:1234:-", "mv site/page .", "page", "600"),
+        ("u:1234:-", "mv site www", "www/page", "644"),
+        ("u:1234:rwx", "mv site/page .", "page", "644"),
+    ],
+)
+def test_a_file_stays_closed_to_an_account_that_its_folder_kept_out(
+    pair: tuple[Terminal, Terminal], entry: str, change: str, path: str, after: str
+) -> None:
+    here, there = pair
+    do(there, f"{change}; {COMMIT}")
+    do(here, f"setfacl -m {entry} site; pyvcs pull")
+    assert modes(here, path) == after
 
 
 @pytest.mark.needs("setfacl")
