@@ -20,8 +20,6 @@ CONSTANTS = {
     "the files of a folder": "merge.tree.renames.of_side.MAX_COMPARISONS",
     "concurrent commits": "merge.heads.canonical_merge.MAX_HEADS",
     "a new file": "worktree.unwanted_files.MAX_NEW_BYTES",
-    "the ignored files of one rule": "worktree.ignored_moves.MAX_FOLLOWED_FILES",
-    "the files of an ignored folder": "worktree.ignored_copies.MAX_SEARCHED_FILES",
     "the versions of a file": "ext.watch.guards.overwritten_versions.MAX_SIDES",
     "a new message": "arguments.MAX_MESSAGE_LENGTH",
     "`.pyvcs.toml`": "merge.rules.rules_file.MAX_RULES_BYTES",

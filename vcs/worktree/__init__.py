@@ -24,6 +24,7 @@ queries/taken_changes.py then decides which of the changes a commit takes. It as
     birth.py              when a file was created, to recognize it after a rename
     formerly_ignored.py   what commits have left out: it stays out when an update removes its rule
     ignored_moves.py      where a watcher has seen ignored files, to recognize them after a move
+    ignored_folders.py    the same for the files inside ignored folders
     ignored_copies.py     new files that equal an ignored one
     private_edits.py      edits of committed files that a watcher must not send
     hidden_moves.py       deleted files that have moved into a formerly ignored folder

@@ -41,7 +41,7 @@ from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.paths.tree_paths import base_name, folder_of, folders_above, is_within, path_prefixes
 from pyvcs.state.state_file import StateFile
 from pyvcs.worktree.birth import birth_ns
-from pyvcs.worktree.ignore_rules import Ignore, IgnoreRule, is_temporary, worktree_ignore
+from pyvcs.worktree.ignore_rules import Ignore, IgnoreRule, worktree_ignore
 from pyvcs.worktree.ignored_files import IgnoredFiles
 from pyvcs.worktree.ignored_moves import IgnoredMoves
 from pyvcs.worktree.skipped import SkipReason
@@ -321,13 +321,6 @@ class SkipTracker:
         others = self._inodes.keys() - self._file_rules.keys()
         found = ((path, ignore.rule_for(path, is_dir=path in folders)) for path in others)
         return self._file_rules | {path: rule for path, rule in found if rule}
-
-    def is_private(self, path: bytes) -> bool:
-        """Return whether a `noted` path is left out for its own sake, and not for its name."""
-        rule = self.rules.get(path)
-        if rule and not rule.names_in_full:
-            return False
-        return not is_temporary(path, is_dir=path in self._folder_births)
 
     def remember_rule_files(self, paths: Collection[bytes]) -> None:
         """Replace the `rule_files` of the record."""

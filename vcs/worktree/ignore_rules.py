@@ -56,6 +56,11 @@ class IgnoreRule:
         name = base_name(self.text.rstrip(b"/ "))
         return not re.search(rb"[*?]", re.sub(rb"\\.", b"", name))
 
+    @property
+    def is_catch_all(self) -> bool:
+        """Whether it is for any name, as `/*` and `.*` are, and so says nothing about a folder."""
+        return re.fullmatch(rb"[*?/. ]+", self.text) is not None
+
 
 def is_temporary(path: bytes, *, is_dir: bool) -> bool:
     """Return whether programs use such a name for what they are about to publish, or to replace.

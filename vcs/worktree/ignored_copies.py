@@ -14,7 +14,7 @@ from __future__ import annotations
 import re
 from collections.abc import Container, Iterable, Iterator
 from functools import cache, partial
-from itertools import chain, islice
+from itertools import chain
 from typing import NamedTuple
 
 from pyvcs.objects.oid import Oid
@@ -23,13 +23,10 @@ from pyvcs.worktree.birth import birth_ns
 from pyvcs.worktree.changes import ChangedFile, oid_if_readable
 from pyvcs.worktree.formerly_ignored import SkipTracker
 from pyvcs.worktree.ignore_rules import is_temporary, worktree_ignore
-from pyvcs.worktree.ignored_moves import is_tool_folder
+from pyvcs.worktree.ignored_folders import is_tool_folder
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.stat_scan import scan
 from pyvcs.worktree.worktree import Worktree, WorktreeEntry, entry_of_stat
-
-MAX_SEARCHED_FILES = 20_000
-"""In an ignored folder with more files, the rest is not compared, or each new note would wait."""
 
 MIN_COPY_BYTES = 5
 """Shorter files, such as `{}` with a line break, are equal by chance."""
@@ -40,8 +37,6 @@ _MIN_COMPARED_BYTES = 4096
 
 _MAX_UNPACKING_NS = 300 * 10**9
 """Old files that were created here within this time of each other have come as one tree."""
-
-_ANY_NAME = rb"[*?/. ]+"
 
 _LICENSE = rb"(?i)((un)?licen[cs]e|copying)(-\w+)?(\.md|\.txt|\.rst)?"
 
@@ -147,8 +142,7 @@ def _originals(
 ) -> Iterator[WorktreeEntry]:
     """Yield the files of these `sizes` among some noted `paths`, and in the folders among them.
 
-    A rule for any name, such as `/*` or `.*`, says nothing about a folder: it can cover most
-    of a home folder. All folders that other wildcards cover count as one for MAX_SEARCHED_FILES.
+    The folders of a catch-all rule don't count: it can cover most of a home folder.
     """
     # A second scan of this working tree would add to what it has `skipped`.
     searched = Worktree(worktree.root, worktree.repository_folder)
@@ -158,11 +152,6 @@ def _originals(
         """Return whether neither a folder nor one above it belongs to a tool."""
         return not folder or (is_yours(folder_of(folder)) and not is_tool_folder(searched, folder))
 
-    def search(folders: Iterable[bytes]) -> Iterator[WorktreeEntry]:
-        files = (file for folder in folders for file in scan(searched, is_yours, folder))
-        return (file for file in islice(files, MAX_SEARCHED_FILES) if file.stat.size in sizes)
-
-    by_wildcard = []
     for path in sorted(paths):
         if not is_yours(folder_of(path)) or (status := searched.listed_status(path)) is None:
             continue
@@ -170,11 +159,10 @@ def _originals(
             if entry.stat.size in sizes and not is_temporary(path, is_dir=False):
                 yield entry
         elif in_folders and is_yours(path) and not is_temporary(path, is_dir=True):
-            if skips.is_private(path):
-                yield from search([path])
-            elif (rule := skips.rules.get(path)) and not re.fullmatch(_ANY_NAME, rule.text):
-                by_wildcard.append(path)
-    yield from search(by_wildcard)
+            rule = skips.rules.get(path)
+            if not (rule and rule.is_catch_all):
+                files = scan(searched, is_yours, path)
+                yield from (file for file in files if file.stat.size in sizes)
 
 
 def _came_first(worktree: Worktree, original: Original, copy: WorktreeEntry) -> bool:

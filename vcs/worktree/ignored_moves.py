@@ -11,24 +11,21 @@ Idea.        Each poll notes the stat of what is left out, also inside ignored f
              A file that was rewritten on its way, as by `gzip`, is recognized by its name.
 Invariant.   What one poll no longer finds is kept for the next, which may be the first to see it
              at its new path.
-Cost.        For each poll, one `lstat` for each ignored folder, which is listed only if it has
-             changed. The scan supplies the stats of the other files. Other commands read the stats
-             only if there is a new file, and only a watched folder has any.
-Format.      The cache file `ignored-files` has the three fields of `_Sightings`.
+Cost.        The scan supplies the stats of ignored files, and ignored_folders.py those of the files
+             inside ignored folders. Other commands read the stats only if a file has changed, and
+             only a watched folder has any.
+Format.      The cache file `ignored-files` has the two fields of `_Sightings`.
 """
 
 from __future__ import annotations
 
+import math
 import os
 import re
-import time
-from collections import Counter, deque
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property, lru_cache
 from itertools import chain
-from stat import S_ISDIR
 from typing import Final
 
 from pyvcs.objects.backends.base import Backend
@@ -36,29 +33,30 @@ from pyvcs.paths.tree_paths import base_name, folder_of, folders_above, join, pa
 from pyvcs.state.cache_file import cache_bytes, parse_cache, with_checksum
 from pyvcs.worktree.birth import birth_ns
 from pyvcs.worktree.ignore_rules import IgnoreRule, is_temporary, worktree_ignore
-from pyvcs.worktree.worktree import FileStat, Numbers, Worktree, belongs_to_repository
+from pyvcs.worktree.ignored_folders import (
+    FOLDER_SIZE,
+    TOOL_FOLDERS,
+    IgnoredFolders,
+    is_unfinished,
+    listed_stat,
+)
+from pyvcs.worktree.unusable_ignore_files import contains_home
+from pyvcs.worktree.worktree import FileStat, Numbers, Worktree
 from pyvcs.worktree.writers import Writers
 
-MAX_FOLLOWED_FILES = 20_000
-"""If the folders of one rule have more files, the deepest are not followed, or polls get slow."""
+MAX_HOME_FILES = 20_000
+"""How far we look into the rest of a home folder, of which a list of dotfiles chooses a few files.
+
+That rest is like the disk outside of any other watched folder. It may have millions of files, and
+network drives.
+"""
 
 _KEY = "ignored-files"
-_MAGIC = b"pyvcsIF\x01"
+_MAGIC = b"pyvcsIF\x02"
 
-_MODIFIED: Final = 0
 _SIZE: Final = 2
 _INODE: Final = 3
-_FOLDER_SIZE = -1
-_RACY_NS = 2 * 10**9
-"""A folder that has changed this recently can change again without getting another time."""
 
-_TOOL_FOLDERS = frozenset(
-    b"node_modules bower_components vendor .venv venv site-packages .tox .nox __pycache__"
-    b" build _build dist out target site _site public .next .nuxt .cache cache".split()
-)
-_TOOL_MARKERS = (b"pyvenv.cfg", b"CACHEDIR.TAG")
-
-_UNFINISHED = rb"(?i)[^/]\.(te?mp|(file)?part|partial|\w*download(ing)?|incomplete|!qb|crswap)$"
 _HIDDEN_WHILE_WRITTEN = rb"\.%b\.(\w{6}|sw.)"
 """rsync and some editors write `.NAME.x7Kq2a`, and then rename it to NAME."""
 
@@ -70,9 +68,7 @@ type _Sighting = tuple[bytes, Numbers]
 @dataclass(frozen=True)
 class _Sightings:
     seen: dict[bytes, Numbers]
-    """What the last poll has found, by path. A folder has the size `_FOLDER_SIZE`."""
-    listings: dict[bytes, list[bytes]]
-    """The paths in each folder. They are valid while the folder has the stat in `seen`."""
+    """The topmost paths that the last poll has found. A folder has the size `FOLDER_SIZE`."""
     lost: dict[bytes, Numbers]
     """What an earlier poll has found, and the last one hasn't."""
 
@@ -84,14 +80,7 @@ class _Sightings:
 
 @lru_cache(maxsize=1)  # Each scan reads it, but it only changes when an ignored file does.
 def _parse(content: bytes | None) -> _Sightings:
-    return _Sightings(*parse_cache(_MAGIC, content) or ({}, {}, {}))
-
-
-def is_tool_folder(worktree: Worktree, folder: bytes) -> bool:
-    """Return whether a folder has packages, or the results of a build, by its name or a marker."""
-    if base_name(folder) in _TOOL_FOLDERS:
-        return True
-    return any(worktree.listed_status(join(folder, marker)) for marker in _TOOL_MARKERS)
+    return _Sightings(*parse_cache(_MAGIC, content) or ({}, {}))
 
 
 class IgnoredMoves:
@@ -112,6 +101,7 @@ class IgnoredMoves:
         self._backend = backend
         self._left_out = left_out
         self._births = births
+        self._folders = IgnoredFolders(worktree, backend)
         self._found: set[bytes] = set()
         """The old paths of what has turned up elsewhere."""
 
@@ -123,7 +113,7 @@ class IgnoredMoves:
         if now is None:
             return False
         origins = list(self._origins_by_stat(path, now))
-        if also_by_name and now.size != _FOLDER_SIZE:
+        if also_by_name and now.size != FOLDER_SIZE:
             origins += self._origins_by_name(path, now)
         unfinished = _HIDDEN_WHILE_WRITTEN % re.escape(base_name(path)) if origins else b""
         origins = [old for old in origins if not re.fullmatch(unfinished, base_name(old))]
@@ -132,8 +122,9 @@ class IgnoredMoves:
 
     def _origins_by_stat(self, path: bytes, now: FileStat) -> Iterator[bytes]:
         # A folder often has the time of its newest file.
-        traits = (now.inode,) if now.size == _FOLDER_SIZE else (now.inode, now.modified)
-        if self._stored.numbers.isdisjoint(traits) and not self._births:
+        traits = (now.inode,) if now.size == FOLDER_SIZE else (now.inode, now.modified)
+        known = self._stored.numbers, self._numbers_in_folders
+        if all(numbers.isdisjoint(traits) for numbers in known) and not self._births:
             return
         for old, then in self._candidates(now.inode, but=path):
             existed = 0 < birth_ns(self._worktree.absolute(path)) <= then.changed
@@ -170,9 +161,14 @@ class IgnoredMoves:
                 yield path, FileStat._make(numbers)
 
     @cached_property
+    def _numbers_in_folders(self) -> set[int]:
+        return set(chain(*self._folders.may_have_left.values()))
+
+    @cached_property
     def _sightings(self) -> list[_Sighting]:
-        older = {path: (0, ns, _FOLDER_SIZE, inode) for path, (inode, ns) in self._births.items()}
-        return [*self._stored.seen.items(), *self._stored.lost.items(), *older.items()]
+        older = {path: (0, ns, FOLDER_SIZE, inode) for path, (inode, ns) in self._births.items()}
+        sources = self._stored.seen, self._folders.may_have_left, self._stored.lost, older
+        return [sighting for source in sources for sighting in source.items()]
 
     @cached_property
     def _all_names(self) -> set[bytes]:
@@ -186,7 +182,7 @@ class IgnoredMoves:
             path, (modified, _changed, size, inode) = sighting
             if inode:  # Some disks report 0 for everything.
                 index.setdefault(inode, []).append(sighting)
-            if size != _FOLDER_SIZE:
+            if size != FOLDER_SIZE:
                 index.setdefault((size, modified), []).append(sighting)
                 index.setdefault(base_name(path), []).append(sighting)
         return index
@@ -197,16 +193,10 @@ class IgnoredMoves:
 
     def _stat(self, path: bytes) -> FileStat | None:
         """Return the stat of a path, if it exists in this spelling."""
-        numbers = self._listed_stat(path) if self._worktree.on_disk(path) == path else None
+        numbers = (
+            listed_stat(self._worktree, path) if self._worktree.on_disk(path) == path else None
+        )
         return None if numbers is None else FileStat._make(numbers)
-
-    def _listed_stat(self, path: bytes) -> Numbers | None:
-        try:
-            status = os.lstat(self._worktree.absolute(path))
-        except OSError:
-            return None
-        size = _FOLDER_SIZE if S_ISDIR(status.st_mode) else status.st_size
-        return status.st_mtime_ns, status.st_ctime_ns, size, status.st_ino
 
     # -- noting ----------------------------------------------------------------------------------
 
@@ -221,24 +211,25 @@ class IgnoredMoves:
         The scan has already found the `stats` of some.
         """
         old = self._stored
-        new = _Sightings({}, {}, {})
+        new = _Sightings({}, {})
         entered = set(chain.from_iterable(map(path_prefixes, set(map(folder_of, topmost)))))
         builds = self._build_folders(entered)
-        folders: list[tuple[bytes, object]] = []
+        folders: list[bytes] = []
         for path in topmost:
-            if (stat := stats.get(path) or self._listed_stat(path)) is None:
+            if (stat := stats.get(path) or listed_stat(self._worktree, path)) is None:
                 continue
-            is_dir = stat[_SIZE] == _FOLDER_SIZE
+            is_dir = stat[_SIZE] == FOLDER_SIZE
             if not is_dir and old.seen.get(path) == stat:
                 new.seen[path] = stat
                 continue
             is_built = path in rules and not builds.isdisjoint(folders_above(path))
-            may_publish = is_built or is_temporary(path, is_dir=is_dir) or _is_unfinished(path)
+            may_publish = is_built or is_temporary(path, is_dir=is_dir) or is_unfinished(path)
             if not may_publish or self._was_private(path, stat):
                 new.seen[path] = stat
             if is_dir and not may_publish and path not in entered:
-                folders.append((path, rules.get(path, path)))
-        self._follow_inside(folders, new)
+                folders.append(path)
+        self._follow_inside(folders, rules)
+        new.lost.update(self._not_found(self._folders.lost().items()))
         if new.seen != old.seen:
             changed = (each for each in old.seen.items() if new.seen.get(each[0]) != each[1])
             new.lost.update(self._not_found(changed))
@@ -246,6 +237,7 @@ class IgnoredMoves:
         new.lost.update(self._not_found(each for each in away if each[0] not in topmost))
         if new != old:
             self._write(new)
+        self._folders.save()  # Only now, so that a crash loses no file that has just left.
 
     def _build_folders(self, entered: Iterable[bytes]) -> set[bytes]:
         """Return those whose files are ignored one by one, as with the rule `dist/*`."""
@@ -253,7 +245,7 @@ class IgnoredMoves:
         return {
             folder
             for folder in entered
-            if base_name(folder) in _TOOL_FOLDERS
+            if base_name(folder) in TOOL_FOLDERS
             if ignore.is_ignored(join(folder, b"\0\0"), is_dir=False)
         }
 
@@ -263,53 +255,36 @@ class IgnoredMoves:
             return self._stored.seen[path][_INODE] == stat[_INODE]
         return path not in self._left_out and self.has_moved_to(path)
 
-    def _follow_inside(self, folders: Iterable[tuple[bytes, object]], new: _Sightings) -> None:
-        """Add what is in the `folders`, each with its rule, to `new`. Upper levels come first."""
-        old = self._stored
-        counts: Counter[object] = Counter()
-        waiting = deque(folders)
-        while waiting:
-            folder, rule = waiting.popleft()
-            room = MAX_FOLLOWED_FILES - counts[rule]
-            if room <= 0 or (stat := self._listed_stat(folder)) is None:
-                continue
-            new.seen[folder] = stat
-            if old.seen.get(folder) == stat and folder in old.listings:
-                found = {path: old.seen[path] for path in old.listings[folder] if path in old.seen}
+    def _follow_inside(self, folders: list[bytes], rules: Mapping[bytes, IgnoreRule]) -> None:
+        rest_of_home: dict[IgnoreRule, list[bytes]] = {}
+        for folder in folders:
+            rule = rules.get(folder)
+            if rule and rule.is_catch_all and self._is_home:
+                rest_of_home.setdefault(rule, []).append(folder)
             else:
-                found = self._list(folder, room)
-            if time.time_ns() - stat[_MODIFIED] > _RACY_NS:
-                new.listings[folder] = list(found)
-            new.seen.update(found)
-            counts[rule] += len(found)
-            waiting += ((path, rule) for path in found if found[path][_SIZE] == _FOLDER_SIZE)
+                self._folders.follow([folder], math.inf)
+        for of_rule in rest_of_home.values():
+            self._folders.follow(of_rule, MAX_HOME_FILES)
 
-    def _list(self, folder: bytes, limit: int) -> dict[bytes, Numbers]:
-        with suppress(OSError):  # It may be unreadable, or gone by now.
-            if not is_tool_folder(self._worktree, folder):
-                names = os.listdir(self._worktree.absolute(folder))[:limit]
-                paths = (join(folder, name) for name in names if not belongs_to_repository(name))
-                stats = (
-                    (path, self._listed_stat(path)) for path in paths if not _is_unfinished(path)
-                )
-                return {path: stat for path, stat in stats if stat}
-        return {}
+    @cached_property
+    def _is_home(self) -> bool:
+        return contains_home(os.fsdecode(self._worktree.root))
 
     def forget_found(self) -> None:
         """Forget the old paths of what has turned up, now that it is committed, or on record."""
         if self._found:
             old = self._stored
             seen, lost = self._not_found(old.seen.items()), self._not_found(old.lost.items())
-            self._write(_Sightings(seen, old.listings, lost))
+            self._write(_Sightings(seen, lost))
+            self._folders.forget(self._is_found)
+            self._folders.save()
 
     def _not_found(self, sightings: Iterable[_Sighting]) -> dict[bytes, Numbers]:
-        found = self._found
-        return {path: stat for path, stat in sightings if found.isdisjoint(path_prefixes(path))}
+        return {path: stat for path, stat in sightings if not self._is_found(path)}
+
+    def _is_found(self, path: bytes) -> bool:
+        return not self._found.isdisjoint(path_prefixes(path))
 
     def _write(self, sightings: _Sightings) -> None:
-        fields = sightings.seen, sightings.listings, sightings.lost
+        fields = sightings.seen, sightings.lost
         self._backend.append(_KEY, with_checksum(_MAGIC, fields), at=0, durable=False)
-
-
-def _is_unfinished(path: bytes) -> bool:
-    return re.search(_UNFINISHED, path) is not None

@@ -156,7 +156,7 @@ def test_each_file_of_a_repository_is_deleted_or_known_to_be_harmless() -> None:
         *("deploy-hook-lock", "permissions"),
         *("watcher-alive", "deploy-lock", "once-lock", "peers", "peer-records", "watcher"),
         *("deployed", "disk", "kept-ignored", "git-lock", "git-locks", "service"),
-        *("ignored-files", "moved-paths", "summaries"),
+        *("ignored-files", "ignored-folders", "moved-paths", "summaries"),
     }
     assert set(FILES) == {*OUTDATED, *rewritten, *refused_or_own, *without_content}
 

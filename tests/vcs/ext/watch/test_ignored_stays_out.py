@@ -268,13 +268,20 @@ def test_a_poll_lists_only_the_ignored_folders_that_have_changed(ann, monkeypatc
     assert ann.files == set()
 
 
-def test_beyond_the_limit_of_a_rule_the_deepest_files_are_not_followed(ann, monkeypatch):
-    monkeypatch.setattr(ignored_moves, "MAX_FOLLOWED_FILES", 2)
-    ann.write("own/deep/june", "salary: 20000\n")
-    ann.write("other/deep/july", "salary: 300000\n")
-    ann.ignoring("own/\nother/\n", "own/may")
-    ann.then("mv own/may own/deep/june other/deep/july .")
-    assert ann.files == {"june"}
+@pytest.mark.parametrize(
+    ("rule", "is_home", "sent"),
+    [(".own/", True, set()), (".*n", True, set()), (".*", False, set()), (".*", True, {"june"})],
+)
+def test_only_the_rest_of_a_home_folder_is_not_followed_in_full(
+    ann, monkeypatch, rule, is_home, sent
+):
+    monkeypatch.setattr(ignored_moves, "MAX_HOME_FILES", 2)
+    if is_home:
+        ann.environ["HOME"] = str(ann.folder)
+    ann.write(".own/deep/june", "salary: 20000\n")
+    ann.ignoring(f"{rule}\n!.pyvcsignore\n", ".own/may")
+    ann.then("mv .own/may .own/deep/june .")
+    assert ann.files == sent
 
 
 @pytest.mark.usefixtures("births")

@@ -91,6 +91,53 @@ def test_a_new_rule_applies_to_a_folder_without_events(album: Album, rules: str)
     assert "photos/2027/7.jpg" in album.after(f"echo '!7.jpg' >> {rules}")
 
 
+def fill_vault(album: Album, folders: int, files: int) -> Path:
+    """Create an ignored folder whose folders are too old to be listed in each poll."""
+    vault = album.here.folder / "vault"
+    for number in range(folders):
+        folder = vault / str(number)
+        folder.mkdir(parents=True)
+        for name in range(files):
+            (folder / str(name)).write_text(f"diary {number} {name}\n")
+        os.utime(folder, (1_700_000_000, 1_700_000_000))
+    os.utime(vault, (1_700_000_000, 1_700_000_000))
+    album.after("echo vault/ >> .gitignore")
+    return vault
+
+
+@pytest.mark.slow
+def test_nothing_leaves_a_very_large_ignored_folder(album: Album) -> None:
+    fill_vault(album, folders=24, files=1000)
+    line = "for n in $(ls vault); do mv vault/$n/7 moved$n; cp vault/$n/8 copy$n; done"
+    assert album.after(f"{line}; echo swim > plan") == {"plan"}
+    assert len(album.committer.waiting) == 2 * 24
+
+
+def test_an_edit_looks_at_no_file_inside_an_ignored_folder(album: Album) -> None:
+    fill_vault(album, folders=2, files=PHOTOS)
+    with counted_calls() as calls:
+        album.after("echo two >> note")
+    assert album.here.run("cat", "main:note").out == "one\ntwo\n"
+    assert 0 < calls["listed_stat"] < PHOTOS
+    assert calls["_listing"] == 0
+
+
+def test_a_busy_ignored_folder_rewrites_few_listings(album: Album) -> None:
+    def contents() -> set[bytes]:
+        return {path.read_bytes() for path in album.here.folder.glob(".pyvcs/ignored-folders/*")}
+
+    fill_vault(album, folders=50, files=1)
+    before = contents()
+    album.after("echo more > vault/7/new")
+    assert len(before - contents()) == 1 < len(before)
+
+
+def test_damaged_listings_are_made_anew(album: Album) -> None:
+    fill_vault(album, folders=2, files=1)
+    album.after("truncate -s 50 .pyvcs/ignored-folders/*")
+    assert album.after("mv vault/0/0 diary") == set()
+
+
 @pytest.mark.parametrize("margin", [0, 20_000])
 def test_ignored_files_of_equal_size_are_read_only_until_they_differ(
     album: Album, monkeypatch: pytest.MonkeyPatch, margin: int
