@@ -35,6 +35,7 @@ from pyvcs.state.watcher import is_watched
 from pyvcs.transaction import transaction
 from pyvcs.worktree.ignore_rules import Ignore, committed_ignore, worktree_ignore
 from pyvcs.worktree.local_deletions import is_ignored_only_here
+from pyvcs.worktree.skipped import how_to_ignore
 from pyvcs.worktree.worktree import Worktree
 
 
@@ -90,7 +91,7 @@ def stage_removal(replica: Replica, paths: Sequence[bytes], *, recursive: bool) 
     """Stage the removal of the files at `paths`, but keep them on disk. Return them."""
     with transaction(replica, "rm") as tx:
         scan = WorktreeScan(replica, tx.refs.index)
-        files = list(chain(*_files_to_remove(scan, paths, recursive=recursive).values()))
+        files = list(chain(*_files_to_untrack(scan, paths, recursive=recursive).values()))
         refs = with_staged(replica.store, tx.refs, dict.fromkeys(files))
         tx.commit(refs, command_text("rm --cached", paths))
     return files
@@ -158,7 +159,7 @@ def _untrack_here(
 
     def only_removals(_changes: object) -> Contents:
         scan = WorktreeScan(replica, replica.refs.position.commit)
-        files = _files_to_remove(scan, paths, recursive=recursive)
+        files = _files_to_untrack(scan, paths, recursive=recursive)
         removals = _checked_removals(replica, scan.cache.commit, files)
         conflict_files = [file for file in scan.committed(b"") if subject_of(file) in removals]
         return removals | dict.fromkeys(conflict_files)
@@ -243,6 +244,17 @@ def _files_to_remove(
 ) -> dict[bytes, list[bytes]]:
     """Return the tracked files at or below each path. A folder requires `recursive`."""
     return _by_path(scan.committed(*paths), paths, scan.unknown, recursive=recursive)
+
+
+def _files_to_untrack(
+    scan: WorktreeScan, paths: Collection[bytes], *, recursive: bool
+) -> dict[bytes, list[bytes]]:
+    """Do the same for files that you want to keep, so no hint may advise deleting them."""
+    try:
+        return _files_to_remove(scan, paths, recursive=recursive)
+    except WouldOverwrite as error:
+        error.set_hint(f"to keep it out of commits, {how_to_ignore(scan.worktree.ignore_file())}")
+        raise
 
 
 def _by_path(
