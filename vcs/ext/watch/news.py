@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import sys
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping
 from contextlib import closing, suppress
 from threading import Event, Thread
 
@@ -162,11 +162,15 @@ class Contact:
                 self._wake.set()
 
 
-def send_summaries(lines: Sequence[Line], stop: Event) -> None:
-    """Let new lines tell their remotes how the machines are, and close them. `stop` ends it."""
+def send_summaries(lines: Mapping[Line, Callable[[], object]], stop: Event) -> None:
+    """Let new lines tell their remotes how the machines are, and close them. `stop` ends it.
+
+    Each line has a check, which raises an error if its remote must not be told.
+    """
 
     def send(line: Line) -> None:
         with suppress(PyvcsError, OSError):
+            lines[line]()
             line.wait()  # The first one carries the summaries, and is answered at once.
 
     threads = [Thread(target=send, args=(line,), daemon=True) for line in lines]

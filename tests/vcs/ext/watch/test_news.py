@@ -21,7 +21,7 @@ from pyvcs.ext.watch import gossip, watch
 from pyvcs.operations.remotes.other_machines import alarms
 from pyvcs.replica import Replica
 from pyvcs.state.remote_state import recorded_states
-from pyvcs.state.watcher import ALIVE_KEY
+from pyvcs.state.watcher import ALIVE_KEY, WATCHER
 from pyvcs.sync.peer.peers import list_peers
 from support.real_release import unpack_release
 from support.replication.servers import new_token, serving
@@ -412,6 +412,33 @@ def test_a_stranger_at_the_address_of_a_remote_learns_of_no_machine(there: Termi
     with counting(here) as watcher:
         assert watcher.process.wait(PATIENCE_SECONDS) != 0
     assert not alarms(Replica.open(there.folder))
+
+
+@pytest.mark.parametrize("is_stranger", [False, True])
+def test_a_watcher_that_starts_paused_tells_only_its_own_remote(
+    there: Terminal, is_stranger: bool
+) -> None:
+    there.commit("more", {f"many/{number}": f"note {number}\n" for number in range(40)})
+    here = clone(there)
+    here.run("sync")
+    shutil.rmtree(here.folder / "many")
+    if is_stranger:
+        shutil.rmtree(there.folder)
+        Terminal.init(there.folder).commit("another project", {"other": "1\n"})
+    with counting(here) as watcher:
+        wait_until(lambda: watcher.letters().count("r") > 1, "the round after the call")
+    assert bool(alarms(Replica.open(there.folder))) != is_stranger
+
+
+def test_the_refusal_of_a_remote_ends_when_you_remove_it(there: Terminal) -> None:
+    here = clone(there, str(there.folder))
+    here.write(".pyvcs/hooks/pre-push", "#!/bin/sh\n")
+    (here.folder / ".pyvcs/hooks/pre-push").chmod(0o755)
+    here.commit("ours", {"ours": "1\n"})
+    with counting(here), Replica.open(here.folder) as replica:
+        wait_until(lambda: WATCHER.read(replica.backend).is_blocked, "the refusal")
+        here.run("remote", "remove", "origin")
+        wait_until(lambda: not WATCHER.read(replica.backend).is_blocked, "its end")
 
 
 @pytest.mark.parametrize(
