@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
+from contextlib import suppress
 from functools import partial
 from pathlib import Path
 from random import Random
@@ -14,7 +15,7 @@ from pyvcs.ext.watch.background import new_gossip
 from pyvcs.ext.watch.gossip import Gossip
 from pyvcs.replica import Replica
 from pyvcs.sync.peer.transports import open_url
-from support.leaks import SECRET, leaking_team, run_filter
+from support.leaks import SECRET, leaking_team, own_files_with, run_filter
 from support.replication.exchanges import run_over
 from support.replication.wires import Wire, run_session
 from support.terminals.terminal import Terminal
@@ -89,13 +90,10 @@ def test_a_remote_that_you_give_up_meanwhile_gets_no_later_commit(
     assert ("private" in ann.run("-C", "../hub", "log", "main").out) == is_sent
 
 
-# The simulation lets these two syncs fail: see `may_fail`.
+# The simulation lets these two syncs fail: see `may_fail`. They must do no harm.
 
 
-@pytest.mark.xfail(
-    raises=ObjectsLacking, strict=True, reason="the first to end takes the other's download away"
-)
-def test_two_syncs_resume_a_download_that_has_all_objects(ann: Terminal) -> None:
+def test_two_syncs_that_resume_one_download_lose_nothing(ann: Terminal) -> None:
     ann.run("clone", "../hub", "../bob")
     ann.commit("more", {"soup": "leek\nsalt\n"})
     open_bob = partial(Replica.open, ann.folder.parent / "bob")
@@ -108,19 +106,21 @@ def test_two_syncs_resume_a_download_that_has_all_objects(ann: Terminal) -> None
     with Replica.open(ann.folder) as there, open_bob() as slow, open_bob() as fast:
         with pytest.raises(ConnectionLost):
             run_over(fast, BreakingWire(there))
-        run_over(slow, SlowWire(there, lambda: run_session(fast, there)))
-        assert slow.refs.tips == there.refs.tips
+        with suppress(ObjectsLacking):  # The first to end takes the download of the other.
+            run_over(slow, SlowWire(there, lambda: run_session(fast, there)))
+        with open_bob() as bob:
+            assert bob.refs.tips == there.refs.tips
+            run_session(bob, there)
+    ann.run("-C", "../bob", "fsck")
 
 
-@pytest.mark.xfail(
-    raises=ObjectsLacking, strict=True, reason="it blames damage, and advises `pyvcs fsck`"
-)
-def test_a_sync_that_spans_a_filter_names_the_filter(tmp_path: Path) -> None:
+def test_a_sync_that_spans_a_filter_brings_nothing_back(tmp_path: Path) -> None:
     team = leaking_team(tmp_path)
     team.ann.commit("more", {"soup": "leek\n"})
-    with (
-        Replica.open(team.ann.folder) as ann,
-        Replica.open(team.ben.folder) as ben,
-        pytest.raises(FilterMismatch),
-    ):
-        run_over(ben, SlowWire(ann, lambda: run_filter(team.ben, "--text", texts=SECRET)))
+    with Replica.open(team.ann.folder) as ann:
+        with Replica.open(team.ben.folder) as ben, pytest.raises((ObjectsLacking, FilterMismatch)):
+            run_over(ben, SlowWire(ann, lambda: run_filter(team.ben, "--text", texts=SECRET)))
+        with Replica.open(team.ben.folder) as ben, pytest.raises(FilterMismatch):
+            run_session(ben, ann)
+    team.ben.run("fsck")
+    assert not own_files_with(team.ben)
