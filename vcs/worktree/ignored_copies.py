@@ -15,18 +15,18 @@ import re
 from collections.abc import Container, Iterable, Iterator
 from functools import cache, partial
 from itertools import chain
+from stat import S_ISDIR
 from typing import NamedTuple
 
 from pyvcs.objects.oid import Oid
-from pyvcs.paths.tree_paths import base_name, folder_of
+from pyvcs.paths.tree_paths import base_name, folder_of, join
 from pyvcs.worktree.birth import birth_ns
 from pyvcs.worktree.changes import ChangedFile, oid_if_readable
 from pyvcs.worktree.formerly_ignored import SkipTracker
 from pyvcs.worktree.ignore_rules import is_temporary, worktree_ignore
-from pyvcs.worktree.ignored_folders import is_tool_folder
+from pyvcs.worktree.ignored_folders import is_tool_folder, statuses_in
 from pyvcs.worktree.stat_cache import StatCache
-from pyvcs.worktree.stat_scan import scan
-from pyvcs.worktree.worktree import Worktree, WorktreeEntry, entry_of_stat
+from pyvcs.worktree.worktree import Worktree, WorktreeEntry, belongs_to_repository, entry_of_stat
 
 MIN_COPY_BYTES = 5
 """Shorter files, such as `{}` with a line break, are equal by chance."""
@@ -144,16 +144,14 @@ def _originals(
 
     The folders of a catch-all rule don't count: it can cover most of a home folder.
     """
-    # A second scan of this working tree would add to what it has `skipped`.
-    searched = Worktree(worktree.root, worktree.repository_folder)
 
     @cache
     def is_yours(folder: bytes) -> bool:
         """Return whether neither a folder nor one above it belongs to a tool."""
-        return not folder or (is_yours(folder_of(folder)) and not is_tool_folder(searched, folder))
+        return not folder or (is_yours(folder_of(folder)) and not is_tool_folder(worktree, folder))
 
     for path in sorted(paths):
-        if not is_yours(folder_of(path)) or (status := searched.listed_status(path)) is None:
+        if not is_yours(folder_of(path)) or (status := worktree.listed_status(path)) is None:
             continue
         if entry := entry_of_stat(path, status):
             if entry.stat.size in sizes and not is_temporary(path, is_dir=False):
@@ -161,8 +159,24 @@ def _originals(
         elif in_folders and is_yours(path) and not is_temporary(path, is_dir=True):
             rule = skips.rules.get(path)
             if not (rule and rule.is_catch_all):
-                files = scan(searched, is_yours, path)
-                yield from (file for file in files if file.stat.size in sizes)
+                yield from _files_below(worktree, path, sizes)
+
+
+def _files_below(worktree: Worktree, top: bytes, sizes: Container[int]) -> Iterator[WorktreeEntry]:
+    """Yield the files of these `sizes` in an ignored folder, except for those of tools.
+
+    Unlike a scan, this enters other repositories, and does little for the files of other sizes.
+    """
+    waiting = [top]
+    while waiting:
+        folder = waiting.pop()
+        for name, status in statuses_in(worktree, folder):
+            if S_ISDIR(status.st_mode):
+                path = join(folder, name)
+                if not (belongs_to_repository(name) or is_tool_folder(worktree, path)):
+                    waiting.append(path)
+            elif status.st_size in sizes and (entry := entry_of_stat(join(folder, name), status)):
+                yield entry
 
 
 def _came_first(worktree: Worktree, original: Original, copy: WorktreeEntry) -> bool:

@@ -15,7 +15,7 @@ import os
 import re
 import time
 from collections import deque
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
 from functools import cached_property
 from stat import S_ISDIR
@@ -52,7 +52,7 @@ def is_tool_folder(worktree: Worktree, folder: bytes) -> bool:
     """Return whether a folder has packages, or the results of a build, by its name or a marker."""
     if base_name(folder) in TOOL_FOLDERS:
         return True
-    return any(worktree.listed_status(join(folder, marker)) for marker in _TOOL_MARKERS)
+    return any(listed_stat(worktree, join(folder, marker)) for marker in _TOOL_MARKERS)
 
 
 def is_unfinished(path: bytes) -> bool:
@@ -63,11 +63,25 @@ def is_unfinished(path: bytes) -> bool:
 def listed_stat(worktree: Worktree, path: bytes) -> Numbers | None:
     """Return the stat of a file or folder, or None if it is gone."""
     try:
-        status = os.lstat(worktree.absolute(path))
+        return _numbers(os.lstat(worktree.absolute(path)))
     except OSError:
         return None
+
+
+def _numbers(status: os.stat_result) -> Numbers:
     size = FOLDER_SIZE if S_ISDIR(status.st_mode) else status.st_size
     return status.st_mtime_ns, status.st_ctime_ns, size, status.st_ino
+
+
+def statuses_in(worktree: Worktree, folder: bytes) -> Iterator[tuple[bytes, os.stat_result]]:
+    """Yield each name in a folder with its `lstat`, as far as they can be read."""
+    with suppress(OSError):
+        prefix = join(folder, b"")
+        for name in os.listdir(worktree.absolute(folder)):
+            try:
+                yield name, os.lstat(worktree.absolute(prefix + name))
+            except OSError:  # It is gone by now.
+                continue
 
 
 class _Listing(NamedTuple):
@@ -130,15 +144,14 @@ class IgnoredFolders:
     def _list(self, folder: bytes) -> _Listing:
         stat = listed_stat(self._worktree, folder)
         is_settled = stat is not None and time.time_ns() - stat[_MODIFIED] > _RACY_NS
-        by_name: dict[bytes, Numbers] = {}
-        with suppress(OSError):  # It may be unreadable, or gone by now.
-            is_folder = stat is not None and stat[_SIZE] == FOLDER_SIZE
-            if is_folder and not is_tool_folder(self._worktree, folder):
-                prefix = join(folder, b"")
-                for name in os.listdir(self._worktree.absolute(folder)):
-                    is_private = not (belongs_to_repository(name) or is_unfinished(name))
-                    if is_private and (found := listed_stat(self._worktree, prefix + name)):
-                        by_name[name] = found
+        if stat is None or stat[_SIZE] != FOLDER_SIZE or is_tool_folder(self._worktree, folder):
+            by_name = {}
+        else:
+            by_name = {
+                name: _numbers(status)
+                for name, status in statuses_in(self._worktree, folder)
+                if not (belongs_to_repository(name) or is_unfinished(name))
+            }
         return _listing(stat if is_settled else None, by_name)
 
     def lost(self) -> dict[bytes, Numbers]:

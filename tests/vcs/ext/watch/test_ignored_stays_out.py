@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import json
 import os
+import shlex
+import sys
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -270,7 +272,12 @@ def test_a_poll_lists_only_the_ignored_folders_that_have_changed(ann, monkeypatc
 
 @pytest.mark.parametrize(
     ("rule", "is_home", "sent"),
-    [(".own/", True, set()), (".*n", True, set()), (".*", False, set()), (".*", True, {"june"})],
+    [
+        (".*\n.own/", True, set()),
+        (".*n", True, set()),
+        (".*", False, set()),
+        (".*", True, {"june"}),
+    ],
 )
 def test_only_the_rest_of_a_home_folder_is_not_followed_in_full(
     ann, monkeypatch, rule, is_home, sent
@@ -448,6 +455,28 @@ def test_a_copy_from_a_folder_that_a_wildcard_ignores_stays_out(ann: Folder, rul
     ann.ignoring(f"{rule}\n", "pay.own/2026/may")
     assert "backup (a copy" in ann.then("cp pay.own/2026/may backup")
     assert ann.files == set()
+
+
+def test_a_copy_from_a_git_project_in_an_ignored_folder_stays_out(ann: Folder) -> None:
+    ann.ignoring("own/\n", "own/journal/may", "own/journal/.git/HEAD")
+    ann.then("cp own/journal/may may")
+    assert ann.files == set()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("closed", ["own", "own/database"])
+def test_an_unreadable_ignored_folder_delays_no_new_file(ann: Folder, closed: str) -> None:
+    ann.ignoring("own/\n", "own/database/rows")
+    poll = (
+        "from pyvcs.ext.watch.auto_commit import *\n"
+        "AutoCommitter().poll_twice(Replica.open('.'), 0)"
+    )
+    as_user = "" if os.geteuid() else "setpriv --bounding-set=-dac_override,-dac_read_search"
+    ann.write("plan", "swim\n")
+    (ann.folder / closed).chmod(0)
+    done = ann.type_line(f"{as_user} {shlex.join([sys.executable, '-c', poll])}")
+    (ann.folder / closed).chmod(0o700)
+    assert ann.files == {"plan"}, done
 
 
 def test_you_can_copy_a_file_into_a_list_of_what_syncs(ann: Folder) -> None:
