@@ -175,12 +175,13 @@ def test_a_new_cache_has_the_same_current_branch_as_an_old_one(
 
 @pytest.fixture
 def with_trunk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Machines:
-    """A bucket with `trunk` and `dev`, which the machine "old" has known from the start."""
+    """A bucket with `trunk` and `dev`, but no record of its default. "old" is on `trunk`."""
     machines = Machines(tmp_path, monkeypatch, moto_bucket().address())
     machines.use("old")
     store = Repository.init(machines.address, branch="trunk")
     store.save({"a.json": {"n": 1}}, "first", author=ADA)
     store.create_branch("dev")
+    machines.storage.delete(["branch"])
     return machines
 
 

@@ -61,6 +61,7 @@ def test_of_two_programs_that_both_found_it_free_only_one_creates_it(
     def meet_before_writing(method: str) -> None:
         if method == "PUT":
             both.wait()
+            bucket.fault = None  # Only the winner writes a second file.
 
     bucket.fault = meet_before_writing
     with ThreadPoolExecutor() as pool:
