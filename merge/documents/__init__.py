@@ -12,7 +12,7 @@ Start with `merge_by_value` in merge/file/merge_document.py.
 document.py has the steps that all formats share. reparse.py and reparse_json.py only save time.
 If a step raises InvalidDocument, the driver merges by lines. After CannotWrite, even a clean result
 is a conflict. json_nodes.py finds the positions of JSON values, and resolved_document.py writes a
-resolution into its document.
+resolution into its document. spellings.py restores the quotes and tags of a chosen value.
 
 Why not load, merge and dump? That loses comments, quotes and layout. So a Node knows its position,
 and the writer copies text from the versions. Copied text can mean something else in its new

@@ -1,0 +1,124 @@
+"""Give values their quotes and tags back after a user's choice was written into a document.
+
+Idea.        `"no"`, `no` and `!Ref no` are one value for us, but not for other loaders. A writer
+             that finds no text to copy, as after a rename, picks a spelling by itself. So we look
+             up each newly written value in the text that it can have come from.
+Invariant.   A value changes only if that text has it under the same key, or also as a list item,
+             and never in the spelling that was written. So a newly typed value stays as it is.
+Cost.        Linear in the parts in which the texts differ, times their depth.
+Not handled. The quotes of keys, and the comments in a value that is written anew. A value that has
+             several spellings in that text may get the wrong one of them.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from typing import NamedTuple
+
+from pyvcs.errors import CannotWrite, InvalidDocument
+from pyvcs.merge.documents.check_quotes import quotes_count
+from pyvcs.merge.documents.document import Document, with_parts
+from pyvcs.merge.documents.node import Node
+from pyvcs.merge.documents.write_document import EditedPart
+from pyvcs.merge.json.equality import canonical_text
+from pyvcs.merge.json.value import members_of
+
+_TAG_AND_ANCHOR = re.compile(r"(?:(?:(?P<tag>!\S*)|(?P<anchor>&\S+))\s+)*", re.ASCII)
+
+
+class _Spelling(NamedTuple):
+    """What decides the type of a value, besides its characters."""
+
+    tag: str
+    needs_its_quotes: bool
+
+
+class _Found(NamedTuple):
+    """A value in a text, and its key. A list item has none."""
+
+    key: str | None
+    node: Node
+
+    @property
+    def identity(self) -> tuple[str | None, str]:
+        return self.key, canonical_text(self.node.value)
+
+
+def with_spellings_kept(written: Document, old: Document, like: Iterable[bytes]) -> Document:
+    """Return a document that was `written` over `old`, with the quotes and tags of its new values.
+
+    These come from `old`, or from the versions in `like`. Raises CannotWrite if they disagree.
+    """
+    if written.format.name not in ("yaml", "toml") or written.text == old.text:
+        return written
+    whole = written.as_stream() if old.is_stream else written
+    before, after = old.node(old.style), whole.node(whole.style)
+    candidates = list(_only_in(before, after))
+    for content in like:
+        with suppress(InvalidDocument):
+            candidates += _only_in(old.read_like(content).node(old.style), before)
+    sources: dict[tuple[str | None, str], set[_Spelling]] = defaultdict(set)
+    for source in candidates:
+        sources[source.identity].add(_spelling(source.node, written))
+    parts = []
+    for new in _only_in(after, before):
+        spellings = sources.get(new.identity)
+        if spellings and _spelling(new.node, written) not in spellings:
+            parts.append(_respelled(new.node, spellings, written))
+    return with_parts(whole, parts, whole.value) if parts else written
+
+
+def _only_in(node: Node, other: Node | None, key: str | None = None) -> Iterator[_Found]:
+    """Yield a value and all that are inside it, except where `other` has the same text."""
+    if other and _text(other) == _text(node):
+        return
+    yield _Found(key, node)
+    others = dict(_members(other)) if other else {}
+    items = {_text(item) for step, item in others.items() if isinstance(step, int)}
+    for step, member in _members(node):
+        if isinstance(step, str):
+            yield from _only_in(member, others.get(step), step)
+        elif _text(member) not in items:
+            yield from _only_in(member, None)
+
+
+def _members(node: Node) -> Iterator[tuple[str | int, Node]]:
+    if isinstance(node.value, dict | list):
+        for (step, _), member in zip(members_of(node.value), node.members, strict=True):
+            yield step, member.node
+
+
+def _text(node: Node) -> str:
+    return node.text[node.start : node.end]
+
+
+def _prefix(node: Node) -> re.Match[str]:
+    """Match the tag and the anchor of a value, but not those of the first key in a block."""
+    end = min(node.members.starts, default=node.end) if node.is_block else node.end
+    match = _TAG_AND_ANCHOR.match(node.text, node.start, max(end, node.start))
+    assert match is not None
+    return match
+
+
+def _spelling(node: Node, document: Document) -> _Spelling:
+    prefix = _prefix(node)
+    has_quotes = (
+        quotes_count(node.value, document) and node.text[prefix.end() : node.end] != node.value
+    )
+    return _Spelling(prefix["tag"] or "", has_quotes)
+
+
+def _respelled(node: Node, spellings: set[_Spelling], document: Document) -> EditedPart:
+    """Return the edit that gives a value its only spelling. Raises CannotWrite if there is none."""
+    wanted, *others = spellings
+    if others or node.is_block:
+        raise CannotWrite("a value would lose its quotes or its tag")
+    prefix = _prefix(node)
+    text = "".join(f"{word} " for word in (prefix["anchor"], wanted.tag) if word)
+    if not quotes_count(node.value, document):
+        return EditedPart(node.start, prefix.end(), text, node.value)
+    text += f'"{node.value}"' if wanted.needs_its_quotes else str(node.value)
+    return EditedPart(node.start, node.end, text, node.value)
