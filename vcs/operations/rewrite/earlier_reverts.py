@@ -12,13 +12,14 @@ from __future__ import annotations
 import json
 import re
 from collections import defaultdict
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import commit_differences
+from pyvcs.operations.rewrite.replaced import copies_among
 from pyvcs.queries.id_in_git import id_for_message
 from pyvcs.replica import Replica
 
@@ -71,33 +72,10 @@ def with_new_ids(replica: Replica, message: str, *, source: Oid, onto: Collectio
     old = [oid for oid in missing(wants=[source], haves=onto) if oid != source]
     for oid in old:
         for name in _ids(replica, oid).intersection(said.group("commit", "parent")):
-            if copy := _copy_of(replica, oid, old=old, new=missing(wants=onto, haves=[source])):
+            new = missing(wants=onto, haves=[source])
+            if copy := copies_among(replica, old=old, new=new).get(oid):
                 message = message.replace(name, id_for_message(replica, copy))
     return message
-
-
-def _copy_of(
-    replica: Replica, commit: Oid, *, old: Sequence[Oid], new: Sequence[Oid]
-) -> Oid | None:
-    """Return the copy of one of the `old` commits. It has its author and time, even if reworded.
-
-    A script makes many such commits in one second. They are paired by subject, and then in order.
-    """
-
-    def alike(commits: Sequence[Oid], *, by_subject: bool) -> list[Oid]:
-        return [
-            oid
-            for oid, other in zip(commits, map(replica.store.commit, commits), strict=True)
-            if (other.author, other.authored) == (wanted.author, wanted.authored)
-            and (other.subject == wanted.subject or not by_subject)
-        ]
-
-    wanted = replica.store.commit(commit)
-    for by_subject in (True, False):
-        originals, copies = alike(old, by_subject=by_subject), alike(new, by_subject=by_subject)
-        if len(originals) == len(copies):
-            return copies[originals.index(commit)]
-    return None
 
 
 def _place_text(place: Place) -> str:

@@ -12,7 +12,8 @@ Cost.        One pass over the log, and a walk over the commits of each amend an
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections import defaultdict
+from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
 
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.operation_log import LoggedOperation, OperationKind
@@ -61,24 +62,33 @@ def _rebased(replica: Replica, *, before: Oid, after: Oid) -> Iterator[tuple[Oid
     if store.commit(before).tree == store.commit(after).tree:  # A squash leaves no copies.
         yield from ((oid, after) for oid in old)
     else:
-        yield from _copies(replica, old, missing(wants=[after], haves=[before])).items()
+        yield from copies_among(
+            replica, old=old, new=missing(wants=[after], haves=[before])
+        ).items()
 
 
-def _copies(replica: Replica, old: Sequence[Oid], new: Sequence[Oid]) -> dict[Oid, Oid]:
-    """Pair commits with their copies, which have the same author and time.
+def copies_among(replica: Replica, *, old: Sequence[Oid], new: Sequence[Oid]) -> dict[Oid, Oid]:
+    """Pair `old` commits with their `new` copies. A copy has the same author and time.
 
-    A script makes several commits in one second, so those with the same message are paired first.
+    A script makes many commits in one second. They are paired by subject, and then in order. But if
+    one of them was dropped, the order doesn't tell which one was reworded, so neither has a copy.
     """
+
+    def by_stamp(oids: Iterable[Oid], *, with_subject: bool) -> dict[Hashable, list[Oid]]:
+        groups = defaultdict[Hashable, list[Oid]](list)
+        for oid in oids:
+            commit = replica.store.commit(oid)
+            groups[commit.author, commit.authored, with_subject and commit.subject].append(oid)
+        return groups
+
     copies: dict[Oid, Oid] = {}
-    for with_message in (True, False):
-        paired = set(copies.values())
-        free = {_stamp(replica, oid, with_message): oid for oid in new if oid not in paired}
-        for oid in old:
-            if oid not in copies and (copy := free.pop(_stamp(replica, oid, with_message), None)):
-                copies[oid] = copy
+    for with_subject in (True, False):
+        paired = {*copies, *copies.values()}
+        originals, candidates = (
+            by_stamp((oid for oid in oids if oid not in paired), with_subject=with_subject)
+            for oids in (old, new)
+        )
+        for stamp, alike in originals.items():
+            if len(alike) == len(candidates.get(stamp, ())):
+                copies.update(zip(alike, candidates[stamp], strict=True))
     return copies
-
-
-def _stamp(replica: Replica, oid: Oid, with_message: bool) -> tuple[object, ...]:
-    commit = replica.store.commit(oid)
-    return commit.author, commit.authored, commit.message if with_message else None

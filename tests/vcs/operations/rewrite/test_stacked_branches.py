@@ -113,3 +113,16 @@ def test_a_commit_that_you_moved_to_the_upper_branch_stays(ann: Terminal, lines:
 def test_a_commit_that_you_dropped_from_the_lower_branch_stays(ann: Terminal) -> None:
     edit_list(ann, "1d")
     assert rebased(ann) == ["start", "login", "form", "logout"]
+
+
+@pytest.mark.slow
+@pytest.mark.posix
+def test_a_dropped_commit_is_not_taken_for_a_reworded_one_of_the_same_second(ann: Terminal) -> None:
+    run(ann, "reset --hard main")
+    for name in ("form", "login"):
+        (ann.folder / name).write_text(f"{name}\n")
+        run(ann, f"commit -A -m {name} --date 2026-01-01T12:00:00Z")
+    run(ann, "switch -C upper", "switch lower")
+    edit_list(ann, "1d; 2s/^pick/edit/")
+    run(ann, "commit --amend -m signin", "rebase --continue")
+    assert rebased(ann) == ["start", "signin", "form"]
