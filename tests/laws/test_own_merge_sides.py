@@ -89,7 +89,7 @@ def by_stash(replica: Replica, ours: Files) -> None:
     write(root_of(replica), ours)
     stash(replica)
     merge(replica, "topic")
-    pop_stash(replica, markers=True)
+    pop_stash(replica)
 
 
 def check_both_directions(root: Path, versions: dict[str, Files], command: Command) -> int:
