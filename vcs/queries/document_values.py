@@ -20,6 +20,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.paths.path_text import in_quotes, path_argument
 from pyvcs.queries.blame_search import FileVersion, FileVersions, Suspects
 from pyvcs.queries.commit_files import file_in
+from pyvcs.queries.value_diff import nothing_in_document
 
 _MAX_CACHED_DOCUMENTS = 8
 _SAMPLE_COUNT = 8
@@ -95,12 +96,7 @@ class DocumentValues:
 
     def nothing_at(self, pointer: str) -> PathUnknown:
         """Return the error for a pointer that leads nowhere."""
-        path = self.newest.path
-        return PathUnknown(
-            f"{in_quotes(path)} has nothing at {pointer}",
-            hint=f"`pyvcs blame {path_argument(path)} --pointer ''` lists all pointers",
-            python="`blame` lists all pointers",
-        )
+        return nothing_in_document(self.newest.path, pointer)
 
     def value(self, file: FileVersion, position: str) -> SideValue:
         """Return the value at a position, or ABSENT."""

@@ -10,7 +10,7 @@ from pyvcs.merge.json.pointer import join_pointer
 from pyvcs.merge.table.keyed_table import KeyedTable
 from pyvcs.merge.table.named_rows import Address, NamedRows, cells_of, start_of_name, text_of
 from pyvcs.merge.values.selector import Selector, fits, is_pattern, literal, name_in, step_for
-from pyvcs.paths.path_text import in_quotes, printable
+from pyvcs.paths.path_text import in_quotes, printable, some_of
 from pyvcs.paths.tree_paths import shell_word
 
 _MAX_LISTED_COLUMNS = 12
@@ -46,7 +46,7 @@ class _Adviser:
                 return f"did you mean {shown(f'/{other}/{column}')}?"
         columns = [self._column_like(step) for step in rest]
         if None in columns:
-            return f"its columns are {self._listed_columns()}"
+            return f"its columns are {printable(some_of(self._rows.columns, _MAX_LISTED_COLUMNS))}"
         end = "".join(f"/{column}" for column in columns)
         if self._is_row(row):
             return _FORMS if columns == rest else f"did you mean {shown(f'/{row}{end}')}?"
@@ -82,9 +82,3 @@ class _Adviser:
             return "their line numbers"
         noun = "column" if len(self._key) == 1 else "columns"
         return f"the {noun} {printable(', '.join(self._key))}"
-
-    def _listed_columns(self) -> str:
-        names = self._rows.columns
-        more = len(names) - _MAX_LISTED_COLUMNS
-        ending = f" and {more:,} more" if more > 0 else ""
-        return printable(", ".join(names[:_MAX_LISTED_COLUMNS])) + ending

@@ -51,13 +51,18 @@ def select_values(
     return {path: selection for path, selection in selections.items() if selection.changes}
 
 
+def nothing_in_document(path: bytes, pointer: str) -> PathUnknown:
+    """Return the error for a pointer that fits nothing in a document."""
+    return PathUnknown(
+        f"{in_quotes(path)} has nothing at {printable(pointer)}",
+        hint=f"`pyvcs blame {path_argument(path)} --pointer ''` lists all pointers",
+        python="`blame` lists all pointers",
+    )
+
+
 def _nothing_at(file: FileDiff, pointer: str, rules: FileRules) -> PathUnknown:
     if format_of(file.path) != "table":
-        return PathUnknown(
-            f"{in_quotes(file.path)} has nothing at {printable(pointer)}",
-            hint=f"`pyvcs blame {path_argument(file.path)} --pointer ''` lists all pointers",
-            python="`blame` lists all pointers",
-        )
+        return nothing_in_document(file.path, pointer)
     # A document needs no parser for tables.
     from pyvcs.merge.table.keyed_table import KeyedTable
     from pyvcs.merge.table.named_rows import key_of_table
