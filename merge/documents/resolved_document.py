@@ -7,13 +7,24 @@ from collections.abc import Iterable
 from pyvcs.errors import CannotWrite
 from pyvcs.merge.documents.check_quotes import best_models_first
 from pyvcs.merge.documents.document import Document, replace_value
+from pyvcs.merge.documents.spellings import with_spellings_kept
 from pyvcs.merge.json.equality import identical_values
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.text.lines import LF, line_ending
 
 
 def document_with_value(document: Document, value: Json, like: Iterable[bytes]) -> Document:
-    """Return a document with a new value. Raises CannotWrite if it can't hold it."""
+    """Return a document with a chosen value, which has the quotes and tags of the versions `like`.
+
+    Raises CannotWrite if it can't hold it.
+    """
+    like = list(like)
+    written = document_as_merged(document, value, like)
+    return with_spellings_kept(written, document, like) if like else written
+
+
+def document_as_merged(document: Document, value: Json, like: Iterable[bytes]) -> Document:
+    """Do `document_with_value` without restoring spellings, which would change merge results."""
     if identical_values(value, document.value):
         return document
     try:

@@ -14,7 +14,7 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from typing import NamedTuple
 
@@ -47,7 +47,9 @@ class _Found(NamedTuple):
         return self.key, canonical_text(self.node.value)
 
 
-def with_spellings_kept(written: Document, old: Document, like: Iterable[bytes]) -> Document:
+def with_spellings_kept(
+    written: Document, old: Document, like: Iterable[bytes], *, parsed: Sequence[Document] = ()
+) -> Document:
     """Return a document that was `written` over `old`, with the quotes and tags of its new values.
 
     These come from `old`, or from the versions in `like`. Raises CannotWrite if they disagree.
@@ -59,7 +61,7 @@ def with_spellings_kept(written: Document, old: Document, like: Iterable[bytes])
     candidates = list(_only_in(before, after))
     for content in like:
         with suppress(InvalidDocument):
-            candidates += _only_in(old.read_like(content).node(old.style), before)
+            candidates += _only_in(old.read_like(content, parsed).node(old.style), before)
     sources: dict[tuple[str | None, str], set[_Spelling]] = defaultdict(set)
     for source in candidates:
         sources[source.identity].add(_spelling(source.node, written))

@@ -21,7 +21,7 @@ from pyvcs.merge.documents.duplicate_keys import duplicate_keys, new_duplicate_k
 from pyvcs.merge.documents.json_text import JSON
 from pyvcs.merge.documents.read_document import first_valid, formats_of
 from pyvcs.merge.documents.read_toml import PACKAGES, TOML_SYNTAX, dotted_members
-from pyvcs.merge.documents.resolved_document import document_with_value
+from pyvcs.merge.documents.resolved_document import document_as_merged
 from pyvcs.merge.documents.yaml_aliases import check_copies, reviews_of_aliases
 from pyvcs.merge.file.merged_file import FileConflict, MergedFile
 from pyvcs.merge.file_format import JSON_FORMATS
@@ -123,7 +123,7 @@ def sides_by_value(
         values[n] = without_rival_keys(rules, values[n], documents[n].value, kept)
     for side in (0, 1) if _may_have_aliases(versions) else ():
         like = [texts.heads[1 - side]]
-        own = document_with_value(documents.heads[side], values[1 + side], like)
+        own = document_as_merged(documents.heads[side], values[1 + side], like)
         reviews = reviews_of_aliases(own, documents, is_clean=False)
         values[1 + side] = cast("Json", take(own.value, [(r, r.sides[side]) for r in reviews]))
     return documents, Versions(*values)
@@ -180,7 +180,7 @@ def _with_reviews_of_aliases(
         if is_wrong_for_both and not inside(review.path, merged.conflicts):
             value = take(merged.value, [(review, max(review.sides, key=canonical_text))])
             merged = replace(merged, value=value)
-            result = document_with_value(result, merged.value, ())
+            result = document_as_merged(result, merged.value, ())
     return result.content, replace(merged, conflicts=(*merged.conflicts, *reviews))
 
 

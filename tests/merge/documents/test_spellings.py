@@ -8,6 +8,7 @@ import pytest
 import yaml
 
 from pyvcs.errors import CannotWrite
+from pyvcs.merge import merge_file
 from pyvcs.merge.documents.read_document import document_with, read_document
 
 
@@ -54,3 +55,13 @@ def test_a_value_whose_tag_is_unclear_is_refused():
     sides = [b"old:\n  v: !Ref b\n", b"old:\n  v: !Sub b\n"]
     with pytest.raises(CannotWrite, match="quotes or its tag"):
         document_with(b"a.yaml", b"new:\n  v: x\n", {"new": {"v": "b"}}, like=sides)
+
+
+def test_a_side_keeps_its_quotes_if_the_other_side_has_renamed_a_key():
+    merged = merge_file(
+        "a.yaml",
+        base=b"old:\n  v: x\n  w: long text\n  u: 3\n",
+        ours=b"new:\n  v: x\n  w: long text\n  u: 3\n",
+        theirs=b"old:\n  v: 'no'\n  w: long text\n  u: 3\n",
+    )
+    assert yaml.safe_load(merged.take("theirs"))["new"]["v"] == "no"

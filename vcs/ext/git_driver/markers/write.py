@@ -14,6 +14,7 @@ from pyvcs.merge.display.item_chunks import item_chunks
 from pyvcs.merge.display.narrow import narrow
 from pyvcs.merge.documents.document import Document, replace_value
 from pyvcs.merge.documents.read_document import parse_document
+from pyvcs.merge.documents.spellings import with_spellings_kept
 from pyvcs.merge.file.merged_file import MergedFile
 from pyvcs.merge.json.aliases import is_review_of_aliases
 from pyvcs.merge.json.value import ABSENT
@@ -86,7 +87,8 @@ class GitMarkers:
 
         def written(index: int) -> Document:
             like = [versions[index]] if versions[index] else []
-            return replace_value(document, values[index], like=like, parsed=parsed)
+            side = replace_value(document, values[index], like=like, parsed=parsed)
+            return with_spellings_kept(side, document, like, parsed=parsed)
 
         if any(is_review_of_aliases(each.kind, each.base, each.sides) for each in conflicts):
             # The aliases of the base may have no anchor now, and the original lines hide the doubt.
