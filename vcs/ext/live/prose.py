@@ -2,13 +2,24 @@
 
 from __future__ import annotations
 
+import re
+from collections.abc import Sequence
+from contextlib import suppress
+
 from pyvcs.ext.live.document_version import DocumentVersion
 from pyvcs.merge.json.json_diff import JsonChange, compare_json
 from pyvcs.merge.json.json_patch import PatchOperation
 from pyvcs.merge.json.pointer import resolve_pointer, split_pointer
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.json.value_rules import FileRules, ValueRule
+from pyvcs.merge.result import Chunk
 from pyvcs.merge.rules.rules import merge_format
+from pyvcs.merge.sequence.diff3 import diff3
+from pyvcs.merge.text.merge_words import MAX_WORDS
+from pyvcs.merge.versions import Versions
+
+_WORD = re.compile(r"(?:\d\s+(?=\d)|\S)+\s*|\s+")
+"""A word with its blanks. `5 000` is one, so that no side gets a part of another's number."""
 
 
 def is_prose_file(version: DocumentVersion, rules: FileRules) -> bool:
@@ -43,6 +54,38 @@ def edited_string(old: DocumentVersion, new: DocumentVersion) -> str | None:
         case [JsonChange(PatchOperation("replace", pointer, str()), str())]:
             return pointer
     return None
+
+
+def prose_versions(values: Versions[Json], pointer: str, rules: FileRules) -> Versions[str] | None:
+    """Return the versions of a string, if a pointer leads to the same prose in three documents."""
+    with suppress(KeyError):
+        if all(is_prose_string(values.base, side, pointer, rules) for side in values.heads):
+            match [resolve_pointer(value, pointer) for value in values]:
+                case [str(base), str(ours), str(theirs)]:
+                    return Versions(base=base, ours=ours, theirs=theirs)
+    return None
+
+
+def is_disputed(texts: Versions[str]) -> bool:
+    """Return whether both sides have changed the same word, or two words next to each other."""
+    return any(chunk.is_conflict for chunk in _merged_words(texts))
+
+
+def with_undisputed_words(texts: Versions[str]) -> str:
+    """Return our text with those of their edits that touch none of ours.
+
+    >>> with_undisputed_words(Versions("pay 5 by May", "pay 6 by May", "pay 7 by June"))
+    'pay 6 by June'
+    """
+    parts = (chunk.ours if chunk.is_conflict else chunk.result for chunk in _merged_words(texts))
+    return "".join(map("".join, parts))
+
+
+def _merged_words(texts: Versions[str]) -> Sequence[Chunk[str]]:
+    words = texts.map(_WORD.findall)
+    if max(map(len, words)) > MAX_WORDS:
+        words = texts.map(lambda text: [text])
+    return diff3(base=words.base, ours=words.ours, theirs=words.theirs).chunks
 
 
 def _rules_at(rules: FileRules, steps: tuple[str, ...]) -> list[ValueRule]:

@@ -4,9 +4,6 @@ The server commits such an edit on its base, as it does any other. It then unite
 others have typed, and commits the result as a merge. That is an ordinary commit, so no replica has
 to compute it again. In any doubt, the server leaves the edit to the canonical merge, which is also
 where the typing on two servers meets.
-
-If that merge has a conflict, people go on typing before they see it. Their keys then go into the
-heads that were merged, so that no side stays half-typed.
 """
 
 from __future__ import annotations
@@ -21,46 +18,20 @@ from pyvcs.ext.live.prose import edited_string, is_prose_file, is_prose_string
 from pyvcs.ext.live.typed_steps import Step
 from pyvcs.ext.live.unite_typing import Key, unite_typing
 from pyvcs.ext.server.splices import MAX_SPLICES, operations_between
-from pyvcs.merge.conflicts.find_files import conflict_files_about
-from pyvcs.merge.heads.virtual_bases import side_of
 from pyvcs.merge.json.json_patch import Splice, patched
 from pyvcs.merge.json.pointer import resolve_pointer
 from pyvcs.merge.rules.rules import rules_for_path
-from pyvcs.merge.tree.merge_trees import merge_trees
 from pyvcs.merge.tree.side import rules_in
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.store.object_store import ObjectReader
-from pyvcs.objects.store.overlay import OverlayStore
-from pyvcs.operations.steps.commit_contents import existing_branch
-from pyvcs.operations.steps.heads import publish, with_heads
-from pyvcs.operations.steps.new_commit import CommitInfo, new_commit, write_commit
+from pyvcs.operations.steps.new_commit import write_commit
 from pyvcs.queries.revision import is_included
-from pyvcs.replica import Replica
 
 MAX_KEYS = 100
 """An edit with more splices and characters than this was not typed just now, and isn't united."""
 
-MAX_COMMITS = 1_000
-"""If a conflict is older than so many commits, the canonical merge gets the keys of its typists."""
-
-
-def merge_typed(reader: DocumentReader, edit: DocumentEdit, tip: Oid, own: Oid) -> Oid | None:
-    """Return a commit that has the tip and `own`, the commit of an edit; None if it wasn't typed.
-
-    This runs in the transaction, or it could bring back a tip that a reset has just dropped.
-    """
-    keys = _recent_keys([each for each in edit.operations if isinstance(each, Splice)])
-    # Another server may have committed this request while we were waiting for the lock.
-    if not (keys and _is_only_typing(edit)) or is_included(reader.replica, own, tips=[tip]):
-        return None
-    _span_other_commits(reader, tip)
-    with suppress(PyvcsError):  # For example, the tip no longer has the file.
-        return _Typing(reader, edit, keys, own).merged_into(tip)
-    return None
-
 
 @dataclass(frozen=True, slots=True)
-class _Typing:
+class Typing:
     """The keys of an edit, and `own`, the commit that has them on top of what their typist saw."""
 
     reader: DocumentReader
@@ -68,20 +39,13 @@ class _Typing:
     keys: list[Splice]
     own: Oid
 
-    def merged_into(self, tip: Oid) -> Oid | None:
-        """Return a commit that has the keys and the tip, or None if a merge has to decide."""
-        if self._has_new_conflict(tip):
-            return self._merged_into_sides(tip)
-        return self._united_with(tip)
+    @classmethod
+    def of(cls, reader: DocumentReader, edit: DocumentEdit, own: Oid) -> Typing | None:
+        """Return the typing of an edit, or None if it is more than a few keys in one string."""
+        keys = _recent_keys([each for each in edit.operations if isinstance(each, Splice)])
+        return cls(reader, edit, keys, own) if keys and _is_only_typing(edit) else None
 
-    def _has_new_conflict(self, head: Oid) -> bool:
-        store, seen = self.reader.replica.store, self.edit.seen
-        if head == seen.commit:
-            return False
-        old, new = (_conflict_files(store, oid, seen.path) for oid in (seen.commit, head))
-        return not new <= old
-
-    def _united_with(self, head: Oid) -> Oid | None:
+    def united_with(self, head: Oid) -> Oid | None:
         """Move the keys past what others have changed until `head`, and commit the result."""
         reader, seen, pointer = self.reader, self.edit.seen, self.keys[0].path
         if head == seen.commit:
@@ -107,7 +71,7 @@ class _Typing:
         merged = now.with_value(value)
         if not self._is_prose(now, merged):
             return None
-        info = _merge_info(reader.replica, self.edit, head, self.own)
+        info = self.edit.commit_info(reader.replica, head, self.own)
         merge, _ = write_commit(reader.replica, info, {seen.path: merged.content}, None)
         reader.add(replace(merged, commit=merge))
         reader.steps.add(head, Step(merge, seen.path, seen.is_text, crossed.ours, is_all=True))
@@ -131,63 +95,8 @@ class _Typing:
             return False
         return is_prose_string(old.value, new.value, pointer, rules)
 
-    def _merged_into_sides(self, tip: Oid) -> Oid | None:
-        """Repeat the merge that has caused a conflict, with the keys in each head that they fit."""
-        replica, seen = self.reader.replica, self.edit.seen
-        cause = _cause_of_conflicts(replica.store, tip, seen.path)
-        if cause is None or not is_included(replica, seen.commit, tips=[cause]):
-            return None
-        heads = {self.own}
-        for head in replica.store.commit(cause).parents:
-            has_seen = is_included(replica, seen.commit, tips=[head])
-            may_fit = has_seen and not self._has_new_conflict(head)
-            united = self._united_with(head) if may_fit else None
-            heads.add(united or head)
-        branch = existing_branch(replica.refs, self.edit.branch)
-        again = with_heads(replica, replica.refs, branch, heads).tips[branch]
-        return again if cause == tip else self._with_merge_replaced(tip, old=cause, new=again)
 
-    def _with_merge_replaced(self, tip: Oid, *, old: Oid, new: Oid) -> Oid | None:
-        """Commit the tip as if it were built on the merge `new`, unless that adds a conflict."""
-        replica = self.reader.replica
-        overlay = OverlayStore(replica.store)
-        base, ours, theirs = (side_of(overlay, oid) for oid in (old, tip, new))
-        tree = merge_trees(overlay, base=base, ours=ours, theirs=theirs).tree
-        info = _merge_info(replica, self.edit, tip, new)
-        merge = overlay.put(new_commit(replica, info, tree, unstored=overlay))
-        path = self.edit.seen.path
-        if _conflict_files(overlay, merge, path) != _conflict_files(overlay, new, path):
-            return None
-        publish(replica, overlay, merge)
-        return merge
-
-
-def _cause_of_conflicts(objects: ObjectReader, tip: Oid, path: bytes) -> Oid | None:
-    """Return the automatic merge that has written the conflicts of a file, if it was one."""
-    commit, files = tip, _conflict_files(objects, tip, path)
-    for _ in range(MAX_COMMITS):
-        parents = objects.commit(commit).parents
-        inherited = [oid for oid in parents if _conflict_files(objects, oid, path) == files]
-        if not inherited:
-            return commit if objects.commit(commit).is_automatic else None
-        commit = inherited[-1]  # `_with_merge_replaced` has the newer merge as its last parent.
-    return None
-
-
-def _conflict_files(objects: ObjectReader, commit: Oid, path: bytes) -> set[Oid]:
-    files = conflict_files_about(objects, objects.commit(commit).tree, [path])
-    return {entry.oid for entry in files.values() if entry.mode.is_file}
-
-
-def _merge_info(replica: Replica, edit: DocumentEdit, tip: Oid, own: Oid) -> CommitInfo:
-    like = edit.commit_of(replica, edit.seen)
-    author = edit.author or replica.identity()
-    return CommitInfo(
-        (tip, own), like.message, author, tip, extra=like.extra, request_ms=like.request_ms
-    )
-
-
-def _span_other_commits(reader: DocumentReader, tip: Oid) -> None:
+def span_other_commits(reader: DocumentReader, tip: Oid) -> None:
     """Continue the steps up to the tip, or a commit to any file would make them useless."""
     last = reader.steps.last_child
     with suppress(PyvcsError):  # A refused commit may never have been stored.
