@@ -6,6 +6,7 @@ from itertools import count, permutations
 
 import pytest
 
+from pyvcs.errors import WouldDropEdits
 from pyvcs.ext.live.document_version import DocumentReader
 from pyvcs.ext.server.browse.conflicts import resolve
 from pyvcs.ext.server.documents import Documents
@@ -139,6 +140,22 @@ def test_a_new_card_needs_no_review_beside_a_removal(tmp_path):
         ("Bob", remove(0), *({"op": "add", "path": f"/{n}/due", "value": 1} for n in (0, 1))),
     )
     assert not board.now()["conflicts"]
+
+
+def test_two_answers_cannot_delete_both_copies_of_a_moved_card(tmp_path):
+    board = Board(tmp_path, {"todo": cards("ab"), "doing": cards("c"), "done": cards("d")})
+    board.in_turns(("Ann", move("todo/0", "doing/0")), ("Bob", move("todo/0", "done/0")))
+
+    def delete_one_copy():
+        now = board.now()
+        conflict = now["conflicts"][0]
+        ops, resolved = [remove(conflict["pointer"][1:])], [conflict["fingerprint"]]
+        body = {"id": "answer", "rev": now["rev"], "ops": ops, "resolved": resolved}
+        return edit_together(board.reader, [EditRequest(board.documents("Ann"), PATH, body)])[0]
+
+    assert "mine" in delete_one_copy()
+    assert isinstance(delete_one_copy(), WouldDropEdits)
+    assert board.now()["value"] == {"todo": cards("b"), "doing": cards("c"), "done": cards("ad")}
 
 
 @pytest.mark.parametrize("typed", [True, False])
