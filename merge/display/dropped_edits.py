@@ -16,6 +16,7 @@ from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
+from itertools import chain
 from operator import eq
 
 from pyvcs.errors import InvalidDocument
@@ -44,6 +45,7 @@ type _Rows = Mapping[int, Cells]
 """Some rows of a table, by their index."""
 
 _COMMENT_LINE = re.compile(rb"(?m)^[ \t]*+(?:#|//).*")
+_ALIAS = re.compile(rb"[\s\[,]\*\w")
 _MAX_QUOTED = 40
 """How many characters of a row, line or item its name has."""
 
@@ -72,10 +74,13 @@ def dropped_lines(texts: Versions[bytes]) -> list[str]:
     return names + [f"the new line {_quoted(line)}" for line in new if line and line not in ours]
 
 
-def dropped_from_document(name: str, texts: Versions[bytes], rules: FileRules) -> list[str]:
-    """Name the dropped values of a document in the format `name`. There are none if it is invalid.
+def dropped_from_document(
+    name: str, texts: Versions[bytes], rules: FileRules, originals: Iterable[bytes]
+) -> list[str]:
+    """Name the dropped values of a document in the format `name`.
 
-    The lines of a rejected side may not fit those that have merged. Then only lines can be named.
+    A side may have a typo, or lines that don't fit those that have merged. Then only lines can be
+    named. If none of the `texts` or `originals` is valid, it is a text such as a template.
     """
     renumbered: list[str] = []
     respelled: set[str] = set()
@@ -88,18 +93,26 @@ def dropped_from_document(name: str, texts: Versions[bytes], rules: FileRules) -
         if equal_values(documents.ours.value, wanted.ours):
             return renumbered
         respelled = _respelled(documents, rules)
-    load = partial(_loaded, name)
-    try:
-        ours = load(texts.ours)
-    except InvalidDocument:
-        return []
-    try:
-        names = _dropped_values(Versions(load(texts.base), ours, load(texts.theirs)), rules)
-    except InvalidDocument:
-        base, _, theirs = lines = texts.map(partial(_COMMENT_LINE.sub, b""))
-        # A deleted line may change no value, as when it repeated what an alias provides.
-        return [] if set(theirs.splitlines()) <= set(base.splitlines()) else dropped_lines(lines)
-    return [each for each in names if each not in respelled] + renumbered
+    base, ours, theirs = values = texts.map(partial(_loaded, name))
+    if base is not ABSENT and ours is not ABSENT and theirs is not ABSENT:
+        with suppress(InvalidDocument):
+            names = _dropped_values(Versions(base, ours, theirs), rules)
+            return [each for each in names if each not in respelled] + renumbered
+    loaded = chain(values, map(partial(_loaded, name), originals))
+    return [] if all(each is ABSENT for each in loaded) else _dropped_from_invalid(texts, values)
+
+
+def _dropped_from_invalid(texts: Versions[bytes], values: Versions[SideValue]) -> list[str]:
+    """Name the dropped lines of a document whose invalid versions have no `values`."""
+    lines = texts.map(partial(_COMMENT_LINE.sub, b""))
+    if b"\n" not in lines.base.strip():  # In minified JSON, any two edits would dispute each other.
+        lines = lines.map(lambda text: text.replace(b",", b"\n"))
+    if values.base is not ABSENT and values.theirs is not ABSENT:
+        is_unchanged = equal_values(values.base, values.theirs)
+    else:  # A deleted line may change no value, as when it repeated what an alias provides.
+        only_deletes = set(lines.theirs.splitlines()) <= set(lines.base.splitlines())
+        is_unchanged = only_deletes and _ALIAS.search(lines.base) is not None
+    return [] if is_unchanged else dropped_lines(lines)
 
 
 def dropped_records(conflict: FileConflict, rules: FileRules) -> SideCost:
@@ -151,14 +164,16 @@ def _respelled(documents: Versions[Document], rules: FileRules) -> set[str]:
     return set(_differences("", base, ours)).difference(plain)
 
 
-def _loaded(name: str, text: bytes) -> Json:
-    """Return the data that a program gets, in which an alias is the value of its anchor."""
-    document = first_valid(formats_of(name, lenient=True), lambda form: form.read(text))
-    if name != "yaml":
-        return document.value
-    from pyvcs.merge.documents.load_yaml import load_yaml  # Other formats don't load PyYAML.
+def _loaded(name: str, text: bytes) -> SideValue:
+    """Return the data that a program gets, if any. An alias is the value of its anchor."""
+    with suppress(InvalidDocument):
+        document = first_valid(formats_of(name, lenient=True), lambda form: form.read(text))
+        if name != "yaml":
+            return document.value
+        from pyvcs.merge.documents.load_yaml import load_yaml  # Other formats don't load PyYAML.
 
-    return load_yaml(document.text)
+        return load_yaml(document.text)
+    return ABSENT
 
 
 def _merged(values: Versions[Json], rules: FileRules) -> MergedValue:

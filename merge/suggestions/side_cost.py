@@ -48,6 +48,8 @@ class Choice(NamedTuple):
 
     A file has either `parts`, or conflicts between `values` of its merged `document`. If you
     choose in only some conflicts, `everywhere` has the parts with that side in all of them.
+    A typo among the merged lines makes every side invalid. Then the `originals`, the whole versions
+    that were merged, tell a data file from a template. They are read only in that case.
     """
 
     path: bytes
@@ -56,6 +58,7 @@ class Choice(NamedTuple):
     everywhere: Parts = ()
     values: Sequence[FileConflict] = ()
     document: SideValue = ABSENT
+    originals: Iterable[bytes] = ()
 
 
 def side_cost(choice: Choice) -> SideCost | None:
@@ -89,7 +92,7 @@ def choice_in(
         else oriented(b"".join(part.base.lines) if part.base else b"", *part.contents)
         for part in merged.text
     ]
-    return Choice(path, rules, parts)
+    return Choice(path, rules, parts, originals=texts)
 
 
 def choice_of_values(
@@ -122,7 +125,7 @@ def _cost_of_lines(choice: Choice) -> SideCost:
     if file_format == "table":
         return _cost_of_rows(choice)
     if file_format in BY_VALUE:
-        return SideCost(dropped_from_document(file_format, readable, rules), {})
+        return SideCost(dropped_from_document(file_format, readable, rules, choice.originals), {})
     is_whole_file = len(choice.parts) == 1
     has_two_encodings = differ_in_encoding(texts) or any(map(is_binary, texts))
     if is_whole_file and has_two_encodings:

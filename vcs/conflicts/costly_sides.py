@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from functools import partial
 from itertools import islice
 
 from pyvcs.conflicts.describe import with_copy_origins
@@ -67,8 +68,26 @@ def _choices(
                 hunk.id: _against(hunk, hunk.content_or_last(index), rank) for hunk in file.hunks
             }
             yield choice._replace(
-                parts=_parts(file, by_id), everywhere=_parts(file, others | by_id)
+                parts=_parts(file, by_id),
+                everywhere=_parts(file, others | by_id),
+                originals=_originals(files, first),
             )
+
+
+def _originals(files: PlannedFiles, conflict: OpenConflict) -> Iterator[bytes]:
+    """Yield the file as the writers of the sides have committed it, and as they found it."""
+    replica, store = files.replica, files.replica.store
+    commits = SideCommits(replica, files.commit, conflict.path)
+    writers = [oid for side in conflict.hunk.sides for oid in commits.writers(side)]
+    bases = replica.history.merge_bases(writers[:1], writers[1:]) if writers[1:] else ()
+    for oid in (*writers, *bases):
+        if text := _text(files, file_at(store, store.commit(oid).tree, conflict.path)):
+            yield text
+
+
+def _text(files: PlannedFiles, file: File | None) -> bytes:
+    is_file = file is not None and file.mode.is_file
+    return (file and is_file and files.replica.store.blob_up_to(file.oid, MAX_MERGE_BYTES)) or b""
 
 
 def _parts(file: ConflictFile, by_id: Mapping[str, Versions[bytes]]) -> Parts:
@@ -112,14 +131,9 @@ def _whole_versions(files: PlannedFiles, copy: OpenConflict, taken: bytes) -> Pa
     bases = _bases_of_copy(files.replica, files.commit, copy) if files.commit else ()
     if not bases:
         return []
-
-    def read(file: File | None) -> bytes:
-        is_file = file is not None and file.mode.is_file
-        return (file and is_file and store.blob_up_to(file.oid, MAX_MERGE_BYTES)) or b""
-
     base = file_at(store, store.commit(bases[0]).tree, copy.path)
     rejected = copy.file if taken == copy.path else copy.path
-    texts = Versions(base, files.file(taken), files.file(rejected)).map(read)
+    texts = Versions(base, files.file(taken), files.file(rejected)).map(partial(_text, files))
     return [texts] if all(texts) else []
 
 

@@ -72,6 +72,41 @@ def test_a_side_of_a_document(theirs: str, names: list[str]) -> None:
     assert dropped("a.yaml", "a: 1|b: [x]", "a: 2|b: [x]", theirs) == names
 
 
+@pytest.mark.parametrize(
+    ("path", "base", "typo"),
+    [
+        ("a.json", '{|"a": 10,|"b": 20|}', "11,"),
+        ("a.json", '{"a": 10, "b": 20}', "11,"),
+        ("a.yaml", "a: 10|b: 20", "[11"),
+        ("a.toml", "a = 10|b = 20", '"11'),
+    ],
+)
+def test_a_side_with_a_typo_is_refused_only_if_it_drops_an_edit(
+    path: str, base: str, typo: str
+) -> None:
+    def merged(theirs: str) -> Any:
+        texts = (base, base.replace("10", typo), theirs)
+        old, own, other = (f"{text}|".replace("|", "\n").encode() for text in texts)
+        return merge_file(path, base=old, ours=own, theirs=other)
+
+    with pytest.raises(Refused, match=r"unrelated edits: .*b"):
+        merged(base.replace("10", "12").replace("20", "21")).take("ours")
+    merged(base.replace("10", "12")).take("ours")
+
+
+@pytest.mark.parametrize(
+    ("theirs", "names"),
+    [
+        ("a: 1", ['the change of the line "b: x"']),
+        ("a: [3|b: y", ['the change of the line "b: x"']),
+        ("# new|a: 1|b:   'x'", []),
+    ],
+    ids=["deletion", "another typo", "formatting"],
+)
+def test_what_a_side_with_a_typo_drops(theirs: str, names: list[str]) -> None:
+    assert dropped("a.yaml", "a: 1|b: x", "a: [2|b: x", theirs) == names
+
+
 def test_an_alias_counts_as_the_value_of_its_anchor() -> None:
     base, written_out = "a: &a {n: 1}|b: *a", "a: {n: 1}|b: {n: 1}"
     edited = base.replace("1", "4")
