@@ -15,7 +15,7 @@ from pyvcs.worktree.removed_texts import REPLACEMENT
 
 MACHINE_NAMES_HINT = (
     f"`pyvcs config {MACHINE_NAMES_KEY} true` lets git hosts have such names;"
-    " or remove each from the history with `pyvcs filter --text`"
+    " to keep them private, commit your files in a new clone of the host, and push from there"
 )
 
 

@@ -405,6 +405,17 @@ def test_a_name_that_you_chose_or_that_the_host_has_stops_nothing(
     assert len(set(tips)) == 1
 
 
+def test_a_new_clone_keeps_any_name_private(ann: Terminal, gil: Colleague) -> None:
+    commit_on("vm", ann, "pie")
+    assert "in a new clone of the host" in ann.run("push", check=False).err
+    ann.run("clone", gil.url, "../again")
+    again = Terminal(ann.folder.parent / "again")
+    again.commit("Add my files", {"pie": ann.read("pie")})
+    again.run("push")
+    assert "pie" in gil.on_host()
+    assert not names_on_host(gil)
+
+
 def test_a_filter_takes_the_name_out_of_a_history(gil: Colleague) -> None:
     notes = Terminal.init(gil.folder.parent / "notes")
     commit_on("attic-laptop", notes, "pie")
