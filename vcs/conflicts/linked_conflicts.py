@@ -35,7 +35,7 @@ from pyvcs.merge.json.lists.disputed_cards import (
     cards_in,
     disputed_cards,
 )
-from pyvcs.merge.json.value import ABSENT, Json
+from pyvcs.merge.json.value import ABSENT, Json, all_values
 from pyvcs.merge.table.row_cards import RowCards
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import content_at
@@ -92,7 +92,8 @@ def _may_have_a_card(conflict: OpenConflict) -> bool:
     """Return whether the sides may have different cards. Otherwise, we needn't read the history."""
     hunk = conflict.hunk
     if conflict.form is ConflictForm.VALUES:
-        return hides_sides(hunk) and any(not side or b"[" in side for side in hunk.contents)
+        has_list_or_deletion = any(not side or b"[" in side for side in hunk.contents)
+        return hides_sides(hunk) and (has_list_or_deletion or is_about_an_item(hunk))
     is_one_row = all(len(side.splitlines()) == 1 for side in (hunk.base, *hunk.contents))
     return conflict.form is ConflictForm.LINES and not is_one_row
 
@@ -126,7 +127,8 @@ def _harm_to_document(
     cards = conflicts.cards(positions, keys)
     if not cards:
         return
-    addresses = Addresses(document_value(path, content, file_format))
+    document = document_value(path, content, file_format)
+    addresses = Addresses(document)
     by_path: dict[Path, Collection[Hashable]] = {}
 
     def cards_at(address: Sequence[Json]) -> Collection[Hashable]:
@@ -140,12 +142,16 @@ def _harm_to_document(
         address = decode_value(hunk.address)
         return cards_at(address[:-1] if is_about_an_item(hunk) else address)
 
+    def copies_of(card: DisputedCard[str]) -> int:
+        return sum(card_name(value, keys) == card.name for value in all_values(document))
+
     for card in cards:
         holders = {key for key in card.conflicts if card.name in cards_around(conflicts.hunks[key])}
-        # A record may have moved on to a list that is in no conflict.
-        is_lost = not holders and not (isinstance(card.value, dict) and card.name in cards_at([]))
+        # An open conflict may have it in a hidden side, and a record may be in any other list.
+        is_gone = not holders and conflicts.still_open.isdisjoint(card.conflicts)
+        is_lost = is_gone and not (isinstance(card.value, dict) and card.name in cards_at([]))
         is_doubled = len(holders - conflicts.still_open) > 1 and holders & conflicts.answered
-        if is_lost or is_doubled:
+        if is_lost or (is_doubled and copies_of(card) > 1):  # Two holders may share one list.
             yield card, len(holders)
 
 

@@ -38,6 +38,11 @@ MOVED = {
     "moved apart": moved_apart(TEA, JAM),
     "without ids": moved_apart({"text": "tea"}, {"text": "jam"}),
     "only ids": moved_apart(7, 8),
+    "in place of an edited card": (
+        board(todo=[{"text": "buy b", "n": "0"}], done=[{"text": "buy d", "n": "0"}]),
+        board(doing=[{"text": "buy b", "n": "0"}], done=[{"text": "buy d", "n": "A4"}]),
+        board(done=[{"text": "buy b", "n": "0"}]),
+    ),
     "into a deleted list": ({"a": [TEA], "b": []}, {"a": [], "b": [TEA]}, {"a": [TEA]}),
     "to other keys": ({"a": TEA}, {"b": TEA}, {"c": TEA}),
 }
@@ -133,6 +138,19 @@ def test_unrelated_conflicts_take_any_sides(tmp_path, name):
     results = [in_one_call(as_values, UNRELATED[name], sides) for sides in SIDES]
     for number, sides in enumerate(SIDES):
         assert one_by_one(tmp_path / str(number), UNRELATED[name], sides) in results
+
+
+def test_two_conflicts_in_one_list_do_not_count_its_card_twice(tmp_path):
+    a, b, c, d = ({"text": f"buy {name}", "n": "0"} for name in "abcd")
+    base = board(todo=[a, b], doing=[c], done=[d])
+    ours = board(todo=[b], doing=[c], done=[a, d])
+    theirs = board(todo=[b], doing=[c, d], done=[a])
+    repository, save = saving(tmp_path, (base, ours, theirs))
+    commit = save(on_conflict="store").ours.id
+    for conflict in repository.conflicts():
+        [side] = (each for each in conflict.sides if each.commit == commit)
+        repository.resolve(conflict, side=side)
+    assert repository.read_json("a.json")["done"].count(a) == 1
 
 
 def test_you_can_insist(tmp_path):
