@@ -195,11 +195,12 @@ class NewPermissions:
         return _is_restricted(own) or bool(self._folders_left(path, b""))
 
     def _may_be_source(self, file: Difference) -> bool:
-        """All empty files are equal, so they count only if they have something to protect."""
+        """All empty files are equal, so only a restricted one that is removed counts."""
         if file.before is None:
             return False
-        is_empty = file.before.oid == _EMPTY
-        return not is_empty or _is_restricted(self._known(file.path, is_folder=False))
+        if file.before.oid != _EMPTY:
+            return True
+        return not file.after and _is_restricted(self._known(file.path, is_folder=False))
 
     def _readers_of(self, file: Difference) -> tuple[int, int]:
         known = self._known(file.path, is_folder=False)

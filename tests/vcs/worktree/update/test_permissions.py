@@ -61,6 +61,17 @@ def test_a_renamed_file_and_its_folder_stay_private(here: Terminal) -> None:
     assert S_IMODE((folder / "diary").stat().st_mode) == 0o600
 
 
+def test_filling_an_empty_private_file_closes_no_new_empty_file(here: Terminal) -> None:
+    here.commit("placeholder", {"acme.json": ""})
+    here.run("switch", "-c", "filled")
+    here.commit("fill", {"acme.json": "{}\n", "__init__.py": ""})
+    here.run("switch", "later")
+    (here.folder / "acme.json").chmod(0o600)
+    here.run("switch", "filled")
+    modes = [S_IMODE((here.folder / name).stat().st_mode) for name in ("acme.json", "__init__.py")]
+    assert modes == [0o600, 0o644]
+
+
 @pytest.mark.root
 def test_a_private_file_keeps_its_owner_when_root_replaces_it(here: Terminal) -> None:
     diary = here.folder / "own/diary"
