@@ -143,7 +143,8 @@ def _harm_to_document(
         return cards_at(address[:-1] if is_about_an_item(hunk) else address)
 
     def copies_of(card: DisputedCard[str]) -> int:
-        return sum(card_name(value, keys) == card.name for value in all_values(document))
+        values = (value for value in all_values(document) if value is not ABSENT)
+        return sum(card_name(value, keys) == card.name for value in values)
 
     for card in cards:
         holders = {key for key in card.conflicts if card.name in cards_around(conflicts.hunks[key])}
