@@ -1,9 +1,9 @@
 """Decide whether you may take a side. The commands, the library and the pages all ask here.
 
 Idea.        Some conflicts are wider than the dispute: a data file has fallen back to lines or to
-             one conflict for the whole file, a side has renumbered its records, or it has wrapped a
-             paragraph again that merges by sentences. A side of such a conflict can lack edits that
-             nobody disputes. Then it is refused, unless you insist.
+             one conflict for the whole file, a side has renumbered its records, or a conflict
+             covers a paragraph that merges by sentences. A side of such a conflict can lack edits
+             that nobody disputes. Then it is refused, unless you insist.
 Not handled. A conflict about one value or one row is narrow already, and you can see all that it
              covers. Neither other texts nor a file that both sides added have undisputed parts in
              conflicts, a lock file is generated again, and `always-review` disputes every edit.
@@ -36,7 +36,7 @@ from pyvcs.merge.suggestions.new_identity import Key
 from pyvcs.merge.table.assumed import is_cautious
 from pyvcs.merge.table.dialect import dialect_of
 from pyvcs.merge.text.lines import differ_in_encoding
-from pyvcs.merge.text.merge_sentences import rewrapped_sentences
+from pyvcs.merge.text.merge_sentences import sentences_in_conflict
 from pyvcs.merge.versions import Versions
 
 type Parts = Sequence[bytes | Versions[bytes]]
@@ -134,7 +134,7 @@ def _cost_of_lines(choice: Choice) -> SideCost:
 
 
 def _cost_of_sentences(parts: Parts) -> SideCost:
-    wide = (rewrapped_sentences(part) for part in parts if isinstance(part, Versions))
+    wide = (sentences_in_conflict(part) for part in parts if isinstance(part, Versions))
     return SideCost([name for texts in wide if texts for name in dropped_lines(texts)], {})
 
 

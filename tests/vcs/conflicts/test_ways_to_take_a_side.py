@@ -280,9 +280,12 @@ TRIP = (
 )
 
 
-def in_a_note(folder: Path, *notes: str) -> bytes:
-    """Take our side in a note that merges by sentences, and that an editor has wrapped."""
-    base, ours, theirs = (textwrap.fill(note, 40).encode() + b"\n" for note in notes)
+WIDTHS = pytest.mark.parametrize("width", [40, 1000], ids=["rewrapped", "one line"])
+
+
+def in_a_note(folder: Path, width: int, *notes: str) -> bytes:
+    """Take our side in a paragraph that merges by sentences, and that an editor has wrapped."""
+    base, ours, theirs = (textwrap.fill(note, width).encode() + b"\n" for note in notes)
     repository, save = saving(folder, Case("a.md", base, ours, theirs, ""))
     rules = b'version = 1\n[[file]]\npath = "*.md"\ndriver = "sentences"\n'
     repository.save({".pyvcs.toml": rules}, "rules")
@@ -292,14 +295,18 @@ def in_a_note(folder: Path, *notes: str) -> bytes:
     return repository.read_bytes("a.md")
 
 
-def test_a_side_that_lacks_a_sentence_of_a_rewrapped_paragraph_is_refused(tmp_path: Path) -> None:
+@WIDTHS
+def test_a_side_that_lacks_an_edit_of_another_sentence_is_refused(
+    tmp_path: Path, width: int
+) -> None:
     edits = ("Monday", "two"), ("Tuesday", "two"), ("Friday afternoon", "three")
     with pytest.raises(Refused, match="Please bring the tent and two lamps"):
-        in_a_note(tmp_path, *(TRIP.format(*each) for each in edits))
+        in_a_note(tmp_path, width, *(TRIP.format(*each) for each in edits))
 
 
 @pytest.mark.parametrize("lamps", [("two", "two"), ("three", "two"), ("three", "four")])
-def test_any_other_side_of_a_rewrapped_paragraph_is_taken(tmp_path: Path, lamps: Any) -> None:
+@WIDTHS
+def test_any_other_side_of_a_paragraph_is_taken(tmp_path: Path, width: int, lamps: Any) -> None:
     edits = ("Monday", "two"), ("Tuesday", lamps[0]), ("Friday afternoon", lamps[1])
     base, ours, theirs = (TRIP.format(*each) for each in edits)
-    assert in_a_note(tmp_path, base, ours, theirs).decode().split() == ours.split()
+    assert in_a_note(tmp_path, width, base, ours, theirs).decode().split() == ours.split()
