@@ -31,6 +31,7 @@ EXCUSES = {
     "staged-and-reverted": "a commit left a file modified that was staged, and reverted on disk",
     "untracked-after-abort": "--abort left a file that was first committed during the merge",
     "below-disputed-rules": "a commit skipped a new file, because its ignore file is in conflict",
+    "moved-below-disputed-rules": "that file was moved there, so the commit kept its old name",
     # Commands that fail, and undo
     "partial-exchange": "a failed sync, fetch or pull has kept the branches or tags that it got",
     "partial-rebase": "a rebase failed after one of its picks",
