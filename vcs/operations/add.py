@@ -19,6 +19,7 @@ from pyvcs.operations.steps.commit_selection import (
     changes_at,
     check_confirmed,
     check_no_new_conflict,
+    narrowed,
     tracked_changes,
     unconfirmed_paths,
 )
@@ -112,11 +113,9 @@ def add(
             changes, _ = changes_at(replica, scan, paths)
         if not new_files:
             tracked = tracked_changes(scan)
-            changes = [
-                change
-                for change in changes
-                if change.path in tracked or scan.cache.tracks_subject_of(change.path)
-            ]
+            changes = narrowed(
+                changes, lambda path: path in tracked or scan.cache.tracks_subject_of(path)
+            )
         contents = choose(changes) if choose else {each.path: each.found for each in changes}
         _stage_contents(replica, scan, {**contents, **ignored})
     if not hook_variable("PYVCS_HOOK", replica.directory):

@@ -21,6 +21,7 @@ from pyvcs.refs.ref import Position
 from pyvcs.refs.stage import staged_files
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile
+from pyvcs.worktree.displaced_files import inseparable_from, pending
 from pyvcs.worktree.held_files import TiedPaths
 from pyvcs.worktree.ignored_copies import Original, originals_to_remember
 from pyvcs.worktree.skipped import Hold, SkipReason
@@ -52,6 +53,7 @@ class WatcherGuards:
         guards = *PRIVATE_CHANGES, self._copies, moved_edits
         review = Review(replica, scan, guards, is_unattended=True)
         review.apply(_deleted_together(review))
+        review.hold_replacements()
         return review
 
     def release(self, review: Review, busy: Collection[bytes]) -> Release | None:
@@ -65,10 +67,11 @@ class WatcherGuards:
         taken = self.review(replica, names).changes
         freed = [each for each in taken if each.path in busy or each.path not in review.taken]
         added = {each.path for each in freed if names & set(path_prefixes(subject_of(each.path)))}
+        added = inseparable_from(added, pending(taken))
         files = {path: staged[path] for path in added if path in staged}
         if files.keys() == added:  # Otherwise, a deletion may belong to a file that came later.
             files |= {each.path: None for each in freed if not (each.found or each.path in added)}
-        changes = tuple(change for change in freed if change.path in files)
+        changes = tuple(change for change in taken if change.path in files)
         unnamed = [change for change in taken if change.path not in added or not change.before]
         return Release(names, refs.position, changes, files, unnamed) if changes else None
 

@@ -6,14 +6,14 @@ module narrows the remaining changes down according to the paths and options tha
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import dataclass
 from enum import Enum, auto
 
 from pyvcs.conflicts.open_conflicts import conflicts_without_pointers
 from pyvcs.errors import NothingToCommit, Refused, UnconfirmedFiles
 from pyvcs.merge.conflicts.conflict import OpenConflict
-from pyvcs.merge.conflicts.names import parse_conflict_name, path_before_aside, subject_of
+from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.objects.store.tree_files import Changes
 from pyvcs.paths.path_text import in_quotes, path_argument, path_text
 from pyvcs.paths.tree_paths import (
@@ -31,6 +31,7 @@ from pyvcs.refs.stage import staged_files
 from pyvcs.replica import Replica
 from pyvcs.state.watcher import is_watched
 from pyvcs.worktree.changes import ChangedFile
+from pyvcs.worktree.displaced_files import inseparable_from, paths_before_aside, pending
 from pyvcs.worktree.skipped import GUESSES, HOW_TO_SHARE, Skipped, SkipReason, how_to_ignore
 from pyvcs.worktree.worktree import BARE_MARKERS, Worktree, belongs_to_repository
 
@@ -90,28 +91,34 @@ def select(
     scan = WorktreeScan(replica, refs.index, named, forced)
     if take is Take.NOTHING:
         return Selected(scan, {}, [], {})
-    staged = {
-        path: file
-        for path, file in staged_files(replica.store, refs).items()
-        if is_selected(path, paths) or subject_of(path) in paths
-    }
+    all_staged = staged_files(replica.store, refs)
+    staged = [path for path in all_staged if is_selected(path, paths) or subject_of(path) in paths]
     wanted = tracked_changes(scan) if take is Take.TRACKED else set()
     changes, skipped = (
         _taken_at(replica, scan, paths, staged=staged) if paths else _recordable(replica, scan)
     )
-    if take is Take.ALL:
-        return Selected(scan, staged, changes, skipped)
-    typed = set(paths).difference(matched)
-    resolved = {*typed, *(conflict.path for conflict in resolves), *_resolved_paths(replica, scan)}
-    check_no_new_conflict(changes, resolved=resolved)
-    wanted |= resolved
-    relevant = wanted.union(*map(folders_above, paths))
+    if take is not Take.ALL:
+        resolved = set(paths).difference(matched)
+        resolved.update((conflict.path for conflict in resolves), _resolved_paths(replica, scan))
+        check_no_new_conflict(changes, resolved=resolved)
+        wanted |= resolved
+        relevant = wanted.union(*map(folders_above, paths))
+        changes = narrowed(changes, lambda path: path in wanted or subject_of(path) in wanted)
+        skipped = {path: reason for path, reason in skipped.items() if path in relevant}
+    unstaged = pending(changes)
+    taken = inseparable_from([*staged, *unstaged], {**all_staged, **unstaged})
     return Selected(
-        scan,
-        staged,
-        [change for change in changes if wanted & {change.path, subject_of(change.path)}],
-        {path: reason for path, reason in skipped.items() if path in relevant},
+        scan, {path: file for path, file in all_staged.items() if path in taken}, changes, skipped
     )
+
+
+def narrowed(
+    changes: list[ChangedFile], is_chosen: Callable[[bytes], bool], staged: Changes | None = None
+) -> list[ChangedFile]:
+    """Return the changes at the chosen paths, and those that a commit of these paths needs."""
+    by_path = {**(staged or {}), **pending(changes)}
+    paths = inseparable_from(list(filter(is_chosen, by_path)), by_path)
+    return [change for change in changes if change.path in paths]
 
 
 def _recordable(replica: Replica, scan: WorktreeScan) -> Selection:
@@ -155,13 +162,12 @@ def moved_aside(scan: WorktreeScan, resolved: Collection[bytes]) -> Iterator[byt
     `plan (aside 3f2a9c1e00)/monday`. A commit without the new path would delete that file.
     """
     for path, change in scan.changes.items():
-        for aside in (path, *folders_above(path)):
-            if former := path_before_aside(aside):
-                other = scan.changes.get(former + path.removeprefix(aside))
-                # Anyone can send a file with such a name, which must not publish an untracked one.
-                has_moved_back = change.found is None and former in resolved
-                if other and (other.before or has_moved_back):
-                    yield from (other.path, path)
+        for former, old_path in paths_before_aside(path):
+            other = scan.changes.get(old_path)
+            # Anyone can send a file with such a name, which must not publish an untracked one.
+            has_moved_back = change.found is None and former in resolved
+            if other and (other.before or has_moved_back):
+                yield from (other.path, path)
 
 
 def check_no_new_conflict(changes: Iterable[ChangedFile], *, resolved: Collection[bytes]) -> None:
@@ -272,7 +278,9 @@ def changes_at(replica: Replica, scan: WorktreeScan, paths: Collection[bytes]) -
     def is_chosen(path: bytes) -> bool:
         return is_selected(path, all_spellings) or subject_of(path) in all_spellings
 
-    chosen = [change for change in changes if not paths or is_chosen(change.path)]
+    chosen = changes
+    if paths:
+        chosen = narrowed(changes, is_chosen, staged_files(replica.store, replica.refs))
     # A file in a large folder can be committed by name, but not one in a folder the scan skips.
     new = [path for path in paths if not scan.is_committed(path)]
     above = with_folders(new).intersection(worktree.skipped)
