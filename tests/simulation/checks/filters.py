@@ -30,7 +30,7 @@ from simulation.versions import State, Versions, ancestors
 from simulation.world import World
 from support.stored_bytes import files_with
 
-_SET_ASIDE = ".pyvcs/set-aside"
+_SET_ASIDE = "set-aside"
 
 
 class _Content(NamedTuple):
@@ -178,9 +178,13 @@ def check_set_aside(world: World, name: str, before: State, leaks: Leaks) -> Non
 
     sent = on_any(world.model.offered).union(*map(on_any, world.model.named.values()))
     only_here = dropped_from(commits_in(world, before)) - dropped_from(sent)
-    aside = {file.read_text() for file in Path(name, _SET_ASIDE).glob("*/*")}
+    aside = {file.read_text() for file in _repository_folder(name).glob(f"{_SET_ASIDE}/*/*")}
     if lost := only_here - aside - {file.text for file in before.private.values()}:
         world.fault("lost-edit", f"filter did not set aside {min(lost)}")
+
+
+def _repository_folder(name: str) -> Path:
+    return Path(name, ".pyvcs") if Path(name, ".pyvcs").is_dir() else Path(name)
 
 
 # -- what goes -----------------------------------------------------------------------------------
@@ -188,10 +192,10 @@ def check_set_aside(world: World, name: str, before: State, leaks: Leaks) -> Non
 
 def check_secrets_are_gone(world: World, name: str) -> None:
     """Check that no file of a repository or folder remote has a secret that it has filtered."""
-    folder = Path(name, ".pyvcs") if Path(name, ".pyvcs").is_dir() else Path(name)
+    folder = _repository_folder(name)
     for leak in sorted(world.model.filtered[name]):
         found = (folder / file for file in files_with(folder, leak.secret.encode()))
-        if kept := [str(file) for file in found if not file.is_relative_to(Path(name, _SET_ASIDE))]:
+        if kept := [str(file) for file in found if not file.is_relative_to(folder / _SET_ASIDE)]:
             world.fault("not-filtered", f"{leak.secret} is in {kept}")
 
 
