@@ -59,8 +59,8 @@ class Axis:
 def ratios(results: str) -> dict[str, list[Bar]]:
     """Return the bars for the text of RESULTS.md, by the headings of the chart.
 
-    A row of a use gets a bar for each peer. Any other row gets one for its first peer, which is
-    git if git takes part. A comparison of pyvcs with itself gets none.
+    A row of a use gets a bar for each peer. Any other row gets one for git, or else for its
+    first peer. A comparison of pyvcs with itself gets none.
     """
     sections: dict[str, list[Bar]] = {heading: [] for heading in (*USES, OTHER_WORK)}
     for row in ROW.finditer(results):
@@ -74,7 +74,7 @@ def ratios(results: str) -> dict[str, list[Bar]]:
         if use:
             sections[use] += bars
         else:
-            sections[OTHER_WORK] += bars[:1]
+            sections[OTHER_WORK] += [bar for bar in bars if bar.peer == "git"] or bars[:1]
     sections[OTHER_WORK].sort(key=lambda bar: bar.ratio)
     return sections
 
