@@ -6,10 +6,10 @@ The readers of all formats return this tree, and `write_document` writes a merge
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any, NamedTuple
 
-from pyvcs.merge.json.value import Json
+from pyvcs.merge.json.value import Json, members_of
 
 COMMENT_AFTER_ITEM = re.compile(r"[ \t]*+,?+[ \t]*+#[^\n]*+|")
 """The end of a member between brackets in TOML and YAML: its comment, if it has one."""
@@ -64,6 +64,12 @@ class Node(NamedTuple):
         """The members of a container, in the order of `value`."""
         layout = self.content(self) if callable(self.content) else self.content
         return Members(layout or Layout((), ()), self)
+
+    def members_by_step(self) -> Iterator[tuple[str | int, Member]]:
+        """Yield the members with their keys or indices. A value that is no container has none."""
+        if isinstance(self.value, dict | list):
+            for (step, _), member in zip(members_of(self.value), self.members, strict=True):
+                yield step, member
 
 
 class Shape(NamedTuple):

@@ -24,7 +24,6 @@ from pyvcs.merge.documents.document import Document, with_parts
 from pyvcs.merge.documents.node import Node
 from pyvcs.merge.documents.write_document import EditedPart
 from pyvcs.merge.json.equality import canonical_text
-from pyvcs.merge.json.value import members_of
 
 _TAG_AND_ANCHOR = re.compile(r"(?:(?:(?P<tag>!\S*)|(?P<anchor>&\S+))\s+)*", re.ASCII)
 
@@ -78,19 +77,13 @@ def _only_in(node: Node, other: Node | None, key: str | None = None) -> Iterator
     if other and _text(other) == _text(node):
         return
     yield _Found(key, node)
-    others = dict(_members(other)) if other else {}
+    others = {step: member.node for step, member in other.members_by_step()} if other else {}
     items = {_text(item) for step, item in others.items() if isinstance(step, int)}
-    for step, member in _members(node):
+    for step, member in node.members_by_step():
         if isinstance(step, str):
-            yield from _only_in(member, others.get(step), step)
-        elif _text(member) not in items:
-            yield from _only_in(member, None)
-
-
-def _members(node: Node) -> Iterator[tuple[str | int, Node]]:
-    if isinstance(node.value, dict | list):
-        for (step, _), member in zip(members_of(node.value), node.members, strict=True):
-            yield step, member.node
+            yield from _only_in(member.node, others.get(step), step)
+        elif _text(member.node) not in items:
+            yield from _only_in(member.node, None)
 
 
 def _text(node: Node) -> str:

@@ -153,9 +153,7 @@ class _Anchors:
             path, node = rest.pop()
             if anchor := self._by_span.get((node.start, node.end)):
                 places.append((path, anchor, not is_alias(node.value)))
-            if isinstance(node.value, (dict, list)):
-                members = zip(members_of(node.value), node.members, strict=True)
-                rest += [((*path, step), member.node) for (step, _), member in members]
+            rest += [((*path, step), member.node) for step, member in node.members_by_step()]
         return places
 
 

@@ -14,7 +14,6 @@ from typing import NamedTuple
 from pyvcs.merge.documents.document import Document, with_parts
 from pyvcs.merge.documents.node import Member, Node
 from pyvcs.merge.documents.write_document import EditedPart
-from pyvcs.merge.json.value import members_of
 
 _NEEDS_ITS_CONTEXT = re.compile(r"""\n|^[^"'].*[,\[\]{}]""")
 """Text that depends on its indentation, or that can't stand between brackets."""
@@ -46,8 +45,8 @@ def _requoted(written: Node, original: Original) -> Iterator[EditedPart]:
             return
         if isinstance(inside.value, str):
             yield from _spelled(text, inside.value, written.text, written.start, written.end)
-        inside = {step: Original.of(member) for step, member in _members(inside)}
-    for step, member in _members(written):
+        inside = {step: Original.of(member) for step, member in inside.members_by_step()}
+    for step, member in written.members_by_step():
         if isinstance(step, str):
             yield from _spelled(
                 inside[step].label, step, written.text, member.start, member.label_end
@@ -62,8 +61,3 @@ def _spelled(wanted: str, value: str, text: str, start: int, end: int) -> Iterat
     is_quoted = any(each.endswith(("'", '"')) for each in spellings - {value})
     if value in spellings and is_quoted and not _NEEDS_ITS_CONTEXT.search(wanted):
         yield EditedPart(start, end, wanted, value)
-
-
-def _members(node: Node) -> Iterator[tuple[str | int, Member]]:
-    if isinstance(node.value, dict | list):
-        yield from zip((step for step, _ in members_of(node.value)), node.members, strict=True)
