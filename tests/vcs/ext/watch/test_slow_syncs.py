@@ -90,10 +90,12 @@ def test_a_remote_that_you_give_up_meanwhile_gets_no_later_commit(
     assert ("private" in ann.run("-C", "../hub", "log", "main").out) == is_sent
 
 
-# The simulation lets these two syncs fail: see `may_fail`. They must do no harm.
+# The simulation lets these two syncs fail: see `may_fail`. Until they are fixed, they must at least
+# do no harm.
 
 
-def test_two_syncs_that_resume_one_download_lose_nothing(ann: Terminal) -> None:
+def resume_one_download_twice(ann: Terminal) -> None:
+    """Let two overlapping syncs of Bob resume a download that has all objects."""
     ann.run("clone", "../hub", "../bob")
     ann.commit("more", {"soup": "leek\nsalt\n"})
     open_bob = partial(Replica.open, ann.folder.parent / "bob")
@@ -106,21 +108,51 @@ def test_two_syncs_that_resume_one_download_lose_nothing(ann: Terminal) -> None:
     with Replica.open(ann.folder) as there, open_bob() as slow, open_bob() as fast:
         with pytest.raises(ConnectionLost):
             run_over(fast, BreakingWire(there))
-        with suppress(ObjectsLacking):  # The first to end takes the download of the other.
-            run_over(slow, SlowWire(there, lambda: run_session(fast, there)))
-        with open_bob() as bob:
-            assert bob.refs.tips == there.refs.tips
-            run_session(bob, there)
+        run_over(slow, SlowWire(there, lambda: run_session(fast, there)))
+        assert slow.refs.tips == there.refs.tips
+
+
+@pytest.mark.xfail(
+    raises=ObjectsLacking, strict=True, reason="the first to end takes the other's download away"
+)
+def test_two_syncs_resume_a_download_that_has_all_objects(ann: Terminal) -> None:
+    resume_one_download_twice(ann)
+
+
+def test_two_syncs_that_resume_one_download_lose_nothing(ann: Terminal) -> None:
+    with suppress(ObjectsLacking):
+        resume_one_download_twice(ann)
+    with Replica.open(ann.folder) as there, Replica.open(ann.folder.parent / "bob") as bob:
+        assert bob.refs.tips == there.refs.tips
+        run_session(bob, there)
     ann.run("-C", "../bob", "fsck")
+
+
+def sync_across_a_filter(ann: Terminal, ben: Terminal) -> None:
+    """Let Ben filter while he syncs with Ann."""
+    ann.commit("more", {"soup": "leek\n"})
+    with Replica.open(ann.folder) as there, Replica.open(ben.folder) as here:
+        run_over(here, SlowWire(there, lambda: run_filter(ben, "--text", texts=SECRET)))
+
+
+@pytest.mark.xfail(
+    raises=ObjectsLacking, strict=True, reason="it blames damage, and advises `pyvcs fsck`"
+)
+def test_a_sync_that_spans_a_filter_names_the_filter(tmp_path: Path) -> None:
+    team = leaking_team(tmp_path)
+    with pytest.raises(FilterMismatch):
+        sync_across_a_filter(team.ann, team.ben)
 
 
 def test_a_sync_that_spans_a_filter_brings_nothing_back(tmp_path: Path) -> None:
     team = leaking_team(tmp_path)
-    team.ann.commit("more", {"soup": "leek\n"})
-    with Replica.open(team.ann.folder) as ann:
-        with Replica.open(team.ben.folder) as ben, pytest.raises((ObjectsLacking, FilterMismatch)):
-            run_over(ben, SlowWire(ann, lambda: run_filter(team.ben, "--text", texts=SECRET)))
-        with Replica.open(team.ben.folder) as ben, pytest.raises(FilterMismatch):
-            run_session(ben, ann)
+    with pytest.raises((ObjectsLacking, FilterMismatch)):
+        sync_across_a_filter(team.ann, team.ben)
+    with (
+        Replica.open(team.ann.folder) as ann,
+        Replica.open(team.ben.folder) as ben,
+        pytest.raises(FilterMismatch),
+    ):
+        run_session(ben, ann)
     team.ben.run("fsck")
     assert not own_files_with(team.ben)
