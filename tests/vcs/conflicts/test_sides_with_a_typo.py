@@ -16,7 +16,7 @@ FILES = {
 }
 
 
-def take_stored(path: str, base: bytes, ours: bytes, theirs: bytes) -> None:
+def take_stored(path: str, base: bytes, ours: bytes, theirs: bytes) -> bytes:
     repository = Repository.in_memory()
     start = repository.save({path: base}, "Start", author=ANN).merged
     for version in (ours, theirs):
@@ -24,10 +24,11 @@ def take_stored(path: str, base: bytes, ours: bytes, theirs: bytes) -> None:
     [conflict] = repository.conflicts()
     [side] = (side for side in conflict.sides if b"11" in side.value)
     repository.resolve(conflict, side=side, author=ANN)
+    return repository.read_bytes(path)
 
 
-def take_loose(path: str, base: bytes, ours: bytes, theirs: bytes) -> None:
-    merge_file(path, base=base, ours=ours, theirs=theirs).take("ours")
+def take_loose(path: str, base: bytes, ours: bytes, theirs: bytes) -> bytes:
+    return merge_file(path, base=base, ours=ours, theirs=theirs).take("ours")
 
 
 @pytest.mark.parametrize("take", [take_stored, take_loose])
@@ -49,4 +50,5 @@ def test_the_side_is_refused(take, path: str, typo: str, *, deletes: bool) -> No
 @pytest.mark.parametrize("take", [take_stored, take_loose])
 def test_a_template_is_plain_text(take) -> None:
     base = b"{{- if .Values.on }}\na: 10\nb: 20\n{{- end }}\n"
-    take("a.yaml", base, base.replace(b"10", b"11"), base.replace(b"20", b"21"))
+    ours = base.replace(b"10", b"11")
+    assert take("a.yaml", base, ours, base.replace(b"20", b"21")) == ours
