@@ -42,6 +42,11 @@ class _Found(NamedTuple):
     node: Node
 
     @property
+    def place(self) -> tuple[str | None, bool]:
+        """The part of the `identity` that is quick to find: the key, and if it is a container."""
+        return self.key, isinstance(self.node.value, dict | list)
+
+    @property
     def identity(self) -> tuple[str | None, str]:
         return self.key, canonical_text(self.node.value)
 
@@ -61,11 +66,14 @@ def with_spellings_kept(
     for content in like:
         with suppress(InvalidDocument):
             candidates += _only_in(old.read_like(content, parsed).node(old.style), before)
+    changed = list(_only_in(after, before))
+    # To compare a container means to visit all its values, so we do it only where it can matter.
+    in_doubt = {it.place for it in candidates + changed if any(_spelling(it.node, written))}
     sources: dict[tuple[str | None, str], set[_Spelling]] = defaultdict(set)
-    for source in candidates:
+    for source in (it for it in candidates if it.place in in_doubt):
         sources[source.identity].add(_spelling(source.node, written))
     parts = []
-    for new in _only_in(after, before):
+    for new in (it for it in changed if it.place in in_doubt):
         spellings = sources.get(new.identity)
         if spellings and _spelling(new.node, written) not in spellings:
             parts.append(_respelled(new.node, spellings, written))
