@@ -252,3 +252,21 @@ def test_a_card_may_have_values_that_json_lacks():
     versions = moved_apart({"day": date(2027, 1, 8), "tags": {"red"}, 7: (1, 2)}, JAM)
     with pytest.raises(Refused, match="has moved"):
         in_one_call(as_values, versions, ("ours", "theirs"))
+
+
+def test_the_advice_about_a_card_that_is_in_no_list_is_to_put_it_back(tmp_path):
+    """Two people have resolved both conflicts, with opposite sides."""
+    ann, save = saving(tmp_path / "ann", MOVED["moved and edited"])
+    ours = save(on_conflict="store").ours.id
+    bob = Repository.clone(str(tmp_path / "ann"), tmp_path / "bob")
+    bob.config.set("user.name", "Bob")
+    bob.config.set("user.email", "bob@example.org")
+    for repository, takes_ours in ((ann, True), (bob, False)):
+        for conflict in repository.conflicts():
+            [side] = (each for each in conflict.sides if (each.commit == ours) == takes_ours)
+            repository.resolve(conflict, side=side)
+    bob.sync()
+    listed = Terminal(tmp_path / "bob").run("conflicts", check=False).out
+    assert listed.count("if the file lacks the value that you want, put it back") == 2
+    assert '"text":"tea","cups":1' in listed
+    assert '"text":"tea","cups":3' in listed
