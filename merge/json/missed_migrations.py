@@ -179,17 +179,26 @@ def _migration(
     base: Mapping[Any, Json], side: Mapping[Any, Json], other: Mapping[Any, Json]
 ) -> tuple[set[_Field], set[_Field], set[_TypedField]]:
     """Return the fields that only `side` gave to all entries, took from all, and retyped in all."""
+    edited = [
+        name
+        for name in base.keys() & side.keys() & other.keys()
+        if base[name] is not side[name]
+        if isinstance(side[name], dict) and base[name] != side[name]
+    ]
+    if len(edited) < 2:  # A change of one entry says nothing about the others.
+        return set(), set(), set()
     gains: Counter[_Field] = Counter()
     losses: Counter[_Field] = Counter()
     retyped: Counter[_TypedField] = Counter()
-    for name in base.keys() & side.keys() & other.keys():
-        is_shared = base[name] is side[name]
-        if not is_shared and isinstance(side[name], dict) and base[name] != side[name]:
-            old, new, others = (_types(version[name]) for version in (base, side, other))
-            gains.update(new.keys() - old.keys() - others.keys())
-            losses.update((old.keys() & others.keys()) - new.keys())
-            lost_types = (old.items() & others.items()) - new.items()
-            retyped.update((field, was) for field, was in lost_types if was and new.get(field))
+    for name in edited:
+        old, new = _types(base[name]), _types(side[name])
+        if old == new:  # Most edits change only values.
+            continue
+        others = _types(other[name])
+        gains.update(new.keys() - old.keys() - others.keys())
+        losses.update((old.keys() & others.keys()) - new.keys())
+        lost_types = (old.items() & others.items()) - new.items()
+        retyped.update((field, was) for field, was in lost_types if was and new.get(field))
     given, taken = ({field for field, n in each.items() if n > 1} for each in (gains, losses))
     old_types = {each for each, n in retyped.items() if n > 1}
     # A field that had several types may allow them all, as `environment` does in a Compose file.

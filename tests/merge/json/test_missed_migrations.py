@@ -10,6 +10,8 @@ import pytest
 from pyvcs.errors import Unresolved
 from pyvcs.merge import Assumption, merge_file, merge_json
 from pyvcs.merge.heads.virtual_bases import merge_commits
+from pyvcs.merge.json.missed_migrations import missed_migrations
+from support.counted_work import counted_calls
 from support.generators.pasts import Past
 
 OLD, NEW = {"price": 1}, {"price": 1, "tax": 2}
@@ -188,3 +190,13 @@ def test_a_new_entry_with_the_old_type_needs_a_review(old: Any, new: Any, name: 
 def test_other_changes_of_type_are_no_migration(base: Any, ours: Any, added: Any) -> None:
     old, new, more = (plans(*({"by": v} for v in each)) for each in (base, ours, [*base, added]))
     assert missed(old, new, more) == []
+
+
+@pytest.mark.parametrize(("edits", "most_listed"), [(1, 0), (2, 4), (5, 10)])
+def test_edits_of_values_need_little_search_for_a_migration(edits: int, most_listed: int) -> None:
+    base = plans(*[OLD] * 5)
+    edited = base | plans(*[{"price": 2}] * edits)
+    with counted_calls() as calls:
+        assert missed_migrations(base, edited, base | {"new": OLD}) == {}
+    assert calls["_migration"] == 1
+    assert calls["_types"] <= most_listed
