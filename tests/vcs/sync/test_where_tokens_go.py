@@ -319,6 +319,25 @@ def test_a_token_of_a_repository_does_not_follow_a_global_url(ann: Terminal) -> 
         assert token_for(replica, parse_remote(url), None) == TOKEN
 
 
+def test_a_clone_has_its_own_origin_beside_a_global_one(
+    ann: Terminal, ours: Listener, stranger: Listener
+) -> None:
+    ann.run("config", "--global", "remote.origin.url", ours.url)
+    ann.run("config", "--global", "remote.origin.token", TOKEN)
+    ann.run("clone", ".", "../copy")
+    ann.commit("more", {"soup": "leek\nsalt\n"})
+    ann.run("-C", "../copy", "pull")
+    assert ann.read("../copy/soup") == "leek\nsalt\n"
+    assert ann.run("config", "remote.origin.url").out.strip() == ours.url
+    assert not ours.was_asked.is_set()
+
+    for server in (stranger, ours):
+        ann.run("clone", server.url, "../other", check=False)
+        assert server.was_asked.is_set()
+    assert ours.has_token
+    assert not stranger.has_token
+
+
 def test_a_token_that_another_process_has_set_stays_behind(tmp_path: Path) -> None:
     config = Replica.init(tmp_path / "app").config
     config.set("remote.origin.url", "https://example.org/")
