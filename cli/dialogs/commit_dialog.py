@@ -39,7 +39,7 @@ class CommitDialog:
         """Return the message, after the hook commit-msg. Warns of what is skipped."""
         self.plan = plan
         ignore_file = self.replica.worktree.ignore_file()
-        for warning in skipped_warnings(plan.selection.skipped, ignore_file):
+        for warning in skipped_warnings(plan.selection.skipped, ignore_file, plan.selection.advice):
             self.replica.warn(warning)
         if self.text is None:
             self.text = self._ask(options, plan)

@@ -92,7 +92,7 @@ def add(
             f"only one version has the file {in_quotes(min(ignored))}, so you can't select a part",
             hint="leave out --pointer",
         )
-    changes, skipped = changes_at(replica, scan, paths)
+    changes, skipped, _ = changes_at(replica, scan, paths)
     check_no_new_conflict(changes, resolved=in_conflict)
     if new_files:
         check_confirmed(replica, paths, named, skipped, staging=True)
@@ -110,7 +110,7 @@ def add(
             resolved = resolve(replica, *sorted(in_conflict)).done
         if links or in_conflict:
             scan = WorktreeScan(replica, replica.refs.index, named, forced)
-            changes, _ = changes_at(replica, scan, paths)
+            changes = changes_at(replica, scan, paths).changes
         if not new_files:
             tracked = tracked_changes(scan)
             changes = narrowed(

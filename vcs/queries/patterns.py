@@ -61,7 +61,7 @@ def expand_to_record(
     if not pathspec.patterns:
         return list(paths)
     index = replica.refs.index
-    changes, skipped = taken_changes(replica, WorktreeScan(replica, index))
+    changes, skipped, _ = taken_changes(replica, WorktreeScan(replica, index))
     files = set(_files_in(replica, (index, *commits)))
     if new_files:
         files.update(skipped, (change.path for change in changes))

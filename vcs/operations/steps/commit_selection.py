@@ -6,7 +6,7 @@ module narrows the remaining changes down according to the paths and options tha
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from enum import Enum, auto
 
@@ -55,13 +55,14 @@ class Take(Enum):
 class Selected:
     """The contents of a commit: the `staged` files, plus `changes` from the working tree.
 
-    `skipped` lists the paths that were left out, each with the reason.
+    `skipped` lists the paths that were left out, each with the reason. Some have `advice`.
     """
 
     scan: WorktreeScan
     staged: Changes
     changes: list[ChangedFile]
     skipped: Skipped
+    advice: Mapping[bytes, str]
 
 
 def select(
@@ -90,11 +91,11 @@ def select(
         return Selected(scan, {}, *_taken_at(replica, scan, paths, staged=()))
     scan = WorktreeScan(replica, refs.index, named, forced)
     if take is Take.NOTHING:
-        return Selected(scan, {}, [], {})
+        return Selected(scan, {}, [], {}, {})
     all_staged = staged_files(replica.store, refs)
     staged = [path for path in all_staged if is_selected(path, paths) or subject_of(path) in paths]
     wanted = tracked_changes(scan) if take is Take.TRACKED else set()
-    changes, skipped = (
+    changes, skipped, advice = (
         _taken_at(replica, scan, paths, staged=staged) if paths else _recordable(replica, scan)
     )
     if take is not Take.ALL:
@@ -107,9 +108,8 @@ def select(
         skipped = {path: reason for path, reason in skipped.items() if path in relevant}
     unstaged = pending(changes)
     taken = inseparable_from([*staged, *unstaged], {**all_staged, **unstaged})
-    return Selected(
-        scan, {path: file for path, file in all_staged.items() if path in taken}, changes, skipped
-    )
+    staged_and_taken = {path: file for path, file in all_staged.items() if path in taken}
+    return Selected(scan, staged_and_taken, changes, skipped, advice)
 
 
 def narrowed(
@@ -128,8 +128,7 @@ def _recordable(replica: Replica, scan: WorktreeScan) -> Selection:
     # Most commits are not in a watched folder, and needn't load these guards.
     from pyvcs.operations.steps.private_changes import PRIVATE_CHANGES
 
-    review = Review(replica, scan, PRIVATE_CHANGES)
-    return Selection(review.changes, review.skipped)
+    return Review(replica, scan, PRIVATE_CHANGES).selection
 
 
 def tracked_changes(scan: WorktreeScan) -> set[bytes]:
@@ -271,7 +270,7 @@ def _taken_at(
 
 def changes_at(replica: Replica, scan: WorktreeScan, paths: Collection[bytes]) -> Selection:
     """Return the changes to commit and the skipped files under `paths`, which need not exist."""
-    changes, skipped = _recordable(replica, scan)
+    changes, skipped, advice = _recordable(replica, scan)
     worktree = scan.worktree
     all_spellings = {*paths, *_case_renames(worktree, changes, paths)}
 
@@ -289,7 +288,7 @@ def changes_at(replica: Replica, scan: WorktreeScan, paths: Collection[bytes]) -
         for path, reason in skipped.items()
         if is_selected(path, paths) or path in above
     }
-    return Selection(chosen, skipped_here)
+    return Selection(chosen, skipped_here, advice)
 
 
 def _case_renames(
@@ -316,6 +315,7 @@ def _without_earlier_edits(refs: Refs, selection: Selection) -> Selection:
     return Selection(
         [change for change in selection.changes if change.path not in earlier],
         {path: reason for path, reason in selection.skipped.items() if path not in earlier},
+        selection.advice,
     )
 
 

@@ -101,7 +101,7 @@ def check_nothing_edited(replica: Replica) -> None:
     """
     refs = replica.refs
     if refs.merging is None and replica.has_worktree:  # Later edits were made for the rebase.
-        changes, _ = taken_changes(replica, WorktreeScan(replica, refs.position.commit))
+        changes = taken_changes(replica, WorktreeScan(replica, refs.position.commit)).changes
         if edited := sorted(change.path for change in changes if change.before):
             raise WouldOverwrite(
                 "this has to stop halfway, where uncommitted changes could get into a commit:"
@@ -112,7 +112,7 @@ def check_nothing_edited(replica: Replica) -> None:
 
 def edited_paths(replica: Replica, scan: WorktreeScan) -> frozenset[bytes]:
     """Return the paths with uncommitted changes, so that a merge can omit them from its commit."""
-    changes, skipped = taken_changes(replica, scan)
+    changes, skipped, _ = taken_changes(replica, scan)
     return frozenset(change.path for change in changes).union(skipped)
 
 

@@ -106,6 +106,20 @@ def test_new_files_wait_edits_sync_and_status_says_why(
     assert has_plan == path.startswith("notes/")
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("command", ["commit -A -m new", "commit -A -m new notes"])
+def test_a_commit_by_hand_names_the_conflict_of_an_ignore_file(ann: Terminal, command: str) -> None:
+    ann.commit("rules", {".pyvcsignore": RULES})
+    ann.run("watch", "--once", "--every", "0.01")
+    get_a_conflict(ann, ".pyvcsignore")
+    ann.write("notes/tax.pdf", "new\n")
+
+    said = ann.run(*command.split(), check=False).err
+    assert ".pyvcsignore has a conflict" in said
+    assert "UTF-8" not in said
+    assert ann.run("cat", "main:notes/tax.pdf", check=False).code
+
+
 def test_a_running_watcher_waits_until_the_file_is_repaired(ann: Terminal) -> None:
     committer = AutoCommitter()
 
