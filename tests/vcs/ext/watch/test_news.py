@@ -586,3 +586,22 @@ def test_rc6_and_this_release_converge(there: Terminal, tmp_path: Path, old_name
         if new is here:  # It polls, without a scan, and without asking for news again.
             wait_until(lambda: watcher.letters().rpartition("s")[2].count("y") > 5, "polls")
             assert len(logins(there)) <= 3
+
+
+@pytest.mark.parametrize("options", [(), ("--pull",)])
+@pytest.mark.parametrize("has_history", [True, False])
+def test_the_first_contact_shows_what_ssh_says_and_its_login_serves_the_syncs(
+    there: Terminal, capfd: pytest.CaptureFixture[str], options: tuple[str, ...], has_history: bool
+) -> None:
+    there.folder.with_name("ssh").write_text(SSH.replace("exec", "echo touch the key >&2; exec"))
+    if has_history:
+        here = clone(there)
+        here.run("remote", "remove", "origin")
+    else:
+        here = there.at(there.folder.with_name("here"))
+        here.environ = dict(there.environ)
+    with resting(here, *options, "nas:there"):
+        there.commit("more", {"more.txt": "more\n"})
+        wait_until((here.folder / "more.txt").exists, "the commit")
+        assert len(logins(there)) == 2  # The other one waits for news.
+    assert capfd.readouterr().err.count("touch the key") == 1

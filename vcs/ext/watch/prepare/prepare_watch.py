@@ -52,6 +52,7 @@ from pyvcs.sync.clone import choose_branch
 from pyvcs.sync.connect import probe
 from pyvcs.sync.connection import ConnectOptions
 from pyvcs.sync.guards.receivers import watched_remotes
+from pyvcs.sync.peer.transports.pipe import KeptPipes
 from pyvcs.worktree.ignore_rules import EXCLUDE_KEY
 
 LITTER = b"""\
@@ -105,6 +106,7 @@ def prepare_watch(
     machines: Sequence[Ssh] = (),
     allow_unrelated: bool = False,
     confirm: Callable[[str], bool] = lambda _question: False,
+    pipes: KeptPipes | None = None,
     progress: Progress = quiet,
 ) -> WatchedFolder:
     """Create what the folder `path` needs to stay in sync with `remote`, as `pyvcs watch` does.
@@ -119,6 +121,7 @@ def prepare_watch(
 
     `machines` are folders that sync directly, this one among them: see machines.py.
     Without an address, the repository must exist, because `path` may be an empty mount point.
+    `pipes` keeps an ssh login to `remote` open for the watcher.
 
     Raises NotARepository or Refused for an address that can't be used, and the errors of `sync`.
     Also raises Refused if the repository only pulls, and for a home folder without ignore rules.
@@ -135,7 +138,7 @@ def prepare_watch(
         if is_first_run:
             check_home_has_ignore_file(root)
         _ignore_litter(replica)
-        options = ConnectOptions(allow_unrelated=allow_unrelated)
+        options = _first_options(remote, pipes, allow_unrelated=allow_unrelated)
         name = None
         if remote is not None:
             try:
@@ -165,6 +168,14 @@ def prepare_watch(
         return WatchedFolder(root, name, tuple(notes))
 
 
+def _first_options(
+    remote: Remote | None, pipes: KeptPipes | None, *, allow_unrelated: bool
+) -> ConnectOptions:
+    """Return the options for a first contact. With `pipes`, git would act as for a watcher."""
+    kept = pipes if isinstance(remote, Ssh) else None
+    return ConnectOptions(allow_unrelated=allow_unrelated, pipes=kept)
+
+
 def _keep_others_out(replica: Replica, notes: list[str], *, may_receive: bool) -> None:
     """Close a folder that we fill, or that is closed elsewhere. Say so if it stays open to all."""
     worktree = replica.worktree
@@ -185,6 +196,7 @@ def prepare_pull(
     remote: Remote,
     *,
     allow_unrelated: bool = False,
+    pipes: KeptPipes | None = None,
     progress: Progress = quiet,
 ) -> WatchedFolder:
     """Create what the folder `path` needs to pull from `remote`: a repository, and a remote.
@@ -199,7 +211,7 @@ def prepare_pull(
         replica.progress = progress
         replica.warn = Reporter(root).warn
         remote = identify_remote(replica, remote)
-        options = ConnectOptions(allow_unrelated=allow_unrelated)
+        options = _first_options(remote, pipes, allow_unrelated=allow_unrelated)
         if not replica.refs.tips:
             choose_branch(replica, receive_all(replica, remote, options, notes))
             update_worktree(replica, ConflictPolicy.STOP, hold=True)
