@@ -56,7 +56,7 @@ class SlowSync:
         self.may_fail = False
         """Whether it may leave its work to the next sync, because objects were taken from it.
 
-        Both causes are known bugs, with an xfail in tests/vcs/ext/watch/test_slow_syncs.py.
+        tests/vcs/ext/watch/test_slow_syncs.py has the exact result for both causes.
         """
         self.began_before_stopping = False
         """Whether it had read its settings before its replica began to stop at conflicts."""

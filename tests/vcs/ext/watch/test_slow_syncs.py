@@ -90,8 +90,7 @@ def test_a_remote_that_you_give_up_meanwhile_gets_no_later_commit(
     assert ("private" in ann.run("-C", "../hub", "log", "main").out) == is_sent
 
 
-# The simulation lets these two syncs fail: see `may_fail`. Until they are fixed, they must at least
-# do no harm.
+# The simulation lets these two syncs fail (see `may_fail`), so only these tests check their result.
 
 
 def resume_one_download_twice(ann: Terminal) -> None:
@@ -112,9 +111,6 @@ def resume_one_download_twice(ann: Terminal) -> None:
         assert slow.refs.tips == there.refs.tips
 
 
-@pytest.mark.xfail(
-    raises=ObjectsLacking, strict=True, reason="the first to end takes the other's download away"
-)
 def test_two_syncs_resume_a_download_that_has_all_objects(ann: Terminal) -> None:
     resume_one_download_twice(ann)
 
@@ -135,9 +131,6 @@ def sync_across_a_filter(ann: Terminal, ben: Terminal) -> None:
         run_over(here, SlowWire(there, lambda: run_filter(ben, "--text", texts=SECRET)))
 
 
-@pytest.mark.xfail(
-    raises=ObjectsLacking, strict=True, reason="it blames damage, and advises `pyvcs fsck`"
-)
 def test_a_sync_that_spans_a_filter_names_the_filter(tmp_path: Path) -> None:
     team = leaking_team(tmp_path)
     with pytest.raises(FilterMismatch):
