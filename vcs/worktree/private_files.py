@@ -62,8 +62,16 @@ def private_among(worktree: Worktree, paths: Iterable[bytes], usual: int = EVERY
     prefixes = _with_folders(paths)
     if not is_own_home(worktree.root):  # On another machine, it may have a `public_html`.
         prefixes.add(b"")
-    found = {path: _unless_usual(worktree, path, stat.S_IROTH) for path in prefixes}
-    return [path for path, each in found.items() if each and is_closed(each, usual)]
+    return [path for path in prefixes if _is_closed_at(worktree, path, usual)]
+
+
+def _is_closed_at(worktree: Worktree, path: bytes, usual: int) -> bool:
+    """Ask `is_closed` about a path. If its mode admits everyone, its access list doesn't count."""
+    try:
+        status = os.lstat(absolute := worktree.absolute(path))
+    except OSError:
+        return False
+    return not status.st_mode & stat.S_IRWXO and is_closed(Permissions.of(absolute, status), usual)
 
 
 def _with_folders(paths: Iterable[bytes]) -> set[bytes]:
