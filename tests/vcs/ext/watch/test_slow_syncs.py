@@ -15,6 +15,7 @@ from pyvcs.ext.watch.background import new_gossip
 from pyvcs.ext.watch.gossip import Gossip
 from pyvcs.replica import Replica
 from pyvcs.sync.peer.transports import open_url
+from pyvcs.sync.transfer.quarantine import ObjectReceiver
 from support.leaks import SECRET, leaking_team, own_files_with, run_filter
 from support.replication.exchanges import run_over
 from support.replication.wires import Wire, run_session
@@ -135,6 +136,24 @@ def test_a_sync_that_spans_a_filter_names_the_filter(tmp_path: Path) -> None:
     team = leaking_team(tmp_path)
     with pytest.raises(FilterMismatch):
         sync_across_a_filter(team.ann, team.ben)
+
+
+def test_a_hub_that_is_filtered_during_a_push_names_the_filter(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    team = leaking_team(tmp_path)
+    team.ann.commit("more", {"soup": f"leek\n{SECRET}\n"})
+    add = ObjectReceiver.add
+
+    def filter_first(receiver: ObjectReceiver, block: bytes) -> None:
+        monkeypatch.setattr(ObjectReceiver, "add", add)
+        run_filter(team.hub, "--text", texts=SECRET)
+        receiver.add(block)
+
+    monkeypatch.setattr(ObjectReceiver, "add", filter_first)
+    assert "`pyvcs filter` has rewritten" in team.ann.run("sync", check=False).err
+    assert "pyvcs filter --like origin" in team.ann.run("sync", check=False).err
+    assert not own_files_with(team.hub)
 
 
 def test_a_sync_that_spans_a_filter_brings_nothing_back(tmp_path: Path) -> None:
