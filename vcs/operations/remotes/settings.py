@@ -47,7 +47,7 @@ def _check_new_name(replica: Replica, name: str) -> None:
     if remote_called(replica, name) is not None:
         raise Refused(
             f"the remote {name!r} already exists",
-            hint=f"`pyvcs remote remove {quote(name)}` removes it",
+            hint=f"use another name; `pyvcs remote set-url {quote(name)} URL` changes its address",
         )
 
 
@@ -59,12 +59,19 @@ def _existing_remote(replica: Replica, name: str) -> Remote:
 
 
 def remove_remote(replica: Replica, name: str) -> None:
-    """Remove a remote's settings. Raises NotFound if it is unknown.
+    """Remove a remote's settings. Raises NotFound if it is unknown, and Refused if it is global.
 
     Its encryption key stays in the settings, because it may be the only copy.
     """
-    forget_remote(replica.backend, _existing_remote(replica, name).state_key)
-    replica.config.unset(f"remote.{name}.url")
+    remote, setting = _existing_remote(replica, name), f"remote.{name}.url"
+    try:
+        replica.config.unset(setting)
+    except NotFound:
+        raise Refused(
+            f"the remote {name!r} is in your global settings",
+            hint=f"`pyvcs config --global --unset {quote(setting)}` removes it everywhere",
+        ) from None
+    forget_remote(replica.backend, remote.state_key)
     for field in ("pyvcs", "watch"):
         with suppress(NotFound):
             replica.config.unset(f"remote.{name}.{field}")

@@ -21,6 +21,7 @@ from pyvcs.state.remote import Ssh, parse_remote
 from pyvcs.sync.storage.open_storage import init_folder
 from pyvcs.sync.sync import sync
 from support.people import commit, new_repository
+from support.terminals.terminal import Terminal
 
 
 @pytest.mark.parametrize(
@@ -161,3 +162,20 @@ def test_a_plain_folder_never_stands_in_for_a_host(
     with pytest.raises(ConnectionLost):
         sync(here, "attic")
     assert sync(here, "./attic:notes").pushed.commits == 1
+
+
+def test_the_hints_about_a_global_remote_work(tmp_path: Path) -> None:
+    ann = Terminal.init(tmp_path / "ann")
+    ann.commit("soup", {"soup": "leek\n"})
+    ann.run("init", "--bare", "../hub")
+    ann.run("config", "--global", "remote.origin.url", str(tmp_path / "hub"))
+    ann.run("sync")
+
+    refused = ann.run("remote", "remove", "origin", check=False)
+    assert "`pyvcs config --global --unset remote.origin.url`" in refused.err
+    assert ann.run("rev-parse", "origin/main").out == ann.run("rev-parse", "main").out
+
+    refused = ann.run("remote", "add", "origin", "../other", check=False)
+    assert "`pyvcs remote set-url origin URL`" in refused.err
+    ann.run("remote", "set-url", "origin", "../other")
+    assert "../other" in ann.run("remote", "-v").out
