@@ -16,7 +16,6 @@ from threading import Event
 from watchdog import events
 from watchdog.observers import Observer
 
-from pyvcs.ext.watch.observer import new_observer
 from pyvcs.operations.steps.released_paths import released_paths
 from pyvcs.replica import Replica
 from pyvcs.state.location import RepositoryLocation
@@ -128,7 +127,7 @@ class FileEvents(events.FileSystemEventHandler):
         _inotify_log.removeFilter(self._notice_limit)
 
     def on_any_event(self, event: events.FileSystemEvent) -> None:
-        """Note a write, in watchdog's thread. Some systems also report those in our own folder."""
+        """Note a write, in watchdog's thread. A checkout moves files out of our own folder."""
         paths = [os.fsdecode(path) for path in (event.src_path, event.dest_path) if path]
         if not all(path.startswith(self._own_folder) for path in paths):
             if isinstance(event, _LOSES_TRACK):
@@ -159,10 +158,9 @@ class FileEvents(events.FileSystemEventHandler):
             _warn_of_polling(f"{shared.path} may be a network drive ({shared.type})")
             return
         # Watchdog gives this warning when it loses a folder, and then we listen anew.
-        warnings.filterwarnings("ignore", "Callback with id", RuntimeWarning)
+        warnings.filterwarnings("ignore", "Callback with id", RuntimeWarning, "watchdog")
         _inotify_log.addFilter(self._notice_limit)
         try:
-            self._observer = new_observer(excluded=self._own_folder)
             self._observer.schedule(self, self._root, recursive=True, event_filter=_WRITES)
             self._observer.start()
         except OSError as error:

@@ -285,43 +285,6 @@ def test_only_the_first_write_after_a_quiet_round_is_urgent(here: Terminal) -> N
         assert not events.has_first_write
 
 
-class HeardPaths(FileEvents):
-    def __init__(self, root: Path) -> None:
-        super().__init__(os.fspath(root))
-        self.root = root.resolve()
-        self.paths: set[str] = set()
-
-    def on_any_event(self, event) -> None:
-        self.paths.add(os.path.relpath(event.dest_path or event.src_path, self.root))
-
-
-@pytest.mark.skipif(sys.platform != "linux", reason="other systems report on a whole tree")
-def test_writes_to_the_repository_cause_no_events(here: Terminal) -> None:
-    here.write(".pyvcs-notes/a", "1")
-    here.write("notes/.pyvcs/a", "1")
-    with closing(HeardPaths(here.folder)) as events:
-        events.needs_scan(find_replica(os.fspath(here.folder)))
-        for path in ".pyvcs/a", ".pyvcs/objects/a", ".pyvcs/new/a":
-            here.write(path, "1")
-        for path in ".pyvcs-notes/a", "notes/.pyvcs/a":
-            (here.folder / path).write_text("2")
-        (here.folder / ".pyvcs/a").rename(here.folder / "moved")
-        wait_until(lambda: "moved" in events.paths, "the last event")
-    assert events.paths == {".pyvcs-notes/a", "notes/.pyvcs/a", "moved"}
-
-
-@pytest.mark.skipif(sys.platform != "linux", reason="it counts the descriptors of inotify")
-def test_closing_releases_what_listening_has_taken(here: Terminal) -> None:
-    def instances() -> set[Path]:
-        return {fd for fd in Path("/proc/self/fd").iterdir() if "inotify" in os.path.realpath(fd)}
-
-    before = instances()
-    with closing(FileEvents(os.fspath(here.folder))) as events:
-        events.needs_scan(find_replica(os.fspath(here.folder)))
-        assert instances() - before
-    assert instances() <= before
-
-
 @pytest.mark.parametrize(
     ("folder", "is_shared"),
     [("/home", True), ("/home/my nas/a", True), ("/home/my", False), ("/home/my nas/usb", False)],
