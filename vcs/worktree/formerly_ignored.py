@@ -13,8 +13,8 @@ Idea.        Before an update, we record all ignored paths as formerly ignored. 
              and birth of the nearest folder. If these and the name turn up at another path, the
              folder was moved. We can't use a file's own inode, because editors replace files when
              they save. The name alone is ambiguous: `.venv` has a `lib`, too.
-             Some moves make a copy, as on overlayfs. Then the old folder is gone, and the file is
-             older than the one that it is in now.
+             Some moves make a copy, as on overlayfs. Then the old folder is gone, and the new one
+             was created after it, or something in it, was last modified.
              A watcher also follows the ignored files themselves: see ignored_moves.py.
 Invariant.   A formerly ignored path stays in the record until you commit it by name, or a rule
              ignores it again. That holds even while its file is missing, or if the disk changes its
@@ -32,6 +32,7 @@ from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache
+from itertools import chain
 from typing import Any
 
 from pyvcs.arguments import path_str
@@ -43,6 +44,7 @@ from pyvcs.state.state_file import StateFile
 from pyvcs.worktree.birth import birth_ns
 from pyvcs.worktree.ignore_rules import Ignore, IgnoreRule, worktree_ignore
 from pyvcs.worktree.ignored_files import IgnoredFiles
+from pyvcs.worktree.ignored_folders import statuses_in
 from pyvcs.worktree.ignored_moves import IgnoredMoves
 from pyvcs.worktree.skipped import SkipReason
 from pyvcs.worktree.stat_scan import scan
@@ -287,16 +289,19 @@ class SkipTracker:
         inode = self._nearest_inode(path, is_dir=is_dir)
         if self.record.inodes.get(path) == inode:
             return False
-        birth = birth_ns(self._worktree.absolute(path if is_dir else folder_of(path)))
+        folder = path if is_dir else folder_of(path)
+        birth = birth_ns(self._worktree.absolute(folder))
         for old in namesakes.get(inode, ()) if inode != _NO_INODE else ():
             old_birth = self.record.folder_births.get(old if is_dir else folder_of(old))
             if not (birth and old_birth) or birth == old_birth:
                 return True
-        status = self._worktree.listed_status(path)
-        if status is None or status.st_mtime_ns >= birth:
-            return False
         old_folders = (folder_of(old) for paths in namesakes.values() for old in paths)
-        return not all(map(self._worktree.is_folder, old_folders))
+        if all(map(self._worktree.is_folder, old_folders)):
+            return False
+        # The file itself may have been saved since the move, so its neighbors count, too.
+        inside = (status for _, status in statuses_in(self._worktree, folder))
+        statuses = chain([self._worktree.listed_status(folder)], inside)
+        return any(status and status.st_mtime_ns < birth for status in statuses)
 
     def _nearest_inode(self, path: bytes, *, is_dir: bool) -> int:
         folder = path if is_dir else folder_of(path)

@@ -165,6 +165,37 @@ def test_a_folder_that_is_moved_by_copying_exposes_nothing(here: Terminal, edit:
     assert "secret" not in here.run("log", "-p").out
 
 
+@pytest.mark.parametrize("delay_ns", [0, 10**9], ids=["in the same tick", "later"])
+def test_a_file_that_is_written_as_its_folder_is_moved_by_copying_stays_out(
+    here: Terminal, delay_ns: int
+) -> None:
+    if not birth_ns(os.fsencode(here.folder)):
+        pytest.skip("this disk doesn't record when a file was created")
+    here.commit("rule", {".gitignore": "/app/cache/\n/app/pay\n", "app/pay": "secret\n"})
+    os.utime(here.folder / "app", (0, 0))
+    shutil.copytree(here.folder / "app", here.folder / "shop")
+    shutil.rmtree(here.folder / "app")
+    written_ns = birth_ns(os.fsencode(here.folder / "shop")) + delay_ns
+    os.utime(here.folder / "shop/pay", ns=(written_ns, written_ns))
+    here.run("commit", "-A", "-m", "rename")
+    assert "shop/main.py" in here.run("ls-files").out
+    assert "secret" not in here.run("log", "-p").out
+
+
+def test_a_file_that_an_editor_replaces_after_a_move_by_copying_stays_out(here: Terminal) -> None:
+    if not birth_ns(os.fsencode(here.folder)):
+        pytest.skip("this disk doesn't record when a file was created")
+    here.commit("rule", {".gitignore": "/app/cache/\n/app/pay\n", "app/pay": "secret\n"})
+    os.utime(here.folder / "app/main.py", (0, 0))
+    shutil.copytree(here.folder / "app", here.folder / "shop")
+    shutil.rmtree(here.folder / "app")
+    here.write("shop/pay.new", "a later secret\n")
+    (here.folder / "shop/pay.new").replace(here.folder / "shop/pay")
+    here.run("commit", "-A", "-m", "rename")
+    assert "shop/main.py" in here.run("ls-files").out
+    assert "secret" not in here.run("log", "-p").out
+
+
 def test_a_new_folder_with_the_inode_of_a_deleted_one_is_new(here: Terminal) -> None:
     if not birth_ns(os.fsencode(here.folder)):
         pytest.skip("this disk doesn't record when a file was created")
