@@ -287,7 +287,10 @@ class UnreadArrivals:
                 return True
             if not (self._is_unseen(arrival) or self._pin_unread(files.worktree, path, arrival)):
                 return False
-            arrival.is_overwritten = not files.has_version(now, arrival.unseen.version)
+            differs = not files.has_version(now, arrival.unseen.version)
+            if differs and files.worktree.look(path) != now and self._was_read(arrival):
+                return False  # A program has read and saved it while we compared.
+            arrival.is_overwritten = differs
             arrival.found = now.stat
             # After `chmod`, it is still unread. If a generator has renamed the very same bytes
             # over it, the new file can't tell us.

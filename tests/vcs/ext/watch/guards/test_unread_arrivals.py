@@ -16,6 +16,7 @@ from pyvcs.ext.watch.auto_commit import AutoCommitter
 from pyvcs.ext.watch.guards import overwritten_versions, pinned_files, unread_arrivals
 from pyvcs.replica import Replica
 from pyvcs.worktree import unread
+from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.update.replace_files import FileWriter, Replacement
 from support.terminals.watched_machines import Machine, two_machines
 from support.waiting import wait_until
@@ -359,6 +360,30 @@ def test_such_an_early_save_is_noticed_among_many_other_files(
         desktop.once()
     desktop.once()
     assert "passports" in shown_conflicts(desktop)
+
+
+@pytest.mark.parametrize("reloads", [False, True])
+@pytest.mark.parametrize("save", [Machine.write, by_rename])
+def test_a_read_counts_even_while_the_watcher_compares_what_has_arrived(
+    pair: Pair, monkeypatch: pytest.MonkeyPatch, save: Save, *, reloads: bool
+) -> None:
+    _, desktop = pair
+    oid_of_file = unread_arrivals.oid_of_file
+    saves = [ARRIVED.replace("passports", "sunscreen")]  # Its size gives nothing away.
+
+    def save_and_compare(worktree, entry):
+        if saves:
+            if reloads:
+                assert desktop.read("trip.md") == ARRIVED
+            save(desktop, "trip.md", saves.pop())
+        return oid_of_file(worktree, entry)
+
+    monkeypatch.setattr(unread_arrivals, "oid_of_file", save_and_compare)
+    monkeypatch.setattr(StatCache, "_is_racy", lambda *_: True)
+    arrive(pair)
+    desktop.round()
+    assert "sunscreen" in desktop.committed("trip.md")
+    assert has_conflict(desktop) != reloads
 
 
 def follow(machine: Machine) -> None:
