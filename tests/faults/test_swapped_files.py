@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from support.project_files import ROOT
+from support.sample_sizes import sample_sizes
 
 pytestmark = pytest.mark.posix
 
@@ -18,11 +19,12 @@ COMMANDS_BY_KIND = {
     "bare": ["watch", "own-serve", "own-repair", "own-gc"],
     "storage": ["watch", "clone", "repack", "check"],
 }
-ALL = [(kind, command, 1) for kind, commands in COMMANDS_BY_KIND.items() for command in commands]
+ALL = [(kind, command) for kind, commands in COMMANDS_BY_KIND.items() for command in commands]
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("kind", "command", "step"), ALL)
+@pytest.mark.parametrize(("kind", "command"), ALL)
+@sample_sizes("step", quick=4, full=1)
 def test_nothing_outside_changes_leaks_or_hangs(
     tmp_path: Path, kind: str, command: str, step: int
 ) -> None:

@@ -23,6 +23,7 @@ from pyvcs.merge.result import ConflictKind
 from pyvcs.objects.clock import REPLICA_BYTES, new_replica_id
 from pyvcs.queries.commit_files import read_file
 from support.replication.replicas import Team, pull_from, settle, tips
+from support.sample_sizes import sweep
 from support.seeds import seed_range
 
 Records = dict[str, str]
@@ -276,10 +277,8 @@ LAWS: list[Law] = [
 ]
 
 
-def check(law: Law, form: Format) -> None:
-    """Check a law with three, four and five replicas in turn."""
-    for seed in seed_range(3):
-        law(Story(form, seed))
+each_team_size = pytest.mark.parametrize("seed", sweep(seed_range(3), quick=1))
+"""Checks a law with three, four and five replicas in turn."""
 
 
 @pytest.mark.parametrize("name", FORMATS)
@@ -290,8 +289,9 @@ def test_records_merge_around_a_conflict_in_a_short_story(name: str) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("law", LAWS)
 @pytest.mark.parametrize("name", FORMATS)
-def test_each_format_keeps_each_law(name: str, law: Law) -> None:
-    check(law, FORMATS[name])
+@each_team_size
+def test_each_format_keeps_each_law(name: str, law: Law, seed: int) -> None:
+    law(Story(FORMATS[name], seed))
 
 
 @pytest.mark.slow
@@ -299,9 +299,12 @@ def test_each_format_keeps_each_law(name: str, law: Law) -> None:
 @pytest.mark.parametrize(
     "law", [additions_arrive_without_a_conflict, additions_arrive_around_an_open_conflict]
 )
-def test_additions_to_a_strict_ledger_arrive_if_it_is_appended(name: str, law: Law) -> None:
+@each_team_size
+def test_additions_to_a_strict_ledger_arrive_if_it_is_appended(
+    name: str, law: Law, seed: int
+) -> None:
     form = FORMATS[name]
-    check(law, replace(form, rule=f'{form.rule}\nstrict = true\norder = "appended"'))
+    law(Story(replace(form, rule=f'{form.rule}\nstrict = true\norder = "appended"'), seed))
 
 
 @pytest.mark.parametrize(
