@@ -56,15 +56,16 @@ def code_html(text: str, *, name: str = "", language: str = "") -> str:
     # Pygments is optional, and only the child process needs it.
     from pygments import highlight
     from pygments.formatters.html import HtmlFormatter
-    from pygments.lexers import get_lexer_by_name, get_lexer_for_filename
-    from pygments.util import ClassNotFound
+    from pygments.lexers import find_lexer_class, find_lexer_class_for_filename, get_all_lexers
 
-    try:
-        find = get_lexer_for_filename if name else get_lexer_by_name
-        lexer = find(name or language, stripnl=False)
-    except ClassNotFound:
+    if name:
+        lexer = find_lexer_class_for_filename(name)
+    else:  # Pygments 3 has renamed its lookup by alias, but programs that use rich still get 2.
+        titles = {alias: title for title, aliases, *_ in get_all_lexers() for alias in aliases}
+        lexer = find_lexer_class(titles.get(language.lower(), ""))
+    if lexer is None:
         return escape(text)
-    return highlight(text, lexer, HtmlFormatter(nowrap=True))
+    return highlight(text, lexer(stripnl=False), HtmlFormatter(nowrap=True))
 
 
 def _main() -> None:
