@@ -9,6 +9,8 @@ import sys
 import time
 from typing import Any
 
+from support.warm_pyvcs import warm_pyvcs
+
 _CTRL_C_AT_END_OF_INPUT = """
 import os, runpy, signal, threading
 
@@ -28,6 +30,11 @@ STOPPABLE_PYVCS = (
     else (sys.executable, "-m", "pyvcs")
 )
 """The command for a pyvcs that obeys `ask_to_stop`. Start it with `stdin=PIPE`."""
+
+
+def warm_stoppable_pyvcs() -> tuple[str, ...]:
+    """Return a command like STOPPABLE_PYVCS, which forks where `warm_pyvcs` can."""
+    return STOPPABLE_PYVCS if os.name == "nt" else warm_pyvcs()
 
 
 def ask_to_stop(process: subprocess.Popen[Any]) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import getpass
 import os
+import shlex
 import shutil
 import signal
 import subprocess
@@ -15,6 +16,7 @@ from pathlib import Path
 
 from support.terminals.terminal import Terminal
 from support.waiting import wait_until
+from support.warm_pyvcs import warm_pyvcs
 
 SSHD = shutil.which("sshd", path=f"{os.environ.get('PATH', '')}{os.pathsep}/usr/sbin")
 
@@ -78,16 +80,18 @@ def _descendants(pid: int) -> list[int]:
 
 
 @contextmanager
-def running_sshd(folder: Path, port: int, home: Path | None = None) -> Iterator[Sshd]:
+def running_sshd(
+    folder: Path, port: int, home: Path | None = None, *, is_warm: bool = False
+) -> Iterator[Sshd]:
     """Run a server that lets this user in. Its keys and settings are written to `folder`.
 
     With `home`, pyvcs runs in that folder, and takes it for the user's home.
+    With `is_warm`, each login starts `warm_pyvcs`.
     """
     enter = "cd\n" if home else ""
     (folder / "bin").mkdir()
-    (folder / "bin" / "pyvcs").write_text(
-        f'#!/bin/sh\n{enter}exec {sys.executable} -m pyvcs "$@"\n'
-    )
+    pyvcs = shlex.join(warm_pyvcs() if is_warm else [sys.executable, "-m", "pyvcs"])
+    (folder / "bin" / "pyvcs").write_text(f'#!/bin/sh\n{enter}exec {pyvcs} "$@"\n')
     (folder / "bin" / "pyvcs").chmod(0o755)
     for name in ("host", "user"):
         subprocess.run(

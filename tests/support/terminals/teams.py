@@ -64,7 +64,7 @@ def new_team(tmp_path: Path, way: str, stack: ExitStack) -> Team:
         url = stack.enter_context(Server(hub)).url
     elif way == "ssh":
         [port] = stack.enter_context(reserved_ports(1))
-        sshd = stack.enter_context(running_sshd(tmp_path, port))
+        sshd = stack.enter_context(running_sshd(tmp_path, port, is_warm=True))
         ann.environ["PYVCS_SSH"] = sshd.command()
         url = sshd.url(hub)
     ann.run("remote", "add", "origin", url)
