@@ -58,7 +58,7 @@ def test_a_clone_of_our_own_source_has_what_git_stores(tmp_path: Path) -> None:
     check_round_trip(ROOT, tmp_path)
 
 
-@pytest.mark.long
+@pytest.mark.slow
 def test_a_clone_of_the_installed_packages_has_what_git_stores(tmp_path: Path) -> None:
     check_round_trip(Path(sysconfig.get_path("purelib")), tmp_path)
     shutil.rmtree(tmp_path)  # pytest would keep more than a gigabyte.

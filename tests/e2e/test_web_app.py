@@ -9,8 +9,8 @@ from typing import Any
 
 import httpx
 import pytest
-from playwright.sync_api import expect
 
+from support.browsers import expect
 from support.project_files import ROOT
 from support.replication.servers import running
 from support.waiting import wait_until

@@ -23,7 +23,7 @@ from support.replication.stalling_link import StallingLink
 from support.waiting import PATIENCE_SECONDS, wait_until
 
 pytestmark = [
-    pytest.mark.long,
+    pytest.mark.slow,
     pytest.mark.needs("ssh", "ssh-keygen"),
     pytest.mark.skipif(sys.platform != "linux", reason="it finds the sessions of sshd in /proc"),
 ]

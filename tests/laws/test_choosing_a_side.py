@@ -81,7 +81,7 @@ def check_sides(shape: Shape, *boards: Board) -> None:
 
 
 @pytest.mark.parametrize("shape", SHAPES)
-@sample_sizes("merges", quick=30, full=400)
+@sample_sizes("merges", quick=30, slow=400)
 def test_one_side_drops_and_doubles_no_record_of_a_list(shape: str, merges: int) -> None:
     for rng in map(Random, seed_range(merges)):
         base = [[(title, rng.randrange(3)) for title in ("tea", "pie", "jam")]]
@@ -91,7 +91,7 @@ def test_one_side_drops_and_doubles_no_record_of_a_list(shape: str, merges: int)
         check_sides(SHAPES[shape], base, ours, theirs)
 
 
-@sample_sizes("merges", quick=30, full=400)
+@sample_sizes("merges", quick=30, slow=400)
 def test_one_side_drops_and_doubles_no_card_of_a_board(merges: int) -> None:
     for rng in map(Random, seed_range(merges)):
         base = [[("tea", 0), ("pie", 1)], [("jam", 2)]]
@@ -105,7 +105,7 @@ def test_one_side_drops_and_doubles_no_card_of_a_board(merges: int) -> None:
     [("{},{}", r"(\w+),\d"), ('{},"{}, or so"', r'(\w+),"'), ("food,{},{}", r"food,.*")],
     ids=["by first cell", "with quotes", "by all cells"],
 )
-@sample_sizes("merges", quick=30, full=400)
+@sample_sizes("merges", quick=30, slow=400)
 def test_one_side_drops_and_doubles_no_row_of_a_table(row: str, name: str, merges: int) -> None:
     def table(board: Board, end: str) -> bytes:
         return (

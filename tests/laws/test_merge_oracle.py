@@ -44,7 +44,7 @@ def test_a_small_sample_is_symmetric_and_more_often_right_than_git() -> None:
 
 
 @pytest.mark.git
-@pytest.mark.long
+@pytest.mark.slow
 def test_clean_merges_are_rarely_wrong_and_conflicts_are_no_way_out() -> None:
     """About 80 % of the mergeable cases are right. Of git's right merges, we miss about 0.2 %.
 
@@ -92,7 +92,7 @@ def test_rows_and_objects_merge_more_often_than_in_git(family: str) -> None:
     assert counts["right"] >= 1.2 * counts["git right"], faults
 
 
-@pytest.mark.long
+@pytest.mark.slow
 @pytest.mark.git
 @pytest.mark.parametrize("family", BULK_FAMILIES)
 def test_a_bulk_edit_is_never_merged_wrongly_and_rarely_has_a_bad_side(family: str) -> None:

@@ -69,13 +69,13 @@ def test_a_few_dense_histories_lose_nothing() -> None:
     checked_rows(f"dense 3 --seed {SEED} --shapes {shapes} --resolve-in both", forbidden=NEVER)
 
 
-@pytest.mark.long
+@pytest.mark.slow
 @pytest.mark.parametrize("shape", ["prose", "essay", "nested"])
 def test_a_bystander_undoes_no_resolution(shape: str) -> None:
     checked_rows(f"bystanders 150 --seed {SEED} --shapes {shape}", forbidden=NEVER)
 
 
-@pytest.mark.long
+@pytest.mark.slow
 @pytest.mark.parametrize("shape", ["tags", "string", "nested", "sentences", "jsonfile", "textfile"])
 def test_opposed_choices_survive_the_edits_that_arrive_later(shape: str) -> None:
     checked_rows(

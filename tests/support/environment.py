@@ -28,7 +28,6 @@ _NO_CLOUD = {
 _KEPT = {
     "GIT_EXEC_PATH",
     # These are options of the tests, and not of pyvcs.
-    "PYVCS_DEADLINE",
     "PYVCS_EXHAUSTIVE",
     "PYVCS_ROUNDS",
     "PYVCS_SEED",

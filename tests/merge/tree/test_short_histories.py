@@ -107,7 +107,7 @@ def in_files(*paths: object) -> Callable[[Story], Callable[[str, int], None]]:
     """Return a decorator that runs a story in each of these files, with its words in any order."""
 
     def as_test(story: Story) -> Callable[[str, int], None]:
-        @sample_sizes("variants", quick=1, full=len(WORD_ORDERS))
+        @sample_sizes("variants", quick=1, slow=len(WORD_ORDERS))
         @pytest.mark.parametrize("path", paths)
         def test(path: str, variants: int) -> None:
             count = len(signature(story).parameters) - 1

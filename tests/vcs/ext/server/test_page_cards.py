@@ -6,8 +6,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from playwright.sync_api import expect
 
+from support.browsers import expect
 from support.conflict_pages import diverged, owners_page, submit, type_into
 from support.people import files_in
 from support.terminals.terminal import Terminal

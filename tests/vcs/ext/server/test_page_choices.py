@@ -6,20 +6,19 @@ from collections.abc import Mapping
 from typing import Any
 
 import pytest
-from playwright.sync_api import expect
 
 from pyvcs import Identity
 from pyvcs.conflicts.open_conflicts import conflicts_in_commit
 from pyvcs.queries.commit_files import list_files, read_file
 from pyvcs.replica import Replica
-from support.browsers import ALSO_BEHIND_NGINX, Person
+from support.browsers import ALSO_BEHIND_NGINX, BEHIND_NGINX_IN_FUZZ, Person, expect
 from support.heads import commit_changes
 from support.people import ADA
 from support.served_pages import Visit, replica, visit
 
 __all__ = ["replica", "visit"]
 
-pytestmark = [pytest.mark.needs("chromium"), ALSO_BEHIND_NGINX]
+pytestmark = pytest.mark.needs("chromium")
 
 BOB = Identity("Bob", "bob@example.org")
 
@@ -67,6 +66,7 @@ def submit(page: Any) -> None:
     page.get_by_role("button", name="Resolve with this").click()
 
 
+@ALSO_BEHIND_NGINX
 def test_a_double_click_resolves_one_conflict(replica: Replica, visit: Visit) -> None:
     disagree_about_many(replica, 3)
     page = at_conflicts(visit())
@@ -91,6 +91,7 @@ PLACES = {
 
 
 @pytest.mark.parametrize("path", PLACES)
+@BEHIND_NGINX_IN_FUZZ
 def test_a_card_shows_a_later_edit_and_only_choices_that_work(
     replica: Replica, visit: Visit, path: str
 ) -> None:
@@ -104,6 +105,7 @@ def test_a_card_shows_a_later_edit_and_only_choices_that_work(
     assert read_file(replica, "main", path) == PLACES[path] % 9
 
 
+@ALSO_BEHIND_NGINX
 def test_a_side_is_still_offered_if_it_keeps_a_later_edit(replica: Replica, visit: Visit) -> None:
     template = b"name,fee,stock\ntea,%d,10\nsoup,1,20\n"
     disagree_about(replica, "a.csv", template)
@@ -115,6 +117,7 @@ def test_a_side_is_still_offered_if_it_keeps_a_later_edit(replica: Replica, visi
     assert read_file(replica, "main", "a.csv") == (template % 5).replace(b",10", b",11")
 
 
+@ALSO_BEHIND_NGINX
 def test_a_typed_value_replaces_only_what_the_card_has_shown(
     replica: Replica, visit: Visit
 ) -> None:
@@ -134,6 +137,7 @@ def test_a_typed_value_replaces_only_what_the_card_has_shown(
 
 
 @pytest.mark.parametrize("path", PLACES)
+@BEHIND_NGINX_IN_FUZZ
 def test_an_edit_elsewhere_in_the_file_refuses_no_choice(
     replica: Replica, visit: Visit, path: str
 ) -> None:
@@ -148,6 +152,7 @@ def test_an_edit_elsewhere_in_the_file_refuses_no_choice(
     assert read_file(replica, "main", path) == edited(PLACES[path] % 5)
 
 
+@ALSO_BEHIND_NGINX
 def test_typed_lines_outlast_the_commits_of_others(replica: Replica, visit: Visit) -> None:
     disagree_about(replica, "a.txt", PLACES["a.txt"])
     ada = visit()
@@ -174,6 +179,7 @@ def test_typed_lines_outlast_the_commits_of_others(replica: Replica, visit: Visi
 @pytest.mark.parametrize(
     ("path", "how"), [("a.json", "cleo chose 6"), ("a.txt", "cleo chose “fee 6”")]
 )
+@BEHIND_NGINX_IN_FUZZ
 def test_whoever_answers_second_learns_of_the_first_answer(
     replica: Replica, visit: Visit, path: str, how: str
 ) -> None:
@@ -185,6 +191,7 @@ def test_whoever_answers_second_learns_of_the_first_answer(
     expect(second.locator(".said")).to_contain_text(f"{path} is no longer open: {how}")
 
 
+@BEHIND_NGINX_IN_FUZZ
 def test_after_the_last_page_you_get_the_first_one(replica: Replica, visit: Visit) -> None:
     disagree_about_many(replica, 22)
     page = at_conflicts(visit(), "?skip=20")
@@ -193,6 +200,7 @@ def test_after_the_last_page_you_get_the_first_one(replica: Replica, visit: Visi
         expect(page.locator(".conflict")).to_have_count(left)
 
 
+@ALSO_BEHIND_NGINX
 def test_a_conflict_with_a_deletion_shows_the_edit(replica: Replica, visit: Visit) -> None:
     text = b"".join(b"line %d\n" % n for n in range(50))
     disagree(
@@ -206,6 +214,7 @@ def test_a_conflict_with_a_deletion_shows_the_edit(replica: Replica, visit: Visi
     assert list_files(replica) == []
 
 
+@ALSO_BEHIND_NGINX
 def test_an_edited_row_keeps_the_bytes_of_its_other_cells(replica: Replica, visit: Visit) -> None:
     def table(fee: bytes, code: bytes, town: bytes) -> dict[str, bytes]:
         row = b'tea,%s,%s,%s,"hot\nor cold"\r\n' % (fee, code, town)
@@ -225,6 +234,7 @@ def test_an_edited_row_keeps_the_bytes_of_its_other_cells(replica: Replica, visi
     assert {"a.csv": read_file(replica, "main", "a.csv")} == table(b"7", b'"007"', b'"York"')
 
 
+@BEHIND_NGINX_IN_FUZZ
 def test_edited_lines_keep_their_mixed_ends(replica: Replica, visit: Visit) -> None:
     template = b"top\r\nred %d\nblue %d\r\nend\r\n"
     base, ours, theirs = ({"a.txt": template % (n, n)} for n in (4, 5, 6))
@@ -237,6 +247,7 @@ def test_edited_lines_keep_their_mixed_ends(replica: Replica, visit: Visit) -> N
     assert read_file(replica, "main", "a.txt") == template % (7, 8)
 
 
+@BEHIND_NGINX_IN_FUZZ
 def test_a_long_name_covers_no_cell_on_a_small_screen(replica: Replica, visit: Visit) -> None:
     base, ours, theirs = ({"a.csv": PLACES["a.csv"] % n} for n in (4, 5, 6))
     disagree(

@@ -10,11 +10,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from playwright.sync_api import expect
 
 from pyvcs.replica import Replica
 from pyvcs.sync.peer.push_rules import ALL_RIGHTS, READ_ONLY, Rights
-from support.browsers import Person
+from support.browsers import Person, expect
 from support.conflict_pages import diverged, owners_page, submit, type_into
 from support.people import files_in
 from support.processes import STOPPABLE_PYVCS, ask_to_stop

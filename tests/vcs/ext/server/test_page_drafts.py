@@ -10,7 +10,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from playwright import sync_api
 
 from pyvcs import Identity, Repository
 from pyvcs.conflicts.open_conflicts import conflicts_in_commit
@@ -21,14 +20,13 @@ from pyvcs.operations.undo import undo
 from pyvcs.queries.commit_files import read_file
 from pyvcs.queries.log import log
 from pyvcs.replica import Replica
-from support.browsers import Person
+from support.browsers import Person, expect
 from support.heads import commit_changes
 from support.people import commit, files_in, new_repository, root_of
 from support.replication.servers import Ui, new_token, serving
 from support.waiting import wait_until
 
 pytestmark = pytest.mark.needs("chromium")
-expect = sync_api.expect
 
 FILES = {
     "a.json": b'{"timeout": 30, "host": "dock", "ports": [80]}\n',

@@ -9,18 +9,17 @@ from itertools import count
 from typing import Any
 
 import pytest
-from playwright.sync_api import expect
 
 from pyvcs.conflicts.open_conflicts import conflicts_in_commit
 from pyvcs.queries.commit_files import read_file
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.replica import Replica
-from support.browsers import ALSO_BEHIND_NGINX, Person, Proxy, two_visitors
+from support.browsers import BEHIND_NGINX_IN_FUZZ, Person, Proxy, expect, two_visitors
 from support.heads import commit_changes
 from support.people import ADA, new_repository
 from support.waiting import wait_until
 
-pytestmark = [pytest.mark.needs("chromium"), ALSO_BEHIND_NGINX]
+pytestmark = [pytest.mark.needs("chromium"), BEHIND_NGINX_IN_FUZZ]
 
 NUMBERS = count()
 

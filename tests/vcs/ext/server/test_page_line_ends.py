@@ -12,11 +12,11 @@ import pytest
 
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
-from support.browsers import ALSO_BEHIND_NGINX, Person, Proxy, two_visitors
+from support.browsers import BEHIND_NGINX_IN_FUZZ, Person, Proxy, two_visitors
 from support.heads import commit_changes
 from support.people import ADA, new_repository
 
-pytestmark = [pytest.mark.needs("chromium"), ALSO_BEHIND_NGINX]
+pytestmark = [pytest.mark.needs("chromium"), BEHIND_NGINX_IN_FUZZ]
 
 ENDS = ["\n", "\r\n", "\r"]
 EDIT = """(field, [start, end, typed]) => {

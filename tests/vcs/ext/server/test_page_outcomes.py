@@ -6,13 +6,12 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from playwright.sync_api import expect
 
 from pyvcs.queries.commit_files import list_files, read_commit, read_file
 from pyvcs.queries.log import log
 from pyvcs.replica import Replica
 from pyvcs.sync.peer.push_rules import READ_ONLY
-from support.browsers import USE_NETWORK, Person
+from support.browsers import USE_NETWORK, Person, expect
 from support.heads import commit_changes
 from support.replication.servers import new_token
 from support.served_pages import Visit, replica, visit

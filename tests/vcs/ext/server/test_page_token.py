@@ -7,12 +7,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from playwright import sync_api
 from starlette.applications import Starlette
 
 from pyvcs import Repository
 from pyvcs.ext.server import add_token, create_app
-from support.browsers import Person
+from support.browsers import Person, expect
 from support.people import ADA
 from support.replication.servers import running
 
@@ -61,7 +60,7 @@ def test_each_repository_keeps_its_own_login(ada: Person, tokens: dict[str, str]
         with page.expect_response("**/api/**") as first:
             page.goto(ada.url + path)
         assert first.value.ok
-        sync_api.expect(page.get_by_role("link", name=file).first).to_be_visible()
+        expect(page.get_by_role("link", name=file).first).to_be_visible()
     assert urls
     assert all("/b/api/" in url for url in urls)
 

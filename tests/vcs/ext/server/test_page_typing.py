@@ -7,20 +7,19 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
-from playwright.sync_api import Locator, expect
 
 from pyvcs.conflicts.open_conflicts import conflicts_in_commit
 from pyvcs.queries.blame import blame_lines
 from pyvcs.queries.commit_files import list_files, read_file
 from pyvcs.replica import Replica
-from support.browsers import ALSO_BEHIND_NGINX, Person, Proxy, two_visitors
+from support.browsers import ALSO_BEHIND_NGINX, Person, Proxy, expect, two_visitors
 from support.heads import commit_changes
 from support.people import ADA, new_repository
 
 pytestmark = pytest.mark.needs("chromium")
 
 Pair = tuple[Person, Person]
-Start = Callable[[str, str], list[Locator]]
+Start = Callable[[str, str], list[Any]]
 RULES = b'version = 1\nlive = ["/live/**"]\n'
 SELECT = "(field, range) => { field.focus(); field.setSelectionRange(...range); }"
 
@@ -57,7 +56,7 @@ def people(browser: Any, replica: Replica, proxy: Proxy) -> Iterator[Pair]:
 def start(people: Pair, replica: Replica) -> Iterator[Start]:
     """Commits a live file, opens it for both, and returns the first field of each."""
 
-    def open_for_both(name: str, content: str) -> list[Locator]:
+    def open_for_both(name: str, content: str) -> list[Any]:
         commit_changes(replica, "live", {f"live/{name}": content.encode()}, author=ADA)
         for person in people:
             person.go(f"#/file/live/{name}")
@@ -73,8 +72,8 @@ def start(people: Pair, replica: Replica) -> Iterator[Start]:
     commit_changes(replica, "no live", dict.fromkeys(files), author=ADA)
 
 
-def located(person: Person, selector: str) -> Locator:
-    found: Locator = person.page.locator(selector)
+def located(person: Person, selector: str) -> Any:
+    found: Any = person.page.locator(selector)
     return found
 
 
@@ -109,7 +108,7 @@ def test_two_people_keep_their_words(
         expect(located(person, "main .conflict")).to_have_count(0)
 
 
-def place_carets(fields: list[Locator], before: str) -> None:
+def place_carets(fields: list[Any], before: str) -> None:
     for field in fields:
         caret = field.input_value().index(before) + len(before)
         field.evaluate(SELECT, [caret, caret])

@@ -6,12 +6,11 @@ import json
 from typing import Any
 
 import pytest
-from playwright.sync_api import expect
 
 from pyvcs.conflicts.open_conflicts import conflicts_in_commit
 from pyvcs.queries.commit_files import list_files, read_file
 from pyvcs.replica import Replica
-from support.browsers import USE_NETWORK, Person
+from support.browsers import USE_NETWORK, Person, expect
 from support.heads import commit_changes
 from support.served_pages import Visit, replica, visit
 from support.waiting import wait_until

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import pytest
-from playwright.sync_api import expect
 
 from pyvcs import Repository
 from pyvcs.ext.server import revoke_token
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
+from support.browsers import expect
 from support.heads import commit_changes
 from support.people import root_of
 from support.served_pages import Visit, replica, visit

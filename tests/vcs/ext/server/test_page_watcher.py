@@ -9,11 +9,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from playwright.sync_api import expect
 
 from pyvcs import Repository
 from pyvcs.ext.server import add_token
-from support.browsers import Person
+from support.browsers import Person, expect
 from support.replication.servers import Server, Ui
 from support.terminals.terminal import Terminal
 from support.terminals.watched_machines import two_machines

@@ -8,10 +8,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from playwright.sync_api import expect
 
 from pyvcs.replica import Replica
-from support.browsers import ALSO_BEHIND_NGINX, Person, Proxy
+from support.browsers import ALSO_BEHIND_NGINX, Person, Proxy, expect
 from support.replication.servers import serving
 from support.terminals.terminal import Terminal
 

@@ -16,7 +16,7 @@ from support.people import new_repository
 from support.replication.servers import client_of, new_token, serving
 from support.seeds import seed_range
 
-pytestmark = pytest.mark.long
+pytestmark = pytest.mark.slow
 
 DOCUMENT = "documents/notes.json"
 TEXTS = "20 21.", "10 11.\n20 21.\n30."

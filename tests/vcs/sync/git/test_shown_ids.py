@@ -138,9 +138,7 @@ def test_a_server_translates_its_errors_but_reveals_no_hidden_commit(ann: Termin
 
 @pytest.mark.needs("chromium")
 def test_pages_show_the_id_of_the_log(ann: Terminal, browser: Any) -> None:
-    from playwright.sync_api import expect
-
-    from support.browsers import Person
+    from support.browsers import Person, expect
 
     own, in_git = own_id(ann, "topic"), git_id(ann, "topic")
     with serving(find_replica(str(ann.folder)), owner_token="owner") as url:
