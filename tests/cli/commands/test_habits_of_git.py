@@ -6,10 +6,11 @@ from pathlib import Path
 
 import pytest
 
+from support.terminals.copied_fixture import copied_fixture
 from support.terminals.terminal import Terminal
 
 
-@pytest.fixture
+@copied_fixture
 def terminal(tmp_path: Path) -> Terminal:
     """A repository on main, with a branch topic that is one commit ahead."""
     terminal = Terminal.init(tmp_path / "work")

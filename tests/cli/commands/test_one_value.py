@@ -9,10 +9,11 @@ from pathlib import Path
 
 import pytest
 
+from support.terminals.copied_fixture import copied_fixture
 from support.terminals.terminal import Terminal
 
 
-@pytest.fixture
+@copied_fixture
 def terminal(tmp_path: Path) -> Terminal:
     """A commit has changed both languages, and a later one has added to the French."""
     terminal = Terminal.init(tmp_path)

@@ -7,10 +7,11 @@ from pathlib import Path
 import pytest
 
 from pyvcs.cli.exit_codes import ANSWER_IS_NO, REFUSED, USAGE
+from support.terminals.copied_fixture import copied_fixture
 from support.terminals.terminal import Terminal
 
 
-@pytest.fixture
+@copied_fixture
 def ann(tmp_path: Path) -> Terminal:
     """She is on main, and topic is one commit ahead."""
     ann = Terminal.init(tmp_path / "ann")

@@ -6,10 +6,11 @@ from pathlib import Path
 
 import pytest
 
+from support.terminals.copied_fixture import copied_fixture
 from support.terminals.terminal import Terminal
 
 
-@pytest.fixture
+@copied_fixture
 def ann(tmp_path: Path) -> Terminal:
     """On `lower`, whose commit "login" has the stray file dump.sql."""
     ann = Terminal.init(tmp_path / "ann")
