@@ -1,12 +1,12 @@
 """A stranger's long text is refused in linear time.
 
 Nothing counts the steps of a pattern. But in quadratic time, each of these inputs would take hours.
-So it is enough that the work ends, in a process that can be given up.
+So it is enough that the work ends. A signal stops it otherwise, also inside a pattern.
 """
 
 from __future__ import annotations
 
-import multiprocessing
+import signal
 from collections.abc import Callable
 from pathlib import Path
 
@@ -26,15 +26,14 @@ LENGTH = 2_000_000
 
 
 def assert_is_refused(error: type[Exception], read: Callable[..., object], *given: object) -> None:
-    def work() -> None:
+    before = signal.signal(signal.SIGALRM, lambda *_: pytest.fail("the work doesn't end"))
+    signal.alarm(int(PATIENCE_SECONDS))
+    try:
         with pytest.raises(error):
             read(*given)
-
-    process = multiprocessing.get_context("fork").Process(target=work)
-    process.start()
-    process.join(PATIENCE_SECONDS)
-    process.kill()
-    assert process.exitcode == 0
+    finally:
+        signal.alarm(0)
+        signal.signal(signal.SIGALRM, before)
 
 
 @pytest.mark.slow

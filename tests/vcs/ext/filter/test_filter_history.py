@@ -32,7 +32,7 @@ from support.leaks import (
 from support.peak_memory import PEAK_KIB, need_peak_memory
 from support.project_files import ROOT
 from support.stored_bytes import files_with
-from support.terminals.pseudo_terminal import on_a_terminal
+from support.terminals.pseudo_terminal import run_command
 from support.terminals.terminal import Terminal
 from support.terminals.transcripts import check
 
@@ -260,9 +260,10 @@ def test_it_refuses_during_a_merge_in_progress(ann: Terminal) -> None:
 
 
 @pytest.mark.posix
-def test_a_terminal_shows_the_progress(ann: Terminal, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("pyvcs.cli.progress.QUIET_SECONDS", 0)
-    code, shown = on_a_terminal(ann, "filter", "keys", typed="y\n")
+def test_a_terminal_shows_the_progress(ann: Terminal) -> None:
+    program = "from pyvcs.cli import main, progress; progress.QUIET_SECONDS = 0; main.main()"
+    command = [sys.executable, "-c", program, "filter", "keys"]
+    code, shown = run_command(command, ann.folder, {**ann.environ, "TERM": "xterm"}, typed="y\n")
     assert code == 0
     assert "filtering commits" in shown
     assert "Go on? [y/N]" in shown

@@ -34,6 +34,7 @@ from pyvcs.sync.repair import repair
 from pyvcs.sync.sync import sync
 from pyvcs.transaction import transaction
 from pyvcs.worktree.update import replace_files
+from support.dying_updates import move_and_die, replace_and_die
 from support.people import commit, files_in, new_repository, write
 from support.unwritable import unwritable_or_skip
 
@@ -179,20 +180,7 @@ def test_a_failed_move_names_the_file_and_puts_back_ignored_files_too(
     assert failure.value.filename == os.fsencode(here / "locked/e")
 
 
-def replace_and_die(repository: Replica, files: dict[bytes, File | None]) -> None:
-    """Let another process replace files, and end before it updates the refs."""
-    if not os.fork():
-        refs, updater = repository.refs, repository.updater
-        update = repository.planner.plan_overwrite(refs.position.commit, files)
-        with updater.applying(update, lambda: refs.operation, log=print):
-            os._exit(0)
-    os.wait()
-
-
-CAN_FORK = pytest.mark.skipif(not hasattr(os, "fork"), reason="a process must be killed here")
-
-
-@CAN_FORK
+@pytest.mark.posix
 def test_the_next_command_restores_the_files_of_a_killed_one_but_not_later_edits(
     repository: Replica, tmp_path: Path
 ) -> None:
@@ -210,7 +198,7 @@ def test_the_next_command_restores_the_files_of_a_killed_one_but_not_later_edits
     assert repository.store.blob(old[1]) == b"an edit"
 
 
-@CAN_FORK
+@pytest.mark.posix
 @pytest.mark.parametrize("protected", ["d", "d/b"])
 def test_an_unwritable_file_of_a_killed_command_blocks_no_command(
     repository: Replica, tmp_path: Path, protected: str, caplog: pytest.LogCaptureFixture
@@ -229,7 +217,7 @@ def test_an_unwritable_file_of_a_killed_command_blocks_no_command(
     assert files_in(here) == before
 
 
-@CAN_FORK
+@pytest.mark.posix
 def test_a_file_that_a_killed_command_moved_stays_if_it_cannot_go_back(
     repository: Replica, tmp_path: Path
 ) -> None:
@@ -240,19 +228,7 @@ def test_a_file_that_a_killed_command_moved_stays_if_it_cannot_go_back(
     assert (tmp_path / "here/moved").read_text() == "two"
 
 
-def move_and_die(repository: Replica, source: Path, target: Path) -> None:
-    """Let another process move a folder, and end when the operation gets its time."""
-    if not os.fork():
-        repository.now_ms = lambda: os._exit(0) if target.exists() else 0
-        try:
-            move(repository, [source.name], target.name)
-        finally:
-            os._exit(1)
-    _, exit_status = os.wait()
-    assert exit_status == 0
-
-
-@CAN_FORK
+@pytest.mark.posix
 @pytest.mark.parametrize("rules", [{"d/.pyvcsignore": "own\n"}, {".pyvcsignore": "/d/own\n"}])
 def test_the_ignored_files_of_a_killed_move_are_neither_lost_nor_committed(
     repository: Replica, tmp_path: Path, rules: dict[str, str]
@@ -266,7 +242,7 @@ def test_the_ignored_files_of_a_killed_move_are_neither_lost_nor_committed(
     assert (here / "d/own").read_text() == "password"
 
 
-@CAN_FORK
+@pytest.mark.posix
 def test_equal_files_of_a_killed_move_get_their_own_permissions_back(
     repository: Replica, tmp_path: Path
 ) -> None:
@@ -295,7 +271,7 @@ def differing(replica: Replica) -> list[FileDiff]:
     return list(diff_worktree(replica, replica.refs.position.commit))
 
 
-@CAN_FORK
+@pytest.mark.posix
 @pytest.mark.parametrize("look", [status, differing, open_conflicts])
 def test_who_compares_files_sees_none_of_a_killed_command(
     repository: Replica, tmp_path: Path, look: Callable[[Replica], object]
@@ -306,7 +282,7 @@ def test_who_compares_files_sees_none_of_a_killed_command(
     assert files_in(tmp_path / "here") == before
 
 
-@CAN_FORK
+@pytest.mark.posix
 def test_a_later_edit_is_merged_with_the_file_that_a_killed_command_replaced(
     repository: Replica, tmp_path: Path
 ) -> None:
@@ -320,7 +296,7 @@ def test_a_later_edit_is_merged_with_the_file_that_a_killed_command_replaced(
     assert (tmp_path / "here/z").read_text() == "four"
 
 
-@CAN_FORK
+@pytest.mark.posix
 def test_what_took_the_place_of_a_removed_file_blocks_no_command(
     repository: Replica, tmp_path: Path
 ) -> None:
@@ -333,7 +309,7 @@ def test_what_took_the_place_of_a_removed_file_blocks_no_command(
     assert interrupted.files_before().keys() == {b"a", b"d/b", b"d/c"}
 
 
-@CAN_FORK
+@pytest.mark.posix
 def test_a_lost_edit_blocks_no_command(repository: Replica, tmp_path: Path) -> None:
     packs = set((tmp_path / "here/.pyvcs/objects").iterdir())
     write(tmp_path / "here", {"a": "an edit", "d/b": "another edit"})
@@ -347,7 +323,7 @@ def test_a_lost_edit_blocks_no_command(repository: Replica, tmp_path: Path) -> N
     assert files_in(tmp_path / "here") == {"d/b": b"a later edit", "d/c": b"three", "z": b"four"}
 
 
-@CAN_FORK
+@pytest.mark.posix
 def test_damage_is_repaired_before_the_files_of_a_killed_command(
     repository: Replica, tmp_path: Path
 ) -> None:
