@@ -329,6 +329,7 @@ def _contested_between(
     # Two conflicts that share a side are versions of one question, so all their sides count.
     shared = in_one & in_other
     sides = shared | _decided(objects, one + other, sharing=shared) if shared else shared
+    sides = replace(sides, layouts=shared.layouts)  # Both must have answered that very question.
     if key and in_one.lines and in_other.lines:
         sides = replace(sides, cells=_contested_cells(objects, one, other, key))
     by_one = _closed_only_by(objects, one, others=other)
