@@ -19,12 +19,11 @@ def document_with_value(document: Document, value: Json, like: Iterable[bytes]) 
     Raises CannotWrite if it can't hold it.
     """
     like = list(like)
-    written = document_as_merged(document, value, like)
+    written = _written(document, value, like)
     return with_spellings_kept(written, document, like) if like else written
 
 
-def document_as_merged(document: Document, value: Json, like: Iterable[bytes]) -> Document:
-    """Do `document_with_value` without restoring spellings, which would change merge results."""
+def _written(document: Document, value: Json, like: Iterable[bytes]) -> Document:
     if identical_values(value, document.value):
         return document
     try:

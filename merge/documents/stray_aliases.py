@@ -20,7 +20,7 @@ from typing import NamedTuple
 from pyvcs.merge.documents.document import Document
 from pyvcs.merge.documents.load_yaml import Anchor, anchors_by_span
 from pyvcs.merge.documents.node import Node
-from pyvcs.merge.documents.resolved_document import document_as_merged
+from pyvcs.merge.documents.resolved_document import document_with_value
 from pyvcs.merge.json.aliases import is_alias
 from pyvcs.merge.json.equality import ValueKeys, equal_values
 from pyvcs.merge.json.lists.match_items import match_lists
@@ -40,7 +40,7 @@ class Strays(NamedTuple):
     def written_out(self) -> Document:
         """Return the version with copies instead of these aliases. Raises CannotWrite."""
         copies = {path: anchor.value for path, anchor in self.anchors.items()}
-        return document_as_merged(self.writer, with_values(self.writer.value, copies), ())
+        return document_with_value(self.writer, with_values(self.writer.value, copies), ())
 
     def reviews(self, written_out: Json, merged: Json) -> Iterator[ValueConflict]:
         """Yield a review of each copy. Both its sides keep the copy, and its base is the alias."""

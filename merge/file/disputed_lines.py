@@ -15,7 +15,7 @@ from contextlib import suppress
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.documents.document import Document
-from pyvcs.merge.documents.resolved_document import document_as_merged
+from pyvcs.merge.documents.resolved_document import document_with_value
 from pyvcs.merge.file.merge_document import sides_by_value
 from pyvcs.merge.json.equality import equal_values
 from pyvcs.merge.json.value import Json
@@ -50,9 +50,9 @@ def _candidates(
     texts: Versions[bytes], documents: Versions[Document], values: Versions[Json]
 ) -> Iterator[_Chunks]:
     yield diff3_of_lines(texts, diff3_as_git).chunks
-    ours = document_as_merged(documents.ours, values.ours, [texts.theirs]).content
-    theirs = document_as_merged(documents.theirs, values.theirs, [texts.ours]).content
-    base = document_as_merged(documents.base, values.base, sorted([ours, theirs])).content
+    ours = document_with_value(documents.ours, values.ours, [texts.theirs]).content
+    theirs = document_with_value(documents.theirs, values.theirs, [texts.ours]).content
+    base = document_with_value(documents.base, values.base, sorted([ours, theirs])).content
     if not _words(b"\n".join([base, ours, theirs])).keys() <= _words(b"\n".join(texts)).keys():
         return  # No version shows how to write this, and `"a.b"` isn't `a.b` in TOML.
     heads = [

@@ -21,7 +21,8 @@ from pyvcs.merge.documents.duplicate_keys import duplicate_keys, new_duplicate_k
 from pyvcs.merge.documents.json_text import JSON
 from pyvcs.merge.documents.read_document import first_valid, formats_of
 from pyvcs.merge.documents.read_toml import PACKAGES, TOML_SYNTAX, dotted_members
-from pyvcs.merge.documents.resolved_document import document_as_merged
+from pyvcs.merge.documents.resolved_document import document_with_value
+from pyvcs.merge.documents.spellings import with_spellings_kept
 from pyvcs.merge.documents.yaml_aliases import check_copies, reviews_of_aliases
 from pyvcs.merge.file.merged_file import FileConflict, MergedFile
 from pyvcs.merge.file_format import JSON_FORMATS
@@ -123,7 +124,7 @@ def sides_by_value(
         values[n] = without_rival_keys(rules, values[n], documents[n].value, kept)
     for side in (0, 1) if _may_have_aliases(versions) else ():
         like = [texts.heads[1 - side]]
-        own = document_as_merged(documents.heads[side], values[1 + side], like)
+        own = document_with_value(documents.heads[side], values[1 + side], like)
         reviews = reviews_of_aliases(own, documents, is_clean=False)
         values[1 + side] = cast("Json", take(own.value, [(r, r.sides[side]) for r in reviews]))
     return documents, Versions(*values)
@@ -180,7 +181,7 @@ def _with_reviews_of_aliases(
         if is_wrong_for_both and not inside(review.path, merged.conflicts):
             value = take(merged.value, [(review, max(review.sides, key=canonical_text))])
             merged = replace(merged, value=value)
-            result = document_as_merged(result, merged.value, ())
+            result = document_with_value(result, merged.value, ())
     return result.content, replace(merged, conflicts=(*merged.conflicts, *reviews))
 
 
@@ -234,6 +235,9 @@ def _merge(
         if merged_by_lines:
             return lines, merged_by_lines
     content = _write(merged, versions)
+    if base and ours.format.name in ("yaml", "toml"):
+        written, sides = ours.read_like(content, parsed=[theirs]), [ours.content, theirs.content]
+        content = with_spellings_kept(written, base, sides, parsed=[ours, theirs]).content
     check_quotes(content, merged, base=base, ours=ours, theirs=theirs, rules=rules)
     return content, merged
 

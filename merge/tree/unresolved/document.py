@@ -24,7 +24,7 @@ from pyvcs.merge.conflicts.value_hunks import (
     leaves_of,
 )
 from pyvcs.merge.documents.read_document import parse_document
-from pyvcs.merge.documents.resolved_document import document_as_merged
+from pyvcs.merge.documents.resolved_document import document_with_value
 from pyvcs.merge.json.address import Addresses, Location, locate
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.json.value_conflict import ValueConflict, take
@@ -118,7 +118,7 @@ class OpenDocument:
             value = _with_value(document.value, hunk, decode_value(content))
             if value is ABSENT:
                 return None
-            text = document_as_merged(document, value, like).content
+            text = document_with_value(document, value, like).content
         except InvalidDocument, ValueError:
             return None
         return OpenDocument(self._path, text, self._format, self.hunks.values())
