@@ -6,7 +6,7 @@ Idea.        A move is an edit. If the other side has deleted the item, it stays
 Invariant.   Each answer to these conflicts keeps all other items, edits and deletions.
 Not handled. A side that has sorted a list, or swapped two neighbours, has picked out no item, so a
              deletion merges with that. Under the rule `moves`, a move to another list wins over one
-             within the list. In a live document, a lost move only gets a note.
+             within the list.
 """
 
 from __future__ import annotations

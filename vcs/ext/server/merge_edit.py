@@ -4,8 +4,6 @@
 - People go on typing before they see a conflict. Their keys go into the heads that were merged, so
   that no side stays half-typed.
 - A conflict in JSON covers a whole string. Each side gets the words that nobody disputes.
-- The canonical merge of a live document lets one of two moves of an item win, or its deletion.
-  Here, that is a conflict, as in any other file.
 
 The results are ordinary commits, so no replica has to compute them again.
 """
@@ -14,8 +12,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import dataclass, replace
-from functools import cached_property, partial
+from dataclasses import dataclass
+from functools import cached_property
 
 from pyvcs.errors import PyvcsError
 from pyvcs.ext.live.document_conflicts import is_in_conflict
@@ -23,14 +21,12 @@ from pyvcs.ext.live.document_version import DocumentReader, DocumentVersion
 from pyvcs.ext.live.edit_document import DocumentEdit
 from pyvcs.ext.live.prose import is_disputed, prose_versions, with_undisputed_words
 from pyvcs.ext.server.typed_edits import Typing, span_other_commits
-from pyvcs.merge.conflicts.conflict_file import load_conflict_file
 from pyvcs.merge.conflicts.find_files import conflict_files_about
 from pyvcs.merge.heads.virtual_bases import side_of
 from pyvcs.merge.json.json_diff import JsonChange, compare_json
 from pyvcs.merge.json.json_patch import PatchOperation, patched
 from pyvcs.merge.json.value_rules import FileRules
-from pyvcs.merge.result import ConflictKind
-from pyvcs.merge.rules.rules import PathRule, Rules, rules_for_path
+from pyvcs.merge.rules.rules import Rules, rules_for_path
 from pyvcs.merge.tree.merge_trees import merge_trees
 from pyvcs.merge.tree.side import rules_in
 from pyvcs.merge.versions import Versions
@@ -80,11 +76,9 @@ class _EditMerge:
             return united
         if tip == self.edit.seen.commit:
             return self.own
-        if self._moves_or_removes and (disputed := self._with_disputed_moves(tip)):
-            return disputed
         if has_missed_a_conflict:
             return self._merged_into_sides(tip)
-        if not (self._moves_or_removes or self._strings):
+        if not self._strings:
             return None
         merged = self._tip_of(tip, self.own)  # The next edit of a batch has to meet this one.
         side = self._own_side([tip], merged)
@@ -124,31 +118,6 @@ class _EditMerge:
             return []
         old, new = self._read(self.edit.seen.commit), self._read(self.own)
         return [] if old.is_text or new.is_text else list(compare_json(old.value, new.value))
-
-    # -- moves ---------------------------------------------------------------------------------
-
-    @property
-    def _moves_or_removes(self) -> bool:
-        return any(change.operation.op in ("move", "remove") for change in self._changes)
-
-    def _with_disputed_moves(self, tip: Oid) -> Oid | None:
-        """Commit a merge with a conflict about a move, if the canonical merge would lose that."""
-        seen, rules = self.edit.seen, self._all_rules
-        if self._read(tip).content == self._read(seen.commit).content:
-            return None
-        as_if_not_live = replace(
-            rules,
-            paths=(*rules.paths, PathRule(seen.path.__eq__, self._rules)),
-            is_live=lambda path: path != seen.path and rules.is_live(path),
-        )
-        overlay = OverlayStore(self.reader.replica.store)
-        careful, usual = (
-            self._merge(overlay, base=seen.commit, ours=tip, theirs=self.own, rules=each)
-            for each in (as_if_not_live, rules)
-        )
-        count = partial(_count_disputes, overlay, path=seen.path)
-        loses_a_move = count(careful) > count(usual)
-        return self._publish(overlay, careful, tip, self.own) if loses_a_move else None
 
     # -- the sides of a conflict ---------------------------------------------------------------
 
@@ -244,11 +213,9 @@ class _EditMerge:
         return self._publish(overlay, tree, tip, new)
 
     @staticmethod
-    def _merge(
-        overlay: OverlayStore, *, base: Oid, ours: Oid, theirs: Oid, rules: Rules | None = None
-    ) -> Oid:
+    def _merge(overlay: OverlayStore, *, base: Oid, ours: Oid, theirs: Oid) -> Oid:
         old, first, second = (side_of(overlay, oid) for oid in (base, ours, theirs))
-        return merge_trees(overlay, base=old, ours=first, theirs=second, rules=rules).tree
+        return merge_trees(overlay, base=old, ours=first, theirs=second).tree
 
     def _publish(self, overlay: OverlayStore, tree: Oid, *parents: Oid) -> Oid:
         replica = self.reader.replica
@@ -277,16 +244,3 @@ def _conflict_files(objects: ObjectReader, commit: Oid, path: bytes) -> set[Oid]
 def _conflicts_in(objects: ObjectReader, tree: Oid, path: bytes) -> set[Oid]:
     files = conflict_files_about(objects, tree, [path])
     return {entry.oid for entry in files.values() if entry.mode.is_file}
-
-
-def _count_disputes(objects: ObjectReader, tree: Oid, path: bytes) -> int:
-    """Count the conflicts of a file, except the reviews, which a live document does without."""
-    entries = conflict_files_about(objects, tree, [path]).items()
-    files = (
-        load_conflict_file(objects, name, entry.oid)
-        for name, entry in entries
-        if entry.mode.is_file
-    )
-    return sum(
-        hunk.kind is not ConflictKind.REVIEW for file in files if file for hunk in file.hunks
-    )
