@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from pyvcs.objects.commit import Commit
 
-ENGINE = 51
+ENGINE = 52
 """Version of the merge engine. It goes up whenever any merge would have a different result.
 
 `tests/laws/test_pinned_results.py` compares thousands of generated merges, but can't notice every

@@ -19,6 +19,7 @@ from pyvcs.merge.json.value import ABSENT, Json, SideValue, members_of
 from pyvcs.merge.json.value_conflict import ValueConflict, ValueConflicts, by_step, take
 from pyvcs.merge.json.value_rules import NO_RULE
 from pyvcs.merge.sequence.diff3 import diff3
+from pyvcs.merge.result import ConflictKind
 
 
 class Span(NamedTuple):
@@ -48,6 +49,9 @@ def narrow(merged: Json, conflicts: ValueConflicts, base: SideValue) -> Narrowed
     [['a'], ['a', 'b'], ['a', 'c']]
     """
     at_top = [conflict for conflict in conflicts if not conflict.path]
+    if any(conflict.kind is ConflictKind.MOVE for conflict in conflicts):  # It changes two lists.
+        values = [take(merged, choices) for choices in _choices(conflicts)]
+        return Narrowed(values, _differences(values))
     if not all(conflict.is_order for conflict in at_top):
         values = [take(merged, choices) for choices in _choices(conflicts)]
         is_review = all(conflict.is_review for conflict in at_top)

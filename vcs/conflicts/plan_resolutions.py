@@ -13,7 +13,6 @@ from typing import Literal, NamedTuple
 
 from pyvcs.conflicts.file_rules import is_table, key_of_table, rules_of_file
 from pyvcs.conflicts.missing_items import with_missing_item
-from pyvcs.conflicts.moved_records import file_following_moves
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.conflicts.side_commits import SideCommits
 from pyvcs.errors import Refused
@@ -306,7 +305,7 @@ def _take_sides(
     if content is None:
         return False
     by_id = {conflict.hunk.id: sides[conflict] for conflict in group}
-    file = file_following_moves(files, path, conflict_file_of(files, group[0]))
+    file = conflict_file_of(files, group[0])
     like = versions_with(files, path, {conflict: sides[conflict] for conflict in group})
     key = key_of_table(files.replica, files.commit, path)
     result = take_sides(file, path, content, by_id, overwrite=overwrite, like=like, key=key)

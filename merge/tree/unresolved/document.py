@@ -8,7 +8,7 @@ text, which is how a hunk stores its sides. A missing value has an empty content
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from copy import deepcopy
 from functools import cached_property
 
@@ -25,9 +25,11 @@ from pyvcs.merge.conflicts.value_hunks import (
 )
 from pyvcs.merge.documents.read_document import parse_document
 from pyvcs.merge.documents.resolved_document import document_with_value
-from pyvcs.merge.json.address import Addresses, Location, locate
+from pyvcs.merge.json.address import IN_LIST, Addresses, Location, card_addresses, is_card, locate
+from pyvcs.merge.json.places import with_item
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.json.value_conflict import ValueConflict, take
+from pyvcs.merge.result import ConflictKind
 
 
 class OpenDocument:
@@ -61,6 +63,8 @@ class OpenDocument:
         address = decode_value(hunk.address)
         if not self._addresses.is_deleted(address):
             return False
+        if is_card(address[-1]):
+            return True
         # If Bob sets /db to null, he hasn't deleted /db/port from the object that Ann still has.
         # The conflict about /db decides that.
         parent = self._addresses.locate(address[:-1]).value
@@ -115,7 +119,9 @@ class OpenDocument:
         """
         try:
             document = parse_document(self._path, self.text, self._format)
-            value = _with_value(document.value, hunk, decode_value(content))
+            like = list(like)
+            models = [document_value(self._path, text, self._format) for text in like]
+            value = _with_value(document.value, hunk, decode_value(content), models)
             if value is ABSENT:
                 return None
             text = document_with_value(document, value, like).content
@@ -124,12 +130,21 @@ class OpenDocument:
         return OpenDocument(self._path, text, self._format, self.hunks.values())
 
 
-def _with_value(document: Json, hunk: ConflictHunk, value: SideValue) -> SideValue:
+def _with_value(
+    document: Json, hunk: ConflictHunk, value: SideValue, models: Sequence[SideValue]
+) -> SideValue:
     """Return a copy of `document` with `value` at a conflict's location; ABSENT on failure."""
     address = decode_value(hunk.address)
     path, old = locate(document, address)
     if old is not ABSENT:
-        return take(document, [(ValueConflict(path, hunk.kind, old, (old, value)), value)])
+        card = address[0] if address else None
+        conflict = ValueConflict(path, hunk.kind, old, (old, value), card=card, models=models)
+        return take(document, [(conflict, value)])
+    card, *inside = next(card_addresses(address), address)
+    for model in models if is_card(card) and not inside and value is not ABSENT else ():
+        place = locate(model, [card, IN_LIST]).value
+        if place is not ABSENT and Addresses(document).is_deleted([card]):
+            return with_item(document, place, value, card, model)
     changed = deepcopy(document)
     parent = locate(changed, address[:-1]).value
     key = address[-1]
@@ -142,7 +157,7 @@ def _with_value(document: Json, hunk: ConflictHunk, value: SideValue) -> SideVal
 
 def leaves_of_side(hunk: ConflictHunk, content: bytes) -> set[Leaf]:
     """Return the scalars and string lines in one side of a conflict, with full key paths."""
-    if not content:
+    if not content or hunk.kind is ConflictKind.MOVE:
         return set()
     above = tuple(step for step in decode_value(hunk.address) if isinstance(step, str))
     return {Leaf(above + leaf.keys, leaf.content) for leaf in leaves_of(decode_value(content))}

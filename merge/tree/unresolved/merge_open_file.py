@@ -19,8 +19,18 @@ from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.layout_hunks import layout_question
 from pyvcs.merge.conflicts.siblings import Siblings, merge_sets, merge_siblings
 from pyvcs.merge.conflicts.take_sides import disputes_the_columns
-from pyvcs.merge.conflicts.value_hunks import hides_sides, merge_hunks, neutral_address
+from pyvcs.merge.conflicts.value_hunks import (
+    decode_value,
+    document_value,
+    encode_value,
+    hides_sides,
+    merge_hunks,
+    neutral_address,
+    with_address,
+)
 from pyvcs.merge.file_format import BY_VALUE, format_of, is_binary
+from pyvcs.merge.json.address import Addresses, card_addresses, from_card, is_card
+from pyvcs.merge.json.value import Json
 from pyvcs.merge.rules.rules import merge_format
 from pyvcs.merge.text.lines import differ_in_encoding
 from pyvcs.merge.tree.merge_entries import EntryMerge, FileEntries
@@ -287,10 +297,11 @@ class _OpenFileMerge:
 
     def _merge_values(self) -> TreeEntry | None:
         """Merge a data file and its conflicting values. Return None if a head doesn't parse."""
-        merge = self._merge
         texts = self._read_texts()
         if texts is None:
             return None
+        self._follow_cards(texts)
+        merge = self._merge
         values = OpenValues(merge, texts, self._value_hunks())
         if not values.heads_are_valid:
             return None
@@ -306,6 +317,31 @@ class _OpenFileMerge:
         self._unmerged_forms.remove(ConflictForm.VALUES)
         self._write(ConflictFile(ConflictForm.VALUES, tuple(hunks)))
         return self._with_content(entry, text)
+
+    def _follow_cards(self, texts: Versions[bytes]) -> None:
+        """Give the conflicts in a record that has moved an address that is true in every list."""
+        listed = [hunk for version in self._versions for hunk in version.hunks(ConflictForm.VALUES)]
+        hunks = sorted({*listed, *self._contested.values.values()})
+        file_format = max(hunk.format for hunk in hunks)
+        documents = [Addresses(document_value(self._merge.path, t, file_format)) for t in texts]
+        cards = _moved_cards([decode_value(hunk.address) for hunk in hunks], documents)
+        if not cards:
+            return
+
+        def followed(hunk: ConflictHunk) -> ConflictHunk:
+            return with_address(hunk, encode_value(from_card(decode_value(hunk.address), cards)))
+
+        def in_version(version: OpenFile) -> OpenFile:
+            files = {
+                entry: replace(file, parts=tuple(map(followed, file.hunks)))
+                for entry, file in version.files(ConflictForm.VALUES).items()
+            }
+            return replace(version, conflict_files={**version.conflict_files, **files})
+
+        values = {side: followed(hunk) for side, hunk in self._contested.values.items()}
+        self._versions = self._versions.map(in_version)
+        self._contested = replace(self._contested, values=values)
+        self._merge = replace(self._merge, rules=replace(self._merge.rules, cards=tuple(cards)))
 
     def _dropped_copies(self, version: OpenFile) -> list[bytes]:
         """Return the contents of a head's conflict copies that the merge is about to delete."""
@@ -469,6 +505,19 @@ def _sides_from_version(path: bytes, text: bytes, file: ConflictFile) -> Sides:
         return Sides(values=values)
     listed = {line for hunk in file.hunks for side in hunk.contents for line in side.splitlines()}
     return Sides(lines=frozenset(line for line in text.splitlines() if line and line in listed))
+
+
+def _moved_cards(addresses: Sequence[list[Json]], documents: Sequence[Addresses]) -> list[Json]:
+    """Return the cards that some addresses start at, or lead through although they have moved."""
+    cards = [address[0] for address in addresses if address and is_card(address[0])]
+    for address in addresses:
+        for card, *inside in card_addresses(address):
+            at = address[: len(address) - len(inside)]
+            found = [document.cards_fitting(card) for document in documents]
+            has_moved = any(own and own[0] != each.locate(at) for own, each in zip(found, documents))
+            if has_moved and max(map(len, found)) == 1:
+                cards.append(card)
+    return cards
 
 
 def _readdressed(hunks: Versions[list[ConflictHunk]]) -> list[ConflictHunk]:

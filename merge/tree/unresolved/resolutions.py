@@ -27,8 +27,9 @@ from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk
 from pyvcs.merge.conflicts.conflict_file import ConflictFile, load_conflict_file
 from pyvcs.merge.conflicts.find_files import find_conflict_files
 from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
-from pyvcs.merge.conflicts.value_hunks import hides_sides, neutral_address
+from pyvcs.merge.conflicts.value_hunks import decode_value, encode_value, hides_sides, neutral_address
 from pyvcs.merge.file_format import MAX_MERGE_BYTES, format_of
+from pyvcs.merge.json.address import card_addresses
 from pyvcs.merge.tree.side import MergeStore
 from pyvcs.merge.tree.unresolved.open_file import INNER_FORMS, OpenFile, lists_deletion
 from pyvcs.objects.commit import Commit
@@ -54,7 +55,8 @@ class ValueSide(NamedTuple):
         # `neutral_address` is the same for all id-less items of a list, so a deletion needs the
         # exact address. Otherwise, if Ann keeps one item and Bob deletes another, they would seem
         # to disagree, and both conflicts would come back.
-        return cls(neutral_address(hunk) if content else hunk.address, content)
+        address = decode_value(neutral_address(hunk) if content else hunk.address)
+        return cls(encode_value(next(card_addresses(address), address)), content)
 
 
 class Agreement(NamedTuple):

@@ -335,6 +335,7 @@ class OpenValues:
             if hunk.id in must_stay and document.has_deleted_around(hunk)
             else hunk
             for hunk in merge_hunks(base=base, ours=ours, theirs=theirs)
+            if hunk.kind is not ConflictKind.MOVE or not document.has_deleted_around(hunk)
         ]
 
     def _against_deletion(self, hunk: ConflictHunk, protected: _Protected) -> ConflictHunk:
@@ -421,9 +422,10 @@ class OpenValues:
         ]
         in_texts = [side for side in old if side.content in (merged.shown, ours, theirs)]
         latest = in_texts + not_replaced(self._history, hunk, sources, old=old, new=new) + new
+        kind = ConflictKind.VALUE_DELETE if b"" in merged.sides else ConflictKind.VALUE
         is_still_open = len({side.content for side in latest}) > 1
         return value_hunk(
-            ConflictKind.VALUE_DELETE if b"" in merged.sides else ConflictKind.VALUE,
+            hunk.kind if hunk.kind is ConflictKind.MOVE else kind,
             address=hunk.address,
             base=hunk.base,
             shown=merged.shown,
