@@ -21,10 +21,11 @@ from pyvcs.merge.json.equality import ValueKeys, equal_values
 from pyvcs.merge.json.lists.doubled_items import is_copy
 from pyvcs.merge.json.lists.free_order import is_a_sequence
 from pyvcs.merge.json.lists.match_items import identity_of
-from pyvcs.merge.json.lists.moved_items import ItemMove, MovableItem
+from pyvcs.merge.json.lists.moved_items import ItemMove, MovableItem, movable_items
 from pyvcs.merge.json.pointer import join_pointer, resolve_pointer
 from pyvcs.merge.json.value import Json, SideValue, all_values, members_of
-from pyvcs.merge.json.value_conflict import ValueConflicts
+from pyvcs.merge.json.value_conflict import ValueConflicts, take
+from pyvcs.merge.json.value_merge import ValueMerge
 from pyvcs.merge.json.value_rules import ITEM_ITSELF, FileRules, Path, PointerPattern, ValueRule
 from pyvcs.merge.versions import Versions
 
@@ -169,3 +170,22 @@ def is_edited_in_place(move: ItemMove) -> bool:
     """Return whether a side has edited a card without moving it."""
     stayed = (new for new in move.heads if new and new.list_name == move.base.list_name)
     return any(not equal_values(move.base.value, new.value) for new in stayed)
+
+
+def at_risk(
+    merge: ValueMerge, moves: Sequence[ItemMove], value: Json, conflicts: ValueConflicts
+) -> set[Hashable]:
+    """Return the identities of the cards that a side of the conflicts would lose or double.
+
+    Two copies that both differ from the original may well be two things, so they can stay.
+    """
+    found = set()
+    for side in (0, 1):
+        choices = [(each, each.sides[side]) for each in conflicts if not each.is_order]
+        copies = movable_items(merge, take(value, choices))
+        for move in (move for move in moves if all(move.heads)):
+            values = move.ours.value, move.theirs.value
+            may_be_two = is_edited_in_place(move) and move.base.value not in values
+            if len(copies.get(move.identity, ())) not in ((1, 2) if may_be_two else (1,)):
+                found.add(move.identity)
+    return found
