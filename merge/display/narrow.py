@@ -14,12 +14,13 @@ from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
 from pyvcs.merge.json.equality import ValueKeys
+from pyvcs.merge.json.lists.match_items import identity_of
 from pyvcs.merge.json.lists.name_items import name_items
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, members_of
 from pyvcs.merge.json.value_conflict import ValueConflict, ValueConflicts, by_step, take
 from pyvcs.merge.json.value_rules import NO_RULE
-from pyvcs.merge.sequence.diff3 import diff3
 from pyvcs.merge.result import ConflictKind
+from pyvcs.merge.sequence.diff3 import diff3
 
 
 class Span(NamedTuple):
@@ -51,7 +52,7 @@ def narrow(merged: Json, conflicts: ValueConflicts, base: SideValue) -> Narrowed
     at_top = [conflict for conflict in conflicts if not conflict.path]
     if any(conflict.kind is ConflictKind.MOVE for conflict in conflicts):  # It changes two lists.
         values = [take(merged, choices) for choices in _choices(conflicts)]
-        return Narrowed(values, _differences(values))
+        return Narrowed(values, _inner_differences(values))
     if not all(conflict.is_order for conflict in at_top):
         values = [take(merged, choices) for choices in _choices(conflicts)]
         is_review = all(conflict.is_review for conflict in at_top)
@@ -162,6 +163,29 @@ def _differences(values: Sequence[Any]) -> list[list[Span]] | None:
         ends = zip(differences[0], differences[-1], strict=True)
         return [[first._replace(stop=last.stop) for first, last in ends]]
     return differences
+
+
+def _inner_differences(values: Sequence[Any]) -> list[list[Span]] | None:
+    """Do `_differences`, but look inside the members that all three versions have."""
+    differences = _differences(values)
+    if differences is None:
+        return None
+    keys, members = ValueKeys(), [list(members_of(value)) for value in values]
+    is_object = isinstance(values[0], dict)
+    found: list[list[Span]] = []
+    for spans in differences:
+        runs = [own[span.start : span.stop] for own, span in zip(members, spans, strict=True)]
+        names = [[k if is_object else identity_of(v, keys) for k, v in run] for run in runs]
+        if not names[0] == names[1] == names[2] or None in names[0]:
+            found.append(spans)
+            continue
+        for offset, versions in enumerate(zip(*runs, strict=True)):
+            parts = [part for _, part in versions]
+            if keys.of(parts[1]) != keys.of(parts[2]):
+                own = [Span((), span.start + offset, span.start + offset + 1) for span in spans]
+                inner = _inner_differences(parts)
+                found += [list(map(_inside, own, each)) for each in inner] if inner else [own]
+    return found
 
 
 def _has_moved_member(containers: Sequence[Any], differences: Sequence[Sequence[Span]]) -> bool:
