@@ -12,6 +12,7 @@ from cryptography.hazmat.primitives.serialization import (
     PublicFormat,
 )
 
+from pyvcs.objects.commit import REVERT_AUTHOR
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import STASH_FIELD
 from simulation.leaks import is_notice
@@ -44,6 +45,7 @@ def check_signature(world: World, name: str, oid: Oid) -> None:
     history = (commits[each] for each in ancestors(world.versions, [oid]))
     if commit.signature or not (
         commit.is_automatic
+        or commit.committer == REVERT_AUTHOR  # Every replica must make the same one.
         or world.excuse("unsigned-stash", applies=STASH_FIELD in dict(commit.extra))
         or world.excuse("unsigned-page-edit", applies=is_from_a_page)
         or world.excuse("unsigned-after-a-filter", applies=any(map(is_notice, history)))

@@ -347,6 +347,46 @@ def test_a_commit_with_very_many_changes_is_not_split(
     assert stock.synced() == (9, 19, 29)
 
 
+@pytest.mark.parametrize("is_merged", [False, True])
+@pytest.mark.parametrize("part", [ONE_FILE, ONE_ITEM])
+@pytest.mark.parametrize("limit", [4, 3])
+def test_some_counters_are_reverted_alone_only_up_to_the_limit(
+    monkeypatch: pytest.MonkeyPatch, limit: int, part: Any, *, is_merged: bool
+) -> None:
+    monkeypatch.setattr("pyvcs.operations.rewrite.common_revert.MAX_CHANGES", limit)
+    stock = Stock(is_merged=is_merged)
+    stock.one.revert(stock.sale, author=ADA)
+    if limit == 4:
+        stock.two.revert(stock.sale, author=BOB, **part)
+    else:
+        with pytest.raises(Refused, match=r"only a part of .* more than 3 values"):
+            stock.two.revert(stock.sale, author=BOB, **part)
+        assert stock.two.lookup() == stock.sale
+    assert stock.synced() == (10, 20, 30)
+
+
+@pytest.mark.parametrize(
+    "parts",
+    [
+        [{"paths": ["a.json", "b.json"]}],
+        [{"paths": ["note.txt"]}, {}],
+        [{"paths": ["b.json"], "pointer": "/to"}, {}],
+    ],
+)
+def test_a_part_of_a_large_commit_may_have_all_of_its_counters_or_none(
+    shop: Shop, monkeypatch: pytest.MonkeyPatch, parts: list[Any]
+) -> None:
+    monkeypatch.setattr("pyvcs.operations.rewrite.common_revert.MAX_CHANGES", 1)
+    shop.one.save({"b.json": {"to": "?"}}, "new", onto="main", author=ADA)
+    files: Any = {"a.json": {"paid": 207, "to": "?"}, "b.json": {"to": "Quay"}, "note.txt": b"tip"}
+    tip = shop.one.save(files, "tip", onto="main", author=ADA).merged
+    shop.synced()
+    shop.one.revert(tip, author=ADA)
+    for part in parts:
+        shop.two.revert(tip, author=BOB, **part)
+    assert shop.synced() == 200
+
+
 @pytest.mark.parametrize("options", [(), pytest.param(("-i",), marks=pytest.mark.posix)])
 @pytest.mark.parametrize("onto", ["main", "base", "early"])
 def test_a_rebased_revert_of_two_counters_counts_once_with_that_of_one(

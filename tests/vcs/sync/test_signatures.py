@@ -14,7 +14,16 @@ from pyvcs.objects.commit import Commit, Timestamp
 from pyvcs.operations.steps.heads import publish_merge
 from pyvcs.replica import Replica
 from support.format_pages import format_example, format_page
-from support.signers import SIGNING_MARKS, Team, commit_of, oid_of, planted, run, statuses
+from support.signers import (
+    SIGNING_MARKS,
+    Team,
+    commit_of,
+    oid_of,
+    planted,
+    run,
+    start_signing,
+    statuses,
+)
 
 pytestmark = SIGNING_MARKS
 
@@ -132,6 +141,30 @@ def test_no_changed_commit_has_a_good_signature(tmp_path: Path, signer: str) -> 
     ]
     assert statuses(ada, "-1") == "G"
     assert [statuses(ada, f"-1 {planted(ada, each)}") for each in forgeries] == ["B"] * 5
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("remote", ["git", "folder"])
+def test_reverts_that_are_signed_with_different_keys_subtract_once(
+    tmp_path: Path, remote: str
+) -> None:
+    team = Team(tmp_path, remote)
+    rules = 'version = 1\n[[file]]\npath = "*.json"\nplace = [{pointer = "/n", merge = "counter"}]'
+    team.ada.commit("open", {".pyvcs.toml": rules, "a.json": '{"n": 10}'})
+    team.ada.commit("pay", {"a.json": '{"n": 15}'})
+    run(team.ada, "sync")
+    bob = team.clone("bob")
+    start_signing(bob)
+    for who in (team.ada, bob):
+        run(who, "revert HEAD")
+        assert commit_of(who).signature
+        assert not commit_of(who, "HEAD^2").signature
+    run(team.ada, "sync")
+    run(bob, "sync")
+    assert bob.read("a.json") == '{"n": 10}'
+    if remote == "git":
+        in_git = team.statuses_in_git(run(team.ada, "rev-parse --git HEAD"))
+        assert sorted(in_git) == [*"GGGGN"]
 
 
 @pytest.mark.slow

@@ -3,15 +3,15 @@
 Idea.        A merge adds up what both sides have done to a counter, unless its base has that
              change. So a revert that changes a counter gets a second parent, the *common revert*:
              a child of the reverted commit that undoes its files with counters. Every replica
-             makes the identical commit, which thus becomes a merge base.
+             makes the identical commit, which thus becomes a merge base. It is never signed,
+             because each key would give it another id.
 Parts.       If Ann reverts a whole commit and Bob only one value, their common reverts differ. So
              each counter also has a common revert of its own, and these are the further parents.
              The merge bases are then those of the counters that both have reverted.
+             A commit beyond MAX_CHANGES has none of these, so its counters are reverted together.
 Invariant.   The revert has the same files as without that parent. It has the form of a merged
              save, so it counts as one commit, whose changes are those since its first parent.
-Not handled. Reverts of a commit that the branch lacks, or of different parts beyond MAX_CHANGES.
-             Reverts that are signed with different keys, because a host may refuse a common revert
-             without a signature.
+Not handled. Reverts of a commit that the branch lacks.
 """
 
 from __future__ import annotations
@@ -25,7 +25,6 @@ from itertools import count, islice
 from typing import NamedTuple
 
 from pyvcs.errors import InvalidDocument, Refused
-from pyvcs.identity import Identity
 from pyvcs.merge.file.merge_file import merge_versions
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.rules.rules import rules_for_path
@@ -40,14 +39,14 @@ from pyvcs.objects.store.tree_files import File, apply_changes, differences, fil
 from pyvcs.operations.rewrite.earlier_reverts import single_edits
 from pyvcs.operations.rewrite.pick import Patch
 from pyvcs.operations.steps.heads import publish
-from pyvcs.operations.steps.new_commit import CommitInfo, new_commit
+from pyvcs.operations.steps.new_commit import CommitInfo, unsigned_commit
 from pyvcs.queries.diff import FileDiff, diff_commits, with_renames
 from pyvcs.replica import Replica
-from pyvcs.state.config import SIGN_KEY, is_on
 
 MAX_CHANGES = 50
-"""The most values that a revert may change in files with counters, for each counter to get a common
-revert of its own. Each costs a merge and a commit, and their number must fit MAX_MERGE_BASES."""
+"""The most values that a commit may change in files with counters, for each counter to get a common
+revert of its own. Each costs a merge and a commit, and their number must fit MAX_MERGE_BASES.
+Beyond that, a revert that changes a counter must undo all of these files."""
 
 _BODY = "Each revert of the parent merges this same commit, so that a counter changes only once."
 
@@ -62,18 +61,34 @@ class _ChangedValue(NamedTuple):
     change: Change
 
 
-def common_revert(replica: Replica, patch: Patch, *, tip: Oid, person: Identity) -> Oid | None:
-    """Store the second parent for a revert by `person` on `tip`. Return None if it needs none."""
+def common_revert(replica: Replica, patch: Patch, *, tip: Oid, is_part: bool) -> Oid | None:
+    """Store the second parent for a revert on `tip`. Return None if it needs none.
+
+    `is_part` says that the person chose a part of the commit. That raises Refused if it can't be
+    made to count once.
+    """
     if not patch.after:  # The files of a first commit are just deleted.
         return None
     tree_of, source = replica.history.graph.tree, patch.source
     if not replica.history.is_ancestor(source, tip):  # The parent would merge that other branch.
         return None
-    overlay, after = patch.after_tree or (OverlayStore(replica.store), tree_of(patch.after[0]))
+    whole = tree_of(patch.after[0])
+    overlay, after = patch.after_tree or (OverlayStore(replica.store), whole)
     rules = partial(rules_for_path, rules_in(overlay, tree_of(tip)))
     files = _counted_files(overlay, rules, before=tree_of(source), after=after)
     if not files:
         return None
+    if after != whole and _undone_values(replica, overlay, rules, source, after=whole) is None:
+        all_files = _counted_files(overlay, rules, before=tree_of(source), after=whole)
+        if is_part and files != all_files:
+            raise Refused(
+                f"cannot revert only a part of {source.short()}: it changed more than {MAX_CHANGES}"
+                " values in files with counters, so a counter could be subtracted twice",
+                hint=f"revert all of it with `pyvcs revert {source.short()}`,"
+                " or edit the values and commit",
+                python="revert the whole commit, or save the values that you want",
+            )
+        files = all_files  # Without a part, earlier reverts on `tip` have undone the others.
 
     def files_in(commit: Oid) -> dict[bytes, File | None]:
         return {path: file_at(overlay, tree_of(commit), path) for path in files}
@@ -85,7 +100,7 @@ def common_revert(replica: Replica, patch: Patch, *, tip: Oid, person: Identity)
         source = commit.parents[1]
         files = files_in(overlay.commit(source).parents[0])
     tree = apply_changes(overlay, overlay, tree_of(source), files)
-    store = partial(_store, replica, overlay, tip=tip, person=person)
+    store = partial(_store, replica, overlay, tip=tip)
     singles = {
         store([edit], alone): (edit, alone)
         for edit, alone in _single_counters(replica, overlay, rules, source, after=tree)
@@ -96,17 +111,10 @@ def common_revert(replica: Replica, patch: Patch, *, tip: Oid, person: Identity)
 
 
 def _store(
-    replica: Replica,
-    overlay: OverlayStore,
-    parents: Sequence[Oid],
-    tree: Oid,
-    *,
-    tip: Oid,
-    person: Identity,
+    replica: Replica, overlay: OverlayStore, parents: Sequence[Oid], tree: Oid, *, tip: Oid
 ) -> Oid:
     """Store a common revert of the first of `parents`, which the history of `tip` lacks."""
     reverted = overlay.commit(parents[0])
-    committer = person if is_on(replica.config, SIGN_KEY) else REVERT_AUTHOR
     info = CommitInfo(
         tuple(parents),
         f'Revert the counters of "{reverted.shown_subject}"\n\n{_BODY}',
@@ -116,10 +124,8 @@ def _store(
     )
 
     def numbered(number: int) -> Oid:
-        def finish(new: Commit) -> Commit:
-            return replace(new, committer=committer, extra=((NONCE, b"%x" % number),))
-
-        oid = overlay.put(new_commit(replica, info, tree, finish, overlay))
+        extra = ((NONCE, b"%x" % number),)
+        oid = overlay.put(unsigned_commit(replica, replace(info, extra=extra), tree))
         publish(replica, overlay, oid)
         return oid
 
@@ -156,12 +162,10 @@ def _single_counters(
 
     The commit is the one that first made this change, and the tree is its own without the change.
     """
-    reverted = overlay.put(replace(overlay.commit(source), tree=after))
-    files = with_renames(diff_commits(replica, reverted, source, objects=overlay))
-    undone = list(islice(_changed_values(files, rules), MAX_CHANGES + 1))
-    if len(undone) > MAX_CHANGES:
+    undone = _undone_values(replica, overlay, rules, source, after=after)
+    if undone is None:
         return
-    names = {name for file in files for name in (file.path, file.source)}
+    names = {name for value in undone for name in (value.file.path, value.file.source)}
     while (commit := overlay.commit(source)).is_merged_save:
         source = commit.parents[1]
     made = []
@@ -182,6 +186,16 @@ def _single_counters(
                 if _adds_up(file.path, file.new(), content, rules(file.path)):
                     alone = {file.path: File(file.after.mode, overlay.put(content))}
                     yield edit, apply_changes(overlay, overlay, overlay.commit(edit).tree, alone)
+
+
+def _undone_values(
+    replica: Replica, overlay: OverlayStore, rules: _RulesFor, source: Oid, *, after: Oid
+) -> list[_ChangedValue] | None:
+    """Return the changes of `source` that the tree `after` undoes, or None beyond MAX_CHANGES."""
+    reverted = overlay.put(replace(overlay.commit(source), tree=after))
+    files = with_renames(diff_commits(replica, reverted, source, objects=overlay))
+    undone = list(islice(_changed_values(files, rules), MAX_CHANGES + 1))
+    return undone if len(undone) <= MAX_CHANGES else None
 
 
 def _changed_values(files: Sequence[FileDiff], rules: _RulesFor) -> Iterator[_ChangedValue]:

@@ -71,7 +71,7 @@ def new_commit(
     It may be signed, so make any changes in `finish`, and not afterwards. `unstored` has the tree,
     if the store lacks it.
     """
-    commit = finish(_unsigned_commit(replica, info, tree))
+    commit = finish(unsigned_commit(replica, info, tree))
     if info.is_stash or not (replica.may_sign and is_on(replica.config, SIGN_KEY)):
         return commit
     from pyvcs.operations.steps import signing  # Most commits aren't signed.
@@ -79,7 +79,8 @@ def new_commit(
     return signing.signed(replica, signing.with_signed_parents(replica, commit), unstored)
 
 
-def _unsigned_commit(replica: Replica, info: CommitInfo, tree: Oid) -> Commit:
+def unsigned_commit(replica: Replica, info: CommitInfo, tree: Oid) -> Commit:
+    """Like `new_commit`, but without a signature, even if the user signs their commits."""
     if info.request_ms is not None:
         return _commit_of_request(replica, info, tree, info.request_ms)
     now = replica.timestamp()
