@@ -1,15 +1,17 @@
 """Find the largest or smallest string for the rules `max`, `min` and `register`.
 
-Programs write amounts and versions as strings, and by code point "95.00" would beat "120.00". So we
-compare strings by value if they all spell an amount, or all a version. Others, such as times in ISO
-8601, compare by code point.
+Programs write amounts, versions and times as strings, and by code point "95.00" would beat
+"120.00". So we compare strings by value if they all spell an amount, all a version, or all a time
+in ISO 8601. Other strings, and two spellings of one value, compare by code point.
 """
 
 from __future__ import annotations
 
 import re
 from collections.abc import Callable, Sequence
+from datetime import date
 from decimal import Decimal
+from functools import partial
 from typing import Any
 
 from pyvcs.merge.json.value import ABSENT, Missing, SideValue
@@ -19,6 +21,17 @@ _AMOUNT = re.compile(r"[-+]?[0-9]++(?:\.[0-9]++)?(?:[eE][-+][0-9]{1,4})?")
 _VERSION = re.compile(
     r"v?(?P<release>[0-9]++(?>\.[0-9]++)*+)(?P<pre_release>(?:-|a|b|rc)[0-9A-Za-z.-]++)?"
 )
+# What `datetime.fromisoformat` accepts depends on the version of Python, and it drops nanoseconds.
+_TIME = re.compile(
+    r"""(?P<year>\d{4}) -? (?P<month>\d\d) -? (?P<day>\d\d)
+    (?: [T\ ] (?P<hour>\d\d) :? (?P<minute>\d\d) (?: :? (?P<second>\d\d) (?:[.,](?P<part>\d++))? )?
+        \ ? (?P<zone> Z | UTC | (?P<sign>[-+]) (?P<hours>\d\d?) (?: :? (?P<minutes>\d\d) )? )?
+        (?: \[ [^]]++ \] )?  # the name of the zone, as in RFC 9557
+    )?""",
+    re.ASCII | re.IGNORECASE | re.VERBOSE,
+)
+_EXTREME_OFFSETS = -12 * 60, 14 * 60
+"""The minutes by which the time zones in the far west and east are ahead of UTC."""
 
 type _Reading = Callable[[str], Any]
 """Returns the value of a string as a sort key, or None if the string can't be read in this way."""
@@ -45,7 +58,9 @@ def extreme_string(base: SideValue, ours: str, theirs: str, *, larger: bool) -> 
 
 
 def _readings_of(texts: Sequence[str]) -> list[_Reading]:
-    readings: list[_Reading] = [_as_amount, _as_version]
+    # A time without a zone only beats one with a zone if it would do so in every zone.
+    as_times = (partial(_as_instant, local_offset=offset) for offset in _EXTREME_OFFSETS)
+    readings: list[_Reading] = [_as_amount, _as_version, *as_times]
     return [reading for reading in readings if None not in map(reading, texts)]
 
 
@@ -63,3 +78,22 @@ def _as_version(text: str) -> tuple[object, ...] | None:
         return None  # It is more likely a date or an id, such as "2027-01-03" or "12ab".
     is_final = not pre_release
     return natural_key(release.encode()), is_final, natural_key(pre_release.encode())
+
+
+def _as_instant(text: str, local_offset: int) -> tuple[int, int, Decimal] | None:
+    """Read a time as its minute in UTC, its second, and a fraction. A date begins in UTC."""
+    match = _TIME.fullmatch(text)
+    if match is None:
+        return None
+    fields = match.groupdict(default="0")
+    try:
+        day = date(int(fields["year"]), int(fields["month"]), int(fields["day"])).toordinal()
+    except ValueError:
+        return None
+    offset = 60 * int(fields["hours"]) + int(fields["minutes"])
+    if match["sign"] == "-":
+        offset = -offset
+    elif match["hour"] and not match["zone"]:
+        offset = local_offset
+    minute = 60 * (24 * day + int(fields["hour"])) + int(fields["minute"])
+    return minute - offset, int(fields["second"]), Decimal(f"0.{fields['part']}")

@@ -1,4 +1,4 @@
-"""The rules `max`, `min` and `register` compare amounts and versions in strings by value."""
+"""The rules `max`, `min` and `register` compare amounts, versions and times in strings by value."""
 
 from itertools import permutations
 
@@ -16,6 +16,15 @@ ASCENDING = [
     ("1.9.0", "1.10.0-rc9", "1.10.0-rc10"),
     ("1.0.0b2", "1.0.0rc1", "1.0.0"),
     ("2027-01-03T09:00:00.125Z", "2027-01-03T09:00:00.25Z", "2027-01-03T09:00:00.5Z"),
+    ("2027-01-09T17:00:00+01:00", "2027-01-09T22:00:00+05:30", "2027-01-09T13:00:00-05:00"),
+    ("2026-10-25T02:30+02:00", "2026-10-25T02:10+01:00[Europe/Berlin]", "2026-10-25T01:20Z"),
+    ("2027-01-03T10:00:00Z", "2027-01-03T10:00:00.000000001Z", "2027-01-03t10:00:00,5z"),
+    ("2027-01-01 08:00:00 +0900", "20261231T233000Z", "2026-12-31 19:00:00 -5"),
+    ("2016-12-31T23:59:59.9Z", "2016-12-31T23:59:60.5Z", "2017-01-01 00:00:00 UTC"),
+    ("2027-01-09", "2027-01-09T00:30:00Z", "2027-01-10"),
+    ("2027-01-09T09:00:00", "2027-01-09 10:00:00", "2027-01-11T00:00:00Z"),
+    ("2027-01-09T12:00:00+00:00", "2027-01-09T12:00:00Z", "2027-01-09T13:00:00+01:00"),  # a tie
+    ("2027-02-29", "2027-02-30", "2027-13-01"),
     ("10ab", "9abc", "a000"),
 ]
 
@@ -47,6 +56,29 @@ def test_you_are_asked_if_amount_and_version_disagree(
 ) -> None:
     [conflict] = merge_json(base=base, ours=ours, theirs=theirs, rules={"": rule}).conflicts
     assert (conflict.ours, conflict.theirs) == (ours, theirs)
+
+
+def test_a_time_without_a_zone_conflicts_if_its_zone_would_decide() -> None:
+    ours, theirs = "2027-01-09T17:00:00", "2027-01-09T13:00:00Z"
+    assert not merge_json(base="", ours=ours, theirs=theirs, rules={"": "max"}).is_clean
+
+
+@pytest.mark.parametrize("times", [texts for texts in ASCENDING if texts[0].startswith("20")])
+def test_the_newest_register_wins_in_every_order_of_merges(times: tuple[str, ...]) -> None:
+    def merge(ours: object, theirs: object) -> object:
+        rules = {"": {"merge": "register", "by": "at"}}
+        return merge_json(base={"at": "2000-01-01"}, ours=ours, theirs=theirs, rules=rules).value
+
+    for first, second, third in permutations({"at": time} for time in times):
+        assert merge(merge(first, second), third) == {"at": times[-1]}
+
+
+@pytest.mark.parametrize(("path", "key"), [("a.yaml", b"at: "), ("a.toml", b"at = ")])
+def test_times_without_quotes_compare_as_instants(path: str, key: bytes) -> None:
+    times = b"09:00:00Z", b"13:00:00-05:00", b"17:00:00+01:00"
+    base, ours, theirs = (b"%b2027-01-09T%b\n" % (key, time) for time in times)
+    merged = merge_file(path, base=base, ours=ours, theirs=theirs, rules={"/at": "max"})
+    assert merged.value == ours
 
 
 @pytest.mark.parametrize(("old", "new"), list(permutations(["1.9", "1.10"])))
