@@ -5,7 +5,8 @@ Idea.        A *migration* gives a field to several entries, so that all have it
              type in several entries, so that none has the old type. If the other side has meanwhile
              added an entry in the old form, the merge asks for a review. A new field that is empty
              in all entries says no more than a missing one, so it needs none.
-Cost.        Linear in the entries, and only where a side has added an object.
+             In a *grid*, a list of equally long lists, a migration gives all rows another length.
+Cost.        Linear in the entries, and only where a side has added an object or a row.
 Not handled. A migration with exceptions, a new unit of a field, and entries in other lists.
 """
 
@@ -42,17 +43,21 @@ class Miss(NamedTuple):
     """The fields that a new entry is `lacking`, and those that are `left` only in it.
 
     It also lacks the `empty` fields, which have no value in any entry. Its `old_types` are
-    fields with a type that they no longer have in any other entry.
+    fields with a type that they no longer have in any other entry. A row of a grid has no fields,
+    but it `has_old_columns`.
     """
 
     lacking: Collection[_Field]
     left: Collection[_Field]
     empty: Collection[_Field] = ()
     old_types: Collection[_TypedField] = ()
+    has_old_columns: bool = False
 
     @property
     def phrase(self) -> str:
         """The fields that need a review, as the end of "one side added /team ..."; or else ""."""
+        if self.has_old_columns:
+            return "with the old columns, which have changed in the other rows"
         phrases = []
         if lacking := self.lacking or (() if self.left or self.old_types else self.empty):
             phrases.append(f"without {_named(lacking, 'or')}, which the other entries now have")
@@ -65,6 +70,9 @@ class Miss(NamedTuple):
             name = "/".join(field)
             phrases.append(f"with {old_type} in {name!r}, where the others have another type")
         return ", and ".join(phrases)
+
+
+_OLD_COLUMNS = Miss(lacking=(), left=(), has_old_columns=True)
 
 
 def _named(fields: Collection[_Field], conjunction: str) -> str:
@@ -104,6 +112,30 @@ def missed_migrations(*versions: Mapping[Any, Json]) -> dict[Hashable, Miss]:
     return missed
 
 
+def missed_in_list(*versions: Mapping[Hashable, Json]) -> dict[Hashable, Miss]:
+    """Do the same for the items of a list, which may be the rows of a grid."""
+    base, *sides = versions
+    missed = missed_migrations(*versions)
+    old_width = _width(base)
+    for side, other in permutations(sides) if old_width else ():
+        if len(side) < 2 or _width(side) in (0, old_width):
+            continue
+        other_width = _width(other)
+        if other_width and any(other.get(name) == row for name, row in side.items()):
+            continue  # Both sides have changed the columns in the same way.
+        for name in other.keys() - base.keys() - side.keys():
+            row = other[name]
+            if isinstance(row, list) and len(row) == (other_width or old_width):
+                missed[name] = _OLD_COLUMNS
+    return missed
+
+
+def _width(rows: Mapping[Hashable, Json]) -> int:
+    """Return the length of each row of a grid, or 0 for any other list."""
+    widths = {len(row) if isinstance(row, list) else 0 for row in rows.values()}
+    return widths.pop() if len(widths) == 1 else 0
+
+
 def missed_in_objects(
     merge: ValueMerge, path: Path, *versions: Mapping[str, Json]
 ) -> dict[Hashable, Miss]:
@@ -120,7 +152,8 @@ def missed_in_objects(
 def report_missed(merge: ValueMerge, path: Path, entry: Json, miss: Miss) -> None:
     """Ask for a review whose sides both keep the entry. A live document only assumes it fits."""
     needs_review = (miss.lacking or miss.left or miss.old_types) and not merge.rules.is_live
-    if needs_review or merge.rules.has_strict_items(path, length=0):
+    # The values of an old row would stand in the wrong columns, so it can't be assumed to fit.
+    if needs_review or miss.has_old_columns or merge.rules.has_strict_items(path, length=0):
         review = ValueConflict((), ConflictKind.REVIEW, ABSENT, (entry, entry))
         merge.conflicts += below(path, [review._replace(missed_fields=miss.phrase)])
     elif miss.left and not miss.lacking:
@@ -136,7 +169,7 @@ def report_missed(merge: ValueMerge, path: Path, entry: Json, miss: Miss) -> Non
 def is_review_of_new_entry(kind: ConflictKind, base: SideValue, sides: Sequence[SideValue]) -> bool:
     """Return whether a conflict comes from `report_missed`. Conflicts don't store their reason."""
     first = sides[0]
-    is_new_entry = base is ABSENT and isinstance(first, dict)
+    is_new_entry = base is ABSENT and isinstance(first, (dict, list))
     return kind is ConflictKind.REVIEW and is_new_entry and all(side == first for side in sides)
 
 
@@ -146,8 +179,9 @@ def misses_in(document: Json, entries: Mapping[str, Json]) -> dict[str, Miss]:
     They are given by their pointers, and compared with the other entries around them.
 
     >>> plans = {"a": {"cost": 1}, "b": {"cost": 2}, "c": {"price": 3}}
-    >>> misses_in(plans, {"/c": plans["c"]})
-    {'/c': Miss(lacking={('cost',)}, left={('price',)}, empty=(), old_types=set())}
+    >>> miss = misses_in(plans, {"/c": plans["c"]})["/c"]
+    >>> miss.lacking, miss.left
+    ({('cost',)}, {('price',)})
     """
 
     @cache
@@ -167,7 +201,9 @@ def misses_in(document: Json, entries: Mapping[str, Json]) -> dict[str, Miss]:
     misses = {}
     for pointer, entry in entries.items():
         parent, prefix = pointer.rpartition("/")[0], pointer.rpartition(".")[0]
-        if pointer and (others := fields_of_others(parent, prefix)):
+        if isinstance(entry, list):
+            misses[pointer] = _OLD_COLUMNS
+        elif pointer and (others := fields_of_others(parent, prefix)):
             (in_all, typed), types = others, _types(entry)
             in_any, with_type = {field for field, _ in typed}, {f for f, name in typed if name}
             old_types = {(f, name) for f, name in types.items() - typed if name and f in with_type}

@@ -26,7 +26,7 @@ from pyvcs.merge.json.lists.lost_moves import with_moves
 from pyvcs.merge.json.lists.match_items import identity_of
 from pyvcs.merge.json.lists.name_items import ItemNames, name_items
 from pyvcs.merge.json.lists.sorted_lists import sort_key
-from pyvcs.merge.json.missed_migrations import missed_migrations, report_missed
+from pyvcs.merge.json.missed_migrations import missed_in_list, report_missed
 from pyvcs.merge.json.shared_parts import with_separate_items
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.json.value_conflict import orders_differ, with_disputed
@@ -262,7 +262,7 @@ def merge_items(
             merge.changes.record_superseded((*path, index), item)
     merged: Items = {}
     in_conflict: set[Hashable] = set()
-    missed = missed_migrations(base, ours, theirs)
+    missed = missed_in_list(base, ours, theirs)
     names = matching.order.items if names is None else names
     for name in sorted_names(merge, path, matching, names, given):
         if name in given:

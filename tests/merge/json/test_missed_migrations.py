@@ -200,3 +200,69 @@ def test_edits_of_values_need_little_search_for_a_migration(edits: int, most_lis
         assert missed_migrations(base, edited, base | {"new": OLD}) == {}
     assert calls["_migration"] == 1
     assert calls["_types"] <= most_listed
+
+
+# A grid: a list of equally long lists
+
+GRID = "id,n ash,1 elm,2"
+
+
+def grid(rows: str) -> dict[str, Any]:
+    return {"rows": [row.split(",") for row in rows.split()]}
+
+
+@pytest.mark.parametrize(
+    ("ours", "theirs"),
+    [
+        pytest.param("id,x,n ash,u,1 elm,v,2", f"{GRID} oak,3", id="inserted"),
+        pytest.param("id,n,x ash,1,u elm,2,v", f"{GRID} oak,3", id="appended"),
+        pytest.param("x,id,n u,ash,1 v,elm,2", f"{GRID} oak,3 total", id="beside a short row"),
+    ],
+)
+def test_a_new_row_has_missed_a_column(ours: str, theirs: str) -> None:
+    [text] = missed(grid(GRID), grid(ours), grid(theirs))
+    assert text == (
+        "one side added /rows/3 with the old columns, which have changed in the other rows;"
+        " update the new entry, or keep it as it is"
+    )
+
+
+@pytest.mark.parametrize("rules", [None, {"/rows": {"strict": True}}, {"/rows": {"order": "free"}}])
+def test_a_new_row_has_a_removed_column(rules: Any) -> None:
+    base = "id,x,n ash,u,1 elm,v,2"
+    versions = {"base": grid(base), "ours": grid(GRID), "theirs": grid(f"{base} oak,w,3")}
+    assert not merge_json(**versions, rules=rules).is_clean
+
+
+def test_a_new_row_has_the_right_length_but_only_the_new_column_of_its_side() -> None:
+    ours, theirs = grid("x,id,n u,ash,1 v,elm,2"), grid("id,n,y ash,1,p elm,2,q oak,3,r")
+    [conflict] = merge_json(base=grid(GRID), ours=ours, theirs=theirs).conflicts
+    assert conflict.pointer == "/rows/3"
+
+
+def test_even_a_live_document_does_not_put_values_in_the_wrong_columns() -> None:
+    past, rules = Past(), 'version = 1\nlive = ["/a.json"]\n'
+    root = past.commit({"a.json": json.dumps(grid(GRID)), ".pyvcs.toml": rules})
+    sides = grid("id,x,n ash,u,1 elm,v,2"), grid(f"{GRID} oak,3")
+    merged = past.merge(*(past.go_on(root, {"a.json": json.dumps(side)}) for side in sides))
+    assert [each.pointer for each in past.conflicts(merged)] == ["/rows/3"]
+
+
+def test_lines_do_not_settle_the_review_of_a_row() -> None:
+    base = b"- [id, n]\n- [ash, 1]\n\n# more\n\n"
+    ours, theirs = base.replace(b", ", b", x, "), base + b"- [oak, 3]\n"
+    [conflict] = merge_file("a.yaml", base=base, ours=ours, theirs=theirs).conflicts
+    assert conflict.pointer == "/2"
+
+
+@pytest.mark.parametrize(
+    ("base", "ours", "theirs"),
+    [
+        pytest.param(GRID, "id,n ash,1,u elm,2", f"{GRID} oak,3", id="one row grew"),
+        pytest.param("a,b c", "a,b,x c,y", "a,b c d,e", id="ragged"),
+        pytest.param("a,b", "a,b,c", "a,b d,e", id="only one row"),
+        pytest.param(GRID, "id,n,x ash,1,u elm,2,v", "id,n,x ash,1,u elm,2,v oak,3,w", id="both"),
+    ],
+)
+def test_other_new_rows_merge(base: str, ours: str, theirs: str) -> None:
+    assert merge_json(base=grid(base), ours=grid(ours), theirs=grid(theirs)).is_clean
