@@ -166,15 +166,47 @@ KILOS = "item,weight,shelf rice,1,A salt,2,B flour,5,C oats,3,D"
 GRAMS = "item,weight,shelf rice,1000,A salt,2000,B flour,5000,C oats,3000,D"
 
 
-def test_only_a_new_row_conflicts_with_a_converted_column() -> None:
-    merged = merge(KILOS, GRAMS, KILOS.replace(",B", ",Top") + " beans,4,E")
+@pytest.mark.parametrize("key", ["item", None])
+def test_only_a_new_row_conflicts_with_a_converted_column(key: str | None) -> None:
+    merged = merge(KILOS, GRAMS, KILOS.replace(",B", ",Top") + " beans,4,E", key=key)
     rest = GRAMS.replace(",B", ",Top")
     assert sides(merged) == [rest, f"{rest} beans,4,E"]
 
 
-def test_the_new_rows_of_the_side_that_converted_it_merge() -> None:
-    merged = merge(KILOS, f"{GRAMS} peas,500,F", KILOS.replace(",B", ",Top"))
+@pytest.mark.parametrize("key", ["item", None])
+def test_the_new_rows_of_the_side_that_converted_it_merge(key: str | None) -> None:
+    merged = merge(KILOS, f"{GRAMS} peas,500,F", KILOS.replace(",B", ",Top"), key=key)
     assert sides(merged) == [GRAMS.replace(",B", ",Top") + " peas,500,F"] * 2
+
+
+def amounts(cells: str) -> str:
+    return "id,amount " + " ".join(f'r{n},"{cell}"' for n, cell in enumerate(cells.split("|")))
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "added", "is_clean"),
+    [
+        pytest.param("1500|2500", "1.5|2.5", "700", False, id="to a larger unit"),
+        pytest.param("10|25|33|4", "4.5|11.3|15.0|1.8", "7", False, id="rounded"),
+        pytest.param("€10|€25|€330", "$10.80|$27.00|$356.40", "€7", False, id="currency"),
+        pytest.param("1,5|2,25|-3", "1500|2250|-3000", "3,5", False, id="decimal commas"),
+        pytest.param("1|0.5|1200", "1,000|500|1,200,000", "3", False, id="thousands"),
+        pytest.param("1|0||||2", "100|0||||200", "3", False, id="few numbers"),
+        pytest.param("1|2|3|4", "100|200|300|450", "3", False, id="one correction"),
+        pytest.param("1|2|3|4", "100|200|3|4", "3", True, id="half of the rows"),
+        pytest.param("1|2|3", "100|200|300", "0", True, id="zero in any unit"),
+        pytest.param("15|25|32|45", "14|29|30|41", "35", True, id="counted again"),
+        pytest.param("15|16|17|16", "16|17|18|17", "15", True, id="a year older"),
+        pytest.param("1.26|2.51|3.14", "1.3|2.5|3.1", "7.77", True, id="only rounded"),
+    ],
+)
+def test_with_a_key_only_one_factor_is_a_conversion(old, new, added, is_clean) -> None:
+    merged = merge(amounts(old), amounts(new), amounts(f"{old}|{added}"), key="id")
+    assert merged.is_clean == is_clean
+
+
+def test_a_new_row_merges_if_both_sides_converted_the_column() -> None:
+    assert merge(KILOS, GRAMS.replace(",B", ",Top"), f"{GRAMS} beans,400,E", key="item").is_clean
 
 
 # A table whose columns can't merge, because a row has a surplus cell
