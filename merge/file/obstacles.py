@@ -45,8 +45,12 @@ def _subject(are_affected: Sequence[bool]) -> str:
 
 
 def obstacle_to_values(path: bytes, base: bytes, sides: Sequence[bytes]) -> str:
-    """Return why a table or document merges only by lines, or "" if nothing is wrong with it."""
-    versions = [version for version in (*sides, base) if version]
+    """Return why a table or document merges only by lines, or "" if nothing is wrong with it.
+
+    Only the sides have to be valid. The `base` is pieced together from a conflict file, so nobody
+    may have written it: for two added files, it is the lines that they happen to share.
+    """
+    versions = [side for side in sides if side]
     file_format = format_of(path)
     if file_format == "table":
         return obstacle_to_cells(sides)

@@ -65,6 +65,22 @@ def test_a_conflict_names_its_cause(
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(("comma", "is_invalid"), [(",", False), ("", True)])
+def test_two_added_files_are_only_called_invalid_if_one_is(
+    ann: Terminal, comma: str, is_invalid: bool
+) -> None:
+    text = '{{\n  // {0}\n  "[{0}]": {{\n    "{0}.tabs": 4\n  }}{1}\n  "size": 12\n}}\n'
+    ann.commit("base", {"other.txt": b"x\n"})
+    ann.run("switch", "-c", "topic")
+    ann.commit("theirs", {"a.json": text.format("go", comma).encode()})
+    ann.run("switch", "main")
+    ann.commit("ours", {"a.json": text.format("python", ",").encode()})
+    for done in (ann.run("merge", "topic", check=False), ann.run("conflicts", check=False)):
+        assert "a.json" in done.out + done.err
+        assert ("not JSON" in done.out + done.err) == is_invalid
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "versions"),
     [
