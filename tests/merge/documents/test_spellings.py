@@ -65,3 +65,46 @@ def test_a_side_keeps_its_quotes_if_the_other_side_has_renamed_a_key():
         theirs=b"old:\n  v: 'no'\n  w: long text\n  u: 3\n",
     )
     assert yaml.safe_load(merged.take("theirs"))["new"]["v"] == "no"
+
+
+SPELLINGS = [
+    ("a.yaml", "maybe", "'no'"),
+    ("a.yaml", "'maybe'", "no"),
+    ("a.yaml", "soon", "'2020-01-01'"),
+    ("a.yaml", "'soon'", "2020-01-01"),
+    ("a.toml", "1", '"2020-01-01"'),
+    ("a.toml", '"soon"', "2020-01-01"),
+]
+
+
+@pytest.mark.parametrize(("path", "old", "new"), SPELLINGS)
+def test_an_edit_that_follows_a_moved_record_keeps_its_type(path, old, new):
+    def board(column, value):
+        cards = {"todo": ['id = "b"'], "done": ['id = "c"']}
+        cards[column].append(f'id = "a"\nv = {value}')
+        if path == "a.toml":
+            return "".join(f"[[{at}]]\n{card}\n" for at in cards for card in cards[at]).encode()
+        lists = {at: (card.replace("\n", "\n  ") for card in cards[at]) for at in cards}
+        text = "".join(f"{at}:\n- {'\n- '.join(lists[at])}\n" for at in lists)
+        return text.replace(" = ", ": ").encode()
+
+    versions = {
+        "base": board("todo", old),
+        "ours": board("done", old),
+        "theirs": board("todo", new),
+    }
+    merged = merge_file(path, **versions, rules={"/*": {"identity": "id", "moves": True}})
+    assert load(path.encode(), merged.value) == load(path.encode(), board("done", new))
+
+
+@pytest.mark.parametrize(("path", "old", "new"), SPELLINGS)
+def test_a_conflict_below_a_renamed_key_shows_no_new_type(path, old, new):
+    def file(key, value):
+        in_yaml, in_toml = f"{key}:\n  v: {value}\n  n: 5\n", f"[{key}]\nv = {value}\nn = 5\n"
+        return (in_toml if path == "a.toml" else in_yaml).encode()
+
+    merged = merge_file(path, base=file("old", old), ours=file("new", old), theirs=file("old", new))
+    ours, theirs = (load(path.encode(), file("new", value)) for value in (old, new))
+    assert load(path.encode(), merged.shown) in (ours, theirs)
+    assert load(path.encode(), merged.take("ours")) == ours
+    assert load(path.encode(), merged.take("theirs")) == theirs
