@@ -15,7 +15,7 @@ import re
 from collections import Counter
 from collections.abc import Collection, Hashable, Mapping, Sequence
 from itertools import pairwise
-from typing import Any, NamedTuple
+from typing import NamedTuple, cast
 
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.lists.lookalikes import MIN_RECORDS, Lookalikes, field_texts
@@ -34,6 +34,8 @@ type _Run = OrderConflict[Hashable]
 
 _COMMAND = re.compile("args|argv|cmd|command|entrypoint", re.ASCII | re.IGNORECASE)
 _STEPS = re.compile("steps", re.ASCII | re.IGNORECASE)
+_MIN_SORTED_KEYS = 4
+"""Fewer keys, such as the fields of a small record, are often in some order by chance."""
 
 
 class SettledOrder(NamedTuple):
@@ -210,20 +212,20 @@ def _adds_among_deleted(side: Sequence[Hashable], kept: Collection[Hashable]) ->
     return any(later - earlier > 1 for earlier, later in pairwise(deleted))
 
 
-_MIN_SORTED_KEYS = 4
-"""Fewer keys, such as the fields of a small record, are often in some order by chance."""
+def sorted_keys(order: MergedOrder[str], versions: Sequence[Collection[str]]) -> list[str]:
+    """Return the keys of a merged object. Where both sides added some, sorted keys stay sorted.
 
-
-def sorted_keys(order: MergedOrder[str], versions: Sequence[Collection[str]]) -> list[Any]:
-    """Return the keys of a merged object. Where both sides added some, sorted keys stay sorted."""
+    `versions` are the keys of base, ours and theirs.
+    """
     keys: list[Hashable] = list(order.items)
     runs = [run for run in order.conflicts if not run.base]
     if runs and len(versions[0]) >= _MIN_SORTED_KEYS:
         index_of = {key: index for index, key in enumerate(keys)}
         items: list[_Items] = [{key: key for key in version} for version in versions]
         for run in runs:
-            _sort_like_neighbours(keys, sorted({*map(index_of.get, run.ours + run.theirs)}), items)
-    return keys
+            indices = sorted({index_of[key] for key in run.ours + run.theirs})
+            _sort_like_neighbours(keys, indices, items)
+    return cast("list[str]", keys)
 
 
 def _sort_like_neighbours(
