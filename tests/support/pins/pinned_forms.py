@@ -105,6 +105,51 @@ def _keys_in_latin_1(_dice: Dice) -> str:
     )
 
 
+def _scaled_columns(_dice: Dice) -> str:
+    """Let one side change all prices, by a factor or otherwise, while the other adds a row."""
+    table = "id,dish,price\na,egg,{}\nb,jam,{}\nc,tea,{}\n".format
+    prices = (250, 120, 775), (2.98, 1.43, 9.22), (3.5, 2.2, 8.75), (2.4, 1.3, 7.1)
+    sides = product((table(*each) for each in prices), [_BASE + "d,pie,3.05\n"])
+    return " ".join(merged_as_written("a.csv", [_BASE, *pair], _RULES[1]) for pair in sides)
+
+
+def _columns_of_a_grid(_dice: Dice) -> str:
+    """Let one side add or remove a column in a list of lists, while the other adds a row."""
+    narrow, wide = "- [id, n]\n- [ash, 1]\n", "- [id, x, n]\n- [ash, u, 1]\n"
+    merges = (narrow, wide, narrow + "- [oak, 3]\n"), (wide, narrow, wide + "- [oak, w, 3]\n")
+    return " ".join(merged_as_written("a.yaml", texts) for texts in merges)
+
+
+def _sorted_keys(dice: Dice) -> str:
+    """Let each side add two keys to a sorted object."""
+    keys = dice.sample("abcdefghijklmnop", 7 + dice.below(3))
+    versions = keys[4:], keys[4:] + keys[:2], keys[2:]
+    texts = ["".join(f"{key}: to {key}\n" for key in sorted(each)) for each in versions]
+    return merged_as_written("a.yaml", texts)
+
+
+def _times_in_zones(dice: Dice) -> str:
+    zones = "Z", ".5Z", "+01:00", "-05:00", "+0530", ""
+    texts = [f'{{"at": "2027-01-09T1{dice.below(6)}:00:00{dice.pick(zones)}"}}' for _ in range(3)]
+    rules = (rule_for("/at", f'merge = "{name}"') for name in ("max", "min"))
+    register = rule_for("", 'merge = "register"\nby = "at"')
+    return merged_as_written("a.json", texts, dice.pick([*rules, register]))
+
+
+def _quotes_after_a_move(_dice: Dice) -> str:
+    """Let one side move a record or rename its key, while the other gives it a typed text."""
+    in_todo = "todo:\n- id: a\n  v: {}\n- id: b\ndone:\n- id: c\n".format
+    in_done = "todo:\n- id: b\ndone:\n- id: c\n- id: a\n  v: {}\n".format
+    named = "{}:\n  v: {}\n  size: 5\n".format
+    moves = rule_for("/*", 'identity = "id"\nmoves = true')
+    results = []
+    for old, new in (("maybe", "'no'"), ("'maybe'", "no"), ("1", "'2020-01-01'")):
+        moved = in_todo(old), in_done(old), in_todo(new)
+        renamed = named("old", old), named("new", old), named("old", new)
+        results += merged_as_written("a.yaml", moved, moves), merged_as_written("a.yaml", renamed)
+    return " ".join(results)
+
+
 FAMILIES: dict[str, tuple[Family, int]] = {
     "saved forms of tables": (_tables, 1),
     "open conflicts below a title": (_open_conflict_below_a_title, 1),
@@ -113,5 +158,10 @@ FAMILIES: dict[str, tuple[Family, int]] = {
     "unclear numbers and anchors": (_unclear_forms, 1),
     "decimal commas in a renamed column": (_renamed_decimals, 1),
     "a key twice in Latin-1": (_keys_in_latin_1, 1),
+    "scaled columns": (_scaled_columns, 1),
+    "columns of a grid": (_columns_of_a_grid, 1),
+    "sorted keys": (_sorted_keys, 40),
+    "times in zones": (_times_in_zones, 40),
+    "quotes after a move": (_quotes_after_a_move, 1),
 }
 """Each family, with its number of merges."""
