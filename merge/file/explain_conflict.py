@@ -63,8 +63,13 @@ def explain_conflict(
     if kind is ConflictKind.ORDER:
         change = _change_of_order(base, sides, split_pointer(pointer or ""))
         return change and f"{authors.all} {change.format(location)}"
+    if kind is ConflictKind.MOVE and base in sides:
+        return (
+            f"{authors.keepers} moved {location} to another list, but {authors.deleters} edited it"
+            " in the old list or changed the new one; choose its list"
+        )
     if kind is ConflictKind.MOVE:
-        return f"{authors.all} changed {location}, and have it in different lists; choose its list"
+        return f"{authors.all} moved {location}, but to different lists; choose its list"
     if kind is ConflictKind.VALUE_DELETE:
         return _about_a_move(base, sides, location, authors)
     if is_review_of_new_entry(kind, base, sides):

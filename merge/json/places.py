@@ -11,7 +11,6 @@ from typing import Any
 
 from pyvcs.merge.json.address import IN_LIST, Addresses, IndexedList, Path, locate
 from pyvcs.merge.json.equality import equal_values
-from pyvcs.merge.json.pointer import join_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 
 
@@ -54,12 +53,6 @@ def with_item(document: Json, place: Any, item: Json, card: Json, model: SideVal
     old: Any = in_model.locate(place[:depth]).value
     index = _index_like(parent, old[: int(old_path[depth])]) if old_path else len(parent)
     return _replaced(document, path, [*parent[:index], item, *parent[index:]])
-
-
-def pointer_of_place(place: Any, documents: Sequence[SideValue]) -> str:
-    """Return the pointer of a list, in the first of the documents that has it."""
-    found = (locate(document, place) for document in documents)
-    return join_pointer(next((path for path, items in found if items is not ABSENT), place))
 
 
 def _index_like(items: list[Json], above: list[Json]) -> int:

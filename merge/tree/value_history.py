@@ -151,6 +151,19 @@ class ValueHistory:
         is_doubtful = self.file.may_be_renamed_in
         return find_origins(self.objects, source, holders, items_above, is_doubtful=is_doubtful)
 
+    def editors_of_card(self, move: NewHunk, source: Source) -> tuple[Origin, ...]:
+        """Return who has edited a card in its old list, or else who alone has changed the file."""
+        card = encode_value(decode_value(move.address)[:-1])
+        holders = [head for head in source.commits if self.file.blob(head)]
+        return find_origins(
+            self.objects,
+            source,
+            holders,
+            lambda commit: encode_value(self.value(commit, card)),
+            rough_looks=[self.file.blob],
+            is_doubtful=self.file.may_be_renamed_in,
+        )
+
     def listed_side(self, commit: Oid, address: bytes, content: bytes) -> ConflictSide | None:
         """Look for the value `content` among the sides of a commit's conflict at `address`.
 

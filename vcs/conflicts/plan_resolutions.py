@@ -12,6 +12,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple
 
 from pyvcs.conflicts.file_rules import is_table, key_of_table, rules_of_file
+from pyvcs.conflicts.messages import conflict_location
 from pyvcs.conflicts.missing_items import with_missing_item
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.conflicts.side_commits import SideCommits
@@ -179,7 +180,7 @@ def plan_resolutions(
     Without `force`, it also refuses a side that would drop edits that nobody disputes, or that
     would lose or double a moved card, together with the answer to its other conflict.
     """
-    sides = {conflict: content for conflict, content in chosen.items() if content is not None}
+    sides = {each: _stored(each, new) for each, new in chosen.items() if new is not None}
     remaining = remaining or {}
     checked = {} if force else {each: sides[each] for each in sides if each not in remaining}
     if checked:
@@ -215,6 +216,20 @@ def plan_resolutions(
     close_hunks(files, resolved - remaining.keys())
     _take_paths(files, about_paths)
     return resolved
+
+
+def _stored(conflict: OpenConflict, content: bytes) -> bytes:
+    """Return the side of a move that a typed pointer stands for, and refuse any other value."""
+    places = conflict.hunk.base, *conflict.hunk.contents
+    if conflict.kind is not ConflictKind.MOVE or (content and content in places):
+        return content
+    for place in filter(None, places):
+        if decode_value(conflict.readable(place)) == decode_value(content):
+            return place
+    raise Refused(
+        f"the conflict about {conflict_location(conflict)} only asks which list has that item",
+        hint="take a side, or edit the file and then resolve the conflict without a side",
+    )
 
 
 def _plan_group(
@@ -324,7 +339,7 @@ def _with_quotes(
     conflict: OpenConflict, file: ConflictFile, *, before: bytes, after: bytes
 ) -> bytes:
     """Return a document in which a value of your own has the quotes that YAML 1.1 needs."""
-    if conflict.form is not ConflictForm.VALUES or conflict.pointer is None:
+    if conflict.pointer is None or conflict.kind is ConflictKind.MOVE:
         return after
     old, new = (parse_document(conflict.path, each, file.format) for each in (before, after))
     versions = map(decode_value, (conflict.hunk.base, *conflict.hunk.contents))

@@ -175,7 +175,7 @@ def _conflict(
         "accepts_text": accepts_text(file, conflict) and is_shown_whole and text_fits,
     }
     if current.is_edited(conflict):
-        shape["current"] = content_json(current.of(conflict) or b"")
+        shape["current"] = content_json(conflict.readable(current.of(conflict) or b""))
     if edit := _edit_against_deletion(documents, files, details):
         shape["edit"] = edit
     if problem := conflict.table_problem:

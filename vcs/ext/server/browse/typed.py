@@ -23,7 +23,8 @@ from pyvcs.paths.path_text import in_quotes
 def accepts_text(file: ConflictFile, conflict: OpenConflict) -> bool:
     """Return whether you can type a resolution: a value, or lines of a file in UTF-8."""
     if conflict.form is ConflictForm.VALUES:
-        return conflict.pointer is not None and conflict.kind is not ConflictKind.ORDER
+        is_about_a_value = conflict.kind not in (ConflictKind.ORDER, ConflictKind.MOVE)
+        return conflict.pointer is not None and is_about_a_value
     try:
         b"".join((file.text_with({}), *conflict.hunk.contents)).decode()
     except UnicodeDecodeError:
