@@ -4,8 +4,12 @@ from __future__ import annotations
 
 import json
 
+import pytest
+
 from pyvcs.merge import merge_file, merge_json
 from support.generators.pasts import Past
+
+LIVE = 'version = 1\nlive = ["/a.json"]'
 
 
 def test_an_edit_follows_an_object_to_another_api_group() -> None:
@@ -49,14 +53,20 @@ def cards(ids: str) -> str:
     return json.dumps([{"id": each} for each in ids])
 
 
-def test_one_of_two_moves_of_an_item_wins_in_a_live_document() -> None:
-    """Servers may only have received new items in different orders."""
+@pytest.mark.parametrize("other", ["bcade", "bcde"], ids=["moved", "deleted"])
+def test_no_move_of_an_item_is_lost_in_a_live_document(other: str) -> None:
     past = Past()
-    root = past.commit({"a.json": cards("abcde"), ".pyvcs.toml": 'version = 1\nlive = ["/a.json"]'})
-    heads = (past.go_on(root, {"a.json": cards(ids)}) for ids in ("bcdea", "bcade"))
-    merged = past.merge(*heads)
-    assert not past.conflicts(merged)
-    assert past.files(merged)["a.json"] in (cards("bcdea"), cards("bcade"))
+    root = past.commit({"a.json": cards("abcde"), ".pyvcs.toml": LIVE})
+    heads = (past.go_on(root, {"a.json": cards(ids)}) for ids in ("bcdea", other))
+    assert len(past.conflicts(past.merge(*heads))) == 1
+
+
+def test_servers_that_have_received_new_items_in_different_orders_do_not_conflict() -> None:
+    past = Past()
+    root = past.commit({"a.json": cards("abc"), ".pyvcs.toml": LIVE})
+    bases = [past.go_on(root, {"a.json": cards("abc" + new)}) for new in "xyz"]
+    files = ({"a.json": cards(ids), ".pyvcs.toml": LIVE} for ids in ("abcxyz", "abczxy"))
+    assert not past.conflicts(past.merge(*(past.commit(each, *bases) for each in files)))
 
 
 def test_a_deletion_wins_over_the_move_of_an_item_that_one_merge_base_added() -> None:

@@ -196,12 +196,25 @@ def _typing(_dice: Dice) -> str:
     return " ".join(results)
 
 
+def _live_moves(_dice: Dice) -> str:
+    """Move an item of a live list, while the other side moves it elsewhere or deletes it."""
+
+    def cards(ids: str) -> dict[str, str]:
+        return {"a.json": json.dumps([{"id": each} for each in ids])}
+
+    past = Past()
+    root = past.commit(cards("abcde") | {".pyvcs.toml": _LIVE})
+    moved, *others = (past.go_on(root, cards(ids)) for ids in ("bcdea", "bcade", "bcde"))
+    return " ".join(described(past, past.merge(moved, other)) for other in others)
+
+
 FAMILIES: dict[str, tuple[Family, int]] = {
     "close calls": (_files, 1),
     "doubtful columns": (_doubtful_columns, 1),
     "shifted edits": (_shifted_edits, 1),
     "close calls in histories": (_histories, 1),
     "moves after a criss-cross": (_moves_after_a_criss_cross, 1),
+    "moves in a live list": (_live_moves, 1),
     "a moved id": (_moved_id, 1),
     "writers of sides": (_writers, 1),
     "typing in a word": (_typing, 1),
