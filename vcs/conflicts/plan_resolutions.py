@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from functools import cache, partial
 from typing import Literal, NamedTuple
 
 from pyvcs.conflicts.file_rules import is_table, key_of_table, rules_of_file
@@ -16,6 +17,7 @@ from pyvcs.conflicts.messages import conflict_location
 from pyvcs.conflicts.missing_items import with_missing_item
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.conflicts.side_commits import SideCommits
+from pyvcs.conflicts.undisputed_words import OwnValue, contents_with_words
 from pyvcs.errors import Refused
 from pyvcs.history.path_history import name_before
 from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, OpenConflict
@@ -190,7 +192,9 @@ def plan_resolutions(
         for group in by_conflict_file(files.replica, checked):
             file = conflict_file_of(files, group[0])
             check_sides(files, file, {conflict: sides[conflict] for conflict in group})
-    resolved = (chosen.keys() - sides.keys()) | set(in_file)
+    written = _with_words(files, sides.keys() & in_file, sides)
+    complete = {each for each in in_file if written.get(each) == sides.get(each)}
+    resolved = (chosen.keys() - sides.keys()) | complete
     sides = {conflict: content for conflict, content in sides.items() if conflict not in resolved}
     for group in by_conflict_file(files.replica, sides):
         path = group[0].path
@@ -319,7 +323,8 @@ def _take_sides(
     content = files.read(path)
     if content is None:
         return False
-    by_id = {conflict.hunk.id: sides[conflict] for conflict in group}
+    written = sides if overwrite else _with_words(files, group, sides)
+    by_id = {conflict.hunk.id: written[conflict] for conflict in group}
     file = conflict_file_of(files, group[0])
     like = versions_with(files, path, {conflict: sides[conflict] for conflict in group})
     key = key_of_table(files.replica, files.commit, path)
@@ -333,6 +338,20 @@ def _take_sides(
             result = _with_quotes(conflict, file, before=content, after=result)
     files.write(path, result)
     return True
+
+
+def _with_words(
+    files: PlannedFiles, conflicts: Iterable[OpenConflict], sides: Mapping[OpenConflict, bytes]
+) -> dict[OpenConflict, bytes]:
+    """Return what the choices in some conflicts write. In live prose, a side gets more words."""
+    rules_at = cache(partial(rules_of_file, files.replica, files.commit))
+    written = {}
+    for conflict in conflicts:
+        content, stored = sides[conflict], conflict.hunk.contents
+        if content in stored and not isinstance(content, OwnValue):
+            content = contents_with_words(conflict, rules_at(conflict.path))[stored.index(content)]
+        written[conflict] = content
+    return written
 
 
 def _with_quotes(

@@ -2,48 +2,30 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Sequence
 from contextlib import suppress
 
+from pyvcs.conflicts.undisputed_words import guards_whole_file, is_prose
 from pyvcs.ext.live.document_version import DocumentVersion
 from pyvcs.merge.json.json_diff import JsonChange, compare_json
 from pyvcs.merge.json.json_patch import PatchOperation
 from pyvcs.merge.json.pointer import resolve_pointer, split_pointer
 from pyvcs.merge.json.value import Json
-from pyvcs.merge.json.value_rules import FileRules, ValueRule
-from pyvcs.merge.result import Chunk
+from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.rules.rules import merge_format
-from pyvcs.merge.sequence.diff3 import diff3
-from pyvcs.merge.text.merge_words import MAX_WORDS
 from pyvcs.merge.versions import Versions
-
-_WORD = re.compile(r"(?:\d\s+(?=\d)|\S)+\s*|\s+")
-"""A word with its blanks. `5 000` is one, so that no side gets a part of another's number."""
 
 
 def is_prose_file(version: DocumentVersion, rules: FileRules) -> bool:
     """Return whether a whole file is prose. A table or YAML has values, also as a text."""
     has_no_format = merge_format(version.path, rules, version.content) is None
-    is_prose = rules.driver == "words" or (rules.driver == "auto" and has_no_format)
-    return is_prose and not any(map(_is_guard, _rules_at(rules, ())))
+    has_words = rules.driver == "words" or (rules.driver == "auto" and has_no_format)
+    return has_words and not guards_whole_file(rules)
 
 
 def is_prose_string(old: Json, new: Json, pointer: str, rules: FileRules) -> bool:
-    """Return whether a pointer leads to the same string of prose in two versions of a document.
-
-    A string counts if it merges by words, or has several. One word may be a name, an id or a state.
-    """
-    steps = tuple(split_pointer(pointer))
-    outer = [rule for depth in range(len(steps)) for rule in _rules_at(rules, steps[:depth])]
-    inner = _rules_at(rules, steps)
-    is_guarded = any(map(_is_guard, outer + inner)) or any(rule.merger for rule in outer)
-    if is_guarded or rules.driver != "auto" or not _is_in_same_record(old, new, pointer):
-        return False
-    if mergers := {rule.name for rule in inner if rule.merger}:
-        return mergers == {"words"}
-    text = resolve_pointer(old, pointer)
-    return isinstance(text, str) and len(text.split()) > 1
+    """Return whether a pointer leads to the same string of prose in two versions of a document."""
+    is_same = _is_in_same_record(old, new, pointer)
+    return is_same and is_prose(resolve_pointer(old, pointer), pointer, rules)
 
 
 def edited_string(old: DocumentVersion, new: DocumentVersion) -> str | None:
@@ -64,36 +46,6 @@ def prose_versions(values: Versions[Json], pointer: str, rules: FileRules) -> Ve
                 case [str(base), str(ours), str(theirs)]:
                     return Versions(base=base, ours=ours, theirs=theirs)
     return None
-
-
-def is_disputed(texts: Versions[str]) -> bool:
-    """Return whether both sides have changed the same word, or two words next to each other."""
-    return any(chunk.is_conflict for chunk in _merged_words(texts))
-
-
-def with_undisputed_words(texts: Versions[str]) -> str:
-    """Return our text with those of their edits that touch none of ours.
-
-    >>> with_undisputed_words(Versions("pay 5 by May", "pay 6 by May", "pay 7 by June"))
-    'pay 6 by June'
-    """
-    parts = (chunk.ours if chunk.is_conflict else chunk.result for chunk in _merged_words(texts))
-    return "".join(map("".join, parts))
-
-
-def _merged_words(texts: Versions[str]) -> Sequence[Chunk[str]]:
-    words = texts.map(_WORD.findall)
-    if max(map(len, words)) > MAX_WORDS:
-        words = texts.map(lambda text: [text])
-    return diff3(base=words.base, ours=words.ours, theirs=words.theirs).chunks
-
-
-def _rules_at(rules: FileRules, steps: tuple[str, ...]) -> list[ValueRule]:
-    return [rule for pattern, rule in rules.value_rules if pattern.matches(steps)]
-
-
-def _is_guard(rule: ValueRule) -> bool:
-    return bool(rule.whole or rule.together or rule.strict)
 
 
 def _is_in_same_record(old: Json, new: Json, pointer: str) -> bool:

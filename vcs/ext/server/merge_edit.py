@@ -3,7 +3,8 @@
 - It unites keys that were typed just now: see typed_edits.py.
 - People go on typing before they see a conflict. Their keys go into the heads that were merged, so
   that no side stays half-typed.
-- A conflict in JSON covers a whole string. Each side gets the words that nobody disputes.
+- A conflict in JSON covers a whole string, and the document shows one side. So each side gets the
+  words that nobody disputes at once, or they would vanish from the screen until a side is taken.
 
 The results are ordinary commits, so no replica has to compute them again.
 """
@@ -15,11 +16,12 @@ from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property
 
+from pyvcs.conflicts.undisputed_words import is_disputed, with_undisputed_words
 from pyvcs.errors import PyvcsError
 from pyvcs.ext.live.document_conflicts import is_in_conflict
 from pyvcs.ext.live.document_version import DocumentReader, DocumentVersion
 from pyvcs.ext.live.edit_document import DocumentEdit
-from pyvcs.ext.live.prose import is_disputed, prose_versions, with_undisputed_words
+from pyvcs.ext.live.prose import prose_versions
 from pyvcs.ext.server.typed_edits import Typing, span_other_commits
 from pyvcs.merge.conflicts.find_files import conflict_files_about
 from pyvcs.merge.heads.virtual_bases import side_of

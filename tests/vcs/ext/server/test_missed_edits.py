@@ -6,6 +6,7 @@ from itertools import count, permutations
 
 import pytest
 
+from pyvcs import Identity, Repository
 from pyvcs.errors import WouldDropEdits
 from pyvcs.ext.live.document_version import DocumentReader
 from pyvcs.ext.server.browse.conflicts import resolve
@@ -13,8 +14,10 @@ from pyvcs.ext.server.documents import Documents
 from pyvcs.ext.server.edit_together import EditRequest, edit_together
 from pyvcs.sync.peer.push_rules import Rights
 from support.people import new_repository
+from support.terminals.terminal import Terminal
 
 PATH = b"board.json"
+DAN = Identity("Dan", "dan@example.org")
 
 
 class Board:
@@ -106,6 +109,17 @@ def test_a_move_conflicts_with_another_move_or_a_deletion(
     assert board.side_by(winner) == cards(expected)
 
 
+@pytest.mark.parametrize("saved", ["bcade", "bcde"])
+@pytest.mark.parametrize("winner", ["Ann", "Dan"])
+def test_so_does_a_move_that_a_save_has_missed(tmp_path, saved, winner):
+    board = Board(tmp_path, cards("abcde"))
+    first = board.revs["Ann"]
+    board.in_turns(("Ann", move(0, 4)))
+    with Repository.open(tmp_path) as repository:
+        repository.save({"board.json": cards(saved)}, "edit", onto=first, author=DAN)
+    assert board.side_by(winner) == cards(saved if winner == "Dan" else "bcdea")
+
+
 @pytest.mark.parametrize("makes_server_merges", [True, False])
 def test_such_a_conflict_outlasts_edits_that_have_missed_it(tmp_path, makes_server_merges):
     board = Board(tmp_path, cards("abcde"), makes_server_merges=makes_server_merges)
@@ -143,7 +157,8 @@ def test_a_new_card_needs_no_review_beside_a_removal(tmp_path):
 
 
 def test_two_answers_cannot_delete_both_copies_of_a_moved_card(tmp_path):
-    board = Board(tmp_path, {"todo": cards("ab"), "doing": cards("c"), "done": cards("d")})
+    a, b, c, d = ({"text": f"task {each}"} for each in "abcd")  # With an id, it is there once.
+    board = Board(tmp_path, {"todo": [a, b], "doing": [c], "done": [d]})
     board.in_turns(("Ann", move("todo/0", "doing/0")), ("Bob", move("todo/0", "done/0")))
 
     def delete_one_copy():
@@ -155,7 +170,7 @@ def test_two_answers_cannot_delete_both_copies_of_a_moved_card(tmp_path):
 
     assert "mine" in delete_one_copy()
     assert isinstance(delete_one_copy(), WouldDropEdits)
-    assert board.now()["value"] == {"todo": cards("b"), "doing": cards("c"), "done": cards("ad")}
+    assert board.now()["value"] == {"todo": [b], "doing": [c], "done": [a, d]}
 
 
 @pytest.mark.parametrize("typed", [True, False])
@@ -193,3 +208,33 @@ def test_a_conflict_about_another_value_copies_no_words(tmp_path):
     now = board.now()
     assert now["value"]["details"] == "Do pay the rent by May or so"
     assert [conflict["pointer"] for conflict in now["conflicts"]] == ["/due"]
+
+
+def with_a_late_save(folder):
+    """Return a board on which Dan's save disputes Ann's amount, and lacks Cleo's words."""
+    board = Board(folder, {"text": "pay 5 euro by May"})
+    first = board.revs["Ann"]
+    board.in_turns(("Ann", splice(4, "6", remove=1)), ("Cleo", splice(17, " or so")))
+    with Repository.open(folder) as repository:
+        late = {"board.json": {"text": "pay 7 euro by May"}}
+        repository.save(late, "7", onto=first, author=DAN)
+    return board
+
+
+def test_a_page_takes_a_side_with_the_words_that_a_save_has_missed(tmp_path):
+    board = with_a_late_save(tmp_path)
+    [conflict] = board.now()["conflicts"]
+    assert {conflict["ours"], conflict["theirs"]} == {f"pay {n} euro by May or so" for n in "67"}
+    assert not conflict["overwrites"]
+    assert board.side_by("Dan") == {"text": "pay 7 euro by May or so"}
+
+
+@pytest.mark.slow
+def test_so_does_the_command(tmp_path):
+    board = with_a_late_save(tmp_path)
+    terminal = Terminal(tmp_path)
+    assert "pay 7 euro by May or so" in terminal.run("conflicts", check=False).out
+    terminal.run("merge", check=False)
+    terminal.run("resolve", "board.json", "--side", "Dan")
+    terminal.run("commit", "-m", "resolve")
+    assert board.now()["value"] == {"text": "pay 7 euro by May or so"}

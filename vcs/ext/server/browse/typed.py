@@ -6,6 +6,7 @@ from codecs import BOM_UTF8
 
 from pyvcs.conflicts.plan_resolutions import conflict_file_of
 from pyvcs.conflicts.planned_files import PlannedFiles
+from pyvcs.conflicts.undisputed_words import OwnValue
 from pyvcs.errors import InvalidDocument, Usage
 from pyvcs.ext.server.browse.rows import written_row
 from pyvcs.ext.server.browse.tables import Row, header_of, rows_below
@@ -66,7 +67,7 @@ def typed_content(files: PlannedFiles, conflict: OpenConflict, take: dict[str, J
         raise Usage("the text has an invalid character", hint="type it again") from None
     if conflict.form is ConflictForm.VALUES:
         _check_value(file, conflict, content, document=files.read(conflict.path) or b"")
-        return content
+        return OwnValue(content)
     if has_markers(content):
         raise Usage("the text has conflict markers", hint="remove them")
     header = table_header(file, conflict)
