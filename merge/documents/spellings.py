@@ -16,6 +16,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
+from itertools import repeat
 from typing import NamedTuple
 
 from pyvcs.errors import CannotWrite, InvalidDocument
@@ -85,13 +86,27 @@ def _only_in(node: Node, other: Node | None, key: str | None = None) -> Iterator
     if other and _text(other) == _text(node):
         return
     yield _Found(key, node)
-    others = {step: member.node for step, member in other.members_by_step()} if other else {}
-    items = {_text(item) for step, item in others.items() if isinstance(step, int)}
-    for step, member in node.members_by_step():
-        if isinstance(step, str):
-            yield from _only_in(member.node, others.get(step), step)
-        elif _text(member.node) not in items:
-            yield from _only_in(member.node, None)
+    if not isinstance(node.value, dict | list):
+        return
+    if other and not isinstance(other.value, dict | list):
+        other = None
+    # Most members are unchanged, so we compare their texts before we make their nodes.
+    unchanged = set(_member_texts(other)) if other else set()
+    members, others = node.members, other.members if other else ()
+    keys = other.value if other and isinstance(other.value, dict) else ()
+    index_of: dict[str | None, int] = {name: index for index, name in enumerate(keys)}
+    for index, (name, text) in enumerate(_member_texts(node)):
+        if (name, text) not in unchanged:
+            counterpart = others[index_of[name]].node if name in index_of else None
+            yield from _only_in(members[index].node, counterpart, name)
+
+
+def _member_texts(node: Node) -> Iterator[tuple[str | None, str]]:
+    """Yield the key and the text of each value in a container. A list item has no key."""
+    members = node.members
+    keys = node.value if isinstance(node.value, dict) else repeat(None)
+    for key, start, shape in zip(keys, members.starts, members.shapes, strict=False):
+        yield key, node.text[start + shape.value_start : start + shape.value_end]
 
 
 def _text(node: Node) -> str:
