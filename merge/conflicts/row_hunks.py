@@ -144,12 +144,14 @@ class FoundRow(NamedTuple):
         place: Its row in the table. The slice is empty where that row was deleted.
         updated: Gives a stored side or a resolution the table's columns, and its later edits.
         is_sure: Whether the row in that place is surely the one in conflict.
+        is_edited: Whether the sides have got later edits of that row.
     """
 
     hunk: ConflictHunk
     place: slice
     updated: Callable[[bytes], bytes] = bytes
     is_sure: bool = False
+    is_edited: bool = False
 
 
 def find_rows(
@@ -197,7 +199,9 @@ def _with_later_edits(found: FoundRow, now: bytes, dialect: Dialect) -> FoundRow
         return dialect.delimiter.join(cells) + row_ending(now)
 
     return found._replace(
-        hunk=hunk.with_contents(edited), updated=lambda stored: edited(found.updated(stored))
+        hunk=hunk.with_contents(edited),
+        updated=lambda stored: edited(found.updated(stored)),
+        is_edited=dialect.values(now) not in map(dialect.values, hunk.contents),
     )
 
 
@@ -363,7 +367,8 @@ class FollowedRows:
     """A conflict `file` as if it had been written for `content`, if that is a table.
 
     `now` has the row that is at each conflict, by id. So does `rows`, if there is a key. If the
-    conflicts can't be found, the file stays as it is, and both are empty.
+    conflicts can't be found, the file stays as it is, and both are empty. `edited` has the ids of
+    the conflicts whose row was followed through an edit.
     """
 
     def __init__(
@@ -372,6 +377,7 @@ class FollowedRows:
         self.file = file
         self.now: dict[str, bytes] = {}
         self.rows: dict[str, RowHunk] = {}
+        self.edited: set[str] = set()
         if file.form is ConflictForm.LINES and file.hunks and (key or format_of(path) == "table"):
             with suppress(InvalidDocument):
                 self._stored = without_preamble(file, key)
@@ -387,6 +393,7 @@ class FollowedRows:
             raise InvalidDocument("two conflicts are about the same row")
         self.rows = {row.hunk.id: row for row in rows}
         self.now = {hunk_id: row.now for hunk_id, row in self.rows.items()}
+        self.edited = {row.hunk.id for row in rows if row.is_edited}
         parts = table.rows | {row.name: row.hunk for row in self.rows.values()}
         return [table.bom + table.preamble + table.header, *parts.values()]
 
@@ -400,6 +407,7 @@ class FollowedRows:
         )
         parts: list[bytes | ConflictHunk] = [*rows]
         self._found = {row.hunk.id: row for row in found}
+        self.edited = {row.hunk.id for row in found if row.is_edited}
         for hunk, place, *_ in reversed(found):
             self.now[hunk.id] = b"".join(rows[place])
             parts[place] = [hunk]

@@ -236,8 +236,10 @@ def test_the_hint_for_a_review_keeps_both_changes(tmp_path: Path) -> None:
     assert table_of(bob) == renamed + "d,fir,4|"
 
 
-def test_taking_the_base_drops_no_later_edit(tmp_path: Path) -> None:
-    _, bob = in_conflict(tmp_path, anns=BASE.replace("ash,1", "Ash,8"), bobs=BASE.replace("1", "7"))
+@pytest.mark.parametrize("rules", [RULES, "version = 1"], ids=["key", "no key"])
+def test_taking_the_base_drops_no_later_edit(tmp_path: Path, rules: str) -> None:
+    anns, bobs = BASE.replace("ash,1", "Ash,8"), BASE.replace("1", "7")
+    _, bob = in_conflict(tmp_path, anns=anns, bobs=bobs, rules=rules)
     commit(bob, table_of(bob).replace("Ash", "oak"))
     assert bob.run("resolve", "t.csv", "--base", check=False).code == 1
     assert "a,oak," in table_of(bob)
