@@ -152,6 +152,29 @@ def test_a_choice_holds_although_both_resolved_another_row(rules: str) -> None:
 
 
 @with_and_without_key
+@pytest.mark.parametrize("order", ["bcdaefg", "bcdefga"])
+def test_an_answered_order_stays_closed_if_a_colleague_answers_only_about_a_row(
+    rules: str, order: str
+) -> None:
+    def rows(names: str, dish: str) -> str:
+        return " ".join(f"{name},{dish if name == 'c' else name * 3}" for name in names)
+
+    past = Tables(rules)
+    start = past.in_conflict(
+        base=rows("abcdefg", "old"), ours=rows("bcdaefg", "tea"), theirs=rows("bcdefga", "soup")
+    )
+    shown = "".join(row[0] for row in past.rows(start))
+    [row] = (each for each in past.conflicts(start) if each.hunk.base == b"c,old\n")
+    files = past.files(past.edit(rows(shown, "soup"), start))
+    del files[row.file.decode()]
+    bob = past.commit(files, start)
+    assert len(past.conflicts(bob)) == 1
+    merged = past.merge(past.resolve(rows(order, "tea"), start), bob)
+    assert past.sides(merged) == [{"c,tea", "c,soup"}]
+    assert "".join(row[0] for row in past.rows(merged)) == order
+
+
+@with_and_without_key
 def test_a_hidden_edit_survives_two_deletions_of_its_row(rules: str) -> None:
     past = Tables(rules)
     root = past.resolve("a,old b,jam")
