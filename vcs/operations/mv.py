@@ -61,10 +61,14 @@ def move(
                     f"{in_quotes(source)} can't be checked out here, so it can't be moved",
                     hint="`pyvcs status` says why; move it on a replica that has it",
                 )
-        following = _moves_of_conflict_files(scan, dict(moves))
+        following, answered = _conflict_files_left(scan, dict(moves))
         all_moves = dict(moves) | following
         update = _plan_moves(replica, refs.position.commit, all_moves, [*paths, *following])
         refs = _with_moves(scan, refs, all_moves)
+        if answered:
+            removal = replica.planner.plan_overwrite(refs.position.commit, answered)
+            update = update.also_removing(removal.replacements)
+            refs = with_staged(replica.store, refs, answered)
         command = command_text("mv", (*selected, target))
         record_moves(replica.backend, tx.refs.operation + 1, command, moves)
         tx.commit(refs, command, update.carrying(worktree, moves))
@@ -108,14 +112,19 @@ def _plan_moves(
     return UpdatePlan.of_edits(replacements, list(moves.items()))
 
 
-def _moves_of_conflict_files(
+def _conflict_files_left(
     scan: WorktreeScan, moves: Mapping[bytes, bytes]
-) -> dict[bytes, bytes]:
-    """Return the extra moves, {old: new}, that keep conflict files beside the files being moved."""
+) -> tuple[dict[bytes, bytes], dict[bytes, None]]:
+    """Return the conflict files that follow their file, and those that its new name answers."""
     following = {}
+    answered: dict[bytes, None] = {}
     for conflict in conflicts_in_worktree(scan):
         target = moved_conflict_path(conflict.file, moves)
-        if target and conflict.file not in moves:
+        if not target or conflict.file in moves:
+            continue
+        if conflict.hunk.is_answered_by_path(moves[conflict.path]):
+            answered[conflict.file] = None
+        else:
             _check_move(
                 scan.worktree,
                 conflict.file,
@@ -123,7 +132,7 @@ def _moves_of_conflict_files(
                 is_only_source=target not in moves.values(),
             )
             following[conflict.file] = target
-    return following
+    return following, answered
 
 
 def _plan_targets(

@@ -65,6 +65,11 @@ class OpenFile:
         """The conflict files in which one side deleted the file, as in modify/delete."""
         return {entry for entry, file in self.conflict_files.items() if lists_deletion(file)}
 
+    def answered_by(self, path: bytes) -> list[TreeEntry]:
+        """Return the conflict files about the name that end if the file is at `path`."""
+        files = self.files(ConflictForm.PATHS)
+        return [entry for entry, file in files.items() if file.hunks[0].is_answered_by_path(path)]
+
 
 def lists_deletion(file: ConflictFile) -> bool:
     """Return whether a side of a conflict has deleted the whole file."""

@@ -32,7 +32,7 @@ from pyvcs.merge.tree.side import rules_in
 from pyvcs.merge.values.change import Change, Comparison
 from pyvcs.merge.values.compare import compare, without
 from pyvcs.merge.values.selector import Selector
-from pyvcs.objects.commit import NONCE, REVERT_AUTHOR, Commit
+from pyvcs.objects.commit import NONCE, REVERT_AUTHOR
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.tree_files import File, apply_changes, differences, file_at

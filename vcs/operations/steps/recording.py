@@ -65,8 +65,9 @@ def update_cache(cache: StatCache, recorded: Mapping[bytes, object], files: Chan
 def follow_renames(replica: Replica, scan: WorktreeScan, changes: Iterable[ChangedFile]) -> Changes:
     """Plan to move the conflict files of each renamed file, so that they stay beside it.
 
-    Returns {new path: file, old path: None} for each one. The working tree is not changed, but
-    blobs may be stored, so the caller must hold the repository lock.
+    Returns {new path: file, old path: None} for each one. If the new name answers a conflict, its
+    file is only removed. The working tree is not changed, but blobs may be stored, so the caller
+    must hold the repository lock.
     """
     ordinary = [change for change in changes if not parse_conflict_name(change.path)]
     ordinary.sort(key=lambda change: change.path)
@@ -77,9 +78,14 @@ def follow_renames(replica: Replica, scan: WorktreeScan, changes: Iterable[Chang
     if not (deleted and new_paths):
         return {}
     conflicts = conflicts_in_worktree(scan)
-    left_behind = sorted({conflict.file for conflict in conflicts if conflict.path in deleted})
+    left_behind = {conflict.file: conflict for conflict in conflicts if conflict.path in deleted}
+    answered: dict[bytes, File | None] = {  # These have come along, as with their folder.
+        conflict.file: None
+        for conflict in conflicts
+        if conflict.hunk.is_answered_by_path(conflict.path) and conflict.path in new_paths
+    }
     if not left_behind:
-        return {}
+        return answered
     # Most commits move no file in conflict, and needn't load the search for renames.
     from pyvcs.conflicts.planned_files import PlannedFiles
     from pyvcs.merge.tree.renames.detect import detect_renames
@@ -87,9 +93,11 @@ def follow_renames(replica: Replica, scan: WorktreeScan, changes: Iterable[Chang
     files = PlannedFiles(replica)
     added = {path: file for path in new_paths if (file := files.file(path))}
     moves = {old: new for new, old in detect_renames(replica.store, deleted, added).items()}
-    for path in left_behind:
+    for path, conflict in sorted(left_behind.items()):
         target = moved_conflict_path(path, moves)
-        if target and not files.below(target) and (file := files.file(path)):
+        if target and conflict.hunk.is_answered_by_path(moves[conflict.path]):
+            files.changes[path] = None
+        elif target and not files.below(target) and (file := files.file(path)):
             files.changes[target] = file
             files.changes[path] = None
-    return files.changes
+    return files.changes | answered

@@ -57,7 +57,7 @@ class UpdatePlan:
     logged: FileChanges
     """The uncommitted versions that the operation log must record for `undo`."""
     moves: Sequence[tuple[bytes, bytes]] = ()
-    """Old and new paths. If there are any, renaming them carries out all `replacements`."""
+    """Old and new paths. If there are any, they carry out the `replacements` not in `removed`."""
     checkout: CheckoutPlan | None = None
     """The details of a move to another commit; None if the working tree stays on its commit."""
     displaced: Sequence[Replacement] = ()
@@ -68,6 +68,8 @@ class UpdatePlan:
     """What the merges of edits have assumed."""
     carried: Moves = ()
     """The ignored files that move with their folder. No replacement has them."""
+    removed: Sequence[Replacement] = ()
+    """The `replacements` that delete a file after the `moves`."""
 
     @classmethod
     def of_edits(
@@ -87,6 +89,10 @@ class UpdatePlan:
             merges=list(_clean_merges(checkout, known)),
             assumed=checkout.assumed,
         )
+
+    def also_removing(self, removed: Sequence[Replacement]) -> UpdatePlan:
+        """Return a plan of `moves` that also deletes some files."""
+        return replace(self.of_edits([*self.replacements, *removed], self.moves), removed=removed)
 
     def carrying(self, worktree: Worktree, moves: Moves) -> UpdatePlan:
         """Return a plan that also moves whatever else is in the folders among `moves`."""

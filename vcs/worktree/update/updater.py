@@ -190,6 +190,9 @@ class WorktreeUpdater:
                 self._store, self._worktree, plan.replacements, last_operation, plan.carried
             )
             move_paths(self._worktree, plan.moves)
+            if plan.removed:
+                with writer:
+                    writer.put_all(plan.removed)
             return
         with writer:
             writer.stage(plan.replacements, self._progress)
