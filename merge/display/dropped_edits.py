@@ -33,6 +33,7 @@ from pyvcs.merge.json.pointer import join_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, all_values
 from pyvcs.merge.json.value_conflict import take
 from pyvcs.merge.json.value_rules import FileRules
+from pyvcs.merge.sequence.matching import matched_runs
 from pyvcs.merge.sequence.merge_order import deleted_after_a_move
 from pyvcs.merge.table.dialect import Cells
 from pyvcs.merge.table.encodings import in_utf8
@@ -48,6 +49,8 @@ _COMMENT_LINE = re.compile(rb"(?m)^[ \t]*+(?:#|//).*")
 _ALIAS = re.compile(rb"[\s\[,]\*\w")
 _MAX_QUOTED = 40
 """How many characters of a row, line or item its name has."""
+_MIN_REFORMATTED_LINES = 3
+"""A person who adds quotes may also change a comment or two beside them."""
 
 
 def in_one_encoding(texts: Versions[bytes]) -> Versions[bytes]:
@@ -75,9 +78,13 @@ def dropped_lines(texts: Versions[bytes]) -> list[str]:
 
 
 def dropped_from_document(
-    name: str, texts: Versions[bytes], rules: FileRules, originals: Iterable[bytes]
+    name: str,
+    texts: Versions[bytes],
+    rules: FileRules,
+    originals: Iterable[bytes],
+    conflicts: Versions[bytes],
 ) -> list[str]:
-    """Name the dropped values of a document in the format `name`.
+    """Name the dropped values of a document in the format `name`, given the lines in `conflicts`.
 
     A side may have a typo, or lines that don't fit those that have merged. Then only lines can be
     named. If none of the `texts` or `originals` is valid, it is a text such as a template.
@@ -90,9 +97,11 @@ def dropped_from_document(
         for conflict in merged.conflicts:
             renumbered += dropped_records(FileConflict.of(conflict, merged.value), rules).dropped
         # Loaded data doesn't show a dispute about quotes, zeros or dotted keys.
-        if equal_values(documents.ours.value, wanted.ours):
-            return renumbered
-        respelled = _respelled(documents, rules)
+        is_complete = equal_values(documents.ours.value, wanted.ours)
+        if name != "yaml" or not _has_respelled_in_passing(documents, rules, conflicts):
+            if is_complete:
+                return renumbered
+            respelled = _respelled(documents, rules)
     base, ours, theirs = values = texts.map(partial(_loaded, name))
     if base is not ABSENT and ours is not ABSENT and theirs is not ABSENT:
         with suppress(InvalidDocument):
@@ -162,6 +171,20 @@ def _respelled(documents: Versions[Document], rules: FileRules) -> set[str]:
     base, ours, _ = with_spellings(documents, rules)
     plain = _differences("", documents.base.value, documents.ours.value)
     return set(_differences("", base, ours)).difference(plain)
+
+
+def _has_respelled_in_passing(
+    documents: Versions[Document], rules: FileRules, conflicts: Versions[bytes]
+) -> bool:
+    """Return whether ours has changed many more lines in conflict than values.
+
+    Then a program has written them, and its `1.5` for `1.50`, or `y` for `"y"`, disputes nothing.
+    """
+    base, ours, _ = with_spellings(documents, rules)
+    old, new = conflicts.base.splitlines(), conflicts.ours.splitlines()
+    kept = sum(length for _, _, length in matched_runs(old, new))
+    changed_values = len(list(_differences("", base, ours)))
+    return max(len(old), len(new)) - kept - changed_values >= _MIN_REFORMATTED_LINES
 
 
 def _loaded(name: str, text: bytes) -> SideValue:

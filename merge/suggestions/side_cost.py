@@ -2,7 +2,7 @@
 
 Idea.        Some conflicts are wider than the dispute: a data file has fallen back to lines or to
              one conflict for the whole file, a side has renumbered its records, or a conflict
-             covers a paragraph that merges by sentences. A side of such a conflict can lack edits
+             covers several sentences or items of a note. A side of such a conflict can lack edits
              that nobody disputes. Then it is refused, unless you insist.
 Not handled. A conflict about one value or one row is narrow already, and you can see all that it
              covers. Neither other texts nor a file that both sides added have undisputed parts in
@@ -125,7 +125,9 @@ def _cost_of_lines(choice: Choice) -> SideCost:
     if file_format == "table":
         return _cost_of_rows(choice)
     if file_format in BY_VALUE:
-        return SideCost(dropped_from_document(file_format, readable, rules, choice.originals), {})
+        conflicts = _joined([part for part in choice.parts if isinstance(part, Versions)] or [b""])
+        dropped = dropped_from_document(file_format, readable, rules, choice.originals, conflicts)
+        return SideCost(dropped, {})
     is_whole_file = len(choice.parts) == 1
     has_two_encodings = differ_in_encoding(texts) or any(map(is_binary, texts))
     if is_whole_file and has_two_encodings:
@@ -140,21 +142,56 @@ def _cost_of_sentences(parts: Parts) -> SideCost:
 
 def _cost_of_rows(choice: Choice) -> SideCost:
     """Look at all conflicts if a key would do better, since a renumbering can cause many."""
-    everywhere = choice.everywhere or choice.parts
+    parts = list(map(_unless_about_a_move, choice.parts))
+    everywhere = list(map(_unless_about_a_move, choice.everywhere)) or parts
     conflicts = [part for part in everywhere if isinstance(part, Versions)]
-    if _is_narrow(_joined(conflicts), choice.rules):
+    if not conflicts or _is_narrow(_joined(conflicts), choice.rules):
         return SideCost([], {})
     texts = _joined(everywhere)
     key: Key = ()
     with suppress(InvalidDocument):
         key = stable_key(choice.path, texts, choice.rules)
     if is_better_key(choice.path, key, texts, choice.rules, conflicts):
-        return SideCost(dropped_from_table(in_one_encoding(texts), key), {"": key})
+        return SideCost(_dropped_by_answer(choice, parts, everywhere, key), {"": key})
     wide = [
         part.ours if isinstance(part, Versions) and _is_narrow(part, choice.rules) else part
-        for part in choice.parts
+        for part in parts
     ]
     return SideCost(dropped_from_table(in_one_encoding(_joined(wide)), key), {})
+
+
+def _unless_about_a_move(part: bytes | Versions[bytes]) -> bytes | Versions[bytes]:
+    """Replace a conflict by its chosen rows, if one side has moved them and one has deleted them.
+
+    Its base stands at the new position, so the deletion would look undisputed.
+    """
+    is_move = isinstance(part, Versions) and set(part.heads) == {part.base, b""}
+    return part.ours if isinstance(part, Versions) and is_move else part
+
+
+def _dropped_by_answer(choice: Choice, parts: Parts, everywhere: Parts, key: Key) -> list[str]:
+    """Name the edits that our side drops, and that no answer to another conflict brings back.
+
+    The rest of a renumbering may look like an ordinary conflict, in which no side is refused. So
+    the last answer that can see the renumbering is refused for all that its side drops.
+    """
+    dropped = dropped_from_table(in_one_encoding(_joined(everywhere)), key)
+    if parts == everywhere:
+        return dropped
+    theirs_elsewhere: list[bytes | Versions[bytes]] = []
+    remaining: list[bytes | Versions[bytes]] = []
+    for chosen, part in zip(parts, everywhere, strict=True):
+        if isinstance(part, Versions) and isinstance(chosen, bytes):
+            theirs_elsewhere.append(Versions(part.base, part.theirs, part.theirs))
+            remaining.append(part)
+        else:
+            theirs_elsewhere.append(part)
+            remaining.append(part if isinstance(part, bytes) else part.ours)
+    lost_anyway = set(dropped_from_table(in_one_encoding(_joined(theirs_elsewhere)), key))
+    if names := [name for name in dropped if name in lost_anyway]:
+        return names
+    is_refused_later = _cost_of_rows(choice._replace(parts=remaining, everywhere=())).dropped
+    return [] if is_refused_later else dropped
 
 
 def _is_narrow(rows: Versions[bytes], rules: FileRules) -> bool:

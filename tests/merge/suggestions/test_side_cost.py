@@ -130,6 +130,50 @@ def test_a_respelled_value_disputes_only_itself(old: str, new: str) -> None:
     assert dropped("a.yaml", base, ours, theirs) == ["the change of /db/v"]
 
 
+LIKE_JSON = '{|  "web": {|    "v": %s|  },|  "db": {|    "v": 1|  }|}'
+
+
+@pytest.mark.parametrize(
+    ("old", "respelled", "edited"),
+    [('"y"', "y", '"z"'), ("1.50", "1.5", "1.75"), ('"1e3"', "1e3", '"2e3"')],
+)
+def test_what_a_program_has_respelled_disputes_nothing(
+    old: str, respelled: str, edited: str
+) -> None:
+    base, rewritten, by_hand = (
+        LIKE_JSON % old,
+        f"db:|  v: 1|web:|  v: {respelled}",
+        LIKE_JSON % edited,
+    )
+    assert dropped("a.yaml", base, rewritten, by_hand) == ["the change of /web/v"]
+    assert not dropped("a.yaml", base, by_hand, rewritten)
+
+
+def test_what_that_program_has_changed_is_disputed() -> None:
+    assert not dropped("a.yaml", LIKE_JSON % 1.5, "db:|  v: 1|web:|  v: 3", LIKE_JSON % 2)
+
+
+@pytest.mark.parametrize(
+    ("base", "ours", "theirs", "names"),
+    [
+        ("- milk|- eggs", "- tea|- eggs", "- jam|- bread", ['the change of the line "- eggs"']),
+        ("- milk|- eggs", "- tea|- eggs", "- jam", ['the change of the line "- eggs"']),
+        ("- milk", "- tea", "- jam|- bread", ['the new line "- bread"']),
+        ("", "- due: May", "- due: June|- bread", ['the new line "- bread"']),
+        ("- milk|- eggs", "- jam|- bread", "- tea|- eggs", []),
+        ("- milk|- eggs", "- tea|- rice", "- jam|- bread", []),
+        ("- milk", "- tea|- bread", "- jam|- bread", []),
+        ("- milk|  - oat", "", "- milk|  - oat|  - soy", []),
+        ("- milk|  - oat", "- milk|  - oat|  - soy", "", []),
+        ("", "- due: May", "- due: June", []),
+        ("", "- run", "- run 5 km", []),
+        ("", "- [ ] run", "- [x] run", []),
+    ],
+)
+def test_a_side_of_a_list_in_a_note(base: str, ours: str, theirs: str, names: list[str]) -> None:
+    assert dropped("a.md", base, ours, theirs, rules=FileRules(driver="sentences")) == names
+
+
 def test_rows_that_end_with_a_carriage_return_are_not_one_row() -> None:
     theirs = BASE.replace("10", "12").replace("30", "31")
     texts = (text.replace("|", "\r") + "\r" for text in (BASE, OURS, theirs))

@@ -46,6 +46,9 @@ def tasks(**minutes: int) -> bytes:
 TOWNS = "Ann lives in Köln\nBob in {}\nCy in Rye\n{}"
 PORTS = "host,port\nmail,{}\nweb,{}\n"
 LEDGER = "item,sum,left\ngift,90,90\nrent,-20,70\nfee,-5,65\n{}"
+LIKE_JSON = '{{\n"web": {{\n"axis": "{}"\n}},\n"db": {{\n"port": 1\n}}\n}}\n'
+STOCK = "sku,name,qty\n{}A1,tea,3\nA2,jam,{}\nA3,oil,5\n{}A5,rice,7\n"
+SALT = "A4,salt,6\n"
 TWICE = '{{\n"note": 1,\n"note": 2,\n"host": "{}",\n"port": {}\n}}\n'
 
 COSTLY = {
@@ -67,6 +70,13 @@ COSTLY = {
         TOWNS.format("Ulm", "").encode("cp1252"),
         'line "Bob in Ayr"',
     ),
+    "YAML that a program has rewritten": Case(
+        "a.yaml",
+        LIKE_JSON.format("y").encode(),
+        b"db:\n  port: 1\nweb:\n  axis: y\n",
+        LIKE_JSON.format("z").encode(),
+        "of /web/axis",
+    ),
     "a table in UTF-16": Case(
         "a.csv",
         *(PORTS.format(*ports).encode("utf-16") for ports in ((25, 80), (26, 80), (25, 81))),
@@ -77,6 +87,9 @@ COSTLY = {
 FREE = {
     "a repeated key": case("a.json", TWICE, ("a", 1), ("b", 1), ("c", 1), dropped=""),
     "one row": case("a.csv", PORTS, (25, 80), (26, 80), (27, 80), dropped=""),
+    "a moved row and another one": case(
+        "a.csv", STOCK, ("", 4, SALT), (SALT, 40, ""), ("", 41, ""), dropped=""
+    ),
     "a text": case("a.txt", "{}\n{}\n", ("a", "b"), ("x", "b"), ("y", "z"), dropped=""),
     "a template": case("a.yaml", "{{% if %}}\na: {}\nb: {}\n", (1, 1), (2, 1), (3, 4), dropped=""),
     "a lock file": case("composer.lock", TWICE, ("a", 1), ("b", 1), ("c", 2), dropped=""),
@@ -149,9 +162,9 @@ def saving(folder: Path, case: Case) -> tuple[Repository, Callable[..., Any]]:
 def by_repository(folder: Path, case: Case, *, insist: bool) -> bytes:
     repository, save = saving(folder, case)
     ours = save(on_conflict="store").ours
-    [conflict] = repository.conflicts()
-    [side] = (side for side in conflict.sides if side.commit == ours.id)
-    repository.resolve(conflict, side=side, force=insist)
+    for conflict in repository.conflicts():
+        [side] = (side for side in conflict.sides if side.commit == ours.id)
+        repository.resolve(conflict, side=side, force=insist)
     return repository.read_bytes(case.path)
 
 
@@ -310,3 +323,15 @@ def test_any_other_side_of_a_paragraph_is_taken(tmp_path: Path, width: int, lamp
     edits = ("Monday", "two"), ("Tuesday", lamps[0]), ("Friday afternoon", lamps[1])
     base, ours, theirs = (TRIP.format(*each) for each in edits)
     assert in_a_note(tmp_path, width, base, ours, theirs).decode().split() == ours.split()
+
+
+def numbered(rows: str) -> bytes:
+    lines = (f"{n},{row}\n" for n, row in enumerate(rows.split(), start=1))
+    return "".join(["id,name,qty,at\n", *lines]).encode()
+
+
+def test_one_answer_after_another_drops_no_edit_of_a_renumbered_row(tmp_path: Path) -> None:
+    rows = "tea,3,a jam,10,b oil,17,c salt,24,d rice,31,e flour,38,f {}milk,45,{}"
+    versions = (numbered(rows.format(*each)) for each in (("", "g"), ("ink,1,x ", "g"), ("", "h")))
+    with pytest.raises(Refused, match='the cell "at" of the row "7,milk,45,h"'):
+        by_repository(tmp_path, Case("a.csv", *versions, ""), insist=False)
