@@ -1,0 +1,96 @@
+"""No button on a page loses, doubles or overwrites a card whose list is in conflict."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+import pytest
+from playwright.sync_api import expect
+
+from pyvcs import Identity
+from pyvcs.conflicts.open_conflicts import conflicts_in_commit
+from pyvcs.queries.commit_files import read_file
+from pyvcs.replica import Replica
+from support.boards import BOARDS, JAM, TEA, as_files, cards_by_list
+from support.browsers import Person
+from support.heads import commit_changes
+from support.people import ADA
+from support.served_pages import Visit, replica, visit
+
+__all__ = ["replica", "visit"]
+
+pytestmark = pytest.mark.needs("chromium")
+
+BOB = Identity("Bob", "bob@example.org")
+LIVE = 'version = 1\nlive = ["*.json"]\n'
+VIEWS = {
+    "conflicts": ("#/conflicts", ""),
+    "draft": ("#/edit/board.json", ""),
+    "live form": ("#/edit/board.json", LIVE),
+    "live text": ("#/edit/board.json?text=1", LIVE),
+}
+
+
+def dispute(replica: Replica, name: str, rules: str) -> None:
+    base, ours, theirs = (
+        {path: text.encode() for path, text in files.items()} for files in as_files(BOARDS[name])
+    )
+    base |= {".pyvcs.toml": rules.encode()} if rules else {}
+    start = commit_changes(replica, "start", base, author=ADA)
+    commit_changes(replica, "hers", ours, onto=start, author=ADA)
+    commit_changes(replica, "his", theirs, onto=start, author=BOB)
+
+
+def press(page: Any, about: str, choice: str, *, left: int) -> None:
+    card = page.locator(".conflict", has_text=about)
+    card.locator(".side", has_text=choice).first.get_by_role("button").click()
+    expect(page.locator(".conflict")).to_have_count(left)
+
+
+def stored(replica: Replica) -> Any:
+    return cards_by_list(json.loads(read_file(replica, "main", "board.json")))
+
+
+@pytest.mark.parametrize("view", VIEWS)
+def test_each_button_of_a_move_leaves_the_card_in_one_list(
+    replica: Replica, visit: Visit, view: str
+) -> None:
+    address, rules = VIEWS[view]
+    dispute(replica, "moved apart", rules)
+    person = visit()
+    person.go(address)
+    page = person.page
+    expect(page.locator(".conflict")).to_contain_text('"/doing"')
+    expect(page.get_by_text("Type another value")).to_have_count(0)
+    press(page, "choose its list", "Before", left=0)
+    assert stored(replica) == {"todo": [TEA, JAM]}
+    for choice, name in (("Ada", "doing"), ("Bob", "done")):
+        dispute(replica, "moved apart", rules)
+        page.reload()
+        press(page, "choose its list", choice, left=0)
+        assert stored(replica) == {"todo": [JAM], name: [TEA]}
+    dispute(replica, "moved apart", rules)
+    shown = stored(replica)
+    page.reload()
+    page.get_by_role("button", name="Resolve as it is now").click()
+    expect(page.locator(".conflict")).to_have_count(0)
+    assert (stored(replica), conflicts_in_commit(replica)) == (shown, ())
+
+
+@pytest.mark.parametrize("view", ["conflicts", "draft", "live form"])
+def test_a_conflict_in_the_card_follows_it_to_the_chosen_list(
+    replica: Replica, visit: Visit, view: str
+) -> None:
+    address, rules = VIEWS[view]
+    dispute(replica, "both edited one field", rules)
+    person = visit()
+    person.go(address)
+    page, count = person.page, len(conflicts_in_commit(replica))
+    press(page, "choose its list", "Before", left=count - 1)
+    if count > 2:  # A live document has no review.
+        press(page, "needs a review", "Ada", left=1)
+    press(page, "/todo/0/cups", "Ada", left=0)
+    if rules:
+        person.sees_state("Saved")
+    assert stored(replica) == {"todo": [TEA | {"cups": 4}, JAM]}
