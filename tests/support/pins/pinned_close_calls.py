@@ -208,6 +208,15 @@ def _live_moves(_dice: Dice) -> str:
     return " ".join(described(past, past.merge(moved, other)) for other in others)
 
 
+def _moved_word(_dice: Dice) -> str:
+    """Move one word of a live text to two positions."""
+    past = Past()
+    root = past.commit({"a.json": '{"text": "tea a b c d e"}', ".pyvcs.toml": _LIVE})
+    texts = "a b tea c d e", "a b c d tea e"
+    heads = (past.go_on(root, {"a.json": json.dumps({"text": text})}) for text in texts)
+    return described(past, past.merge(*heads))
+
+
 FAMILIES: dict[str, tuple[Family, int]] = {
     "close calls": (_files, 1),
     "doubtful columns": (_doubtful_columns, 1),
@@ -215,6 +224,7 @@ FAMILIES: dict[str, tuple[Family, int]] = {
     "close calls in histories": (_histories, 1),
     "moves after a criss-cross": (_moves_after_a_criss_cross, 1),
     "moves in a live list": (_live_moves, 1),
+    "a word that moves twice": (_moved_word, 1),
     "a moved id": (_moved_id, 1),
     "writers of sides": (_writers, 1),
     "typing in a word": (_typing, 1),
