@@ -17,6 +17,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from pyvcs.errors import InvalidDocument
+from pyvcs.merge.display.dropped_cards import dropped_cards
 from pyvcs.merge.display.dropped_edits import (
     dropped_from_document,
     dropped_from_table,
@@ -68,7 +69,7 @@ def side_cost(choice: Choice) -> SideCost | None:
     >>> side_cost(Choice(b"n.json", FileRules(), [texts])).dropped
     ['the change of /b']
     """
-    cost = _cost_of_lines(choice) if choice.parts else _cost_of_renumbering(choice)
+    cost = _cost_of_lines(choice) if choice.parts else _cost_of_values(choice)
     return cost if cost.dropped else None
 
 
@@ -104,12 +105,13 @@ def choice_of_values(
     return Choice(b"", rules, values=list(conflicts), document=document)
 
 
-def _cost_of_renumbering(choice: Choice) -> SideCost:
+def _cost_of_values(choice: Choice) -> SideCost:
     dropped: list[str] = []
     keys: dict[str, Key] = {}
     for conflict in choice.values:
         cost = dropped_records(conflict, choice.rules)
-        dropped += cost.dropped
+        values = Versions(conflict.base, conflict.ours, conflict.theirs)
+        dropped += cost.dropped or dropped_cards(conflict.kind, conflict.pointer or "", values)
         keys |= {pattern_for(choice.document, pointer): key for pointer, key in cost.keys.items()}
     return SideCost(dropped, keys)
 

@@ -143,7 +143,7 @@ def test_a_card_that_moved_out_of_a_deleted_list_is_there_once() -> None:
         theirs={"done": [card]},
     )
     assert merged.take("ours") == {"todo": [edited_card], "done": []}
-    assert merged.take("theirs") == {"done": [card]}
+    assert merged.take("theirs") == {"done": [edited_card]}
 
 
 def test_a_record_that_was_rewritten_and_moved_can_be_there_twice() -> None:

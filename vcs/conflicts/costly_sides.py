@@ -17,6 +17,7 @@ from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, OpenConfl
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.layout_hunks import layout_question
 from pyvcs.merge.conflicts.value_hunks import decode_value, document_value
+from pyvcs.merge.display.dropped_cards import dropped_cards
 from pyvcs.merge.file.merged_file import FileConflict, SideCost
 from pyvcs.merge.file_format import MAX_MERGE_BYTES, format_of
 from pyvcs.merge.json.lists.renumbered_records import are_renumbered
@@ -117,7 +118,8 @@ def _with_values(
     values = [
         FileConflict(conflict.kind, conflict.pointer, *sides)
         for conflict, sides in decoded.items()
-        if are_renumbered(sides)  # Otherwise, we needn't parse the document.
+        # Otherwise, we needn't parse the document.
+        if are_renumbered(sides) or dropped_cards(conflict.kind, "", sides)
     ]
     if not values:
         return choice

@@ -144,16 +144,21 @@ def _harm_to_document(
 
     def copies_of(card: DisputedCard[str]) -> int:
         values = (value for value in all_values(document) if value is not ABSENT)
-        return sum(card_name(value, keys) == card.name for value in values)
+        return sum(card_name(value, keys) in card.names for value in values)
 
     for card in cards:
-        holders = {key for key in card.conflicts if card.name in cards_around(conflicts.hunks[key])}
+        around = {key: cards_around(conflicts.hunks[key]) for key in card.conflicts}
+        holders = {key for key in around if _has_card(around[key], card)}
         # An open conflict may have it in a hidden side, and a record may be in any other list.
         is_gone = not holders and conflicts.still_open.isdisjoint(card.conflicts)
-        is_lost = is_gone and not (isinstance(card.value, dict) and card.name in cards_at([]))
+        is_lost = is_gone and not (isinstance(card.value, dict) and _has_card(cards_at([]), card))
         is_doubled = len(holders - conflicts.still_open) > 1 and holders & conflicts.answered
         if is_lost or (is_doubled and copies_of(card) > 1):  # Two holders may share one list.
             yield card, len(holders)
+
+
+def _has_card(names: Collection[Hashable], card: DisputedCard[str]) -> bool:
+    return any(name in names for name in card.names)
 
 
 def _harm_to_table(
@@ -168,8 +173,9 @@ def _harm_to_table(
     cards = conflicts.cards(positions, keys)
     counts = Counter(card_name(row, keys) for row in rows.of(content)) if cards else Counter()
     for card in cards:
-        if conflicts.still_open.isdisjoint(card.conflicts) and counts[card.name] != 1:
-            yield card, counts[card.name]
+        copies = sum(counts[name] for name in card.names)
+        if conflicts.still_open.isdisjoint(card.conflicts) and copies != 1:
+            yield card, copies
 
 
 def _earlier_files(files: PlannedFiles, conflict: OpenConflict) -> Iterator[ConflictFile]:

@@ -1,111 +1,191 @@
-"""Check that a merge keeps each card that both sides have once, and ask if it doesn't.
+"""Check that a merge keeps each old card once, and ask a larger question if it doesn't.
 
-Idea.        A *card* is a list item with an id. If ours and theirs each have it once, so must the
-             result, whichever sides are taken. If not, one conflict replaces all those in the
-             smallest value around the card. This doesn't depend on why the merge went wrong.
-Cost.        Linear in the document, times the number of conflicts that are about cards.
-Not handled. Among more than four such conflicts, two that are answered unlike the rest.
+Idea.        A *card* is a list item with an id. If base, ours and theirs each have it once, so must
+             the result, whichever sides are taken. That is so if the result shows it once, and no
+             side of a conflict adds or removes it. Otherwise, one conflict replaces all those in
+             the smallest value around the card. This doesn't depend on why the merge went wrong.
+Invariant.   Both sides of that conflict have the card once, so the answers of different replicas
+             can't add up to a loss. A side may lack edits of the other one; `side_cost` refuses it.
+Cost.        Linear in the document and its conflicts. If a card is at risk, times its depth.
 """
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Hashable, Iterator, Sequence
-from itertools import product
-from typing import Any
+from collections.abc import Hashable, Iterator, Mapping
+from typing import Any, NamedTuple
 
 from pyvcs.merge.json.equality import ValueKeys
+from pyvcs.merge.json.lists.doubled_items import is_copy
 from pyvcs.merge.json.lists.match_items import permanent_ids
 from pyvcs.merge.json.lists.moved_items import with_values
 from pyvcs.merge.json.pointer import join_pointer, resolve_pointer
-from pyvcs.merge.json.value import ABSENT, Json, SideValue, all_values, members_of
-from pyvcs.merge.json.value_conflict import ValueConflict, ValueConflicts, below, take
+from pyvcs.merge.json.value import ABSENT, Json, SideValue
+from pyvcs.merge.json.value_conflict import ValueConflict, ValueConflicts, below, shown_at, take
 from pyvcs.merge.json.value_merge import ValueMerge
 from pyvcs.merge.json.value_rules import Path
 from pyvcs.merge.result import ConflictKind
+from pyvcs.merge.versions import Versions
 
-_MAX_COMBINED = 4
+
+class Card(NamedTuple):
+    """A record with an id. `list_name` has the keys and the names of the cards above its list."""
+
+    name: Hashable
+    value: dict[str, Json]
+    list_name: tuple[Hashable, ...]
+
+
+def cards_of(value: SideValue, keys: ValueKeys) -> Iterator[Card]:
+    """Yield the cards in all lists of a value.
+
+    >>> [card.list_name for card in cards_of({"a": [{"id": "k", "b": [{"id": "m"}]}]}, ValueKeys())]
+    [('a',), (('id', 'k'), 'b')]
+    """
+    waiting: list[tuple[tuple[Hashable, ...], Any]] = [((), value)]
+    for above, part in waiting:
+        if isinstance(part, dict):
+            inner = (key for key in part if isinstance(part[key], dict | list))
+            waiting += [((*above, key), part[key]) for key in inner]
+        elif isinstance(part, list):
+            for item in part:
+                if name := name_of_card(item, keys):
+                    yield Card(name, item, above)
+                if isinstance(item, dict | list):
+                    waiting.append(((name,) if name else above, item))
+
+
+def name_of_card(item: SideValue, keys: ValueKeys) -> Hashable:
+    """Return the highest-ranking id of a record, with its field; None if it has none."""
+    return next(iter(permanent_ids(item, keys).items()), None) if isinstance(item, dict) else None
+
+
+def count_cards(value: SideValue, keys: ValueKeys) -> Counter[Hashable]:
+    """Count the cards in all lists of a value, by name."""
+    return Counter(card.name for card in cards_of(value, keys))
+
+
+def is_outline(value: SideValue, keys: ValueKeys) -> bool:
+    """Return whether a value has a card with a list like the one that it is in, as `children`."""
+    return any(
+        isinstance(card.value.get(key), list)
+        for card in cards_of(value, keys)
+        for key in card.list_name[-1:]
+        if isinstance(key, str)
+    )
+
+
+def doubles_a_card(before: SideValue, after: SideValue, keys: ValueKeys) -> bool:
+    """Return whether a change repeats a card of an outline, as an outdated side of its parent can.
+
+    In other documents, several lists may well refer to one id.
+    """
+    if not is_outline(after, keys):
+        return False
+    old = count_cards(before, keys)
+    return any(old[name] == 1 < copies for name, copies in count_cards(after, keys).items())
+
+
+def unsafe_cards(
+    value: Json, conflicts: ValueConflicts, versions: Versions[Json], keys: ValueKeys
+) -> set[Hashable]:
+    """Return the old cards that a merged value or some answers to its conflicts lose or double."""
+    shown = count_cards(value, keys)
+    unsafe = {name for name, copies in shown.items() if copies > 1}
+    if not unsafe and not conflicts:
+        return set()  # A clean merge only drops what a side has deleted, or what a rule overrules.
+    for conflict in conflicts:
+        if conflict.kind not in (ConflictKind.ORDER, ConflictKind.MOVE):
+            parent = resolve_pointer(value, join_pointer(conflict.path[:-1]))
+            is_item = bool(conflict.path) and isinstance(parent, list)
+            parts: list[Any] = [shown_at(value, conflict), *conflict.sides]
+            now, ours, theirs = (count_cards([part] if is_item else part, keys) for part in parts)
+            unsafe.update((now | ours | theirs) - (now & ours & theirs))
+    old = _single_cards(versions.base, keys)
+    unsafe = (unsafe & old.keys()) | (old.keys() - shown.keys())
+    for side in versions.heads if unsafe else ():
+        new = _single_cards(side, keys)
+        unsafe = {name for name in unsafe if name in new and _is_same(old[name], new[name], keys)}
+    return unsafe
+
+
+def _single_cards(value: Json, keys: ValueKeys) -> Mapping[Hashable, Card]:
+    cards = list(cards_of(value, keys))
+    counts = Counter(card.name for card in cards)
+    return {card.name: card for card in cards if counts[card.name] == 1}
+
+
+def _is_same(old: Card, new: Card, keys: ValueKeys) -> bool:
+    """Each list may count its own records, so a new post 2 is not the old user 2."""
+    is_counted = any(str(old.value[field]).isdigit() for field in permanent_ids(old.value, keys))
+    return not is_counted or old.list_name == new.list_name or is_copy(old.value, new.value, keys)
 
 
 def keeping_cards(
-    merge: ValueMerge, value: Json, conflicts: ValueConflicts, versions: Sequence[SideValue]
+    merge: ValueMerge, value: Json, conflicts: ValueConflicts, versions: Versions[Json]
 ) -> tuple[Json, ValueConflicts] | None:
-    """Return a value and conflicts that keep each card once; None if the given ones do."""
+    """Return a value and conflicts that keep each old card once; None if the given ones do."""
     keys = merge.keys
-    old, ours, theirs = (_count(version, keys) for version in versions)
-    # Two new records may get one id by chance, because each list may count its own.
-    cards = {name for name in old if ours[name] == theirs[name] == 1}
-    if not cards or not (broken := _broken(cards, value, conflicts, keys)):
+    unsafe = unsafe_cards(value, conflicts, versions, keys)
+    if not unsafe:
         return None
-    around = list(_around(broken, value, conflicts, versions, keys))
-    for path, (_, base, *written) in reversed(around):
+    for path, own in reversed(list(_around(unsafe, value, conflicts, versions, keys))):
         steps = tuple(map(str, path))
-        others = tuple(each for each in conflicts if each.path[: len(steps)] != steps)
         inner = [each for each in conflicts if each.path[: len(steps)] == steps]
+        others = tuple(each for each in conflicts if each.path[: len(steps)] != steps)
         sides = []
-        for n, own in enumerate(written):
-            # A side keeps the undisputed changes of the other one, if that keeps its cards.
-            whole = take(value, [(each, each.sides[n]) for each in inner])
-            side = resolve_pointer(whole, join_pointer(path))
-            before, after = _count(own, keys), _count(side, keys)
-            sides.append(side if all(before[name] == after[name] for name in cards) else own)
-        shown = with_values(value, {path: merge.shown(*sides)})
-        asked = others + below(path, [ValueConflict((), ConflictKind.VALUE, base, tuple(sides))])
-        if not path or not _broken(cards, shown, asked, keys):
-            return shown, asked
+        for side, written in enumerate(own.heads):
+            taken = take(value, [(each, each.sides[side]) for each in inner])
+            merged = resolve_pointer(taken, join_pointer(path))
+            sides.append(_side(merged, written, own, keys))
+        conflict = ValueConflict((), ConflictKind.VALUE, own.base, (sides[0], sides[1]))
+        result = with_values(value, {path: merge.shown(*sides)}), others + below(path, [conflict])
+        if not path or not unsafe_cards(*result, versions, keys):
+            return result
     raise AssertionError("the whole document is around every card")
 
 
-def _broken(
-    cards: set[Hashable], value: Json, conflicts: ValueConflicts, keys: ValueKeys
-) -> set[Hashable]:
-    """Return the cards that some answers would lose or double."""
-    about_cards = [each for each in conflicts if _is_about_cards(each, cards, keys)]
-    broken = set()
-    for answers in _answers(len(about_cards)):
-        choices = [(each, each.sides[n]) for each, n in zip(about_cards, answers, strict=True)]
-        counts = _count(take(value, choices), keys)
-        broken |= {name for name in cards if counts[name] != 1}
-    return broken
+def _side(merged: Any, written: Any, versions: Versions[Any], keys: ValueKeys) -> Any:
+    """Return a side with the undisputed changes of the other one, as far as that keeps its cards.
 
+    `merged` has all these changes. `written` is the version of this side.
+    """
+    base, ours, theirs = (count_cards(version, keys).keys() for version in versions)
+    old = base & ours & theirs
 
-def _is_about_cards(conflict: ValueConflict, cards: set[Hashable], keys: ValueKeys) -> bool:
-    if conflict.is_order:
-        return False
-    ours, theirs = (_count([side], keys) for side in conflict.sides)
-    differ = not cards.isdisjoint((ours - theirs) + (theirs - ours))
-    return differ or conflict.kind == "move" or (conflict.is_review and bool(ours))
+    def old_cards(value: SideValue) -> Counter[Hashable]:
+        return Counter(card.name for card in cards_of(value, keys) if card.name in old)
 
-
-def _answers(count: int) -> Sequence[Sequence[int]]:
-    if count <= _MAX_COMBINED:
-        return list(product((0, 1), repeat=count))
-    return [[n ^ (i == odd) for i in range(count)] for n in (0, 1) for odd in range(-1, count)]
+    if old_cards(merged) == old_cards(written) and merged is not ABSENT:
+        return merged
+    if not isinstance(merged, dict) or not isinstance(written, dict):
+        return written
+    members = {}
+    for key in written | merged:
+        has_cards = any(count_cards(each.get(key, ABSENT), keys) for each in (written, merged))
+        members[key] = (written if has_cards else merged).get(key, ABSENT)
+    return {key: member for key, member in members.items() if member is not ABSENT}
 
 
 def _around(
     cards: set[Hashable],
     value: Json,
     conflicts: ValueConflicts,
-    versions: Sequence[SideValue],
+    versions: Versions[Any],
     keys: ValueKeys,
-) -> Iterator[tuple[Path, Sequence[Any]]]:
-    """Yield the values that hold all copies of some cards, outermost first, with their versions."""
+) -> Iterator[tuple[Path, Versions[Any]]]:
+    """Yield the paths that lead to some cards in both heads, outermost first, with the versions."""
     asked = {each.path for each in conflicts if not each.is_order}
     path: Path = ()
-    values: list[Any] = [value, *versions]
     while True:
-        yield path, values
+        yield path, versions
         if tuple(map(str, path)) in asked:
             return
-        parts = [_parts(each, keys) for each in values]
-        for name, (step, _) in parts[0].items():
-            inner = [each.get(name, (None, ABSENT))[1] for each in parts]
-            if ABSENT not in inner[2:] and all(
-                _copies(old, cards, keys) == _copies(new, cards, keys)
-                for old, new in zip(values[2:], inner[2:], strict=True)
-            ):
-                path, values = (*path, step), inner
+        base, ours, theirs = (_parts(version, keys) for version in versions)
+        for name, (step, part) in _parts(value, keys).items():
+            inner = Versions(*(each.get(name, (step, ABSENT))[1] for each in (base, ours, theirs)))
+            if all(cards <= count_cards(head, keys).keys() for head in inner.heads):
+                path, value, versions = (*path, step), part, inner
                 break
         else:
             return
@@ -114,19 +194,6 @@ def _around(
 def _parts(value: SideValue, keys: ValueKeys) -> dict[Hashable, tuple[str | int, Json]]:
     """Return the members of an object, or the cards of a list, by name."""
     if isinstance(value, dict):
-        return {key: (key, member) for key, member in members_of(value)}
+        return {key: (key, member) for key, member in value.items()}
     items = enumerate(value) if isinstance(value, list) else ()
-    return {name: (index, item) for index, item in items if (name := _name(item, keys))}
-
-
-def _copies(value: SideValue, cards: set[Hashable], keys: ValueKeys) -> int:
-    return sum(copies for name, copies in _count(value, keys).items() if name in cards)
-
-
-def _count(value: SideValue, keys: ValueKeys) -> Counter[Hashable]:
-    items = (item for part in all_values(value) if isinstance(part, list) for item in part)
-    return Counter(name for item in items if (name := _name(item, keys)))
-
-
-def _name(item: Json, keys: ValueKeys) -> Hashable:
-    return next(iter(permanent_ids(item, keys).items()), None)
+    return {name: (index, item) for index, item in items if (name := name_of_card(item, keys))}

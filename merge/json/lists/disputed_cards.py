@@ -13,7 +13,7 @@ import json
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from itertools import product
-from typing import NamedTuple
+from typing import NamedTuple, cast
 
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.lists.doubled_items import is_copy
@@ -32,9 +32,12 @@ class Position(NamedTuple):
 
 
 class DisputedCard[K](NamedTuple):
-    """A card that each writer has in exactly one of these `conflicts`. See `cards_in`."""
+    """A card that each writer has in exactly one of these `conflicts`.
 
-    name: Hashable
+    Without an id, each edit gives it another of its `names`. See `cards_in`.
+    """
+
+    names: set[Hashable]
     value: Json
     conflicts: Sequence[K]
 
@@ -68,6 +71,11 @@ def disputed_cards[K](
     whole: set[Hashable] = set()
     for conflict, position in conflicts.items():
         base, *sides = (cards_in(each, keys) for each in (position.base, *position.sides))
+        if _is_card_without_id(position, keys):
+            # An edit has changed its name, but the conflict still tells which card it was.
+            name = keys.of(cast("Json", position.base))
+            by_name[name][conflict] = position
+            whole.add(name)
         for name in {name: None for side in sides for name in side}:
             if not all(name in side for side in sides):
                 copies = [side.get(name, ABSENT) for side in sides]
@@ -81,7 +89,14 @@ def disputed_cards[K](
         # Without an id, two new values may be equal by chance, and so may the tags of two records.
         is_card = len(card) > 1 and (permanent_ids(value, keys) or (name in old and name in whole))
         if is_card and _is_one_card(positions, keys) and _all_have_it_once(card, same_writer):
-            yield DisputedCard(name, value, list(card))
+            names = {card_name(copy, keys) for each in positions for copy in _copies(each)}
+            yield DisputedCard(names, value, list(card))
+
+
+def _is_card_without_id(position: Position, keys: ValueKeys) -> bool:
+    """Return whether a conflict is about keeping a record that only its content identifies."""
+    is_deleted = any(side is ABSENT for side in position.sides)
+    return is_deleted and isinstance(position.base, dict) and not identity_of(position.base, keys)
 
 
 def _all_have_it_once[K](card: Mapping[K, Position], same_writer: SameWriter[K]) -> bool:

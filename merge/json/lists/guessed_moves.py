@@ -3,8 +3,8 @@
 Idea.        Ann moves a card into a list that Bob deletes. List by list, that is a conflict whose
              one side has the card nowhere. So if a merge has conflicts, we look for items that each
              version has once, but in different lists, and check that each side keeps them once.
-Invariant.   A clean merge stays as it is, and no edit follows a guessed move: an order that was
-             shipped is not the invoice with its number.
+Invariant.   A clean merge stays as it is, and no edit follows a guessed move unasked: an order
+             that was shipped is not the invoice with its number.
 Cost.        Linear in the parts of a document that a side has changed. Only if an item in a
              conflict may have moved, linear in all of it.
 Not handled. A card whose fields have mostly changed, because each list may count its own records.
@@ -17,6 +17,7 @@ from collections.abc import Hashable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import cast
 
+from pyvcs.merge.json.address import Addresses
 from pyvcs.merge.json.equality import ValueKeys, equal_values
 from pyvcs.merge.json.lists.doubled_items import is_copy
 from pyvcs.merge.json.lists.free_order import is_a_sequence
@@ -148,19 +149,23 @@ def _pattern(path: Path) -> tuple[str, ...]:
     return tuple("*" if isinstance(step, int) else step for step in path)
 
 
-def is_card(move: ItemMove, versions: Versions[Json], keys: ValueKeys) -> bool:
+def is_card(move: ItemMove, versions: Versions[Addresses], keys: ValueKeys) -> bool:
     """Return whether an item has moved by itself, and more than an id shows that.
 
     Each list may count its own records. And if a side renames a section, the items of its lists
     only come along: a conflict about each of them would let a side empty the new section.
     """
 
-    def has_list(version: Json, item: MovableItem) -> bool:
-        return isinstance(resolve_pointer(version, join_pointer(item.path[:-1])), list)
+    def has_list(version: Addresses, item: MovableItem, source: Addresses) -> bool:
+        path = tuple(map(str, item.path))
+        by_pointer = resolve_pointer(version.document, join_pointer(path[:-1]))
+        return isinstance(by_pointer, list) or isinstance(
+            version.locate(source.place_of(path)).value, list
+        )
 
     return all(
         is_copy(move.base.value, new.value, keys)
-        and (has_list(side, move.base) or has_list(versions.base, new))
+        and (has_list(side, move.base, versions.base) or has_list(versions.base, new, side))
         for side, new in zip(versions.heads, move.heads, strict=True)
         if new and new.list_name != move.base.list_name
     )
@@ -172,20 +177,14 @@ def is_edited_in_place(move: ItemMove) -> bool:
     return any(not equal_values(move.base.value, new.value) for new in stayed)
 
 
-def at_risk(
+def is_at_risk(
     merge: ValueMerge, moves: Sequence[ItemMove], value: Json, conflicts: ValueConflicts
-) -> set[Hashable]:
-    """Return the identities of the cards that a side of the conflicts would lose or double.
-
-    Two copies that both differ from the original may well be two things, so they can stay.
-    """
-    found = set()
-    for side in (0, 1):
-        choices = [(each, each.sides[side]) for each in conflicts if not each.is_order]
+) -> bool:
+    """Return whether the base or a side of all conflicts loses or doubles a card of both sides."""
+    about_values = [each for each in conflicts if not each.is_order]
+    for version in range(3):
+        choices = [(each, (each.base, *each.sides)[version]) for each in about_values]
         copies = movable_items(merge, take(value, choices))
-        for move in (move for move in moves if all(move.heads)):
-            values = move.ours.value, move.theirs.value
-            may_be_two = is_edited_in_place(move) and move.base.value not in values
-            if len(copies.get(move.identity, ())) not in ((1, 2) if may_be_two else (1,)):
-                found.add(move.identity)
-    return found
+        if any(all(move.heads) and len(copies.get(move.identity, ())) != 1 for move in moves):
+            return True
+    return False

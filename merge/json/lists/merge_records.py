@@ -10,7 +10,7 @@ Not handled. Taking a side may still drop or double a record. `merge_lists` chec
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Hashable, Sequence
 
 from pyvcs.merge.json.equality import ValueKeys, all_differ
 from pyvcs.merge.json.lists.match_items import item_ids
@@ -41,7 +41,9 @@ def merge_records(merge: ValueMerge, path: Path, lists: Lists) -> list[Json] | N
     """Merge a list of records or a set, in the way that the doubts about its matching allow."""
     rule = merge.rule_at(path)
     is_identity_guessed = rule.identity is None and not rule.content
-    doubts = doubtful_ids(lists, merge.keys) if is_identity_guessed else set()
+    doubts = set()
+    if is_identity_guessed:
+        doubts = doubtful_ids(_without_moving_items(merge, path, lists), merge.keys)
     matching = match_records(merge, path, lists, doubts)
     if renumbered := shifted_ids(lists, doubts, merge.keys):
         disputed = _renumbered_records(matching, renumbered, merge.keys)
@@ -175,3 +177,20 @@ def _records_with_two_sides(preview: ValueMerge, path: Path, matching: Matching)
     names = list(merged)
     hiding = [conflict for conflict in preview.conflicts if conflict.hides_sides]
     return {names[int(conflict.path[len(path)])] for conflict in hiding}
+
+
+def _without_moving_items(merge: ValueMerge, path: Path, lists: Lists) -> Sequence[list[Json]]:
+    """Leave out the lists between which cards move, lest their columns look renumbered."""
+    if not any(rule.moves for _, rule in merge.rules.value_rules):
+        return lists
+
+    def rest(index: int, record: Json) -> Json:
+        if not isinstance(record, dict):
+            return record
+        return {
+            key: member
+            for key, member in record.items()
+            if not (isinstance(member, list) and merge.rule_at((*path, index, key)).moves)
+        }
+
+    return [list(map(rest, range(len(items)), items)) for items in lists]

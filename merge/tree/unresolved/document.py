@@ -25,8 +25,8 @@ from pyvcs.merge.conflicts.value_hunks import (
 )
 from pyvcs.merge.documents.read_document import parse_document
 from pyvcs.merge.documents.resolved_document import document_with_value
-from pyvcs.merge.json.address import IN_LIST, Addresses, Location, card_addresses, is_card, locate
-from pyvcs.merge.json.places import with_item
+from pyvcs.merge.json.address import Addresses, Location, card_addresses, is_card, locate
+from pyvcs.merge.json.places import Move, unmade_moves, with_card, with_moves
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.json.value_conflict import ValueConflict, take
 from pyvcs.merge.result import ConflictKind
@@ -120,7 +120,7 @@ class OpenDocument:
         try:
             document = parse_document(self._path, self.text, self._format)
             like = list(like)
-            models = [document_value(self._path, text, self._format) for text in like]
+            models = [Addresses(document_value(self._path, text, self._format)) for text in like]
             value = _with_value(document.value, hunk, decode_value(content), models)
             if value is ABSENT:
                 return None
@@ -131,20 +131,24 @@ class OpenDocument:
 
 
 def _with_value(
-    document: Json, hunk: ConflictHunk, value: SideValue, models: Sequence[SideValue]
+    document: Json, hunk: ConflictHunk, value: SideValue, models: Sequence[Addresses]
 ) -> SideValue:
     """Return a copy of `document` with `value` at a conflict's location; ABSENT on failure."""
     address = decode_value(hunk.address)
     path, old = locate(document, address)
+    if old is not ABSENT and hunk.kind is ConflictKind.MOVE:
+        moves = [Move(address[0], value, models)]
+        moved = with_moves(document, moves)
+        return ABSENT if unmade_moves(Addresses(moved), moves) else moved
     if old is not ABSENT:
-        card = address[0] if address else None
-        conflict = ValueConflict(path, hunk.kind, old, (old, value), card=card, models=models)
-        return take(document, [(conflict, value)])
+        return take(document, [(ValueConflict(path, hunk.kind, old, (old, value)), value)])
     card, *inside = next(card_addresses(address), address)
-    for model in models if is_card(card) and not inside and value is not ABSENT else ():
-        place = locate(model, [card, IN_LIST]).value
-        if place is not ABSENT and Addresses(document).is_deleted([card]):
-            return with_item(document, place, value, card, model)
+    now = Addresses(document)
+    if is_card(card) and not inside and value is not ABSENT and now.is_deleted([card]):
+        for model in models:
+            if model.locate([card]).value is not ABSENT:
+                restored = with_card(now, value, card, model)
+                return restored.document if restored else ABSENT
     changed = deepcopy(document)
     parent = locate(changed, address[:-1]).value
     key = address[-1]

@@ -37,6 +37,8 @@ from pyvcs.merge.conflicts.value_hunks import (
     scalars_of,
     value_hunk,
 )
+from pyvcs.merge.json.equality import ValueKeys
+from pyvcs.merge.json.lists.cards_once import count_cards, doubles_a_card, is_outline
 from pyvcs.merge.json.merge_json import merge_values
 from pyvcs.merge.json.value import ABSENT
 from pyvcs.merge.json.value_rules import NEED_NO_BASE, NO_RULE, ValueRule
@@ -259,13 +261,27 @@ class OpenValues:
                 merged = Siblings(decided)
             if merged.now != written:
                 texts = sorted(version.text for version in self._versions if version.text)
-                if corrected := document.with_content(hunk, merged.now, like=texts):
+                corrected = document.with_content(hunk, merged.now, like=texts)
+                if corrected and self._keeps_cards(document, corrected):
                     document = corrected
                 else:  # a deleted item can't go back into its list, for example, so list it
                     merged = Siblings(written, merged.contents | {written}, written)
             if merged.sides:
                 still_open.append(self._updated(hunk, merged, protected))
         return _Result(document, still_open)
+
+    def _keeps_cards(self, before: OpenDocument, after: OpenDocument) -> bool:
+        """Return whether a correction neither doubles a card nor drops one that both heads have.
+
+        A side of a card in an outline doesn't know what the other head has moved into or out of it.
+        """
+        keys = ValueKeys()
+        if doubles_a_card(before.value, after.value, keys):
+            return False
+        dropped = count_cards(before.value, keys).keys() - count_cards(after.value, keys).keys()
+        for head in self._versions.heads if dropped else ():
+            dropped &= count_cards(head.value, keys).keys()
+        return not dropped or not is_outline(before.value, keys)
 
     def _merge_siblings(
         self, hunk: ConflictHunk, rule: ValueRule, merged_edits: bytes | None, protected: _Protected

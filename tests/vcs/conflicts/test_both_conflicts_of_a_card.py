@@ -1,4 +1,4 @@
-"""Different sides in the two conflicts of a moved card are refused, however the answers come."""
+"""Different sides in the two conflicts of a moved card without an id are refused."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from pyvcs.errors import Refused, WouldConflict
 from pyvcs.merge import ABSENT, Side, merge_file, merge_json
 from support.terminals.terminal import Terminal
 
-TEA, JAM = {"id": "t", "text": "tea", "cups": 1}, {"id": "j", "text": "jam", "cups": 2}
+TEA, JAM = {"text": "tea", "size": "big", "cups": 1}, {"text": "jam", "size": "jar", "cups": 2}
 MORE_TEA = TEA | {"cups": 3}
 
 
@@ -36,14 +36,12 @@ MOVED = {
         board(todo=[MORE_TEA, JAM]),
     ),
     "moved apart": moved_apart(TEA, JAM),
-    "without ids": moved_apart({"text": "tea"}, {"text": "jam"}),
-    "only ids": moved_apart(7, 8),
+    "with one field": moved_apart({"text": "tea"}, {"text": "jam"}),
     "in place of an edited card": (
         board(todo=[{"text": "buy b", "n": "0"}], done=[{"text": "buy d", "n": "0"}]),
         board(doing=[{"text": "buy b", "n": "0"}], done=[{"text": "buy d", "n": "A4"}]),
         board(done=[{"text": "buy b", "n": "0"}]),
     ),
-    "into a deleted list": ({"a": [TEA], "b": []}, {"a": [], "b": [TEA]}, {"a": [TEA]}),
     "to other keys": ({"a": TEA}, {"b": TEA}, {"c": TEA}),
 }
 RED = {"tags": ["red"]}
@@ -199,7 +197,7 @@ def test_two_commands_must_agree(tmp_path, commands, first, second):
     ada.run("resolve", "a.json", "--pointer", "/done/0", first)
     before = ada.read("a.json")
     refusal = ada.run("resolve", "a.json", second, check=False)
-    assert '{"id": "t"} has moved' in refusal.err
+    assert '"cups": 1} has moved' in refusal.err
     assert ada.read("a.json") == before
     ada.run("resolve", "a.json", first)
     assert json.loads(ada.read("a.json")) in (ours, theirs)
@@ -255,18 +253,10 @@ def test_a_card_may_have_values_that_json_lacks():
 
 
 def test_the_advice_about_a_card_that_is_in_no_list_is_to_put_it_back(tmp_path):
-    """Two people have resolved both conflicts, with opposite sides."""
-    ann, save = saving(tmp_path / "ann", MOVED["moved and edited"])
-    ours = save(on_conflict="store").ours.id
-    bob = Repository.clone(str(tmp_path / "ann"), tmp_path / "bob")
-    bob.config.set("user.name", "Bob")
-    bob.config.set("user.email", "bob@example.org")
-    for repository, takes_ours in ((ann, True), (bob, False)):
-        for conflict in repository.conflicts():
-            [side] = (each for each in conflict.sides if (each.commit == ours) == takes_ours)
-            repository.resolve(conflict, side=side)
-    bob.sync()
-    listed = Terminal(tmp_path / "bob").run("conflicts", check=False).out
+    ann, save = saving(tmp_path, MOVED["moved and edited"])
+    save(on_conflict="store")
+    ann.save({"a.json": board(todo=[JAM])}, "remove both", onto="main")
+    listed = Terminal(tmp_path).run("conflicts", check=False).out
     assert listed.count("if the file lacks the value that you want, put it back") == 2
-    assert '"text":"tea","cups":1' in listed
-    assert '"text":"tea","cups":3' in listed
+    assert '"text":"tea","size":"big","cups":1' in listed
+    assert '"text":"tea","size":"big","cups":3' in listed

@@ -60,17 +60,40 @@ TEA = {"id": 1, "text": "tea", "who": "Ann", "size": 1}
 def test_an_edited_card_that_moved_into_a_deleted_list_stays(arrived: Any) -> None:
     ours, theirs = {"todo": [], "done": [arrived]}, {"todo": [TEA | {"who": "Bob"}]}
     merged = merge_json(base={"todo": [TEA], "done": []}, ours=ours, theirs=theirs)
-    assert (merged.take("ours"), merged.take("theirs")) == (ours, theirs)
+    # Bob's edit follows a plain move. If the mover has edited it, too, each gets their own card.
+    moved = ours if arrived != TEA else {"todo": [], "done": theirs["todo"]}
+    assert (merged.take("ours"), merged.take("theirs")) == (moved, theirs)
 
 
-def test_an_order_and_its_invoice_can_both_stay() -> None:
+def test_an_order_and_its_invoice_are_never_blended() -> None:
     shipped, invoice = TEA | {"size": 2}, TEA | {"sum": 5}
     merged = merge_json(
         base={"orders": [TEA], "invoices": []},
         ours={"invoices": [invoice]},
         theirs={"orders": [shipped], "invoices": []},
     )
-    assert merged.take("theirs") == {"orders": [shipped], "invoices": [invoice]}
+    assert merged.take("theirs") == {"orders": [shipped], "invoices": []}
+    assert merged.take("ours") == {"invoices": [invoice]}
+
+
+@pytest.mark.parametrize("rules", [{}, {"/*": {"identity": "id", "moves": True}}])
+def test_a_rejected_move_takes_its_edits_along(rules: Any) -> None:
+    bob, empty = (
+        {"id": "bob", "mail": "b@x", "team": "web"},
+        {"users": [], "admins": [], "guests": []},
+    )
+    ours, theirs = empty | {"admins": [bob | {"role": "root"}]}, empty | {"guests": [bob]}
+    merged = merge_json(base=empty | {"users": [bob]}, ours=ours, theirs=theirs, rules=rules)
+    assert (merged.take("ours"), merged.take("theirs")) == (ours, theirs)
+
+
+def test_a_card_is_no_column_that_has_the_same_number() -> None:
+    def board(position: int) -> Any:
+        return [{"id": n, "cards": [TEA] if n == position else []} for n in (1, 2, 3)]
+
+    rules = {"/*/cards": {"identity": "id", "moves": True}, "": {"identity": "id"}}
+    merged = merge_json(base=board(1), ours=board(2), theirs=board(3), rules=rules)
+    assert (merged.take("ours"), merged.take("theirs")) == (board(2), board(3))
 
 
 @pytest.mark.parametrize("items", [["7.4", "8.0"], [TEA, TEA | {"id": 2}]])
@@ -81,5 +104,10 @@ def test_the_items_of_a_renamed_section_get_no_conflicts_of_their_own(items: lis
         ours=ours,
         theirs={"build": {"items": items, "run": "make -j"}},
     )
-    assert [each.pointer for each in merged.conflicts] == ["/build"]
-    assert merged.take("theirs")["build-php"] == ours["build-php"]
+    assert merged.take("ours") == ours
+    if items[0] == TEA:  # To keep both sections would double the records.
+        assert [each.pointer for each in merged.conflicts] == [""]
+        assert merged.take("theirs") == {"build": {"items": items, "run": "make -j"}}
+    else:
+        assert [each.pointer for each in merged.conflicts] == ["/build"]
+        assert merged.take("theirs")["build-php"] == ours["build-php"]

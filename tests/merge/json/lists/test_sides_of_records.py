@@ -118,6 +118,8 @@ def test_a_card_that_was_moved_and_edited_is_on_each_side_once(field: str, statu
     ours = {"todo": [], "done": [card | {"status": status}]}
     theirs = {"todo": [card | {"text": "soup"}], "done": []}
     merged = merge_json(base={"todo": [card], "done": []}, ours=ours, theirs=theirs)
+    if field in ("id", "name"):  # The edit follows a plain move of a card that can be recognized.
+        ours = {"todo": [], "done": theirs["todo"]}
     assert (merged.take("ours"), merged.take("theirs")) == (ours, theirs)
 
 
@@ -171,7 +173,7 @@ def test_no_side_doubles_a_moved_card_that_has_a_comment() -> None:
     base, ours = board % (card, b""), board % (b"", card)
     theirs = base.replace(b"tea", b"pie")
     result = merge_file("a.yaml", base=base, ours=ours, theirs=theirs)
-    assert (result.take("ours"), result.take("theirs")) == (ours, theirs)
+    assert (result.take("ours"), result.take("theirs")) == (ours.replace(b"tea", b"pie"), theirs)
 
 
 @pytest.mark.parametrize("weeks", [("badba", "babbc", "babba"), ("cbdcc", "abbcd", "dbdcd")])

@@ -1,0 +1,222 @@
+"""No answers lose or double a card with an id, on a board or in an outline of cards in cards."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from contextlib import suppress
+from copy import deepcopy
+from itertools import islice, product
+from random import Random
+from typing import Any
+
+import pytest
+
+from pyvcs import Identity, Repository
+from pyvcs.errors import Refused
+from pyvcs.merge import ABSENT, merge_file, merge_json
+from pyvcs.merge.json.address import IndexedList
+from support.seeds import seed_range
+
+RULES = {"/**": {"identity": "id", "moves": True}}
+
+
+def card(name: str, *children: Any, **more: Any) -> Any:
+    return {"id": name, "title": f"Task {name}", "owner": "Ann", "children": [*children], **more}
+
+
+def lists_in(record: Any) -> Iterator[list[Any]]:
+    for items in record.values():
+        if isinstance(items, list):
+            yield items
+            for item in items:
+                yield from lists_in(item)
+
+
+def names_in(record: Any) -> Counter[str]:
+    return Counter(item["id"] for items in lists_in(record) for item in items)
+
+
+class People:
+    """Change a document at random, and remember which cards must still be there."""
+
+    def __init__(self, shape: str, seed: int) -> None:
+        self.random, self._is_outline = Random(seed), shape == "outline"
+        self.added: list[str] = []
+        self.deleted: set[str] = set()
+        self.base = {"todo": [self._new_card() for _ in range(4)]}
+        if not self._is_outline:
+            self.base |= {"doing": [], "done": []}
+
+    def _new_card(self) -> Any:
+        self.added.append(f"k{len(self.added)}")
+        return card(self.added[-1]) | ({} if self._is_outline else {"children": None})
+
+    def changed(self, document: Any, person: str) -> Any:
+        document = deepcopy(document)
+        for action in self.random.choices(("move", "edit", "add", "delete"), (12, 4, 2, 1), k=2):
+            lists = list(lists_in(document))
+            if action == "add" or not any(lists):
+                self.random.choice(lists).append(self._new_card())
+                continue
+            found = [(own, each) for own in lists for each in own]
+            found.sort(key=lambda pair: pair[1]["id"])  # Most changes meet at the first cards.
+            [(items, item)] = self.random.choices(found, [2**-n for n in range(len(found))])
+            if action == "edit":
+                item[person] = item.get(person, 0) + 1
+                continue
+            items.remove(item)
+            if action == "delete":
+                self.deleted |= {item["id"], *names_in(item)}
+            else:
+                self.random.choice(list(lists_in(document))).append(item)
+        return document
+
+    def check(self, document: Any) -> None:
+        names = names_in(document)
+        assert set(names.values()) <= {1}
+        assert set(self.added) - self.deleted <= names.keys()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("rules", [{}, RULES], ids=["guessed", "declared"])
+@pytest.mark.parametrize("shape", ["board", "outline"])
+def test_all_answers_to_one_merge_keep_each_old_card_once(shape: str, rules: Any) -> None:
+    with_moves = 0
+    for seed in seed_range(40):
+        people = People(shape, seed)
+        ours, theirs = (people.changed(people.base, person) for person in ("Ann", "Bob"))
+        people.added = list(names_in(people.base))
+        merged = merge_json(base=people.base, ours=ours, theirs=theirs, rules=rules)
+        mirrored = merge_json(base=people.base, ours=theirs, theirs=ours, rules=rules)
+        assert merged.shown == mirrored.shown
+        with_moves += any(conflict.kind == "move" for conflict in merged.conflicts)
+        for sides in islice(product((0, 1), repeat=len(merged.conflicts)), 8):
+            answers = iter(sides)
+            try:
+                people.check(merged.take(lambda each, answers=answers: each.sides[next(answers)]))
+            except Refused:
+                assert len(set(sides)) == 2
+    assert with_moves
+
+
+def answer(people: People, repository: Repository, author: Identity) -> bool:
+    """Take a side that isn't refused, in any conflict. Return whether there was one."""
+    conflicts = repository.conflicts()
+    for conflict in people.random.sample(conflicts, len(conflicts)):
+        sides = sorted(conflict.sides, key=lambda side: repr(side.value))
+        for side in people.random.sample(sides, len(sides)):
+            with suppress(Refused):
+                repository.resolve(conflict, side=side, author=author)
+                return True
+    return False
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", seed_range(3))
+@pytest.mark.parametrize("shape", ["board", "outline"])
+def test_answers_on_three_replicas_keep_each_card_once(shape: str, seed: int) -> None:
+    people = People(shape, seed)
+    authors = [Identity(name, f"{name}@example.org") for name in ("Ann", "Bob", "Cy")]
+    first, *others = replicas = [Repository.in_memory() for _ in authors]
+    first.save({"a.json": people.base}, "start", author=authors[0])
+    for other in others:
+        other.sync(first)
+    for _ in range(2):
+        for replica, author in zip(replicas, authors, strict=True):
+            document = people.changed(replica.read_json("a.json"), author.name)
+            replica.save({"a.json": document}, "change", onto="main", author=author)
+        for replica, author in zip(replicas, authors, strict=True):
+            replica.sync(people.random.choice([each for each in replicas if each is not replica]))
+            answer(people, replica, author)
+    for other in others * 2:
+        first.sync(other)
+    assert len({replica.read_bytes("a.json") for replica in replicas}) == 1
+    while answer(people, first, authors[0]):
+        assert set(names_in(first.read_json("a.json")).values()) <= {1}
+    if not first.conflicts():  # If all sides are refused, a hidden one may still have a new card.
+        people.check(first.read_json("a.json"))
+
+
+def conflicted(base: Any, ours: Any, theirs: Any) -> Repository:
+    repository, ann = Repository.in_memory(), Identity("Ann", "ann@example.org")
+    first = repository.save({"a.json": base}, "base", author=ann).merged
+    repository.save({"a.json": theirs}, "theirs", onto=first, author=ann)
+    repository.save({"a.json": ours}, "ours", onto=first, author=ann, on_conflict="store")
+    return repository
+
+
+def test_a_side_follows_a_parent_that_has_moved_since() -> None:
+    a, b, c, d = map(card, "abcd")
+    ann = Identity("Ann", "ann@example.org")
+    for parent in "bc":
+        ours, theirs = [card("b", a), c, d], [b, card("c", a), d]
+        repository = conflicted({"top": [a, b, c, d]}, {"top": ours}, {"top": theirs})
+        *parents, _ = repository.read_json("a.json")["top"]
+        repository.save({"a.json": {"top": [card("d", *parents)]}}, "nest", onto="main", author=ann)
+        [move] = repository.conflicts()
+        pointer = f"/top/0/children/{'bc'.index(parent)}/children"
+        [side] = (each for each in move.sides if each.value == pointer)
+        repository.resolve(move, side=side, author=ann)
+        expected = ours if parent == "b" else theirs
+        assert repository.read_json("a.json") == {"top": [card("d", *expected[:2])]}
+
+
+def test_no_answers_put_two_cards_into_each_other() -> None:
+    ours, theirs = [card("b", card("a"))], [card("a", card("b"))]
+    merged = merge_json(base=[card("a"), card("b")], ours=ours, theirs=theirs)
+    assert (merged.take("ours"), merged.take("theirs")) == (ours, theirs)
+    with pytest.raises(Refused, match="into itself"):
+        merged.take(lambda move: max(move.sides, key=lambda side: len(side.value)))
+
+
+def test_deleting_a_card_of_an_outline_is_refused_if_it_has_a_new_card() -> None:
+    repository = conflicted([card("a"), card("b")], [card("a", card("c")), card("b")], [card("b")])
+    [conflict] = repository.conflicts()
+    [deletion] = (side for side in conflict.sides if side.value is ABSENT)
+    with pytest.raises(Refused, match=r'the new card {"id":"c"}'):
+        repository.resolve(conflict, side=deletion, author=Identity("Ann", "ann@example.org"))
+
+
+def test_a_side_of_a_large_conflict_keeps_a_new_card_and_refuses_to_drop_an_edit() -> None:
+    old = [card("a"), card("b")]
+    added = merge_json(base={"todo": old}, ours={"open": old}, theirs={"next": [*old, card("c")]})
+    assert names_in(added.take("ours")) == names_in(added.take("theirs")) == Counter("abc")
+    theirs = {"next": [card("a"), card("b", owner="Bob")]}
+    edited = merge_json(base={"todo": old}, ours={"open": old}, theirs=theirs)
+    assert edited.take("theirs") == theirs
+    with pytest.raises(Refused, match=r'the change of /owner in the card {"id":"b"}'):
+        edited.take("ours")
+
+
+def test_the_cards_beside_a_disputed_one_keep_their_comments() -> None:
+    a, b, c = (b"- id: %b # about %b\n  title: %b\n" % ((n,) * 3) for n in (b"a", b"b", b"c"))
+    board = b"todo:\n%bdoing:\n%bdone:\n%b"
+    x, y = b"- id: x\n", b"- id: y\n"
+    ours = board % (b.replace(b"title: b", b"title: B") + c, x + a, y)
+    theirs = board % (b + c.replace(b"title: c", b"title: C"), x, y + a)
+    merged = merge_file("a.yaml", base=board % (a + b + c, x, y), ours=ours, theirs=theirs)
+    assert merged.take("ours") == ours.replace(b"title: c", b"title: C")
+    assert merged.take("theirs") == theirs.replace(b"title: b", b"title: B")
+
+
+@pytest.mark.slow
+def test_many_moves_index_the_document_no_more_often_than_few(monkeypatch: Any) -> None:
+    def indexed_items(moves: int) -> int:
+        cards = [card(f"k{n}") for n in range(200)]
+        empty, rest = {"doing": [], "done": []}, {"todo": cards[moves:]}
+        ours, theirs = (empty | rest | {column: cards[:moves]} for column in empty)
+        sizes: list[int] = []
+        original = IndexedList.__init__
+
+        def counted(self: IndexedList, items: Any, *rest: Any) -> None:
+            sizes.append(len(items))
+            original(self, items, *rest)
+
+        with monkeypatch.context() as patch:
+            patch.setattr(IndexedList, "__init__", counted)
+            merged = merge_json(base=empty | {"todo": cards}, ours=ours, theirs=theirs)
+            assert (merged.take("ours"), merged.take("theirs")) == (ours, theirs)
+        return sum(sizes)
+
+    assert indexed_items(40) < 2 * indexed_items(2)
