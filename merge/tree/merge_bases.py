@@ -12,13 +12,15 @@ Not handled. The moves of items that a merge base has added or edited. They get 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property
 
 from pyvcs.merge.file_format import MAX_MERGE_BYTES
 from pyvcs.merge.json.equality import canonical_text
+from pyvcs.merge.json.pointer import join_pointer, resolve_pointer
 from pyvcs.merge.json.value import Json, all_values
-from pyvcs.merge.json.value_rules import FileRules
+from pyvcs.merge.json.value_rules import FileRules, Path
 from pyvcs.merge.tree.file_history import FileHistory
 from pyvcs.merge.tree.side import MergeStore
 from pyvcs.objects.oid import Oid
@@ -29,9 +31,10 @@ def with_merge_bases(
 ) -> FileRules:
     """Return the rules for a file whose `base` blob is that of a merge of several `commits`."""
     blobs = set(map(FileHistory(objects, [path]).blob, commits))
+    rules = replace(rules, merge_bases=_StoredBases(objects, path, blobs))
     if base in blobs:  # Both sides have seen this very version.
         return replace(rules, has_virtual_base=False)
-    return replace(rules, merge_bases=_StoredBases(objects, path, blobs))
+    return rules
 
 
 class _StoredBases:
@@ -47,6 +50,17 @@ class _StoredBases:
         if isinstance(item, bytes):
             return self._shared_lines.issuperset(bytes.splitlines(item))
         return canonical_text(item) in self._shared_items
+
+    def strings_at(self, path: Path) -> Iterator[str]:
+        """Yield the string that each version has at a path, if it has one."""
+        from pyvcs.merge.documents.read_document import parse_if_valid  # late, as below
+
+        for content in self._contents():
+            document = parse_if_valid(self._path, content)
+            with suppress(KeyError):
+                value = document and resolve_pointer(document.value, join_pointer(path))
+                if isinstance(value, str):
+                    yield value
 
     @cached_property
     def _shared_lines(self) -> set[bytes]:

@@ -78,3 +78,24 @@ def test_a_deletion_wins_over_the_move_of_an_item_that_one_merge_base_added() ->
     merged = past.merge(*heads)
     assert not past.conflicts(merged)
     assert past.files(merged)["a.json"] == cards("kdpmty")
+
+
+@pytest.mark.parametrize(
+    ("shared", "ours", "theirs", "conflicts"),
+    [
+        (("pay annx", "pay bobx boby"), "pay bobx boby cleox annx", "pay annx anny bobx boby", 1),
+        (("do pay", "pay now"), "do so pay now", "do pay now so", 0),
+    ],
+    ids=["received by both", "typed on both"],
+)
+def test_a_word_that_has_reached_two_servers_is_not_doubled(
+    shared: tuple[str, str], ours: str, theirs: str, conflicts: int
+) -> None:
+    def files(text: str) -> dict[str, str]:
+        return {"a.json": json.dumps({"text": f"We will all {text}"}), ".pyvcs.toml": LIVE}
+
+    past = Past()
+    root = past.commit(files("pay"))
+    bases = [past.commit(files(text), root) for text in shared]
+    merged = past.merge(*(past.commit(files(text), *bases) for text in (ours, theirs)))
+    assert len(past.conflicts(merged)) == conflicts

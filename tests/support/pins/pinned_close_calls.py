@@ -217,6 +217,19 @@ def _moved_word(_dice: Dice) -> str:
     return described(past, past.merge(*heads))
 
 
+def _shared_word(_dice: Dice) -> str:
+    """Merge two servers that have both received a word, and have put it at different positions."""
+
+    def files(words: str) -> dict[str, str]:
+        return {"a.json": json.dumps({"text": f"We will pay{words}"}), ".pyvcs.toml": _LIVE}
+
+    past = Past()
+    root = past.commit(files(""))
+    bases = [past.commit(files(words), root) for words in (" annx", " bobx boby")]
+    heads = " bobx boby cleox annx", " annx anny bobx boby"
+    return described(past, past.merge(*(past.commit(files(words), *bases) for words in heads)))
+
+
 FAMILIES: dict[str, tuple[Family, int]] = {
     "close calls": (_files, 1),
     "doubtful columns": (_doubtful_columns, 1),
@@ -225,6 +238,7 @@ FAMILIES: dict[str, tuple[Family, int]] = {
     "moves after a criss-cross": (_moves_after_a_criss_cross, 1),
     "moves in a live list": (_live_moves, 1),
     "a word that moves twice": (_moved_word, 1),
+    "a word on two servers": (_shared_word, 1),
     "a moved id": (_moved_id, 1),
     "writers of sides": (_writers, 1),
     "typing in a word": (_typing, 1),
