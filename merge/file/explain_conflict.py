@@ -67,6 +67,7 @@ def explain_conflict(
         return (
             f"{authors.keepers} moved {location} to another list, but {authors.deleters} edited it"
             " in the old list or changed the new one; choose its list"
+            " (with the rule `moves`, edits follow a moved item)"
         )
     if kind is ConflictKind.MOVE:
         return f"{authors.all} moved {location}, but to different lists; choose its list"

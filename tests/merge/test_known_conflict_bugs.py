@@ -56,7 +56,7 @@ def test_keeping_a_record_also_answers_a_second_deletion_of_it() -> None:
     assert story.files(tip) == story.files(kept)
 
 
-def test_an_open_conflict_keeps_its_sides_and_its_address_if_its_card_moves() -> None:
+def test_an_open_conflict_keeps_its_sides_and_follows_its_card() -> None:
     def board(title: str, column: str = "todo") -> dict[str, str]:
         return {"b.json": json.dumps({"todo": [], "done": [], column: [{"id": 1, "text": title}]})}
 
@@ -66,7 +66,7 @@ def test_an_open_conflict_keeps_its_sides_and_its_address_if_its_card_moves() ->
     disputed = past.merge(*(past.go_on(root, board(title)) for title in ("tea", "soup")))
     moved = past.go_on(root, board("milk", "done"))
     merged = past.files(past.merge(past.go_on(disputed), moved))
-    assert '"address": ["todo"' in merged["b.json.conflict"]
+    assert '"address": [{"card":{"key":{"/id":1}}},"text"]' in merged["b.json.conflict"]
     assert all(title in merged["b.json.conflict"] for title in ("tea", "soup"))
     assert [len(cards) for cards in json.loads(merged["b.json"]).values()] == [0, 1]
 

@@ -24,10 +24,11 @@ from pyvcs.merge.json.lists.free_order import is_a_sequence
 from pyvcs.merge.json.lists.match_items import identity_of
 from pyvcs.merge.json.lists.moved_items import ItemMove, MovableItem, movable_items
 from pyvcs.merge.json.pointer import join_pointer, resolve_pointer
-from pyvcs.merge.json.value import Json, SideValue, all_values, members_of
+from pyvcs.merge.json.value import ABSENT, Json, SideValue, all_values, members_of
 from pyvcs.merge.json.value_conflict import ValueConflicts, take
 from pyvcs.merge.json.value_merge import ValueMerge
 from pyvcs.merge.json.value_rules import ITEM_ITSELF, FileRules, Path, PointerPattern, ValueRule
+from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.versions import Versions
 
 _ALL_MAY_MOVE = PointerPattern.parse("/**"), ValueRule(moves=True)
@@ -171,10 +172,22 @@ def is_card(move: ItemMove, versions: Versions[Addresses], keys: ValueKeys) -> b
     )
 
 
-def is_edited_in_place(move: ItemMove) -> bool:
-    """Return whether a side has edited a card without moving it."""
-    stayed = (new for new in move.heads if new and new.list_name == move.base.list_name)
-    return any(not equal_values(move.base.value, new.value) for new in stayed)
+def doubtful_moves(
+    moves: Sequence[ItemMove], conflicts: ValueConflicts, keys: ValueKeys
+) -> set[Hashable]:
+    """Return the cards that the other side has edited, or moved within their old list.
+
+    The `conflicts` of a merge without moves show the latter, as a dispute about a deletion.
+    """
+    deletions = (each for each in conflicts if each.kind is ConflictKind.VALUE_DELETE)
+    disputed = {keys.of(each.base) for each in deletions if each.base is not ABSENT}
+    return {
+        move.identity
+        for move in moves
+        for new in move.heads
+        if new and new.list_name == move.base.list_name
+        if keys.of(move.base.value) in disputed or not equal_values(move.base.value, new.value)
+    }
 
 
 def is_at_risk(

@@ -237,6 +237,26 @@ def _copied_records(dice: Dice) -> str:
     return _merged(dice, _versions(dice, base, edit))
 
 
+def _outlines(dice: Dice) -> str:
+    """Move cards into each other, edit them and delete them."""
+
+    def lists_in(cards: list[Any]) -> list[list[Any]]:
+        return [cards, *(inner for card in cards for inner in lists_in(card["children"]))]
+
+    def edit(cards: list[Any]) -> None:
+        source = dice.pick([each for each in lists_in(cards) if each])
+        index = dice.below(len(source))
+        if dice.one_in(4):
+            source[index]["size"] = dice.below(3)
+            return
+        card = source.pop(index)
+        if not cards or not dice.one_in(6):
+            dice.pick(lists_in(cards)).append(card)
+
+    base = [{"id": word, "title": word.upper(), "children": []} for word in WORDS[:4]]
+    return _merged(dice, _versions(dice, base, edit))
+
+
 FAMILIES: dict[str, tuple[Family, int]] = {
     "kubernetes": (_kubernetes, 150),
     "open conflicts in kubernetes": (_open_conflicts, 20),
@@ -245,6 +265,7 @@ FAMILIES: dict[str, tuple[Family, int]] = {
     "kustomizations": (_kustomizations, 120),
     "renamed keys": (_renamed_keys, 30),
     "moved cards": (_moved_cards, 200),
+    "outlines": (_outlines, 60),
     "similar records": (_similar_records, 300),
     "equal edits": (_equal_edits, 50),
     "positions": (_positions, 120),

@@ -253,10 +253,11 @@ def test_a_card_may_have_values_that_json_lacks():
 
 
 def test_the_advice_about_a_card_that_is_in_no_list_is_to_put_it_back(tmp_path):
-    ann, save = saving(tmp_path, MOVED["moved and edited"])
+    ann, save = saving(tmp_path / "ann", MOVED["moved and edited"])
     save(on_conflict="store")
     ann.save({"a.json": board(todo=[JAM])}, "remove both", onto="main")
-    listed = Terminal(tmp_path).run("conflicts", check=False).out
+    Repository.clone(str(tmp_path / "ann"), tmp_path / "bob")
+    listed = Terminal(tmp_path / "bob").run("conflicts", check=False).out
     assert listed.count("if the file lacks the value that you want, put it back") == 2
     assert '"text":"tea","size":"big","cups":1' in listed
     assert '"text":"tea","size":"big","cups":3' in listed
