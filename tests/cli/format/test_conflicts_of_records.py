@@ -20,21 +20,20 @@ def in_conflict(folder: Path, *, base: object, ours: object, theirs: object) -> 
 
 @pytest.mark.parametrize("side", ["ours", "theirs"])
 def test_the_advice_for_a_moved_card_gives_you_the_card_once(tmp_path: Path, side: str) -> None:
-    card = {"id": 7, "text": "tea"}
-    versions = {
-        "base": {"todo": [card], "done": []},
-        "ours": {"todo": [card | {"text": "jam"}], "done": []},
-        "theirs": {"todo": [], "done": [card]},
-    }
-    terminal = in_conflict(tmp_path / "here", **versions)
-    about_new_position, _ = terminal.run("conflicts", check=False).out.split("/todo/0")
-    assert "moved or added /done/0" in about_new_position
-    assert "choose the same side in both" in about_new_position
-    assert "`moves`" in about_new_position
-    assert "deleted" not in about_new_position
-    for pointer in ("/done/0", "/todo/0"):
-        terminal.run("resolve", "a.json", "--pointer", pointer, f"--{side}", check=False)
-    assert json.loads(terminal.read("a.json")) == versions[side]
+    card, edited = {"id": 7, "text": "tea"}, {"id": 7, "text": "jam"}
+    terminal = in_conflict(
+        tmp_path / "here",
+        base={"todo": [card], "done": []},
+        ours={"todo": [edited], "done": []},
+        theirs={"todo": [], "done": [card]},
+    )
+    listed = terminal.run("conflicts", check=False).out
+    assert "moved /done/0 in a.json to another list" in listed
+    assert "choose its list" in listed
+    assert "deleted" not in listed
+    terminal.run("resolve", "a.json", "--pointer", "/done/0", f"--{side}")
+    chosen = "todo" if side == "ours" else "done"
+    assert json.loads(terminal.read("a.json")) == {"todo": [], "done": [], chosen: [edited]}
 
 
 @pytest.mark.parametrize(

@@ -30,9 +30,11 @@ def edited_conflict(folder: Path, path: str, versions: list[bytes]) -> Documents
     return Documents(DocumentReader(replica), ALL_RIGHTS, "Ann")
 
 
-def moved_card(folder: Path, later: dict[str, Any], path: str = "board.json") -> Documents:
-    """Dispute the hours of card a, which are 5 or 6, and then change the board."""
-    boards = [{"todo": [{"id": "a", "hours": n}, OTHER], "done": []} for n in (4, 5, 6)]
+def moved_card(
+    folder: Path, later: dict[str, Any], path: str = "board.json", name: object = "a"
+) -> Documents:
+    """Dispute the hours of a card, which are 5 or 6, and then change the board."""
+    boards = [{"todo": [{"id": name, "hours": n}, OTHER], "done": []} for n in (4, 5, 6)]
     return edited_conflict(folder, path, [json.dumps(each).encode() for each in (*boards, later)])
 
 
@@ -62,19 +64,24 @@ def test_a_conflict_follows_its_card_into_another_list(tmp_path: Path, hours: in
     assert now["conflicts"] == []
 
 
+def test_a_conflict_also_follows_a_card_without_the_rule_moves(tmp_path: Path) -> None:
+    later = {"todo": [OTHER], "done": [{"id": "a", "hours": 6}]}
+    assert in_list(moved_card(tmp_path, later, "plain.json"))["pointer"] == "/done/0/hours"
+
+
 @pytest.mark.parametrize(
-    ("path", "done"),
+    ("path", "name", "done"),
     [
-        pytest.param("plain.json", [{"id": "a", "hours": 6}], id="ids count only in their list"),
-        pytest.param("board.json", [{"id": "a", "hours": 9}], id="another value"),
-        pytest.param("board.json", [{"id": "a", "hours": 6}] * 2, id="copied"),
-        pytest.param("board.json", [{"id": "c", "hours": 6}], id="another card"),
+        pytest.param("plain.json", 1, [{"id": 1, "hours": 6}], id="each list may count its own"),
+        pytest.param("board.json", "a", [{"id": "a", "hours": 9}], id="another value"),
+        pytest.param("board.json", "a", [{"id": "a", "hours": 6}] * 2, id="copied"),
+        pytest.param("board.json", "a", [{"id": "c", "hours": 6}], id="another card"),
     ],
 )
 def test_a_conflict_follows_no_card_that_may_be_another_one(
-    tmp_path: Path, path: str, done: list[Any]
+    tmp_path: Path, path: str, name: object, done: list[Any]
 ) -> None:
-    documents = moved_card(tmp_path, {"todo": [OTHER], "done": done}, path)
+    documents = moved_card(tmp_path, {"todo": [OTHER], "done": done}, path, name)
     [conflict] = in_editor(documents, path)["conflicts"]
     assert (conflict["pointer"], set(conflict["overwrites"])) == (None, {1, 2, "base"})
     assert not any(side["fits"] for side in in_list(documents)["sides"])

@@ -44,7 +44,7 @@ def dispute(replica: Replica, name: str, rules: str) -> None:
 
 def press(page: Any, about: str, choice: str, *, left: int) -> None:
     card = page.locator(".conflict", has_text=about)
-    card.locator(".side", has_text=choice).first.get_by_role("button").click()
+    card.locator(".sides > div", has_text=choice).first.get_by_role("button").click()
     expect(page.locator(".conflict")).to_have_count(left)
 
 
