@@ -22,10 +22,14 @@ from dataclasses import replace
 
 from pyvcs.merge.json.lists.free_order import SettledOrder, first_of_one_side
 from pyvcs.merge.json.lists.name_items import ItemNames
-from pyvcs.merge.json.value_conflict import orders_differ
 from pyvcs.merge.json.value_merge import ValueMerge
 from pyvcs.merge.json.value_rules import Path, ValueRule
-from pyvcs.merge.sequence.merge_order import MergedOrder, has_three_orders, rival_replacements
+from pyvcs.merge.sequence.merge_order import (
+    MergedOrder,
+    has_three_orders,
+    orders_differ,
+    rival_replacements,
+)
 
 
 def settle_appended(

@@ -21,9 +21,13 @@ from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.lists.lookalikes import MIN_RECORDS, Lookalikes, field_texts
 from pyvcs.merge.json.lists.match_items import PERMANENT_IDS, field_ids, qualified_name
 from pyvcs.merge.json.value import Json
-from pyvcs.merge.json.value_conflict import orders_differ
 from pyvcs.merge.json.value_rules import Path, ValueRule
-from pyvcs.merge.sequence.merge_order import MergedOrder, OrderConflict, has_three_orders
+from pyvcs.merge.sequence.merge_order import (
+    MergedOrder,
+    OrderConflict,
+    has_three_orders,
+    orders_differ,
+)
 from pyvcs.merge.sequence.sort_order import CONTEXT, Row, find_order
 
 type _Items = Mapping[Hashable, Json]

@@ -29,11 +29,11 @@ from pyvcs.merge.json.lists.sorted_lists import sort_key
 from pyvcs.merge.json.missed_migrations import missed_in_list, report_missed
 from pyvcs.merge.json.shared_parts import with_separate_items
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
-from pyvcs.merge.json.value_conflict import orders_differ, with_disputed
+from pyvcs.merge.json.value_conflict import with_disputed
 from pyvcs.merge.json.value_merge import ListOrigins, Triple, ValueMerge
 from pyvcs.merge.json.value_rules import Path, ValueRule
 from pyvcs.merge.result import ConflictKind
-from pyvcs.merge.sequence.merge_order import MergedOrder, OrderConflict, merge_order
+from pyvcs.merge.sequence.merge_order import MergedOrder, OrderConflict, merge_order, orders_differ
 
 type Items = dict[Hashable, Json]
 type Lists = Sequence[list[Json]]
