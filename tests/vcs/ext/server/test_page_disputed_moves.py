@@ -13,7 +13,6 @@ from pyvcs.conflicts.open_conflicts import conflicts_in_commit
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
 from support.boards import BOARDS, JAM, TEA, as_files, cards_by_list
-from support.browsers import Person
 from support.heads import commit_changes
 from support.people import ADA
 from support.served_pages import Visit, replica, visit
@@ -63,19 +62,17 @@ def test_each_button_of_a_move_leaves_the_card_in_one_list(
     page = person.page
     expect(page.locator(".conflict")).to_contain_text('"/doing"')
     expect(page.get_by_text("Type another value")).to_have_count(0)
-    press(page, "choose its list", "Before", left=0)
-    assert stored(replica) == {"todo": [TEA, JAM]}
-    for choice, name in (("Ada", "doing"), ("Bob", "done")):
+    shown = stored(replica)
+    page.get_by_role("button", name="Resolve as it is now").click()
+    expect(page.locator(".conflict")).to_have_count(0)
+    assert stored(replica) == shown
+    base, ours, theirs = map(cards_by_list, BOARDS["moved apart"])
+    for choice, wanted in (("Ada", ours), ("Bob", theirs), ("Before", base)):
+        assert not conflicts_in_commit(replica)
         dispute(replica, "moved apart", rules)
         page.reload()
         press(page, "choose its list", choice, left=0)
-        assert stored(replica) == {"todo": [JAM], name: [TEA]}
-    dispute(replica, "moved apart", rules)
-    shown = stored(replica)
-    page.reload()
-    page.get_by_role("button", name="Resolve as it is now").click()
-    expect(page.locator(".conflict")).to_have_count(0)
-    assert (stored(replica), conflicts_in_commit(replica)) == (shown, ())
+        assert stored(replica) == wanted
 
 
 @pytest.mark.parametrize("view", ["conflicts", "draft", "live form"])
