@@ -160,7 +160,10 @@ def is_card(move: ItemMove, versions: Versions[Addresses], keys: ValueKeys) -> b
     def has_list(version: Addresses, item: MovableItem, source: Addresses) -> bool:
         path = tuple(map(str, item.path))
         by_pointer = resolve_pointer(version.document, join_pointer(path[:-1]))
-        return isinstance(by_pointer, list) or isinstance(
+        # The tags of a record that got another id are at their old pointer, but haven't moved.
+        is_in_a_record = any(isinstance(step, tuple) for step in item.list_name)
+        may_be_a_tag = is_in_a_record and not isinstance(item.value, dict)
+        return (isinstance(by_pointer, list) and not may_be_a_tag) or isinstance(
             version.locate(source.place_of(path)).value, list
         )
 

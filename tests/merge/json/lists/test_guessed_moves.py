@@ -47,6 +47,14 @@ def test_coordinates_are_no_cards() -> None:
     assert not merge_json(base=base, ours=ours, theirs=base | {"from": [1, 9]}).is_clean
 
 
+def test_the_tags_of_a_record_that_gets_another_id_are_no_cards() -> None:
+    old = {"id": "draft-17", "tags": ["tender"], "status": "open"}
+    renamed, edited = {"id": "1", "tags": ["tender"]}, old | {"status": "closed"}
+    merged = merge_json(base=[old], ours=[renamed], theirs=[edited])
+    assert merged.take("ours") == [renamed]
+    assert edited in merged.take("theirs")
+
+
 def test_the_words_of_a_command_are_no_cards() -> None:
     base, ours = {"cmd": ["run"], "args": ["-v", "80"]}, {"cmd": ["run", "-v"], "args": ["81"]}
     merged = merge_json(base=base, ours=ours, theirs=base | {"args": ["-v", "82"]})
