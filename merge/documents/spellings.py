@@ -45,7 +45,7 @@ class _Found(NamedTuple):
     @property
     def place(self) -> tuple[str | None, bool]:
         """The part of the `identity` that is quick to find: the key, and if it is a container."""
-        return self.key, isinstance(self.node.value, dict | list)
+        return self.key, isinstance(self.node.value, (dict, list))
 
     @property
     def identity(self) -> tuple[str | None, str]:
@@ -86,9 +86,9 @@ def _only_in(node: Node, other: Node | None, key: str | None = None) -> Iterator
     if other and _text(other) == _text(node):
         return
     yield _Found(key, node)
-    if not isinstance(node.value, dict | list):
+    if not isinstance(node.value, (dict, list)):
         return
-    if other and not isinstance(other.value, dict | list):
+    if other and not isinstance(other.value, (dict, list)):
         other = None
     # Most members are unchanged, so we compare their texts before we make their nodes.
     unchanged = set(_member_texts(other)) if other else set()

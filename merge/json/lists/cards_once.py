@@ -17,7 +17,7 @@ from typing import Any, NamedTuple
 
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.lists.doubled_items import is_copy
-from pyvcs.merge.json.lists.match_items import permanent_ids
+from pyvcs.merge.json.lists.match_items import PERMANENT_IDS, permanent_ids
 from pyvcs.merge.json.lists.moved_items import with_values
 from pyvcs.merge.json.pointer import join_pointer, resolve_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
@@ -45,19 +45,24 @@ def cards_of(value: SideValue, keys: ValueKeys) -> Iterator[Card]:
     waiting: list[tuple[tuple[Hashable, ...], Any]] = [((), value)]
     for above, part in waiting:
         if isinstance(part, dict):
-            inner = (key for key in part if isinstance(part[key], dict | list))
-            waiting += [((*above, key), part[key]) for key in inner]
+            for key, member in part.items():
+                if isinstance(member, (dict, list)):
+                    waiting.append(((*above, key), member))
         elif isinstance(part, list):
             for item in part:
-                if name := name_of_card(item, keys):
+                if not isinstance(item, (dict, list)):
+                    continue
+                name = name_of_card(item, keys)
+                if name and isinstance(item, dict):
                     yield Card(name, item, above)
-                if isinstance(item, dict | list):
-                    waiting.append(((name,) if name else above, item))
+                waiting.append(((name,) if name else above, item))
 
 
 def name_of_card(item: SideValue, keys: ValueKeys) -> Hashable:
     """Return the highest-ranking id of a record, with its field; None if it has none."""
-    return next(iter(permanent_ids(item, keys).items()), None) if isinstance(item, dict) else None
+    if not isinstance(item, dict) or item.keys().isdisjoint(PERMANENT_IDS):
+        return None
+    return next(iter(permanent_ids(item, keys).items()), None)
 
 
 def count_cards(value: SideValue, keys: ValueKeys) -> Counter[Hashable]:
