@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import suppress
@@ -16,6 +17,7 @@ from pyvcs import Identity, Repository
 from pyvcs.errors import Refused
 from pyvcs.merge import ABSENT, merge_file, merge_json
 from pyvcs.merge.json.address import IndexedList
+from support.generators.pasts import Past
 from support.seeds import seed_range
 
 RULES = {"/**": {"identity": "id", "moves": True}}
@@ -160,6 +162,23 @@ def test_a_side_follows_a_parent_that_has_moved_since() -> None:
         repository.resolve(move, side=side, author=ann)
         expected = ours if parent == "b" else theirs
         assert repository.read_json("a.json") == {"top": [card("d", *expected[:2])]}
+
+
+@pytest.mark.parametrize("item", [card("a"), "a"], ids=["record", "plain id"])
+def test_a_card_that_two_have_saved_from_one_deletion_stands_once(item: Any) -> None:
+    def board(column: str = "") -> dict[str, str]:
+        lists = {name: [item] if name == column else [] for name in ("todo", "doing", "done")}
+        return {"b.json": json.dumps(lists)}
+
+    rule = '[[file]]\npath = "*"\n[[file.place]]\npointer = "/*"\nidentity = ""\nmoves = true'
+    past = Past()
+    root = past.commit(board("todo") | {".pyvcs.toml": "version = 1\n" + rule * (item == "a")})
+    deleted = past.go_on(root, board())
+    heads = [
+        past.go_on(past.merge(deleted, past.go_on(root, board(to)))) for to in ("doing", "done")
+    ]
+    merged = json.loads(past.files(past.merge(*heads))["b.json"])
+    assert [each for items in merged.values() for each in items] == [item]
 
 
 def test_no_answers_put_two_cards_into_each_other() -> None:

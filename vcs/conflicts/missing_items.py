@@ -8,10 +8,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
+from typing import cast
 
+from pyvcs.conflicts.file_rules import rules_of_file
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.conflicts.side_commits import SideCommits
 from pyvcs.merge.conflicts.conflict import OpenConflict
+from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.origins import last_change
 from pyvcs.merge.conflicts.take_sides import take_values
 from pyvcs.merge.conflicts.value_hunks import (
@@ -21,15 +24,19 @@ from pyvcs.merge.conflicts.value_hunks import (
     is_about_an_item,
 )
 from pyvcs.merge.documents.read_document import parse_if_valid
-from pyvcs.merge.json.address import IndexedList, locate
-from pyvcs.merge.json.equality import canonical_text
+from pyvcs.merge.json.address import Addresses, IndexedList, locate
+from pyvcs.merge.json.equality import ValueKeys, canonical_text
+from pyvcs.merge.json.lists.cards_once import name_of_card
+from pyvcs.merge.json.lists.doubled_items import is_copy
 from pyvcs.merge.json.value import Json, SideValue
 from pyvcs.merge.result import ConflictKind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import content_at, file_at
 
 
-def with_missing_item(files: PlannedFiles, conflict: OpenConflict, side: bytes) -> bytes | None:
+def with_missing_item(
+    files: PlannedFiles, file: ConflictFile, conflict: OpenConflict, side: bytes
+) -> bytes | None:
     """Return the document with a side of such a conflict, or None for any other conflict.
 
     The item gets the position that it has in the commit of that side.
@@ -49,6 +56,8 @@ def with_missing_item(files: PlannedFiles, conflict: OpenConflict, side: bytes) 
     items = locate(document.value, to_list).value if document else None
     if document is None or not isinstance(items, list) or not lacks_item(items):
         return None
+    if _has_moved_on(files, file, conflict, document.value):
+        return None
     if not lacks_item(items_in(_as_merged(files, conflict))):
         return None
     if not side:
@@ -60,6 +69,24 @@ def with_missing_item(files: PlannedFiles, conflict: OpenConflict, side: bytes) 
     of_list = replace(hunk, address=encode_value(to_list))
     result = take_values(document, {of_list: longer}, overwrite=True, like=like)
     return result.content if result else None
+
+
+def _has_moved_on(
+    files: PlannedFiles, file: ConflictFile, conflict: OpenConflict, document: Json
+) -> bool:
+    """Return whether a card is in another list by now, where no second conflict asks about it."""
+    step = decode_value(conflict.hunk.address)[-1]
+    if sum(decode_value(hunk.address)[-1:] == [step] for hunk in file.hunks) > 1:
+        return False
+    rules, keys = rules_of_file(files.replica, files.commit, conflict.path), ValueKeys()
+    sides = [decode_value(side) for side in conflict.hunk.contents if side]
+    return any(
+        rules.rule_for(path[:-1]).moves
+        or any(
+            name_of_card(side, keys) and is_copy(side, cast("Json", item), keys) for side in sides
+        )
+        for path, item in Addresses(document).cards_fitting({"card": step})
+    )
 
 
 def _versions_with(files: PlannedFiles, conflict: OpenConflict, content: bytes) -> Iterator[bytes]:

@@ -330,7 +330,7 @@ def _take_sides(
     key = key_of_table(files.replica, files.commit, path)
     result = take_sides(file, path, content, by_id, overwrite=overwrite, like=like, key=key)
     if result is None and len(group) == 1 and file.form is ConflictForm.VALUES:
-        result = with_missing_item(files, group[0], sides[group[0]])
+        result = with_missing_item(files, file, group[0], sides[group[0]])
     if result is None:
         return False
     if overwrite:

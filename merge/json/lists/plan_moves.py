@@ -13,11 +13,12 @@ from collections.abc import Collection, Hashable, Mapping, Sequence
 from graphlib import TopologicalSorter
 from typing import Any, NamedTuple, cast
 
-from pyvcs.merge.json.address import Addresses, IndexedList
-from pyvcs.merge.json.equality import ValueKeys, equal_values
+from pyvcs.merge.json.address import IN_LIST, Addresses, IndexedList
+from pyvcs.merge.json.equality import ValueKeys, canonical_text, equal_values
 from pyvcs.merge.json.lists.cards_once import count_cards
 from pyvcs.merge.json.lists.moved_items import ItemMove, MovableItem
-from pyvcs.merge.json.value import Json
+from pyvcs.merge.json.places import with_card
+from pyvcs.merge.json.value import ABSENT, Json
 from pyvcs.merge.json.value_conflict import ValueConflict, ValueConflicts, take, with_disputed
 from pyvcs.merge.json.value_merge import ValueMerge
 from pyvcs.merge.result import ConflictKind
@@ -119,6 +120,39 @@ def _is_above_itself(card: Hashable, parents: Mapping[Hashable, set[Hashable]]) 
             above.add(name)
             waiting += parents.get(name, ())
     return card in above
+
+
+def base_with_cards(versions: Versions[Json], cards: Sequence[Json]) -> Json:
+    """Return the base with those `cards` that it lacks, but that the heads have in two lists.
+
+    Ann deletes a card, which Bob and Cy have moved. If each keeps it, her deletion is the base of
+    their merge. The card would count as two new ones, so give the base what they have in common.
+    """
+    base, *heads = versions.map(Addresses)
+    for card in cards:
+        ours, theirs = (head.locate([card]).value for head in heads)
+        if ours is ABSENT or theirs is ABSENT or not base.is_deleted([card]):
+            continue
+        places = [
+            canonical_text(cast("Json", head.locate([card, IN_LIST]).value)) for head in heads
+        ]
+        if places[0] != places[1]:
+            model = heads[places.index(min(places))]
+            base = with_card(base, _in_common(ours, theirs), card, model) or base
+    return cast("Json", base.document)
+
+
+def _in_common(ours: Json, theirs: Json) -> Json:
+    """Return the equal members of two records. Lists are empty, as their cards may be elsewhere."""
+    if not isinstance(ours, dict) or not isinstance(theirs, dict):
+        return ours
+    common: dict[str, Json] = {}
+    for key in sorted(ours.keys() & theirs.keys()):
+        if isinstance(ours[key], list) and isinstance(theirs[key], list):
+            common[key] = []
+        elif equal_values(ours[key], theirs[key]):
+            common[key] = ours[key]
+    return common
 
 
 def card_step(merge: ValueMerge, item: MovableItem, base: Addresses) -> Json:

@@ -10,7 +10,7 @@ Invariant.   If both heads changed a text file, all its line conflicts end up in
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import filterfalse
 
@@ -31,6 +31,7 @@ from pyvcs.merge.conflicts.value_hunks import (
 from pyvcs.merge.file_format import BY_VALUE, format_of, is_binary
 from pyvcs.merge.json.address import Addresses, card_addresses, from_card, is_card
 from pyvcs.merge.json.value import Json
+from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.rules.rules import merge_format
 from pyvcs.merge.text.lines import differ_in_encoding
 from pyvcs.merge.tree.merge_entries import EntryMerge, FileEntries
@@ -324,7 +325,9 @@ class _OpenFileMerge:
         hunks = sorted({*listed, *self._contested.values.values()})
         file_format = max(hunk.format for hunk in hunks)
         documents = [Addresses(document_value(self._merge.path, t, file_format)) for t in texts]
-        cards = _moved_cards([decode_value(hunk.address) for hunk in hunks], documents)
+        addresses = [decode_value(hunk.address) for hunk in hunks]
+        cards = _moved_cards(addresses, documents)
+        cards += _plain_ids(addresses, documents, self._merge.rules)
         if not cards:
             return
 
@@ -514,10 +517,25 @@ def _moved_cards(addresses: Sequence[list[Json]], documents: Sequence[Addresses]
         for card, *inside in card_addresses(address):
             at = address[: len(address) - len(inside)]
             found = [document.cards_fitting(card) for document in documents]
-            has_moved = any(own and own[0] != each.locate(at) for own, each in zip(found, documents))
+            has_moved = any(
+                own and own[0] != each.locate(at)
+                for own, each in zip(found, documents, strict=True)
+            )
             if has_moved and max(map(len, found)) == 1:
                 cards.append(card)
     return cards
+
+
+def _plain_ids(
+    addresses: Sequence[list[Json]], documents: Sequence[Addresses], rules: FileRules
+) -> Iterator[Json]:
+    """Yield the cards that are only an id. Without the rule `moves`, such a value may be a tag."""
+    for step in (step for address in addresses for step in address[-1:]):
+        if isinstance(step, dict) and step.keys() == {"is"}:
+            card: Json = {"card": step}
+            found = (each for document in documents for each in document.cards_fitting(card))
+            if all(rules.rule_for(path[:-1]).moves for path, _ in found):
+                yield card
 
 
 def _readdressed(hunks: Versions[list[ConflictHunk]]) -> list[ConflictHunk]:
