@@ -17,7 +17,7 @@ from typing import Any, NamedTuple
 
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.lists.doubled_items import is_copy
-from pyvcs.merge.json.lists.match_items import PERMANENT_IDS, permanent_ids
+from pyvcs.merge.json.lists.match_items import PERMANENT_IDS, is_counted, permanent_ids
 from pyvcs.merge.json.lists.moved_items import with_values
 from pyvcs.merge.json.pointer import join_pointer, resolve_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
@@ -122,8 +122,8 @@ def _single_cards(value: Json, keys: ValueKeys) -> Mapping[Hashable, Card]:
 
 def _is_same(old: Card, new: Card, keys: ValueKeys) -> bool:
     """Each list may count its own records, so a new post 2 is not the old user 2."""
-    is_counted = any(str(old.value[field]).isdigit() for field in permanent_ids(old.value, keys))
-    return not is_counted or old.list_name == new.list_name or is_copy(old.value, new.value, keys)
+    has_number = any(is_counted(old.value[field]) for field in permanent_ids(old.value, keys))
+    return not has_number or old.list_name == new.list_name or is_copy(old.value, new.value, keys)
 
 
 def keeping_cards(
