@@ -23,9 +23,11 @@ _VERSION = re.compile(
 )
 # What `datetime.fromisoformat` accepts depends on the version of Python, and it drops nanoseconds.
 _TIME = re.compile(
-    r"""(?P<year>\d{4}) -? (?P<month>\d\d) -? (?P<day>\d\d)
-    (?: [T\ ] (?P<hour>\d\d) :? (?P<minute>\d\d) (?: :? (?P<second>\d\d) (?:[.,](?P<part>\d++))? )?
-        \ ? (?P<zone> Z | UTC | (?P<sign>[-+]) (?P<hours>\d\d?) (?: :? (?P<minutes>\d\d) )? )?
+    r"""(?P<year>[0-9]{4}) -? (?P<month>[0-9]{2}) -? (?P<day>[0-9]{2})
+    (?: [T\ ] (?P<hour>[0-9]{2}) :? (?P<minute>[0-9]{2})
+        (?: :? (?P<second>[0-9]{2}) (?:[.,](?P<part>[0-9]++))? )?
+        \ ? (?P<zone> Z | UTC
+            | (?P<sign>[-+]) (?P<hours>[0-9]{1,2}) (?: :? (?P<minutes>[0-9]{2}) )? )?
         (?: \[ [^]]++ \] )?  # the name of the zone, as in RFC 9557
     )?""",
     re.ASCII | re.IGNORECASE | re.VERBOSE,

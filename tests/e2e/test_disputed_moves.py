@@ -121,6 +121,17 @@ def test_a_value_must_be_the_pointer_of_one_of_the_lists(tmp_path: Path) -> None
     assert read(ada) == board(todo=[TEA | {"cups": 3, "paid": True}, JAM])
 
 
+@pytest.mark.slow
+def test_a_side_does_not_undo_a_later_move(tmp_path: Path) -> None:
+    ada = diverged_on_board(tmp_path, "moved apart")
+    ada.run("sync", "--no-stop-on-conflict", check=False)
+    later = board(todo=[JAM], later=[TEA])
+    ada.commit("postpone", as_files([later])[0], check=False)
+    assert ada.run("resolve", "board.json", "--ours", check=False).code == 1
+    assert read(ada) == later
+    ada.run("resolve", "board.json")
+
+
 def test_merge_file_prints_the_pointers_of_the_lists(tmp_path: Path) -> None:
     ada = Terminal(tmp_path)
     for name, files in zip("bot", as_files(BOARDS["moved apart"]), strict=True):

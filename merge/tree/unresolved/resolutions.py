@@ -27,7 +27,12 @@ from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk
 from pyvcs.merge.conflicts.conflict_file import ConflictFile, load_conflict_file
 from pyvcs.merge.conflicts.find_files import find_conflict_files
 from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
-from pyvcs.merge.conflicts.value_hunks import decode_value, encode_value, hides_sides, neutral_address
+from pyvcs.merge.conflicts.value_hunks import (
+    decode_value,
+    encode_value,
+    hides_sides,
+    neutral_address,
+)
 from pyvcs.merge.file_format import MAX_MERGE_BYTES, format_of
 from pyvcs.merge.json.address import card_addresses
 from pyvcs.merge.tree.side import MergeStore
