@@ -181,6 +181,18 @@ def test_a_card_that_two_have_saved_from_one_deletion_stands_once(item: Any) -> 
     assert [each for items in merged.values() for each in items] == [item]
 
 
+def test_keeping_a_card_that_has_moved_on_does_not_put_it_back() -> None:
+    empty: Any = {"todo": [], "doing": [], "done": []}
+    ann = Identity("Ann", "ann@example.org")
+    repository = conflicted(empty | {"todo": [card("a")]}, empty | {"doing": [card("a")]}, empty)
+    later = empty | {"done": [card("a", size=2)]}
+    repository.save({"a.json": later}, "finish", onto="main", author=ann)
+    [conflict] = repository.conflicts()
+    [keep] = (side for side in conflict.sides if side.value is not ABSENT)
+    repository.resolve(conflict, side=keep, author=ann)
+    assert repository.read_json("a.json") == later
+
+
 def test_no_answers_put_two_cards_into_each_other() -> None:
     ours, theirs = [card("b", card("a"))], [card("a", card("b"))]
     merged = merge_json(base=[card("a"), card("b")], ours=ours, theirs=theirs)

@@ -57,7 +57,8 @@ def with_missing_item(
     if document is None or not isinstance(items, list) or not lacks_item(items):
         return None
     if _has_moved_on(files, file, conflict, document.value):
-        return None
+        is_kept = bool(side) and side in hunk.contents
+        return document.content if is_kept else None
     if not lacks_item(items_in(_as_merged(files, conflict))):
         return None
     if not side:
@@ -76,8 +77,8 @@ def _has_moved_on(
 ) -> bool:
     """Return whether a card is in another list by now, where no second conflict asks about it."""
     step = decode_value(conflict.hunk.address)[-1]
-    if sum(decode_value(hunk.address)[-1:] == [step] for hunk in file.hunks) > 1:
-        return False
+    if any(not hunk.base and decode_value(hunk.address)[-1:] == [step] for hunk in file.hunks):
+        return False  # It has a conflict at each position. Only one of these has a base.
     rules, keys = rules_of_file(files.replica, files.commit, conflict.path), ValueKeys()
     sides = [decode_value(side) for side in conflict.hunk.contents if side]
     return any(

@@ -140,7 +140,7 @@ def keeping_cards(
         others = tuple(each for each in conflicts if each.path[: len(steps)] != steps)
         sides = []
         for side, written in enumerate(own.heads):
-            taken = take(value, [(each, each.sides[side]) for each in inner])
+            taken: Any = take(value, [(each, each.sides[side]) for each in inner])
             merged = resolve_pointer(taken, join_pointer(path))
             sides.append(_side(merged, written, own, keys))
         conflict = ValueConflict((), ConflictKind.VALUE, own.base, (sides[0], sides[1]))

@@ -159,7 +159,7 @@ def is_card(move: ItemMove, versions: Versions[Addresses], keys: ValueKeys) -> b
 
     def has_list(version: Addresses, item: MovableItem, source: Addresses) -> bool:
         path = tuple(map(str, item.path))
-        by_pointer = resolve_pointer(version.document, join_pointer(path[:-1]))
+        by_pointer = resolve_pointer(cast("Json", version.document), join_pointer(path[:-1]))
         # The tags of a record that got another id are at their old pointer, but haven't moved.
         is_in_a_record = any(isinstance(step, tuple) for step in item.list_name)
         may_be_a_tag = is_in_a_record and not isinstance(item.value, dict)
