@@ -103,6 +103,7 @@ def test_it_loads_the_resolution_and_never_the_conflict(tmp_path: Path) -> None:
     assert loaded(host) == ["2"]
 
 
+@pytest.mark.slow
 def test_it_waits_while_most_files_are_gone(tmp_path: Path) -> None:
     host = new_host(new_admin(tmp_path))
     host.type_line("rm blog wiki")
@@ -110,6 +111,7 @@ def test_it_waits_while_most_files_are_gone(tmp_path: Path) -> None:
     assert loaded(host) == []
 
 
+@pytest.mark.slow
 def test_a_hook_that_cannot_run_is_a_failure_until_you_remove_it(tmp_path: Path) -> None:
     host = new_host(new_admin(tmp_path))
     hook = host.folder / ".pyvcs/hooks/deploy"
@@ -130,6 +132,7 @@ def test_it_can_sync_without_waiting_for_itself(tmp_path: Path) -> None:
     assert loaded(host) == ["1"]
 
 
+@pytest.mark.slow
 def test_it_waits_while_a_sync_is_stopped_at_a_conflict(tmp_path: Path) -> None:
     admin = new_admin(tmp_path)
     host = new_host(admin)
@@ -141,6 +144,7 @@ def test_it_waits_while_a_sync_is_stopped_at_a_conflict(tmp_path: Path) -> None:
     assert loaded(host) == ["2"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("accident", ["rm wiki", "cp /dev/null wiki"])
 def test_it_runs_despite_a_single_vanished_file(tmp_path: Path, accident: str) -> None:
     host = new_host(new_admin(tmp_path))
@@ -149,6 +153,7 @@ def test_it_runs_despite_a_single_vanished_file(tmp_path: Path, accident: str) -
     assert loaded(host) == ["1"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("drop", ["pyvcs restore shop", "cp -p ../admin/shop shop"])
 def test_it_runs_when_a_hotfix_is_dropped_but_not_for_an_edit(tmp_path: Path, drop: str) -> None:
     host = new_host(new_admin(tmp_path))
@@ -172,6 +177,7 @@ def test_it_runs_even_if_no_sync_saw_the_hotfix(tmp_path: Path) -> None:
     assert loaded(host) == ["1", "1"]
 
 
+@pytest.mark.slow
 def test_a_backup_with_hard_links_does_not_start_it(tmp_path: Path) -> None:
     host = new_host(new_admin(tmp_path))
     host.run("sync")
@@ -181,6 +187,7 @@ def test_a_backup_with_hard_links_does_not_start_it(tmp_path: Path) -> None:
     assert loaded(host) == ["1"]
 
 
+@pytest.mark.slow
 def test_a_hook_that_touches_a_file_does_not_start_itself(tmp_path: Path) -> None:
     host = new_host(new_admin(tmp_path))
     set_deploy(host, f"touch shop && {LOAD}")

@@ -33,6 +33,7 @@ def listed(message: str) -> list[str]:
     return re.findall("^  (.*)", message, re.MULTILINE)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["pull", "watch --once"])
 @pytest.mark.parametrize(("side", "capital"), [("--theirs", "Oruro"), ("--ours", "La Paz")])
 def test_a_side_keeps_the_undisputed_cells(
@@ -56,6 +57,7 @@ def test_resolve_names_the_dropped_cells_and_its_hint_keeps_them(
     assert "BO,Oruro,1099,12" in ada.read("a b.csv")
 
 
+@pytest.mark.slow
 def test_no_column_is_proposed_that_would_be_refused(tmp_path: Path) -> None:
     ada = in_conflict(tmp_path, ours=DOUBTFUL + "AD,Encamp,468,77\n")
     message = ada.run("resolve", "a b.csv", "--theirs").err
@@ -63,6 +65,7 @@ def test_no_column_is_proposed_that_would_be_refused(tmp_path: Path) -> None:
     assert "--identity COLUMN` if a column" in message
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("ours", "rules", "option"),
     [
@@ -81,6 +84,7 @@ def test_resolve_is_silent_if_you_lose_only_what_you_reject(
     assert "drops" not in ada.run("resolve", "a b.csv", option).err
 
 
+@pytest.mark.slow
 def test_a_row_that_you_have_resolved_in_an_editor_drops_nothing(tmp_path: Path) -> None:
     ada = in_conflict(tmp_path)
     ada.write("a b.csv", BASE.replace("Sucre,1098,11", "Oruro,1099,12"))

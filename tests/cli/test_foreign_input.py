@@ -21,6 +21,7 @@ def me(tmp_path: Path) -> Terminal:
     return Terminal.init(tmp_path / "me")
 
 
+@pytest.mark.slow
 def test_a_merge_tool_never_sees_the_name_of_the_file(me: Terminal) -> None:
     me.commit("base", {NAME: "1\n"})
     me.run("switch", "-c", "other")
@@ -64,6 +65,7 @@ def test_a_yaml_tag_constructs_nothing(me: Terminal) -> None:
     assert not (me.folder / "ran").exists()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("paths", [["/"], ["/store", "/store/"]])
 def test_a_token_follows_no_redirect(me: Terminal, paths: list[str]) -> None:
     requests = []

@@ -56,11 +56,13 @@ def without(module):
     return f"sys.modules[{module!r}] = None"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("line", ["status", "-C . log -1"])
 def test_a_short_command_loads_fewer_modules(terminal, line):
     assert loaded_by(terminal, AS_A_COMMAND, line) < loaded_by(terminal, IN_A_PROGRAM, line)
 
 
+@pytest.mark.slow
 def test_status_loads_neither_completions_nor_the_encoding_of_commits(tmp_path):
     # No file, because one that is so new would be hashed.
     loaded = loaded_by(Terminal.init(tmp_path), AS_A_COMMAND, "status")
@@ -68,6 +70,7 @@ def test_status_loads_neither_completions_nor_the_encoding_of_commits(tmp_path):
     assert not loaded & {"click.shell_completion", "pyvcs.objects.commit"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "call", [IN_A_PROGRAM, "run()", "import pyvcs; pyvcs.Repository.open('.').status()"]
 )
@@ -79,11 +82,13 @@ def test_the_imports_of_another_program_never_wait(terminal, call):
     assert "pyvcs" in start(terminal, AS_A_COMMAND, "status", after=waiting).out.splitlines()[-1]
 
 
+@pytest.mark.slow
 def test_a_program_that_goes_on_after_the_command_imports_as_usual(terminal):
     settings = "print(sys.get_lazy_imports(), sys.get_lazy_imports_filter())"
     assert start(terminal, AS_A_COMMAND, "status", after=settings).out.endswith("normal None\n")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["watch", "-C . watch", "-C. watch", "guard", "serve", "ui"])
 def test_a_service_loads_its_code_before_an_upgrade_can_replace_it(terminal, command):
     terminal.run("config", "alias.guard", "watch")
@@ -91,6 +96,7 @@ def test_a_service_loads_its_code_before_an_upgrade_can_replace_it(terminal, com
     assert loaded_by(terminal, AS_A_COMMAND, line) == loaded_by(terminal, IN_A_PROGRAM, line)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("module", "extra", "line"),
     [
@@ -111,6 +117,7 @@ def test_a_missing_extra_is_reported_at_once(terminal, tmp_path, module, extra, 
     assert done == start(terminal, IN_A_PROGRAM, line, before=without(module))
 
 
+@pytest.mark.slow
 def test_a_commit_works_without_a_module_that_pyvcs_only_tries_to_import(terminal):
     for number in range(100):
         terminal.write(f"notes/{number}.txt", f"{number}\n")
@@ -120,6 +127,7 @@ def test_a_commit_works_without_a_module_that_pyvcs_only_tries_to_import(termina
     assert terminal.read("../copy/notes/99.txt") == "99\n"
 
 
+@pytest.mark.slow
 def test_other_libraries_keep_the_side_effects_of_their_imports(terminal):
     terminal.write("ours.yaml", "salt: 2\nleek: 1\n")
     terminal.write("theirs.yaml", "salt: 1\nleek: 2\n")
@@ -133,6 +141,7 @@ def test_other_libraries_keep_the_side_effects_of_their_imports(terminal):
     assert terminal.read("merged.yaml") == "salt: 2\nleek: 2\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["git", "git driver", "git install-driver", "op", "stash"])
 def test_subcommands_are_registered_as_their_modules_load(tmp_path, command):
     terminal = Terminal(tmp_path)

@@ -26,6 +26,7 @@ def run_with_all_paths(terminal, line):
     return done.out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "line", ["revert HEAD --", "restore --source HEAD~1", "checkout HEAD~1 --"]
 )
@@ -34,12 +35,14 @@ def test_taking_an_old_version(terminal, line):
     assert [terminal.read(path) for path in PATHS] == [f"{path} first\n" for path in PATHS]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("line", ["diff HEAD~1 HEAD --", "log -p -1 --", "ls-files"])
 def test_listing(terminal, line):
     out = run_with_all_paths(terminal, line)
     assert all(path in out for path in PATHS)
 
 
+@pytest.mark.slow
 def test_adding_new_folders(tmp_path):
     terminal = Terminal.init(tmp_path)
     for path in PATHS:
@@ -48,6 +51,7 @@ def test_adding_new_folders(tmp_path):
     assert terminal.run("diff", "--staged").out.count("+new\n") == len(PATHS)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("line", ["commit -m third", "stash push --", "reset --"])
 def test_taking_staged_files(terminal, line):
     for path in PATHS:
@@ -57,6 +61,7 @@ def test_taking_staged_files(terminal, line):
     assert not terminal.run("diff", "--staged").out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("line", "left"), [("mv {} to", "to/"), ("rm -r {}", None), ("rm -r --cached {}", None)]
 )

@@ -20,6 +20,7 @@ def document(number: int) -> str:
     return json.dumps({**values, f"{KEY}{number}": {"version": "1"}}, indent=1)
 
 
+@pytest.mark.slow
 def test_no_command_starts_a_line_inside_a_key(tmp_path: Path) -> None:
     ann = Terminal.init(tmp_path / "ann")
     ann.commit("base", {"a.json": document(1)})

@@ -48,6 +48,7 @@ def terminal(tmp_path: Path) -> Terminal:
     return made
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "command",
     [
@@ -107,6 +108,7 @@ def test_the_lines_of_a_json_string_get_our_colours_and_no_others(tmp_path: Path
     assert "\x1b[32m+\\x1b[8mtwo\x1b[m" in terminal.run("diff", "--color", "always").out
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_a_whole_file_is_escaped_for_a_pager(tmp_path: Path) -> None:
     terminal = Terminal.init(tmp_path / "here")

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections import Counter
 from pathlib import Path
 
+import pytest
+
 from support.counted_work import counted_calls
 from support.terminals.terminal import Terminal
 
@@ -26,6 +28,7 @@ def calls_of_rebase(folder: Path, commits: int) -> Counter[str]:
     return calls
 
 
+@pytest.mark.slow
 def test_a_further_commit_does_not_compare_each_changed_folder(tmp_path: Path) -> None:
     more = calls_of_rebase(tmp_path / "two", 2) - calls_of_rebase(tmp_path / "one", 1)
     # An id can look like the entry of a folder by chance, so a few may be compared.

@@ -80,6 +80,7 @@ merge = "counter"
     }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("case", CASES, ids=lambda case: f"{case.suggestion} in {case.path}")
 def test_no_caller_suggests_to_drop_an_increment(tmp_path: Path, case: Case) -> None:
     names = suggested_by_each_caller(tmp_path, case, case.counter)

@@ -203,6 +203,7 @@ RULES = 'version = 1\n[[file]]\npath = "t.csv"\n[[file.place]]\npointer = ""\nid
 OLD = BASE.replace("|", "\n")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("key", "row"), [("name", "ash"), ("missing", "a")])
 def test_a_declared_key_comes_before_a_guess(tmp_path: Path, key: str, row: str) -> None:
     terminal = Terminal.init(tmp_path)

@@ -127,6 +127,7 @@ def test_the_table_has_each_command_that_takes_paths() -> None:
     assert commands == {name for name in every_command() if is_in_table(name)} - {"stash"}
 
 
+@pytest.mark.slow
 @each_way
 @pytest.mark.parametrize("pattern", ["*a.txt", "[cd]/?.txt"])
 def test_a_pattern_matches_or_is_refused(ann: Terminal, way: Way, pattern: str) -> None:
@@ -135,6 +136,7 @@ def test_a_pattern_matches_or_is_refused(ann: Terminal, way: Way, pattern: str) 
     assert (code in (DONE, CONFLICTS)) == way.takes_patterns
 
 
+@pytest.mark.slow
 @each_way
 def test_an_exclusion_is_refused(ann: Terminal, way: Way) -> None:
     for special in (":!*.tsx", ":^d", ":(exclude)d", ":/"):
@@ -143,6 +145,7 @@ def test_an_exclusion_is_refused(ann: Terminal, way: Way) -> None:
         assert not files
 
 
+@pytest.mark.slow
 @each_way
 def test_a_name_with_brackets_is_no_pattern(ann: Terminal, way: Way) -> None:
     # Replicas exchange the paths of a filter as patterns. It lists its files before it asks.

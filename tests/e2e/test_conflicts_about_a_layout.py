@@ -84,6 +84,7 @@ def test_a_dropped_column_and_a_disputed_price_have_their_own_answers(
     assert (rows_of(ann), messages(ann)) == (expected, {})
 
 
+@pytest.mark.slow
 def test_after_a_pull_the_row_gets_markers_and_the_column_a_sentence(tmp_path: Path) -> None:
     ann, bob, _ = team(tmp_path, BASE)
     bob.commit("His", table(ADDED))

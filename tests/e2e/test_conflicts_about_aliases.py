@@ -34,6 +34,7 @@ def sync(bob: Terminal) -> str:
     return done.out + done.err
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("hers", "his", "cause"),
     [
@@ -52,6 +53,7 @@ def test_a_conflict_blames_the_anchor(tmp_path: Path, hers: str, his: str, cause
         assert "same key" not in said
 
 
+@pytest.mark.slow
 def test_an_anchor_that_both_sides_keep_is_not_blamed(tmp_path: Path) -> None:
     texts = BASE, BASE.replace("cores", "threads"), BASE.replace("cores", "units")
     said = sync(diverged(tmp_path, {"app.yml": texts}))
@@ -59,6 +61,7 @@ def test_an_anchor_that_both_sides_keep_is_not_blamed(tmp_path: Path) -> None:
     assert "anchor" not in said
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("side", "override"), [("--ours", 50), ("--theirs", 50), ("--theirs", 10)])
 def test_either_side_has_a_key_whose_override_is_deleted(
     tmp_path: Path, side: str, override: int
@@ -70,6 +73,7 @@ def test_either_side_has_a_key_whose_override_is_deleted(
     assert yaml.safe_load(bob.read("app.yml")) == yaml.safe_load(BASE if side == "--ours" else hers)
 
 
+@pytest.mark.slow
 def test_a_whole_file_and_a_new_entry_get_no_hint_to_take_a_side(tmp_path: Path) -> None:
     plans = (
         '{"a": {"n": 1}, "b": {"n": 1}}\n',

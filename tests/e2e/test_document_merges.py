@@ -45,10 +45,12 @@ services:
 """
 
 
+@pytest.mark.slow
 def test_neighbouring_edits_of_yaml_merge_and_keep_their_comment(tmp_path: Path) -> None:
     check(TWO_NEW_SERVICES, Terminal.init(tmp_path))
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_a_merge_names_the_command_that_updates_a_lock_file(tmp_path: Path) -> None:
     """Only if the merge made the file, and not one of the sides."""
@@ -71,6 +73,7 @@ def test_a_merge_names_the_command_that_updates_a_lock_file(tmp_path: Path) -> N
     assert done.err == "hint: `cargo check` updates the merged app/Cargo.lock\n"
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_a_lock_file_in_conflict_starts_again_from_one_side(tmp_path: Path) -> None:
     """No package manager can read the markers."""

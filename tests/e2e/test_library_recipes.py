@@ -19,6 +19,7 @@ ADA = pyvcs.Identity("Ada", "ada@example.org")
 BOB = pyvcs.Identity("Bob", "bob@example.org")
 
 
+@pytest.mark.slow
 def test_the_migration_keeps_a_late_edit_and_leaves_a_disputed_one_open() -> None:
     migrate = runpy.run_path(str(ROOT / "examples/migrate_schema.py"))["migrate"]
     server, tablet, phone = (pyvcs.Repository.in_memory() for _ in range(3))

@@ -55,6 +55,7 @@ def test_a_revoked_token_gets_nothing_new_but_the_thief_keeps_the_history(
     assert laptop.run("cat", "main:todo.md").out == "milk\n"
 
 
+@pytest.mark.slow
 def test_the_other_machines_learn_that_a_peer_is_removed(desktop: Terminal) -> None:
     desktop.run("peers", "add", "laptop:notes")
     nas = clone(desktop, ".", "nas")
@@ -65,6 +66,7 @@ def test_the_other_machines_learn_that_a_peer_is_removed(desktop: Terminal) -> N
     assert "laptop:notes" not in nas.run("peers").out
 
 
+@pytest.mark.slow
 def test_the_review_shows_a_change_that_the_thief_has_backdated(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -78,6 +80,7 @@ def test_the_review_shows_a_change_that_the_thief_has_backdated(
     assert re.findall(r"^[+-]\w+", type_lines(desktop, REVIEW), re.MULTILINE) == ["+poison"]
 
 
+@pytest.mark.slow
 def test_the_old_key_does_not_open_the_new_remote(desktop: Terminal, tmp_path: Path) -> None:
     old, new = (tmp_path / "old").as_posix(), (tmp_path / "new").as_posix()
     desktop.environ["PYVCS_KEY"] = desktop.run("init", "--folder", "--encrypt", old).out.strip()

@@ -64,6 +64,7 @@ def test_a_resolution_keeps_the_entry_and_reaches_the_colleague(
         assert json.loads(each.run("conflicts", "--json").out) == []
 
 
+@pytest.mark.slow
 def test_a_merge_of_three_files_explains_it_too(tmp_path: Path) -> None:
     ann, _ = diverged(tmp_path, "plans.json", PLANS)
     ann.write("base.json", PLANS[0])
@@ -74,6 +75,7 @@ def test_a_merge_of_three_files_explains_it_too(tmp_path: Path) -> None:
     assert json.loads(ann.read("plans.json")) == {"a": NEW, "b": NEW, "c": OLD}
 
 
+@pytest.mark.slow
 def test_you_get_no_choice_of_equal_sides_but_a_command_that_keeps_your_edit(
     tmp_path: Path,
 ) -> None:
@@ -101,6 +103,7 @@ def test_the_library_names_the_field_of_a_stored_conflict(tmp_path: Path) -> Non
     assert "added /c without 'tax'" in conflict.explanation
 
 
+@pytest.mark.slow
 def test_in_a_table_with_a_key_only_the_new_row_is_in_conflict(tmp_path: Path) -> None:
     base, migrated = "id,n\na,1\nb,2\n", "id,n,tax\na,1,7\nb,2,8\n"
     ann, bob = diverged(tmp_path, "plans.csv", (base, migrated, base + "c,3\n"))

@@ -63,6 +63,7 @@ def test_a_refused_save_names_the_rule(tmp_path: Path) -> None:
     assert "{'/**/updatedAt': 'max'}" in str(raised.value.hint)
 
 
+@pytest.mark.slow
 def test_the_commands_name_the_rule(tmp_path: Path) -> None:
     terminal = Terminal.init(tmp_path)
     texts = {f"{name}.json": json.dumps(each) for name, each in versions().items()}

@@ -193,6 +193,7 @@ def check_says_once(done: Done, case: Case) -> None:
     assert case.place in line
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["rebase origin/main", "cherry-pick old~1 old"])
 def test_it_is_said_of_a_commit_that_becomes_empty(tmp_path: Path, command: str) -> None:
     case = KINDS["respelled-number"]
@@ -211,6 +212,7 @@ def test_the_table_has_every_kind() -> None:
     assert {*KINDS, "entry-with-removed-field"} == set(get_args(AssumptionKind.__value__))
 
 
+@pytest.mark.slow
 def test_a_merge_names_the_file_and_the_place(tmp_path: Path) -> None:
     assert WAYS["merge"](Team.at_work(tmp_path, WALL)).err == (
         "note: wall.json: both sides added items to /rules (at index 1);"
@@ -265,6 +267,7 @@ def test_it_is_said_beside_an_old_conflict(tmp_path: Path, command: str, case: C
     assert len(json.loads(team.type("conflicts --json").out)) == 1
 
 
+@pytest.mark.slow
 def test_a_row_that_stays_in_conflict_gets_no_line(tmp_path: Path) -> None:
     team = Team.at_work(tmp_path, bills("r2,121,no\n", "r2,122,no\n", None))
     team.type(f"{NO_STOPS}; {COMMIT}; sync")
@@ -288,6 +291,7 @@ LONG_WALL = replace(
 """An edit leaves most of its lines, so that a rename is detected."""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["sync", "pull --no-rebase", "pull --rebase"])
 def test_a_renamed_file_has_its_new_name(tmp_path: Path, command: str) -> None:
     team = Team.at_work(tmp_path, LONG_WALL)
@@ -297,6 +301,7 @@ def test_a_renamed_file_has_its_new_name(tmp_path: Path, command: str) -> None:
     check_says_once(team.type(f"{COMMIT}; {command}"), replace(WALL, name="net.json"))
 
 
+@pytest.mark.slow
 def test_a_third_side_may_rename_the_file(tmp_path: Path) -> None:
     """The order of the three sides depends on their ids, so we try until the rename is last."""
     team = Team.at_work(tmp_path, LONG_WALL)
@@ -316,6 +321,7 @@ def test_a_third_side_may_rename_the_file(tmp_path: Path) -> None:
 FIVE_FILES = {f"{name}.json": WALL for name in "abcd"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "command",
     [
@@ -341,6 +347,7 @@ def test_a_command_prints_one_note_at_most(tmp_path: Path, way: str) -> None:
     assert note.startswith("note: the merge made assumptions in a.json, b.json, ")
 
 
+@pytest.mark.slow
 def test_the_last_line_names_a_command_that_lists_all(tmp_path: Path) -> None:
     team = Team.at_work(tmp_path, WALL, FIVE_FILES)
     *_, command, _ = lines_of(WAYS["sync"](team))[-1].split("`")
@@ -349,6 +356,7 @@ def test_the_last_line_names_a_command_that_lists_all(tmp_path: Path) -> None:
     )
 
 
+@pytest.mark.slow
 def test_a_file_gets_one_line_for_all_commits_of_a_rebase(tmp_path: Path) -> None:
     team = Team.at_work(tmp_path, listed(["log"], ["log", "deny"], ["a", "log", "z"], None))
     team.type(COMMIT)
@@ -369,6 +377,7 @@ def test_a_fast_forward_says_nothing(tmp_path: Path, way: str, merged_by: str) -
     assert cid.bob.read("wall.json") == team.bob.read("wall.json")
 
 
+@pytest.mark.slow
 def test_both_authors_of_an_automatic_merge_are_told_once(tmp_path: Path) -> None:
     team = Team.at_work(tmp_path, WALL)
     check_says_once(WAYS["sync without stops"](team), WALL)
@@ -377,6 +386,7 @@ def test_both_authors_of_an_automatic_merge_are_told_once(tmp_path: Path) -> Non
     assert not lines_of(team.type("sync"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["merge", "merge --squash", "cherry-pick", "rebase"])
 def test_a_merge_that_is_refused_says_nothing(tmp_path: Path, command: str) -> None:
     team = Team.at_work(tmp_path, WALL)
@@ -386,6 +396,7 @@ def test_a_merge_that_is_refused_says_nothing(tmp_path: Path, command: str) -> N
     assert (done.code > 1, lines_of(done)) == (True, [])
 
 
+@pytest.mark.slow
 def test_show_omits_a_file_that_a_person_has_decided(tmp_path: Path) -> None:
     team = Team.at_work(tmp_path, WALL, {"a.json": with_conflict(WALL), "b.json": WALL})
     WAYS["merge"](team)
@@ -419,6 +430,7 @@ def test_a_running_watcher_neither_logs_nor_notifies(tmp_path: Path) -> None:
     assert not (tmp_path / "notified").exists()
 
 
+@pytest.mark.slow
 def test_a_key_cannot_forge_a_line(tmp_path: Path) -> None:
     texts = (text.replace("rules", "a\\nb") for text in (WALL.base, WALL.ours, WALL.theirs))
     case = Case(WALL.name, next(texts), next(texts), next(texts), r"'/a\nb (at index 1)'")
@@ -458,6 +470,7 @@ def test_programs_also_get_the_common_kinds(tmp_path: Path, way: str) -> None:
     ]
 
 
+@pytest.mark.slow
 def test_a_sync_lists_other_branches_separately(tmp_path: Path) -> None:
     team = Team.at_work(tmp_path, WALL)
     printed = json.loads(team.type(f"{COMMIT}; switch -c other; sync --json").out)

@@ -37,6 +37,7 @@ def in_conflict(folder: Path, command: str, rules: str = "") -> tuple[Terminal, 
     return ann, cid
 
 
+@pytest.mark.slow
 @with_and_without_key
 def test_markers_and_commands_show_the_row(tmp_path: Path, rules: str) -> None:
     ann, _ = in_conflict(tmp_path, "pull", rules)

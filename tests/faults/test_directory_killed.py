@@ -68,6 +68,7 @@ def lines(process: subprocess.Popen[str]) -> list[str]:
     return output.splitlines()
 
 
+@pytest.mark.slow
 def test_one_of_many_processes_wins_each_round(tmp_path: Path) -> None:
     rounds = 200
     racers = [start(RACE, tmp_path, name, rounds) for name in "abcd"]

@@ -48,6 +48,7 @@ def test_a_pushed_tree_whose_name_never_ends_is_refused() -> None:
     assert_is_refused(InvalidObject, decode_untrusted, Kind.TREE, tree)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("read", [read_tree, git_tree_pieces])
 def test_a_tree_of_git_whose_name_never_ends_is_refused(read: Callable[[bytes], object]) -> None:
     assert_is_refused(InvalidObject, read, b"1 " * LENGTH)

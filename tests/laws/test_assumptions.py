@@ -15,11 +15,12 @@ from hypothesis import strategies as st
 from pyvcs.merge import merge_json
 from pyvcs.merge.assumptions import AssumptionKind
 from support.generators.small_edits import DOCUMENTS, FORMATS, TABLES, TEXTS
+from support.sample_sizes import sweep
 
 RANDOMS = st.randoms(use_true_random=True)
 
 
-@pytest.mark.parametrize("name", FORMATS)
+@pytest.mark.parametrize("name", sweep(FORMATS, quick=1))
 @given(random=RANDOMS)
 def test_if_the_default_asks_or_assumes_something_strict_asks(name: str, random: Random) -> None:
     case = FORMATS[name](random)
@@ -29,7 +30,7 @@ def test_if_the_default_asks_or_assumes_something_strict_asks(name: str, random:
         assert (default.conflicts, default.assumed, default.shown) == ((), (), strict.shown), case
 
 
-@pytest.mark.parametrize("name", DOCUMENTS | TEXTS)
+@pytest.mark.parametrize("name", sweep(DOCUMENTS | TEXTS, quick=1))
 @given(random=RANDOMS)
 def test_if_strict_asks_the_default_asks_or_assumes_something(name: str, random: Random) -> None:
     case = FORMATS[name](random)
@@ -37,6 +38,7 @@ def test_if_strict_asks_the_default_asks_or_assumes_something(name: str, random:
     assert default.conflicts or default.assumed or case.merge(strict=True).is_clean, case
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", TABLES)
 @given(random=RANDOMS)
 def test_an_ordered_table_asks_wherever_the_default_does(name: str, random: Random) -> None:
@@ -47,7 +49,7 @@ def test_an_ordered_table_asks_wherever_the_default_does(name: str, random: Rand
         assert all(each.kind != "order-of-new-rows" for each in default.assumed), case
 
 
-@pytest.mark.parametrize("name", DOCUMENTS | TABLES)
+@pytest.mark.parametrize("name", sweep(DOCUMENTS | TABLES, quick=1))
 @given(random=RANDOMS)
 def test_recording_an_assumption_changes_no_result(name: str, random: Random) -> None:
     case = FORMATS[name](random)
@@ -73,6 +75,7 @@ def test_the_generated_merges_reach_each_kind_of_assumption() -> None:
     assert rare == ["entry-with-removed-field"], counts  # Only a live document assumes that.
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("field", ["id", "sku", None])
 def test_strict_asks_exactly_where_the_default_assumes_in_small_lists(field: str | None) -> None:
     def items(names: Any) -> list[Any]:

@@ -80,6 +80,7 @@ def check_sides(shape: Shape, *boards: Board) -> None:
         assert set(taken.values()) <= {1}, boards
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("shape", SHAPES)
 @sample_sizes("merges", quick=30, slow=400)
 def test_one_side_drops_and_doubles_no_record_of_a_list(shape: str, merges: int) -> None:

@@ -90,6 +90,7 @@ def test_the_matcher_keeps_as_many_lines_as_a_dynamic_program(a: list[str], b: l
         assert_is_a_longest_match(quick_shortest_edit(a, b), a, b)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("swapped", [20, 900], ids=["few edits", "many edits"])
 def test_the_matcher_keeps_as_many_lines_at_its_real_sizes(swapped: int) -> None:
     random = Random(swapped)
@@ -105,6 +106,7 @@ def old_line_numbers(old: bytes, new: bytes) -> list[int | None]:
     return [respelled.get(line, old_line) for line, old_line in enumerate(origins.same)]
 
 
+@pytest.mark.slow
 @given(seeds, margins, limits)
 def test_blame_finds_the_same_rows_in_a_large_table_as_in_a_small_one(
     seed: int, margin: int, limit: int
@@ -158,6 +160,7 @@ def test_edits_within_a_moved_block_do_not_make_the_rest_look_moved() -> None:
     assert sum(len(hunk.removed) for hunk in diff_text(b"".join(lines), b"".join(moved))) == 1000
 
 
+@pytest.mark.slow
 def test_a_moved_block_is_all_that_changes_in_a_part_too_long_for_the_exact_matcher() -> None:
     size = bit_vector_lcs.MAX_ELEMENTS
     lines = [b"record %06d\n" % number for number in range(2 * size)]

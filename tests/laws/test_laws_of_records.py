@@ -281,6 +281,7 @@ each_team_size = pytest.mark.parametrize("seed", sweep(seed_range(3), quick=1))
 """Checks a law with three, four and five replicas in turn."""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", FORMATS)
 def test_records_merge_around_a_conflict_in_a_short_story(name: str) -> None:
     open_conflict_hides_no_other_change(Story(FORMATS[name], seed=0, rounds=2))

@@ -8,6 +8,8 @@ from itertools import permutations, product
 from operator import attrgetter
 from random import Random
 
+import pytest
+
 from pyvcs.merge import merge_file
 from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, ConflictSide
 from pyvcs.merge.conflicts.conflict_file import ConflictFile, parse_conflict_file
@@ -52,6 +54,7 @@ def with_side_of(writer: Oid, text: bytes, files: Sequence[ConflictFile], key: l
     return text
 
 
+@pytest.mark.slow
 @sample_sizes("count", quick=15, slow=400)
 def test_one_side_of_all_conflicts_is_that_side_of_the_markers(count: int) -> None:
     file_counts: Counter[int] = Counter()

@@ -96,6 +96,7 @@ def rules_file(layout: Layout) -> bytes:
     ).encode()
 
 
+@pytest.mark.slow
 def test_mixed_members_get_a_review_whatever_else_conflicts() -> None:
     for ours, theirs in mixing_edits():
         merged = merge_json(base=BASE, ours=ours, theirs=theirs, rules={"": TOGETHER})

@@ -97,6 +97,7 @@ def test_without_agreement_there_is_one_conflict_with_two_sides(
         assert len(conflict.sides) == 2
 
 
+@pytest.mark.slow
 def test_branches_that_are_merged_into_each_other_in_turn_need_one_merge(tmp_path: Path) -> None:
     ada, _ = two_people(tmp_path, "menu.txt", on_main="soup")
     ada.run("merge", "topic")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -24,6 +25,7 @@ def lists() -> st.SearchStrategy[Peers]:
     )
 
 
+@pytest.mark.slow
 @given(lists(), lists(), lists())
 def test_joining_is_idempotent_commutative_and_associative(a: Peers, b: Peers, c: Peers) -> None:
     assert a.join(a) == a
@@ -46,6 +48,7 @@ STEPS = st.lists(
 )
 
 
+@pytest.mark.slow
 @given(STEPS)
 def test_sending_only_news_is_as_good_as_sending_all(steps: list[tuple[int, str, int]]) -> None:
     """Replicas add, remove and send; at every send the news alone do what the whole list does."""

@@ -34,6 +34,7 @@ def test_matches_are_equal_in_order_and_maximal(base: list[int], other: list[int
         assert base[start:i] == other[other_start:j]
 
 
+@pytest.mark.slow
 @given(few, few)
 def test_nothing_rare_that_could_be_kept_lies_between_two_matches(
     base: list[int], other: list[int]
@@ -82,6 +83,7 @@ def test_the_chunks_side_by_side_are_the_inputs(
     assert [x for chunk in chunks for x in chunk.theirs] == theirs
 
 
+@pytest.mark.slow
 @given(few, few, few)
 def test_stable_chunks_are_equal_and_maximal(
     base: list[int], ours: list[int], theirs: list[int]

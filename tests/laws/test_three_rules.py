@@ -157,6 +157,7 @@ def test_all_additions_stay_in_the_order_of_their_side(
         assert [word for word in result if word in side] == side
 
 
+@pytest.mark.slow
 @each_kind_of_item
 @given(words=distinct_words, cut=st.integers(0, 12))
 def test_the_additions_of_each_side_stay_together_in_an_unsorted_list(
@@ -167,6 +168,7 @@ def test_the_additions_of_each_side_stay_together_in_an_unsorted_list(
     assert result in (base + ours + theirs, base + theirs + ours)
 
 
+@pytest.mark.slow
 @each_kind_of_item
 @given(words=distinct_words, data=st.data())
 def test_a_sorted_list_stays_sorted(

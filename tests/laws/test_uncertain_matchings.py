@@ -164,6 +164,7 @@ def test_the_conflict_about_a_migration_takes_no_question_away(doubt: Versions) 
             )
 
 
+@pytest.mark.slow
 def test_markers_show_the_other_conflicts_beside_a_migration(tmp_path: Path) -> None:
     parts = MIGRATED, UNDISPUTED, UNRELATED["value"]
     terminal = merged_by_hand(tmp_path, files("a.json", *parts))

@@ -105,6 +105,7 @@ def merges_swapped_lines_with_an_edit(*, length: int, swaps: int) -> bool:
     return merged.is_clean and merged.content.decode() == text(swaps=swaps, word="new")
 
 
+@pytest.mark.slow
 def test_a_merge_is_right_whether_or_not_the_diff_stops_early(beyond: int) -> None:
     swaps = myers.MAX_ROUNDS * 2 if beyond else myers.MAX_ROUNDS // 2
     assert merges_swapped_lines_with_an_edit(length=5_000, swaps=swaps)
@@ -118,6 +119,7 @@ def test_a_merge_is_right_whether_or_not_the_diff_has_steps_left(
     assert merges_swapped_lines_with_an_edit(length=1_000, swaps=100)
 
 
+@pytest.mark.slow
 def test_a_merge_is_right_whether_or_not_the_diff_splits_the_file(beyond: int) -> None:
     length = myers.LONG * 2 if beyond else myers.LONG
     assert merges_swapped_lines_with_an_edit(length=length, swaps=50)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from pyvcs.merge.conflicts.find_files import MAX_BYTES_OF_PATHS, find_conflict_files
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.tree import Tree, TreeEntry
@@ -9,6 +11,7 @@ from support.counted_work import counted_calls
 from support.generators.pasts import Past
 
 
+@pytest.mark.slow
 def test_a_search_stops_sooner_if_the_paths_are_long() -> None:
     objects = Past().objects
     tree = objects.put(Tree.of([TreeEntry(b"f.conflict", Mode.FILE, objects.put(b"x"))]))

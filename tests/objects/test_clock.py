@@ -116,6 +116,7 @@ def test_a_tick_is_larger_and_not_before_the_wall_clock(last: Clock, now: int) -
     assert after.milliseconds >= now
 
 
+@pytest.mark.slow
 @given(st.lists(stamps, min_size=1, max_size=6), st.randoms(use_true_random=False))
 def test_the_last_writer_is_the_same_in_every_order(seen: list[Stamp], random: Any) -> None:
     shuffled = list(seen)

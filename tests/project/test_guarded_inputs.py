@@ -45,6 +45,7 @@ def rows() -> list[str]:
     return re.findall(r"^\| .*\|$(?!\n\|-)", page, re.MULTILINE)
 
 
+@pytest.mark.slow
 def test_the_table_names_each_module_that_starts_a_program_or_loads_marshal_data() -> None:
     named = set(re.findall(r"`(.*?)`", "".join(rows())))
     dangerous = {module.path for module in load_product().values() if is_dangerous(module)}

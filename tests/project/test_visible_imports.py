@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
+import pytest
+
 from support.project_files import ROOT
 
 LOADS_BY_NAME = re.compile(
@@ -17,6 +19,7 @@ def source_files() -> list[Path]:
     return [path for folder in folders for path in (ROOT / folder).rglob("*.py")]
 
 
+@pytest.mark.slow
 def test_only_the_lists_of_commands_and_public_names_load_a_module_by_a_string() -> None:
     loaders = {path for path in source_files() if LOADS_BY_NAME.search(path.read_text("utf-8"))}
     assert loaders == {ROOT / "cli/parser/groups.py", ROOT / "vcs/lazy/lazy_names.py"}

@@ -64,6 +64,7 @@ def test_a_few_runs_of_machines_lose_nothing() -> None:
     checked_rows(f"machines 1 --seed {SEED} --shapes line,prose,nested", forbidden=NEVER)
 
 
+@pytest.mark.slow
 def test_a_few_dense_histories_lose_nothing() -> None:
     shapes = "line,records,jsonfile,outline"
     checked_rows(f"dense 3 --seed {SEED} --shapes {shapes} --resolve-in both", forbidden=NEVER)

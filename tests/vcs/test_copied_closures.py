@@ -52,6 +52,7 @@ def add_pack(store: ObjectStore, content: bytes) -> None:
     store.refresh()
 
 
+@pytest.mark.slow
 def test_a_chain_is_copied_unread_and_a_gc_sorts_it(request: pytest.FixtureRequest) -> None:
     team = Team(1)
     there = team.replicas[0]
@@ -100,6 +101,7 @@ def test_a_closure_of_many_small_objects_is_copied(
     assert_whole([there])
 
 
+@pytest.mark.slow
 @pytest.mark.xfail(
     raises=AssertionError,
     strict=True,

@@ -35,6 +35,7 @@ def terminal(tmp_path: Path) -> Terminal:
     return terminal
 
 
+@pytest.mark.slow
 def test_blame_by_line_and_by_pointer(terminal: Terminal) -> None:
     shown = re.sub(r"\b[0-9a-f]{12}\b", "oid", terminal.run("blame", "new").out)
     shown = re.sub(r"\d{4}-\d\d-\d\d", "day", shown)

@@ -36,6 +36,7 @@ WOULD_DOUBLE = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "base", "ours", "theirs"), sweep(WOULD_DOUBLE, quick=1))
 def test_two_versions_of_the_same_rows_are_refused(
     tmp_path: Path, name: str, base: str | None, ours: str, theirs: str

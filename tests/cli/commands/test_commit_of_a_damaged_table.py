@@ -151,6 +151,7 @@ def test_after_an_amend_the_hint_is_about_the_whole_commit(tmp_path) -> None:
     assert ann.read("t.csv") == table(["008", "012"], note="new")
 
 
+@pytest.mark.slow
 def test_a_large_table_is_compared_in_full_only_if_a_sample_shows_damage() -> None:
     count = 2 * MAX_SAMPLE_ROWS
     old = table(["008"] * count).encode()

@@ -24,11 +24,13 @@ def ada(tmp_path: Path) -> Terminal:
     return ada.at(ada.folder / "d")
 
 
+@pytest.mark.slow
 def test_log_takes_a_deleted_file_but_no_typo(ada: Terminal) -> None:
     assert ada.run("log", "--format=%s", "my soup").out.split() == ["delete", "edit", "add"]
     assert "no such path" in ada.run("log", "my soap", check=False).err
 
 
+@pytest.mark.slow
 def test_restore_prints_the_command_for_the_last_version(ada: Terminal) -> None:
     command = ada.run("restore", "my soup", check=False).err.split("`")[1]
     assert ada.type_line(command).code == 0

@@ -36,6 +36,7 @@ def test_a_branch_that_is_behind_fast_forwards(terminal: Terminal, options: list
     assert oid(terminal) == oid(terminal, "topic")
 
 
+@pytest.mark.slow
 def test_ff_only_leaves_a_diverged_branch_alone(terminal: Terminal) -> None:
     terminal.commit("ours", {"c": "new\n"})
     before = oid(terminal)
@@ -43,6 +44,7 @@ def test_ff_only_leaves_a_diverged_branch_alone(terminal: Terminal) -> None:
     assert oid(terminal) == before
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_half_resolved", [False, True])
 def test_abort_keeps_only_earlier_edits(terminal: Terminal, is_half_resolved: bool) -> None:
     terminal.commit("ours", {"a": "ours\n", "b": "ours\n"})
@@ -58,17 +60,20 @@ def test_abort_keeps_only_earlier_edits(terminal: Terminal, is_half_resolved: bo
     assert oid(terminal) == before
 
 
+@pytest.mark.slow
 def test_abort_leaves_a_clean_merge_alone(terminal: Terminal) -> None:
     terminal.run("merge", "--no-ff", "topic")
     assert terminal.run("merge", "--abort", check=False).code == 5
 
 
+@pytest.mark.slow
 def test_a_pattern_lists_branches_and_creates_none(terminal: Terminal) -> None:
     assert terminal.run("branch", "--list", "other").out == ""
     assert terminal.run("branch", "--list", "to*").out.split()[0] == "topic"
     assert terminal.run("branch", "--list") == terminal.run("branch")
 
 
+@pytest.mark.slow
 def test_commands_have_the_names_of_git_too(terminal: Terminal, tmp_path: Path) -> None:
     terminal.run("clone", ".", "../copy")
     terminal.commit("more", {"c": "new\n"})

@@ -38,6 +38,7 @@ HINTS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["restore", "add", "diff", "blame", "log"])
 def test_the_hint_corrects_a_pointer_into_a_table(ann, command) -> None:
     ann.write("t.csv", NEW)
@@ -46,6 +47,7 @@ def test_the_hint_corrects_a_pointer_into_a_table(ann, command) -> None:
     assert ann.read("t.csv") == NEW
 
 
+@pytest.mark.slow
 def test_the_hint_about_a_path_keeps_the_pointer_of_a_revert(ann) -> None:
     ann.commit("save", {"t.csv": NEW.replace("Ayr", "Ely")})
     [command] = re.findall("`(pyvcs .*)`", hint_after(ann, "revert HEAD t.csv --pointer '/*/zip'"))
@@ -53,6 +55,7 @@ def test_the_hint_about_a_path_keeps_the_pointer_of_a_revert(ann) -> None:
     assert ann.read("t.csv") == OLD.replace("Ayr", "Ely")
 
 
+@pytest.mark.slow
 def test_the_hints_lead_through_a_row_with_two_cells_in_conflict(ann) -> None:
     ann.run("switch", "-c", "bob")
     ann.commit("theirs", {"t.csv": OLD.replace("008,Ayr", "001,Ely")})

@@ -27,6 +27,7 @@ def values(terminal, *arguments):
     return terminal.run("log", "--format=%s", "--pointer", *arguments).out.splitlines()
 
 
+@pytest.mark.slow
 def test_the_log_of_a_value_takes_ranges_filters_and_limits(terminal) -> None:
     bad, start = ["bad", '~ /yes: "oui" -> "non"'], ["start", '+ /yes: "oui"']
     assert values(terminal, "/yes", "fr.json") == bad + start
@@ -37,6 +38,7 @@ def test_the_log_of_a_value_takes_ranges_filters_and_limits(terminal) -> None:
     assert values(terminal, "/yes", "--grep", "start", "fr.json") == start
 
 
+@pytest.mark.slow
 def test_the_log_of_a_row_shows_the_cells_that_changed(terminal) -> None:
     terminal.commit("add", {"t.csv": "id,a,b\nx,1,2\ny,3,4\n"})
     terminal.commit("edit", {"t.csv": "id,a,b\ny,3,5\nx,1,7\n"})
@@ -70,6 +72,7 @@ def test_a_log_that_means_no_single_value_is_an_error(terminal, arguments, messa
     assert message in done.err
 
 
+@pytest.mark.slow
 def test_plain_blame_names_the_writers_of_a_row_on_its_line(terminal) -> None:
     terminal.commit("add", {"t.csv": "id,a,b,c,d\nx,1,2,3,4\ny,5,6,7,8\n"})
     terminal.write("t.csv", "id,a,b,c,d\nx,1,9,3,4\ny,5,6,7,8\n")
@@ -82,6 +85,7 @@ def test_plain_blame_names_the_writers_of_a_row_on_its_line(terminal) -> None:
     assert writers == [("edit", ["b"]), ("add", ["id", "a", "c", "d"])]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", ["fr.json", "f*"])
 def test_a_revert_of_a_path_keeps_other_files_and_later_edits(terminal, path) -> None:
     terminal.run("revert", "HEAD~1", "--", path)
@@ -90,6 +94,7 @@ def test_a_revert_of_a_path_keeps_other_files_and_later_edits(terminal, path) ->
     assert terminal.run("status", "--porcelain").out == ""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("arguments", "message"),
     [
@@ -105,6 +110,7 @@ def test_a_revert_that_names_no_change_does_nothing(terminal, arguments, message
     assert terminal.run("log").out == before
 
 
+@pytest.mark.slow
 def test_a_revert_of_a_path_commits_and_loses_no_uncommitted_edit(terminal) -> None:
     terminal.write("es.json", '{"yes": "vale"}')
     terminal.run("revert", "HEAD~1", "--", "fr.json")
@@ -113,6 +119,7 @@ def test_a_revert_of_a_path_commits_and_loses_no_uncommitted_edit(terminal) -> N
     assert terminal.run("cat", "HEAD:es.json").out == '{"yes": "claro"}'
 
 
+@pytest.mark.slow
 def test_a_revert_of_a_file_with_an_uncommitted_edit_is_refused(terminal) -> None:
     terminal.write("fr.json", '{"yes": "ouais", "n": 1.50}')
     done = terminal.run("revert", "HEAD~1", "--", "fr.json", check=False)
@@ -120,6 +127,7 @@ def test_a_revert_of_a_file_with_an_uncommitted_edit_is_refused(terminal) -> Non
     assert "ouais" in terminal.read("fr.json")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("action", "expected"), [("--continue", "oui"), ("--abort", "bof")])
 def test_a_revert_of_a_path_stays_partial_after_a_conflict(terminal, action, expected) -> None:
     terminal.commit("again", {"fr.json": '{"yes": "bof"}'})
@@ -132,6 +140,7 @@ def test_a_revert_of_a_path_stays_partial_after_a_conflict(terminal, action, exp
     assert terminal.run("cat", "HEAD:es.json").out == '{"yes": "claro"}'
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["es.json", "spanish.json"])
 def test_either_name_reverts_a_rename_so_that_the_file_is_not_lost(terminal, name) -> None:
     terminal.run("mv", "es.json", "spanish.json")
@@ -140,6 +149,7 @@ def test_either_name_reverts_a_rename_so_that_the_file_is_not_lost(terminal, nam
     assert terminal.run("ls-files").out.split() == ["es.json", "fr.json", "new.txt"]
 
 
+@pytest.mark.slow
 def test_an_old_file_does_not_replace_a_new_one_that_was_not_named(terminal) -> None:
     terminal.commit("folder", {"a/x": "one\n"})
     terminal.run("rm", "a/x")
@@ -149,6 +159,7 @@ def test_an_old_file_does_not_replace_a_new_one_that_was_not_named(terminal) -> 
     assert terminal.read("a/x") == "one\n"
 
 
+@pytest.mark.slow
 def test_a_path_without_the_separator_gets_a_hint_that_works(terminal) -> None:
     done = terminal.run("revert", "HEAD~1", "es.json", check=False)
     [command] = re.findall("`pyvcs (.*?)`", done.err)
@@ -168,6 +179,7 @@ def paid(terminal) -> Terminal:
     return terminal
 
 
+@pytest.mark.slow
 def test_a_commit_is_reverted_only_once(paid) -> None:
     paid.run("revert", "pay", "pay")
     for arguments in (["pay"], ["pay", "--", "o.json"]):
@@ -175,12 +187,14 @@ def test_a_commit_is_reverted_only_once(paid) -> None:
     assert json.loads(paid.read("o.json")) == {"paid": 0, "to": "A"}
 
 
+@pytest.mark.slow
 def test_a_range_can_have_a_commit_and_its_revert(paid) -> None:
     paid.run("revert", "pay")
     paid.run("revert", "pay~..")
     assert json.loads(paid.read("o.json")) == {"paid": 0, "to": "A"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("action", ["--continue", "--abort"])
 def test_a_revert_that_stopped_at_a_conflict_counts_only_if_it_was_finished(paid, action) -> None:
     paid.commit("move", {"o.json": '{"paid": 50, "to": "C"}'})
@@ -192,6 +206,7 @@ def test_a_revert_that_stopped_at_a_conflict_counts_only_if_it_was_finished(paid
     assert '"paid": 0' in paid.read("o.json")
 
 
+@pytest.mark.slow
 def test_limits_of_a_log_with_a_star_count_commits(terminal) -> None:
     terminal.commit("add", {"t.csv": "id,a,b\nx,1,2\ny,3,4\n"})
     terminal.commit("edit", {"t.csv": "id,a,b\nx,5,0\ny,6,4\n"})
@@ -201,12 +216,14 @@ def test_limits_of_a_log_with_a_star_count_commits(terminal) -> None:
     assert terminal.run("log", "--json", "--pointer", "/*/a", "t.csv").out.count("\n") == 4
 
 
+@pytest.mark.slow
 def test_the_log_of_a_value_finds_a_deleted_file(terminal) -> None:
     terminal.run("rm", "es.json")
     terminal.commit("drop", {})
     assert values(terminal, "/yes", "--", "es.json")[::2] == ["drop", "bad", "start"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "form", "pointer"),
     [

@@ -20,6 +20,7 @@ def ann(tmp_path: Path) -> Terminal:
     return ann
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "left"),
     [
@@ -53,6 +54,7 @@ def test_a_commit_does_not_track_a_file_again(ann: Terminal, path: str) -> None:
     assert "d/a.csv" not in ann.run("ls-files").out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", ["d", "*.csv"])
 def test_a_commit_does_not_publish_the_conflict_of_a_stash(ann: Terminal, path: str) -> None:
     ann.write("d/a.csv", "\0private")

@@ -95,6 +95,7 @@ def test_mistakes_are_errors_and_change_nothing(ann, command) -> None:
     assert (ann.read("t.csv"), ann.run("diff", "--staged").out) == (NEW, "")
 
 
+@pytest.mark.slow
 def test_add_and_commit_record_only_the_selected_values(ann) -> None:
     ann.write("new.csv", OLD)
     ann.run("add", ".", "--pointer", "/*/town")
@@ -121,6 +122,7 @@ def test_commit_by_pointer_includes_nothing_else_that_is_staged(ann, staged) -> 
     assert "staged other changes" in fails(ann, "commit . --pointer /*/town -m towns")
 
 
+@pytest.mark.slow
 def test_commit_by_pointer_leaves_other_files_staged(ann) -> None:
     ann.write("notes.txt", "b\n")
     ann.run("add", "notes.txt")
@@ -130,6 +132,7 @@ def test_commit_by_pointer_leaves_other_files_staged(ann) -> None:
     assert ann.run("status", "-s").out == "M  notes.txt\n M t.csv\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["add t.csv", "commit t.csv -m x", "revert HEAD"])
 def test_undo_reverses_a_command_with_a_pointer(ann, command) -> None:
     if "revert" in command:
@@ -145,6 +148,7 @@ def test_undo_reverses_a_command_with_a_pointer(ann, command) -> None:
     assert state() == before
 
 
+@pytest.mark.slow
 def test_pointers_have_the_names_of_a_table_in_latin_1(ann) -> None:
     table = "name,Größe,Grüße\nMüller,%s,%s\nMöller,%s,%s\n"
     ann.commit("sizes", {"l.csv": (table % ("01", "ä", "02", "ä")).encode("latin-1")})
@@ -157,6 +161,7 @@ def test_pointers_have_the_names_of_a_table_in_latin_1(ann) -> None:
     assert (ann.folder / "l.csv").read_bytes() == wanted.encode("latin-1")
 
 
+@pytest.mark.slow
 def test_for_add_a_number_means_the_position_in_your_file(ann) -> None:
     ann.run("add", "t.csv", "--pointer", "/#2/zip")
     ann.run("commit", "-m", "line")
@@ -167,6 +172,7 @@ def test_for_add_a_number_means_the_position_in_your_file(ann) -> None:
     assert ann.run("cat", "HEAD:l.json").out == '[{"id": "a", "n": 1}, {"id": "b", "n": 2}]'
 
 
+@pytest.mark.slow
 def test_revert_undoes_a_column_once_and_keeps_later_edits(ann) -> None:
     ann.commit("damage", {"notes.txt": "b\n"})
     ann.commit("later", {"t.csv": NEW.replace("Ayr", "Ore")})
@@ -177,6 +183,7 @@ def test_revert_undoes_a_column_once_and_keeps_later_edits(ann) -> None:
     assert ann.run("log", "--oneline").out.count("Revert") == 1
 
 
+@pytest.mark.slow
 def test_revert_brings_back_quotes(ann) -> None:
     for number, text in enumerate(['a: "no"\nb: 1\n', "a: no\nb: 2\n", "a: no\nb: 3\n"]):
         ann.commit(f"version {number}", {"c.yaml": text})
@@ -208,6 +215,7 @@ SAVED_AS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("form", SAVED_AS)
 @pytest.mark.parametrize(("first", "rest"), [("--theirs", "--ours"), ("--ours", "--theirs")])
 def test_resolve_takes_a_side_for_a_column(tmp_path, form, first, rest) -> None:
@@ -224,6 +232,7 @@ def test_resolve_takes_a_side_for_a_column(tmp_path, form, first, rest) -> None:
     ann.run("commit", "-m", "merged")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rules", [KEY, "version = 1\n"])
 def test_resolve_takes_a_value_the_base_and_a_row(tmp_path, rules) -> None:
     ours, theirs = OURS.replace(".fra", ".fr"), THEIRS.replace(".f,", ".fr,").replace(",5", ",1")
@@ -239,6 +248,7 @@ def test_resolve_takes_a_value_the_base_and_a_row(tmp_path, rules) -> None:
     assert ann.run("conflicts").out == ""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("line", "words"),
     [
@@ -263,6 +273,7 @@ def test_what_is_unclear_in_a_conflict_changes_nothing(tmp_path, line, words) ->
     assert (ann.read("c.csv"), ann.run("conflicts", check=False).out) == before
 
 
+@pytest.mark.slow
 def test_resolve_selects_fields_of_records(tmp_path) -> None:
     def records(n):
         return json.dumps([{"id": name, "a": n, "*": n} for name in "xy"], indent=1)
@@ -303,6 +314,7 @@ def test_the_library_resolves_cells() -> None:
     assert store.conflicts() == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("pointer", "word", "rows"),
     [
@@ -359,6 +371,7 @@ def test_a_side_for_a_cell_never_overwrites_another_cell(word) -> None:
     assert store.read_bytes("c.csv") == table
 
 
+@pytest.mark.slow
 def test_a_colleague_finishes_a_half_decided_row(tmp_path) -> None:
     ann = Terminal.init(tmp_path / "ann")
     ann.commit("base", {".pyvcs.toml": KEY, "c.csv": BASE})

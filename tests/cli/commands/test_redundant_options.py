@@ -26,6 +26,7 @@ def subjects(person: Terminal) -> list[str]:
     return person.run("log", "--format=%s").out.splitlines()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("other", ["--hard", "--soft"])
 def test_a_mixed_reset_never_discards_an_edit(ann: Terminal, other: str) -> None:
     ann.write("menu", "edited\n")
@@ -34,6 +35,7 @@ def test_a_mixed_reset_never_discards_an_edit(ann: Terminal, other: str) -> None
     assert ann.read("menu") == "edited\n"
 
 
+@pytest.mark.slow
 def test_a_local_setting_is_only_one_of_this_repository(ann: Terminal) -> None:
     """Scripts set an address for work if `config --local` finds none."""
     ann.run("config", "--global", "user.email", "ann@home.example")
@@ -46,6 +48,7 @@ def test_a_local_setting_is_only_one_of_this_repository(ann: Terminal) -> None:
     assert ann.run("config", "user.email").out == "ann@home.example\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("options", ["--ff -m joined", "--no-ff --ff"])
 def test_a_merge_with_ff_fast_forwards(ann: Terminal, options: str) -> None:
     ann.run("merge", *options.split(), "topic")
@@ -57,6 +60,7 @@ def test_a_squash_takes_ff(ann: Terminal) -> None:
     assert (subjects(ann), ann.read("cake")) == (["base"], "plum\n")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("option", ["-i", "--autosquash"])
 def test_rebase_merges_drops_no_merge(ann: Terminal, option: str) -> None:
     ann.environ["EDITOR"] = "true"
@@ -74,6 +78,7 @@ def test_rebase_merges_drops_no_merge(ann: Terminal, option: str) -> None:
     assert {"joined", "later"} <= set(subjects(ann))
 
 
+@pytest.mark.slow
 def test_a_forced_push_keeps_a_commit_that_you_have_only_fetched(ann: Terminal) -> None:
     ann.run("init", "--bare", "../hub")
     ann.run("remote", "add", "origin", "../hub")

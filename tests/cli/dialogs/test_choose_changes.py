@@ -71,6 +71,7 @@ def test_the_message_is_written_after_the_choice(person: Terminal) -> None:
     assert person.run("diff", "HEAD~1", "HEAD", "--name-only").out == "old\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("answers", ["ynnnn", "nyynn", "nnnyn", "nnnny", "ynyny", "nnyyn"])
 def test_some_values_are_recorded(person: Terminal, answers: str) -> None:
     person.write("soup.json", json.dumps(NEW, indent=2))
@@ -115,6 +116,7 @@ def test_one_answer_can_decide_about_all_that_follow(person: Terminal) -> None:
     assert person.run("log", "--format", "%s").out == "some\nfirst\n"
 
 
+@pytest.mark.slow
 def test_recording_a_change_leaves_the_conflict_of_its_file_open(person: Terminal) -> None:
     person.run("switch", "-c", "topic")
     person.commit("theirs", {"text": "theirs\n"})

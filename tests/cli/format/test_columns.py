@@ -4,9 +4,12 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
+
 from support.terminals.terminal import Terminal
 
 
+@pytest.mark.slow
 def test_wide_names_line_up_in_a_stat_and_in_blame(tmp_path: Path) -> None:
     terminal = Terminal.init(tmp_path / "ada")
     terminal.commit("first", {"tide": "1\n", "潮汐表": "1\n"})

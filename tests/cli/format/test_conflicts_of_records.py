@@ -18,6 +18,7 @@ def in_conflict(folder: Path, *, base: object, ours: object, theirs: object) -> 
     return Terminal(folder)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("side", ["ours", "theirs"])
 def test_the_advice_for_a_moved_card_gives_you_the_card_once(tmp_path: Path, side: str) -> None:
     card, edited = {"id": 7, "text": "tea"}, {"id": 7, "text": "jam"}
@@ -36,6 +37,7 @@ def test_the_advice_for_a_moved_card_gives_you_the_card_once(tmp_path: Path, sid
     assert json.loads(terminal.read("a.json")) == {"todo": [], "done": [], chosen: [edited]}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("record", "name"),
     [
@@ -52,6 +54,7 @@ def test_a_conflict_names_its_record(tmp_path: Path, record: dict[str, object], 
     assert f"  In the record with {name}\n" in terminal.run("conflicts", check=False).out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("ours", "is_advised"), [("id,dish\n1,tea\n2,fig\n", True), ("nr;food\n1;tea\n", False)]
 )

@@ -88,6 +88,7 @@ def merge(folder: Path, files: dict[str, tuple[str, ...]]) -> str:
     return done.out + done.err + listed.out + listed.err
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("cause", CAUSES)
 def test_the_sentence_says_what_happened(tmp_path: Path, cause: str) -> None:
     printed = merge(tmp_path, {"t.csv": CAUSES[cause]})
@@ -102,6 +103,7 @@ WHOLE_TABLES = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("change", WHOLE_TABLES)
 def test_a_sentence_is_about_a_layout_only_if_no_cell_is_at_stake(tmp_path, change):
     printed = merge(tmp_path, {"t.csv": (TASKS, *WHOLE_TABLES[change])})
@@ -109,6 +111,7 @@ def test_a_sentence_is_about_a_layout_only_if_no_cell_is_at_stake(tmp_path, chan
     assert "keep it, or lose" not in printed
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "cause", [each for each in CAUSES if each.startswith(("used the", "would break", "wrote a"))]
 )
@@ -116,6 +119,7 @@ def test_no_key_is_proposed_that_would_not_help(tmp_path: Path, cause: str) -> N
     assert "--identity" not in merge(tmp_path, {"t.csv": CAUSES[cause]})
 
 
+@pytest.mark.slow
 def test_a_rank_is_not_proposed_as_the_key(tmp_path: Path) -> None:
     def ranking(day: int, rows: str) -> str:
         numbered = enumerate(rows.split(), start=1)
@@ -129,6 +133,7 @@ def test_a_rank_is_not_proposed_as_the_key(tmp_path: Path) -> None:
     assert "--identity rank" not in merge(tmp_path, {"t.csv": versions})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "text"),
     [
@@ -143,6 +148,7 @@ def test_a_field_that_is_named_like_a_key_is_preferred(
     assert "--identity sku`" in merge(tmp_path, {name: versions})
 
 
+@pytest.mark.slow
 def test_the_stop_says_which_file_has_a_suggestion(tmp_path: Path) -> None:
     record = '[{"sku": 17, "a": %d, "b": %d}]'
     files = {
@@ -171,6 +177,7 @@ WIDE = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("what", WIDE)
 def test_a_wide_table_shows_only_the_key_and_the_disputed_cells(tmp_path: Path, what: str) -> None:
     ours, theirs, expected = WIDE[what]

@@ -19,6 +19,7 @@ _YEAR_9999 = 253_370_764_800
 calendar = st.integers(_YEAR_2, _YEAR_9999)
 
 
+@pytest.mark.slow
 @given(calendar, st.integers(-MAX_OFFSET_MINUTES, MAX_OFFSET_MINUTES))
 def test_a_date_in_its_zone_is_that_of_datetime(seconds: int, offset: int) -> None:
     time = Timestamp(seconds, offset)

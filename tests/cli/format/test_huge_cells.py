@@ -34,11 +34,13 @@ def test_a_huge_cell_shows_the_part_that_changed(tmp_path: Path, command: str) -
     assert all(part in out for part in ("éoldé", "énew", "(400,003 characters)"))
 
 
+@pytest.mark.slow
 def test_sides_that_differ_beyond_what_is_shown_do_not_seem_to_agree(tmp_path: Path) -> None:
     ann = merged(tmp_path, "t.csv", "", f"{HUGE}1", f"{HUGE}2")
     assert ann.run("conflicts", check=False).out.count("~ 1 note:") == 2
 
 
+@pytest.mark.slow
 def test_a_huge_line_of_a_conflict_is_shortened(tmp_path: Path) -> None:
     ann = merged(tmp_path, "t.txt", *(f"{word}{HUGE}" for word in ("old", "new1", "new2")))
     assert len(ann.run("conflicts", check=False).out) < 4 * MAX_SHOWN_LENGTH

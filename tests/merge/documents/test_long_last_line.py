@@ -7,6 +7,7 @@ import pytest
 from pyvcs.merge import merge_file
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "template"),
     [("a.yaml", b"a: %d\nb: %d\nc: %s"), ("a.toml", b"a = %d\nb = %d\nc = '%s'")],

@@ -96,6 +96,7 @@ def test_another_version_changes_no_value_position_or_error(min_reused: int, see
             value = edited(edited(value, rng), rng)
 
 
+@pytest.mark.slow
 def test_a_merge_parses_unchanged_records_once() -> None:
     def text(*changed: int) -> bytes:
         records = [{"id": n, "sold": n in changed} for n in range(300)]

@@ -51,6 +51,7 @@ def test_an_anchor_that_keeps_its_position_can_pass_to_another_value() -> None:
     assert yaml.safe_load(merged.shown)["new"]["hosts"] == ["web-1", "web-2"]
 
 
+@pytest.mark.slow
 def test_the_review_says_what_has_happened_in_a_repository_and_in_git(tmp_path: Path) -> None:
     texts = dumped(JOBS), dumped(without("web")), dumped(JOBS | {"new": "db"})
     [conflict] = merge(*texts).conflicts

@@ -57,6 +57,7 @@ def test_every_order_and_every_grouping_of_the_heads_gives_the_same_commit() -> 
         assert past.merge(past.merge(x, y), past.merge(y, z)) == expected
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("other", ["boats.json", "boats.yaml"])
 def test_a_conflict_stays_with_its_item_when_a_third_head_moves_it(other: str) -> None:
     """The heads are merged by oid, so try some in which the third one comes last."""

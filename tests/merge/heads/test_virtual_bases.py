@@ -67,6 +67,7 @@ def test_folds_share_their_first_commits() -> None:
     assert made.longest((c, one, two)) == 1
 
 
+@pytest.mark.slow
 @given(st.integers(0, 10**6))
 def test_what_is_kept_changes_no_merge(seed: int) -> None:
     """Drawn histories of people who merge at random, each merge over what is kept so far."""

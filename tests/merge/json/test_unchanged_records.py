@@ -72,6 +72,7 @@ def test_an_invalid_value_is_found_among_unchanged_ones(side, index, invalid) ->
         merge_json(**documents)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("side", ["base", "ours", "theirs"])
 def test_a_cycle_or_a_bomb_is_refused_before_it_is_expanded(side) -> None:
     cycle: list[Any] = []
@@ -86,6 +87,7 @@ def test_a_cycle_or_a_bomb_is_refused_before_it_is_expanded(side) -> None:
             merge_json(**documents)
 
 
+@pytest.mark.slow
 def test_a_large_dict_at_many_keys_is_not_copied_for_each() -> None:
     keys = list(map(str, range(2_000)))
     small = {key: {"a": 1} for key in keys}

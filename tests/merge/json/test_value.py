@@ -111,6 +111,7 @@ _VALUES = st.recursive(
 )
 
 
+@pytest.mark.slow
 @given(st.lists(_VALUES, max_size=8))
 def test_keys_of_one_instance_are_equal_just_for_values_that_are_the_same(
     values: list[Json],

@@ -26,6 +26,7 @@ def as_file(text: str) -> bytes:
     return text.replace("|", "\n").encode()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("key", [None, "id"])
 @pytest.mark.parametrize("side", [0, 1])
 @pytest.mark.parametrize("tops", TOPS.values(), ids=list(TOPS))

@@ -82,6 +82,7 @@ def check(cases: list[tuple[str, tuple[str, str]]], *, most_needless: float) -> 
     return Counter(verdicts.values())
 
 
+@pytest.mark.slow
 def test_a_sample_of_pairs_merges() -> None:
     pairs = [pair for pair in PAIRS if "save_with_pandas" not in pair]
     check(Random(SEED).sample(list(product(SHAPES, pairs)), 30), most_needless=0.25)

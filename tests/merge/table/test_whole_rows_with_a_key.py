@@ -67,6 +67,7 @@ def test_edits_of_different_rows_merge(rules: dict[str, Any]) -> None:
     assert merged.value == b"id,amount,approved\nr1,11,no\nr2,121,no\nr3,5,no\n"
 
 
+@pytest.mark.slow
 @each_rule
 @given(random=st.randoms(use_true_random=True))
 def test_a_clean_result_is_that_of_the_key_alone(rules: dict[str, Any], random: Random) -> None:

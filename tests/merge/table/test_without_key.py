@@ -245,6 +245,7 @@ def test_numbers_that_only_lose_their_zeros_keep_their_row() -> None:
     assert text_of(merged.value) == ORDERS.replace(",00", ",").replace("507,no", "507,yes")
 
 
+@pytest.mark.slow
 def test_rows_that_kept_the_same_cells_are_searched_for_once() -> None:
     """Each search can read most of the table, so one for each row would take quadratic time."""
     rows = [f"{('yes', 'no')[n % 2]},north,a{n}|" for n in range(100)]

@@ -166,6 +166,7 @@ def test_edits_of_different_tasks_merge(driver: Driver, edits: list[tuple[str, b
     assert merge_note(base, ours, theirs, driver=driver) == expected
 
 
+@pytest.mark.slow
 @given(st.lists(st.sampled_from(["A. ", "B.", "c ", "/", "/- [ ] "]), max_size=10), st.data())
 def test_no_insertion_is_lost_or_repeated(pieces: list[str], data: st.DataObject) -> None:
     def edit(word: str) -> str:

@@ -160,6 +160,7 @@ def test_one_side_may_put_unchanged_lines_into_a_block_of_code(driver: Driver) -
 any_note = st.lists(st.sampled_from(["# A", "## B", "- a", "  - b", "c", "", "```"]), max_size=8)
 
 
+@pytest.mark.slow
 @both_drivers
 @given(notes=st.lists(any_note, min_size=3, max_size=3))
 def test_any_notes_merge_alike_whichever_side_is_ours(

@@ -326,6 +326,7 @@ def test_a_row_that_only_the_sides_of_an_older_conflict_have_stays_listed() -> N
     assert past.sides(merged) == [{"b,jam", "b,ham"}, {"c,tea", ""}]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("count", "is_split"), [(64, True), (65, False)])
 def test_an_older_conflict_is_split_only_up_to_64_sides(count: int, is_split: bool) -> None:
     past = Tables(BY_LINES)
@@ -501,6 +502,7 @@ def test_a_choice_counts_in_the_commit_that_renames_its_table_a_second_time(rule
     assert past.sides(past.merge(overruled, agreed)) == [{"c,tea", "c,soup"}]
 
 
+@pytest.mark.slow
 @with_and_without_key
 def test_an_id_in_the_last_column_stays_single_if_three_edit_its_row(rules: str) -> None:
     for one, other in permutations("5678", 2):  # This varies the ids, and so the order of merges.

@@ -74,6 +74,7 @@ def test_later_rows_may_have_the_columns_of_either_side(
     assert rows_of(store) == f"{top}{header} {expected}"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rule", RULES)
 @pytest.mark.parametrize("header", ["day,bin,qty", "day,qty"])
 @pytest.mark.parametrize("top", ["", "#stock "], ids=["plain", "comment"])

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -20,6 +21,7 @@ def line(row: Cells) -> bytes:
     return b",".join(row) + b"\n"
 
 
+@pytest.mark.slow
 @given(headers, st.lists(rows), st.lists(rows), st.lists(rows))
 def test_a_table_that_keeps_only_its_differences_counts_like_a_whole_one(
     header: bytes, kept: list[Cells], deleted: list[Cells], added: list[Cells]
@@ -33,6 +35,7 @@ def test_a_table_that_keeps_only_its_differences_counts_like_a_whole_one(
             assert shared.count(values) == whole.count(values)
 
 
+@pytest.mark.slow
 @given(st.lists(rows, max_size=12))
 def test_rows_share_a_hash_exactly_if_they_differ_in_at_most_one_cell(table: list[Cells]) -> None:
     def copies(row: Cells) -> set[tuple[int, Cells]]:

@@ -33,6 +33,7 @@ def test_a_frame_that_reads_on_is_that_of_the_library_too(before: bytes, new: by
     assert decompressed(frame, len(before + new), before) == before + new
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="other systems have no such limit")
 def test_without_memory_for_it_the_error_says_so() -> None:
     script = """

@@ -21,6 +21,7 @@ def frequent_switches() -> Iterator[None]:
     sys.setswitchinterval(interval)
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("frequent_switches")
 def test_no_thread_misses_an_object_that_exists() -> None:
     store = ObjectStore(MemoryBackend())

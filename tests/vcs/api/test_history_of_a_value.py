@@ -292,6 +292,7 @@ def present(store, path):
     return record["x"] + record["y"] if record else text(store, path).split("|")[1][2::2]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("path", "form"), RECORD)
 @pytest.mark.parametrize("sides", [("10", "20"), ("20", "10")])
 def test_an_edit_that_lost_a_conflict_follows_the_one_that_won(store, path, form, sides) -> None:
@@ -320,6 +321,7 @@ def test_a_save_that_lost_a_conflict_is_listed_once(store, path, form, order) ->
     assert changes[0][2] == present(store, path)[0]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("path", "form"), RECORD)
 @pytest.mark.parametrize("sides", [(["10"], ["01"]), (["10", "20"], ["01", "02"])])
 def test_concurrent_edits_of_a_record_lead_to_the_merged_one(store, path, form, sides) -> None:
@@ -395,6 +397,7 @@ def test_a_star_lists_the_changes_of_a_field_in_all_records(store, path) -> None
         store.history(path, "/*/typo")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("path", "form"), RECORD)
 def test_a_star_lists_concurrent_edits_but_not_their_merge(store, path, form) -> None:
     diverge(store, path, form, ["10"], ["01"], ["20"])
@@ -450,6 +453,7 @@ def test_reverting_either_end_of_a_moved_key_neither_loses_nor_doubles_it(store,
     assert store.read_json("a.json") == start
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("path", "form"), RECORD)
 @pytest.mark.parametrize("seed", sweep(range(15), quick=1))
 def test_however_replicas_sync_each_edit_is_listed_once_and_the_present_value_first(
@@ -480,6 +484,7 @@ def test_however_replicas_sync_each_edit_is_listed_once_and_the_present_value_fi
     assert now.items() <= changes[0][2].items()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("day", range(1, 9))  # The ids of the commits decide which row wins.
 def test_the_present_value_comes_first_after_an_edit_has_lost_twice(store, day) -> None:
     def write(replica, letter, x, y):

@@ -49,6 +49,7 @@ def test_shared_objects_that_expand_too_far_are_refused_at_once(name: str) -> No
             repository.save({"a.json": BOMBS[name]}, "add")
 
 
+@pytest.mark.slow
 def test_only_the_repeats_count_towards_the_limit() -> None:
     row = [0] * 1_000
     at_the_limit = [row] * (1 + MAX_REPEATED_VALUES // len(row))

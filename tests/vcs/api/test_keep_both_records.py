@@ -68,6 +68,7 @@ def test_both_stay_in_a_file_with_its_comments():
     assert panels(read_document(b"a.yaml", taken)) == ALL[:3]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rules", RULES)
 def test_the_choices_of_a_save_keep_both_and_count_once(rules):
     store, seen = store_with_their_panels(rules)

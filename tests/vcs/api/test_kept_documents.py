@@ -38,6 +38,7 @@ def assert_reads_what_is_stored(repository) -> None:
         assert repository.read_json("a.json", at=commit) == stored
 
 
+@pytest.mark.slow
 def test_a_program_may_change_what_it_has_read_or_saved() -> None:
     repository = Repository.in_memory()
     first = save(repository, drawing())
@@ -50,6 +51,7 @@ def test_a_program_may_change_what_it_has_read_or_saved() -> None:
         assert_reads_what_is_stored(repository)
 
 
+@pytest.mark.slow
 def test_a_program_may_change_the_values_of_conflicts_and_of_its_choices() -> None:
     repository = Repository.in_memory()
     first = save(repository, drawing())
@@ -70,6 +72,7 @@ def test_a_program_may_change_the_values_of_conflicts_and_of_its_choices() -> No
     assert_reads_what_is_stored(repository)
 
 
+@pytest.mark.slow
 def test_a_check_shares_no_parsed_document_with_its_save() -> None:
     repository = Repository.in_memory()
     first = save(repository, drawing())
@@ -88,6 +91,7 @@ def test_a_check_shares_no_parsed_document_with_its_save() -> None:
     assert_reads_what_is_stored(repository)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("count", [130, 400, 800], ids=["several", "one", "none"])
 def test_the_memory_of_kept_documents_is_bounded(count, monkeypatch) -> None:
     monkeypatch.setattr(parse_cache, "MAX_BYTES", 50_000)
@@ -110,6 +114,7 @@ def test_the_memory_of_kept_documents_is_bounded(count, monkeypatch) -> None:
     assert sum(len(text) for _, text in repository._parses.documents) <= parse_cache.MAX_BYTES
 
 
+@pytest.mark.slow
 def test_threads_that_share_a_repository_lose_no_edit(tmp_path) -> None:
     repository = Repository.init(tmp_path, bare=True)
     first = save(repository, drawing())

@@ -54,6 +54,7 @@ def test_a_retry_after_a_year_counts_once(*, reads_again: bool) -> None:
         assert (retry.merged, paid(store)) == (first, 2)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "damage",
     [
@@ -73,6 +74,7 @@ def test_a_new_process_knows_old_requests_and_takes_new_ones(
     assert paid(store) == 7
 
 
+@pytest.mark.slow
 def test_a_request_counts_on_each_branch_that_lacks_it(store: Repository, tmp_path: Path) -> None:
     store.create_branch("draft", at="main~2")
     pay(store, "new", "draft")
@@ -83,6 +85,7 @@ def test_a_request_counts_on_each_branch_that_lacks_it(store: Repository, tmp_pa
     assert (paid(store, "draft"), paid(store)) == (5, 6)
 
 
+@pytest.mark.slow
 def test_requests_that_were_undone_count_again_and_no_others(
     store: Repository, tmp_path: Path
 ) -> None:
@@ -94,6 +97,7 @@ def test_requests_that_were_undone_count_again_and_no_others(
     assert paid(store) == 3
 
 
+@pytest.mark.slow
 def test_an_index_of_commits_that_are_gone_is_rebuilt(store: Repository, tmp_path: Path) -> None:
     with Repository.init(tmp_path / "other", bare=True) as other:
         other.save({"a.json": {"paid": 0}}, "another start", author=ADA)
@@ -128,6 +132,7 @@ def test_the_result_says_whether_a_save_was_only_a_retry(store: Repository) -> N
     assert retry == first
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 @pytest.mark.parametrize("verb", ["fixup", "reword"])
 @pytest.mark.parametrize("is_merged", [False, True])

@@ -167,6 +167,7 @@ def test_every_change_of_a_document_can_be_reverted_alone(store, path, seed) -> 
         assert yaml.safe_load(store.read_bytes(path)) == after
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", sweep(range(20), quick=2))
 def test_every_change_of_a_table_can_be_reverted_alone(store, seed) -> None:
     rng = Random(seed)
@@ -218,6 +219,7 @@ def revert_as(way, store, commit):
     return store.revert(commit, paths=["a.json"] if way == "file" else None, author=ADA)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "ways",
     ["commit commit", "commit file", "commit value", "file file", "file value", "value value"],
@@ -238,6 +240,7 @@ def test_a_repeated_revert_does_nothing_until_the_first_is_reverted(store, payme
     assert store.read_json("a.json")["paid"] == 7
 
 
+@pytest.mark.slow
 def test_the_rest_of_a_commit_can_be_reverted(store, payment) -> None:
     first = revert_as("file", store, payment)
     store.revert(payment, author=ADA)
@@ -247,6 +250,7 @@ def test_the_rest_of_a_commit_can_be_reverted(store, payment) -> None:
     assert [store.read_json(path) for path in ("a.json", "b.json")] == [order(0, "A")] * 2
 
 
+@pytest.mark.slow
 def test_another_value_can_be_reverted_and_a_redo_of_a_value_counts(store, payment) -> None:
     undo(store, undo(store, payment, "/paid"), "/paid")
     undo(store, payment, "/name")
@@ -308,6 +312,7 @@ def test_each_parent_of_a_merge_has_its_own_revert(store) -> None:
     assert (store.files(), store.read_json("a.json")) == (["a.json"], [0])
 
 
+@pytest.mark.slow
 def test_the_reverts_of_other_commits_are_not_examined(store) -> None:
     save(store, {"n": 0})
     first, *others = [save(store, {"n": 0}, {"n": 1}, path=f"{n}.json") for n in range(20)]

@@ -77,6 +77,7 @@ def save_ours(request, tmp_path):
     return repository, path, lambda **options: repository.save(ours, "ours", onto=base, **options)
 
 
+@pytest.mark.slow
 def test_resolve_refuses_a_side(save_ours):
     repository, path, save = save_ours
     save(on_conflict="store")

@@ -53,6 +53,7 @@ def test_two_replicas_that_revert_one_payment_subtract_it_once(shop: Shop, part:
     assert shop.synced() == 157
 
 
+@pytest.mark.slow
 def test_a_redo_before_the_sync_restores_the_counter_together_with_its_file(shop: Shop) -> None:
     order = {"paid": 210, "to": "Quay"}
     payment = shop.one.save({"a.json": order}, "pay", onto="main", author=ADA).merged
@@ -63,17 +64,20 @@ def test_a_redo_before_the_sync_restores_the_counter_together_with_its_file(shop
     assert shop.one.read_json("a.json") == order
 
 
+@pytest.mark.slow
 def test_a_merged_save_counts_once_whichever_of_its_commits_is_reverted(shop: Shop) -> None:
     assert shop.second.ours is not None
     shop.revert(shop.second.merged, shop.second.ours)
     assert shop.synced() == 150
 
 
+@pytest.mark.slow
 def test_reverts_of_two_equal_payments_both_count(shop: Shop) -> None:
     shop.revert(shop.first.merged, shop.second.merged)
     assert shop.synced() == 100
 
 
+@pytest.mark.slow
 def test_both_replicas_can_redo_and_undo_a_payment_again(shop: Shop) -> None:
     latest = shop.first.merged, shop.first.merged
     for total in (150, 200, 150, 200):
@@ -81,6 +85,7 @@ def test_both_replicas_can_redo_and_undo_a_payment_again(shop: Shop) -> None:
         assert shop.synced() == total
 
 
+@pytest.mark.slow
 def test_a_payment_is_redone_once_although_two_commits_have_reverted_it(shop: Shop) -> None:
     ours, theirs = shop.revert(shop.first.merged, shop.first.merged)
     shop.synced()
@@ -90,6 +95,7 @@ def test_a_payment_is_redone_once_although_two_commits_have_reverted_it(shop: Sh
     assert shop.synced() == 200
 
 
+@pytest.mark.slow
 def test_a_payment_that_was_redone_can_be_reverted_again(shop: Shop) -> None:
     shop.one.revert(shop.one.revert(shop.first.merged, author=ADA), author=ADA)
     assert shop.synced() == 200
@@ -118,6 +124,7 @@ def terminal(tmp_path: Path) -> Terminal:
     return terminal
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("options", [(), pytest.param(("-i",), marks=pytest.mark.posix)])
 @pytest.mark.parametrize("payments", [1, 3])
 def test_a_revert_counts_once_after_a_rebase(
@@ -135,6 +142,7 @@ def test_a_revert_counts_once_after_a_rebase(
     assert terminal.read("a.json") == f'{{"paid": {50 * (payments - 1)}}}'
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("options", [(), pytest.param(("-i",), marks=pytest.mark.posix)])
 @pytest.mark.parametrize("is_reverted_there", [False, True])
 def test_a_rebased_revert_still_counts_once_with_that_of_another_branch(
@@ -155,6 +163,7 @@ def test_a_rebased_revert_still_counts_once_with_that_of_another_branch(
     assert terminal.read("a.json") == '{"paid": 0}'
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("answer", "paid"), [("--skip", 50), ("--continue", 0)])
 def test_a_revert_of_a_counter_can_stop_at_a_conflict(
     terminal: Terminal, answer: str, paid: int
@@ -168,6 +177,7 @@ def test_a_revert_of_a_counter_can_stop_at_a_conflict(
     assert (terminal.read("a.json"), terminal.read("b.txt")) == (f'{{"paid": {paid}}}', "thanks\n")
 
 
+@pytest.mark.slow
 def test_redoing_a_payment_gives_no_hint_about_merged_branches(terminal: Terminal) -> None:
     terminal.commit("pay", {"a.json": '{"paid": 50}'})
     terminal.run("revert", "HEAD")
@@ -175,6 +185,7 @@ def test_redoing_a_payment_gives_no_hint_about_merged_branches(terminal: Termina
     assert terminal.read("a.json") == '{"paid": 50}'
 
 
+@pytest.mark.slow
 def test_reverting_a_commit_of_another_branch_does_not_merge_that_branch(
     terminal: Terminal,
 ) -> None:
@@ -190,6 +201,7 @@ def test_reverting_a_commit_of_another_branch_does_not_merge_that_branch(
     assert terminal.read("draft.txt") == "draft\n"
 
 
+@pytest.mark.slow
 def test_the_log_shows_what_the_revert_of_a_counter_has_changed(terminal: Terminal) -> None:
     terminal.commit("pay", {"a.json": '{"paid": 50}', "b.txt": "receipt\n"})
     terminal.run("revert", "HEAD")
@@ -198,6 +210,7 @@ def test_the_log_shows_what_the_revert_of_a_counter_has_changed(terminal: Termin
         assert 'Revert "pay"' in terminal.run("log", "--oneline", *options).out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("options", [(), pytest.param(("-i",), marks=pytest.mark.posix)])
 @pytest.mark.parametrize(("answer", "paid"), [("--skip", 50), ("--continue", 0)])
 def test_a_rebase_can_stop_at_the_revert_of_a_counter(
@@ -274,6 +287,7 @@ def test_reverts_of_different_parts_change_each_counter_once(
     assert stock.synced() == counts
 
 
+@pytest.mark.slow
 def test_a_part_counts_once_although_a_merge_has_shifted_its_item() -> None:
     stock = Stock(is_merged=True)
     before = stock.one.lookup()
@@ -286,6 +300,7 @@ def test_a_part_counts_once_although_a_merge_has_shifted_its_item() -> None:
     assert stock.synced() == (9, 19, 29)
 
 
+@pytest.mark.slow
 def test_a_part_counts_once_although_the_commit_has_renamed_its_file() -> None:
     stock = Stock(new_name="c.json")
     stock.one.revert(stock.sale, author=ADA)
@@ -293,6 +308,7 @@ def test_a_part_counts_once_although_the_commit_has_renamed_its_file() -> None:
     assert stock.synced() == (10, 20, 30)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_merged", [False, True])
 def test_reverts_of_different_parts_are_redone_once_on_two_replicas(*, is_merged: bool) -> None:
     stock = Stock(is_merged=is_merged)
@@ -304,6 +320,7 @@ def test_reverts_of_different_parts_are_redone_once_on_two_replicas(*, is_merged
     assert stock.synced() == (9, 19, 29)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("part", [ONE_ITEM, ONE_FILE])
 def test_a_redo_counts_for_every_revert_of_the_same_counter(part: Any) -> None:
     stock = Stock()
@@ -319,6 +336,7 @@ def test_a_redo_counts_for_every_revert_of_the_same_counter(part: Any) -> None:
     assert stock.synced() == (10, 20, 30)
 
 
+@pytest.mark.slow
 def test_a_payment_can_be_reverted_again_after_a_redo_of_one_of_two_reverts(shop: Shop) -> None:
     ours, _ = shop.revert(shop.first.merged, shop.first.merged)
     shop.synced()
@@ -327,6 +345,7 @@ def test_a_payment_can_be_reverted_again_after_a_redo_of_one_of_two_reverts(shop
     assert shop.synced() == 150
 
 
+@pytest.mark.slow
 def test_a_program_sees_one_commit_for_a_revert_of_several_counters() -> None:
     stock = Stock()
     revert = stock.one.revert(stock.sale, author=BOB)
@@ -335,6 +354,7 @@ def test_a_program_sees_one_commit_for_a_revert_of_several_counters() -> None:
     assert [commit for commit, _ in stock.one.history("b.json", "/n")][:2] == [revert, stock.sale]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("limit", "commits"), [(4, 5), (3, 2)])
 def test_a_commit_with_very_many_changes_is_not_split(
     monkeypatch: pytest.MonkeyPatch, limit: int, commits: int
@@ -387,6 +407,7 @@ def test_a_part_of_a_large_commit_may_have_all_of_its_counters_or_none(
     assert shop.synced() == 200
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("options", [(), pytest.param(("-i",), marks=pytest.mark.posix)])
 @pytest.mark.parametrize("onto", ["main", "base", "early"])
 def test_a_rebased_revert_of_two_counters_counts_once_with_that_of_one(
@@ -412,6 +433,7 @@ def test_a_rebased_revert_of_two_counters_counts_once_with_that_of_one(
     assert terminal.read("a.json") == terminal.read("b.json") == '{"paid": 0}'
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("options", [(), pytest.param(("-i",), marks=pytest.mark.posix)])
 @pytest.mark.parametrize("names", [["a.json"], ["a.json", "b.json"]])
 def test_a_redo_counts_once_after_a_rebase(

@@ -32,6 +32,7 @@ def test_a_read_writes_no_json() -> None:
     assert type(value["scale"]) is float
 
 
+@pytest.mark.slow
 def test_a_save_writes_only_what_has_changed() -> None:
     repository = with_shapes()
     before = repository.read_bytes("a.json")
@@ -43,6 +44,7 @@ def test_a_save_writes_only_what_has_changed() -> None:
     assert repository.read_bytes("a.json") == before.replace(b'"on": 1', b'"on": true', 1)
 
 
+@pytest.mark.slow
 def test_unchanged_records_are_parsed_once_and_never_handed_out() -> None:
     repository = with_shapes()
     first = repository.lookup()

@@ -41,6 +41,7 @@ def test_a_program_hears_what_its_commit_leaves_out(tmp_path: Path, paths: list[
     assert b"not committed: data/nested" in done.stderr
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("has_commits", [True, False])
 def test_status_says_that_a_sync_skipped_commits(tmp_path: Path, has_commits: bool) -> None:
     there = Terminal.init(tmp_path / "there")
@@ -91,6 +92,7 @@ def test_status_shows_each_warning_of_a_watcher(tmp_path: Path) -> None:
     assert [warning["text"] for warning in warnings] == ["oldest", "older", "newest"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["sync", "tag v1"])
 def test_a_command_ends_what_a_stopped_watcher_waited_for(tmp_path: Path, command: str) -> None:
     here = Terminal.init(tmp_path / "here")

@@ -80,6 +80,7 @@ def test_a_guarded_save_sees_what_another_machine_has_just_confirmed(
         three.save({"seats/2": b"Cleo"}, "book", check=has_one_booking, author=ADA)
 
 
+@pytest.mark.slow
 def test_a_commit_lists_and_writes_one_file(machines: Machines, bucket: MotoBucket) -> None:
     machines.open("one")
     bucket.requests.clear()
@@ -117,6 +118,7 @@ def test_threads_on_two_machines_write_at_once(machines: Machines) -> None:
     assert len(list_files(machines.open("three"))) == 1 + 3 * len(opened)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("where", ["disk", "bucket"])
 def test_threads_that_share_a_replica_wait_without_a_timeout(
     machines: Machines, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, where: str
@@ -133,6 +135,7 @@ def test_threads_that_share_a_replica_wait_without_a_timeout(
     assert list_files(replica) == paths
 
 
+@pytest.mark.slow
 def test_its_cache_can_be_deleted_at_any_time(machines: Machines) -> None:
     latest = commit_changes(machines.open("one"), "one", {"b": b"1"}, author=ADA)
     machines.wipe("one")
@@ -166,6 +169,7 @@ def test_a_bucket_that_was_set_back_gets_a_push_again(
     assert list_files(machines.open("two")) == ["a", "b"]
 
 
+@pytest.mark.slow
 def test_a_commit_that_did_not_arrive_is_not_there(machines: Machines, bucket: MotoBucket) -> None:
     one = machines.open("one")
     bucket.fault = lambda method: (403, "AccessDenied") if method == "PUT" else None
@@ -183,6 +187,7 @@ def test_nothing_is_opened_where_nobody_synced(machines: Machines, bucket: MotoB
         find_replica(bucket.address("other"))
 
 
+@pytest.mark.slow
 def test_an_undo_is_refused_because_everybody_has_the_change(machines: Machines) -> None:
     one = machines.open("one")
     latest = commit_changes(one, "one", {"b": b"1"}, author=ADA)

@@ -118,6 +118,7 @@ def test_a_function_must_return_one_side_for_both(name, merge):
                 in_one_call(merge, MOVED[name], sides)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", MOVED)
 def test_the_second_answer_must_agree_with_the_first(tmp_path, name):
     for number, (sides, order) in enumerate(product(SIDES, permutations(range(2)))):
@@ -131,6 +132,7 @@ def test_the_second_answer_must_agree_with_the_first(tmp_path, name):
             assert len(Repository.open(folder).conflicts()) == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", UNRELATED)
 def test_unrelated_conflicts_take_any_sides(tmp_path, name):
     results = [in_one_call(as_values, UNRELATED[name], sides) for sides in SIDES]
@@ -138,6 +140,7 @@ def test_unrelated_conflicts_take_any_sides(tmp_path, name):
         assert one_by_one(tmp_path / str(number), UNRELATED[name], sides) in results
 
 
+@pytest.mark.slow
 def test_two_conflicts_in_one_list_do_not_count_its_card_twice(tmp_path):
     a, b, c, d = ({"text": f"buy {name}", "n": "0"} for name in "abcd")
     base = board(todo=[a, b], doing=[c], done=[d])
@@ -151,6 +154,7 @@ def test_two_conflicts_in_one_list_do_not_count_its_card_twice(tmp_path):
     assert repository.read_json("a.json")["done"].count(a) == 1
 
 
+@pytest.mark.slow
 def test_you_can_insist(tmp_path):
     versions = MOVED["moved apart"]
     both, neither = board(todo=[JAM], doing=[TEA], done=[TEA]), board(todo=[JAM])
@@ -159,6 +163,7 @@ def test_you_can_insist(tmp_path):
     assert one_by_one(tmp_path, versions, ("ours", "theirs"), force=True) in (both, neither)
 
 
+@pytest.mark.slow
 def test_the_choices_of_a_save_must_agree(tmp_path):
     repository, save = saving(tmp_path, MOVED["moved and edited"])
     with pytest.raises(WouldConflict) as refusal:
@@ -170,6 +175,7 @@ def test_the_choices_of_a_save_must_agree(tmp_path):
     assert repository.read_json("a.json") == board(todo=[JAM], done=[TEA])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("first", "second"), [("--ours", "--theirs"), ("--theirs", "--ours")])
 @pytest.mark.parametrize(
     "commands",
@@ -203,6 +209,7 @@ def test_two_commands_must_agree(tmp_path, commands, first, second):
     assert json.loads(ada.read("a.json")) in (ours, theirs)
 
 
+@pytest.mark.slow
 def test_you_can_delete_both_copies_of_a_card_that_is_in_a_third_list(tmp_path):
     repository, save = saving(tmp_path, MOVED["moved apart"])
     save(on_conflict="store")
@@ -214,6 +221,7 @@ def test_you_can_delete_both_copies_of_a_card_that_is_in_a_third_list(tmp_path):
     assert repository.read_json("a.json") == board(todo=[JAM], later=[TEA])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("sides", SIDES, ids="-".join)
 def test_a_row_in_a_table_that_merges_by_lines_stays_single(tmp_path, sides):
     def table(names):
@@ -252,6 +260,7 @@ def test_a_card_may_have_values_that_json_lacks():
         in_one_call(as_values, versions, ("ours", "theirs"))
 
 
+@pytest.mark.slow
 def test_the_advice_about_a_card_that_is_in_no_list_is_to_put_it_back(tmp_path):
     ann, save = saving(tmp_path / "ann", MOVED["moved and edited"])
     save(on_conflict="store")

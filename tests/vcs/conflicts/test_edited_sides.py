@@ -63,6 +63,7 @@ def synced(folder: Path, menu: Menu) -> Synced:
     return Synced(bob, ann, "pear", "apple")
 
 
+@pytest.mark.slow
 @in_each_format
 @pytest.mark.parametrize("is_committed", [True, False])
 def test_you_can_take_an_edit_that_markers_call_ours(
@@ -82,6 +83,7 @@ def test_you_can_take_an_edit_that_markers_call_ours(
     assert not open_conflicts(replica)
 
 
+@pytest.mark.slow
 def test_ours_is_your_edit_even_if_it_includes_their_line(tmp_path: Path) -> None:
     replica = synced(tmp_path, TEXT).shown
     commit(replica, TEXT.having("apple\npear"))
@@ -90,6 +92,7 @@ def test_ours_is_your_edit_even_if_it_includes_their_line(tmp_path: Path) -> Non
     assert TEXT.text_in(replica) == TEXT.having("apple\npear")
 
 
+@pytest.mark.slow
 @in_each_format
 def test_you_can_edit_our_side_between_its_markers(tmp_path: Path, menu: Menu) -> None:
     replica, _, fruit, _ = synced(tmp_path, menu)
@@ -99,6 +102,7 @@ def test_you_can_edit_our_side_between_its_markers(tmp_path: Path, menu: Menu) -
     assert menu.text_in(replica) == menu.having("melon")
 
 
+@pytest.mark.slow
 @in_each_format
 def test_an_edit_in_place_of_their_side_has_no_name_and_is_never_overwritten(
     tmp_path: Path, menu: Menu
@@ -115,6 +119,7 @@ def test_an_edit_in_place_of_their_side_has_no_name_and_is_never_overwritten(
     assert menu.text_in(replica) == marked
 
 
+@pytest.mark.slow
 def test_ours_is_restored_if_an_old_buffer_has_put_their_side_in_its_place(tmp_path: Path) -> None:
     replica, _, our_fruit, their_fruit = synced(tmp_path, TEXT)
     commit(replica, TEXT.having(their_fruit))
@@ -123,6 +128,7 @@ def test_ours_is_restored_if_an_old_buffer_has_put_their_side_in_its_place(tmp_p
     assert TEXT.text_in(replica) == TEXT.having(our_fruit)
 
 
+@pytest.mark.slow
 @in_each_format
 def test_an_edit_elsewhere_leaves_the_names_of_both_writers(tmp_path: Path, menu: Menu) -> None:
     replica = synced(tmp_path, menu).hidden

@@ -10,6 +10,7 @@ import yaml
 from support.terminals.terminal import Terminal
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("base", "theirs", "wanted", "words"),
     [

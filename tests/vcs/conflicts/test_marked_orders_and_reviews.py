@@ -123,6 +123,7 @@ def committed(terminal: Terminal) -> str:
     return terminal.run("cat", "HEAD:net.json").out
 
 
+@pytest.mark.slow
 @each_kind
 @each_side
 def test_what_you_keep_by_hand_is_committed(tmp_path: Path, kind: str, side: str) -> None:
@@ -132,6 +133,7 @@ def test_what_you_keep_by_hand_is_committed(tmp_path: Path, kind: str, side: str
     assert committed(terminal) == text(side_of(kind, side, IN_BLOCKS))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("note", ["old", "new"])
 def test_keeping_both_sides_of_an_order_doubles_no_item(tmp_path: Path, note: str) -> None:
     ours, theirs = ({"steps": [f"{name}1", "fetch", f"{name}2", name, "ship"]} for name in "ab")
@@ -146,6 +148,7 @@ def test_keeping_both_sides_of_an_order_doubles_no_item(tmp_path: Path, note: st
     assert committed(terminal) == text({"steps": after_theirs, "note": note})
 
 
+@pytest.mark.slow
 @each_side
 def test_a_side_of_an_order_has_the_items_that_both_added(tmp_path: Path, side: str) -> None:
     terminal = stopped(tmp_path, *SIDES["order"])
@@ -166,6 +169,7 @@ def stopped_at(
     return terminal
 
 
+@pytest.mark.slow
 def test_an_item_that_moved_is_in_one_block(tmp_path: Path) -> None:
     base, ours, theirs = (
         "".join(f"- {name}\n" for name in names) for names in ("451786", "451689", "4591786")
@@ -177,6 +181,7 @@ def test_an_item_that_moved_is_in_one_block(tmp_path: Path) -> None:
     assert b"- 6" in block.theirs
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("marker", ["<<<<<<<", "======="])
 @pytest.mark.parametrize(
     "versions", [("1", "2", "3"), ("a b c d", "b c a d", "b c d a")], ids=["value", "order"]
@@ -196,6 +201,7 @@ def test_a_comment_that_you_type_into_a_side_is_not_dropped(
     assert "# typed" in terminal.read("a.yaml")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("option", ["--base", "--ours", "--theirs"])
 @pytest.mark.parametrize(
     ("path", "template", "typed"),
@@ -221,6 +227,7 @@ def test_what_you_type_into_the_base_is_not_dropped(
     assert terminal.read(path) == edited
 
 
+@pytest.mark.slow
 def test_a_base_that_undo_has_restored_is_no_edit_of_yours(tmp_path: Path) -> None:
     terminal = stopped(tmp_path, hosts(crow=8) | steps("lint"), hosts(crow=9) | steps("test"))
     terminal.run("resolve", "net.json", "--pointer", "/hosts/0/port", "--ours")
@@ -230,6 +237,7 @@ def test_a_base_that_undo_has_restored_is_no_edit_of_yours(tmp_path: Path) -> No
     assert '"new"' in committed(terminal)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("option", ["--ours", "--theirs", "--base", "--side=2"])
 def test_a_side_of_an_order_says_that_the_items_of_both_stay(tmp_path: Path, option: str) -> None:
     terminal = stopped(tmp_path, *WRITTEN["order"])
@@ -237,12 +245,14 @@ def test_a_side_of_an_order_says_that_the_items_of_both_stay(tmp_path: Path, opt
     assert set(json.loads(committed(terminal))["steps"]) == {"fetch", "lint", "test", "ship"}
 
 
+@pytest.mark.slow
 def test_an_order_that_you_resolve_by_hand_needs_no_such_note(tmp_path: Path) -> None:
     terminal = stopped(tmp_path, *WRITTEN["order"])
     keep(terminal, "ours")
     assert "both" not in terminal.run("resolve", "net.json").err
 
 
+@pytest.mark.slow
 @each_side
 def test_the_comments_of_the_writers_are_no_edit_of_yours(tmp_path: Path, side: str) -> None:
     ours, theirs = "a: 0\nl:\n# by us\n- 1\n- 2\n", "a: 0\nl:\n  # by them\n  k: 1\n"
@@ -253,6 +263,7 @@ def test_the_comments_of_the_writers_are_no_edit_of_yours(tmp_path: Path, side: 
     assert "a: 1 # typed" in terminal.read("a.yaml")
 
 
+@pytest.mark.slow
 def test_you_can_keep_both_lookalikes_by_hand_and_change_one(tmp_path: Path) -> None:
     terminal = stopped(tmp_path, *WRITTEN["look-alikes"])
     keep(terminal, "ours", "theirs")
@@ -260,6 +271,7 @@ def test_you_can_keep_both_lookalikes_by_hand_and_change_one(tmp_path: Path) -> 
     assert committed(terminal) == text(hosts(1, 3))
 
 
+@pytest.mark.slow
 @each_kind
 @each_side
 def test_a_side_keeps_an_edit_beside_the_markers(tmp_path: Path, kind: str, side: str) -> None:
@@ -272,6 +284,7 @@ def test_a_side_keeps_an_edit_beside_the_markers(tmp_path: Path, kind: str, side
     assert committed(terminal) == text(side_of(kind, side) | {"note": "new"})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("kind", "both"), [("order", steps("lint", "test")), ("together", size(2, 2))]
 )
@@ -317,6 +330,7 @@ def test_an_edit_between_the_markers_is_not_dropped(
     assert files_in(tmp_path) == files
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("block", "result"), [(0, hosts(2, crow=8)), (1, hosts(1, crow=9))], ids=["value", "review"]
 )
@@ -342,6 +356,7 @@ def test_the_other_conflicts_keep_their_markers(tmp_path: Path, first: int, note
     assert committed(terminal) == text(hosts(2, crow=9) | steps("test", "lint") | {"note": note})
 
 
+@pytest.mark.slow
 def test_a_hidden_side_is_spelled_as_its_writer_did(tmp_path: Path) -> None:
     terminal = stopped_at(tmp_path, base="land: DE\n", ours="land: [SE]\n", theirs="land: 'NO'\n")
     [block] = parse_conflicts(terminal.read("a.yaml").encode())

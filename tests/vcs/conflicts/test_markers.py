@@ -74,6 +74,7 @@ def edit(file: Path, pattern: str, new: str) -> None:
     file.write_bytes(re.sub(pattern, new, file.read_text(), count=1).encode())
 
 
+@pytest.mark.slow
 @either_side_shown
 @pytest.mark.parametrize(
     "command",
@@ -114,6 +115,7 @@ def test_a_git_user_edits_resolves_and_commits(tmp_path: Path, command: str, min
     assert list_files(replica, commit_worktree(replica, "done", finish=True)) == ["f"]
 
 
+@pytest.mark.slow
 @either_side_shown
 @pytest.mark.parametrize(
     "layout", ["a\r\n{}\r\nz\r\n", "a\n{}", "a\r\n{}", "<<<<<<< x\n=======\n>>>>>>> y\n{}\n"]
@@ -133,6 +135,7 @@ def test_a_side_comes_back_byte_for_byte(tmp_path: Path, layout: str, mine: str)
         undo(replica)
 
 
+@pytest.mark.slow
 @either_side_shown
 def test_one_block_is_edited_and_a_side_is_taken_in_the_other(tmp_path: Path, mine: str) -> None:
     replica = with_two_blocks(tmp_path, mine)
@@ -141,6 +144,7 @@ def test_one_block_is_edited_and_a_side_is_taken_in_the_other(tmp_path: Path, mi
     assert (tmp_path / "f").read_text() == text(a="by hand", k="more")
 
 
+@pytest.mark.slow
 @either_side_shown
 def test_an_edit_between_markers_is_not_dropped(tmp_path: Path, mine: str) -> None:
     replica = with_two_blocks(tmp_path, mine)
@@ -155,6 +159,7 @@ def test_an_edit_between_markers_is_not_dropped(tmp_path: Path, mine: str) -> No
     assert files_in(tmp_path) == files
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("indent", [None, 2])
 def test_the_other_values_keep_their_markers(tmp_path: Path, indent: int | None) -> None:
     base, ours, theirs = (
@@ -180,6 +185,7 @@ def test_the_other_values_keep_their_markers(tmp_path: Path, indent: int | None)
     assert not open_conflicts(replica)
 
 
+@pytest.mark.slow
 @either_side_shown
 @pytest.mark.parametrize("layout", ["{}\n", '{{"v": "{}"}}\n', '{{"v": "{}"}}'])
 def test_markers_alone_do_not_stop_a_switch(tmp_path: Path, layout: str, mine: str) -> None:
@@ -191,6 +197,7 @@ def test_markers_alone_do_not_stop_a_switch(tmp_path: Path, layout: str, mine: s
     assert files_in(tmp_path) == {"f.json": theirs.encode()}
 
 
+@pytest.mark.slow
 @either_side_shown
 def test_a_sync_sends_no_markers_and_keeps_the_edits_beside_them(tmp_path: Path, mine: str) -> None:
     here = with_two_blocks(tmp_path / "here", mine)
@@ -204,6 +211,7 @@ def test_a_sync_sends_no_markers_and_keeps_the_edits_beside_them(tmp_path: Path,
     assert files_in(tmp_path / "here") == {"f": text(a="middle", f="edited", k="more").encode()}
 
 
+@pytest.mark.slow
 @either_side_shown
 def test_undo_restores_markers_after_a_sync_added_a_conflict(tmp_path: Path, mine: str) -> None:
     here = new_repository(tmp_path / "here")
@@ -224,6 +232,7 @@ def test_undo_restores_markers_after_a_sync_added_a_conflict(tmp_path: Path, min
     assert files_in(tmp_path / "here") == after
 
 
+@pytest.mark.slow
 def test_markers_in_a_commit_are_not_an_edit_in_the_way(tmp_path: Path) -> None:
     with_two_blocks(tmp_path / "example", "alpha")
     quoted = files_in(tmp_path / "example")["f"]
@@ -239,6 +248,7 @@ def test_markers_in_a_commit_are_not_an_edit_in_the_way(tmp_path: Path) -> None:
     assert files_in(tmp_path / "here") == {"f": quoted}
 
 
+@pytest.mark.slow
 def test_restore_opens_a_conflict_again_and_mv_takes_it_along(tmp_path: Path) -> None:
     replica = with_two_blocks(tmp_path, "alpha")
     resolve(replica, "f", take="ours")
@@ -248,6 +258,7 @@ def test_restore_opens_a_conflict_again_and_mv_takes_it_along(tmp_path: Path) ->
     assert files_in(tmp_path) == {"g": text(a="alpha", k="alpha").encode()}
 
 
+@pytest.mark.slow
 def test_neither_an_edit_nor_rm_closes_a_conflict(tmp_path: Path) -> None:
     replica = with_two_blocks(tmp_path, "alpha")
     commit(replica, {"f": "rewritten\n"})
@@ -280,6 +291,7 @@ def test_the_hints_of_a_rebase_leave_no_conflict_in_any_commit(tmp_path: Path, m
         terminal.run("switch", "--detach", "HEAD~1")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["my notes", "-notes"])
 def test_the_hint_of_a_refused_commit_works_as_printed(tmp_path: Path, name: str) -> None:
     replica = diverged(tmp_path, name, base="milk\n", ours="tea\n", theirs="soup\n")
@@ -291,6 +303,7 @@ def test_the_hint_of_a_refused_commit_works_as_printed(tmp_path: Path, name: str
     assert files_in(tmp_path) == {name: b"tea\n"}
 
 
+@pytest.mark.slow
 def test_a_stashed_edit_is_not_called_a_commit(tmp_path: Path) -> None:
     terminal = Terminal.init(tmp_path)
     terminal.commit("milk", {"f": "milk\n"})
@@ -301,6 +314,7 @@ def test_a_stashed_edit_is_not_called_a_commit(tmp_path: Path) -> None:
     assert "Two edits by Ada changed the same lines in f" in popped.out + popped.err
 
 
+@pytest.mark.slow
 @either_side_shown
 def test_an_uncommitted_edit_stays_ours_in_a_copied_repository(tmp_path: Path, mine: str) -> None:
     replica = diverged(tmp_path / "old", base="meal\n", ours="milk\n", theirs="middle\n")
@@ -313,6 +327,7 @@ def test_an_uncommitted_edit_stays_ours_in_a_copied_repository(tmp_path: Path, m
     assert files_in(copy) == {"f": f"{mine}\n".encode()}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("as_list", [True, False])
 def test_a_notebook_stays_valid_and_both_sides_are_listed(tmp_path: Path, as_list: bool) -> None:
     def notebook(rate: int) -> str:

@@ -27,6 +27,7 @@ def ada(tmp_path: Path) -> Terminal:
     return ada
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("yoga", ["yoga,30", "yoga,31"])
 def test_the_conflict_of_a_row_stays_open(ada: Terminal, yoga: str) -> None:
     ada.write("c.csv", ada.read("c.csv").replace("yoga,30", yoga))
@@ -36,6 +37,7 @@ def test_the_conflict_of_a_row_stays_open(ada: Terminal, yoga: str) -> None:
     assert "27" in listed
 
 
+@pytest.mark.slow
 def test_after_undo_you_can_edit_its_markers_away(ada: Terminal) -> None:
     ada.run("undo")
     assert "<<<<<<<" in ada.read("c.csv")

@@ -51,6 +51,7 @@ def diverged(
     return [mover, editor, bystander]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("take", ["ours", "theirs"])
 @pytest.mark.parametrize(
     ("moved", "edited"),
@@ -70,6 +71,7 @@ def test_each_gets_the_side_that_they_ask_for(
         assert result == board("done", ours if take == "ours" else theirs)
 
 
+@pytest.mark.slow
 def test_each_gets_their_own_order(tmp_path: Path) -> None:
     moved, edited = CARD | {"tags": ["red", 1]}, CARD | {"tags": ["red", 2]}
     mover, editor, _ = diverged(tmp_path, moved=moved, edited=edited)

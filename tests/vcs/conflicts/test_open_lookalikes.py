@@ -77,6 +77,7 @@ def people(request: pytest.FixtureRequest, tmp_path: Path) -> People:
     return made
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("option", "kept"),
     [("--ours", ["heron=2"]), ("--theirs", ["heron=1"]), ("--both", ["heron=1", "heron=2"])],
@@ -103,6 +104,7 @@ def test_you_are_told_what_they_share_and_can_keep_either_or_both(
     assert people.new_hosts(people.bob) == kept
 
 
+@pytest.mark.slow
 def test_merge_file_names_the_value(people: People) -> None:
     people.ann.write("base.json", people.text(OLD))
     done = people.ann.run("merge-file", "net.json", "base.json", "../bob/net.json", check=False)
@@ -110,6 +112,7 @@ def test_merge_file_names_the_value(people: People) -> None:
     assert '"heron"' in done.err
 
 
+@pytest.mark.slow
 @pytest.mark.git
 def test_the_git_driver_names_the_value_and_marks_only_the_two_items(
     people: People, tmp_path: Path
@@ -124,12 +127,14 @@ def test_the_git_driver_names_the_value_and_marks_only_the_two_items(
     assert (block.count("heron"), block.count("swan"), block.count("crow")) == (2, 0, 0)
 
 
+@pytest.mark.slow
 def test_a_side_keeps_what_was_added_since(people: People) -> None:
     pull(people.bob, people.ann)
     people.add(people.bob, "swan=3")
     assert people.after_each_side(people.bob) == [["heron=1", "swan=3"], ["heron=2", "swan=3"]]
 
 
+@pytest.mark.slow
 def test_two_merges_that_find_the_same_pair_ask_once(people: People) -> None:
     pull(people.cid, people.ann)
     pull(people.cid, people.bob)
@@ -142,6 +147,7 @@ def test_two_merges_that_find_the_same_pair_ask_once(people: People) -> None:
     assert results == [["heron=1", "loon=4", "swan=3"], ["heron=2", "loon=4", "swan=3"]]
 
 
+@pytest.mark.slow
 def test_a_second_pair_joins_the_first(people: People) -> None:
     pull(people.bob, people.ann)
     pull(people.ann, people.bob)
@@ -152,6 +158,7 @@ def test_a_second_pair_joins_the_first(people: People) -> None:
     assert results == [["heron=1", "loon=1", "swan=3"], ["heron=2", "loon=2", "swan=3"]]
 
 
+@pytest.mark.slow
 def test_a_second_pair_is_missed_in_a_short_list_but_stays(tmp_path: Path) -> None:
     """This is a limit: with the first pair in it, the list seems to allow repeated hosts."""
     people = People(tmp_path, has_records=True)
@@ -166,6 +173,7 @@ def test_a_second_pair_is_missed_in_a_short_list_but_stays(tmp_path: Path) -> No
     assert results == [["heron=1", "loon=1", "loon=2"], ["heron=2", "loon=1", "loon=2"]]
 
 
+@pytest.mark.slow
 def test_no_side_drops_a_pair_that_other_people_have_added(people: People) -> None:
     pull(people.bob, people.ann)
     pull(people.cid, people.bob)
@@ -176,6 +184,7 @@ def test_no_side_drops_a_pair_that_other_people_have_added(people: People) -> No
         assert {host.partition("=")[0] for host in result} == {"heron", "loon", "swan"}
 
 
+@pytest.mark.slow
 def test_a_side_whose_item_was_deleted_since_does_not_delete_the_other_one(people: People) -> None:
     pull(people.bob, people.ann)
     people.write(people.bob, ["swan=3", *OLD, "heron=2"])
@@ -183,6 +192,7 @@ def test_a_side_whose_item_was_deleted_since_does_not_delete_the_other_one(peopl
     assert people.new_hosts(people.bob) == ["heron=2", "swan=3"]
 
 
+@pytest.mark.slow
 def test_opposed_choices_lose_neither_item(people: People) -> None:
     pull(people.bob, people.ann)
     pull(people.ann, people.bob)
@@ -193,6 +203,7 @@ def test_opposed_choices_lose_neither_item(people: People) -> None:
     assert people.after_each_side(people.bob) == [["heron=1"], ["heron=2"]]
 
 
+@pytest.mark.slow
 def test_keeping_both_does_not_silently_overrule_a_choice(people: People) -> None:
     pull(people.bob, people.ann)
     pull(people.ann, people.bob)
@@ -204,6 +215,7 @@ def test_keeping_both_does_not_silently_overrule_a_choice(people: People) -> Non
     assert people.after_each_side(people.bob) == [["heron=1"], ["heron=2"]]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("options", [["--both"], ["--side", "Bob"]])
 def test_an_answer_is_refused_if_a_new_item_took_the_place_of_one_that_it_keeps(
     people: People, options: list[str]
@@ -214,6 +226,7 @@ def test_an_answer_is_refused_if_a_new_item_took_the_place_of_one_that_it_keeps(
     assert people.new_hosts(people.bob) == ["heron=1", "swan=3"]
 
 
+@pytest.mark.slow
 def test_keeping_both_keeps_what_was_added_since(people: People) -> None:
     pull(people.bob, people.ann)
     people.add(people.bob, "swan=3")
@@ -221,6 +234,7 @@ def test_keeping_both_keeps_what_was_added_since(people: People) -> None:
     assert people.new_hosts(people.bob) == ["heron=1", "heron=2", "swan=3"]
 
 
+@pytest.mark.slow
 def test_a_long_list_is_described_by_the_items_that_differ(people: People) -> None:
     people.write(people.ann, [*OLD, "heron=0"])
     pull(people.bob, people.ann)

@@ -16,6 +16,7 @@ from support.terminals.terminal import Terminal
 LONG = "key" + "é" * 120
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 @pytest.mark.parametrize(
     ("base", "ours", "theirs"),
@@ -46,6 +47,7 @@ def test_files_beside_a_private_one_are_private(
     }
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="needs names that aren't UTF-8")
 @pytest.mark.parametrize("name", [b"key" + b"\xe9" * 230, b"\xe9" * 230], ids=["start", "nothing"])
 @pytest.mark.parametrize("mode", [0o600, 0o644])
@@ -66,6 +68,7 @@ def test_a_long_name_may_lose_most_of_its_bytes_in_that_of_the_copy(
     assert modes == {0o600 if mode == 0o600 else usual}
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 @pytest.mark.parametrize(("name", "form"), [("key", "\0%d"), ("key.json", '{"a": %d}')])
 def test_the_next_command_closes_the_conflict_files_of_a_file_that_you_have_closed(

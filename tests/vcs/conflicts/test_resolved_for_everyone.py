@@ -18,6 +18,7 @@ def berths(gull: int, *new: str) -> dict[str, bytes]:
     return {"boats.json": json.dumps(boats, indent=1).encode()}
 
 
+@pytest.mark.slow
 def test_a_conflict_stays_resolved_when_another_person_moves_its_item() -> None:
     ada, bo = Replica.in_memory(), Replica.in_memory()
     commit_changes(ada, "start", berths(1))

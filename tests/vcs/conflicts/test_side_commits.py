@@ -47,6 +47,7 @@ def with_forged_conflicts(folder: Path, *, is_shared: bool) -> Terminal:
 shared_or_private = pytest.mark.parametrize("is_shared", [True, False], ids=["shared", "private"])
 
 
+@pytest.mark.slow
 @shared_or_private
 def test_a_resolution_copies_no_comment_of_a_private_commit(
     tmp_path: Path, is_shared: bool
@@ -57,6 +58,7 @@ def test_a_resolution_copies_no_comment_of_a_private_commit(
     assert ("a note" in me.read("c.yaml")) == is_shared
 
 
+@pytest.mark.slow
 @shared_or_private
 @pytest.mark.parametrize("command", ["merge --squash main", "checkout main -- ."])
 def test_a_forged_conflict_gains_nothing_by_being_uncommitted(
@@ -78,6 +80,7 @@ def test_a_listing_tells_nothing_of_a_private_commit(tmp_path: Path, is_shared: 
         assert any(side.commit for side in document.sides) == is_shared
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["merge", "merge --squash", "cherry-pick", "rebase"])
 def test_your_own_command_may_read_its_private_commits(tmp_path: Path, command: str) -> None:
     me = with_private_branch(tmp_path)

@@ -212,6 +212,7 @@ WAYS = [
 IN_GIT = pytest.param(in_git, id="git", marks=[SLOW, pytest.mark.git, pytest.mark.posix])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("way", [*WAYS, IN_GIT])
 @pytest.mark.parametrize("name", COSTLY)
 def test_a_side_that_drops_an_edit_is_refused(tmp_path: Path, name: str, way: Any) -> None:
@@ -263,6 +264,7 @@ def test_each_side_of_a_copy_is_refused_for_just_the_other_edit(
     assert named == [["mail,26"], ["web,81"]]
 
 
+@pytest.mark.slow
 def test_after_a_refusal_you_can_edit_the_file(tmp_path: Path) -> None:
     ada = diverged(tmp_path, COSTLY["a repeated key"])
     ada.run(*SYNC, check=False)

@@ -26,6 +26,7 @@ def team(tmp_path: Path) -> Team:
     return leaking_team(tmp_path)
 
 
+@pytest.mark.slow
 def test_an_open_repository_stops_returning_the_content(team: Team) -> None:
     app = Repository.open(team.hub.folder)
     old = app.save({"d.json": {"key": SECRET}}, f"it is {SECRET}", author=ADA).merged

@@ -103,6 +103,7 @@ def test_nobody_waits_on_a_network_disk(here, monkeypatch) -> None:
         FolderLine(LocalPath(str(here.folder)))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["--bare", "--folder"])
 def test_a_folder_line_hears_only_of_syncs_that_bring_something(here, tmp_path, kind) -> None:
     hub = str(tmp_path / "hub")

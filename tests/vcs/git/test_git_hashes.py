@@ -118,12 +118,14 @@ def with_false_claim(git: GitHistory) -> Replica:
     return ours
 
 
+@pytest.mark.slow
 def test_a_claimed_hash_publishes_no_other_branch_of_git(git: GitHistory) -> None:
     ours = with_false_claim(git)
     export_history(ours, git.folder)
     assert git.git("show", "side:f") == "evil"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_on_main", [True, False])
 def test_a_claimed_hash_replaces_no_commit_of_an_import(git: GitHistory, is_on_main: bool) -> None:
     ours = with_false_claim(git)
@@ -147,6 +149,7 @@ def test_a_true_copy_of_a_commit_does_not_fit_on_a_false_parent(git: GitHistory)
         resolve_commit(ours, sha)
 
 
+@pytest.mark.slow
 def test_a_tag_leads_to_the_same_commit_in_git(git: GitHistory) -> None:
     ours = imported(git)
     private = git.raw_commit(tree_with(git), [])
@@ -159,6 +162,7 @@ def test_a_tag_leads_to_the_same_commit_in_git(git: GitHistory) -> None:
     assert git.git("rev-parse", "v1^{}") == git.git("rev-parse", "main")
 
 
+@pytest.mark.slow
 def test_a_replaced_name_is_not_taken_for_the_file_of_that_name_in_git(git: GitHistory) -> None:
     tree = tree_with(git, (b"100644 .pyvcs", b"shown"), (b"100644 git-1-pyvcs", b"evil"))
     git.branch("main", git.raw_commit(tree, []))
@@ -203,6 +207,7 @@ def test_what_git_made_of_our_merge_with_a_submodule_fits_in_a_clone(git: GitHis
     assert export_history(cloned(imported(git)), git.folder.with_name("back")).refs == git.refs()
 
 
+@pytest.mark.slow
 def test_a_clone_shows_progress_while_it_checks_the_history_once(git: GitHistory) -> None:
     sha = git.commit({"f": b"2\n"})
     ours = cloned(imported(git))
@@ -212,6 +217,7 @@ def test_a_clone_shows_progress_while_it_checks_the_history_once(git: GitHistory
     assert steps == [("checking git ids", 1, 2), ("checking git ids", 2, 2)]
 
 
+@pytest.mark.slow
 def test_the_progress_counts_a_commit_below_both_sides_of_a_merge_once(git: GitHistory) -> None:
     base = git.git("rev-parse", "main")
     sides = [git.raw_commit(tree_with(git, (b"100644 f", text)), [base]) for text in (b"a", b"b")]

@@ -20,6 +20,7 @@ from support.git_exchange import git_at, import_git
 pytestmark = pytest.mark.git
 
 
+@pytest.mark.slow
 def test_git_reads_objects_of_every_size(tmp_path: Path) -> None:
     sizes = (0, 1, 15, 16, 2047, 2048, 2**18 - 1, 2**18)
     contents = [random.Random(size).randbytes(size) for size in sizes]
@@ -33,6 +34,7 @@ def test_git_reads_objects_of_every_size(tmp_path: Path) -> None:
         assert [objects.read(name, "blob") for name in names] == contents
 
 
+@pytest.mark.slow
 def test_folders_without_end_are_refused(tmp_path: Path) -> None:
     git = GitHistory(tmp_path / "git")
     with TemporaryFile() as file:

@@ -96,6 +96,7 @@ def check_against_merging(replica: Replica, parents: Sequence[Oid]) -> None:
             assert entry_at(objects, expected, path) == entry_at(objects, merged, path)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", sweep(seed_range(150), quick=4))
 def test_the_file_that_we_expect_is_that_of_the_merge(seed: int) -> None:
     replica = random_history(Random(seed))
@@ -124,6 +125,7 @@ def test_a_folder_in_place_of_a_file_can_get_an_edit_of_the_other_side() -> None
     check_against_merging(replica_of(store), [Oid.from_hex(head.id) for head in heads])
 
 
+@pytest.mark.slow
 def test_opposed_resolutions_inside_merges_are_no_one_sided_edit() -> None:
     """Ann keeps the edit that is their merge base, and Cid deletes the file."""
     store, rng = Repository.in_memory(), Random(0)
@@ -146,6 +148,7 @@ def test_opposed_resolutions_inside_merges_are_no_one_sided_edit() -> None:
     check_against_merging(replica_of(store), merges)
 
 
+@pytest.mark.slow
 def test_a_new_clone_merges_nothing_for_a_file_that_one_side_has_edited() -> None:
     team, clone = Repository.in_memory(), Repository.in_memory()
     tip = team.save({"a": b"", "b": b""}, "start", author=ADA).merged

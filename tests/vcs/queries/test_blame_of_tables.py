@@ -178,6 +178,7 @@ def test_a_line_that_moves_in_another_file_is_new() -> None:
     assert [twins.name_of(blamed.commit) for _, blamed in lines] == ["old", "new", "old", "old"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", sweep(range(20), quick=3))
 def test_each_row_is_credited_to_its_last_editor_however_people_sort_and_merge(seed: int) -> None:
     rng, twins = Random(seed), Twins()
@@ -242,6 +243,7 @@ def test_following_one_row_needs_no_diff_where_only_others_change() -> None:
     assert (calls["same_line"], calls["changed_parts"]) == (18, 0)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("stamp", ["{}", "run {}"])
 def test_following_one_row_splits_no_others_even_if_all_change(stamp) -> None:
     twins = Twins()

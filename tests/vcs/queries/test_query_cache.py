@@ -167,6 +167,7 @@ def test_a_file_keeps_the_names_of_both_sides_of_a_merge() -> None:
     assert [step.oid for step in shown(replica, [tip], b"new")] == [tip, added, moved, base]
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("short_segments")
 def test_a_program_walks_only_the_new_commits_even_after_a_gc() -> None:
     repository = Repository(Replica.in_memory())

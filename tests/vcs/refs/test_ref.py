@@ -151,6 +151,7 @@ def test_refuses_names_that_git_refuses(name: str) -> None:
         check_ref_name(name)
 
 
+@pytest.mark.slow
 @given(worlds(), st.integers(0, 9))
 def test_refs_come_back_from_their_bytes(refs: list[Ref], number: int) -> None:
     position = Position("main", OIDS[0])

@@ -53,6 +53,7 @@ def assert_kept(replica: Replica, revision: str = "HEAD~1") -> None:
         reset_branch(replica, revision, hard=True)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("message", [None, "a merge commit"])
 @pytest.mark.parametrize("way", ["reset", "undo"])
 def test_you_can_drop_a_trial_merge(pair: Pair, message: str | None, way: str) -> None:
@@ -65,6 +66,7 @@ def test_you_can_drop_a_trial_merge(pair: Pair, message: str | None, way: str) -
     assert pair.ann.refs.tips == pair.ben.refs.tips == {"main": pair.base, "topic": pair.work}
 
 
+@pytest.mark.slow
 def test_to_amend_a_commit_of_another_branch_leaves_it_there(pair: Pair) -> None:
     merge(pair.ann, "topic")
     commit_worktree(pair.ann, "better", amend=True)
@@ -72,6 +74,7 @@ def test_to_amend_a_commit_of_another_branch_leaves_it_there(pair: Pair) -> None
     assert pair.ben.refs.tips["topic"] == pair.work != pair.ben.refs.tips["main"]
 
 
+@pytest.mark.slow
 def test_you_can_rebase_commits_of_another_branch(pair: Pair) -> None:
     switch(pair.ann, "other", create=True)
     other = commit(pair.ann, {"other": "1"})
@@ -80,6 +83,7 @@ def test_you_can_rebase_commits_of_another_branch(pair: Pair) -> None:
     assert pair.ann.store.commit(rebase(pair.ann, "other").tip).parents == (other,)
 
 
+@pytest.mark.slow
 def test_a_dropped_commit_stays_with_a_replica_that_has_merged_it_too(pair: Pair) -> None:
     merge(pair.ben, "topic")
     merge(pair.ann, "topic")
@@ -88,6 +92,7 @@ def test_a_dropped_commit_stays_with_a_replica_that_has_merged_it_too(pair: Pair
     assert pair.ben.refs.tips["main"] == pair.work
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("way", ["push", "their pull", "storage", "broken", "equal"])
 def test_a_fast_forward_stays_once_another_replica_may_have_it(pair: Pair, way: str) -> None:
     merge(pair.ann, "topic")
@@ -109,6 +114,7 @@ def test_a_fast_forward_stays_once_another_replica_may_have_it(pair: Pair, way: 
     assert_kept(pair.ann)
 
 
+@pytest.mark.slow
 def test_a_slow_sync_does_not_forget_what_another_has_sent_meanwhile(pair: Pair) -> None:
     first = commit(pair.ann, {"a": "2"})
     with Replica.open(root_of(pair.ann)) as slow:
@@ -119,6 +125,7 @@ def test_a_slow_sync_does_not_forget_what_another_has_sent_meanwhile(pair: Pair)
     assert_kept(pair.ann)
 
 
+@pytest.mark.slow
 def test_a_branch_keeps_what_you_have_received_on_it(pair: Pair) -> None:
     switch(pair.ann, "topic")
     assert_kept(pair.ann)
@@ -135,6 +142,7 @@ def test_a_deletion_without_force_and_a_reset_remove_no_commit(pair: Pair, way: 
     assert_kept(pair.ann)
 
 
+@pytest.mark.slow
 def test_you_can_undo_a_merge_after_undoing_the_deletion_of_its_branch(pair: Pair) -> None:
     merge(pair.ann, "topic")
     delete_branch(pair.ann, "topic")
@@ -167,6 +175,7 @@ def test_a_filter_keeps_the_record_of_each_branch(pair: Pair) -> None:
         assert "can't be rewritten" in ann.run("reset", "HEAD~1", check=False).err
 
 
+@pytest.mark.slow
 def test_a_branch_keeps_the_parents_of_a_sent_commit_that_is_pruned(pair: Pair) -> None:
     ann = Terminal(root_of(pair.ann))
     ann.run("merge", "topic")
@@ -181,6 +190,7 @@ def test_a_branch_keeps_the_parents_of_a_sent_commit_that_is_pruned(pair: Pair) 
     assert "can't be rewritten" in ann.run("reset", "HEAD~1", check=False).err
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("drop", ["reset --hard HEAD~1", "reset --hard origin/main", "undo"])
 def test_you_can_drop_a_fast_forward_to_a_fetched_branch(pair: Pair, drop: str) -> None:
     ann = Terminal(root_of(pair.ann))
@@ -206,6 +216,7 @@ def test_you_can_drop_the_merge_of_a_pull_until_you_push_it(pair: Pair, drop: st
     assert "can't be rewritten" in ann.run(*drop.split(), check=False).err
 
 
+@pytest.mark.slow
 def test_you_can_undo_a_pull_but_not_rewrite_what_it_has_brought(pair: Pair) -> None:
     ann = Terminal(root_of(pair.ann))
     commit(pair.ben, {"b": "1"})

@@ -30,6 +30,7 @@ def test_the_cache_of_a_peer_is_never_loaded(tmp_path: Path) -> None:
     assert read_cache(DirectoryBackend(ForeignFolder(tmp_path, "")), "cache", MAGIC) is None
 
 
+@pytest.mark.slow
 @given(st.tuples(st.integers(), st.text(), values))
 def test_a_value_comes_back(value: tuple[int, str, dict[bytes, bytes]]) -> None:
     assert checked(MAGIC, with_checksum(MAGIC, value)) == value

@@ -54,6 +54,7 @@ def test_the_first_sync_of_a_watcher_resumes(link: DyingLink, tmp_path: Path) ->
     assert files_in(here.folder) == {"photo": PHOTO}
 
 
+@pytest.mark.slow
 def test_a_clone_that_is_cut_leaves_nothing(link: DyingLink, tmp_path: Path) -> None:
     interrupted_clone(link, tmp_path / "clone")
     assert not (tmp_path / "clone").exists()
@@ -72,6 +73,7 @@ def test_the_commands_in_the_hint_finish_the_download(link: DyingLink, tmp_path:
     assert files_in(here.folder) == {"photo": PHOTO}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("bare", [False, True])
 @pytest.mark.parametrize("error", [ConnectionLost, Refused])
 def test_a_clone_that_fails_keeps_a_file_that_you_have_put_there_meanwhile(

@@ -23,6 +23,7 @@ def ann(tmp_path: Path) -> Terminal:
     return ann
 
 
+@pytest.mark.slow
 def test_you_can_force_after_resolving_a_conflict_in_a_rebase(ann: Terminal) -> None:
     assert ann.run("rebase", "main", check=False).code == 1
     ann.write("a", "both\n")

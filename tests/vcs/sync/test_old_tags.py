@@ -68,6 +68,7 @@ def test_a_tag_does_not_share_a_commit_before_it_is_sent(tmp_path: Path) -> None
     assert ada.shared.among([tagged])
 
 
+@pytest.mark.slow
 def test_a_new_tag_survives_the_loss_of_a_segment_with_another_branch(tmp_path: Path) -> None:
     folder = tmp_path / "folder"
     init_folder(str(folder))

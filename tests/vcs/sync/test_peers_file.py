@@ -46,6 +46,7 @@ def test_a_list_is_kept_and_changed(backend: Backend) -> None:
     assert backend.read(PEERS_KEY) == before
 
 
+@pytest.mark.slow
 def test_writers_at_once_lose_nothing(tmp_path: Path) -> None:
     stores = [PeerStore(DirectoryBackend(tmp_path, durable=False)) for _ in range(4)]
 

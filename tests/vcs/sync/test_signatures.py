@@ -261,6 +261,7 @@ def test_a_damaged_mirror_stops_no_commit(team: Team) -> None:
     assert statuses(team.ada) == "GG"
 
 
+@pytest.mark.slow
 def test_an_ssh_keygen_that_is_too_old_calls_no_signature_bad(team: Team) -> None:
     team.ada.write("../bin/ssh-keygen", "#!/bin/sh\necho 'usage: ssh-keygen [-q]' >&2; exit 1\n")
     (team.ada.folder / "../bin/ssh-keygen").chmod(0o755)

@@ -319,6 +319,7 @@ def test_a_token_of_a_repository_does_not_follow_a_global_url(ann: Terminal) -> 
         assert token_for(replica, parse_remote(url), None) == TOKEN
 
 
+@pytest.mark.slow
 def test_a_clone_has_its_own_origin_beside_a_global_one(
     ann: Terminal, ours: Listener, stranger: Listener
 ) -> None:

@@ -85,12 +85,14 @@ def test_on_macos_a_database_with_an_empty_log_waits_only_while_it_is_open(
     assert not is_open_database(worktree, b"app.db")
 
 
+@pytest.mark.slow
 def test_a_reader_and_the_writer_of_another_file_stop_nothing(here: Terminal) -> None:
     with (here.folder / "log").open(), (here.folder / "other").open("a"):
         here.run("pull")
     assert here.read("log") == "new\n"
 
 
+@pytest.mark.slow
 def test_you_can_move_commit_and_untrack_a_file_while_it_is_written(here: Terminal) -> None:
     with (here.folder / "log").open("a") as log:
         here.run("mv", "log", "moved")
@@ -100,6 +102,7 @@ def test_you_can_move_commit_and_untrack_a_file_while_it_is_written(here: Termin
     assert here.read("moved") == "old\nlater\n"
 
 
+@pytest.mark.slow
 def test_a_writer_counts_even_if_we_cannot_see_its_process(here: Terminal) -> None:
     """That is so for another account or a container. No process lists a descriptor in transit."""
     sender, receiver = socket.socketpair()

@@ -39,6 +39,7 @@ def new_files(here: Terminal) -> str:
     return here.run("status", "--short").out
 
 
+@pytest.mark.slow
 def test_a_file_that_its_ignore_file_leaves_behind_needs_to_be_named(here: Terminal) -> None:
     receive(here, "mv", "app", "shop")
     assert "app/local.json (was ignored" in here.run("status").out
@@ -48,6 +49,7 @@ def test_a_file_that_its_ignore_file_leaves_behind_needs_to_be_named(here: Termi
     assert here.run("cat", "main:app/local.json").out == "secret\n"
 
 
+@pytest.mark.slow
 def test_a_folder_stays_ignored_until_it_is_named_itself(here: Terminal) -> None:
     receive(here, "rm", ".gitignore")
     here.run("diff", "app/cache/a")
@@ -57,6 +59,7 @@ def test_a_folder_stays_ignored_until_it_is_named_itself(here: Terminal) -> None
     assert new_files(here) == "?? app/cache/c\n"
 
 
+@pytest.mark.slow
 def test_the_star_of_a_shell_releases_nothing(here: Terminal) -> None:
     receive(here, "rm", ".gitignore", "app/.gitignore")
     here.write("app/main.py", "2\n")
@@ -64,6 +67,7 @@ def test_the_star_of_a_shell_releases_nothing(here: Terminal) -> None:
     assert here.run("ls-files").out == "app/main.py\n"
 
 
+@pytest.mark.slow
 def test_add_force_does_not_deny_that_it_has_staged_a_file(here):
     receive(here, "rm", ".gitignore")
     done = here.run("add", "-f", "app/cache/a", "app/cache/b")
@@ -71,6 +75,7 @@ def test_add_force_does_not_deny_that_it_has_staged_a_file(here):
     assert "not staged" not in done.err
 
 
+@pytest.mark.slow
 def test_you_can_name_one_file_of_a_formerly_ignored_folder(here: Terminal) -> None:
     receive(here, "rm", ".gitignore")
     assert "1 file added" in here.run("commit", "-m", "one file", "app/cache/a").out
@@ -78,6 +83,7 @@ def test_you_can_name_one_file_of_a_formerly_ignored_folder(here: Terminal) -> N
     assert "app/cache/b (was ignored" in here.run("status").out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("folder", ["app/cache", "app/input"], ids=["named", "renamed"])
 def test_a_folder_that_gets_committed_files_keeps_yours_out(here: Terminal, folder: str) -> None:
     here.write("../there/app/cache/sample", "1\n")
@@ -93,6 +99,7 @@ def test_a_folder_that_gets_committed_files_keeps_yours_out(here: Terminal, fold
     assert "secret" not in here.run("log", "-p").out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("named", ["app/local.json", "app/cache"])
 def test_what_you_name_but_then_decline_stays_out(here: Terminal, named: str) -> None:
     receive(here, "rm", ".gitignore", "app/.gitignore")
@@ -101,6 +108,7 @@ def test_what_you_name_but_then_decline_stays_out(here: Terminal, named: str) ->
     assert new_files(here) == ""
 
 
+@pytest.mark.slow
 def test_a_formerly_ignored_file_follows_a_folder_that_was_away_during_a_commit(
     here: Terminal,
 ) -> None:
@@ -112,6 +120,7 @@ def test_a_formerly_ignored_file_follows_a_folder_that_was_away_during_a_commit(
     assert "local.json" not in new_files(here)
 
 
+@pytest.mark.slow
 def test_files_that_move_away_from_their_rule_stay_ignored(here: Terminal) -> None:
     for old, new in (("app", "shop"), ("shop", "store")):
         here.run("mv", old, new)
@@ -120,6 +129,7 @@ def test_files_that_move_away_from_their_rule_stay_ignored(here: Terminal) -> No
         here.run("commit", "-A", "-m", "rename")
 
 
+@pytest.mark.slow
 def test_a_rule_that_you_remove_yourself_is_gone_but_adds_no_secret(here: Terminal) -> None:
     here.commit("rule", {"art/.gitignore": "*\n", "news": "", "art/.env": "A=1\n"})
     here.commit("more", {"news": "1", **{f"art/{number}.png": "" for number in range(9)}})
@@ -128,6 +138,7 @@ def test_a_rule_that_you_remove_yourself_is_gone_but_adds_no_secret(here: Termin
     assert "9 files added" in here.commit("no rule", {".pyvcs/exclude": ".env\n"}).out
 
 
+@pytest.mark.slow
 def test_an_update_keeps_out_only_what_it_stops_ignoring(here: Terminal) -> None:
     here.write("../there/app/.gitignore", "local.json\n!local.json\n")
     receive(here, "status")
@@ -135,6 +146,7 @@ def test_an_update_keeps_out_only_what_it_stops_ignoring(here: Terminal) -> None
     assert "2 files added (app/cache/a, app/cache/b)" in here.run("commit", "-A", "-m", "cache").out
 
 
+@pytest.mark.slow
 def test_a_formerly_ignored_file_stays_out_where_it_was_once_ignored(here: Terminal) -> None:
     here.run("mv", "app", "shop")
     here.run("status")
@@ -143,6 +155,7 @@ def test_a_formerly_ignored_file_stays_out_where_it_was_once_ignored(here: Termi
     assert "local.json" not in new_files(here)
 
 
+@pytest.mark.slow
 def test_a_renamed_folder_exposes_nothing_and_keeps_its_namesakes(here: Terminal) -> None:
     here.commit("more", {"app/code/cache/lru.py": "2\n"})
     (here.folder / "app").rename(here.folder / "shop")
@@ -150,6 +163,7 @@ def test_a_renamed_folder_exposes_nothing_and_keeps_its_namesakes(here: Terminal
     assert here.run("cat", "main:shop/code/cache/lru.py").out == "2\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("edit", ["secret\n", "a later secret\n"])
 def test_a_folder_that_is_moved_by_copying_exposes_nothing(here: Terminal, edit: str) -> None:
     """`mv` does that between two disks, and with a folder of a container's image."""
@@ -165,6 +179,7 @@ def test_a_folder_that_is_moved_by_copying_exposes_nothing(here: Terminal, edit:
     assert "secret" not in here.run("log", "-p").out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("delay_ns", [0, 10**9], ids=["in the same tick", "later"])
 def test_a_file_that_is_written_as_its_folder_is_moved_by_copying_stays_out(
     here: Terminal, delay_ns: int
@@ -182,6 +197,7 @@ def test_a_file_that_is_written_as_its_folder_is_moved_by_copying_stays_out(
     assert "secret" not in here.run("log", "-p").out
 
 
+@pytest.mark.slow
 def test_a_file_that_an_editor_replaces_after_a_move_by_copying_stays_out(here: Terminal) -> None:
     if not birth_ns(os.fsencode(here.folder)):
         pytest.skip("this disk doesn't record when a file was created")
@@ -196,6 +212,7 @@ def test_a_file_that_an_editor_replaces_after_a_move_by_copying_stays_out(here: 
     assert "secret" not in here.run("log", "-p").out
 
 
+@pytest.mark.slow
 def test_a_new_folder_with_the_inode_of_a_deleted_one_is_new(here: Terminal) -> None:
     if not birth_ns(os.fsencode(here.folder)):
         pytest.skip("this disk doesn't record when a file was created")
@@ -208,6 +225,7 @@ def test_a_new_folder_with_the_inode_of_a_deleted_one_is_new(here: Terminal) -> 
     assert new_files(here).startswith("?? trip/")
 
 
+@pytest.mark.slow
 def test_the_files_of_an_ignored_folder_count_as_new_if_you_rename_that_folder_itself(
     here: Terminal,
 ) -> None:
@@ -218,11 +236,13 @@ def test_the_files_of_an_ignored_folder_count_as_new_if_you_rename_that_folder_i
     assert here.run("cat", "main:app/cache-2026/a").out == "secret\n"
 
 
+@pytest.mark.slow
 def test_a_rule_in_other_words_exposes_nothing(here: Terminal) -> None:
     here.write("../there/.gitignore", "/app/cache/*\n")
     assert "cache" not in receive(here, "status") + here.run("status").out
 
 
+@pytest.mark.slow
 def test_a_formerly_ignored_file_stays_out_even_if_it_is_away_during_a_commit(
     here: Terminal,
 ) -> None:
@@ -242,6 +262,7 @@ def test_a_formerly_ignored_file_follows_its_folder(here: Terminal) -> None:
     assert "secret" not in here.run("log", "-p").out
 
 
+@pytest.mark.slow
 def test_a_folder_that_comes_back_to_a_name_without_its_rule_exposes_nothing(
     here: Terminal,
 ) -> None:
@@ -263,12 +284,14 @@ def test_what_you_ignore_again_comes_in_when_you_remove_that_rule(here: Terminal
     assert "?? app/local.json" in new_files(here)
 
 
+@pytest.mark.slow
 def test_a_copy_of_the_repository_keeps_it_out_too(here: Terminal) -> None:
     here.run("mv", "app", "shop")
     copy = shutil.copytree(here.folder, here.folder.parent / "copy")
     assert "cache" not in new_files(here.at(copy))
 
 
+@pytest.mark.slow
 def test_a_nested_repository_comes_in_when_you_delete_its_git(here: Terminal) -> None:
     here.write("vendor/.git/HEAD", "ref: refs/heads/main\n")
     here.write("vendor/lib.py", "1\n")
@@ -277,6 +300,7 @@ def test_a_nested_repository_comes_in_when_you_delete_its_git(here: Terminal) ->
     assert new_files(here) == "?? vendor/lib.py\n"
 
 
+@pytest.mark.slow
 def test_the_record_of_version_0_5_0_still_counts(here: Terminal) -> None:
     here.write(".pyvcs/kept-ignored", '{"format": 1, "paths": ["app/cache", "app/local.json"]}')
     here.commit("no rules", {".gitignore": "", "app/.gitignore": ""})
@@ -308,6 +332,7 @@ def scan_until_stat_is_cached(here: Terminal, path: str) -> None:
     wait_until(is_cached, "a file that is old enough for the cache")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", COMMITS)
 @pytest.mark.parametrize(("name", "edit"), [("renamed", ""), ("note", "one more line\n")])
 def test_a_move_into_a_formerly_ignored_folder_deletes_nothing(
@@ -326,6 +351,7 @@ def test_a_move_into_a_formerly_ignored_folder_deletes_nothing(
     assert "secret" not in uncovered.run("log", "-p").out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("way", ["name", "rule"])
 def test_you_can_move_a_file_there_to_stop_sharing_it(uncovered: Terminal, way: str) -> None:
     (uncovered.folder / "note").rename(uncovered.folder / "app/cache/note")
@@ -336,6 +362,7 @@ def test_you_can_move_a_file_there_to_stop_sharing_it(uncovered: Terminal, way: 
     assert "note" not in uncovered.run("ls-files").out
 
 
+@pytest.mark.slow
 def test_you_can_delete_the_copy_of_a_formerly_ignored_file(uncovered: Terminal) -> None:
     (uncovered.folder / "copy").unlink()
     assert "1 file removed" in uncovered.run("commit", "-Am", "private again").out

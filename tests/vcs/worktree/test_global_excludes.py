@@ -63,6 +63,7 @@ HOMES = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("project", [{}, {".git/info/exclude": "!a.log\nb.tmp\n"}], ids=len)
 @pytest.mark.parametrize("git", ["works", "is missing", "fails"])
 @pytest.mark.parametrize("home", HOMES)

@@ -21,6 +21,7 @@ def ann_and_bob(folder: Path, path: str, template: str) -> tuple[Terminal, Termi
     return ann, bob
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("path", "template"),
     [("f.cfg", "%s\n"), ("f.json", '{"a": "%s"}'), ("f.bin", "\0%s"), ("build/a", "%s\n")],
@@ -33,6 +34,7 @@ def test_a_conflict_with_an_edit_is_listed(tmp_path: Path, path: str, template: 
     assert bob.read(path) == template % "bob"
 
 
+@pytest.mark.slow
 def test_a_conflict_with_a_stash_is_listed(tmp_path: Path) -> None:
     _, bob = ann_and_bob(tmp_path, "f.cfg", "%s\n")
     bob.run("stash")
@@ -54,6 +56,7 @@ def test_an_incoming_resolution_removes_the_conflict_file(tmp_path: Path) -> Non
     assert not (bob.folder / "f.json.conflict").exists()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", ["f.cfg", ".npmignore"], ids=["conflict", "clean union"])
 def test_an_untracked_ignored_file_is_not_merged(tmp_path: Path, path: str) -> None:
     ann = Terminal.init(tmp_path / "ann")

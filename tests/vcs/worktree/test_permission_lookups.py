@@ -27,6 +27,7 @@ def test_only_a_closed_mode_needs_a_look_at_the_access_list(tmp_path: Path) -> N
     assert calls["read_access_lists"] == 1
 
 
+@pytest.mark.slow
 def test_an_update_asks_about_a_folder_once_for_all_its_files(tmp_path: Path) -> None:
     there = Terminal.init(tmp_path / "there")
     there.commit("first", {"a": "a\n"})

@@ -24,6 +24,7 @@ def commit_by_name(person: Terminal, name: str, content: str) -> None:
     person.run("commit", "-m", "by name", name)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "content"),
     [
@@ -78,6 +79,7 @@ def test_other_files_are_no_secrets(ann: Terminal, name: str, content: str) -> N
     assert ann.commit("second", {name: content}).err == ""
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 @pytest.mark.parametrize(
     "line", ["commit -Am all *", "commit -m all *", "add *", "commit -Am all list keys/*"]
@@ -118,6 +120,7 @@ def test_a_key_that_powershell_has_written_is_a_secret(ann: Terminal) -> None:
     assert "deploy (may contain passwords" in ann.run("status").out
 
 
+@pytest.mark.slow
 def test_force_takes_all_secrets_below_the_paths_but_no_ignored_one(ann: Terminal) -> None:
     keys = {f"tests/{number}.key": KEY for number in range(9)}
     refused = ann.commit("all", {**keys, "web/.env": "PASSWORD=hunter2\n"}, check=False)
@@ -129,6 +132,7 @@ def test_force_takes_all_secrets_below_the_paths_but_no_ignored_one(ann: Termina
     assert "hunter2" not in ann.run("log", "-p").out
 
 
+@pytest.mark.slow
 def test_the_stop_also_lists_a_secret_in_a_bare_repository(ann: Terminal) -> None:
     ann.run("init", "--bare", "hub")
     assert "  hub/.env (" in ann.commit("all", {"hub/.env": "A=1\n"}, check=False).err
@@ -140,6 +144,7 @@ def test_what_no_commit_takes_is_no_change(ann: Terminal) -> None:
     assert ann.run("status", "--porcelain").out == ""
 
 
+@pytest.mark.slow
 def test_only_an_exception_of_this_machine_allows_secrets(ann: Terminal) -> None:
     rules = {".gitignore": "!.env\n", ".pyvcs/exclude": "!/tests/**\n"}
     ann.commit("second", {**rules, ".env": "A=1\n", "tests/keys/id_rsa": KEY}, check=False)
@@ -148,6 +153,7 @@ def test_only_an_exception_of_this_machine_allows_secrets(ann: Terminal) -> None
     assert ann.run("cat", "main:.env", check=False).code != 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("old", "new", "content", "is_taken"),
     [
@@ -179,6 +185,7 @@ def test_an_equal_incoming_secret_does_not_publish_your_later_edits(ann: Termina
     assert "hunter2" not in ben.run("log", "-p").out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("join", ["sync ../ann", "watch ../ann --once"])
 def test_if_you_join_with_a_copy_an_equal_key_stops_nothing(ann: Terminal, join: str) -> None:
     commit_by_name(ann, "tls.key", KEY)
@@ -189,6 +196,7 @@ def test_if_you_join_with_a_copy_an_equal_key_stops_nothing(ann: Terminal, join:
     assert "the working tree is clean" in ben.run("status").out
 
 
+@pytest.mark.slow
 def test_if_you_join_with_another_key_it_is_neither_merged_nor_sent(ann: Terminal) -> None:
     commit_by_name(ann, ".env", "HOST=a\n")
     ben = Terminal.init(ann.folder.parent / "ben")

@@ -39,6 +39,7 @@ COLLEAGUES: dict[str, Callable[[list[Any]], list[Any]]] = {
 }
 
 
+@pytest.mark.slow
 @each_size
 @pytest.mark.parametrize("colleague", COLLEAGUES)
 @pytest.mark.parametrize("deleted", [0, 1], ids=["longer", "shifted"])

@@ -85,6 +85,7 @@ def files_in_conflict(folder: Path, name: str, *texts: str) -> Terminal:
     return ann
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("side", ["--ours", "--theirs"])
 def test_a_side_of_renumbered_records_is_refused_if_a_key_keeps_both(
     tmp_path: Path, side: str
@@ -100,6 +101,7 @@ def test_a_side_of_renumbered_records_is_refused_if_a_key_keeps_both(
     assert json.loads(ann.read("tasks.json")) == ours
 
 
+@pytest.mark.slow
 def test_no_key_is_proposed_if_none_could_help(tmp_path: Path) -> None:
     def rooms(*sizes: int) -> list[dict[str, int]]:
         return [{"id": number, "size": size} for number, size in enumerate(sizes)]
@@ -115,6 +117,7 @@ def table_in_conflict(folder: Path, *versions: str) -> Terminal:
     return files_in_conflict(folder, "tasks.csv", base, ours, theirs)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("side", ["--ours", "--theirs"])
 def test_a_side_of_renumbered_rows_is_refused_if_a_key_keeps_both(
     tmp_path: Path, side: str
@@ -129,6 +132,7 @@ def test_a_side_of_renumbered_rows_is_refused_if_a_key_keeps_both(
     assert ann.read("tasks.csv").split()[1:] == ours.replace("test,5", "test,60").split()
 
 
+@pytest.mark.slow
 def test_a_side_of_renumbered_rows_drops_no_edit_if_their_number_is_the_declared_key(
     tmp_path: Path,
 ) -> None:
@@ -144,6 +148,7 @@ def test_a_side_of_renumbered_rows_drops_no_edit_if_their_number_is_the_declared
     assert ann.read("tasks.csv").split()[1:] == ours.replace("test,5", "test,60").split()
 
 
+@pytest.mark.slow
 def test_a_side_of_rows_that_keep_their_numbers_is_taken(tmp_path: Path) -> None:
     ann = table_in_conflict(tmp_path, *(f"1,lint,{n} 2,test,{n}" for n in (5, 6, 7)))
     ann.run("resolve", "--theirs", "tasks.csv")
@@ -157,6 +162,7 @@ def insist_without_a_key(ann: Terminal, path: str, side: str, *, dropped: str) -
     ann.run("resolve", side, path, "--force")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("base", "ours", "theirs"),
     [
@@ -173,6 +179,7 @@ def test_no_key_is_proposed_for_other_rows(
     assert theirs.split()[1] in ann.read("tasks.csv").split()
 
 
+@pytest.mark.slow
 def test_no_key_is_proposed_if_none_can_apply_to_the_table(tmp_path: Path) -> None:
     base = "nr,task,minutes\n1,lint,4\n2,test,5\n3,ship,8\n"
     ours = base.replace("lint,4", "lint,6")

@@ -29,6 +29,7 @@ def moved(board: Board, card: Any, target: str) -> Board:
     return rest | {target: [*rest[target], card]}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("layout", LAYOUTS)
 @pytest.mark.parametrize("ids", [[4, 7, 8], ["dust", "iron", "mop"]])
 def test_no_side_loses_or_doubles_a_plain_id(layout: str, ids: list[Any]) -> None:

@@ -208,6 +208,7 @@ def test_a_new_id_may_be_an_edit_of_a_record_without_one() -> None:
     assert not merge_json(base=[{"job": "scan"}], ours=[], theirs=[{"id": 1, "do": "x"}]).is_clean
 
 
+@pytest.mark.slow
 def test_the_order_of_keys_does_not_decide_whether_large_records_match() -> None:
     old = {"lines": list(range(1200)), "paid": False}
     new = {"notes": list(range(1200))}

@@ -71,6 +71,7 @@ def is_traced(base: list[Any], ours: list[Any]) -> bool:
     return merged.is_clean
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("twins", "is_found"), [(2 * MAX_LOOKUPS, True), (4 * MAX_LOOKUPS, False)])
 def test_very_many_equal_records_end_the_search(twins: int, is_found: bool) -> None:
     base: list[Any] = [*({"a": 0} for _ in range(twins)), {"a": 1}]

@@ -131,6 +131,7 @@ MEMBERS = st.recursive(
 )
 
 
+@pytest.mark.slow
 @given(st.lists(st.dictionaries(FIELDS, MEMBERS) | MEMBERS, max_size=4))
 def test_a_string_is_unique_if_no_other_item_has_it_in_that_field(items: Any) -> None:
     keys = ValueKeys()

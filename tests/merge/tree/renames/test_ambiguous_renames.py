@@ -69,6 +69,7 @@ def test_a_file_of_a_template_moves_with_its_folder() -> None:
 PATHS = st.lists(st.text("ab/", min_size=1, max_size=7).map(str.encode), max_size=8, unique=True)
 
 
+@pytest.mark.slow
 @given(PATHS, PATHS)
 def test_the_nearest_paths_are_paired_first(olds: list[bytes], news: list[bytes]) -> None:
     pairs = list(nearest_pairs({old: old for old in olds}, news)) if olds and news else []

@@ -84,6 +84,7 @@ def test_the_number_of_better_candidates_that_are_taken(beyond: int, expected: s
     assert follow_edit(base, ours, "old") == expected
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("beyond", [0, 1])
 def test_the_number_of_path_components_that_tell_files_apart(beyond: int) -> None:
     below = "d/" * (similarity.MAX_NAMES - 2 + beyond) + "env"

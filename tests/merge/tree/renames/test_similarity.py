@@ -95,6 +95,7 @@ def rank(pair: Scored) -> tuple[int, bool, int]:
     return -pair[0], not pair[1], -pair[2]
 
 
+@pytest.mark.slow
 @given(st.integers(0, 2**64))
 def test_the_index_finds_what_comparing_all_pairs_finds(seed: int) -> None:
     rng = random.Random(seed)

@@ -66,6 +66,7 @@ def test_ours_is_our_resolution_if_two_resolutions_conflict(
         assert is_refused or ours == document(name)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", ["c.json", "c.txt"])
 def test_a_pick_from_a_branch_that_is_ahead_is_theirs(tmp_path: Path, path: str) -> None:
     replica = new_repository(tmp_path)
@@ -78,6 +79,7 @@ def test_a_pick_from_a_branch_that_is_ahead_is_theirs(tmp_path: Path, path: str)
     assert take_ours(replica, path) == document("main")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("message", [None, "merged"])
 def test_a_merged_branch_is_theirs_if_our_files_were_behind(
     tmp_path: Path, message: str | None
@@ -97,6 +99,7 @@ def test_a_merged_branch_is_theirs_if_our_files_were_behind(
     assert take_ours(ann, "c.txt") == "main\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("ours", "theirs"), [("a\0", "b\0"), ("b\0", "a\0")])
 def test_a_binary_file_that_was_pushed_to_our_branch_is_ours_in_a_merge(
     tmp_path: Path, ours: str, theirs: str
@@ -155,6 +158,7 @@ def test_an_unrelated_commit_that_we_had_does_not_make_a_side_ours(
     assert take_ours(ann, "c.txt") == "ann\n"
 
 
+@pytest.mark.slow
 def test_a_pick_that_changes_a_file_which_we_never_had_is_theirs(tmp_path: Path) -> None:
     replica = new_repository(tmp_path)
     commit(replica, {"keep": "x"})
@@ -167,6 +171,7 @@ def test_a_pick_that_changes_a_file_which_we_never_had_is_theirs(tmp_path: Path)
     assert files_in(tmp_path) == {"keep": b"x"}
 
 
+@pytest.mark.slow
 def test_damaged_notes_leave_a_conflict_open(tmp_path: Path) -> None:
     replica = merged_branches(tmp_path, {"f": "0\n"}, {"f": "1\n"}, {"f": "2\n"})
     (tmp_path / ".pyvcs" / "conflict-notes").write_text('{"format": 1, "sides": [1]}')
@@ -213,6 +218,7 @@ def test_our_hidden_side_stays_ours_if_colleagues_overwrite_the_shown_one(tmp_pa
     assert take_ours(ann, "c.json") == document("ann")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("ours", [[1, "ann", 2], [1, 2]])
 def test_our_hidden_item_is_ours_among_other_edits(tmp_path: Path, ours: list[object]) -> None:
     ann = new_repository(tmp_path / "ann")
@@ -225,6 +231,7 @@ def test_our_hidden_item_is_ours_among_other_edits(tmp_path: Path, ours: list[ob
     assert json.loads(take_ours(ann, "c.json")) == {"v": ours, "other": 1}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", ["c.json", "c.txt"])
 @pytest.mark.parametrize(("ours", "theirs"), list(permutations(["apple", "pear"])))
 def test_ours_is_known_after_a_switch_catches_up_with_the_current_branch(
@@ -242,6 +249,7 @@ def test_ours_is_known_after_a_switch_catches_up_with_the_current_branch(
     assert not open_conflicts(ann)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("new_lines", [0, 30])
 def test_ours_is_known_in_a_file_that_others_moved(tmp_path: Path, new_lines: int) -> None:
     ann = new_repository(tmp_path / "ann")

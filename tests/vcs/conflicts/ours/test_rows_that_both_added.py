@@ -13,6 +13,7 @@ SHORTER = BASE + "Tue,tea\n"
 LONGER = SHORTER + "Tue,oil\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("side", ["--ours", "--theirs"])
 @pytest.mark.parametrize(("ours", "theirs"), [(SHORTER, LONGER), (LONGER, SHORTER)])
 def test_either_side_has_the_row_once(tmp_path: Path, ours: str, theirs: str, side: str) -> None:

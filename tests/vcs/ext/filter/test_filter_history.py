@@ -91,6 +91,7 @@ def test_the_examples_of_the_format_are_what_pyvcs_writes() -> None:
     assert decode_notices(line, source="the page") == [notice]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", ["keys/login", "keys", "*/log?n", "k*"])
 def test_a_path_can_be_a_file_a_folder_or_a_pattern(ann: Terminal, path: str) -> None:
     assert "1 version of keys/login" in run_filter(ann, path).out
@@ -250,6 +251,7 @@ def test_a_text_of_several_lines_is_refused_and_not_cut(ann: Terminal) -> None:
     assert "several lines" in run_filter(ann, "--text", texts="first\nsecond\n", check=False).err
 
 
+@pytest.mark.slow
 def test_it_refuses_during_a_merge_in_progress(ann: Terminal) -> None:
     ann.run("switch", "-c", "topic")
     ann.commit("theirs", {"dish": "tea\n"})
@@ -259,6 +261,7 @@ def test_it_refuses_during_a_merge_in_progress(ann: Terminal) -> None:
     assert "a merge is in progress" in run_filter(ann, "keys", check=False).err
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_a_terminal_shows_the_progress(ann: Terminal) -> None:
     program = "from pyvcs.cli import main, progress; progress.QUIET_SECONDS = 0; main.main()"
@@ -312,6 +315,7 @@ def test_a_typo_beside_a_correct_path_is_named(ann: Terminal) -> None:
     assert "warning: nothing matches ntoes, so" in run_filter(ann, "keys", "ntoes").err
 
 
+@pytest.mark.slow
 def test_all_other_names_of_an_edited_file_are_named(ann: Terminal) -> None:
     lines = "".join(f"setting {number}\n" for number in range(20))
     for name in "abcde":
@@ -327,6 +331,7 @@ def test_a_file_that_keeps_the_text_in_utf16_is_named(ann: Terminal, encoding: s
     assert "stays in deploy.ps1 as UTF-16" in run_filter(ann, "--text", texts=SECRET).err
 
 
+@pytest.mark.slow
 def test_the_preview_counts_each_version_once(ann: Terminal) -> None:
     ann.commit("photos", {"a/one": "12345", "a/same": "12345", "a/two": "67", "stays": "67"})
     ann.run("init", "--folder", "../folder")

@@ -305,6 +305,7 @@ def test_a_follower_is_told_of_its_own_history_that_has_the_content(team: Team) 
     assert own_files_with(cid) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_committed", [True, False])
 def test_a_follower_is_told_of_its_own_rename(team: Team, is_committed: bool) -> None:
     ann, ben, _ = team

@@ -32,6 +32,7 @@ def filter_hub(team: Team, *words: str) -> None:
     run_filter(team.hub, "--like", "../ann")
 
 
+@pytest.mark.slow
 def test_your_file_stays_on_disk_and_out_of_the_next_commit(team: Team) -> None:
     ann = team.ann
     ann.commit("odd", {"a [1].csv": "key", "a 1.txt": "text"})
@@ -42,6 +43,7 @@ def test_your_file_stays_on_disk_and_out_of_the_next_commit(team: Team) -> None:
     assert paths_in(ann) == ["a 1.txt", "b.csv", "notes"]
 
 
+@pytest.mark.slow
 def test_a_file_that_an_ignore_rule_would_let_in_again_is_moved(team: Team) -> None:
     team.ann.commit("rules", {".gitignore": "!login\n"})
     assert "set-aside" in run_filter(team.ann, "login").out

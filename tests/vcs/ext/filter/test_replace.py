@@ -75,6 +75,7 @@ def test_work_that_only_the_folder_has_stays(team: Team, in_one_command: bool) -
     assert tip(ben, "report") == tip(new, "report")
 
 
+@pytest.mark.slow
 def test_a_segment_that_cannot_be_read_stops_it(team: Team) -> None:
     ann, ben, hub = team
     ben.commit("large", {"large": os.urandom(100_000)})
@@ -104,6 +105,7 @@ def test_a_push_while_you_read_the_preview_is_not_deleted(team: Team) -> None:
     assert own_files_with(team.hub) == []
 
 
+@pytest.mark.slow
 def test_another_project_is_refused(team: Team) -> None:
     other = Terminal.init(team.ann.folder.parent / "other")
     other.commit("other", {"login": "1"})
@@ -112,6 +114,7 @@ def test_another_project_is_refused(team: Team) -> None:
     assert files_in(team.hub.folder) == before
 
 
+@pytest.mark.slow
 def test_a_folder_with_a_further_filter_is_followed_first(team: Team) -> None:
     run_filter(team.ann, "login", "--replace", "origin")
     assert "--like" in run_filter(team.ben, "notes", "--replace", "origin", check=False).err
@@ -162,6 +165,7 @@ def test_what_an_earlier_filter_takes_from_a_branch_in_the_folder_is_set_aside(t
     assert set_aside(ann) == [OLD]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["folder", pytest.param("bucket", marks=pytest.mark.slow)])
 def test_an_encrypted_remote_stays_encrypted(tmp_path: Path, kind: str) -> None:
     address = moto_bucket().address() if kind == "bucket" else os.fspath(tmp_path / "hub")
@@ -221,6 +225,7 @@ def test_a_header_that_names_a_private_commit_gets_nothing_of_it(team: Team) -> 
     assert own_files_with(hub, "dear diary") == []
 
 
+@pytest.mark.slow
 def test_the_file_of_a_killed_push_goes_too(team: Team) -> None:
     team.hub.write("segments/.~pyvcs-0123456789abcdef.tmp", SECRET)
     run_filter(team.ann, "login", "--replace", "origin")

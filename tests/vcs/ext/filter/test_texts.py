@@ -26,6 +26,7 @@ def in_pieces(content: bytes, cuts: list[int]) -> Content:
     return Content(len(content), lambda: [content[start:end] for start, end in pairwise(bounds)])
 
 
+@pytest.mark.slow
 @given(TEXTS, st.data(), CUTS)
 def test_the_pieces_decide_nothing(typed: bytes, data: st.DataObject, cuts: list[int]) -> None:
     parts = st.sampled_from([typed, typed.replace(b"\\", b"\\\\"), b"a", b"b", b"\\", b"\0"])

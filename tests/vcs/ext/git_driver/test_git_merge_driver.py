@@ -137,6 +137,7 @@ def assert_merged(git: GitHistory) -> None:
     assert git.git("status", "--porcelain", "-uno") == ""
 
 
+@pytest.mark.slow
 def test_git_alone_has_conflicts_everywhere(tmp_path: Path) -> None:
     git = two_branches(tmp_path / "git", CASES)
     code, said = attempt(git, "merge", "topic")
@@ -443,6 +444,7 @@ def test_the_documented_way_to_prefer_a_side(tmp_path: Path, side: str) -> None:
     assert (git.folder / "a.json").read_bytes() == wanted
 
 
+@pytest.mark.slow
 def test_a_conflict_in_a_table_names_its_cells(tmp_path: Path) -> None:
     tables = [b"id,m,n\n" + row + b"b,1,1\n" for row in (b"a,1,1\n", b"a,3,4\n", b"a,2,1\n")]
     git = three_versions(tmp_path / "git", *tables, name="t.csv")
@@ -500,6 +502,7 @@ def test_what_is_no_json_merges_as_git_does(tmp_path: Path) -> None:
     assert (git.folder / "a.json").read_bytes() == b"{ broken!\n1\n2\nthree\n"
 
 
+@pytest.mark.slow
 def test_git_asks_for_all_that_is_merged_as_json(tmp_path: Path) -> None:
     names = ["a.json", "deep/a.ipynb", "a.arb", "x.code-workspace", "deno.lock", "Pipfile.lock"]
     git = GitHistory(tmp_path / "git")

@@ -83,6 +83,7 @@ def test_what_was_installed_is_taken_out_to_the_byte(
     assert (git.folder / ".git/config").read_text() == config
 
 
+@pytest.mark.slow
 def test_lines_of_a_person_have_the_last_word(git: GitHistory) -> None:
     git.commit(
         {"mine.json": b"1\n", "d/x.ipynb": b"2\n", ".gitattributes": b"mine.* merge=union\n"}
@@ -95,6 +96,7 @@ def test_lines_of_a_person_have_the_last_word(git: GitHistory) -> None:
     assert merge_attribute(git, "a.json") == "pyvcs"
 
 
+@pytest.mark.slow
 def test_what_somebody_wrote_into_our_lines_stays(git: GitHistory) -> None:
     driver(git, "install-driver", "--pattern", "*.json")
     path = git.folder / ".gitattributes"
@@ -224,6 +226,7 @@ def test_git_diff_shows_every_kind_of_change(git: GitHistory) -> None:
     assert (git.folder / ".git/config").read_text() == config
 
 
+@pytest.mark.slow
 def test_who_has_no_driver_gets_gits_own_merge(git: GitHistory) -> None:
     driver(git, "install-driver")
     git.commit({}, "attributes")
@@ -266,6 +269,7 @@ def test_tables_are_included_in_any_case(git: GitHistory, options: list[str]) ->
         assert merge_attribute(git, name) == "pyvcs"
 
 
+@pytest.mark.slow
 def test_a_pattern_is_written_once(git: GitHistory) -> None:
     driver(git, "install-driver", "--pattern", "*.csv")
     driver(git, "install-driver", "--pattern", "*.tsv", "--pattern", "*.csv")
@@ -273,6 +277,7 @@ def test_a_pattern_is_written_once(git: GitHistory) -> None:
     assert lines[1:-1] == ["*.csv merge=pyvcs", "*.tsv merge=pyvcs"]
 
 
+@pytest.mark.slow
 def test_from_a_folder_below_it_writes_at_the_top(git: GitHistory) -> None:
     git.commit({"d/e.json": b"1\n"})
     person = Terminal(git.folder / "d")
@@ -283,6 +288,7 @@ def test_from_a_folder_below_it_writes_at_the_top(git: GitHistory) -> None:
     assert merge_attribute(git, "d/e.json") == "pyvcs"
 
 
+@pytest.mark.slow
 def test_a_bare_repository_has_no_other_location(tmp_path: Path) -> None:
     git = GitHistory(tmp_path / "git")
     git.git("init", "--quiet", "--bare", "../bare.git")
@@ -292,6 +298,7 @@ def test_a_bare_repository_has_no_other_location(tmp_path: Path) -> None:
     assert ".gitattributes" not in person.run("git", "install-driver").err
 
 
+@pytest.mark.slow
 def test_a_repository_may_name_its_objects_by_sha256(tmp_path: Path, git: GitHistory) -> None:
     git.git("init", "--quiet", "--object-format=sha256", os.fspath(tmp_path / "other"))
     person = Terminal(tmp_path / "other")
@@ -303,6 +310,7 @@ def test_private_and_global_are_no_pair(git: GitHistory) -> None:
     assert driver(git, "install-driver", "--private", "--global", check=False).code == 2
 
 
+@pytest.mark.slow
 def test_the_folder_of_the_repository_may_have_any_name(tmp_path: Path) -> None:
     person = Terminal(Path(os.fsdecode(os.fsencode(tmp_path) + b"/caf\xe9")))
     subprocess.run(["git", "init", "--quiet"], cwd=person.folder, check=True)

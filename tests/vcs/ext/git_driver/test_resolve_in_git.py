@@ -84,6 +84,7 @@ def test_a_file_that_was_edited_stays_as_it_is(tmp_path: Path) -> None:
     assert "you have edited it" in done.out
 
 
+@pytest.mark.slow
 def test_without_a_conflict_it_says_so(tmp_path: Path) -> None:
     git = Git(tmp_path / "git").diverge(RAISED)
     assert "git has no conflict" in git.run("resolve", "--suggested", check=False).err

@@ -65,6 +65,7 @@ def test_other_changes_stay(tmp_path: Path, name: str, option: str, time: int) -
     assert ann.type_line("git status --short").out == f"M  {name}\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("side", "time"), [("yours", 2), ("upstream", 3)])
 def test_a_rebase_has_its_own_words(tmp_path: Path, side: str, time: int) -> None:
     ann = stopped(tmp_path, "s.yaml", versions_of(YAML), "rebase")
@@ -75,12 +76,14 @@ def test_a_rebase_has_its_own_words(tmp_path: Path, side: str, time: int) -> Non
     assert ann.read("s.yaml") == YAML.format(time, 5, 7)
 
 
+@pytest.mark.slow
 def test_it_says_that_it_drops_a_deletion(tmp_path: Path) -> None:
     ann = stopped(tmp_path, "s.json", ['{"a": 1}', "{}", '{"a": 2}'])
     assert ann.run("resolve", "--theirs", ".").out == "s.json at /a: took 2; dropped a deletion\n"
     assert json.loads(ann.read("s.json")) == {"a": 2}
 
 
+@pytest.mark.slow
 def test_your_edits_stay(tmp_path: Path) -> None:
     ann = stopped(tmp_path, "s.yaml", versions_of(YAML))
     ann.write("s.yaml", "time: 4\n")
@@ -88,6 +91,7 @@ def test_your_edits_stay(tmp_path: Path) -> None:
     assert ann.read("s.yaml") == "time: 4\n"
 
 
+@pytest.mark.slow
 def test_a_binary_file_stays_open_with_a_command_that_works(tmp_path: Path) -> None:
     ann = stopped(tmp_path, "my logo", ["\0a", "\0b", "\0c"])
     done = ann.run("resolve", "--theirs", ".", check=False)
@@ -96,6 +100,7 @@ def test_a_binary_file_stays_open_with_a_command_that_works(tmp_path: Path) -> N
     assert ann.read("my logo") == "\0c"
 
 
+@pytest.mark.slow
 def test_a_pattern_matches_but_an_empty_path_is_not_all_files(tmp_path: Path) -> None:
     ann = stopped(tmp_path, "s.yaml", versions_of(YAML))
     for path in ("", ":!other"):
@@ -103,6 +108,7 @@ def test_a_pattern_matches_but_an_empty_path_is_not_all_files(tmp_path: Path) ->
     assert "took 3" in ann.run("resolve", "--theirs", "*.yaml").out
 
 
+@pytest.mark.slow
 def test_no_hint_advises_cloning_until_the_merge_is_over(tmp_path: Path) -> None:
     ann = stopped(tmp_path, "s.yaml", versions_of(YAML))
     for command in ("conflicts", "ui", "resolve s.yaml"):
@@ -113,6 +119,7 @@ def test_no_hint_advises_cloning_until_the_merge_is_over(tmp_path: Path) -> None
     assert "pyvcs clone" in ann.run("log", check=False).err
 
 
+@pytest.mark.slow
 def test_of_a_long_list_it_names_only_the_items_that_differ(tmp_path: Path) -> None:
     old = [f"package{number}" for number in range(30)]
     versions = [json.dumps(old + new) for new in ([], ["tea==1"], ["tea==2"])]
@@ -120,6 +127,7 @@ def test_of_a_long_list_it_names_only_the_items_that_differ(tmp_path: Path) -> N
     assert done.out == 's.json: took ["tea==1"]; dropped ["tea==2"]\n'
 
 
+@pytest.mark.slow
 def test_a_side_of_an_order_says_that_the_items_of_both_stay(tmp_path: Path) -> None:
     path = ".github/workflows/ci.yml"
     base = "jobs:\n  test:\n    steps:\n      - run: make\n"

@@ -80,6 +80,7 @@ in_any_order_of_heads = pytest.mark.parametrize("salt", range(4))
 """The salt changes the ids of all commits, and heads are merged in the order of their ids."""
 
 
+@pytest.mark.slow
 @in_text_and_string
 @in_any_order_of_heads
 def test_the_last_digits_of_two_people_stay_in_their_sides(tmp_path, name, salt):
@@ -88,6 +89,7 @@ def test_the_last_digits_of_two_people_stay_in_their_sides(tmp_path, name, salt)
     assert_unblended(typing, " 000", " 250 000")
 
 
+@pytest.mark.slow
 @in_any_order_of_heads
 def test_a_server_joins_no_numbers_of_two_heads_that_conflict_with_a_third(tmp_path, salt):
     typing = Typing(tmp_path, "m.md", salt=salt)
@@ -95,6 +97,7 @@ def test_a_server_joins_no_numbers_of_two_heads_that_conflict_with_a_third(tmp_p
     assert_unblended(typing, " 000", " 250 000")
 
 
+@pytest.mark.slow
 @in_text_and_string
 @in_any_order_of_heads
 def test_numbers_that_arrive_in_one_batch_are_not_joined(tmp_path, name, salt):
@@ -104,6 +107,7 @@ def test_numbers_that_arrive_in_one_batch_are_not_joined(tmp_path, name, salt):
     assert_unblended(typing, " 000", " 250")
 
 
+@pytest.mark.slow
 @in_text_and_string
 @in_any_order_of_heads
 def test_a_word_stays_with_your_side_if_that_has_a_blank_of_somebody_else(tmp_path, name, salt):
@@ -113,6 +117,7 @@ def test_a_word_stays_with_your_side_if_that_has_a_blank_of_somebody_else(tmp_pa
     assert_unblended(typing, " 000 net", " 250 gross")
 
 
+@pytest.mark.slow
 @in_text_and_string
 @in_any_order_of_heads
 def test_a_word_stays_with_your_side_while_a_third_person_types(tmp_path, name, salt):
@@ -142,6 +147,7 @@ def test_a_long_edit_still_merges_with_another_word_of_its_line(tmp_path, name):
     assert typing.offered() == {f"pay 5{LONG_RUN} euro by May 12"}
 
 
+@pytest.mark.slow
 @in_text_and_string
 def test_typing_in_another_paragraph_stays_out_of_the_conflict(tmp_path, name):
     typing = Typing(tmp_path, name, text="pay 5 euro\n\nEnd")
@@ -182,6 +188,7 @@ NEW_NOTE = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("in_one_batch", [False, True])
 @pytest.mark.parametrize("is_first", [False, True])
 @pytest.mark.parametrize(
@@ -224,6 +231,7 @@ def test_numbers_from_two_replicas_are_not_joined(tmp_path):
     assert_unblended(typing, " 000", " 500")
 
 
+@pytest.mark.slow
 @in_text_and_string
 def test_a_conflict_offers_no_half_typed_number(tmp_path, name):
     typing = Typing(tmp_path, name)
@@ -231,6 +239,7 @@ def test_a_conflict_offers_no_half_typed_number(tmp_path, name):
     assert typing.offered() == {"pay 5 000 euro", "pay 5 500 euro"}
 
 
+@pytest.mark.slow
 @in_text_and_string
 def test_a_side_has_no_digit_of_somebody_else(tmp_path, name):
     typing = Typing(tmp_path, name)
@@ -248,6 +257,7 @@ RUNS = [
 ]
 
 
+@pytest.mark.slow
 @in_text_and_string
 @pytest.mark.parametrize("is_busy", [False, True])
 @pytest.mark.parametrize("seed", seed_range(12))

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from pyvcs.ext.live.document_version import DocumentReader
 from pyvcs.ext.server.browse.conflicts import conflicts
 from pyvcs.ext.server.browse.tables import overlong_row_warning
@@ -23,6 +25,7 @@ def only_card(folder, table):
     return card, calls
 
 
+@pytest.mark.slow
 def test_a_card_of_the_last_row_has_its_cells(tmp_path) -> None:
     card, calls = only_card(tmp_path, ROWS + b"Z,x,%b\n")
     assert card["columns"] == ["sku", "note", "price"]
@@ -37,6 +40,7 @@ def test_the_check_of_an_edit_reads_only_the_edited_row_if_that_fits() -> None:
     assert "4 cells" in overlong_row_warning(b"a.csv", before=ROWS, after=ROWS + b"Z,x,2,50\n")
 
 
+@pytest.mark.slow
 def test_lines_below_an_open_quote_are_not_shown_as_rows(tmp_path) -> None:
     card, _ = only_card(tmp_path, ROWS + b'Y,1,"list\nZ,x,%b\n')
     assert "columns" not in card

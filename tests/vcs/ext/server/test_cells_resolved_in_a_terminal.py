@@ -34,6 +34,7 @@ def prices_and_stocks(card: Any) -> list[list[str]]:
     return sorted(side["rows"][0][3:] for side in card["sides"])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["pull", "watch --once"])
 def test_both_sides_have_the_cell_that_you_chose(tmp_path: Path, command: str) -> None:
     [card] = cards(with_their_price(tmp_path, command), Rights(is_owner=True))
@@ -43,6 +44,7 @@ def test_both_sides_have_the_cell_that_you_chose(tmp_path: Path, command: str) -
     assert card["uncommitted"] == (command != "pull")
 
 
+@pytest.mark.slow
 def test_a_visitor_sees_only_what_is_committed(tmp_path: Path) -> None:
     [card] = cards(with_their_price(tmp_path, "watch --once"), ALL_RIGHTS)
     assert prices_and_stocks(card) == [["13", "38"], ["14", "35"]]

@@ -20,6 +20,7 @@ def table(fee: int, stock: int) -> dict[str, str]:
     return {"a.csv": "\n".join(lines) + "\n"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["pull", "watch --once"])
 def test_a_pointer_to_the_whole_row_takes_no_side_that_drops_edits(
     tmp_path: Path, command: str

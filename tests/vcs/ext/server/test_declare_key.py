@@ -50,6 +50,7 @@ def send(ada: Terminal, take: Any, rights: Rights = OWNER, check: Check | None =
     return response["rev"]
 
 
+@pytest.mark.slow
 def test_a_check_that_protects_the_rules_refuses_only_the_key(tmp_path: Path) -> None:
     def protect_rules(update: Update) -> None:
         if ".pyvcs.toml" in update.changed:
@@ -61,6 +62,7 @@ def test_a_check_that_protects_the_rules_refuses_only_the_key(tmp_path: Path) ->
     assert send(ada, "suggestion", ALL_RIGHTS, protect_rules)
 
 
+@pytest.mark.slow
 def test_a_key_is_a_list_of_names(tmp_path: Path) -> None:
     ada = in_conflict(tmp_path, "watch --once")
     for key in ("sku", [1], [], None):
@@ -68,6 +70,7 @@ def test_a_key_is_a_list_of_names(tmp_path: Path) -> None:
             send(ada, {"identity": key})
 
 
+@pytest.mark.slow
 def test_uncommitted_rules_have_to_be_committed_first(tmp_path: Path) -> None:
     ada = in_conflict(tmp_path, "watch --once")
     ada.write(".pyvcs.toml", "version = 1\n# unfinished\n")
@@ -75,6 +78,7 @@ def test_uncommitted_rules_have_to_be_committed_first(tmp_path: Path) -> None:
         send(ada, BY_SKU)
 
 
+@pytest.mark.slow
 def test_a_merge_is_not_committed_with_your_own_edit_of_the_rules(tmp_path: Path) -> None:
     ada = in_conflict(tmp_path, "pull")
     ada.write(".pyvcs.toml", "version = 1\n# unfinished\n")
@@ -83,6 +87,7 @@ def test_a_merge_is_not_committed_with_your_own_edit_of_the_rules(tmp_path: Path
     assert ada.read("a.json") == stock(2, 4)
 
 
+@pytest.mark.slow
 def test_a_merge_waits_for_the_conflict_that_a_key_leaves(tmp_path: Path) -> None:
     ada = in_conflict(tmp_path, "pull", their_fee=3)
     assert send(ada, BY_SKU) is None

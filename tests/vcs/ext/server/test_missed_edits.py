@@ -90,6 +90,7 @@ def splice(at, value, *, remove=0, path="/text"):
     return {"op": "splice", "path": path, "at": at, "remove": remove, "value": value}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("send", [Board.in_turns, Board.in_one_batch])
 @pytest.mark.parametrize("step", [1, -1])
 @pytest.mark.parametrize(
@@ -120,6 +121,7 @@ def test_so_does_a_move_that_a_save_has_missed(tmp_path, saved, winner):
     assert board.side_by(winner) == cards(saved if winner == "Dan" else "bcdea")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("makes_server_merges", [True, False])
 def test_such_a_conflict_outlasts_edits_that_have_missed_it(tmp_path, makes_server_merges):
     board = Board(tmp_path, cards("abcde"), makes_server_merges=makes_server_merges)
@@ -156,6 +158,7 @@ def test_a_new_card_needs_no_review_beside_a_removal(tmp_path):
     assert not board.now()["conflicts"]
 
 
+@pytest.mark.slow
 def test_two_answers_cannot_delete_both_copies_of_a_moved_card(tmp_path):
     a, b, c, d = ({"text": f"task {each}"} for each in "abcd")  # With an id, it is there once.
     board = Board(tmp_path, {"todo": [a, b], "doing": [c], "done": [d]})
@@ -173,6 +176,7 @@ def test_two_answers_cannot_delete_both_copies_of_a_moved_card(tmp_path):
     assert board.now()["value"] == {"todo": [b], "doing": [c], "done": [a, d]}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("typed", [True, False])
 @pytest.mark.parametrize("order", list(permutations(range(3))), ids=str)
 def test_each_side_has_the_words_of_a_third_person(tmp_path, typed, order):
@@ -182,6 +186,7 @@ def test_each_side_has_the_words_of_a_third_person(tmp_path, typed, order):
     assert board.texts() == {"pay 5 000 euro by May or so", "pay 5 250 euro by May or so"}
 
 
+@pytest.mark.slow
 def test_that_person_may_have_seen_one_of_the_sides(tmp_path):
     board = Board(tmp_path, {"text": "pay 5 euro by May"})
     board.in_turns(("Ann", splice(4, "6", remove=1)))
@@ -191,6 +196,7 @@ def test_that_person_may_have_seen_one_of_the_sides(tmp_path):
     assert board.texts() == {"pay 6 net euro by May or so", "pay 7 euro by May or so"}
 
 
+@pytest.mark.slow
 def test_a_third_side_gets_those_words_too(tmp_path):
     board = Board(tmp_path, {"text": "pay 5 euro by May"})
     board.revs["Dan"] = board.revs["Ann"]
@@ -200,6 +206,7 @@ def test_a_third_side_gets_those_words_too(tmp_path):
     assert board.texts() == {f"pay {digit} euro by May or so" for digit in "678"}
 
 
+@pytest.mark.slow
 def test_a_conflict_about_another_value_copies_no_words(tmp_path):
     board = Board(tmp_path, {"due": 1, "details": "pay the rent by May"})
     ann, bob = ({"op": "replace", "path": "/due", "value": day} for day in (2, 3))

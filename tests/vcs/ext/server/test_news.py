@@ -82,6 +82,7 @@ def save(site: Site, name: str) -> None:
     site.open(name).save({"new.json": [1]}, "second", author=ADA)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("prefix", ["", "/ada"], ids=["one repository", "all"])
 def test_200_clients_share_one_read_and_leave_room_for_a_push(
     site, rooms, prefix, monkeypatch

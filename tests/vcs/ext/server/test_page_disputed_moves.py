@@ -6,13 +6,13 @@ import json
 from typing import Any
 
 import pytest
-from playwright.sync_api import expect
 
 from pyvcs import Identity
 from pyvcs.conflicts.open_conflicts import conflicts_in_commit
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
 from support.boards import BOARDS, JAM, TEA, as_files, cards_by_list
+from support.browsers import expect
 from support.heads import commit_changes
 from support.people import ADA
 from support.served_pages import Visit, replica, visit

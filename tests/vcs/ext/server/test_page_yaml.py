@@ -49,6 +49,7 @@ def test_the_page_writes_no_with_quotes(browser: Any, proxy: Proxy, tmp_path: Pa
     assert (tmp_path / "a.yaml").read_bytes() == settings('"NO"')
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("versions", "typed", "written"),
     [

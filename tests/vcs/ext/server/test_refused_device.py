@@ -12,6 +12,7 @@ from support.people import new_repository
 from support.replication.servers import new_token, serving
 
 
+@pytest.mark.slow
 def test_commits_stay_unsent_until_the_token_is_right(tmp_path: Path) -> None:
     server = new_repository(tmp_path / "server")
     tablet = Repository.init(tmp_path / "tablet", bare=True)

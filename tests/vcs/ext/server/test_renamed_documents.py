@@ -35,10 +35,12 @@ def dropped_words(folder, *, pattern, word="{name}-{turn} "):
     return [word for word in words if word not in kept]
 
 
+@pytest.mark.slow
 def test_a_document_stays_live_if_its_pattern_covers_the_new_name(tmp_path):
     assert dropped_words(tmp_path, pattern="*.json") == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("word", ["{name}-{turn} ", "{name}{turn}"])
 def test_no_typed_word_is_dropped_after_a_rename(tmp_path, word):
     assert dropped_words(tmp_path, pattern="/old.json", word=word) == []

@@ -101,6 +101,7 @@ def table(
         yield Table(site, calls, name)
 
 
+@pytest.mark.slow
 def test_the_table_has_all_documented_routes_and_those_of_sync(table: Table) -> None:
     schema = json.loads((ROOT / "vcs/ext/server/page/openapi.json").read_text(encoding="utf-8"))
     documented = {call_of(m, path) for path, methods in schema["paths"].items() for m in methods}
@@ -122,6 +123,7 @@ def test_a_stranger_gets_the_refusal_of_an_unknown_name(table: Table, who: str) 
     assert site.files("ada") == before
 
 
+@pytest.mark.slow
 def test_a_token_that_has_just_worked_is_refused_once_it_is_revoked(table: Table) -> None:
     site = table.site
     ada = site.open("ada")
@@ -137,6 +139,7 @@ def test_a_token_that_has_just_worked_is_refused_once_it_is_revoked(table: Table
 SERVERS = ["folder", "single", pytest.param("single bucket", marks=pytest.mark.slow)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "table", [*SERVERS, pytest.param("bucket", marks=pytest.mark.slow)], indirect=True
 )
@@ -162,6 +165,7 @@ def test_no_route_responds_if_its_token_ends_after_the_admission(
         assert [token.name for token in list_tokens(replica_of(ada))] == ["user"]
 
 
+@pytest.mark.slow
 def test_the_public_files_are_the_same_for_every_name(table: Table) -> None:
     for route in page_routes():
         answer = table.site.ask(f"/ada{route.path}")
@@ -234,6 +238,7 @@ every_token = pytest.mark.parametrize(
 )
 
 
+@pytest.mark.slow
 @every_token
 def test_an_open_connection_gets_no_response_once_its_token_has_ended(
     table: Table, kind: Kind
@@ -299,6 +304,7 @@ def test_an_open_page_hears_nothing_that_is_saved_afterwards(table: Table, kind:
             assert b"SESAME" not in events.read()  # The server ends the stream.
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("table", SERVERS, indirect=True)
 def test_a_sync_that_is_under_way_pushes_nothing_afterwards(
     table: Table, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
@@ -325,6 +331,7 @@ def test_a_sync_that_is_under_way_pushes_nothing_afterwards(
     assert table.site.open("ada").lookup() == before
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("table", ["single"], indirect=True)
 def test_a_download_that_has_begun_has_nothing_that_is_saved_afterwards(table: Table) -> None:
     site, ada = table.site, table.site.open("ada")

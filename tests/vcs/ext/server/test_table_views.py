@@ -62,6 +62,7 @@ def test_an_invalid_table_is_text(content: bytes) -> None:
     assert whole_table(b"a.csv", content) is None
 
 
+@pytest.mark.slow
 def test_a_large_table_is_text() -> None:
     wide, long = b"," * 99 + b"\n", b"x" * 1023 + b"\n"
     for row, most in ((wide, MAX_CELLS // 100 + 1), (long, MAX_BYTES // 1024)):

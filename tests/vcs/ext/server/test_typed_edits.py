@@ -26,6 +26,7 @@ from pyvcs.transaction import transaction
 from support.heads import commit_changes
 from support.people import ADA, new_repository
 from support.replication.servers import client_of, new_token, serving
+from support.sample_sizes import sweep
 from support.seeds import seed_range
 from support.typists import Page, in_turns, result, with_slips
 
@@ -68,7 +69,7 @@ def patch(api: httpx.Client, url: str, *ops: object) -> None:
     api.post(url, json=body).raise_for_status()
 
 
-@pytest.mark.parametrize("seed", seed_range(12))
+@pytest.mark.parametrize("seed", sweep(seed_range(12), quick=1))
 def test_each_run_stays_in_one_piece(api: httpx.Client, seed: int) -> None:
     """Meanwhile, requests are repeated, and somebody changes other cards and other files."""
     chance = random.Random(seed)
@@ -95,6 +96,7 @@ def test_each_run_stays_in_one_piece(api: httpx.Client, seed: int) -> None:
     assert sorted(text.split()) == sorted(" ".join([start, *RUNS]).split())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", seed_range(24))
 def test_whole_lines_get_nothing_between_them(api: httpx.Client, seed: int) -> None:
     end = "\r\n" if seed % 4 == 3 else "\n"
@@ -108,6 +110,7 @@ def test_whole_lines_get_nothing_between_them(api: httpx.Client, seed: int) -> N
     assert result(api, url) in [start + "".join(order) + rest for order in permutations(runs)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["n.md", "n.rst", "README"])
 def test_people_type_on_neighbouring_lines(api: httpx.Client, name: str) -> None:
     url = create(api, name, "One.\nTwo.\n\nOld\n")
@@ -118,6 +121,7 @@ def test_people_type_on_neighbouring_lines(api: httpx.Client, name: str) -> None
     assert result(api, url) == "One. It rains.\nTwo. Go:\n  now\n\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", seed_range(12))
 def test_one_correction_by_two_makes_no_other_amount(api: httpx.Client, seed: int) -> None:
     caret, keys = [(5, ",000"), (5, ",50"), (4, "1 "), (4, "1,"), (5, ".50")][seed % 5]
@@ -132,6 +136,7 @@ def test_one_correction_by_two_makes_no_other_amount(api: httpx.Client, seed: in
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", seed_range(24))
 def test_two_groups_of_digits_after_blanks_make_no_other_amount(
     api: httpx.Client, seed: int
@@ -153,6 +158,7 @@ def test_two_groups_of_digits_after_blanks_make_no_other_amount(
     assert {f"pay 5{group} euro" for group in groups} <= offered <= on_the_way
 
 
+@pytest.mark.slow
 def test_a_number_elsewhere_keeps_no_passing_conflict_open(api: httpx.Client) -> None:
     url = create(api, "m.md", "Room 12: hex")
     ann, bob = Page(api, url, 12), Page(api, url, 12)
@@ -163,6 +169,7 @@ def test_a_number_elsewhere_keeps_no_passing_conflict_open(api: httpx.Client) ->
     assert result(api, url) == "Room 12: hello"
 
 
+@pytest.mark.slow
 def test_words_after_a_disputed_number_stay_with_it(api: httpx.Client) -> None:
     url = create(api, "m.json", {"text": "pay 5 euro"})
     ann, bob = Page(api, url, 5, "/text"), Page(api, url, 5, "/text")
@@ -172,6 +179,7 @@ def test_words_after_a_disputed_number_stay_with_it(api: httpx.Client) -> None:
     assert {conflict["ours"], conflict["theirs"]} == {"pay 5 000 net euro", "pay 5 250 gross euro"}
 
 
+@pytest.mark.slow
 def test_a_conflict_about_a_number_names_its_authors_and_can_be_resolved(api: httpx.Client) -> None:
     url = create(api, "m.md", "pay 5 euro\n\nEnd\n")
     ann, bob, cleo = Page(api, url, 5), Page(api, url, 5), Page(api, url, 15)
@@ -186,6 +194,7 @@ def test_a_conflict_about_a_number_names_its_authors_and_can_be_resolved(api: ht
     assert result(api, url) == "pay 5 500 euro\n\nEnd!\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "ann", "bob", "expected"),
     [
@@ -231,6 +240,7 @@ def result_of_both(api: httpx.Client, url: str, first: Any, second: Any) -> Any:
     return result(api, url)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("how", ["typed", "offline", "by a program"])
 @pytest.mark.parametrize(
     ("text", "ann", "bob", "united", "merged"),
@@ -265,6 +275,7 @@ def test_words_are_checked_unless_people_see_each_other_type(
     assert result(api, url) == (united if how == "typed" else merged)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("field", "first", "second", "expected"),
     [
@@ -283,6 +294,7 @@ def test_the_client_of_rc6_types_only_a_few_keys_at_once(
     assert result_of_both(api, url, *edits) in (expected, {field: expected})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("step", [1, -1])
 @pytest.mark.parametrize("key", [splice_at(19, 0, " not"), splice_at(9, 0, " too")])
 def test_a_key_at_a_removed_selection_is_left_to_the_merge(
@@ -294,6 +306,7 @@ def test_a_key_at_a_removed_selection_is_left_to_the_merge(
     assert result_of_both(api, url, *edits) in expected
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("field", ["text", "details"])
 @pytest.mark.parametrize("is_text_tab", [False, True])
 def test_people_type_in_any_string_of_several_words(
@@ -312,6 +325,7 @@ def test_people_type_in_any_string_of_several_words(
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("value", "before", "keys"),
     [
@@ -330,6 +344,7 @@ def test_the_text_of_json_has_values_and_syntax_that_are_never_combined(
     assert result_of_both(api, url, *edits) == "conflict"
 
 
+@pytest.mark.slow
 def test_typing_in_the_text_of_json_stays_in_its_card(api: httpx.Client) -> None:
     rope, tar = {"id": "a", "text": "Buy some rope"}, {"id": "b", "text": "Buy some tar"}
     url = create(api, "c.json", [rope, tar])
@@ -339,6 +354,7 @@ def test_typing_in_the_text_of_json_stays_in_its_card(api: httpx.Client) -> None
     assert result(api, url) == [tar, rope | {"text": "Buy me some rope"}]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "field"), [("c.json", "status"), ("whole.json", "text")])
 def test_other_strings_are_never_combined(api: httpx.Client, name: str, field: str) -> None:
     url = create(api, name, {"card": {field: "new"}})
@@ -368,6 +384,7 @@ def test_the_age_at_which_an_edit_counts_as_offline(
     assert documents.read(b"a.md", "", as_text=False)["value"] == expected
 
 
+@pytest.mark.slow
 def test_a_repeated_request_counts_once(api: httpx.Client) -> None:
     url = create(api, "d.md", "Go")
     ann, bob = Page(api, url, 2), Page(api, url, 2)
@@ -377,6 +394,7 @@ def test_a_repeated_request_counts_once(api: httpx.Client) -> None:
     assert result(api, url) == "Go a b"
 
 
+@pytest.mark.slow
 def test_typing_follows_a_card_that_has_moved(api: httpx.Client) -> None:
     url = create(api, "e.json", [{"id": "a", "text": ""}])
     ann = Page(api, url, 0, "/0/text")
@@ -386,6 +404,7 @@ def test_typing_follows_a_card_that_has_moved(api: httpx.Client) -> None:
     assert result(api, url) == [card, {"id": "a", "text": "hi"}]
 
 
+@pytest.mark.slow
 def test_a_page_catches_up_after_typing_and_another_commit(api: httpx.Client) -> None:
     url = create(api, "f.md", "Go")
     ann, bob = Page(api, url, 2), Page(api, url, 0)
@@ -410,6 +429,7 @@ def test_a_batch_of_typed_edits_is_one_transaction(tmp_path: Path) -> None:
     assert len(swaps) == 1
 
 
+@pytest.mark.slow
 def test_the_commit_of_an_edit_is_a_base_for_another_document(api: httpx.Client) -> None:
     first, second = create(api, "h.md", "Go"), create(api, "i.md", "pay 100 or 200")
     ann, bob = Page(api, first, 2), Page(api, second, 0)
@@ -420,6 +440,7 @@ def test_the_commit_of_an_edit_is_a_base_for_another_document(api: httpx.Client)
     assert result(api, second) == "Do a pay 100 or 300"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "text"),
     [("k.yaml", "a: x\n"), ("k.csv", "a\nxy\n"), ("lines.rst", "a: x\n"), ("strict.rst", "a: x\n")],
@@ -432,6 +453,7 @@ def test_formats_and_declared_rules_still_decide(api: httpx.Client, name: str, t
     assert result(api, url) == "conflict"
 
 
+@pytest.mark.slow
 def test_typing_stays_out_of_a_card_that_has_taken_its_place(api: httpx.Client) -> None:
     url = create(api, "l.json", [{"id": "a", "text": "buy"}])
     ann = Page(api, url, 3, "/0/text")
@@ -440,6 +462,7 @@ def test_typing_stays_out_of_a_card_that_has_taken_its_place(api: httpx.Client) 
     assert result(api, url) != [{"id": "b", "text": "buy tea"}]
 
 
+@pytest.mark.slow
 def test_who_types_on_after_a_conflict_extends_their_side(api: httpx.Client) -> None:
     url = create(api, "o.md", "is 10")
     ann, bob = Page(api, url, 5), Page(api, url, 5)
@@ -485,6 +508,7 @@ def test_the_text_of_a_dropped_commit_reaches_nobody(tmp_path: Path) -> None:
     assert news["ops"] == [splice | {"value": " on"}]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_alone", [True, False])
 def test_what_you_delete_before_it_is_saved_reaches_nobody(
     api: httpx.Client, is_alone: bool

@@ -99,6 +99,7 @@ def test_a_cut_push_resumes_although_both_sides_get_commits(
     assert_whole([there])
 
 
+@pytest.mark.slow
 def test_a_sync_that_reaches_no_server_shares_no_commit(here: Replica, there: Replica) -> None:
     """To find out whether a request is long, we have to write it, which shares its commits."""
     token = new_token(there)

@@ -274,6 +274,7 @@ def test_a_running_watcher_follows_git_to_another_excludes_file(here: Terminal) 
         watcher.wait_for_log("Edit private")
 
 
+@pytest.mark.slow
 def test_only_the_first_write_after_a_quiet_round_is_urgent(here: Terminal) -> None:
     replica = find_replica(os.fspath(here.folder))
     with closing(FileEvents(os.fspath(here.folder))) as events:

@@ -62,6 +62,7 @@ def committed(here: Terminal, path: str) -> str:
     return here.run("show", f"HEAD:{path}", check=False).out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_during_poll", [False, True])
 def test_a_watcher_commits_a_new_folder_with_the_file_that_was_moved_aside(
     behind: Terminal, monkeypatch: pytest.MonkeyPatch, is_during_poll: bool
@@ -86,6 +87,7 @@ def test_a_watcher_commits_a_new_folder_with_the_file_that_was_moved_aside(
     assert not behind.run("diff", "HEAD").out
 
 
+@pytest.mark.slow
 def test_a_file_waits_for_the_new_name_of_the_folder_that_it_replaces(here: Terminal) -> None:
     committer = AutoCommitter()
     shutil.rmtree(here.folder / "old")
@@ -98,6 +100,7 @@ def test_a_file_waits_for_the_new_name_of_the_folder_that_it_replaces(here: Term
     assert (committed(here, "old"), committed(here, "new/list")) == ("a file\n", "milk\n")
 
 
+@pytest.mark.slow
 def test_a_busy_file_in_the_new_folder_delays_only_itself(here: Terminal) -> None:
     committer = AutoCommitter()
     (here.folder / "plan").unlink()
@@ -108,6 +111,7 @@ def test_a_busy_file_in_the_new_folder_delays_only_itself(here: Terminal) -> Non
     assert here.run("status", "--short").out == "?? plan/download\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", [".env", "plan/list"])
 def test_a_new_folder_waits_with_the_deletion_that_it_would_cause(
     here: Terminal, name: str
@@ -125,6 +129,7 @@ def test_a_new_folder_waits_with_the_deletion_that_it_would_cause(
     assert committed(here, ".env") == (PLAN if name == ".env" else "")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", ["plan", "plan/x.txt"])
 def test_a_commit_by_hand_keeps_the_conflicts_of_the_file_that_was_moved_aside(
     behind: Terminal, path: str
@@ -135,6 +140,7 @@ def test_a_commit_by_hand_keeps_the_conflicts_of_the_file_that_was_moved_aside(
     assert ".conflict" not in behind.run("status", "--short").out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "commands",
     [

@@ -68,6 +68,7 @@ def births(ann: Folder) -> None:
 # -- deletions -----------------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "move", ["mv app shop; mkdir shop/.git", "rm -r app; echo TOKEN=1 > shop.kdbx"]
 )
@@ -83,6 +84,7 @@ def test_a_deletion_waits_with_what_may_replace_it(ann: Folder, move: str) -> No
 # -- renames -------------------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("births")
 @pytest.mark.parametrize(
     ("rule", "path"),
@@ -112,6 +114,7 @@ def test_what_a_rule_names_in_full_stays_out_until_you_name_it(
     assert SECRET in ann.run("log", "-p").out
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("births")
 @pytest.mark.parametrize("between", ["pay.tmp", "pay.bak"])
 def test_it_stays_out_after_a_name_that_programs_publish_from(ann: Folder, between: str) -> None:
@@ -120,6 +123,7 @@ def test_it_stays_out_after_a_name_that_programs_publish_from(ann: Folder, betwe
     assert ann.files == {"plan"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["mv", "cp -r"])
 @pytest.mark.parametrize(
     ("rule", "path"),
@@ -141,12 +145,14 @@ def test_a_finished_download_or_export_syncs(
     assert SECRET in ann.run("log", "-p").out
 
 
+@pytest.mark.slow
 def test_a_new_folder_may_get_the_inode_of_an_ignored_one(ann: Folder) -> None:
     ann.ignoring("pay/\n", "pay/may")
     assert ann.then("rm -r pay; mkdir food; echo lentils > food/soup") == ""
     assert ann.files == {"food/soup"}
 
 
+@pytest.mark.slow
 def test_a_file_syncs_once_you_remove_its_rule_and_also_after_a_rename(ann: Folder) -> None:
     ann.ignoring("pay\n*.log\n", "pay")
     assert ann.then("echo '*.log' > .pyvcsignore", "mv pay wages") == ""
@@ -156,6 +162,7 @@ def test_a_file_syncs_once_you_remove_its_rule_and_also_after_a_rename(ann: Fold
 # -- moves ---------------------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("births")
 @pytest.mark.parametrize(
     ("rule", "path", "move"),
@@ -190,6 +197,7 @@ def test_no_move_publishes_an_ignored_file(ann, rule, path, move):
     assert "salar" not in ann.run("log", "-p").out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("move", "path"),
     [("mv own/a b", "b"), ("mv own/a/may list", "list"), ("gzip x.log", "x.log.gz")],
@@ -203,6 +211,7 @@ def test_add_sends_what_was_moved(ann, move, path):
     assert path in ann.run("show", "--name-only").out
 
 
+@pytest.mark.slow
 def test_a_file_waits_while_it_is_being_compressed(ann):
     ann.ignoring("*.sql\n", "dump.sql")
     with (ann.folder / "dump.sql.xz").open("w") as output:
@@ -212,6 +221,7 @@ def test_a_file_waits_while_it_is_being_compressed(ann):
     assert ann.files == set()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("share", ["add", "commit -Am add"])
 @pytest.mark.parametrize("has_polled", [True, False])
 @pytest.mark.parametrize(("rule", "path"), [("*.draft", "post.draft"), ("drafts/", "drafts/post")])
@@ -224,6 +234,7 @@ def test_you_publish_a_draft_by_naming_it_once(ann, rule, path, has_polled, shar
     assert ann.run("cat", "main:blog").out == f"{SECRET}more\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("rule", "path", "action"),
     [
@@ -243,18 +254,21 @@ def test_builds_downloads_and_namesakes_sync(ann, rule, path, action):
     assert ann.files == {"done"}
 
 
+@pytest.mark.slow
 def test_the_name_of_a_moved_file_is_free_again_once_it_is_gone(ann):
     ann.ignoring("own/\n", "own/may")
     assert ann.then("mv own/may new", "rm new", "echo swim > plan", "echo run > new") == ""
     assert ann.files == {"plan", "new"}
 
 
+@pytest.mark.slow
 def test_a_manual_syncs_beside_its_ignored_program(ann):
     ann.ignoring("/tool\n", "tool")
     assert ann.then("echo NAME > tool.1", "echo built > tool; echo USAGE >> tool.1") == ""
     assert ann.run("cat", "main:tool.1").out == "NAME\nUSAGE\n"
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("births")
 def test_a_poll_lists_only_the_ignored_folders_that_have_changed(ann, monkeypatch):
     ann.ignoring("own/\n", "own/a/may", "own/b/may")
@@ -270,6 +284,7 @@ def test_a_poll_lists_only_the_ignored_folders_that_have_changed(ann, monkeypatc
     assert ann.files == set()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("rule", "is_home", "sent"),
     [
@@ -291,6 +306,7 @@ def test_only_the_rest_of_a_home_folder_is_not_followed_in_full(
     assert ann.files == sent
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("births")
 def test_a_rename_since_the_last_poll_of_1_0_0rc6_is_noticed(ann):
     ann.commit("rule", {".pyvcsignore": "pay\n", "pay": SECRET})
@@ -324,6 +340,7 @@ def test_a_copy_stays_out(ann: Folder, command: str, rule: str, path: str) -> No
     assert ann.files == {"plan"}
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("births")
 def test_a_copy_stays_out_after_edits_and_renames_until_you_name_it(ann: Folder) -> None:
     ann.ignoring("pay\n", "pay")
@@ -336,6 +353,7 @@ def test_a_copy_stays_out_after_edits_and_renames_until_you_name_it(ann: Folder)
     assert "again" in ann.run("cat", "main:older").out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("change", ["echo more >> pay", "echo other > new; mv new pay", "rm pay"])
 def test_a_copy_stays_out_although_its_original_changes_at_once(ann: Folder, change: str) -> None:
     ann.ignoring("pay\n")
@@ -344,6 +362,7 @@ def test_a_copy_stays_out_although_its_original_changes_at_once(ann: Folder, cha
     assert ann.files == {"plan"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("change", ["echo hunter3 > token", "rm own/token"])
 def test_a_held_copy_may_still_be_private_after_a_rewrite_or_without_its_original(
     ann: Folder, change: str
@@ -353,12 +372,14 @@ def test_a_held_copy_may_still_be_private_after_a_rewrite_or_without_its_origina
     assert ann.files == {"plan"}
 
 
+@pytest.mark.slow
 def test_a_running_watcher_lets_you_remove_a_rule(ann: Folder) -> None:
     ann.ignoring("pay\n*.draft\n", "pay")
     assert ann.then("true", "echo '*.draft' > .pyvcsignore") == ""
     assert ann.files == {"pay"}
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("births")
 @pytest.mark.parametrize("command", ["mv", "cp -r"])
 @pytest.mark.parametrize("share", ["commit -Am all", "add"])
@@ -372,6 +393,7 @@ def test_a_star_that_stands_for_one_held_folder_warns(
     assert "old/may" in done.err
 
 
+@pytest.mark.slow
 def test_you_share_the_copy_of_a_folder_by_its_name_but_not_by_one_above(ann: Folder) -> None:
     ann.commit("work", {"work/plan": "swim\n"})
     ann.ignoring("pay/\n", "pay/may", "pay/june")
@@ -382,6 +404,7 @@ def test_you_share_the_copy_of_a_folder_by_its_name_but_not_by_one_above(ann: Fo
     assert ann.files == {"work/plan", "work/old/may", "work/old/june"}
 
 
+@pytest.mark.slow
 def test_the_name_of_a_deleted_copy_is_free_again(ann: Folder) -> None:
     ann.ignoring("pay\n", "pay")
     assert ann.then("cp pay new", "rm new; echo swim > plan", "echo run > new") == ""
@@ -395,6 +418,7 @@ def test_the_first_commit_leaves_out_a_copy_too(tmp_path: Path) -> None:
     assert ann.files == {"plan"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("original", "new", "content"),
     [
@@ -419,6 +443,7 @@ def test_equal_content_that_is_not_private_syncs(
     assert ann.files == {new}
 
 
+@pytest.mark.slow
 def test_a_source_syncs_although_a_build_has_copied_it(ann: Folder) -> None:
     ann.ignoring("www/\nlocal.ini\n")
     for source in ("page", "example.ini"):
@@ -428,6 +453,7 @@ def test_a_source_syncs_although_a_build_has_copied_it(ann: Folder) -> None:
     assert ann.files == {"page", "example.ini"}
 
 
+@pytest.mark.slow
 def test_an_unpacked_source_syncs_although_its_result_was_unpacked_first(ann: Folder) -> None:
     ann.ignoring("www/\n")
     for path in ("www/page", "page"):
@@ -437,6 +463,7 @@ def test_an_unpacked_source_syncs_although_its_result_was_unpacked_first(ann: Fo
     assert ann.files == {"page"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("edited", ["backup", "pay/may"])
 def test_a_copy_that_differs_before_any_poll_is_a_new_file(ann: Folder, edited: str) -> None:
     ann.ignoring("pay/\n", "pay/may")
@@ -444,6 +471,7 @@ def test_a_copy_that_differs_before_any_poll_is_a_new_file(ann: Folder, edited: 
     assert ann.files == {"backup"}
 
 
+@pytest.mark.slow
 def test_a_copy_out_of_a_build_folder_syncs(ann: Folder) -> None:
     ann.ignoring("dist/\n", "dist/may")
     ann.then("cp dist/may backup")
@@ -457,6 +485,7 @@ def test_a_copy_from_a_folder_that_a_wildcard_ignores_stays_out(ann: Folder, rul
     assert ann.files == set()
 
 
+@pytest.mark.slow
 def test_a_copy_from_a_git_project_in_an_ignored_folder_stays_out(ann: Folder) -> None:
     ann.ignoring("own/\n", "own/journal/may", "own/journal/.git/HEAD")
     ann.then("cp own/journal/may may")
@@ -479,12 +508,14 @@ def test_an_unreadable_ignored_folder_delays_no_new_file(ann: Folder, closed: st
     assert ann.files == {"plan"}, done
 
 
+@pytest.mark.slow
 def test_you_can_copy_a_file_into_a_list_of_what_syncs(ann: Folder) -> None:
     ann.ignoring("/*\n!/.pyvcsignore\n!/.vimrc\n", "Downloads/vimrc")
     assert ann.then("cp Downloads/vimrc .vimrc") == ""
     assert ann.files == {".vimrc"}
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("births")
 @pytest.mark.parametrize("command", ["cp", "mv"])
 def test_a_secret_stays_out_under_another_name_until_you_name_it(ann: Folder, command: str) -> None:
@@ -495,6 +526,7 @@ def test_a_secret_stays_out_under_another_name_until_you_name_it(ann: Folder, co
     assert ann.files == {"plan", ".pgpass.bak"}
 
 
+@pytest.mark.slow
 def test_a_secret_that_you_have_shared_can_be_renamed(ann: Folder) -> None:
     ann.write("old.kdbx", SECRET)
     assert ann.then("true", "pyvcs commit -Am add old.kdbx", "mv old.kdbx new.kdbx") == ""
@@ -516,6 +548,7 @@ def test_a_commit_by_hand_takes_a_copy_as_git_does(ann: Folder) -> None:
 # -- committed files -----------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("source", [".pyvcsignore", ".pyvcs/exclude"])
 @pytest.mark.parametrize("then", ["true", "cp list backup", ": > {}"])
 def test_an_edit_stays_out_if_you_have_ignored_its_file_since_the_last_commit(
@@ -528,12 +561,14 @@ def test_an_edit_stays_out_if_you_have_ignored_its_file_since_the_last_commit(
     assert ann.files == {"plan"}
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("births")
 def test_such_an_edit_stays_out_after_a_rename(ann: Folder) -> None:
     ann.then("echo list > .pyvcsignore; echo hunter2 >> list", "true", "mv list secrets", "true")
     assert "hunter2" not in ann.run("log", "-p").out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("target", ["dist/new", "site/new"])
 def test_such_an_edit_stays_out_after_pyvcs_mv_until_you_name_it(ann, target):
     ann.commit("build", {"dist/old": "pens\n" * 9, "site/index": "hello\n"})
@@ -545,6 +580,7 @@ def test_such_an_edit_stays_out_after_pyvcs_mv_until_you_name_it(ann, target):
     assert "hunter2" in ann.run("cat", f"main:{target}").out
 
 
+@pytest.mark.slow
 def test_pyvcs_mv_of_an_ignored_file_without_edits_syncs(ann):
     ann.commit("build", {"dist/old": "pens\n"})
     ann.ignoring("dist/\n")
@@ -552,6 +588,7 @@ def test_pyvcs_mv_of_an_ignored_file_without_edits_syncs(ann):
     assert ann.run("cat", "main:dist/new").out == "pens\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "release",
     [
@@ -578,6 +615,7 @@ def test_an_ignore_file_syncs_although_one_of_its_rules_covers_it(ann: Folder) -
 # -- private keys --------------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-16"])
 @pytest.mark.parametrize("offset", [16 * 1024 - 20, 64 * 1024 - 40, 3 << 20])
 def test_a_private_key_at_the_end_of_a_long_file_stays_out(
@@ -598,6 +636,7 @@ def test_a_commit_by_hand_searches_the_first_mebibyte(
     assert ann.files == (set() if stops else {"long"})
 
 
+@pytest.mark.slow
 def test_a_long_file_with_a_key_can_be_renamed_once_you_have_shared_it(ann: Folder) -> None:
     ann.write("long", "." * 100_000 + KEY)
     assert ann.then("pyvcs commit -Am add long", "mv long longer") == ""
@@ -606,6 +645,7 @@ def test_a_long_file_with_a_key_can_be_renamed_once_you_have_shared_it(ann: Fold
     assert ann.files == {"longest"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("before", ["", "my server\n", "." * 200_000], ids=len)
 def test_a_key_that_you_paste_into_a_committed_file_stays_out_until_you_name_it(
     ann: Folder, before: str
@@ -619,6 +659,7 @@ def test_a_key_that_you_paste_into_a_committed_file_stays_out_until_you_name_it(
     assert ann.run("cat", "main:login").out == f"{before}{KEY}more\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("edit", "is_sent"),
     [("cat ../key", False), ("echo list > .pyvcsignore; echo AAAA", False), ("echo AAAA", True)],
@@ -636,6 +677,7 @@ def test_an_edit_that_comes_after_the_poll_meets_the_same_guards(ann, edit, is_s
     assert ann.files == {"plan"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("release", ["echo soup > list", "echo '!/list' >> .pyvcs/exclude"])
 def test_a_file_syncs_again_without_its_key_or_if_you_allow_it(ann: Folder, release: str) -> None:
     ann.write("list", KEY)
@@ -643,6 +685,7 @@ def test_a_file_syncs_again_without_its_key_or_if_you_allow_it(ann: Folder, rele
     assert ann.run("cat", "main:list").out == ann.read("list")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("first", ["a", "ab", "photo.jpg"])
 @pytest.mark.parametrize("size", [10, 200_000])
 def test_a_private_key_in_a_tar_file_stays_out(ann: Folder, first: str, size: int) -> None:
@@ -659,6 +702,7 @@ def test_a_private_key_in_the_der_format_stays_out(ann: Folder) -> None:
     assert ann.files == {"public"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("offset", [0, 64 * 1024 - 20, 2 << 20])
 def test_a_pasted_token_waits_and_to_share_it_shares_no_later_key(ann: Folder, offset: int) -> None:
     ann.write("list", f"{'.' * offset} {made_up_token('ghp_', 36)}\n")
@@ -671,6 +715,7 @@ def test_a_pasted_token_waits_and_to_share_it_shares_no_later_key(ann: Folder, o
 # -- emptied ignore files ------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("wipe", [": >", "echo >"])
 @pytest.mark.parametrize(
     ("source", "rules"),
@@ -699,6 +744,7 @@ def test_an_emptied_ignore_file_waits_even_if_it_covers_nothing_yet(ann: Folder)
     assert ann.run("cat", "main:.pyvcsignore").out == "*.pay\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("source", [".pyvcsignore", ".pyvcs/exclude"])
 @pytest.mark.parametrize("release", ["rm {}", "echo '# pay' > {}"])
 def test_you_can_remove_the_last_rule(ann: Folder, source: str, release: str) -> None:
@@ -707,6 +753,7 @@ def test_you_can_remove_the_last_rule(ann: Folder, source: str, release: str) ->
     assert ann.files == {"pay"}
 
 
+@pytest.mark.slow
 def test_an_empty_ignore_file_that_you_commit_or_that_never_had_rules_is_fine(ann: Folder) -> None:
     ann.ignoring("pay\n", "pay")
     ann.then(": > .pyvcsignore", "pyvcs commit -am 'no rules'")

@@ -48,6 +48,7 @@ def album(tmp_path: Path) -> Album:
     return Album(tmp_path / "album")
 
 
+@pytest.mark.slow
 def test_an_edit_looks_at_no_ignored_file_of_another_folder(album: Album) -> None:
     with counted_calls() as calls:
         album.after("echo two >> note")
@@ -56,6 +57,7 @@ def test_an_edit_looks_at_no_ignored_file_of_another_folder(album: Album) -> Non
         assert calls[function] < PHOTOS, function
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "line",
     [
@@ -76,16 +78,19 @@ def test_a_file_that_scans_have_skipped_waits_under_a_new_name(
     assert len(album.committer.waiting) == 1
 
 
+@pytest.mark.slow
 def test_a_copy_waits_although_no_event_has_reported_the_edit_of_its_original(album: Album) -> None:
     assert album.after("echo retouched >> photos/2027/7.jpg; cp photos/2027/7.jpg seven") == set()
 
 
+@pytest.mark.slow
 def test_files_that_scans_have_skipped_wait_if_a_move_uncovers_them(album: Album) -> None:
     album.after("echo '/photos/*/*.jpg' > .gitignore")
     album.after("echo two >> note")
     assert album.after("mv photos pictures") == set()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rules", [".gitignore", "photos/.pyvcsignore"])
 def test_a_new_rule_applies_to_a_folder_without_events(album: Album, rules: str) -> None:
     assert "photos/2027/7.jpg" in album.after(f"echo '!7.jpg' >> {rules}")
@@ -113,6 +118,7 @@ def test_nothing_leaves_a_very_large_ignored_folder(album: Album) -> None:
     assert len(album.committer.waiting) == 2 * 24
 
 
+@pytest.mark.slow
 def test_an_edit_looks_at_no_file_inside_an_ignored_folder(album: Album) -> None:
     fill_vault(album, folders=2, files=PHOTOS)
     with counted_calls() as calls:
@@ -122,6 +128,7 @@ def test_an_edit_looks_at_no_file_inside_an_ignored_folder(album: Album) -> None
     assert calls["_listing"] == 0
 
 
+@pytest.mark.slow
 def test_a_busy_ignored_folder_rewrites_few_listings(album: Album) -> None:
     def contents() -> set[bytes]:
         return {path.read_bytes() for path in album.here.folder.glob(".pyvcs/ignored-folders/*")}
@@ -132,12 +139,14 @@ def test_a_busy_ignored_folder_rewrites_few_listings(album: Album) -> None:
     assert len(before - contents()) == 1 < len(before)
 
 
+@pytest.mark.slow
 def test_damaged_listings_are_made_anew(album: Album) -> None:
     fill_vault(album, folders=2, files=1)
     album.after("truncate -s 50 .pyvcs/ignored-folders/*")
     assert album.after("mv vault/0/0 diary") == set()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("margin", [0, 20_000])
 def test_ignored_files_of_equal_size_are_read_only_until_they_differ(
     album: Album, monkeypatch: pytest.MonkeyPatch, margin: int

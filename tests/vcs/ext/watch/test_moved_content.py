@@ -295,6 +295,7 @@ def test_a_link_that_comes_after_the_deletion_loses_nothing(pair: Pair) -> None:
     assert has_all_files(desktop)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", ["photos", pytest.param("film.mp4", marks=pytest.mark.slow)])
 def test_the_deletion_goes_on_waiting_without_the_link(pair: Pair, path: str) -> None:
     laptop, desktop = pair

@@ -82,6 +82,7 @@ def test_each_further_file_is_reported_once(ann: Terminal, replica: Replica) -> 
     assert ann.read("../told") == "commit begin held\ncommit begin new: b\ncommit end\n"
 
 
+@pytest.mark.slow
 def test_a_conflict_is_reported_until_it_is_resolved(ann: Terminal) -> None:
     ann.commit("base", {"todo": "milk\n"})
     ann.run("clone", ".", "../bob")

@@ -133,6 +133,7 @@ def test_a_clone_without_a_watcher_lists_only_what_was_private_before_a_rename(p
     assert (mode(laptop, "savings"), mode(laptop, "index.html")) == (0o700, 0o644)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "path", "closed"),
     [
@@ -335,6 +336,7 @@ def test_a_folder_that_a_watcher_fills_is_closed_unless_it_is_meant_for_others(
 # -- whom it must not hurt -----------------------------------------------------------------------
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("umask", [0o077, pytest.param(0o027, marks=pytest.mark.slow)])
 def test_a_umask_that_closes_every_file_does_not_sync(tmp_path: Path, umask: int) -> None:
     os.umask(umask)
@@ -405,6 +407,7 @@ def test_a_chmod_follows_no_symlink(pair: Pair) -> None:
     assert (mode(desktop, "../page.html"), tip(desktop)) == (0o644, tip(laptop))
 
 
+@pytest.mark.slow
 def test_a_repository_without_a_watcher_keeps_the_modes_of_git(tmp_path: Path) -> None:
     ann = Terminal.init(tmp_path / "ann")
     ann.type_line(SECRETS)
@@ -413,6 +416,7 @@ def test_a_repository_without_a_watcher_keeps_the_modes_of_git(tmp_path: Path) -
     assert modes(Terminal(tmp_path / "clone")) == {"bank": 0o755, "key": 0o644, "page.html": 0o644}
 
 
+@pytest.mark.slow
 def test_a_clone_does_not_decode_commits_that_list_no_private_path(tmp_path: Path) -> None:
     ann = Terminal.init(tmp_path / "ann")
     for number in range(20):

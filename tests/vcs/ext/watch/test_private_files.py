@@ -15,6 +15,7 @@ import pytest
 from support.terminals.terminal import Terminal
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 @pytest.mark.parametrize(("mode", "is_told"), [(0o755, True), (0o750, False)])
 @pytest.mark.parametrize("has_commits", [False, True])
@@ -69,6 +70,7 @@ def test_a_closed_folder_gets_a_closed_remote_or_a_note(
     assert first_watch(ann, top / "disk/hub") == (remote, is_told)
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_dotfiles_get_a_closed_remote_but_one_that_you_open_stays_open(top: Path) -> None:
     ann = Terminal(top / "home")
@@ -82,6 +84,7 @@ def test_dotfiles_get_a_closed_remote_but_one_that_you_open_stays_open(top: Path
     assert first_watch(ann, top / "second") == (0o755, True)
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 @pytest.mark.parametrize("arguments", [[], ["origin"], ["../hub"]])
 def test_an_open_remote_that_you_add_yourself_gets_the_note_once(
@@ -99,6 +102,7 @@ def test_an_open_remote_that_you_add_yourself_gets_the_note_once(
     assert (top / "hub").stat().st_mode & 0o777 == 0o700
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 @pytest.mark.parametrize(
     ("setup", "arguments"),
@@ -136,6 +140,7 @@ def dotfiles(tmp_path: Path) -> Terminal:
     return home
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "command", ["watch --once --every=0.01", "status", "add -A", "commit -Am all"]
 )
@@ -149,6 +154,7 @@ def test_the_hint_for_a_withheld_dotfile_names_the_ignore_file_that_works(
     assert ".netrc" not in done.out + done.err
 
 
+@pytest.mark.slow
 def test_the_hint_for_untracking_a_dotfile_names_it_too(dotfiles: Terminal) -> None:
     hint = dotfiles.run("rm", "--cached", ".bashrc", check=False).err
     assert "add the line `/.bashrc` to '.pyvcsignore'" in hint

@@ -61,6 +61,7 @@ def test_nobody_who_has_heard_of_its_removal_calls_a_peer(ann: Terminal, setup: 
     assert calls_retired(ann)
 
 
+@pytest.mark.slow
 def test_the_watcher_says_why_it_skips_origin(ann: Terminal) -> None:
     ann.run("remote", "add", "origin", RETIRED)
     ann.run("peers", "remove", RETIRED)

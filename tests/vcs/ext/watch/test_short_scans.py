@@ -103,6 +103,7 @@ def test_a_short_scan_equals_a_full_one(here: Terminal, *, has_events: bool) -> 
     assert not opened(here, None).store.has(oid_of(encode(b"SECRET")))
 
 
+@pytest.mark.slow
 def test_an_edit_without_an_event_survives_an_arrival(here: Terminal, tmp_path: Path) -> None:
     replica = opened(here, QuietFolders())
     scan(replica)
@@ -112,6 +113,7 @@ def test_an_edit_without_an_event_survives_an_arrival(here: Terminal, tmp_path: 
     assert (here.folder / "keep/0/0").read_text() == "theirs\n1\n2\n3\nours\n"
 
 
+@pytest.mark.slow
 def test_an_edit_rewrites_only_a_part_of_the_stat_cache(here: Terminal) -> None:
     here.run("status")
     recent = here.folder / ".pyvcs/stat-cache-recent"
@@ -122,6 +124,7 @@ def test_an_edit_rewrites_only_a_part_of_the_stat_cache(here: Terminal) -> None:
     assert here.run("status", "--short").out == ""
 
 
+@pytest.mark.slow
 def test_a_long_text_is_searched_for_tokens_only_where_it_has_changed(tmp_path: Path) -> None:
     here = Terminal.init(tmp_path / "here")
     text = "".join(f"{tmp_path} {number}\n" for number in range(20_000))

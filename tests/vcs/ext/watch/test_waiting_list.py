@@ -153,6 +153,7 @@ def test_a_large_import_holds_back_only_its_own_folder(pair: Pair) -> None:
     assert listed(laptop) == {"notes/holiday": SkipReason.LARGE}
 
 
+@pytest.mark.slow
 def test_a_running_watcher_sends_a_renamed_git_project_in_one_commit(pair: Pair) -> None:
     laptop, desktop = pair
     laptop.type_line("mkdir app/.git; echo ref > app/.git/HEAD; mv app shop")
@@ -254,6 +255,7 @@ def test_one_file_of_a_folder_releases_no_other(pair: Pair) -> None:
     assert arrived(pair, "mine/diary") is None
 
 
+@pytest.mark.slow
 def test_the_first_watcher_sends_what_you_have_added_before(tmp_path: Path) -> None:
     ann = Terminal.init(tmp_path / "ann")
     ann.write(".env", "A=1\n")
@@ -263,6 +265,7 @@ def test_the_first_watcher_sends_what_you_have_added_before(tmp_path: Path) -> N
     assert ann.run("cat", "main:.env").out == "A=1\n"
 
 
+@pytest.mark.slow
 def test_a_file_that_keeps_changing_is_sent_as_you_have_added_it(pair: Pair) -> None:
     laptop, _ = pair
     for number in range(MAX_UNSETTLED_POLLS + 1):
@@ -306,6 +309,7 @@ def test_a_file_that_is_emptied_after_the_poll_is_not_committed(
     assert (laptop.committed(path), laptop.committed("new")) == (FILES[path], "1\n")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", [["add"], ["commit", "-m", "a price"]])
 def test_recording_one_value_does_not_release_the_rest_of_its_file(pair: Pair, command) -> None:
     laptop, _ = pair
@@ -320,6 +324,7 @@ def test_recording_one_value_does_not_release_the_rest_of_its_file(pair: Pair, c
     assert listed(laptop) == {"shop.json": SkipReason.SECRET}
 
 
+@pytest.mark.slow
 def test_add_by_pointer_warns_that_the_watcher_commits_the_rest(pair: Pair) -> None:
     laptop, _ = pair
     laptop.commit("a shop", {"shop.json": '{"price": 1, "n": 1}'})
@@ -327,6 +332,7 @@ def test_add_by_pointer_warns_that_the_watcher_commits_the_rest(pair: Pair) -> N
     assert "whether staged or not" in laptop.run("add", "shop.json", "--pointer", "/price").err
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", [["add"], ["commit", "-m", "a price"]])
 def test_recording_one_value_does_not_release_an_edit_that_was_ignored(pair: Pair, command) -> None:
     laptop, _ = pair

@@ -30,6 +30,7 @@ def test_no_commit_takes_the_note_and_it_goes_when_nothing_waits(tmp_path: Path)
     assert not (ann.folder / NOTE).exists()
 
 
+@pytest.mark.slow
 def test_a_single_round_removes_an_outdated_note(tmp_path: Path) -> None:
     ann = Terminal.init(tmp_path / "ann")
     write_note(ann, b"diary.key")

@@ -32,6 +32,7 @@ def about_to_merge(folder: Path) -> Replica:
     return replica
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "edit",
     [
@@ -52,6 +53,7 @@ def test_it_stops_before_anything_changed(tmp_path: Path, edit: Files) -> None:
     assert (files_in(tmp_path), replica.refs) == (before, refs)
 
 
+@pytest.mark.slow
 def test_what_the_merge_does_not_touch_stays_an_edit(tmp_path: Path) -> None:
     replica = about_to_merge(tmp_path)
     write(tmp_path, {"x": "mine\n", "new": "mine\n"})
@@ -61,6 +63,7 @@ def test_what_the_merge_does_not_touch_stays_an_edit(tmp_path: Path) -> None:
     assert found["s"].endswith(b"main\n")
 
 
+@pytest.mark.slow
 def test_a_merge_with_a_message_is_a_commit_of_ones_own(tmp_path: Path) -> None:
     replica = new_repository(tmp_path)
     commit(replica, {"a": "1"})

@@ -31,6 +31,7 @@ def with_resolved_merge(folder: Path, path: str = "menu") -> Terminal:
     return terminal
 
 
+@pytest.mark.slow
 def test_a_finished_merge_names_its_files_also_when_it_is_amended(tmp_path: Path) -> None:
     terminal = with_resolved_merge(tmp_path / "r")
     assert head_of(terminal).resolved_paths == {b"menu"}

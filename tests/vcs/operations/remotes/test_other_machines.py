@@ -143,6 +143,7 @@ def test_a_single_round_is_no_alarm_and_ends_one(machines):
     assert not own_summary(desktop.replica).is_alarm
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_gone", [False, True])
 def test_an_alarm_ends_a_week_after_its_machine_is_gone(machines, is_gone):
     desktop, hub, laptop = machines
@@ -168,6 +169,7 @@ def test_a_withdrawn_alarm_returns_only_from_its_own_machine(machines):
     assert laptop.alarms() == [("desktop", 1, False)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("word", ["desktop", "ada@Desktop.local:notes", "https://desktop:8080/"])
 def test_peers_remove_ends_only_the_warning_of_the_machine_that_it_names(machines, word):
     desktop, hub, laptop = machines
@@ -229,6 +231,7 @@ def test_invalid_summaries_are_ignored(received):
     assert not note_summaries(Replica.in_memory(), received)
 
 
+@pytest.mark.slow
 def test_the_number_of_machines_is_limited(machines):
     hub = machines[1]
     longest = Summary("\U00020000" * 40, MAX_NUMBER, False, MAX_NUMBER)
@@ -241,6 +244,7 @@ def test_the_number_of_machines_is_limited(machines):
     assert len(everything) <= MAX_SUMMARY_BYTES
 
 
+@pytest.mark.slow
 def test_status_and_peers_name_the_machine_until_a_peer_is_removed(machines):
     desktop, _, laptop = machines
     here = laptop.terminal
@@ -264,6 +268,7 @@ def test_status_and_peers_name_the_machine_until_a_peer_is_removed(machines):
     assert json.loads(here.run("status", "--json").out)["machines"] == []
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_the_hook_hears_of_each_stop_while_another_machine_holds_a_file(machines):
     desktop, hub, laptop = machines

@@ -136,6 +136,7 @@ def test_a_parsed_path_works_once_its_drive_is_connected(tmp_path: Path) -> None
     assert sync(here, stick).pushed.commits == 1
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_a_path_object_with_a_colon_is_local(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
@@ -164,6 +165,7 @@ def test_a_plain_folder_never_stands_in_for_a_host(
     assert sync(here, "./attic:notes").pushed.commits == 1
 
 
+@pytest.mark.slow
 def test_the_hints_about_a_global_remote_work(tmp_path: Path) -> None:
     ann = Terminal.init(tmp_path / "ann")
     ann.commit("soup", {"soup": "leek\n"})

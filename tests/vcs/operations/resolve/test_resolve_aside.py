@@ -4,11 +4,14 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
+
 from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.operations.resolve.in_worktree import resolve
 from support.people import Files, merged_branches
 
 
+@pytest.mark.slow
 def test_resolving_a_file_leaves_the_conflict_in_the_one_that_made_room(tmp_path: Path) -> None:
     aside = "plan (aside 3f2a9c1e00).txt"
     versions: list[Files] = [

@@ -32,6 +32,7 @@ def shop(tmp_path: Path) -> Repository:
     return shop
 
 
+@pytest.mark.slow
 def test_a_range_has_a_merged_save_once(shop: Repository) -> None:
     cherry_pick(replica_of(shop), "main..work")
     assert shop.read_json("order.json") == {"paid": 60}
@@ -58,6 +59,7 @@ def test_a_retry_is_safe_after_a_rewrite(shop: Repository, rewrite: str) -> None
     assert len(list(shop.log("order.json"))) == 3
 
 
+@pytest.mark.slow
 def test_a_retry_is_safe_after_a_rebase_has_straightened_its_merge(shop: Repository) -> None:
     shop.merge(shop.lookup("work~1"))
     shop.save({"news": b""}, "news")
@@ -68,6 +70,7 @@ def test_a_retry_is_safe_after_a_rebase_has_straightened_its_merge(shop: Reposit
     assert (retry.is_retry, shop.read_json("order.json")) == (True, {"paid": 60})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("squash", ["merge --squash work", "reset --soft main"])
 def test_a_retry_is_safe_after_a_squash_by_hand(
     shop: Repository, tmp_path: Path, squash: str
@@ -85,6 +88,7 @@ def test_a_retry_is_safe_after_a_squash_by_hand(
     assert shop.read_json("order.json") == {"paid": 60}
 
 
+@pytest.mark.slow
 def test_a_squash_that_you_give_up_has_saved_no_request(shop: Repository, tmp_path: Path) -> None:
     terminal, start = Terminal(tmp_path), shop.lookup()
     terminal.run("merge", "--squash", "work")

@@ -42,6 +42,7 @@ def rebased(ann: Terminal, *arguments: str) -> list[str]:
     return ann.run("log", "--format=%s").out.split()[::-1]
 
 
+@pytest.mark.slow
 def test_an_amended_commit_is_not_replayed(ann: Terminal) -> None:
     run(ann, "rm dump.sql", "commit --amend --no-edit", "switch upper")
     assert "login: you have rewritten it" in ann.run("rebase", "lower").err

@@ -46,6 +46,7 @@ def tip_of(replica: Replica) -> Oid:
     return latest
 
 
+@pytest.mark.slow
 def test_the_branch_has_one_head_that_holds_the_work_of_both(server: Replica) -> None:
     assert heads(server) == (tip_of(server),)
     assert [read_file(server, "main", name) for name in "abc"] == [b"1", b"2", b"3"]
@@ -53,6 +54,7 @@ def test_the_branch_has_one_head_that_holds_the_work_of_both(server: Replica) ->
     assert check(server).is_clean
 
 
+@pytest.mark.slow
 def test_fsck_finds_a_server_merge_that_is_not_the_merge_of_its_parents(server: Replica) -> None:
     honest = server.store.commit(tip_of(server))
     forged = publish_object(
@@ -66,6 +68,7 @@ def test_fsck_finds_a_server_merge_that_is_not_the_merge_of_its_parents(server: 
     )
 
 
+@pytest.mark.slow
 def test_log_marks_it_and_ranges_and_amend_leave_it_alone(server: Replica) -> None:
     merge_heads(server)
     with pytest.raises(Refused, match="is an automatic merge"):

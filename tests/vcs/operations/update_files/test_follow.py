@@ -42,6 +42,7 @@ def two(folder: Path, files: dict[str, str | bytes | None]) -> tuple[Replica, Re
     return here, there
 
 
+@pytest.mark.slow
 def test_edits_elsewhere_in_the_file_stay_edits_on_top_of_what_came(tmp_path: Path) -> None:
     here, there = two(tmp_path, {"a": LINES, "d.json": '{\n  "x": 1,\n  "y": 1\n}\n', "b": "b"})
     tip = commit(
@@ -106,6 +107,7 @@ def test_an_edit_that_conflicts_gets_a_conflict_file(
     assert not conflicts_in_commit(here, commit(here, {}))
 
 
+@pytest.mark.slow
 def test_an_ignored_file_in_the_way_keeps_everything_as_it_was(tmp_path: Path) -> None:
     here, there = two(tmp_path, {"a": "0\n"})
     commit(there, {"a": "theirs\n", "local": "theirs\n"})
@@ -160,6 +162,7 @@ def test_an_executable_bit_and_an_edit_meet(tmp_path: Path) -> None:
     assert (tmp_path / "here" / "a").read_text() == LINES + "eight\n"
 
 
+@pytest.mark.slow
 def test_the_terminal_says_what_happened_and_what_to_run(tmp_path: Path) -> None:
     two(tmp_path, {"a": LINES})
     ada, bob = Terminal(tmp_path / "here"), Terminal(tmp_path / "there")
@@ -212,6 +215,7 @@ def test_nothing_that_was_not_committed_is_ever_lost(
     assert left <= edited | {path.decode() for path in report.update.merged_edits}
 
 
+@pytest.mark.slow
 def test_a_crash_while_edits_are_carried_can_be_gone_on_from(tmp_path: Path) -> None:
     """The working tree with any part of the files already changed, and the refs of before."""
     rng = random.Random(1)
@@ -236,6 +240,7 @@ def test_a_crash_while_edits_are_carried_can_be_gone_on_from(tmp_path: Path) -> 
         )
 
 
+@pytest.mark.slow
 def test_a_file_saved_while_a_sync_writes_is_merged_too(tmp_path: Path) -> None:
     here, there = two(tmp_path, {"a": LINES, "b": "b"})
     commit(there, {"a": LINES.replace("one", "ONE"), "b": "B"})

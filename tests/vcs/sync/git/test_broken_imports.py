@@ -103,6 +103,7 @@ def test_a_git_that_is_killed_is_told_and_what_came_is_kept(
     check_it_goes_on(replica, git, 7, whole)
 
 
+@pytest.mark.slow
 def test_a_git_that_is_killed_within_a_file_gives_no_half_of_it(tmp_path: Path) -> None:
     git = GitHistory(tmp_path / "git")
     git.commit({"big": os.urandom(3_000_000)})

@@ -104,6 +104,7 @@ def test_git_gets_conflict_files_like_any_other(tmp_path: Path) -> None:
     assert tip(ada) == tip(eve)
 
 
+@pytest.mark.slow
 def test_every_replica_exports_the_same(tmp_path: Path) -> None:
     ada, bob = in_conflict(tmp_path)
     sync(bob, ada)

@@ -19,6 +19,7 @@ def project(folder: Path, content: bytes = b"1\n") -> GitHistory:
     return git
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("suffix", ["", ".git"])
 @pytest.mark.parametrize("url", ["https://example.invalid/app", "git@example.invalid:app"])
 def test_no_folder_stands_in_for_a_url(tmp_path: Path, url: str, suffix: str) -> None:
@@ -35,6 +36,7 @@ def object_file(git: GitHistory, name: str) -> Path:
     return git.folder / ".git" / "objects" / sha[:2] / sha[2:]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("url", [".", "ssh://host/app"])
 @pytest.mark.parametrize(
     "setting",
@@ -54,6 +56,7 @@ def test_an_import_runs_no_fetch_command_of_a_folder(
     assert refused.code
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("parent", [b":f", b"\xff"])
 def test_an_import_asks_git_only_for_hashes(tmp_path: Path, parent: bytes) -> None:
     git = project(tmp_path / "git")
@@ -64,6 +67,7 @@ def test_an_import_asks_git_only_for_hashes(tmp_path: Path, parent: bytes) -> No
     assert len(Terminal(tmp_path).run("-C", "new", "log", "--oneline").out.splitlines()) == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("content", [b"evil", b""])
 def test_an_object_under_another_hash_is_not_imported(tmp_path: Path, content: bytes) -> None:
     git = project(tmp_path / "git")

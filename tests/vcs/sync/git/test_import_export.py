@@ -129,6 +129,7 @@ def test_a_renamed_file_is_not_mentioned_if_only_old_commits_have_it(tmp_path: P
     assert read_file(replica, "v1", "git-1-readme") == b"hello\n"
 
 
+@pytest.mark.slow
 def test_the_log_of_an_imported_history_has_the_order_of_git(tmp_path: Path) -> None:
     git = GitHistory(tmp_path / "git")
     tree = git.put("tree", b"")
@@ -246,6 +247,7 @@ def test_a_tag_that_was_made_here_comes_back_as_itself(tmp_path: Path) -> None:
     assert {name: ref.oids for name, ref in ada.refs.tags.items()} == tags
 
 
+@pytest.mark.slow
 def test_the_resolved_paths_of_a_merge_come_back(tmp_path: Path) -> None:
     ada, eve = new(tmp_path / "ada"), new(tmp_path / "eve")
     parents = tuple(commit_changes(ada, name, {name: b"1"}, author=ADA) for name in "ab")
@@ -258,6 +260,7 @@ def test_the_resolved_paths_of_a_merge_come_back(tmp_path: Path) -> None:
     assert tip(eve, "merged") == merge
 
 
+@pytest.mark.slow
 def test_what_an_earlier_version_signed_keeps_its_id(tmp_path: Path) -> None:
     ada, eve = new(tmp_path / "ada"), new(tmp_path / "eve")
     replica = ada
@@ -312,6 +315,7 @@ def test_a_large_file_goes_through_whole(tmp_path: Path) -> None:
     assert refs_of(exported_to_git(replica, tmp_path / "back")) == git.refs()
 
 
+@pytest.mark.slow
 def test_a_history_that_only_an_annotated_tag_reaches_is_known_again(tmp_path: Path) -> None:
     git = GitHistory(tmp_path / "git")
     git.commit({"a": b"1\n"})
@@ -348,6 +352,7 @@ def test_a_canonical_merge_says_in_git_whose_changes_it_merges(tmp_path: Path) -
     assert eve.refs.tips == ada.refs.tips
 
 
+@pytest.mark.slow
 def test_an_invalid_header_does_not_stop_an_import(tmp_path: Path) -> None:
     git = GitHistory(tmp_path / "git")
     git.commit({"a": b"1\n"})

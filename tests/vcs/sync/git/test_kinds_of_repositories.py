@@ -67,6 +67,7 @@ def test_a_git_url_is_recognized_without_a_network(url: str) -> None:
     assert isinstance(parse_remote(url), Git)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("line", ["-C d status", "status"])
 def test_the_hint_in_a_working_tree_of_git_works(tmp_path: Path, line: str) -> None:
     person = person_in(server_in(tmp_path / "my projects").folder)

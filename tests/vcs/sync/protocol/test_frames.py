@@ -17,6 +17,7 @@ BODIES = st.binary(max_size=40) | st.builds(
 )
 
 
+@pytest.mark.slow
 @given(st.lists(st.tuples(st.integers(1, 20), BODIES, st.booleans())), st.integers(1, 5000))
 def test_what_went_in_comes_out(messages: list[tuple[int, bytes, bool]], step: int) -> None:
     stream = b"".join(frame(code, body, compress=compress) for code, body, compress in messages)

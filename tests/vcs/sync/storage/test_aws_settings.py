@@ -40,6 +40,7 @@ def aws(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path / ".aws"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("service", SERVICES)
 def test_the_endpoint_in_an_address_comes_before_the_variables(
     service: str, monkeypatch: pytest.MonkeyPatch
@@ -115,6 +116,7 @@ def test_without_any_keys_the_error_says_so(monkeypatch: pytest.MonkeyPatch) -> 
         BucketStorage(bucket.address(), RetryPolicy(retries=0)).list("")
 
 
+@pytest.mark.slow
 def test_an_open_repository_takes_up_renewed_keys(aws: Path) -> None:
     bucket = moto_bucket()
     (aws / "credentials").write_text(keys_text("morning"))

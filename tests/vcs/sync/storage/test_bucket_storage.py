@@ -222,6 +222,7 @@ def test_refuses_endpoints_that_are_no_service(
         BucketStorage("s3://other/c")
 
 
+@pytest.mark.slow
 def test_silence_fails_all_requests_except_a_large_upload(bucket: MotoBucket) -> None:
     address = bucket.address()
     policy = RetryPolicy(retries=0, idle_seconds=0.2, pause_seconds=3600)
@@ -257,6 +258,7 @@ def test_requests_that_fail_at_once_do_not_extend_the_pause() -> None:
         pass
 
 
+@pytest.mark.slow
 def test_neighbours_share_a_client_but_no_files(bucket: MotoBucket) -> None:
     prefix = os.urandom(8).hex()
     clients = _client.cache_info().misses
@@ -270,6 +272,7 @@ def test_neighbours_share_a_client_but_no_files(bucket: MotoBucket) -> None:
     assert [*adam.list(""), *adam.list("segments")] == ["format", "segments/1"]
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 @pytest.mark.filterwarnings("ignore:This process:DeprecationWarning")
 @pytest.mark.parametrize("service", SERVICES)

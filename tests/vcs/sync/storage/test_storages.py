@@ -86,6 +86,7 @@ def test_no_name_leads_outside(storage: Storage, name: str) -> None:
             call()
 
 
+@pytest.mark.slow
 def test_threads_see_whole_files_or_none(storage: Storage) -> None:
     content = os.urandom(100_000)
 
@@ -105,6 +106,7 @@ def test_a_listing_says_when_a_file_was_written(storage: Storage) -> None:
     assert before - 2 <= storage.list("packs")["packs/1"].modified <= time.time() + 2
 
 
+@pytest.mark.slow
 def test_delete_goes_on_after_a_missing_file(storage: Storage) -> None:
     names = [*(f"packs/{number}" for number in range(12)), "segments/1"]
     for name in [*names, "packs/stays"]:

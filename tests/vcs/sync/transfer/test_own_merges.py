@@ -109,6 +109,7 @@ def test_you_do_not_become_the_author_of_a_merge_of_other_people(team: list[Term
     assert has_automatic_tip(reader)
 
 
+@pytest.mark.slow
 def test_a_commit_that_only_a_backup_has_still_gets_your_merge(team: list[Terminal]) -> None:
     _, bob, _ = team
     bob.run("init", "--bare", "../backup")

@@ -32,6 +32,7 @@ def here(tmp_path: Path) -> Terminal:
     return here
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("before", "committed", "after"),
     [(0o600, 0o644, 0o600), (0o666, 0o644, 0o666), (0o400, 0o644, 0o400), (0o640, 0o755, 0o750)],
@@ -50,6 +51,7 @@ def test_a_replaced_file_keeps_its_permissions(
     assert S_IMODE(diary.stat().st_mode) == before
 
 
+@pytest.mark.slow
 def test_a_renamed_file_and_its_folder_stay_private(here: Terminal) -> None:
     here.run("mv", "own/diary", "own/journal")
     here.run("commit", "-A", "-m", "rename")
@@ -61,6 +63,7 @@ def test_a_renamed_file_and_its_folder_stay_private(here: Terminal) -> None:
     assert S_IMODE((folder / "diary").stat().st_mode) == 0o600
 
 
+@pytest.mark.slow
 def test_filling_an_empty_private_file_closes_no_new_empty_file(here: Terminal) -> None:
     here.commit("placeholder", {"acme.json": ""})
     here.run("switch", "-c", "filled")
@@ -335,6 +338,7 @@ def test_a_group_can_still_read_the_files_of_its_renamed_folder(
     assert modes(here, "www www/page") == "750 644"
 
 
+@pytest.mark.slow
 def test_a_switch_looks_at_a_folder_once_and_not_for_each_of_its_files(here: Terminal) -> None:
     here.commit("many", {f"a/b/{number}": f"{number}\n" for number in range(100)})
     with counted_calls() as leaving:

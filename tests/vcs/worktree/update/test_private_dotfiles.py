@@ -48,6 +48,7 @@ def modes(terminal: Terminal, *names: str) -> list[int]:
     return [S_IMODE((terminal.folder / name).stat().st_mode) for name in names]
 
 
+@pytest.mark.slow
 def test_only_dotfiles_arrive_private(home: Terminal) -> None:
     assert modes(home, ".mailrc", ".ssh", ".ssh/config") == [0o600, 0o700, 0o600]
     assert modes(home, ".local/run", "www", "www/.htaccess") == [0o700, 0o755, 0o644]
@@ -167,11 +168,13 @@ def test_a_filter_opens_no_dot_path(home: Terminal) -> None:
     assert "sesame" not in home.read(".mailrc")
 
 
+@pytest.mark.slow
 def test_a_merged_file_is_never_open_before_it_replaces_a_private_one(home: Terminal) -> None:
     assert run_and_spy(home, "merge-file -o .mailrc .mailrc .mailrc .ssh/config") == set()
     assert home.read(".mailrc") == "b\n"
 
 
+@pytest.mark.slow
 def test_a_dotfile_that_you_open_stays_open(source: Terminal, home: Terminal) -> None:
     (home.folder / ".mailrc").chmod(0o644)
     source.commit("edit", {".mailrc": "new\n"})
@@ -179,6 +182,7 @@ def test_a_dotfile_that_you_open_stays_open(source: Terminal, home: Terminal) ->
     assert (home.read(".mailrc"), modes(home, ".mailrc")) == ("new\n", [0o644])
 
 
+@pytest.mark.slow
 def test_a_file_that_becomes_a_dotfile_is_private(source: Terminal, home: Terminal) -> None:
     source.run("mv", "www/.htaccess", ".login")
     source.run("commit", "-m", "rename")
@@ -186,6 +190,7 @@ def test_a_file_that_becomes_a_dotfile_is_private(source: Terminal, home: Termin
     assert modes(home, ".login") == [0o600]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("folder", [".", ".cache/build"])
 def test_other_working_trees_are_as_usual(source: Terminal, tmp_path: Path, folder: str) -> None:
     """A closed folder may be copied into an image, and one above your home may be `/`."""
@@ -196,6 +201,7 @@ def test_other_working_trees_are_as_usual(source: Terminal, tmp_path: Path, fold
     assert modes(there, ".mailrc", ".ssh") == [0o644, 0o755]
 
 
+@pytest.mark.slow
 def test_the_home_of_a_group_is_as_usual(source: Terminal, home: Terminal) -> None:
     home.folder.chmod(0o2770)
     source.commit("new", {".new": "1\n"})

@@ -100,6 +100,7 @@ def test_repeated_folders_do_not_fail_a_commit_of_rules(
     assert "the rules were not checked" in caplog.text
 
 
+@pytest.mark.slow
 def test_repeated_folders_in_a_merge_do_not_fail_the_search_for_lock_files(tmp_path: Path) -> None:
     with new_repository(tmp_path / "ada") as ada:
         sides = (commit(ada, {"a": "1"}), commit(ada, {"a": "2"}))
@@ -159,6 +160,7 @@ def test_endless_folders_stop_nobody(tmp_path: Path) -> None:
     assert files_in(tmp_path / "ada") == {"a": b"1", "c": b"edited"}
 
 
+@pytest.mark.slow
 def test_billions_of_files_are_neither_listed_nor_archived(tmp_path: Path) -> None:
     ada, _ = two(tmp_path)
     with_repeated_folder(ada, width=7, depth=12)
@@ -209,6 +211,7 @@ def test_commands_end_despite_billions_of_folders(
     assert status(bob).unavailable
 
 
+@pytest.mark.slow
 def test_a_merge_within_billions_of_folders_is_refused(tmp_path: Path, few_files: None) -> None:
     ada, bob = two(tmp_path)
     with_repeated_folder(ada, width=10, depth=10)

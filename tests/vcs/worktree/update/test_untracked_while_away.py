@@ -31,6 +31,7 @@ def away_during(ann, commands, receive="sync"):
     return ben
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("receive", ["sync", "pull"])
 @pytest.mark.parametrize(
     "commands",
@@ -51,6 +52,7 @@ def test_the_copy_stays_and_is_not_committed_again(ann, commands, receive):
     assert "local.json" not in ben.run("ls-files").out
 
 
+@pytest.mark.slow
 def test_an_edited_copy_stays_too(ann):
     ann.write("../ben/app/local.json", "mine\n")
     ann.write("app/.gitignore", "/local.json\n")
@@ -59,6 +61,7 @@ def test_an_edited_copy_stays_too(ann):
     assert ben.read("web/main.py") == "code\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "commands",
     [
@@ -73,6 +76,7 @@ def test_a_file_that_was_really_moved_or_deleted_goes(ann, commands):
     assert not (away_during(ann, commands).folder / LOCAL).exists()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("limit", "stays"), [(2, True), (1, False)])
 def test_a_switch_looks_at_the_newest_commits(ann, monkeypatch, limit, stays):
     monkeypatch.setattr(plan_update, "MAX_FOLLOWED_COMMITS", limit)

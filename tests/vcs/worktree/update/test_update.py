@@ -167,6 +167,7 @@ def test_what_a_failed_update_puts_back_keeps_its_permissions(
     assert S_IMODE((here / "d/b").stat().st_mode) == 0o600
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_a_failed_move_names_the_file_and_puts_back_ignored_files_too(
     repository: Replica, tmp_path: Path
@@ -180,6 +181,7 @@ def test_a_failed_move_names_the_file_and_puts_back_ignored_files_too(
     assert failure.value.filename == os.fsencode(here / "locked/e")
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_the_next_command_restores_the_files_of_a_killed_one_but_not_later_edits(
     repository: Replica, tmp_path: Path
@@ -198,6 +200,7 @@ def test_the_next_command_restores_the_files_of_a_killed_one_but_not_later_edits
     assert repository.store.blob(old[1]) == b"an edit"
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 @pytest.mark.parametrize("protected", ["d", "d/b"])
 def test_an_unwritable_file_of_a_killed_command_blocks_no_command(
@@ -217,6 +220,7 @@ def test_an_unwritable_file_of_a_killed_command_blocks_no_command(
     assert files_in(here) == before
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_a_file_that_a_killed_command_moved_stays_if_it_cannot_go_back(
     repository: Replica, tmp_path: Path
@@ -228,6 +232,7 @@ def test_a_file_that_a_killed_command_moved_stays_if_it_cannot_go_back(
     assert (tmp_path / "here/moved").read_text() == "two"
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 @pytest.mark.parametrize("rules", [{"d/.pyvcsignore": "own\n"}, {".pyvcsignore": "/d/own\n"}])
 def test_the_ignored_files_of_a_killed_move_are_neither_lost_nor_committed(
@@ -242,6 +247,7 @@ def test_the_ignored_files_of_a_killed_move_are_neither_lost_nor_committed(
     assert (here / "d/own").read_text() == "password"
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_equal_files_of_a_killed_move_get_their_own_permissions_back(
     repository: Replica, tmp_path: Path
@@ -256,6 +262,7 @@ def test_equal_files_of_a_killed_move_get_their_own_permissions_back(
     assert S_IMODE((here / "d/c").stat().st_mode) == 0o644
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="only Linux tells that a file is open")
 def test_a_file_of_a_killed_command_is_not_taken_from_the_program_that_writes_it(
     repository: Replica, tmp_path: Path
@@ -271,6 +278,7 @@ def differing(replica: Replica) -> list[FileDiff]:
     return list(diff_worktree(replica, replica.refs.position.commit))
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 @pytest.mark.parametrize("look", [status, differing, open_conflicts])
 def test_who_compares_files_sees_none_of_a_killed_command(
@@ -282,6 +290,7 @@ def test_who_compares_files_sees_none_of_a_killed_command(
     assert files_in(tmp_path / "here") == before
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_a_later_edit_is_merged_with_the_file_that_a_killed_command_replaced(
     repository: Replica, tmp_path: Path
@@ -296,6 +305,7 @@ def test_a_later_edit_is_merged_with_the_file_that_a_killed_command_replaced(
     assert (tmp_path / "here/z").read_text() == "four"
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_what_took_the_place_of_a_removed_file_blocks_no_command(
     repository: Replica, tmp_path: Path
@@ -309,6 +319,7 @@ def test_what_took_the_place_of_a_removed_file_blocks_no_command(
     assert interrupted.files_before().keys() == {b"a", b"d/b", b"d/c"}
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_a_lost_edit_blocks_no_command(repository: Replica, tmp_path: Path) -> None:
     packs = set((tmp_path / "here/.pyvcs/objects").iterdir())
@@ -323,6 +334,7 @@ def test_a_lost_edit_blocks_no_command(repository: Replica, tmp_path: Path) -> N
     assert files_in(tmp_path / "here") == {"d/b": b"a later edit", "d/c": b"three", "z": b"four"}
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_damage_is_repaired_before_the_files_of_a_killed_command(
     repository: Replica, tmp_path: Path
@@ -341,6 +353,7 @@ def test_damage_is_repaired_before_the_files_of_a_killed_command(
     assert files_in(tmp_path / "here") == before
 
 
+@pytest.mark.slow
 def test_a_conflict_stays_open_if_its_file_is_saved_while_it_is_resolved(
     repository: Replica, tmp_path: Path
 ) -> None:
@@ -372,6 +385,7 @@ def test_a_folder_with_files_is_not_replaced(repository: Replica, tmp_path: Path
     assert (tmp_path / "here/new").read_text() == "new"
 
 
+@pytest.mark.slow
 def test_an_uncommitted_edit_merges_by_the_rules_of_the_repository(tmp_path: Path) -> None:
     rules = 'version = 1\n[[file]]\npath = "*.json"\n'
     rules += '[[file.place]]\npointer = "/n"\nmerge = "counter"\n'
@@ -384,6 +398,7 @@ def test_an_uncommitted_edit_merges_by_the_rules_of_the_repository(tmp_path: Pat
     assert files_in(tmp_path / "here")["a.json"] == b'{"n": 12, "x": 1}'
 
 
+@pytest.mark.slow
 def test_a_checkout_does_not_keep_the_store_of_a_closed_repository(tmp_path: Path) -> None:
     replica = new_repository(tmp_path / "here")
     first = commit(replica, {"a": "one"})

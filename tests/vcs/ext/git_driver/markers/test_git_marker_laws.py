@@ -206,6 +206,7 @@ NOTEBOOKS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("case", NOTEBOOKS)
 def test_the_markers_of_a_notebook_are_in_its_cells(case: str) -> None:
     versions, expected = NOTEBOOKS[case]

@@ -22,6 +22,7 @@ def receive_typing(laptop: Machine, desktop: Machine) -> None:
     laptop.run("sync")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("syncs", [1, 2])
 def test_a_sync_does_not_delay_a_saved_edit(tmp_path: Path, syncs: int) -> None:
     with two_machines(tmp_path, {"plan.md": TEXT}) as (laptop, desktop):
@@ -33,6 +34,7 @@ def test_a_sync_does_not_delay_a_saved_edit(tmp_path: Path, syncs: int) -> None:
         assert laptop.committed("plan.md") == f"Ann: done\n\n\n\nBob:{'b' * syncs}\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("syncs_before", [0, 1, 2])
 def test_a_file_that_is_still_written_waits_despite_syncs(
     tmp_path: Path, syncs_before: int

@@ -120,6 +120,7 @@ def test_a_commit_by_hand_names_the_conflict_of_an_ignore_file(ann: Terminal, co
     assert ann.run("cat", "main:notes/tax.pdf", check=False).code
 
 
+@pytest.mark.slow
 def test_a_running_watcher_waits_until_the_file_is_repaired(ann: Terminal) -> None:
     committer = AutoCommitter()
 
@@ -167,6 +168,7 @@ def test_a_machine_that_receives_a_link_says_so(ann: Terminal) -> None:
     assert "share it" not in said
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_a_commit_by_hand_warns_of_a_link(ann: Terminal) -> None:
     ann.write("notes/.gitignore", RULES)

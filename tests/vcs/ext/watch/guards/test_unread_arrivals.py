@@ -362,6 +362,7 @@ def test_such_an_early_save_is_noticed_among_many_other_files(
     assert "passports" in shown_conflicts(desktop)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("reloads", [False, True])
 @pytest.mark.parametrize("save", [Machine.write, by_rename])
 def test_a_read_counts_even_while_the_watcher_compares_what_has_arrived(
@@ -549,6 +550,7 @@ def test_large_updates_leave_the_watcher_descriptors_for_its_other_work(tmp_path
     assert shown == "300 2000\n"
 
 
+@pytest.mark.slow
 def test_an_unread_file_has_no_second_name_that_would_stop_gzip(pair: Pair) -> None:
     _, desktop = pair
     arrive(pair)
@@ -587,6 +589,7 @@ def test_the_watcher_changes_no_stat_while_a_command_compares_them(pair: Pair) -
     assert not links(desktop)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("save", [Machine.write, pytest.param(by_rename, marks=pytest.mark.slow)])
 def test_you_can_delete_a_line_that_you_have_seen(pair: Pair, save: Save) -> None:
     _, desktop = pair

@@ -54,6 +54,7 @@ def machine(name: str, files: dict[str, str], address: str = "stick") -> Replica
     return replica
 
 
+@pytest.mark.slow
 def test_a_first_machine_needs_no_settings_and_commits_no_litter() -> None:
     litter = (".DS_Store", ".n.md.swp", "~$Letter.docx", ".~lock.a.odt#", "#n.md#", "n.md~")
     first = machine("a", dict.fromkeys(("n.md", "Cargo.lock", *litter), ""))
@@ -62,11 +63,13 @@ def test_a_first_machine_needs_no_settings_and_commits_no_litter() -> None:
     assert prepare_watch("a", parse_remote("./stick/")).notes == ()
 
 
+@pytest.mark.slow
 def test_a_name_that_you_set_later_wins_over_the_made_up_one() -> None:
     machine("a", {"n.md": "1"}).config.set("user.name", "Kim", "user")
     assert str(read_commit(machine("a", {"n.md": "2"})).author).startswith("Kim <")
 
 
+@pytest.mark.slow
 def test_obsidian_shares_its_settings_but_not_its_open_tabs() -> None:
     tabs, settings = "vault/.obsidian/workspace.json", "vault/.obsidian/app.json"
     for name in "ab":
@@ -194,6 +197,7 @@ def test_a_start_at_login_creates_nothing_where_a_drive_is_not_mounted() -> None
     assert list(Path("mount point").iterdir()) == []
 
 
+@pytest.mark.slow
 def test_a_folder_that_another_watcher_has_begun_to_create_is_used() -> None:
     Path("stick").mkdir()
     Path("stick/.~pyvcs-0123456789abcdef.tmp").touch()
@@ -233,6 +237,7 @@ def test_the_global_ignore_file_of_git_is_named_if_it_hides_something() -> None:
     assert "ignore: receipts.zip" in note
 
 
+@pytest.mark.slow
 def test_a_subfolder_needs_its_own_repository_for_a_new_address() -> None:
     machine("a", {"diary": "private\n"})
     Path("a/recipes").mkdir()
@@ -264,6 +269,7 @@ def test_one_namesake_does_not_make_two_folders_the_same(namesake: str, others: 
         machine("diary", {namesake: "", **{f"day{number}": "" for number in range(others)}})
 
 
+@pytest.mark.slow
 def test_the_settings_of_an_editor_do_not_make_two_folders_the_same() -> None:
     machine("team", {"plan.md": "", ".editorconfig": ""})
     with pytest.raises(Refused, match="no file in common"):
