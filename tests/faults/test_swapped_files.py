@@ -24,7 +24,7 @@ ALL = [(kind, command) for kind, commands in COMMANDS_BY_KIND.items() for comman
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("kind", "command"), ALL)
-@sample_sizes("step", quick=4, slow=1)
+@sample_sizes("step", slow=2, fuzz=1)
 def test_nothing_outside_changes_leaks_or_hangs(
     tmp_path: Path, kind: str, command: str, step: int
 ) -> None:

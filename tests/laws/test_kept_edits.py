@@ -28,7 +28,7 @@ def merged_with_history(drawn: DrawnMerge, *, strict: bool, is_criss_cross: bool
     return None if past.conflicts(merge) else past.files(merge)[drawn.name]
 
 
-@sample_sizes("count", quick=15, slow=1500)
+@sample_sizes("count", quick=15, slow=750, fuzz=1500)
 @pytest.mark.parametrize("draw", [drawn_table, drawn_document])
 @pytest.mark.parametrize("is_criss_cross", [False, True])
 def test_a_clean_merge_keeps_every_edit(

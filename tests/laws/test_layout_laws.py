@@ -55,7 +55,7 @@ def with_side_of(writer: Oid, text: bytes, files: Sequence[ConflictFile], key: l
 
 
 @pytest.mark.slow
-@sample_sizes("count", quick=15, slow=400)
+@sample_sizes("count", quick=15, slow=200, fuzz=400)
 def test_one_side_of_all_conflicts_is_that_side_of_the_markers(count: int) -> None:
     file_counts: Counter[int] = Counter()
     for number in range(count):

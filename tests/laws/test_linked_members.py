@@ -163,7 +163,7 @@ def take_throughout(repository: Repository, author: Identity, position: int) -> 
 @each_layout
 @pytest.mark.parametrize("position", [0, -1], ids=["inner first", "outer first"])
 @pytest.mark.parametrize("later", [{}, {"other": 1}], ids=["at once", "after another merge"])
-@sample_sizes("step", quick=11, slow=1)
+@sample_sizes("step", slow=2, fuzz=1)
 def test_you_can_take_a_side_in_either_order(
     layout: Layout, position: int, later: Record, step: int
 ) -> None:

@@ -89,7 +89,7 @@ def test_a_deletion_merges_with_a_sort_a_swap_or_another_move(
     assert merged.value == shape("".join(name for name in ours if name in theirs))
 
 
-@sample_sizes("count", quick=60, slow=3000)
+@sample_sizes("count", quick=60, slow=1500, fuzz=3000)
 @pytest.mark.parametrize("shape", ["strings", "records"])
 def test_either_answer_keeps_all_additions_and_undisputed_deletions(shape: str, count: int) -> None:
     for seed in seed_range(count):
