@@ -132,6 +132,18 @@ def test_a_side_does_not_undo_a_later_move(tmp_path: Path) -> None:
     ada.run("resolve", "board.json")
 
 
+@pytest.mark.slow
+def test_both_is_refused_for_a_move_with_a_hint_that_keeps_both_edits(tmp_path: Path) -> None:
+    ada = stopped(tmp_path, "both edited")
+    refusal = ada.run("resolve", "board.json", "--both", check=False).err
+    assert "can be in only one list" in refusal
+    move = re.search(r"--id (\w+)", refusal)
+    assert move
+    ada.run("resolve", "board.json", "--id", move[1], "--ours")
+    ada.run("resolve", "board.json", "--both")
+    assert read(ada) == board(todo=[JAM], doing=[TEA | {"paid": True, "cups": 3}])
+
+
 def test_merge_file_prints_the_pointers_of_the_lists(tmp_path: Path) -> None:
     ada = Terminal(tmp_path)
     for name, files in zip("bot", as_files(BOARDS["moved apart"]), strict=True):

@@ -201,6 +201,18 @@ def test_no_answers_put_two_cards_into_each_other() -> None:
         merged.take(lambda move: max(move.sides, key=lambda side: len(side.value)))
 
 
+def test_the_hint_fits_a_single_move_that_would_put_a_card_into_itself() -> None:
+    def bare(name: str, *children: Any) -> Any:
+        return {"id": name, "children": [*children]}
+
+    ours, theirs = [bare("a", bare("b"))], [bare("b", bare("a", bare("new")))]
+    merged = merge_json(base=[bare("a"), bare("b")], ours=ours, theirs=theirs)
+    with pytest.raises(Refused, match="into itself") as refusal:
+        merged.take("ours")
+    assert "other side" in str(refusal.value.hint)
+    assert merged.take("theirs") == theirs
+
+
 def test_deleting_a_card_of_an_outline_is_refused_if_it_has_a_new_card() -> None:
     repository = conflicted([card("a"), card("b")], [card("a", card("c")), card("b")], [card("b")])
     [conflict] = repository.conflicts()

@@ -90,6 +90,12 @@ def chosen_content(
             if ending is None:  # The conflict is in a last line that has no newline.
                 ending = line_ending(conflict_file_of(files, conflict).text_with({}))
             return b"".join(end_lines([*filter(None, above), last], ending or LF))
+        case "both", ConflictForm.VALUES if conflict.kind is ConflictKind.MOVE:
+            raise Refused(
+                f"{conflict_location(conflict)} can be in only one list",
+                hint=f"replace --both with `--id {conflict.hunk.id}` and a side to choose the "
+                "list; then resolve any other conflicts",
+            )
         case "both", ConflictForm.VALUES if conflict.kind is ConflictKind.ORDER:
             return own
         case "both", ConflictForm.VALUES if shared_by_lookalikes(conflict.hunk):
