@@ -25,7 +25,9 @@ def check_commit_of_person(world: World, oid: Oid) -> None:
         removed |= replaced | version.removed_since(parent)
     model.removed_by[oid] = removed
     own |= version.shown.difference(*(parent.shown for parent in parents))
-    if lost := dropped_by(world.versions, oid) - model.removed:
+    dropped = dropped_by(world.versions, oid)
+    model.removed |= dropped & model.unstaged  # As in git, the new name is an untracked file.
+    if lost := dropped - model.removed:
         world.fault("lost-in-commit", f"{oid.short()}: {sorted(lost)}")
 
 

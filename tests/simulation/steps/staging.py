@@ -49,6 +49,8 @@ def unstage(world: World, name: str) -> None:
     head = world.versions[before.refs.position.commit]
     if outcome.done.code == DONE and outcome.after.index.files.get(path) != head.files.get(path):
         world.fault("wrong-stage", f"restore --staged {path}")
+    if path not in head.files:
+        world.model.unstaged |= head.held & (before.index.held - outcome.after.index.held)
 
 
 def commit_staged(world: World, name: str) -> None:
