@@ -61,7 +61,9 @@ def extreme_string(base: SideValue, ours: str, theirs: str, *, larger: bool) -> 
 
 def _readings_of(texts: Sequence[str]) -> list[_Reading]:
     # A time without a zone only beats one with a zone if it would do so in every zone.
-    as_times = (partial(_as_instant, local_offset=offset) for offset in _EXTREME_OFFSETS)
+    has_zone = any(match and match["zone"] for match in map(_TIME.fullmatch, texts))
+    offsets = _EXTREME_OFFSETS if has_zone else [0]
+    as_times = (partial(_as_instant, local_offset=offset) for offset in offsets)
     readings: list[_Reading] = [_as_amount, _as_version, *as_times]
     return [reading for reading in readings if None not in map(reading, texts)]
 
