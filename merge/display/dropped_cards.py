@@ -10,11 +10,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from pyvcs.merge.json.equality import ValueKeys, canonical_text, equal_values
+from pyvcs.merge.json.equality import ValueKeys, equal_values
 from pyvcs.merge.json.lists.cards_once import Card, cards_of, is_outline, name_of_card
 from pyvcs.merge.json.lists.match_items import id_members
 from pyvcs.merge.json.pointer import join_pointer
 from pyvcs.merge.json.value import ABSENT, SideValue
+from pyvcs.merge.json.write_json import dump_json
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.versions import Versions
 
@@ -24,10 +25,10 @@ def dropped_cards(
 ) -> list[str]:
     """Name what ours lacks in a conflict between some values.
 
-    >>> k1, k2 = {"id": "k1"}, {"id": "k2"}
+    >>> k1, k2 = {"id": 1}, {"id": 2}
     >>> boards = Versions({"a": [k1]}, {"b": [k1]}, {"c": [k1, k2]})
     >>> dropped_cards(ConflictKind.VALUE, "", boards)
-    ['the new card {"id":"k2"}']
+    ['the new card {"id":2}']
     """
     # A deletion without a base only rejects one position of a moved card.
     is_deletion = kind is ConflictKind.VALUE_DELETE and values.base is not ABSENT
@@ -78,4 +79,4 @@ def _without_cards(value: Any, keys: ValueKeys) -> Any:
 
 
 def _label(card: Card) -> str:
-    return canonical_text(id_members(card.value))
+    return dump_json(id_members(card.value)).decode()
