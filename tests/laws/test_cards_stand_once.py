@@ -17,6 +17,7 @@ from pyvcs import Identity, Repository
 from pyvcs.errors import Refused
 from pyvcs.merge import ABSENT, merge_file, merge_json
 from pyvcs.merge.json.address import IndexedList
+from pyvcs.objects.oid import Oid
 from support.generators.pasts import Past
 from support.seeds import seed_range
 
@@ -263,3 +264,49 @@ def test_many_moves_index_the_document_no_more_often_than_few(monkeypatch: Any) 
         return sum(sizes)
 
     assert indexed_items(40) < 2 * indexed_items(2)
+
+
+def _books(past: Past, parent: Oid | None, **lists: list[Any]) -> Oid:
+    files = {"b.json": json.dumps(lists)}
+    return past.go_on(parent, files) if parent else past.commit(files)
+
+
+@pytest.mark.parametrize("name", [1, "web"])
+def test_answers_about_two_records_with_one_id_are_not_opposed(name: int | str) -> None:
+    def lists(state: str) -> dict[str, Any]:
+        return {"b.json": {key: [{"id": name, "state": state}] for key in ("orders", "bills")}}
+
+    ann = Identity("Ann", "ann@example.org")
+    with Repository.in_memory() as repository:
+        root = repository.save(lists("new"), "root", author=ann).merged
+        for state in ("paid", "void"):
+            repository.save(lists(state), state, onto=root, author=ann)
+        repository.create_branch("other")
+        for conflict, branch in zip(repository.conflicts(), ("main", "other"), strict=True):
+            repository.resolve(conflict, value="paid", branch=branch, author=ann)
+        repository.merge("other", author=ann)
+        assert not repository.conflicts()
+
+
+@pytest.mark.parametrize("old_groups", [[], [{"id": 2, "name": "staff"}]])
+def test_a_conflict_does_not_pass_to_another_record_with_its_number(old_groups: list[Any]) -> None:
+    past = Past()
+    root = _books(past, None, users=[{"id": 2, "name": "Bo"}], groups=old_groups)
+    names = [[{"id": 2, "name": name}] for name in ("Bob", "Bobby")]
+    asked = past.merge(*(_books(past, root, users=users, groups=old_groups) for users in names))
+    groups = [{"id": 2, "name": "staff"}]
+    deleted = _books(past, asked, users=[], groups=groups)
+    fork = deleted if old_groups else asked
+    edited = json.loads(past.files(fork)["b.json"]) | {"notes": []}
+    heads = _books(past, deleted, users=[], groups=groups, tags=[]), _books(past, fork, **edited)
+    assert [conflict.pointer for conflict in past.conflicts(past.merge(*heads))] == [None]
+
+
+def test_a_plain_card_in_two_lists_gets_the_same_conflicts_from_both_sides() -> None:
+    base = [{"id": 1, "cards": []}, {"id": 2, "cards": []}, {"id": 3, "cards": ["a"]}]
+    one = [{"id": 1, "cards": ["a"]}, {"id": 2, "cards": []}, {"id": 3, "cards": []}]
+    other = [{"id": 1, "cards": []}, {"id": 2, "later": ["a"]}, {"id": 3, "cards": []}]
+    sides = (one, other), (other, one)
+    merges = (merge_json(base=base, ours=a, theirs=b, rules=RULES) for a, b in sides)
+    forth, back = ([conflict.pointer for conflict in merged.conflicts] for merged in merges)
+    assert forth == back

@@ -62,11 +62,14 @@ def report_doubled(merge: ValueMerge, root: Path, *, base: Json, ours: Json, the
     versions = (base, ours, theirs)
     by_ours = _by_name(merge, merge.changes.changed_by_ours)
     by_theirs = _by_name(merge, merge.changes.changed_by_theirs)
-    edited = _moved_and_edited(merge, by_ours | by_theirs)
+    in_both = by_ours.keys() & by_theirs.keys()
+    changed = by_ours | by_theirs
+    for name in in_both:  # Which of its positions counts must not depend on the order of the sides.
+        changed[name] = min(by_ours[name], by_theirs[name], key=lambda at: join_pointer(at.path))
+    edited = _moved_and_edited(merge, changed)
     removed = _by_name(merge, merge.changes.superseded_in_base) | edited
 
-    in_both = by_ours.keys() & by_theirs.keys()
-    arrived = {name: part for name, part in (by_ours | by_theirs).items() if name in removed}
+    arrived = {name: part for name, part in changed.items() if name in removed}
     arrived = _without_deleted_items(merge, arrived, versions) | {
         name: arrived[name]
         for name in in_both & arrived.keys()

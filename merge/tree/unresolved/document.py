@@ -47,11 +47,11 @@ class OpenDocument:
         self.hunks = {hunk.id: hunk for hunk in hunks}
         self._path = path
         self._format = file_format
-        self._addresses = Addresses(self.value)
+        self.addresses = Addresses(self.value)
 
     def locate(self, hunk: ConflictHunk) -> Location:
         """Find the value that a conflict is about, and return its key path and current value."""
-        return self._addresses.locate(decode_value(hunk.address))
+        return self.addresses.locate(decode_value(hunk.address))
 
     def is_certain_at(self, hunk: ConflictHunk) -> bool:
         """Return whether the value that a conflict is about is present or definitely deleted.
@@ -61,19 +61,19 @@ class OpenDocument:
         if self.locate(hunk).value is not ABSENT:
             return True
         address = decode_value(hunk.address)
-        if not self._addresses.is_deleted(address):
+        if not self.addresses.is_deleted(address):
             return False
         if is_card(address[-1]):
             return True
         # If Bob sets /db to null, he hasn't deleted /db/port from the object that Ann still has.
         # The conflict about /db decides that.
-        parent = self._addresses.locate(address[:-1]).value
+        parent = self.addresses.locate(address[:-1]).value
         return isinstance(parent, dict if isinstance(address[-1], str) else list)
 
     def has_deleted_around(self, hunk: ConflictHunk) -> bool:
         """Return whether a list or object enclosing a conflict has definitely been deleted."""
         address = decode_value(hunk.address)
-        return any(self._addresses.is_deleted(address[:end]) for end in range(len(address)))
+        return any(self.addresses.is_deleted(address[:end]) for end in range(len(address)))
 
     def content_at(self, hunk: ConflictHunk) -> bytes:
         """Return the file's current value at a conflict as JSON text, or b"" if it is missing."""

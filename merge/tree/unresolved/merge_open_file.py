@@ -13,6 +13,7 @@ from __future__ import annotations
 from collections.abc import Container, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import filterfalse
+from typing import cast
 
 from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
@@ -23,6 +24,7 @@ from pyvcs.merge.conflicts.value_hunks import (
     decode_value,
     document_value,
     encode_value,
+    has_counted_id,
     hides_sides,
     merge_hunks,
     neutral_address,
@@ -30,6 +32,8 @@ from pyvcs.merge.conflicts.value_hunks import (
 )
 from pyvcs.merge.file_format import BY_VALUE, format_of, is_binary
 from pyvcs.merge.json.address import Addresses, card_addresses, from_card, is_card
+from pyvcs.merge.json.equality import ValueKeys
+from pyvcs.merge.json.lists.doubled_items import is_copy
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.rules.rules import merge_format
@@ -326,7 +330,7 @@ class _OpenFileMerge:
         file_format = max(hunk.format for hunk in hunks)
         documents = [Addresses(document_value(self._merge.path, t, file_format)) for t in texts]
         addresses = [decode_value(hunk.address) for hunk in hunks]
-        cards = _moved_cards(addresses, documents)
+        cards = _moved_cards(addresses, documents, self._merge.rules)
         cards += _plain_ids(addresses, documents, self._merge.rules)
         if not cards:
             return
@@ -501,27 +505,35 @@ def _sides_from_version(path: bytes, text: bytes, file: ConflictFile) -> Sides:
     if file.form is ConflictForm.VALUES:
         document = OpenDocument(path, text, file.format)
         values = {
-            ValueSide.of(hunk, content): hunk
+            key: hunk
             for hunk in filter(hides_sides, file.hunks)
             if (content := document.content_at(hunk)) in hunk.contents
+            for key in ValueSide.keys(hunk, content, document.addresses)
         }
         return Sides(values=values)
     listed = {line for hunk in file.hunks for side in hunk.contents for line in side.splitlines()}
     return Sides(lines=frozenset(line for line in text.splitlines() if line and line in listed))
 
 
-def _moved_cards(addresses: Sequence[list[Json]], documents: Sequence[Addresses]) -> list[Json]:
+def _moved_cards(
+    addresses: Sequence[list[Json]], documents: Sequence[Addresses], rules: FileRules
+) -> list[Json]:
     """Return the cards that some addresses start at, or lead through although they have moved."""
     cards = [address[0] for address in addresses if address and is_card(address[0])]
     for address in addresses:
         for card, *inside in card_addresses(address):
             at = address[: len(address) - len(inside)]
             found = [document.cards_fitting(card) for document in documents]
-            has_moved = any(
-                own and own[0] != each.locate(at)
-                for own, each in zip(found, documents, strict=True)
+            old = [document.locate(at) for document in documents]
+            moved = [own[0] for own, was in zip(found, old, strict=True) if own and own[0] != was]
+            records = [was.value for was in old if isinstance(was.value, dict)]
+            # Each list may count its own records, so a new group 2 is not the old user 2.
+            is_same = not has_counted_id(card) or all(
+                rules.rule_for(new.path[:-1]).moves
+                or any(is_copy(record, cast("Json", new.value), ValueKeys()) for record in records)
+                for new in moved
             )
-            if has_moved and max(map(len, found)) == 1:
+            if moved and is_same and max(map(len, found)) == 1:
                 cards.append(card)
     return cards
 

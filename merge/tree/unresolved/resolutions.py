@@ -34,7 +34,7 @@ from pyvcs.merge.conflicts.value_hunks import (
     neutral_address,
 )
 from pyvcs.merge.file_format import MAX_MERGE_BYTES, format_of
-from pyvcs.merge.json.address import card_addresses
+from pyvcs.merge.json.address import Addresses, card_addresses
 from pyvcs.merge.tree.side import MergeStore
 from pyvcs.merge.tree.unresolved.open_file import INNER_FORMS, OpenFile, lists_deletion
 from pyvcs.objects.commit import Commit
@@ -55,13 +55,23 @@ class ValueSide(NamedTuple):
     content: bytes
 
     @classmethod
-    def of(cls, hunk: ConflictHunk, content: bytes) -> ValueSide:
-        """Return a key for one side of a conflict, to recognize it across different merges."""
+    def keys(
+        cls, hunk: ConflictHunk, content: bytes, document: Addresses | None = None
+    ) -> list[ValueSide]:
+        """Return the keys for one side of a conflict, to recognize it across different merges.
+
+        Its record may move, so a key also starts there, unless the `document` has that id twice.
+        """
         # `neutral_address` is the same for all id-less items of a list, so a deletion needs the
         # exact address. Otherwise, if Ann keeps one item and Bob deletes another, they would seem
         # to disagree, and both conflicts would come back.
         address = decode_value(neutral_address(hunk) if content else hunk.address)
-        return cls(encode_value(next(card_addresses(address), address)), content)
+        from_cards = (
+            each
+            for each in card_addresses(address)
+            if document is None or len(document.cards_fitting(each[0])) < 2
+        )
+        return [cls(encode_value(each), content) for each in (address, *from_cards)]
 
 
 class Agreement(NamedTuple):
@@ -126,7 +136,8 @@ class Sides:
     def meets(self, hunk: ConflictHunk) -> bool:
         """Return whether a conflict lists one of these values or lines."""
         if hunk.address:
-            return any(ValueSide.of(hunk, side) in self.values for side in hunk.contents)
+            keys = (key for side in hunk.contents for key in ValueSide.keys(hunk, side))
+            return any(key in self.values for key in keys)
         return not all(map(self.lines.isdisjoint, map(bytes.splitlines, hunk.contents)))
 
     def __or__(self, other: Sides) -> Sides:
@@ -443,9 +454,10 @@ def _sides_inside(path: bytes, text: bytes, file: ConflictFile) -> Sides:
     if file.form is ConflictForm.VALUES:
         document = OpenDocument(path, text, file.format, file.hunks)
         values = {
-            ValueSide.of(hunk, side): hunk
+            key: hunk
             for hunk in filter(hides_sides, file.hunks)
             for side in document.siblings_at(hunk).contents
+            for key in ValueSide.keys(hunk, side, document.addresses)
         }
         return Sides(values=values)
     if format_of(path) == "table" and (question := layout_question(file)):

@@ -87,7 +87,7 @@ class _Protected:
 
     def is_contested(self, hunk: ConflictHunk, content: bytes) -> bool:
         """Return whether `content` was a side of a conflict that both heads resolved."""
-        return ValueSide.of(hunk, content) in self.contested
+        return any(key in self.contested for key in ValueSide.keys(hunk, content))
 
 
 class _PlainMerge(NamedTuple):
