@@ -288,15 +288,20 @@ def test_answers_about_two_records_with_one_id_are_not_opposed(name: int | str) 
         assert not repository.conflicts()
 
 
-@pytest.mark.parametrize("old_groups", [[], [{"id": 2, "name": "staff"}]])
-def test_a_conflict_does_not_pass_to_another_record_with_its_number(old_groups: list[Any]) -> None:
+@pytest.mark.parametrize(
+    ("key", "name", "is_old"), [(2, "staff", False), (2, "staff", True), ("b", "Bob", True)]
+)
+def test_a_conflict_does_not_pass_to_another_record_with_its_id(
+    key: int | str, name: str, is_old: bool
+) -> None:
     past = Past()
-    root = _books(past, None, users=[{"id": 2, "name": "Bo"}], groups=old_groups)
-    names = [[{"id": 2, "name": name}] for name in ("Bob", "Bobby")]
+    groups = [{"id": key, "name": name}]
+    old_groups = groups if is_old else []
+    root = _books(past, None, users=[{"id": key, "name": "Bo"}], groups=old_groups)
+    names = [[{"id": key, "name": each}] for each in ("Bob", "Bobby")]
     asked = past.merge(*(_books(past, root, users=users, groups=old_groups) for users in names))
-    groups = [{"id": 2, "name": "staff"}]
     deleted = _books(past, asked, users=[], groups=groups)
-    fork = deleted if old_groups else asked
+    fork = deleted if is_old else asked
     edited = json.loads(past.files(fork)["b.json"]) | {"notes": []}
     heads = _books(past, deleted, users=[], groups=groups, tags=[]), _books(past, fork, **edited)
     assert [conflict.pointer for conflict in past.conflicts(past.merge(*heads))] == [None]

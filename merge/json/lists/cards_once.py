@@ -121,9 +121,16 @@ def _single_cards(value: Json, keys: ValueKeys) -> Mapping[Hashable, Card]:
 
 
 def _is_same(old: Card, new: Card, keys: ValueKeys) -> bool:
-    """Each list may count its own records, so a new post 2 is not the old user 2."""
-    has_number = any(is_counted(old.value[field]) for field in permanent_ids(old.value, keys))
-    return not has_number or old.list_name == new.list_name or is_copy(old.value, new.value, keys)
+    return old.list_name == new.list_name or is_same_card(old.value, new.value, keys)
+
+
+def is_same_card(old: dict[str, Json], new: Any, keys: ValueKeys) -> bool:
+    """Return whether a record in another list is the `old` one, whose id or name it has.
+
+    Each list may count its own records, so a new post 2 is not the old user 2.
+    """
+    has_number = any(is_counted(old[field]) for field in permanent_ids(old, keys))
+    return not has_number or is_copy(old, new, keys)
 
 
 def keeping_cards(

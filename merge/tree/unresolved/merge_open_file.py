@@ -13,7 +13,6 @@ from __future__ import annotations
 from collections.abc import Container, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import filterfalse
-from typing import cast
 
 from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
@@ -24,7 +23,6 @@ from pyvcs.merge.conflicts.value_hunks import (
     decode_value,
     document_value,
     encode_value,
-    has_counted_id,
     hides_sides,
     merge_hunks,
     neutral_address,
@@ -33,7 +31,7 @@ from pyvcs.merge.conflicts.value_hunks import (
 from pyvcs.merge.file_format import BY_VALUE, format_of, is_binary
 from pyvcs.merge.json.address import Addresses, card_addresses, from_card, is_card
 from pyvcs.merge.json.equality import ValueKeys
-from pyvcs.merge.json.lists.doubled_items import is_copy
+from pyvcs.merge.json.lists.cards_once import is_same_card
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.rules.rules import merge_format
@@ -527,10 +525,10 @@ def _moved_cards(
             old = [document.locate(at) for document in documents]
             moved = [own[0] for own, was in zip(found, old, strict=True) if own and own[0] != was]
             records = [was.value for was in old if isinstance(was.value, dict)]
-            # Each list may count its own records, so a new group 2 is not the old user 2.
-            is_same = not has_counted_id(card) or all(
+            # Without a rule, a version must show it leave: each list may have its own "web", or 2.
+            is_same = all(
                 rules.rule_for(new.path[:-1]).moves
-                or any(is_copy(record, cast("Json", new.value), ValueKeys()) for record in records)
+                or any(is_same_card(record, new.value, ValueKeys()) for record in records)
                 for new in moved
             )
             if moved and is_same and max(map(len, found)) == 1:
