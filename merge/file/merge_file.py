@@ -9,6 +9,7 @@ from functools import partial
 from pyvcs.errors import CannotWrite, InvalidDocument, MarkersTooLong
 from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.documents.read_document import stays_valid
+from pyvcs.merge.file.cards_in_lines import with_cards_once
 from pyvcs.merge.file.disputed_lines import disputed_lines
 from pyvcs.merge.file.merge_document import merge_by_value, with_conflict_if_invalid
 from pyvcs.merge.file.merged_file import FileConflict, MergedFile, trivial_merge
@@ -113,6 +114,8 @@ def merge_versions(
         text = as_text(split_conflicts(lines, style), labels or Labels())
     else:
         text = _merge_whole_text(file_format, versions, labels or Labels(), style)
+    if file_format in BY_VALUE:
+        text = with_cards_once(text, versions, labels or Labels())
     try:
         content = write_blocks(text, style=style)
     except MarkersTooLong as error:

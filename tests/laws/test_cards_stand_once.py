@@ -12,9 +12,10 @@ from random import Random
 from typing import Any
 
 import pytest
+import yaml
 
 from pyvcs import Identity, Repository
-from pyvcs.errors import Refused
+from pyvcs.errors import InvalidValue, Refused
 from pyvcs.merge import ABSENT, merge_file, merge_json
 from pyvcs.merge.json.address import IndexedList
 from pyvcs.objects.oid import Oid
@@ -103,6 +104,37 @@ def test_all_answers_to_one_merge_keep_each_old_card_once(shape: str, rules: Any
     assert with_moves
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("shape", ["board", "outline"])
+def test_all_answers_keep_each_old_card_once_if_only_lines_can_merge(shape: str) -> None:
+    for seed in seed_range(12):
+        people = People(shape, seed)
+        values = people.base, *(people.changed(people.base, person) for person in ("Ann", "Bob"))
+        people.added = list(names_in(people.base))
+        base, ours, theirs = (
+            f"# {n}\n{yaml.safe_dump(value, sort_keys=False)}".encode()
+            for n, value in enumerate(values)
+        )
+        merged = merge_file("a.yaml", base=base, ours=ours, theirs=theirs)
+        assert "merged as text" in merged.warnings[0]
+        for sides in islice(product((0, 1), repeat=len(merged.conflicts)), 8):
+            answers = iter(sides)
+            with suppress(Refused, InvalidValue):
+                text = merged.take(lambda each, answers=answers: each.sides[next(answers)])
+                old = names_in(values[0]) & names_in(values[1]) & names_in(values[2])
+                assert {names_in(yaml.safe_load(text))[name] for name in old} <= {1}
+
+
+@pytest.mark.parametrize("top", [b"", b"size: {{ size }}: 1\n", b"town: F\xf6hr\n"])
+def test_lines_never_merge_cleanly_into_a_doubled_card(top: bytes) -> None:
+    board = top + b"todo:\n%b- id: x\ndoing:\n- id: y\n%bdone:\n- id: z\n%b"
+    a = b"- id: a\n"
+    ours, theirs = board % (b"", a, b""), board % (b"", b"", b"- id: 'a'\n")
+    merged = merge_file("a.yaml", base=board % (a, b"", b""), ours=ours, theirs=theirs)
+    assert len(merged.conflicts) == 1
+    assert [merged.take(side).count(b"- id:") for side in ("ours", "theirs")] == [4, 4]
+
+
 def answer(people: People, repository: Repository, author: Identity) -> bool:
     """Take a side that isn't refused, in any conflict. Return whether there was one."""
     conflicts = repository.conflicts()
@@ -139,6 +171,34 @@ def test_answers_on_three_replicas_keep_each_card_once(shape: str, seed: int) ->
         assert set(names_in(first.read_json("a.json")).values()) <= {1}
     if not first.conflicts():  # If all sides are refused, a hidden one may still have a new card.
         people.check(first.read_json("a.json"))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", [0, 10])
+def test_open_conflicts_of_lines_double_no_card_that_moves_again(seed: int) -> None:
+    def file(value: Any, comment: str) -> dict[str, bytes]:
+        return {"a.yaml": f"# {comment}\n{yaml.safe_dump(value, sort_keys=False)}".encode()}
+
+    def board(replica: Repository) -> Any:
+        value = yaml.safe_load(replica.read_bytes("a.yaml"))
+        assert set(names_in(value).values()) <= {1}
+        return value
+
+    people = People("board", seed)
+    authors = [Identity(name, f"{name}@e.org") for name in ("Ann", "Bob", "Cy")]
+    first, *others = replicas = [Repository.in_memory() for _ in authors]
+    first.save(file(people.base, "0"), "start", author=authors[0])
+    for other in others:
+        other.sync(first)
+    for turn in "01":
+        for replica, author in zip(replicas, authors, strict=True):
+            changed = file(people.changed(board(replica), author.name), author.name + turn)
+            replica.save(changed, "change", onto="main", author=author)
+        for replica, author in zip(replicas, authors, strict=True):
+            replica.sync(people.random.choice([each for each in replicas if each is not replica]))
+            board(replica)
+            answer(people, replica, author)
+            board(replica)
 
 
 def conflicted(base: Any, ours: Any, theirs: Any) -> Repository:

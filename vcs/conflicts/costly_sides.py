@@ -18,10 +18,12 @@ from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.layout_hunks import layout_question
 from pyvcs.merge.conflicts.value_hunks import decode_value, document_value
 from pyvcs.merge.display.dropped_cards import dropped_cards
+from pyvcs.merge.file.cards_in_lines import keep_cards
 from pyvcs.merge.file.merged_file import FileConflict, SideCost
-from pyvcs.merge.file_format import MAX_MERGE_BYTES, format_of
+from pyvcs.merge.file_format import BY_VALUE, MAX_MERGE_BYTES, format_of
 from pyvcs.merge.json.lists.renumbered_records import are_renumbered
 from pyvcs.merge.result import ConflictKind
+from pyvcs.merge.rules.rules import merge_format
 from pyvcs.merge.suggestions.side_cost import Choice, Parts, side_cost
 from pyvcs.merge.versions import Versions
 from pyvcs.objects.oid import Oid
@@ -45,6 +47,32 @@ def check_sides(
         if cost := side_cost(choice):
             # `resolve --identity` can only merge two sides again.
             raise _refusal(choice.path, cost if file.max_sides == 2 else cost._replace(keys={}))
+
+
+def check_cards_in_lines(
+    files: PlannedFiles, chosen: Mapping[OpenConflict, bytes], before: bytes
+) -> None:
+    """Raise WouldDropEdits if some sides have lost or doubled a card of a document in `files`.
+
+    That happens if the card has moved into or out of their lines since the merge.
+    """
+    sides = [conflict for conflict, content in chosen.items() if content in conflict.hunk.contents]
+    if not sides:
+        return
+    path = sides[0].path
+    after = [files.read(path) or b""]
+    is_document = merge_format(path, rules_of_file(files.replica, files.commit, path)) in BY_VALUE
+    if not is_document or keep_cards([before], after):
+        return
+    originals = {text for conflict in sides for text in _originals(files, conflict)}
+    if len(originals) > 2 and not keep_cards([before, *originals], after):  # both sides, and a base
+        raise WouldDropEdits(
+            f"in {in_quotes(path)}, this side would lose or duplicate a card that has moved",
+            hint=f"edit the file until it has what you want, and run `{command_to_resolve(path)}`;"
+            " if you want this result, repeat the side with --force",
+            python="save the version that you want, and `resolve` without a side;"
+            " if you want this result, pass force=True to `resolve`",
+        )
 
 
 def _choices(

@@ -193,7 +193,7 @@ def plan_resolutions(
     checked = {} if force else {each: sides[each] for each in sides if each not in remaining}
     if checked:
         # A commit that closes conflicts takes no side, so it needn't load this.
-        from pyvcs.conflicts.costly_sides import check_sides
+        from pyvcs.conflicts.costly_sides import check_cards_in_lines, check_sides
 
         for group in by_conflict_file(files.replica, checked):
             file = conflict_file_of(files, group[0])
@@ -209,6 +209,8 @@ def plan_resolutions(
         resolved.update(_plan_group(files, group, sides, overwrite=overwrite))
         if before is not None:
             _check_stays_valid(files, path, before=before)
+            if own := {each: checked[each] for each in group if each in checked}:
+                check_cards_in_lines(files, own, before)
     if checked:
         from pyvcs.conflicts.linked_conflicts import check_cards  # late, as above
 

@@ -28,6 +28,7 @@ from pyvcs.merge.conflicts.value_hunks import (
     neutral_address,
     with_address,
 )
+from pyvcs.merge.file.cards_in_lines import keep_cards
 from pyvcs.merge.file_format import BY_VALUE, format_of, is_binary
 from pyvcs.merge.json.address import Addresses, card_addresses, from_card, is_card
 from pyvcs.merge.json.equality import ValueKeys
@@ -264,6 +265,8 @@ class _OpenFileMerge:
                 merge.is_valid(t, ours=texts.ours, theirs=texts.theirs) for t in agreed.heads
             ):
                 return
+            if file_format in BY_VALUE and not keep_cards(texts, agreed):
+                return  # These lines have only one end of a move.
         else:
             merged, file = text.merge()
             agreed = Versions(base=merged, ours=merged, theirs=merged)

@@ -108,3 +108,23 @@ def test_a_conflict_below_a_renamed_key_shows_no_new_type(path, old, new):
     assert load(path.encode(), merged.shown) in (ours, theirs)
     assert load(path.encode(), merged.take("ours")) == ours
     assert load(path.encode(), merged.take("theirs")) == theirs
+
+
+def moved_to_an_empty_list(side):
+    value = {"new": read_document(b"a.yaml", side)["old"]}
+    return document_with(b"a.yaml", b"new: []\n", value, like=[side])
+
+
+@pytest.mark.parametrize(
+    "member",
+    ["n: 1", "on: x", "'on': x", "null: x", "v: no", "v: 'no'", "v: '1.5'", "v: [2020-01-01]"],
+)
+def test_a_card_that_is_written_anew_keeps_its_spellings(member):
+    side = f"old:\n- id: a\n  {member}\n".encode()
+    assert yaml.safe_load(moved_to_an_empty_list(side)) == renamed(yaml.safe_load(side))
+
+
+@pytest.mark.parametrize("cards", [b"- v: no\n- v: 'no'\n", b"- on: 1\n- 'on': 2\n"])
+def test_a_card_gets_no_spelling_that_may_be_that_of_another(cards):
+    with pytest.raises(CannotWrite):
+        moved_to_an_empty_list(b"old:\n" + cards)

@@ -329,8 +329,7 @@ def test_a_number_with_quotes_is_a_text(path: str, key: str) -> None:
 def test_a_number_never_becomes_a_string() -> None:
     base, ours, theirs = b"{a: x}\n", b"cpu: {limit: 1.5}\na: y\n", b"{b: true, a: x}\n"
     merged = merge_file(b"a.yaml", base=base, ours=ours, theirs=theirs)
-    assert b'"1.5"' not in merged.content
-    assert not merged.is_clean
+    assert merged.content == b'{"b": true, "cpu": {"limit": 1.5}, "a": y}\n'
 
 
 SERVICE = "kind: Service\nname: web\nports:\n  - 80\n"

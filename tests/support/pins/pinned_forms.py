@@ -150,6 +150,29 @@ def _quotes_after_a_move(_dice: Dice) -> str:
     return " ".join(results)
 
 
+def _cards_in_yaml(dice: Dice) -> str:
+    """Let each side move two cards of an outline. A disputed comment makes it merge by lines."""
+    member = dice.pick(("n: 1", "v: no", "v: 'no'"))
+
+    def cards(parents: dict[str, str], parent: str, margin: str) -> str:
+        lines = (
+            f"\n{margin}- id: {name}\n{margin}  {member}\n{margin}  children:"
+            + (cards(parents, name, margin + "  ") or " []")
+            for name in parents
+            if parents[name] == parent
+        )
+        return "".join(lines)
+
+    names, texts = "abcde", []
+    for moves, comment in zip((0, 2, 2), dice.pick(("xxx", "xxx", "xyz")), strict=True):
+        parents = dict.fromkeys(names, "")
+        for _ in range(moves):
+            parent, child = sorted(dice.sample(names, 2))
+            parents[child] = parent
+        texts.append(f"# {comment}\ntodo:{cards(parents, '', '')}\n")
+    return merged_as_written("a.yaml", texts)
+
+
 FAMILIES: dict[str, tuple[Family, int]] = {
     "saved forms of tables": (_tables, 1),
     "open conflicts below a title": (_open_conflict_below_a_title, 1),
@@ -163,5 +186,6 @@ FAMILIES: dict[str, tuple[Family, int]] = {
     "sorted keys": (_sorted_keys, 40),
     "times in zones": (_times_in_zones, 40),
     "quotes after a move": (_quotes_after_a_move, 1),
+    "cards in YAML": (_cards_in_yaml, 40),
 }
 """Each family, with its number of merges."""
