@@ -88,6 +88,7 @@ def test_a_control_byte_that_is_not_utf_8_is_escaped() -> None:
     assert clean(b"\x9b2J".decode(errors="surrogateescape")) == r"\x9b2J"
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 @pytest.mark.parametrize(
     "command", ["show HEAD:tide", "cat HEAD:tide", "merge-file tide tide tide"]

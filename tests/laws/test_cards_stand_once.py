@@ -209,6 +209,7 @@ def conflicted(base: Any, ours: Any, theirs: Any) -> Repository:
     return repository
 
 
+@pytest.mark.slow
 def test_a_side_follows_a_parent_that_has_moved_since() -> None:
     a, b, c, d = map(card, "abcd")
     ann = Identity("Ann", "ann@example.org")

@@ -34,6 +34,7 @@ def test_joining_is_idempotent_commutative_and_associative(a: Peers, b: Peers, c
     assert a.join(b).join(b) == a.join(b)
 
 
+@pytest.mark.slow
 @given(lists())
 def test_a_list_is_what_was_written(peers: Peers) -> None:
     assert PEERS.decode(PEERS.encode(peers)) == peers
@@ -70,6 +71,7 @@ def test_sending_only_news_is_as_good_as_sending_all(steps: list[tuple[int, str,
             assert known[at].entries[ADDRESSES[which]].stamp == stamp  # an event is never in vain
 
 
+@pytest.mark.slow
 @given(lists(), st.sampled_from(ADDRESSES), st.sampled_from(REPLICAS))
 def test_the_last_event_counts(peers: Peers, address: str, replica: ReplicaId) -> None:
     added = peers.with_peer(address, "new", peers.stamp(replica, now_ms=0))

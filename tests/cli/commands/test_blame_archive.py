@@ -104,6 +104,7 @@ def test_archives_hold_the_files_with_the_same_bytes_each_time(
             assert {(member.uid, member.uname) for member in archive} == {(0, "")}
 
 
+@pytest.mark.slow
 def test_an_archive_that_fails_leaves_what_was_there(terminal: Terminal, tmp_path: Path) -> None:
     terminal.run("archive", "-o", "../x.zip")
     before = (tmp_path / "x.zip").read_bytes()

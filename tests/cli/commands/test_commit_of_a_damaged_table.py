@@ -144,6 +144,7 @@ def test_ordinary_edits_get_no_remark(tmp_path, what) -> None:
     assert (done.out.splitlines()[1:], done.err) == ([" 1 file changed"], "")
 
 
+@pytest.mark.slow
 def test_after_an_amend_the_hint_is_about_the_whole_commit(tmp_path) -> None:
     ann, _ = commit(tmp_path, table(["008", "012"]), table(["8", "12"]))
     ann.write("t.csv", table(["8", "12"], note="new"))

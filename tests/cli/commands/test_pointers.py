@@ -302,6 +302,7 @@ def decide(store: Repository, pointer: str, word: str) -> None:
     store.resolve(conflict, side=side, pointer=pointer, author=ADA)
 
 
+@pytest.mark.slow
 def test_the_library_resolves_cells() -> None:
     store = store_in_conflict(Repository.in_memory())
     with pytest.raises(NotFound, match="is not at /FR/tld"):

@@ -27,6 +27,7 @@ def merge(base: str, ours: str, theirs: str) -> Any:
     return merged
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("aliased", "plain"),
     [

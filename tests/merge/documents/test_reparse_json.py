@@ -108,6 +108,7 @@ def test_a_merge_parses_unchanged_records_once() -> None:
     assert 300 < calls["_object"] < 320
 
 
+@pytest.mark.slow
 def test_many_changes_deep_down_are_not_parsed_again_at_each_level() -> None:
     def text(number: int) -> bytes:
         value: Any = [{"n": number}] * 500

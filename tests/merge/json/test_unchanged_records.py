@@ -47,6 +47,7 @@ def test_a_change_that_python_overlooks_is_kept(side: str, record: dict[str, Any
     assert repr(merge_json(**lists).value[5]) == repr(record)
 
 
+@pytest.mark.slow
 def test_a_rule_is_checked_once_for_an_unchanged_record() -> None:
     lists = versions()
     lists["theirs"][5]["version"] = True
@@ -55,6 +56,7 @@ def test_a_rule_is_checked_once_for_an_unchanged_record() -> None:
     assert calls["read"] < SIZE + 10
 
 
+@pytest.mark.slow
 def test_a_rule_that_fits_one_integer_is_not_tried_on_the_others() -> None:
     lists = versions()
     with counted_calls() as calls:

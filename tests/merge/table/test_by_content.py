@@ -30,6 +30,7 @@ def merged(*versions: str) -> str | None:
     return result.content.decode().replace("\n", "|") if result.is_clean else None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("bom", "sign", "end"), [("", ",", "|"), ("\ufeff", ";", "\r|"), ("", "\t", "|")]
 )
@@ -335,6 +336,7 @@ def test_a_sort_costs_about_as_much_as_any_edit(repeated: str) -> None:
         assert merged(base, ours, base + "new,oak|") == ours + "new,oak|"
 
 
+@pytest.mark.slow
 def test_the_search_for_ids_stops_early_in_a_column_whose_values_repeat() -> None:
     def table(*closed: int) -> str:
         states = ("shut" if n in closed or n < 2 else "open" for n in range(200))

@@ -62,6 +62,7 @@ FORMS: dict[str, Callable[[str], str]] = {
 each_form = pytest.mark.parametrize("form", FORMS.values(), ids=list(FORMS))
 
 
+@pytest.mark.slow
 @each_key
 @each_form
 def test_cells_and_rows_merge(form: Callable[[str], str], key: str | None) -> None:

@@ -112,6 +112,7 @@ def test_a_row_of_somebody_who_had_only_seen_the_removal_gets_an_empty_cell() ->
     assert rows_of(store) == f"{BASE} 4,D,9 5,,1"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rule", ["no key", "key"])
 @pytest.mark.parametrize("name", ["box", "shelf"])
 @pytest.mark.parametrize("rows", ["1,A,4 2,B,5 3,C,6", "1,n,4 2,n,5 3,n,6", "1,,4 2,,5 3,,6"])

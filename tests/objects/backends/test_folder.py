@@ -95,6 +95,7 @@ def test_a_swap_at_any_moment_does_not_help(
     assert read_with_swap(folder, swap, moment=moment) in (b"peer", None)
 
 
+@pytest.mark.slow
 def test_a_listing_does_not_descend_for_ever(tmp_path: Path) -> None:
     deep = tmp_path / "objects" / ("d/" * 200)
     deep.mkdir(parents=True)

@@ -367,6 +367,7 @@ def test_a_commit_with_very_many_changes_is_not_split(
     assert stock.synced() == (9, 19, 29)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_merged", [False, True])
 @pytest.mark.parametrize("part", [ONE_FILE, ONE_ITEM])
 @pytest.mark.parametrize("limit", [4, 3])
@@ -385,6 +386,7 @@ def test_some_counters_are_reverted_alone_only_up_to_the_limit(
     assert stock.synced() == (10, 20, 30)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "parts",
     [

@@ -181,6 +181,7 @@ def test_a_commit_that_did_not_arrive_is_not_there(machines: Machines, bucket: M
     assert list_files(machines.open("two")) == ["a", "b"]
 
 
+@pytest.mark.slow
 def test_nothing_is_opened_where_nobody_synced(machines: Machines, bucket: MotoBucket) -> None:
     machines.use("one")
     with pytest.raises(NotARepository, match="no repository at s3://notes/other"):

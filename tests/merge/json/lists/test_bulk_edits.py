@@ -100,6 +100,7 @@ def test_only_the_rewritten_stretch_that_both_changed_is_in_conflict() -> None:
     ) == [new_first + kept + new_last, edited + kept + new_last]
 
 
+@pytest.mark.slow
 @each_size
 def test_a_side_keeps_the_records_that_a_migration_has_gathered(size: int) -> None:
     old, new = books(size), books(size, "ISBN")

@@ -107,6 +107,7 @@ def test_no_edit_follows_a_single_string_to_another_record() -> None:
     assert all(desk["desk"] == 0 for desk in merged.shown if "chairs" in desk)
 
 
+@pytest.mark.slow
 def test_only_edited_records_have_their_strings_listed() -> None:
     others = [PAN | {"sku": f"P-{number}"} for number in range(100)]
     with counted_calls() as calls:

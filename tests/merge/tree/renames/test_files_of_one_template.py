@@ -29,6 +29,7 @@ def services(layout: str, names: Iterable[str]) -> dict[str, str]:
     return {path: f"# {path}\n{TEMPLATE}" for path in map(layout.format, names)}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("size", SIZES)
 @pytest.mark.parametrize("new", [NEW, "{}/env.txt", "old/{}/etc/env.txt"])
 def test_an_edit_follows_its_moved_file(new: str, size: int) -> None:

@@ -74,6 +74,7 @@ def test_a_more_similar_file_with_another_id_does_not_hide_a_rename() -> None:
     assert receives_the_note(inspection(id="a7"), "c.json", new_files)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("new_id", "is_rename"), [("a7", True), ("b2", False)])
 def test_log_and_blame_follow_a_file_only_if_it_keeps_its_id(
     tmp_path: Path, new_id: str, is_rename: bool

@@ -29,6 +29,7 @@ CONTENTS = st.lists(st.sampled_from([b"a\n", b"b\n", b"cc\r\n", b"d" * 80]), max
 )
 
 
+@pytest.mark.slow
 @given(CONTENTS, CONTENTS)
 def test_a_likeness_has_no_direction_and_is_whole_for_equals(one: bytes, other: bytes) -> None:
     assert similarity(spans_of(one), spans_of(other)) == similarity(spans_of(other), spans_of(one))

@@ -124,6 +124,7 @@ def test_another_process_changes_the_repository(site, rooms, last) -> None:
     assert client.answer().mark != last.mark
 
 
+@pytest.mark.slow
 def test_a_quiet_wait_ends_in_time_and_does_not_count_against_the_rate(site, monkeypatch) -> None:
     monkeypatch.setattr(news_endpoint, "MAX_WAIT_SECONDS", 0.01)
     with site.serving(per_minute=2):
@@ -156,6 +157,7 @@ def test_a_client_that_goes_gives_up_its_place(site, rooms, last) -> None:
     wait_for_clients(rooms, 0)
 
 
+@pytest.mark.slow
 def test_a_full_server_refuses_and_a_stopping_one_ends_all_waits(site, rooms) -> None:
     with site.serving("ada", connections=4):
         last = Client(site, "", News()).answer()

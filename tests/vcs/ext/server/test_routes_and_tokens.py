@@ -285,6 +285,7 @@ def test_a_request_that_holds_back_its_body_neither_reads_nor_writes_afterwards(
     assert site.open("ada").lookup() == before
 
 
+@pytest.mark.slow
 @every_token
 def test_an_open_page_hears_nothing_that_is_saved_afterwards(table: Table, kind: Kind) -> None:
     site, ada = table.site, table.site.open("ada")

@@ -231,6 +231,7 @@ def git_settings(here: Terminal, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("GIT_CONFIG_GLOBAL", os.fspath(here.folder.parent / "settings"))
 
 
+@pytest.mark.slow
 @pytest.mark.git
 @pytest.mark.usefixtures("git_settings")
 @pytest.mark.parametrize(

@@ -478,6 +478,7 @@ def test_a_copy_out_of_a_build_folder_syncs(ann: Folder) -> None:
     assert ann.files == {"backup"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rule", ["*.own/", "pay.own/*", "pay.own/**", "pay*"])
 def test_a_copy_from_a_folder_that_a_wildcard_ignores_stays_out(ann: Folder, rule: str) -> None:
     ann.ignoring(f"{rule}\n", "pay.own/2026/may")
@@ -606,6 +607,7 @@ def test_you_can_send_the_edit_of_an_ignored_file(ann: Folder, release: str) -> 
     assert ann.run("cat", "main:work/list").out == "pens\nink\n"
 
 
+@pytest.mark.slow
 def test_an_ignore_file_syncs_although_one_of_its_rules_covers_it(ann: Folder) -> None:
     ann.ignoring("pay\n")
     assert ann.then("echo '.*' >> .pyvcsignore") == ""

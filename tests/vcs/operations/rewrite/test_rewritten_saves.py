@@ -41,6 +41,7 @@ def test_a_range_has_a_merged_save_once(shop: Repository) -> None:
     assert shop.read_json("order.json") == {"paid": 0}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rewrite", ["rebase", "amend", "rename"])
 def test_a_retry_is_safe_after_a_rewrite(shop: Repository, rewrite: str) -> None:
     shop.save({"news": b""}, "news")

@@ -122,6 +122,7 @@ def test_an_ignored_file_in_the_way_keeps_everything_as_it_was(tmp_path: Path) -
     assert files_in(tmp_path / "here") == files
 
 
+@pytest.mark.slow
 def test_an_edit_follows_a_rename(tmp_path: Path) -> None:
     here, there = two(tmp_path, {"a": LINES})
     commit(there, {"a": None, "b": LINES})
@@ -257,6 +258,7 @@ def test_a_file_saved_while_a_sync_writes_is_merged_too(tmp_path: Path) -> None:
     assert files_in(tmp_path / "here") == {"a": saved.replace("one", "ONE").encode(), "b": b"B"}
 
 
+@pytest.mark.slow
 def test_a_file_that_is_ignored_elsewhere_stays_on_this_disk(tmp_path: Path) -> None:
     here, there = two(tmp_path, {"a": "1", "local": "port 80", "edited": "port 80"})
     write(tmp_path / "here", {"edited": "port 81"})

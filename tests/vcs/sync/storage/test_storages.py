@@ -44,6 +44,7 @@ def sizes(storage: Storage, folder: str) -> dict[str, int]:
     return {name: info.size for name, info in storage.list(folder).items()}
 
 
+@pytest.mark.slow
 def test_a_new_storage_is_empty(storage: Storage) -> None:
     assert storage.get("packs/1", limit=10) is None
     assert storage.list("") == storage.list("packs") == {}

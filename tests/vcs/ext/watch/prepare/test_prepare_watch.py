@@ -108,6 +108,7 @@ def test_a_second_machine_with_files_loses_none_and_adds_no_rules() -> None:
     assert set(conflicts_in_commit(second)[0].hunk.contents) == {b"laptop\n", b"desktop\n"}
 
 
+@pytest.mark.slow
 def test_the_mount_point_of_a_known_stick_stays_empty() -> None:
     machine("a", {"n.md": ""})
     Path("stick").rename("away")
@@ -227,6 +228,7 @@ def test_watchers_that_start_at_the_same_moment_all_work(
         assert "n.md" in list_files(machine(name, {}))
 
 
+@pytest.mark.slow
 def test_the_global_ignore_file_of_git_is_named_if_it_hides_something() -> None:
     Path("nothing/git").mkdir(parents=True)
     Path("nothing/git/ignore").write_text("*.zip\n")
