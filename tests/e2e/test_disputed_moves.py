@@ -8,11 +8,21 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
 
 from pyvcs import Repository
 from pyvcs.errors import InvalidValue, WouldConflict
 from pyvcs.merge import ABSENT, SeveralItems, merge_json
-from support.boards import BOARDS, JAM, TEA, as_files, board, cards_by_list, diverged_on_board
+from support.boards import (
+    BOARDS,
+    JAM,
+    TEA,
+    as_files,
+    board,
+    cards_by_list,
+    diverged,
+    diverged_on_board,
+)
 from support.terminals.terminal import Terminal
 
 _BLOCK = re.compile(r"(?ms)^<{7}.*?\n(.*?)^(?:\|{7}.*?)?^={7}\n(.*?)^>{7}.*?\n")
@@ -23,6 +33,15 @@ def by_hand(text: str, *sides: str) -> str:
     """Keep one side of each block of markers. The last of the `sides` goes on to the end."""
     waiting = iter(sides)
     return _BLOCK.sub(lambda block: block[SIDES[next(waiting, sides[-1])]], text)
+
+
+def written(path: str, **lists: list[Any]) -> str:
+    """Return a board as people write it. Its JSON has one line for each card."""
+    columns = {"todo": [], "doing": [], "review": [JAM], "done": []} | lists
+    if path.endswith(".yaml"):
+        return yaml.safe_dump(columns, sort_keys=False)
+    text = json.dumps(columns, indent=2) + "\n"
+    return re.sub(r'(?s)\{\s*"id".*?\}', lambda card: json.dumps(json.loads(card[0])), text)
 
 
 def stopped(folder: Path, name: str) -> Terminal:
@@ -90,6 +109,26 @@ def test_markers_surround_only_the_card_and_mixed_sides_stay_in_conflict(tmp_pat
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("mix", [("ours", "theirs"), ("theirs", "ours")], ids=["twice", "nowhere"])
+@pytest.mark.parametrize("path", ["b.json", "b.yaml"])
+@pytest.mark.parametrize("cups", [(1, 1), (3, 4)], ids=["moved", "edited"])
+def test_a_side_puts_the_card_into_one_list_after_mixed_sides(
+    tmp_path: Path, cups: tuple[int, int], path: str, mix: tuple[str, str]
+) -> None:
+    ours, theirs = (TEA | {"cups": count} for count in cups)
+    texts = [written(path, **lists) for lists in ({"todo": [TEA]}, {"doing": [ours]})]
+    texts.append(written(path, done=[theirs]))
+    ada = diverged(tmp_path, *({path: text} for text in texts))
+    ada.run("pull", check=False)
+    ada.write(path, by_hand(ada.read(path), *mix))
+    assert f"resolve {path} --ours`" in ada.run("commit", "-a", "-m", "merge", check=False).err
+    for side, index in SIDES.items():
+        ada.run("resolve", path, f"--{side}")
+        assert yaml.safe_load(ada.read(path)) == yaml.safe_load(texts[index])
+        ada.run("undo")
+
+
+@pytest.mark.slow
 def test_conflicts_lists_the_pointer_of_each_list(tmp_path: Path) -> None:
     ada = diverged_on_board(tmp_path, "columns as records")
     ada.run("sync", "--no-stop-on-conflict", check=False)
@@ -122,10 +161,10 @@ def test_a_value_must_be_the_pointer_of_one_of_the_lists(tmp_path: Path) -> None
 
 
 @pytest.mark.slow
-def test_a_side_does_not_undo_a_later_move(tmp_path: Path) -> None:
+@pytest.mark.parametrize("later", [board(todo=[JAM], later=[TEA]), board(todo=[JAM])])
+def test_a_side_is_refused_after_a_later_move_or_deletion(tmp_path: Path, later: Any) -> None:
     ada = diverged_on_board(tmp_path, "moved apart")
     ada.run("sync", "--no-stop-on-conflict", check=False)
-    later = board(todo=[JAM], later=[TEA])
     ada.commit("postpone", as_files([later])[0], check=False)
     assert ada.run("resolve", "board.json", "--ours", check=False).code == 1
     assert read(ada) == later

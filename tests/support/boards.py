@@ -54,8 +54,13 @@ def as_files(versions: Sequence[Any]) -> list[dict[str, str]]:
 
 
 def diverged_on_board(folder: Path, name: str) -> Terminal:
+    return diverged(folder, *as_files(BOARDS[name]))
+
+
+def diverged(
+    folder: Path, base: dict[str, str], ours: dict[str, str], theirs: dict[str, str]
+) -> Terminal:
     """Return Ada's clone with ours. Its origin is that of Ben, and has theirs."""
-    base, ours, theirs = as_files(BOARDS[name])
     ben, ada = Terminal.init(folder / "ben"), Terminal(folder / "ada")
     ben.environ["PYVCS_AUTHOR_NAME"], ada.environ["PYVCS_AUTHOR_NAME"] = "Ben", "Ada"
     ben.commit("Start", base)

@@ -1,4 +1,4 @@
-"""Resolve a conflict about an item of a list that the merge itself has left out.
+"""Resolve a conflict about an item of a list that the merge or an edit of markers has left out.
 
 Ann keeps a moved item, and Bob deletes it. The merge of their choices reopens the conflict, but the
 list lacks the item, so its address leads nowhere. Usually, that means that somebody has edited it.
@@ -6,13 +6,15 @@ list lacks the item, so its address leads nowhere. Usually, that means that some
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from typing import cast
 
 from pyvcs.conflicts.file_rules import rules_of_file
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.conflicts.side_commits import SideCommits
+from pyvcs.errors import InvalidDocument
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.origins import last_change
@@ -24,14 +26,60 @@ from pyvcs.merge.conflicts.value_hunks import (
     is_about_an_item,
 )
 from pyvcs.merge.documents.read_document import parse_if_valid
+from pyvcs.merge.documents.resolved_document import document_with_value
 from pyvcs.merge.json.address import Addresses, IndexedList, locate
 from pyvcs.merge.json.equality import ValueKeys, canonical_text
 from pyvcs.merge.json.lists.cards_once import name_of_card
 from pyvcs.merge.json.lists.doubled_items import is_copy
-from pyvcs.merge.json.value import Json, SideValue
+from pyvcs.merge.json.merge_json import merge_values
+from pyvcs.merge.json.places import with_card
+from pyvcs.merge.json.value import ABSENT, Json, SideValue
+from pyvcs.merge.json.value_conflict import ValueConflict, take
 from pyvcs.merge.result import ConflictKind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import content_at, file_at
+
+
+def with_cards_once(
+    files: PlannedFiles, file: ConflictFile, conflicts: Sequence[OpenConflict], content: bytes
+) -> bytes:
+    """Return a document that has the moved cards of some conflicts once, so that a side fits.
+
+    The markers of a move have a block at each list. If you keep different sides in them, the card
+    is in both lists, or in none. A deletion that is committed stays, and then no side fits.
+    """
+    moves = (hunk for hunk in file.hunks if hunk.kind is ConflictKind.MOVE)
+    cards = [decode_value(hunk.address)[0] for hunk in moves]
+    path, store = conflicts[0].path, files.replica.store
+    document = parse_if_valid(path, content, file.format) if cards else None
+    if document is None or files.commit is None:
+        return content
+    committed = content_at(store, store.commit(files.commit).tree, path) or content
+    model, now = Addresses(document_value(path, committed, file.format)), Addresses(document.value)
+    asked = [step for each in conflicts for step in decode_value(each.hunk.address)[:1]]
+    for card in filter(asked.__contains__, cards):
+        now = _with_card_once(now, card, model) or now
+    with suppress(InvalidDocument):
+        return document_with_value(document, cast("Json", now.document), [committed]).content
+    return content
+
+
+def _with_card_once(document: Addresses, card: Json, model: Addresses) -> Addresses | None:
+    """Bring back a card as a model has it, or merge its two copies. Otherwise, return None."""
+    old = model.locate([card]).value
+    if old is ABSENT:
+        return None
+    match document.cards_fitting(card):
+        case []:
+            return with_card(document, old, card, model)
+        case [(path, first), (other, second)] if is_copy(first, second, ValueKeys()):
+            merged = merge_values(base=old, ours=first, theirs=second)
+            choices = [
+                (ValueConflict(at, ConflictKind.VALUE, old, (old, new)), new)
+                for at, new in ((path, merged.value), (other, ABSENT))
+            ]
+            return None if merged.conflicts else Addresses(take(document.document, choices))
+    return None
 
 
 def with_missing_item(
