@@ -3,6 +3,8 @@
 Idea.        `"no"`, `no` and `!Ref no` are one value for us, but not for other loaders. A writer
              that finds no text to copy, as after a rename, picks a spelling by itself. So we look
              up each newly written value in the text that it can have come from.
+             In JSON, the writer would spread a moved record over several lines, so it gets its
+             whole text back.
 Invariant.   A value changes only if that text has it under the same key, or also as a list item,
              and never in the spelling that was written. So a newly typed value stays as it is.
 Cost.        Linear in the parts in which the texts differ, times their depth.
@@ -14,7 +16,7 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Hashable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from itertools import repeat
 from typing import NamedTuple
@@ -23,8 +25,10 @@ from pyvcs.errors import CannotWrite, InvalidDocument
 from pyvcs.merge.documents.check_quotes import quotes_count
 from pyvcs.merge.documents.document import Document, with_parts
 from pyvcs.merge.documents.node import Node
-from pyvcs.merge.documents.write_document import EditedPart
-from pyvcs.merge.json.equality import canonical_text
+from pyvcs.merge.documents.pieces import ValueText
+from pyvcs.merge.documents.write_document import EditedPart, ValueWriter, indentation
+from pyvcs.merge.json.equality import ValueKeys, canonical_text, identical_values
+from pyvcs.merge.json.lists.match_items import identity_of
 
 _TAG_AND_ANCHOR = re.compile(r"(?:(?:(?P<tag>!\S*)|(?P<anchor>&\S+))\s+)*", re.ASCII)
 
@@ -59,6 +63,8 @@ def with_spellings_kept(
 
     These come from `old`, or from the versions in `like`. Raises CannotWrite if they disagree.
     """
+    if written.format.name == "json" and not old.trivia:  # With comments, `like` was the model.
+        return _with_records_kept(written, old, like, parsed)
     if written.format.name not in ("yaml", "toml") or written.text == old.text:
         return written
     whole = written.as_stream() if old.is_stream else written
@@ -79,6 +85,52 @@ def with_spellings_kept(
         if spellings and _spelling(new.node, written) not in spellings:
             parts.append(_respelled(new.node, spellings, written))
     return with_parts(whole, parts, whole.value) if parts else written
+
+
+def _with_records_kept(
+    written: Document, old: Document, like: Iterable[bytes], parsed: Sequence[Document]
+) -> Document:
+    """Give the newly written records of JSON the text that they have in `old`, or else in `like`.
+
+    A record that was also edited only gets its text back if that was one line.
+    """
+    before, after, keys = old.node(old.style), written.node(old.style), ValueKeys()
+    if after.text != written.text:
+        return written  # The file has got another indentation.
+
+    def records(node: Node, other: Node) -> dict[Hashable, Node | None]:
+        """Return the records that differ, by name. Each list may count its own, so two are None."""
+        found: dict[Hashable, Node | None] = {}
+        for key, item in _only_in(node, other):
+            if key is None and item is not node and isinstance(item.value, dict):
+                name = identity_of(item.value, keys) or keys.of(item.value)
+                found[name] = None if name in found else item
+        return found
+
+    changed, sources = records(after, before), records(before, after)
+    for content in like if changed.keys() - sources.keys() else ():
+        with suppress(InvalidDocument):
+            sources = records(old.read_like(content, parsed).node(old.style), before) | sources
+    writer = ValueWriter(*old.format.formatting(old.style))
+    parts: list[EditedPart] = []
+    for name, new in changed.items():
+        source = sources.get(name)
+        if new is None or source is None or (parts and new.start < parts[-1].end):
+            continue
+        if identical_values(source.value, new.value):
+            text = _text(source).replace("\n" + _margin(source), "\n" + _margin(new))
+        elif "\n" in _text(new) and "\n" not in _text(source):
+            texts = None, ValueText(source, source.start, 0), None
+            text = writer.write(new.value, texts, column=0, label_width=0, indent=_margin(new))
+        else:
+            continue
+        parts.append(EditedPart(new.start, new.end, text, new.value))
+    return with_parts(written, parts, written.value) if parts else written
+
+
+def _margin(node: Node) -> str:
+    """Return the indentation of the line in which a value starts."""
+    return indentation(node.text[max(node.text.rfind("\n", 0, node.start), 0) : node.start], "")
 
 
 def _only_in(node: Node, other: Node | None, key: str | None = None) -> Iterator[_Found]:

@@ -12,7 +12,7 @@ import yaml
 
 from pyvcs import Repository
 from pyvcs.errors import InvalidValue, WouldConflict
-from pyvcs.merge import ABSENT, SeveralItems, merge_json
+from pyvcs.merge import ABSENT, SeveralItems, merge_file, merge_json
 from support.boards import (
     BOARDS,
     JAM,
@@ -50,6 +50,18 @@ def stopped(folder: Path, name: str) -> Terminal:
     return ada
 
 
+def stopped_in_git(folder: Path, path: str, base: str, ours: str, theirs: str) -> Terminal:
+    ada = Terminal(folder)
+    git = "git -c user.name=Ada -c user.email=ada@example.org"
+    ada.type_line(f"{git} init -b main")
+    ada.run("git", "install-driver")
+    for text, switch in ((base, "-c other"), (theirs, "main"), (ours, "main")):
+        ada.write(path, text)
+        ada.type_line(f"git add -A && {git} commit -m edit && git switch {switch}")
+    assert path in ada.type_line(f"{git} merge other").err
+    return ada
+
+
 def read(person: Terminal) -> Any:
     return json.loads(person.read("board.json"))
 
@@ -82,15 +94,8 @@ def test_each_way_gives_the_board_of_that_side(tmp_path: Path, name: str, side: 
 @pytest.mark.parametrize("side", SIDES)
 @pytest.mark.parametrize("name", BOARDS)
 def test_git_gets_the_board_of_that_side(tmp_path: Path, name: str, side: str) -> None:
-    base, ours, theirs = as_files(BOARDS[name])
-    ada = Terminal(tmp_path)
-    git = "git -c user.name=Ada -c user.email=ada@example.org"
-    ada.type_line(f"{git} init -b main")
-    ada.run("git", "install-driver")
-    for files, switch in ((base, "-c other"), (theirs, "main"), (ours, "main")):
-        ada.write("board.json", files["board.json"])
-        ada.type_line(f"git add -A && {git} commit -m edit && git switch {switch}")
-    assert "board.json" in ada.type_line(f"{git} merge other").err
+    texts = (files["board.json"] for files in as_files(BOARDS[name]))
+    ada = stopped_in_git(tmp_path, "board.json", *texts)
     marked = ada.read("board.json")
     assert cards_by_list(json.loads(by_hand(marked, side))) == cards_by_list(expected(name, side))
     ada.run("resolve", "board.json", f"--{side}")
@@ -124,8 +129,38 @@ def test_a_side_puts_the_card_into_one_list_after_mixed_sides(
     assert f"resolve {path} --ours`" in ada.run("commit", "-a", "-m", "merge", check=False).err
     for side, index in SIDES.items():
         ada.run("resolve", path, f"--{side}")
-        assert yaml.safe_load(ada.read(path)) == yaml.safe_load(texts[index])
+        assert ada.read(path) == texts[index]
         ada.run("undo")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("path", ["b.json", "b.yaml"])
+def test_moved_cards_keep_their_text(tmp_path: Path, path: str) -> None:
+    rye = {"id": "r", "text": "rye"}
+    base = written(path, todo=[TEA, rye])
+    sides = written(path, doing=[TEA], done=[rye]), written(path, doing=[rye], done=[TEA])
+    ada = diverged(tmp_path, *({path: text} for text in (base, *sides)))
+    ada.run("pull", check=False)
+    marked = ada.read(path)
+    merged = merge_file(path, base=base.encode(), ours=sides[0].encode(), theirs=sides[1].encode())
+    for side, text in zip(SIDES, sides, strict=True):
+        assert by_hand(marked, side) == text
+        assert merged.take(side) == text.encode()
+        ada.run("resolve", path, f"--{side}")
+        assert ada.read(path) == text
+        ada.run("undo")
+
+
+@pytest.mark.git
+@pytest.mark.slow
+@pytest.mark.parametrize("path", ["b.json", "b.yaml"])
+def test_in_git_a_card_keeps_its_text(tmp_path: Path, path: str) -> None:
+    texts = [written(path, **{name: [TEA]}) for name in ("todo", "doing", "done")]
+    ada = stopped_in_git(tmp_path, path, *texts)
+    marked = ada.read(path)
+    assert [by_hand(marked, side) for side in SIDES] == texts[1:]
+    ada.run("resolve", path, "--ours")
+    assert ada.read(path) == texts[1]
 
 
 @pytest.mark.slow
