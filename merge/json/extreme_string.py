@@ -56,6 +56,9 @@ def extreme_string(base: SideValue, ours: str, theirs: str, *, larger: bool) -> 
     for reading in _readings_of(texts):
         best = extreme(map(reading, texts))
         winners = {text for text in winners if reading(text) == best}
+    if not winners and texts is not sides and all(map(_TIME.fullmatch, texts)):
+        # A missing zone may only leave the base in doubt. Each side would replace it on its own.
+        return extreme_string(ABSENT, ours, theirs, larger=larger)
     return extreme(winners) if winners else ABSENT
 
 

@@ -64,6 +64,23 @@ def test_a_time_without_a_zone_conflicts_if_its_zone_would_decide() -> None:
     assert not merge_json(base="", ours=ours, theirs=theirs, rules={"": "max"}).is_clean
 
 
+@pytest.mark.parametrize(("rule", "winner"), [("max", "13:00"), ("min", "12:00")])
+@pytest.mark.parametrize(("old_zone", "zone"), [("", "Z"), ("Z", "")])
+def test_a_base_whose_zone_would_decide_does_not_count(
+    old_zone: str, zone: str, rule: str, winner: str
+) -> None:
+    base = f"2027-01-09T10:00{old_zone}"
+
+    def merge(ours: object, theirs: object) -> object:
+        merged = merge_json(base=base, ours=ours, theirs=theirs, rules={"": rule})
+        assert merged.is_clean
+        return merged.value
+
+    sides = base, f"2027-01-09T12:00{zone}", f"2027-01-09T13:00{zone}"
+    for first, second, third in permutations(sides):
+        assert merge(merge(first, second), third) == f"2027-01-09T{winner}{zone}"
+
+
 @pytest.mark.parametrize("times", [texts for texts in ASCENDING if texts[0].startswith("20")])
 def test_the_newest_register_wins_in_every_order_of_merges(times: tuple[str, ...]) -> None:
     def merge(ours: object, theirs: object) -> object:
