@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
@@ -47,6 +47,7 @@ type _Rows = Mapping[int, Cells]
 
 _COMMENT_LINE = re.compile(rb"(?m)^[ \t]*+(?:#|//).*")
 _ALIAS = re.compile(rb"[\s\[,]\*\w")
+_WORD = re.compile(rb"[\w\x80-\xff]++")
 _MAX_QUOTED = 40
 """How many characters of a row, line or item its name has."""
 _MIN_REFORMATTED_LINES = 3
@@ -73,8 +74,27 @@ def dropped_lines(texts: Versions[bytes]) -> list[str]:
     base, ours, theirs = texts.map(lambda text: Counter(map(bytes.strip, text.splitlines())))
     removed = base - theirs
     names = [f"the change of the line {_quoted(line)}" for line in removed - (base - ours) if line]
-    new = [*(theirs - base).elements()][removed.total() :]
+    new = _without_successors([*(theirs - base).elements()], removed)
     return names + [f"the new line {_quoted(line)}" for line in new if line and line not in ours]
+
+
+def _without_successors(added: Sequence[bytes], removed: Counter[bytes]) -> list[bytes]:
+    """Leave out an added line for each removed one: one with its rarest word, or else the first."""
+    left = dict(enumerate(added))
+    with_word: defaultdict[bytes, set[int]] = defaultdict(set)
+    for index, line in left.items():
+        for word in _WORD.findall(line):
+            with_word[word].add(index)
+    unpaired = 0
+    for line in removed.elements():
+        similar = min(filter(None, map(with_word.get, _WORD.findall(line))), key=len, default=None)
+        if similar is None:
+            unpaired += 1
+            continue
+        index = similar.pop()
+        for word in _WORD.findall(left.pop(index)):
+            with_word[word].discard(index)
+    return [*left.values()][unpaired:]
 
 
 def dropped_from_document(

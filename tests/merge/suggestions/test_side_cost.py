@@ -158,6 +158,13 @@ def test_what_that_program_has_changed_is_disputed() -> None:
     [
         ("- milk|- eggs", "- tea|- eggs", "- jam|- bread", ['the change of the line "- eggs"']),
         ("- milk|- eggs", "- tea|- eggs", "- jam", ['the change of the line "- eggs"']),
+        (
+            "- milk|- eggs",
+            "- oat milk|- eggs",
+            "- soy milk|- butter|- six eggs",
+            ['the change of the line "- eggs"', 'the new line "- butter"'],
+        ),
+        ("- milk", "- oat milk", "- rice|- soy milk", ['the new line "- rice"']),
         ("- milk", "- tea", "- jam|- bread", ['the new line "- bread"']),
         ("", "- due: May", "- due: June|- bread", ['the new line "- bread"']),
         ("- milk|- eggs", "- jam|- bread", "- tea|- eggs", []),
