@@ -104,7 +104,8 @@ def test_any_choice_of_sides_is_a_valid_document_with_these_sides(family: str, c
                 value = getattr(conflict, side)
                 if conflict.kind == "review" and conflict.ours == conflict.theirs:
                     continue  # Equal sides give no block, so the markers show something else.
-                if conflict.kind == "review":  # Its side lacks your choices in conflicts inside it.
+                # A side of a review lacks your choices inside it, and that of a move is a pointer.
+                if conflict.kind in ("review", "move"):
                     assert document == taken(path, texts, side), texts
                 elif conflict.kind != "order" and value is not ABSENT:
                     assert canonical_text(value) in found, texts
