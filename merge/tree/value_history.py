@@ -16,8 +16,8 @@ from typing import NamedTuple
 from pyvcs.merge.conflicts.conflict import ConflictSide, Origin
 from pyvcs.merge.conflicts.conflict_file import load_conflict_file
 from pyvcs.merge.conflicts.names import ConflictName
-from pyvcs.merge.conflicts.origins import Look, Source, find_origins
-from pyvcs.merge.conflicts.value_hunks import decode_value, encode_value
+from pyvcs.merge.conflicts.origins import Look, Source, find_origins, last_change
+from pyvcs.merge.conflicts.value_hunks import decode_value, encode_value, leaves_of
 from pyvcs.merge.documents.document import Document
 from pyvcs.merge.documents.read_document import parse_if_valid
 from pyvcs.merge.file_format import MAX_MERGE_BYTES
@@ -163,6 +163,31 @@ class ValueHistory:
             rough_looks=[self.file.blob],
             is_doubtful=self.file.may_be_renamed_in,
         )
+
+    def versions_of_card(self, card: bytes, move: bytes, source: Source) -> list[Oid]:
+        """Return the commits whose versions of a card a source has blended, oldest first.
+
+        `card` and `move` are the addresses of the card and of its list. We only look behind a merge
+        while that list is in conflict. Otherwise, the merged card is one undisputed version.
+        """
+
+        def look(commit: Oid) -> list[bytes]:
+            return [encode_value(self.value(commit, address)) for address in (card, move)]
+
+        changes, seen, waiting = set(), set(source.commits), list(source.commits)
+        for oid in waiting:
+            parents = self.objects.commit(oid).parents
+            is_open = oid not in source.shared and move in self._sides_by_address(oid)
+            if is_open and (len(parents) > 1 or look(oid) in map(look, parents)):
+                waiting += [parent for parent in parents if parent not in seen]
+                seen.update(parents)
+                inherited = (leaves_of(self.value(parent, card)) for parent in parents)
+                if leaves_of(self.value(oid, card)).difference(*inherited):
+                    changes.add(oid)  # Somebody has edited the card while merging.
+            else:
+                changes.add(last_change(self.objects, oid, look, stop_at=source.shared))
+        own = (oid for oid in changes if oid not in source.shared)
+        return sorted(own, key=lambda oid: (self.objects.commit(oid).clock, oid))
 
     def listed_side(self, commit: Oid, address: bytes, content: bytes) -> ConflictSide | None:
         """Look for the value `content` among the sides of a commit's conflict at `address`.

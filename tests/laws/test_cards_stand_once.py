@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Iterator
 from contextlib import suppress
 from copy import deepcopy
-from itertools import islice, product
+from itertools import islice, permutations, product
 from random import Random
 from typing import Any
 
@@ -207,6 +207,54 @@ def conflicted(base: Any, ours: Any, theirs: Any) -> Repository:
     repository.save({"a.json": theirs}, "theirs", onto=first, author=ann)
     repository.save({"a.json": ours}, "ours", onto=first, author=ann, on_conflict="store")
     return repository
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("way", ["saves", "at once", "in turn", "in pairs"])
+@pytest.mark.parametrize("names", list(permutations(["Ada", "Bob", "Cy"])), ids="-".join)
+def test_each_of_three_people_has_their_own_record_as_a_side(
+    names: tuple[str, ...], way: str
+) -> None:
+    old = {"id": 7, "title": "Old", "role": "user"}
+    records = {"Ada": old | {"role": "root"}, "Bob": old | {"title": "New"}, "Cy": old}
+    columns = {"Ada": "doing", "Bob": "todo", "Cy": "done"}
+
+    def board(column: str, record: Any) -> Any:
+        return {"b.json": {"todo": [], "doing": [], "done": []} | {column: [record]}}
+
+    ann = Identity("Ann", "ann@example.org")
+    first, second, third = replicas = [Repository.in_memory() for _ in names]
+    base = first.save(board("todo", old), "start", author=ann).merged
+    for other in (second, third):
+        other.sync(first)
+    for name, replica in zip(names, [first] * 3 if way == "saves" else replicas, strict=True):
+        author = Identity(name, f"{name}@example.org")
+        replica.save(board(columns[name], records[name]), "change", onto=base, author=author)
+    if way == "in pairs":
+        third.sync(first, push=False)
+        third.save({"other.json": []}, "go on", onto="main", author=ann)
+    first.sync(second)
+    if way in ("in turn", "in pairs"):
+        first.save({"more.json": []}, "go on", onto="main", author=ann)
+    for other in (third, second):
+        first.sync(other)
+    assert len({each.read_bytes("b.json.conflict") for each in replicas}) == 1
+    cards = [each for items in first.read_json("b.json").values() for each in items]
+    assert cards == [old | {"role": "root", "title": "New"}]
+    move, review = sorted(first.conflicts(), key=lambda conflict: conflict.kind)
+    assert {(side.author.name, side.value) for side in move.sides} >= {
+        ("Ada", "/doing"),
+        ("Cy", "/done"),
+    }
+    sides = sorted(review.sides, key=lambda side: side.author.name)
+    if way == "in pairs":
+        # The last merge doesn't dispute Bob's title, so other sides may have it, too.
+        assert [side.author.name for side in sides] in (list(records), ["Ada", "Cy"])
+        for side in sides:
+            own = records[side.author.name]
+            assert side.value == own | {"title": "New"} or (len(sides), side.value) == (3, own)
+    else:
+        assert [(side.author.name, side.value) for side in sides] == list(records.items())
 
 
 @pytest.mark.slow

@@ -150,12 +150,15 @@ def _pattern(path: Path) -> tuple[str, ...]:
     return tuple("*" if isinstance(step, int) else step for step in path)
 
 
-def is_card(move: ItemMove, versions: Versions[Addresses], keys: ValueKeys) -> bool:
+def is_card(move: ItemMove, versions: Versions[Addresses], merge: ValueMerge) -> bool:
     """Return whether an item has moved by itself, and more than an id shows that.
 
     Each list may count its own records. And if a side renames a section, the items of its lists
     only come along: a conflict about each of them would let a side empty the new section.
+    A card that is in conflict already may have the edits of several people, so its id will do.
     """
+    known = (versions.base.locate([card]).path for card in merge.rules.cards)
+    is_known = tuple(map(str, move.base.path)) in known
 
     def has_list(version: Addresses, item: MovableItem, source: Addresses) -> bool:
         path = tuple(map(str, item.path))
@@ -168,7 +171,7 @@ def is_card(move: ItemMove, versions: Versions[Addresses], keys: ValueKeys) -> b
         )
 
     return all(
-        is_copy(move.base.value, new.value, keys)
+        (is_known or is_copy(move.base.value, new.value, merge.keys))
         and (has_list(side, move.base, versions.base) or has_list(versions.base, new, side))
         for side, new in zip(versions.heads, move.heads, strict=True)
         if new and new.list_name != move.base.list_name
