@@ -416,6 +416,37 @@ def test_a_conflict_does_not_pass_to_another_record_with_its_id(
     assert [conflict.pointer for conflict in past.conflicts(past.merge(*heads))] == [None]
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("web", "rule"),
+    [
+        ({"name": "web"}, 'pointer = "/*", identity = "name"'),
+        ({"name": "web"}, 'pointer = "/staging", identity = "name", moves = true'),
+        ({"apiVersion": "v1", "kind": "Service", "metadata": {"name": "web"}}, 'pointer = "/x"'),
+    ],
+    ids=["identity", "moves in one list", "Kubernetes"],
+)
+@pytest.mark.parametrize("later_merge", [False, True])
+def test_no_answer_overwrites_a_namesake(web: Any, rule: str, later_merge: bool) -> None:
+    def lists(*ports: int, **more: int) -> dict[str, Any]:
+        prod = [web | {"port": port} for port in ports]
+        return {"b.json": {"prod": prod, "staging": [web | {"port": 2}], **more}}
+
+    rules = f'version = 1\nfile = [{{path = "b.json", place = [{{{rule}}}]}}]'.encode()
+    ann = Identity("Ann", "ann@example.org")
+    with Repository.in_memory() as repository:
+        root = repository.save(lists(1) | {".pyvcs.toml": rules}, "root", author=ann).merged
+        for port in (2, 3):
+            repository.save(lists(port), "port", onto=root, author=ann)
+        deleted = repository.save(lists(), "delete", onto="main", author=ann).merged
+        for key in "ab" * later_merge:
+            repository.save(lists(**{key: 1}), key, onto=deleted, author=ann)
+        [conflict] = repository.conflicts()
+        assert conflict.pointer is None
+        with pytest.raises(Refused):
+            repository.resolve(conflict, value=3, author=ann)
+
+
 def test_a_plain_card_in_two_lists_gets_the_same_conflicts_from_both_sides() -> None:
     base = [{"id": 1, "cards": []}, {"id": 2, "cards": []}, {"id": 3, "cards": ["a"]}]
     one = [{"id": 1, "cards": ["a"]}, {"id": 2, "cards": []}, {"id": 3, "cards": []}]

@@ -6,6 +6,7 @@ from collections.abc import Callable, Mapping
 from functools import cache
 
 from pyvcs.conflicts.file_rules import key_of_table
+from pyvcs.conflicts.moved_records import MovedRecords
 from pyvcs.conflicts.plan_resolutions import conflict_file_of
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
@@ -60,7 +61,10 @@ class CurrentContents:
         if document is None:
             return lambda _: b""
         addresses = Addresses(document.value)
-        return lambda conflict: encode_value(locate_value(addresses, conflict.hunk).value)
+        moved = MovedRecords(self._files, first.path, file.format)
+        return lambda conflict: encode_value(
+            locate_value(addresses, moved.hunk(conflict.hunk)).value
+        )
 
     def _lines(self, file: ConflictFile, path: bytes, content: bytes) -> Mapping[str, bytes]:
         if content == file.text_with({}):

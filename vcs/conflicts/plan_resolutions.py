@@ -15,6 +15,7 @@ from typing import Literal, NamedTuple
 from pyvcs.conflicts.file_rules import is_table, key_of_table, rules_of_file
 from pyvcs.conflicts.messages import conflict_location
 from pyvcs.conflicts.missing_items import with_cards_once, with_missing_item
+from pyvcs.conflicts.moved_records import file_following_moves
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.conflicts.side_commits import SideCommits
 from pyvcs.conflicts.undisputed_words import OwnValue, contents_with_words
@@ -333,7 +334,7 @@ def _take_sides(
         return False
     written = sides if overwrite else _with_words(files, group, sides)
     by_id = {conflict.hunk.id: written[conflict] for conflict in group}
-    file = conflict_file_of(files, group[0])
+    file = file_following_moves(files, path, conflict_file_of(files, group[0]))
     content = with_cards_once(files, file, group, content)
     like = versions_with(files, path, {conflict: sides[conflict] for conflict in group})
     key = key_of_table(files.replica, files.commit, path)

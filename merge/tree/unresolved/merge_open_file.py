@@ -33,7 +33,7 @@ from pyvcs.merge.file_format import BY_VALUE, format_of, is_binary
 from pyvcs.merge.json.address import Addresses, card_addresses, from_card, is_card
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.lists.cards_once import is_same_card
-from pyvcs.merge.json.value import Json
+from pyvcs.merge.json.value import ABSENT, Json
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.rules.rules import merge_format
 from pyvcs.merge.text.lines import differ_in_encoding
@@ -528,9 +528,11 @@ def _moved_cards(
             old = [document.locate(at) for document in documents]
             moved = [own[0] for own, was in zip(found, old, strict=True) if own and own[0] != was]
             records = [was.value for was in old if isinstance(was.value, dict)]
+            lists = (document.locate(at[:-1]) for document in documents)
+            may_leave = all(rules.rule_for(path).moves for path, it in lists if it is not ABSENT)
             # Without a rule, a version must show it leave: each list may have its own "web", or 2.
             is_same = all(
-                rules.rule_for(new.path[:-1]).moves
+                (may_leave and rules.rule_for(new.path[:-1]).moves)
                 or any(is_same_card(record, new.value, ValueKeys()) for record in records)
                 for new in moved
             )

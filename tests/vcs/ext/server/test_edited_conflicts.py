@@ -64,14 +64,10 @@ def test_a_conflict_follows_its_card_into_another_list(tmp_path: Path, hours: in
     assert now["conflicts"] == []
 
 
-def test_a_conflict_also_follows_a_card_without_the_rule_moves(tmp_path: Path) -> None:
-    later = {"todo": [OTHER], "done": [{"id": "a", "hours": 6}]}
-    assert in_list(moved_card(tmp_path, later, "plain.json"))["pointer"] == "/done/0/hours"
-
-
 @pytest.mark.parametrize(
     ("path", "name", "done"),
     [
+        pytest.param("plain.json", "a", [{"id": "a", "hours": 6}], id="ids count only in a list"),
         pytest.param("plain.json", 1, [{"id": 1, "hours": 6}], id="each list may count its own"),
         pytest.param("board.json", "a", [{"id": "a", "hours": 9}], id="another value"),
         pytest.param("board.json", "a", [{"id": "a", "hours": 6}] * 2, id="copied"),

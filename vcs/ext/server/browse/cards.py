@@ -12,6 +12,7 @@ from pyvcs.conflicts.current_content import CurrentContents
 from pyvcs.conflicts.describe import ConflictDetails, describe_conflicts
 from pyvcs.conflicts.former_keys import former_key
 from pyvcs.conflicts.messages import reopened_sentence
+from pyvcs.conflicts.moved_records import following_moves
 from pyvcs.conflicts.plan_resolutions import chosen_content, conflict_file_of
 from pyvcs.conflicts.planned_files import CommittedFiles, PlannedFiles
 from pyvcs.errors import RevisionUnknown
@@ -49,7 +50,8 @@ def cards_of(
     """Describe some conflicts of a commit, or else of the working tree."""
     replica = documents.replica
     files = UnmarkedFiles(replica) if commit is None else CommittedFiles(replica, commit)
-    described = zip(selected, describe_conflicts(replica, selected, commit), strict=True)
+    followed = [following_moves(files, conflict) for conflict in selected]
+    described = zip(selected, describe_conflicts(replica, followed, commit), strict=True)
     current = CurrentContents(files)
     answers = rival_answers(replica, commit, selected) if commit else {}
     cards: dict[OpenConflict, dict[str, Json]] = {}

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from codecs import BOM_UTF8
 
+from pyvcs.conflicts.moved_records import file_following_moves
 from pyvcs.conflicts.plan_resolutions import conflict_file_of
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.conflicts.undisputed_words import OwnValue
@@ -66,6 +67,7 @@ def typed_content(files: PlannedFiles, conflict: OpenConflict, take: dict[str, J
     except UnicodeEncodeError:
         raise Usage("the text has an invalid character", hint="type it again") from None
     if conflict.form is ConflictForm.VALUES:
+        file = file_following_moves(files, conflict.path, file)
         _check_value(file, conflict, content, document=files.read(conflict.path) or b"")
         return OwnValue(content)
     if has_markers(content):
