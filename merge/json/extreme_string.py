@@ -2,7 +2,8 @@
 
 Programs write amounts, versions and times as strings, and by code point "95.00" would beat
 "120.00". So we compare strings by value if they all spell an amount, all a version, or all a time
-in ISO 8601. Other strings, and two spellings of one value, compare by code point.
+in ISO 8601. Other strings, and two spellings of one value, compare by code point. Beside a string
+that is no time, such as "", a time counts as it would be written in UTC, so times keep their order.
 """
 
 from __future__ import annotations
@@ -32,6 +33,7 @@ _TIME = re.compile(
     )?""",
     re.ASCII | re.IGNORECASE | re.VERBOSE,
 )
+_DAY = 24 * 60
 _EXTREME_OFFSETS = -12 * 60, 14 * 60
 """The minutes by which the time zones in the far west and east are ahead of UTC."""
 
@@ -53,22 +55,25 @@ def extreme_string(base: SideValue, ours: str, theirs: str, *, larger: bool) -> 
     if _readings_of(sides) and not _readings_of(texts):
         texts = sides  # The base was a placeholder, such as "" or "none".
     winners = set(texts)
-    for reading in _readings_of(texts):
+    for reading in _readings_of(texts) or _time_readings(texts, _as_text_in_utc):
         best = extreme(map(reading, texts))
         winners = {text for text in winners if reading(text) == best}
-    if not winners and texts is not sides and all(map(_TIME.fullmatch, texts)):
+    if not winners and texts is not sides and _TIME.fullmatch(texts[0]):
         # A missing zone may only leave the base in doubt. Each side would replace it on its own.
         return extreme_string(ABSENT, ours, theirs, larger=larger)
     return extreme(winners) if winners else ABSENT
 
 
 def _readings_of(texts: Sequence[str]) -> list[_Reading]:
+    readings: list[_Reading] = [_as_amount, _as_version, *_time_readings(texts, _as_instant)]
+    return [reading for reading in readings if None not in map(reading, texts)]
+
+
+def _time_readings(texts: Sequence[str], read: Callable[..., Any]) -> list[_Reading]:
     # A time without a zone only beats one with a zone if it would do so in every zone.
     has_zone = any(match and match["zone"] for match in map(_TIME.fullmatch, texts))
     offsets = _EXTREME_OFFSETS if has_zone else [0]
-    as_times = (partial(_as_instant, local_offset=offset) for offset in offsets)
-    readings: list[_Reading] = [_as_amount, _as_version, *as_times]
-    return [reading for reading in readings if None not in map(reading, texts)]
+    return [partial(read, local_offset=offset) for offset in offsets]
 
 
 def _as_amount(text: str) -> Decimal | None:
@@ -104,3 +109,13 @@ def _as_instant(text: str, local_offset: int) -> tuple[int, int, Decimal] | None
         offset = local_offset
     minute = 60 * (24 * day + int(fields["hour"])) + int(fields["minute"])
     return minute - offset, int(fields["second"]), Decimal(f"0.{fields['part']}")
+
+
+def _as_text_in_utc(text: str, local_offset: int) -> tuple[object, ...]:
+    """Read a time as the text of its minute in UTC and its instant, and other strings as text."""
+    instant = _as_instant(text, local_offset)
+    if instant is None:
+        return (text,)
+    # In UTC, the first and the last day can fall outside the calendar.
+    day, minute = divmod(min(max(instant[0], _DAY), (date.max.toordinal() + 1) * _DAY - 1), _DAY)
+    return f"{date.fromordinal(day)}T{minute // 60:02}:{minute % 60:02}", instant

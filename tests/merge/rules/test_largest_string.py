@@ -91,6 +91,28 @@ def test_the_newest_register_wins_in_every_order_of_merges(times: tuple[str, ...
         assert merge(merge(first, second), third) == {"at": times[-1]}
 
 
+@pytest.mark.parametrize(
+    "texts",
+    [
+        ("", "2027-01-09T12:00+05:00", "2027-01-09T10:00Z"),
+        ("2027-01-09T12:00+05:00", "2027-01-09T10:00Z", "never"),
+        ("2027-01-09T12:00+05:00", "2027-01-09T09", "2027-01-09T10:00Z"),
+        ("", "0001-01-01T00:30+02:00", "0001-01-01T00:00+01:00"),
+        ("9999-12-31T23:59-05:00", "9999-12-31T23:00-08:00", "never"),
+    ],
+)
+@pytest.mark.parametrize("rule", ["max", "min"])
+def test_a_string_that_is_no_time_keeps_times_in_order(texts: tuple[str, ...], rule: str) -> None:
+    def merge(base: object, ours: object, theirs: object) -> object:
+        return merge_json(base=base, ours=ours, theirs=theirs, rules={"": rule}).value
+
+    winner = texts[-1 if rule == "max" else 0]
+    for first, second, third in permutations(texts):
+        assert merge(None, merge(None, first, second), third) == winner
+        if ":" in first:  # Any other base is a placeholder.
+            assert merge(first, second, third) == winner
+
+
 @pytest.mark.parametrize(("path", "key"), [("a.yaml", b"at: "), ("a.toml", b"at = ")])
 def test_times_without_quotes_compare_as_instants(path: str, key: bytes) -> None:
     times = b"09:00:00Z", b"13:00:00-05:00", b"17:00:00+01:00"
