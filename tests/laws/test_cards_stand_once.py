@@ -311,16 +311,18 @@ def test_no_answers_put_two_cards_into_each_other() -> None:
         merged.take(lambda move: max(move.sides, key=lambda side: len(side.value)))
 
 
-def test_the_hint_fits_a_single_move_that_would_put_a_card_into_itself() -> None:
-    def bare(name: str, *children: Any) -> Any:
-        return {"id": name, "children": [*children]}
+@pytest.mark.parametrize("title", [{}, {"title": "New"}], ids=["bare", "edited"])
+@pytest.mark.parametrize("ids", ["abc", (1, 2, 3)], ids=["names", "numbers"])
+def test_a_side_can_be_forced_if_cards_with_few_fields_swap(ids: Any, title: Any) -> None:
+    def bare(index: int, *children: Any) -> Any:
+        return {"id": ids[index], "kids": [*children]}
 
-    ours, theirs = [bare("a", bare("b"))], [bare("b", bare("a", bare("new")))]
-    merged = merge_json(base=[bare("a"), bare("b")], ours=ours, theirs=theirs)
-    with pytest.raises(Refused, match="into itself") as refusal:
-        merged.take("ours")
-    assert "other side" in str(refusal.value.hint)
+    ours, theirs = [bare(0, bare(1))], [bare(1, bare(0, bare(2)) | title)]
+    merged = merge_json(base=[bare(0), bare(1)], ours=ours, theirs=theirs)
     assert merged.take("theirs") == theirs
+    with pytest.raises(Refused, match=f'the new card {{"id":{json.dumps(ids[2])}}}'):
+        merged.take("ours")
+    assert merged.take(lambda conflict: conflict.ours) == ours
 
 
 def test_deleting_a_card_of_an_outline_is_refused_if_it_has_a_new_card() -> None:
