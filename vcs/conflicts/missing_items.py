@@ -69,7 +69,7 @@ def _with_card_once(document: Addresses, card: Json, model: Addresses) -> Addres
     old = model.locate([card]).value
     if old is ABSENT:
         return None
-    match document.cards_fitting(card):
+    match [(each.path, cast("Json", each.value)) for each in document.cards_fitting(card)]:
         case []:
             return with_card(document, old, card, model)
         case [(path, first), (other, second)] if is_copy(first, second, ValueKeys()):
@@ -78,7 +78,8 @@ def _with_card_once(document: Addresses, card: Json, model: Addresses) -> Addres
                 (ValueConflict(at, ConflictKind.VALUE, old, (old, new)), new)
                 for at, new in ((path, merged.value), (other, ABSENT))
             ]
-            return None if merged.conflicts else Addresses(take(document.document, choices))
+            if not merged.conflicts:
+                return Addresses(take(cast("Json", document.document), choices))
     return None
 
 
