@@ -10,7 +10,6 @@ from pathlib import Path
 import pytest
 
 from support.project_files import ROOT
-from support.sample_sizes import sample_sizes
 
 pytestmark = pytest.mark.posix
 
@@ -24,12 +23,9 @@ ALL = [(kind, command) for kind, commands in COMMANDS_BY_KIND.items() for comman
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("kind", "command"), ALL)
-@sample_sizes("step", slow=2, fuzz=1)
-def test_nothing_outside_changes_leaks_or_hangs(
-    tmp_path: Path, kind: str, command: str, step: int
-) -> None:
+def test_nothing_outside_changes_leaks_or_hangs(tmp_path: Path, kind: str, command: str) -> None:
     done = subprocess.run(
-        [sys.executable, "-m", "support.replication.swapped_files", kind, command, str(step)],
+        [sys.executable, "-m", "support.replication.swapped_files", kind, command],
         cwd=tmp_path,
         env={**os.environ, "PYTHONPATH": os.fspath(ROOT / "tests")},
         stdin=subprocess.DEVNULL,
