@@ -11,8 +11,8 @@ from collections.abc import Iterator
 from typing import Any
 
 from pyvcs.merge.json.equality import ValueKeys, equal_values
+from pyvcs.merge.json.items.match_items import id_members
 from pyvcs.merge.json.lists.cards_once import Card, cards_of, is_outline, name_of_card
-from pyvcs.merge.json.lists.match_items import id_members
 from pyvcs.merge.json.pointer import join_pointer
 from pyvcs.merge.json.value import ABSENT, SideValue
 from pyvcs.merge.json.write_json import dump_json

@@ -27,7 +27,7 @@ from pyvcs.merge.documents.read_document import first_valid, formats_of
 from pyvcs.merge.file.merge_document import sides_by_value
 from pyvcs.merge.file.merged_file import FileConflict, SideCost
 from pyvcs.merge.json.equality import ValueKeys, equal_values
-from pyvcs.merge.json.lists.match_items import ID_FIELDS, field_ids
+from pyvcs.merge.json.items.match_items import ID_FIELDS, field_ids
 from pyvcs.merge.json.merge_json import MergedValue, merge_values
 from pyvcs.merge.json.pointer import join_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, all_values

@@ -15,8 +15,8 @@ from typing import Any
 
 from pyvcs.merge.file.merged_file import FileConflict, MergedFile
 from pyvcs.merge.json.equality import ValueKeys
-from pyvcs.merge.json.lists.match_items import field_ids, item_ids
-from pyvcs.merge.json.lists.renumbered_records import are_renumbered
+from pyvcs.merge.json.items.match_items import field_ids, item_ids
+from pyvcs.merge.json.items.renumbered_records import are_renumbered
 from pyvcs.merge.json.merge_json import merge_values
 from pyvcs.merge.json.pointer import join_pointer, resolve_pointer, split_pointer
 from pyvcs.merge.json.value import Json

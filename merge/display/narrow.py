@@ -14,8 +14,8 @@ from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
 from pyvcs.merge.json.equality import ValueKeys
-from pyvcs.merge.json.lists.match_items import identity_of
-from pyvcs.merge.json.lists.name_items import name_items
+from pyvcs.merge.json.items.match_items import identity_of
+from pyvcs.merge.json.items.name_items import name_items
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, members_of
 from pyvcs.merge.json.value_conflict import ValueConflict, ValueConflicts, by_step, take
 from pyvcs.merge.json.value_rules import NO_RULE

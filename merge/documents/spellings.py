@@ -28,7 +28,7 @@ from pyvcs.merge.documents.node import Node
 from pyvcs.merge.documents.pieces import ValueText
 from pyvcs.merge.documents.write_document import EditedPart, ValueWriter, indentation
 from pyvcs.merge.json.equality import ValueKeys, canonical_text, identical_values
-from pyvcs.merge.json.lists.match_items import identity_of
+from pyvcs.merge.json.items.match_items import identity_of
 
 _TAG_AND_ANCHOR = re.compile(r"(?:(?:(?P<tag>!\S*)|(?P<anchor>&\S+))\s+)*", re.ASCII)
 

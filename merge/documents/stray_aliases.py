@@ -23,7 +23,7 @@ from pyvcs.merge.documents.node import Node
 from pyvcs.merge.documents.resolved_document import document_with_value
 from pyvcs.merge.json.aliases import is_alias
 from pyvcs.merge.json.equality import ValueKeys, equal_values
-from pyvcs.merge.json.lists.match_items import match_lists
+from pyvcs.merge.json.items.match_items import match_lists
 from pyvcs.merge.json.lists.moved_items import with_values
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, member_at, members_of
 from pyvcs.merge.json.value_conflict import ValueConflict

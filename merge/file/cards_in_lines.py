@@ -14,7 +14,7 @@ import re
 from collections import Counter
 from collections.abc import Iterable
 
-from pyvcs.merge.json.lists.match_items import PERMANENT_IDS
+from pyvcs.merge.json.items.match_items import PERMANENT_IDS
 from pyvcs.merge.result import Chunk, ChunkKind
 from pyvcs.merge.sequence.myers import common_prefix, common_suffix
 from pyvcs.merge.text.conflict_markers import Labels, MarkerBlock, Text, as_block

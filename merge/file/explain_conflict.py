@@ -11,9 +11,9 @@ from typing import Any, NamedTuple
 
 from pyvcs.merge.json.aliases import is_review_of_aliases, is_review_of_stray_alias
 from pyvcs.merge.json.equality import equal_values
-from pyvcs.merge.json.lists.free_order import is_a_command, is_a_sequence
-from pyvcs.merge.json.lists.lookalikes import shared_value
-from pyvcs.merge.json.lists.renumbered_records import are_renumbered, have_passed_on_keys
+from pyvcs.merge.json.items.free_order import is_a_command, is_a_sequence
+from pyvcs.merge.json.items.lookalikes import shared_value
+from pyvcs.merge.json.items.renumbered_records import are_renumbered, have_passed_on_keys
 from pyvcs.merge.json.missed_migrations import is_review_of_new_entry
 from pyvcs.merge.json.pointer import split_pointer
 from pyvcs.merge.json.renamed_counters import is_review_of_counter

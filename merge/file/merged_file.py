@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, Literal, NamedTuple
 
 from pyvcs.merge.assumptions import Assumption
 from pyvcs.merge.file.explain_conflict import explain_conflict
-from pyvcs.merge.json.lists.lookalikes import shared_value
+from pyvcs.merge.json.items.lookalikes import shared_value
 from pyvcs.merge.json.missed_migrations import is_review_of_new_entry
 from pyvcs.merge.json.pointer import join_pointer
 from pyvcs.merge.json.value import ABSENT, Json

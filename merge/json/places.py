@@ -16,7 +16,7 @@ from typing import Any, NamedTuple
 
 from pyvcs.merge.json.address import Addresses, Path, is_card
 from pyvcs.merge.json.equality import ValueKeys
-from pyvcs.merge.json.lists.match_items import identity_of
+from pyvcs.merge.json.items.match_items import identity_of
 from pyvcs.merge.json.value import ABSENT, Json
 
 

@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Hashable, Sequence
 
 from pyvcs.merge.json.equality import ValueKeys, equal_values
-from pyvcs.merge.json.lists.match_items import field_ids
-from pyvcs.merge.json.lists.name_items import item_texts
+from pyvcs.merge.json.items.match_items import field_ids
+from pyvcs.merge.json.items.name_items import item_texts
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, members_of
 from pyvcs.merge.json.value_rules import NO_RULE, FileRules, Path, ValueRule
 from pyvcs.merge.result import ConflictKind

@@ -23,8 +23,8 @@ from pyvcs.merge.documents.write_document import EditedPart
 from pyvcs.merge.file_format import JSON_FORMATS
 from pyvcs.merge.json.address import record_identity
 from pyvcs.merge.json.equality import ValueKeys, equal_values, identical_values
+from pyvcs.merge.json.items.match_items import match_lists
 from pyvcs.merge.json.json_diff import renamed_members
-from pyvcs.merge.json.lists.match_items import match_lists
 from pyvcs.merge.json.pointer import is_index, join_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, members_of
 from pyvcs.merge.json.value_rules import FileRules, Path

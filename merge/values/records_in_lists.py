@@ -6,7 +6,7 @@ from collections.abc import Collection, Hashable
 from functools import cache
 
 from pyvcs.merge.json.equality import ValueKeys
-from pyvcs.merge.json.lists.match_items import ID_FIELDS, Ids, field_ids, item_ids
+from pyvcs.merge.json.items.match_items import ID_FIELDS, Ids, field_ids, item_ids
 from pyvcs.merge.json.pointer import split_pointer
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.json.value_rules import ValueRule

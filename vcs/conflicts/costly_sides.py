@@ -21,7 +21,7 @@ from pyvcs.merge.display.dropped_cards import dropped_cards
 from pyvcs.merge.file.cards_in_lines import keep_cards
 from pyvcs.merge.file.merged_file import FileConflict, SideCost
 from pyvcs.merge.file_format import BY_VALUE, MAX_MERGE_BYTES, format_of
-from pyvcs.merge.json.lists.renumbered_records import are_renumbered
+from pyvcs.merge.json.items.renumbered_records import are_renumbered
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.rules.rules import merge_format
 from pyvcs.merge.suggestions.side_cost import Choice, Parts, side_cost

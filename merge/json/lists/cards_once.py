@@ -16,8 +16,8 @@ from collections.abc import Hashable, Iterator, Mapping
 from typing import Any, NamedTuple
 
 from pyvcs.merge.json.equality import ValueKeys
+from pyvcs.merge.json.items.match_items import PERMANENT_IDS, is_counted, permanent_ids
 from pyvcs.merge.json.lists.doubled_items import is_copy
-from pyvcs.merge.json.lists.match_items import PERMANENT_IDS, is_counted, permanent_ids
 from pyvcs.merge.json.lists.moved_items import with_values
 from pyvcs.merge.json.pointer import join_pointer, resolve_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue

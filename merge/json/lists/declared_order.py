@@ -20,8 +20,8 @@ from __future__ import annotations
 from collections.abc import Hashable
 from dataclasses import replace
 
-from pyvcs.merge.json.lists.free_order import SettledOrder, first_of_one_side
-from pyvcs.merge.json.lists.name_items import ItemNames
+from pyvcs.merge.json.items.free_order import SettledOrder, first_of_one_side
+from pyvcs.merge.json.items.name_items import ItemNames
 from pyvcs.merge.json.value_merge import ValueMerge
 from pyvcs.merge.json.value_rules import Path, ValueRule
 from pyvcs.merge.sequence.merge_order import (

@@ -16,8 +16,8 @@ from itertools import product
 from typing import NamedTuple, cast
 
 from pyvcs.merge.json.equality import ValueKeys
+from pyvcs.merge.json.items.match_items import id_members, identity_of, permanent_ids
 from pyvcs.merge.json.lists.doubled_items import is_copy
-from pyvcs.merge.json.lists.match_items import id_members, identity_of, permanent_ids
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, all_values
 
 _MAX_QUOTED = 60

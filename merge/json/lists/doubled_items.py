@@ -26,7 +26,7 @@ from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, S
 from typing import Any, NamedTuple, TypeGuard
 
 from pyvcs.merge.json.equality import ValueKeys
-from pyvcs.merge.json.lists.match_items import (
+from pyvcs.merge.json.items.match_items import (
     ID_FIELDS,
     can_be_id,
     identity_of,

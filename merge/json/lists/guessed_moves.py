@@ -19,9 +19,9 @@ from typing import cast
 
 from pyvcs.merge.json.address import Addresses
 from pyvcs.merge.json.equality import ValueKeys, equal_values
+from pyvcs.merge.json.items.free_order import is_a_sequence
+from pyvcs.merge.json.items.match_items import identity_of
 from pyvcs.merge.json.lists.doubled_items import is_copy
-from pyvcs.merge.json.lists.free_order import is_a_sequence
-from pyvcs.merge.json.lists.match_items import identity_of
 from pyvcs.merge.json.lists.moved_items import ItemMove, MovableItem, movable_items
 from pyvcs.merge.json.pointer import join_pointer, resolve_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, all_values, members_of

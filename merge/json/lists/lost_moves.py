@@ -16,8 +16,8 @@ from dataclasses import replace
 from functools import partial
 
 from pyvcs.merge.json.equality import equal_values
-from pyvcs.merge.json.lists.free_order import as_tables
-from pyvcs.merge.json.lists.name_items import ItemNames
+from pyvcs.merge.json.items.free_order import as_tables
+from pyvcs.merge.json.items.name_items import ItemNames
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.json.value_merge import ListOrigins, ValueMerge
 from pyvcs.merge.json.value_rules import Path

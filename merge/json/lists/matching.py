@@ -19,12 +19,12 @@ from types import MappingProxyType
 
 from pyvcs.merge.assumptions import AssumptionKind
 from pyvcs.merge.json.equality import ValueKeys, all_differ, canonical_text, equal_values
+from pyvcs.merge.json.items.free_order import SettledOrder, is_a_sequence, settle_order
+from pyvcs.merge.json.items.lookalikes import namesakes
+from pyvcs.merge.json.items.match_items import identity_of
+from pyvcs.merge.json.items.name_items import ItemNames, name_items
 from pyvcs.merge.json.lists.declared_order import settle_appended, with_replacements_checked
-from pyvcs.merge.json.lists.free_order import SettledOrder, is_a_sequence, settle_order
-from pyvcs.merge.json.lists.lookalikes import namesakes
 from pyvcs.merge.json.lists.lost_moves import with_moves
-from pyvcs.merge.json.lists.match_items import identity_of
-from pyvcs.merge.json.lists.name_items import ItemNames, name_items
 from pyvcs.merge.json.lists.sorted_lists import sort_key
 from pyvcs.merge.json.missed_migrations import missed_in_list, report_missed
 from pyvcs.merge.json.shared_parts import with_separate_items

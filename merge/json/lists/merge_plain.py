@@ -15,8 +15,11 @@ from collections.abc import Collection, Hashable
 from dataclasses import replace
 
 from pyvcs.merge.json.equality import ValueKeys, all_differ, equal_values
+from pyvcs.merge.json.items.free_order import is_a_command, is_a_sequence, is_option
+from pyvcs.merge.json.items.name_items import ItemNames
+from pyvcs.merge.json.items.plain_lists import comparable, has_repeats, may_be_vectors, name_values
+from pyvcs.merge.json.items.string_lists import are_distinct_strings, name_strings
 from pyvcs.merge.json.lists.declared_order import with_replacements_checked
-from pyvcs.merge.json.lists.free_order import is_a_command, is_a_sequence, is_option
 from pyvcs.merge.json.lists.lost_moves import with_moves
 from pyvcs.merge.json.lists.matching import (
     Lists,
@@ -30,9 +33,6 @@ from pyvcs.merge.json.lists.matching import (
     report_review,
     trivial_merge,
 )
-from pyvcs.merge.json.lists.name_items import ItemNames
-from pyvcs.merge.json.lists.plain_lists import comparable, has_repeats, may_be_vectors, name_values
-from pyvcs.merge.json.lists.string_lists import are_distinct_strings, name_strings
 from pyvcs.merge.json.value import ABSENT, Json
 from pyvcs.merge.json.value_merge import ValueMerge
 from pyvcs.merge.json.value_rules import NO_RULE, Path, ValueRule

@@ -13,7 +13,8 @@ from __future__ import annotations
 from collections.abc import Hashable, Sequence
 
 from pyvcs.merge.json.equality import ValueKeys, all_differ
-from pyvcs.merge.json.lists.match_items import item_ids
+from pyvcs.merge.json.items.match_items import item_ids
+from pyvcs.merge.json.items.renumbered_records import doubtful_ids, shifted_ids
 from pyvcs.merge.json.lists.matching import (
     Items,
     Lists,
@@ -27,7 +28,6 @@ from pyvcs.merge.json.lists.matching import (
     sides_of_ambiguity,
     sorted_names,
 )
-from pyvcs.merge.json.lists.renumbered_records import doubtful_ids, shifted_ids
 from pyvcs.merge.json.lists.second_opinions import all_doubts, report_uncertainty, shifted_in_doubt
 from pyvcs.merge.json.value import ABSENT, Json
 from pyvcs.merge.json.value_conflict import with_disputed

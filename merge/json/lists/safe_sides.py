@@ -17,7 +17,7 @@ from collections import Counter
 from collections.abc import Hashable, Sequence
 
 from pyvcs.merge.json.equality import ValueKeys
-from pyvcs.merge.json.lists.match_items import item_ids
+from pyvcs.merge.json.items.match_items import item_ids
 from pyvcs.merge.json.value import Json, members_of
 from pyvcs.merge.json.value_conflict import ValueConflicts, take
 from pyvcs.merge.json.value_rules import ItemIdentity

@@ -20,6 +20,9 @@ from collections.abc import Hashable
 from dataclasses import replace
 
 from pyvcs.merge.json.equality import ValueKeys, equal_values
+from pyvcs.merge.json.items.name_items import name_items
+from pyvcs.merge.json.items.plain_lists import have_one_length
+from pyvcs.merge.json.items.unique_strings import UniqueStrings
 from pyvcs.merge.json.lists.matching import (
     Items,
     Matching,
@@ -31,9 +34,6 @@ from pyvcs.merge.json.lists.matching import (
     trivial_merge,
     versions_key,
 )
-from pyvcs.merge.json.lists.name_items import name_items
-from pyvcs.merge.json.lists.plain_lists import have_one_length
-from pyvcs.merge.json.lists.unique_strings import UniqueStrings
 from pyvcs.merge.json.value import ABSENT, Json, members_of
 from pyvcs.merge.json.value_merge import Triple, ValueMerge
 from pyvcs.merge.json.value_rules import Path, ValueRule

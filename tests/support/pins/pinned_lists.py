@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any
 
-from pyvcs.merge.json.lists.match_items import ID_FIELDS
+from pyvcs.merge.json.items.match_items import ID_FIELDS
 from pyvcs.objects.oid import Oid
 from support.generators.pasts import Past
 from support.pins.dice import Dice

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import fields
 
 from pyvcs.merge.file_format import NAMES
-from pyvcs.merge.json.lists.match_items import ID_FIELDS, PERMANENT_IDS
+from pyvcs.merge.json.items.match_items import ID_FIELDS, PERMANENT_IDS
 from pyvcs.merge.json.value_rules import ValueRule
 from pyvcs.merge.rules.rules import _TABLE, PROSE_MEMBERS
 from support.pins.pinned_files import Family

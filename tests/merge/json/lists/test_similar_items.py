@@ -10,7 +10,7 @@ import pytest
 
 from pyvcs.merge import merge_json
 from pyvcs.merge.json.equality import ValueKeys
-from pyvcs.merge.json.lists.similar_items import (
+from pyvcs.merge.json.items.similar_items import (
     MAX_COUNTED,
     MAX_LENGTH,
     MAX_LOOKUPS,

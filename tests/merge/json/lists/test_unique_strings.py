@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 
 from pyvcs.merge import merge_file, merge_json
 from pyvcs.merge.json.equality import ValueKeys
-from pyvcs.merge.json.lists.unique_strings import UniqueStrings, strings_of
+from pyvcs.merge.json.items.unique_strings import UniqueStrings, strings_of
 from support.counted_work import counted_calls
 
 KETTLE, PAN = (

@@ -23,8 +23,8 @@ from typing import NamedTuple, cast
 
 from pyvcs.merge.json.check_value import is_python_scalar
 from pyvcs.merge.json.equality import ValueKeys
-from pyvcs.merge.json.lists.similar_items import SimilarItems
-from pyvcs.merge.json.lists.unique_strings import match_by_strings
+from pyvcs.merge.json.items.similar_items import SimilarItems
+from pyvcs.merge.json.items.unique_strings import match_by_strings
 from pyvcs.merge.json.pointer import split_pointer
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.json.value_rules import ITEM_ITSELF, ItemIdentity, ValueRule

@@ -19,8 +19,8 @@ from collections.abc import Hashable, Iterator, Mapping
 from itertools import repeat
 
 from pyvcs.merge.json.equality import ValueKeys, all_differ
-from pyvcs.merge.json.lists.match_items import ListVersion, can_be_id, identity_of, is_record
-from pyvcs.merge.json.lists.unique_strings import UniqueStrings, strings_of
+from pyvcs.merge.json.items.match_items import ListVersion, can_be_id, identity_of, is_record
+from pyvcs.merge.json.items.unique_strings import UniqueStrings, strings_of
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.versions import Versions
 

@@ -15,8 +15,8 @@ from collections import defaultdict
 from collections.abc import Collection, Hashable, Sequence
 from typing import Literal, NamedTuple, TypeGuard
 
-from pyvcs.merge.json.lists.lookalikes import name_in
-from pyvcs.merge.json.lists.name_items import ItemNames
+from pyvcs.merge.json.items.lookalikes import name_in
+from pyvcs.merge.json.items.name_items import ItemNames
 from pyvcs.merge.json.value import Json
 
 

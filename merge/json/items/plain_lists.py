@@ -21,7 +21,7 @@ from collections.abc import Hashable, Sequence
 from typing import NamedTuple
 
 from pyvcs.merge.json.equality import ValueKeys
-from pyvcs.merge.json.lists.name_items import ItemNames
+from pyvcs.merge.json.items.name_items import ItemNames
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.result import Chunk
 from pyvcs.merge.sequence.diff import diff

@@ -12,8 +12,8 @@ from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, S
 from dataclasses import dataclass, replace
 
 from pyvcs.merge.json.equality import ValueKeys, all_differ, equal_values
-from pyvcs.merge.json.lists.free_order import has_free_order
-from pyvcs.merge.json.lists.match_items import (
+from pyvcs.merge.json.items.free_order import has_free_order
+from pyvcs.merge.json.items.match_items import (
     Ids,
     IndexMap,
     ListVersion,
@@ -28,7 +28,7 @@ from pyvcs.merge.json.lists.match_items import (
     match_successors,
     permanent_ids,
 )
-from pyvcs.merge.json.lists.replaced_records import maybe_replaced
+from pyvcs.merge.json.items.replaced_records import maybe_replaced
 from pyvcs.merge.json.value import ABSENT, Json
 from pyvcs.merge.json.value_rules import ValueRule
 from pyvcs.merge.sequence.matching import longest_increasing

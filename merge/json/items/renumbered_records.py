@@ -28,7 +28,7 @@ from itertools import combinations
 from typing import Any
 
 from pyvcs.merge.json.equality import ValueKeys, all_differ, equal_values
-from pyvcs.merge.json.lists.match_items import ID_FIELDS, identity_of, item_ids, qualified_name
+from pyvcs.merge.json.items.match_items import ID_FIELDS, identity_of, item_ids, qualified_name
 from pyvcs.merge.json.value import ABSENT, Json, Number, SideValue
 from pyvcs.merge.sequence.sort_order import natural_key
 

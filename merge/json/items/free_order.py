@@ -18,8 +18,8 @@ from itertools import pairwise
 from typing import NamedTuple, cast
 
 from pyvcs.merge.json.equality import ValueKeys
-from pyvcs.merge.json.lists.lookalikes import MIN_RECORDS, Lookalikes, field_texts
-from pyvcs.merge.json.lists.match_items import PERMANENT_IDS, field_ids, qualified_name
+from pyvcs.merge.json.items.lookalikes import MIN_RECORDS, Lookalikes, field_texts
+from pyvcs.merge.json.items.match_items import PERMANENT_IDS, field_ids, qualified_name
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.json.value_rules import Path, ValueRule
 from pyvcs.merge.sequence.merge_order import (

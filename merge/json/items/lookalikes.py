@@ -23,7 +23,7 @@ from string import ascii_lowercase, ascii_uppercase
 from typing import NamedTuple
 
 from pyvcs.merge.json.equality import ValueKeys
-from pyvcs.merge.json.lists.match_items import ID_FIELDS, can_be_id, identity_of
+from pyvcs.merge.json.items.match_items import ID_FIELDS, can_be_id, identity_of
 from pyvcs.merge.json.value import Json, Number, SideValue
 
 type Field = tuple[str, ...]
