@@ -64,10 +64,19 @@ def test_a_conflict_follows_its_card_into_another_list(tmp_path: Path, hours: in
     assert now["conflicts"] == []
 
 
+@pytest.mark.parametrize(("had_namesake", "pointer"), [(False, "/done/0/hours"), (True, None)])
+def test_without_the_rule_it_follows_only_a_card_that_was_the_only_one_with_its_id(
+    tmp_path: Path, had_namesake: bool, pointer: str | None
+) -> None:
+    done = [{"id": "a", "hours": 6}]
+    boards = [{"todo": [{"id": "a", "hours": n}], "done": done * had_namesake} for n in (4, 5, 6)]
+    versions = [json.dumps(each).encode() for each in (*boards, {"todo": [], "done": done})]
+    assert in_list(edited_conflict(tmp_path, "plain.json", versions))["pointer"] == pointer
+
+
 @pytest.mark.parametrize(
     ("path", "name", "done"),
     [
-        pytest.param("plain.json", "a", [{"id": "a", "hours": 6}], id="ids count only in a list"),
         pytest.param("plain.json", 1, [{"id": 1, "hours": 6}], id="each list may count its own"),
         pytest.param("board.json", "a", [{"id": "a", "hours": 9}], id="another value"),
         pytest.param("board.json", "a", [{"id": "a", "hours": 6}] * 2, id="copied"),

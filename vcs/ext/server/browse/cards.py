@@ -50,7 +50,7 @@ def cards_of(
     """Describe some conflicts of a commit, or else of the working tree."""
     replica = documents.replica
     files = UnmarkedFiles(replica) if commit is None else CommittedFiles(replica, commit)
-    followed = [following_moves(files, conflict) for conflict in selected]
+    followed = following_moves(files, selected)
     described = zip(selected, describe_conflicts(replica, followed, commit), strict=True)
     current = CurrentContents(files)
     answers = rival_answers(replica, commit, selected) if commit else {}
