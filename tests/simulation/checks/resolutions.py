@@ -6,16 +6,17 @@ from collections.abc import Sequence
 
 from simulation.conflict_files import Question
 from simulation.contents import BLOCK, Tokens, all_values, records_in, rows_in, tokens
-from simulation.versions import Version
+from simulation.versions import State, Version
 from simulation.world import World
 
 
 def check_resolution(
-    world: World, what: str, asked: Sequence[Question], before: Version, after: Version
+    world: World, name: str, what: str, asked: Sequence[Question], before: State, after: Version
 ) -> None:
     """Check the files before and after a resolution of the `asked` conflicts."""
     at_stake = Tokens().union(*(_at_stake(question, before) for question in asked))
-    if lost := before.held - after.held - at_stake:
+    rejected = _rejected_by_edit(world, name, asked, before)
+    if lost := world.unexcused("rejected-by-edit", before.held - after.held - at_stake, rejected):
         world.fault("lost-on-resolve", f"{what}: {sorted(lost)}")
     is_inside_files = all(question.form in ("values", "lines") for question in asked)
     if is_inside_files and not before.with_markers:
@@ -28,6 +29,19 @@ def check_resolution(
         _check_other_records(world, what, asked, before, after)
     world.model.removed |= at_stake & after.removed_since(before)
     world.model.copied |= after.shown - before.shown
+
+
+def _rejected_by_edit(world: World, name: str, asked: Sequence[Question], before: State) -> Tokens:
+    """Return the sides that a person has deleted with their markers, in the files of `asked`.
+
+    In a merge in progress, `resolve` also closes these conflicts, as the next commit would.
+    """
+    if not (before.refs.merging and before.refs.merging.draft):
+        return Tokens()
+    paths = {each.path for each in asked if (name, each.path) in world.unmarked}
+    paths -= before.with_markers
+    sides = Tokens().union(*(each.held for each in before.questions if each.path in paths))
+    return (sides - before.shown) & world.model.removed
 
 
 def _at_stake(question: Question, version: Version) -> Tokens:
