@@ -9,6 +9,7 @@ from __future__ import annotations
 EXCUSES = {
     # Conflicts about rows, items and columns that nobody disputes
     "open-stretch": "a change became a part of an open conflict about several rows",
+    "resolved-under-two-headers": "both sides resolved a conflict, and their columns differ",
     "replaced-row": "a new row may be an edit of one that the other side changed or deleted",
     "replaced-kept-row": "a new row may be an edit of one that a resolution has kept",
     "unidentified-row": "both sides edited a row, and too little of it stayed",

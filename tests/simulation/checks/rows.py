@@ -125,6 +125,21 @@ def _doubts(merge: RowMerge, disputed: Tokens) -> Iterator[tuple[str, set[str]]]
         yield "open-order", set().union(*_open_orders(merge))
     if any(question.has_several_items for question in merge.earlier_questions):
         yield "open-stretch", merge.ids
+    if _merges_by_lines(merge):
+        yield "resolved-under-two-headers", merge.ids
+
+
+def _merges_by_lines(merge: RowMerge) -> bool:
+    """Return whether the sides have different headers, and both have resolved the same conflict.
+
+    pyvcs knows the chosen rows only by their text, so it merges the lines, as git does.
+    """
+    if merge.location.key or merge.headers[0] == merge.headers[1]:
+        return False
+    sides = merge.ours, merge.theirs
+    still_open = [each for side in sides for each in side.questions_at(merge.location)]
+    earlier = (each for base in merge.bases for each in base.questions_at(merge.location))
+    return any(all(old.about.isdisjoint(new.about) for new in still_open) for old in earlier)
 
 
 def _rival_moves(merge: RowMerge) -> set[str]:
