@@ -13,7 +13,6 @@ EXCUSES = {
     "replaced-row": "a new row may be an edit of one that the other side changed or deleted",
     "replaced-kept-row": "a new row may be an edit of one that a resolution has kept",
     "unidentified-row": "both sides edited a row, and too little of it stayed",
-    "rewritten-row": "a new row may be a deleted one, to which the other side gave a cell",
     "lookalikes": "the item has the label of another one",
     "open-order": "the item is in a conflict about the order",
     "rival-moves": "a side moved items, and the other moved or deleted some",

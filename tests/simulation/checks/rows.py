@@ -118,7 +118,6 @@ def _doubts(merge: RowMerge, disputed: Tokens) -> Iterator[tuple[str, set[str]]]
     else:
         yield "replaced-row", _possible_replacements(merge)
         yield "unidentified-row", {each for each in merge.ids if _may_be_another_thing(merge, each)}
-        yield "rewritten-row", _possible_rewrites(merge)
     yield "replaced-kept-row", _replacements_of_kept_rows(merge, disputed)
     if merge.location.key == STOCK and (_lookalikes(merge) or not _only_adds(merge)):
         yield "lookalikes", _lookalikes(merge)
@@ -239,21 +238,6 @@ def _is_identified(merge: RowMerge, *, old: list[Row], new: list[Row]) -> bool:
         return False
     is_kept = [old[0].get(c) == new[0].get(c) for c in shared if tokens(old[0].get(c))]
     return is_kept[0] and 2 * sum(is_kept) >= len(is_kept)
-
-
-def _possible_rewrites(merge: RowMerge) -> set[str]:
-    """Return the deleted and the new rows of a side that has both, if the other added a column.
-
-    A new row may be a deleted one, rewritten. Then it must not lose its cell of the new column.
-    """
-    ours, theirs, *bases = map(ids_of, merge.inputs)
-    our_columns, their_columns, *_ = merge.columns
-    found = set()
-    for side, other_columns in ((ours, their_columns), (theirs, our_columns)):
-        deleted, added = set().union(*bases) - side, side & merge.new_ids
-        if deleted and added and merge.new_columns.intersection(other_columns):
-            found |= deleted | added
-    return found
 
 
 def _possible_replacements(merge: RowMerge) -> set[str]:
