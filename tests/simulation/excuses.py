@@ -20,7 +20,6 @@ EXCUSES = {
     "equal-additions": "the sides added some equal strings",
     "rows-under-open-columns": "the rows weren't checked, because the columns are in conflict",
     "columns-after-a-conflict": "the columns are in conflict, and a side has had a conflict before",
-    "unproven-rename": "both sides changed the header, and a renamed column may be another one",
     # Files
     "copied-token": "a token is twice in a file, and a conflict or an old buffer has copied it",
     "built-on-our-side": "markers show our lines below, in a side that others have built on",

@@ -36,12 +36,6 @@ def _may_ask(world: World, merge: RowMerge, disputed: Tokens) -> bool:
     """Return whether the sides disagree about a column, or pyvcs can't know that they don't."""
     if _writes_in_a_lost_column(merge) or _has_rival_moves(merge) or _has_rival_names(merge):
         return True
-    our_header, their_header, old_header, *_ = merge.headers
-    old = set(old_header)
-    replaces_a_name = any(old - set(new) and set(new) - old for new in (our_header, their_header))
-    may_be_another = replaces_a_name and old_header not in (our_header, their_header)
-    if world.excuse("unproven-rename", applies=may_be_another):
-        return True
     return world.excuse("columns-after-a-conflict", applies=disputed)
 
 
