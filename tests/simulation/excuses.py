@@ -24,7 +24,6 @@ EXCUSES = {
     "copied-token": "a token is twice in a file, and a conflict or an old buffer has copied it",
     "built-on-our-side": "markers show our lines below, in a side that others have built on",
     "rejected-by-edit": "`resolve` also dropped a side that a person had deleted with its markers",
-    "counter-without-a-sum": "a counter was created twice, or a person has decided its value",
     "waiting-file": "a token is missing from the files, because its file waits to be written",
     "waiting-move": "`mv` was refused, because that file waits to be written",
     "rewound-branch": "tokens or commits are gone from a branch that somebody has taken back",
