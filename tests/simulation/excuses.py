@@ -28,7 +28,6 @@ EXCUSES = {
     "waiting-move": "`mv` was refused, because that file waits to be written",
     "rewound-branch": "tokens or commits are gone from a branch that somebody has taken back",
     "staged-and-reverted": "a commit left a file modified that was staged, and reverted on disk",
-    "untracked-after-abort": "--abort left a file that was first committed during the merge",
     "below-disputed-rules": "a commit skipped a new file, because its ignore file is in conflict",
     "moved-below-disputed-rules": "that file was moved there, so the commit kept its old name",
     # Commands that fail, and undo
