@@ -32,7 +32,6 @@ EXCUSES = {
     "moved-below-disputed-rules": "that file was moved there, so the commit kept its old name",
     # Commands that fail, and undo
     "partial-exchange": "a failed sync, fetch or pull has kept the branches or tags that it got",
-    "partial-rebase": "a rebase failed after one of its picks",
     "killed-after-logging": "a killed command had already recorded its operation",
     "killed-before-telling": "a killed command has dropped a commit, and not named it",
     "many-removals": "a sync removed more commits than it names",
