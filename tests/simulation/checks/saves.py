@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from simulation.shell import KILLED, Done
+from simulation.shell import Done
 from simulation.versions import State, ancestors
 from simulation.world import World
 
@@ -22,6 +22,5 @@ def check_saves(world: World, name: str, done: Done, before: State, after: State
         for oid in sorted((saves & had) - has - seen):
             save = versions.commits[oid]
             is_named = oid.short() in said or save.subject in said
-            is_silent = requests.isdisjoint(save.request_keys) and not is_named
-            if is_silent and not world.excuse("killed-before-telling", applies=done.code == KILLED):
+            if requests.isdisjoint(save.request_keys) and not is_named:
                 world.fault("lost-save", f"{oid.short()} of {branch}: {said}")
