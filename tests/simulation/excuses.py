@@ -33,7 +33,6 @@ EXCUSES = {
     # Commands that fail, and undo
     "partial-exchange": "a failed sync, fetch or pull has kept the branches or tags that it got",
     "killed-after-logging": "a killed command had already recorded its operation",
-    "many-removals": "a sync removed more commits than it names",
     "tags-of-a-pull": "undo kept the tags that a pull had fetched",
     "undone-sync": "undo took received commits off a branch, and said so",
     "refused-after-upload": "a push was refused after its upload, because of a rebase there",
