@@ -35,7 +35,6 @@ EXCUSES = {
     "killed-after-logging": "a killed command had already recorded its operation",
     "tags-of-a-pull": "undo kept the tags that a pull had fetched",
     "undone-sync": "undo took received commits off a branch, and said so",
-    "refused-after-upload": "a push was refused after its upload, because of a rebase there",
     # Watchers and signatures
     "objects-taken-from-a-sync": "a sync failed, because another one or a filter took its objects",
     "sync-across-a-filter": "a watcher's sync failed, and said that a filter was the reason",
