@@ -40,5 +40,4 @@ EXCUSES = {
     "sync-across-a-filter": "a watcher's sync failed, and said that a filter was the reason",
     "unsigned-stash": "a stash has no signature",
     "unsigned-page-edit": "the server has not signed the edit of a page",
-    "unsigned-after-a-filter": "a commit has no signature, and a filter may have rewritten it",
 }

@@ -15,9 +15,7 @@ from cryptography.hazmat.primitives.serialization import (
 from pyvcs.objects.commit import REVERT_AUTHOR
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import STASH_FIELD
-from simulation.leaks import is_notice
 from simulation.server import CLIENT, HUB
-from simulation.versions import ancestors
 from simulation.world import World
 
 
@@ -38,17 +36,14 @@ def start_signing(world: World) -> None:
 
 def check_signature(world: World, name: str, oid: Oid) -> None:
     """Check that a person's commit has a good signature, and that no commit has a bad one."""
-    commits = world.versions.commits
-    commit = commits[oid]
+    commit = world.versions.commits[oid]
     # The server's commits are first seen there. A person who picks one must sign the copy.
     is_from_a_page = name == HUB and commit.author is not None and commit.author.name == CLIENT
-    history = (commits[each] for each in ancestors(world.versions, [oid]))
     if commit.signature or not (
         commit.is_automatic
         or commit.committer == REVERT_AUTHOR  # Every replica must make the same one.
         or world.excuse("unsigned-stash", applies=STASH_FIELD in dict(commit.extra))
         or world.excuse("unsigned-page-edit", applies=is_from_a_page)
-        or world.excuse("unsigned-after-a-filter", applies=any(map(is_notice, history)))
     ):
         done = world.shell.look(name, "log", "-1", "--format=%G?", str(oid))
         if done.out != "G\n":
