@@ -103,9 +103,7 @@ def text_of(cell: bytes) -> str:
 
 def cells_of(table: KeyedTable, row: bytes) -> Cells:
     """Return the value of a row in each column. The last one includes any surplus cells."""
-    cells = table.dialect.spelled_cells(row)
-    if len(cells) != len(table.columns):
-        cells = list(table.cells(row).values())
+    cells = table.in_columns(table.dialect.spelled_cells(row))
     return tuple(map(unquoted, cells) if b'"' in row else cells)
 
 
@@ -207,7 +205,3 @@ class NamedRows:
     def record(self, line: int) -> dict[str, Json]:
         """Return the cells of a row's key, by their columns."""
         return {self.columns[index]: self.value(Address(line, index)) for index in self._key}
-
-    def spelled_cells(self, line: int) -> list[bytes]:
-        """Return the cells of a row with their quotes, one for each column."""
-        return list(self._table.cells(self._rows[self._index(line)]).values())

@@ -64,8 +64,10 @@ class _Version:
     def cells(self, line: int | None) -> Cells:
         return () if line is None else self.split(self.row(line))
 
-    def width(self, line: int | None) -> int:
-        return 0 if line is None else len(self.table.dialect.spelled_cells(self.row(line)))
+    def spelled(self, line: int | None) -> tuple[list[bytes], int]:
+        """Return a row's cell for each column, with its quotes, and how many it really has."""
+        cells = self.table.dialect.spelled_cells(self.row(line)) if line else []
+        return cells and self.table.in_columns(cells), len(cells)
 
     def name(self, column: int | None) -> SideValue:
         return ABSENT if column is None else self.columns[column]
@@ -353,11 +355,10 @@ class TableComparison:
     def _row_with(self, row: Pair, taken: set[Pair], layout: list[Pair]) -> bytes:
         """Return a row with the columns of `layout`, of which those `taken` have the old cells."""
         old, new = self._old, self._new
-        before = old.named.spelled_cells(row[0]) if row[0] else []
-        after = new.named.spelled_cells(row[1]) if row[1] else []
+        (before, old_width), (after, new_width) = old.spelled(row[0]), new.spelled(row[1])
         if any(column[1] is None and column not in layout for column in taken):
             raise CannotWrite("their column is gone")
-        is_ragged = old.width(row[0]) > len(old.columns) or new.width(row[1]) > len(new.columns)
+        is_ragged = old_width > len(old.columns) or new_width > len(new.columns)
         if is_ragged and row[1] and not taken.issuperset(self._edited_columns(row)):
             raise CannotWrite(f"a version of line {row[1]} has too many cells")
         cells = []
@@ -366,7 +367,7 @@ class TableComparison:
             cells.append(version[index] if version and index is not None else b"")
             if column in taken and self._has_two_encodings and not cells[-1].isascii():
                 raise CannotWrite("the versions have different encodings")
-        width = new.width(row[1]) or old.width(row[0])
+        width = new_width or old_width
         while width < len(new.columns) and len(cells) > width and not cells[-1]:
             cells.pop()  # A short row stays short.
         return new.named.delimiter.join(cells) + row_ending(new.row(row[1] or new.header_line))
