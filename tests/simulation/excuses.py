@@ -32,6 +32,7 @@ EXCUSES = {
     "moved-below-disputed-rules": "that file was moved there, so the commit kept its old name",
     # Commands that fail, and undo
     "partial-exchange": "a failed sync, fetch or pull has kept the branches or tags that it got",
+    "partial-rebase": "a rebase failed after one of its picks",
     "killed-after-logging": "a killed command had already recorded its operation",
     "tags-of-a-pull": "undo kept the tags that a pull had fetched",
     "undone-sync": "undo took received commits off a branch, and said so",
