@@ -14,7 +14,6 @@ from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import commit_differences
 from pyvcs.operations.reset import check_tracks_no_local_only
-from pyvcs.operations.steps.accepted_links import held_behind_links
 from pyvcs.operations.steps.commit_selection import (
     changes_at,
     check_confirmed,
@@ -31,7 +30,8 @@ from pyvcs.operations.steps.recording import (
     update_cache,
     warn_of_secrets,
 )
-from pyvcs.operations.steps.released_paths import record_release, related_names
+from pyvcs.operations.watched.accepted_links import held_behind_links
+from pyvcs.operations.watched.released_paths import record_release, related_names
 from pyvcs.paths.path_text import in_quotes, some_in_quotes, some_paths
 from pyvcs.paths.tree_paths import is_selected, path_prefixes, with_folders
 from pyvcs.queries.commit_files import find_entry

@@ -23,10 +23,9 @@ queries/taken_changes.py then decides which of the changes a commit takes. It as
     ignored_files.py      which of them a watcher has already looked at
     birth.py              when a file was created, to recognize it after a rename
     formerly_ignored.py   what commits have left out: it stays out when an update removes its rule
+    skip_record.py        the file in which that is stored
     ignored_moves.py      where a watcher has seen ignored files, to recognize them after a move
     ignored_folders.py    the same for the files inside ignored folders
-    ignored_copies.py     new files that equal an ignored one
-    private_edits.py      edits of committed files that a watcher must not send
     hidden_moves.py       deleted files that have moved into a formerly ignored folder
     unwanted_files.py     new files that are secrets, or too large for the watcher;
                           credentials.py recognizes tokens and passwords

@@ -30,23 +30,19 @@ from __future__ import annotations
 import os
 from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
-from dataclasses import dataclass, field, replace
-from functools import cached_property, lru_cache
+from functools import cached_property
 from itertools import chain
-from typing import Any
 
-from pyvcs.arguments import path_str
 from pyvcs.merge.conflicts.names import subject_of
-from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.paths.tree_paths import base_name, folder_of, folders_above, is_within, path_prefixes
-from pyvcs.state.state_file import StateFile
 from pyvcs.worktree.birth import birth_ns
 from pyvcs.worktree.ignore_rules import Ignore, IgnoreRule, worktree_ignore
 from pyvcs.worktree.ignored_files import IgnoredFiles
 from pyvcs.worktree.ignored_folders import statuses_in
 from pyvcs.worktree.ignored_moves import IgnoredMoves
-from pyvcs.worktree.skipped import SkipReason
+from pyvcs.worktree.skip_record import RECORD, KeptOut, Locations, Record, Waiting
+from pyvcs.worktree.skipped import Hold, SkipReason
 from pyvcs.worktree.stat_scan import scan
 from pyvcs.worktree.worktree import Numbers, Worktree
 
@@ -55,109 +51,6 @@ _MAX_OUTDATED = 10_000
 
 _NO_INODE = 0
 """Some disks report this for every folder."""
-
-
-@dataclass(frozen=True)
-class Record:
-    """What is left out. Secrets and databases need no record, because the file shows them."""
-
-    formerly_ignored: frozenset[bytes] = frozenset()
-    """The files and folders that stay out, although no rule may ignore them."""
-    reasons: Mapping[bytes, SkipReason] = field(default_factory=dict)
-    """Those of them that a guard holds, with its reason. They are forgotten once they are gone."""
-    inodes: Mapping[bytes, int] = field(default_factory=dict)
-    """For each path that is or was ignored, the inode of that folder, or of the file's folder."""
-    births: Mapping[bytes, tuple[int, int]] = field(default_factory=dict)
-    """The own inode and birth of those that a watcher of 1.0.0rc6 has followed through a rename."""
-    folder_births: Mapping[bytes, int] = field(default_factory=dict)
-    """When the folders of the `inodes` were created, by their path, if that is known."""
-    deletions: frozenset[bytes] = frozenset()
-    """The files that were ignored here when they were found to be deleted."""
-    large: frozenset[bytes] = frozenset()
-    """The files and folders that the watcher has skipped for their size."""
-    ignored_outside: frozenset[bytes] = frozenset()
-    """The files and folders that an enclosing repository ignored before our first commit."""
-    git_projects: frozenset[bytes] = frozenset()
-    """The folders with a `.git` that you have named, so that commits take their files."""
-    rule_files: frozenset[bytes] = frozenset()
-    """The uncommitted ignore files whose rules a watcher has seen at work. Some are absolute."""
-    ties: Mapping[bytes, frozenset[bytes]] = field(default_factory=dict)
-    """For each path that a watcher skips, the deletions that turned up together with it."""
-    is_new: bool = False
-    """True from `init` until the first commit of these files. A pull or a save doesn't end it."""
-
-    @cached_property
-    def paths_by_name(self) -> dict[bytes, dict[int, list[bytes]]]:
-        """The paths of `inodes` by their last name, and then by their inode."""
-        paths: dict[bytes, dict[int, list[bytes]]] = {}
-        for path, inode in self.inodes.items():
-            paths.setdefault(base_name(path), {}).setdefault(inode, []).append(path)
-        return paths
-
-
-def _to_json(record: Record) -> dict[str, Any]:
-    return {
-        "paths": sorted(map(path_str, record.formerly_ignored)),
-        "reasons": {path_str(path): reason.name for path, reason in record.reasons.items()},
-        "inodes": {path_str(path): inode for path, inode in record.inodes.items()},
-        "births": {path_str(path): birth for path, birth in record.births.items()},
-        "folder_births": {path_str(path): ns for path, ns in record.folder_births.items()},
-        "deletions": sorted(map(path_str, record.deletions)),
-        "large": sorted(map(path_str, record.large)),
-        "ignored_outside": sorted(map(path_str, record.ignored_outside)),
-        "git_projects": sorted(map(path_str, record.git_projects)),
-        "rule_files": sorted(map(path_str, record.rule_files)),
-        "ties": {path_str(path): sorted(map(path_str, old)) for path, old in record.ties.items()},
-        "new": record.is_new,
-    }
-
-
-def _from_json(document: dict[str, Any]) -> Record:
-    """Parse the record. Older versions write only some of its fields."""
-    inodes, births = dict(document.get("inodes", {})), dict(document.get("births", {}))
-    ties = dict(document.get("ties", {}))
-    folder_births = dict(document.get("folder_births", {}))
-    reasons, known = dict(document.get("reasons", {})), SkipReason.__members__
-    return Record(
-        formerly_ignored=frozenset(map(_path_of, document["paths"])),
-        reasons={_path_of(path): known[name] for path, name in reasons.items() if name in known},
-        inodes={_path_of(path): int(inode) for path, inode in inodes.items()},
-        births={_path_of(path): (int(inode), int(ns)) for path, (inode, ns) in births.items()},
-        folder_births={_path_of(path): int(ns) for path, ns in folder_births.items()},
-        deletions=frozenset(map(_path_of, document.get("deletions", ()))),
-        large=frozenset(map(_path_of, document.get("large", ()))),
-        ignored_outside=frozenset(map(_path_of, document.get("ignored_outside", ()))),
-        git_projects=frozenset(map(_path_of, document.get("git_projects", ()))),
-        rule_files=frozenset(map(_path_of, document.get("rule_files", ()))),
-        ties={_path_of(path): frozenset(map(_path_of, old)) for path, old in ties.items()},
-        is_new=document.get("new") is True,
-    )
-
-
-def _path_of(text: str) -> bytes:
-    return bytes(text, "utf-8", "surrogateescape")
-
-
-class _RecordFile(StateFile[Record]):
-    @lru_cache(maxsize=1)  # noqa: B019 - There is only one instance.
-    def decode(self, content: bytes | None) -> Record:
-        """Parse equal bytes only once: they list each ignored file, and every scan reads them."""
-        return super().decode(content)
-
-
-_RECORD = _RecordFile(
-    "kept-ignored",
-    _to_json,
-    _from_json,
-    Record,
-    repair_hint="stop `pyvcs watch`, delete .pyvcs/kept-ignored, and check `pyvcs status` for"
-    " files that must not be committed",
-)
-
-
-def mark_as_new(backend: Backend) -> None:
-    """Record that `init` has created this working tree. A clone starts without files of yours."""
-    _RECORD.update(backend, lambda record: replace(record, is_new=True))
 
 
 class SkipTracker:
@@ -173,13 +66,14 @@ class SkipTracker:
         self.named = frozenset(named)
         self.new_named: Collection[bytes] = ()
         """Those of them that have no committed files."""
-        self.record = _RECORD.read(self._backend)
+        self.record = RECORD.read(self._backend)
         self.deletions: set[bytes] = set()
         """The deletions to record, with any new files in their place."""
         self.named_projects = {path for path in self.named if path and worktree.has_git(path)}
-        self.large: set[bytes] = set()
-        """What this scan skips for its size."""
-        self.ignored_outside: set[bytes] = set()
+        self._large: set[bytes] = set()
+        self._ignored_outside: set[bytes] = set()
+        self._rule_files: frozenset[bytes] | None = None
+        self._ties: Mapping[bytes, frozenset[bytes]] | None = None
         self._formerly_ignored: set[bytes] = set()
         self._reasons: dict[bytes, SkipReason] = {}
         self._released: set[bytes] = set()
@@ -189,9 +83,9 @@ class SkipTracker:
         self._folder_births: dict[bytes, int] = {}
         """This has each folder that is noted, or has a noted file."""
         self._folder_inodes: dict[bytes, int] = {}
-        self._moves = IgnoredMoves(worktree, self._backend, self.record.inodes, self.record.births)
+        self._kept, self._seen = self.record.kept, self.record.locations
+        self._moves = IgnoredMoves(worktree, self._backend, self._seen.inodes, self._seen.births)
         self._has_moved: dict[bytes, bool] = {}
-        self._follows_moves = False
 
     # -- during a scan ---------------------------------------------------------------------------
 
@@ -247,22 +141,19 @@ class SkipTracker:
 
         An ignored file that was moved over a committed one is held like such an edit.
         """
-        if self._moves.has_moved_to(path):
-            self.hold_edit(path)
-            return True
-        is_edit = self.record.reasons.get(path) is SkipReason.FORMERLY_IGNORED
-        return is_edit and path in self.record.formerly_ignored
+        is_edit = self._kept.reasons.get(path) is SkipReason.FORMERLY_IGNORED
+        return self._moves.has_moved_to(path) or (is_edit and path in self._kept.paths)
 
     def reason(self, path: bytes) -> SkipReason:
         """Return why a path that the record `hides` stays out."""
-        return self.record.reasons.get(path, SkipReason.FORMERLY_IGNORED)
+        return self._kept.reasons.get(path, SkipReason.FORMERLY_IGNORED)
 
     def is_released(self, path: bytes) -> bool:
         """Return whether the record would hide a path, had you not named it or its folder."""
         return not self._released.isdisjoint(path_prefixes(path))
 
     def _nearest_formerly_ignored(self, path: bytes, *, is_dir: bool) -> bytes | None:
-        if not (self.record.formerly_ignored or self.record.inodes):
+        if not (self._kept.paths or self._seen.inodes):
             return None
         if self._is_formerly_ignored(path, is_dir=is_dir):
             return path
@@ -272,7 +163,7 @@ class SkipTracker:
         )
 
     def _is_formerly_ignored(self, path: bytes, *, is_dir: bool) -> bool:
-        if path in self.record.formerly_ignored:
+        if path in self._kept.paths:
             return True
         if path not in self._has_moved:
             self._has_moved[path] = self._has_moved_with_folder(path, is_dir=is_dir)
@@ -283,16 +174,16 @@ class SkipTracker:
         return self._has_moved[path]
 
     def _has_moved_with_folder(self, path: bytes, *, is_dir: bool) -> bool:
-        namesakes = self.record.paths_by_name.get(base_name(path))
+        namesakes = self._seen.paths_by_name.get(base_name(path))
         if namesakes is None:
             return False
         inode = self._nearest_inode(path, is_dir=is_dir)
-        if self.record.inodes.get(path) == inode:
+        if self._seen.inodes.get(path) == inode:
             return False
         folder = path if is_dir else folder_of(path)
         birth = birth_ns(self._worktree.absolute(folder))
         for old in namesakes.get(inode, ()) if inode != _NO_INODE else ():
-            old_birth = self.record.folder_births.get(old if is_dir else folder_of(old))
+            old_birth = self._seen.folder_births.get(old if is_dir else folder_of(old))
             if not (birth and old_birth) or birth == old_birth:
                 return True
         old_folders = (folder_of(old) for paths in namesakes.values() for old in paths)
@@ -327,59 +218,56 @@ class SkipTracker:
         found = ((path, ignore.rule_for(path, is_dir=path in folders)) for path in others)
         return self._file_rules | {path: rule for path, rule in found if rule}
 
-    def remember_rule_files(self, paths: Collection[bytes]) -> None:
-        """Replace the `rule_files` of the record."""
-        if self.record.rule_files != frozenset(paths):
-            self._update(lambda record: replace(record, rule_files=frozenset(paths)))
+    def take_notes(self, hold: Hold) -> None:
+        """Add the notes of a guard to what `save` will write."""
+        notes = hold.notes
+        for path in notes.followed:
+            self.note(path, is_dir=self._worktree.is_folder(path))
+        for path in notes.kept_out:
+            self.hold(path, hold.reason)
+        self.deletions.update(notes.deletions)
+        self._large.update(notes.large)
+        self._ignored_outside.update(notes.ignored_outside)
+        if notes.rule_files is not None:
+            self._rule_files = notes.rule_files
+        if notes.ties is not None:
+            self._ties = notes.ties
 
-    def tie(self, skipped: Collection[bytes], deleted: frozenset[bytes]) -> set[bytes]:
-        """Return the `deleted` files that have turned up together with a `skipped` path."""
-        ties, old = {}, self.record.ties
-        for path in skipped:
-            # Once you commit a file of a skipped folder, the others are listed, but are not new.
-            if known := [each for each in (path, *folders_above(path)) if each in old]:
-                ties[path] = deleted & old[known[0]]
-        unexplained = deleted.difference(*ties.values())
-        ties = {path: ties.get(path, unexplained) for path in skipped}
-        if ties != self.record.ties:
-            with suppress(OSError):  # On a full disk, all deletions wait.
-                self._update(lambda record: replace(record, ties=ties))
-        return set().union(*ties.values())
-
-    def note_births(self) -> None:
-        """Let `save` note how to recognize the `noted` paths after any move, as a watcher must."""
-        self._follows_moves = True
-
-    def save(self) -> None:
+    def save(self, *, follows_moves: bool = False) -> None:
         """Add what the scan has learned to the record, and drop the deletions that were undone.
 
         Only a commit removes other entries: during a move, a scan may see a folder at neither path.
+        A watcher also `follows_moves`, so that it recognizes the `noted` paths after any move.
         """
-        outdated = self.record.inodes.keys() - self._inodes.keys()
+        outdated = self._seen.inodes.keys() - self._inodes.keys()
         forgotten = outdated if len(outdated) > _MAX_OUTDATED else self._found_elsewhere(outdated)
-        restored = set(filter(self._worktree.look, self.record.deletions - self.deletions))
+        restored = set(filter(self._worktree.look, self.record.waiting.deletions - self.deletions))
 
         def updated(record: Record) -> Record:
-            inodes = {**_without(record.inodes, forgotten), **self._inodes}
-            folder_births = {**record.folder_births, **self._folder_births}
-            return replace(
-                record,
-                formerly_ignored=record.formerly_ignored | self._formerly_ignored,
-                reasons={**record.reasons, **self._reasons},
-                inodes=inodes,
-                births={} if self._follows_moves else record.births,
-                folder_births=_of_nearest_folders(folder_births, inodes)
-                if forgotten
-                else folder_births,
-                deletions=(record.deletions - restored) | self.deletions,
-                large=record.large | self.large,
-                git_projects=record.git_projects | self.named_projects,
-                ignored_outside=record.ignored_outside | self.ignored_outside,
+            kept, seen, waiting, scope = record
+            seen = Locations(
+                {**_without(seen.inodes, forgotten), **self._inodes},
+                {**seen.folder_births, **self._folder_births},
+                {} if follows_moves else seen.births,
+            )
+            return Record(
+                KeptOut(kept.paths | self._formerly_ignored, {**kept.reasons, **self._reasons}),
+                _pruned(seen, ()) if forgotten else seen,
+                Waiting(
+                    (waiting.deletions - restored) | self.deletions,
+                    waiting.large | self._large,
+                    waiting.ties if self._ties is None else self._ties,
+                ),
+                scope._replace(
+                    ignored_outside=scope.ignored_outside | self._ignored_outside,
+                    git_projects=scope.git_projects | self.named_projects,
+                    rule_files=scope.rule_files if self._rule_files is None else self._rule_files,
+                ),
             )
 
         if updated(self.record) != self.record:
-            self._update(updated)
-        if self._follows_moves:  # Only now, because it forgets the moves that we have recorded.
+            RECORD.update(self._backend, updated)
+        if follows_moves:  # Only now, because it forgets the moves that we have recorded.
             self._moves.follow(self._inodes, self.rules, self._file_stats)
 
     def _found_elsewhere(self, paths: set[bytes]) -> set[bytes]:
@@ -390,7 +278,7 @@ class SkipTracker:
         if not paths:
             return set()
         found = {(inode, base_name(path)) for path, inode in self._inodes.items()}
-        return {path for path in paths if (self.record.inodes[path], base_name(path)) in found}
+        return {path for path in paths if (self._seen.inodes[path], base_name(path)) in found}
 
     def forget_after_commit(
         self, uncommitted: Collection[bytes], edited: Collection[bytes]
@@ -402,35 +290,30 @@ class SkipTracker:
         which only a watcher notes.
         The repository must be locked, or this could release what an update has just recorded.
         """
-        outdated = self.record.inodes.keys() - self._inodes.keys() - set(edited)
+        outdated = self._seen.inodes.keys() - self._inodes.keys() - set(edited)
         named = self.named.difference(uncommitted)
         declined = set(filter(self.is_released, uncommitted))
-        unseen = self.record.reasons.keys() - self._inodes.keys()
+        unseen = self._kept.reasons.keys() - self._inodes.keys()
         gone = set(filter(self._worktree.is_free, unseen)).difference(map(subject_of, uncommitted))
-        ended_deletions = self.record.deletions.difference(self.deletions, uncommitted)
+        ended_deletions = self.record.waiting.deletions.difference(self.deletions, uncommitted)
+        no_longer_large = self.record.waiting.large - self._large
         # A path that is on disk, and no longer new, has been committed or ignored.
-        not_new = self.record.ignored_outside.difference(*map(path_prefixes, uncommitted))
+        not_new = self.record.scope.ignored_outside.difference(*map(path_prefixes, uncommitted))
         decided = {path for path in not_new if not self._worktree.is_free(path)}
 
         def updated(record: Record) -> Record:
-            released = named.union(filter(self.is_released, record.formerly_ignored))
-            ignored = self._ignored(record.formerly_ignored)
-            formerly_ignored = (record.formerly_ignored - released - ignored - gone) | declined
-            inodes = _without(record.inodes, outdated - formerly_ignored)
-            return replace(
-                record,
-                formerly_ignored=formerly_ignored,
-                reasons=_without(record.reasons, record.reasons.keys() - formerly_ignored),
-                inodes=inodes,
-                folder_births=_of_nearest_folders(record.folder_births, inodes),
-                births=_without(record.births, outdated - formerly_ignored),
-                deletions=record.deletions - ended_deletions,
-                large=record.large - (self.record.large - self.large),
-                ignored_outside=record.ignored_outside - decided,
-                is_new=False,
+            kept, seen, waiting, scope = record
+            released = named.union(filter(self.is_released, kept.paths))
+            paths = (kept.paths - released - self._ignored(kept.paths) - gone) | declined
+            deletions = waiting.deletions - ended_deletions
+            return Record(
+                KeptOut(paths, _without(kept.reasons, kept.reasons.keys() - paths)),
+                _pruned(seen, outdated - paths),
+                Waiting(deletions, waiting.large - no_longer_large, waiting.ties),
+                scope._replace(ignored_outside=scope.ignored_outside - decided, new=False),
             )
 
-        self._update(updated)
+        RECORD.update(self._backend, updated)
         for path in named:
             self._moves.has_moved_to(path)
         with suppress(OSError):  # At worst, you have to name a file again.
@@ -440,32 +323,32 @@ class SkipTracker:
 
     def keep_out(self, paths: Collection[bytes]) -> None:
         """Before an update, record the paths that it may stop ignoring."""
-        self._update(
-            lambda record: replace(record, formerly_ignored=record.formerly_ignored.union(paths))
-        )
+        self._update_kept(lambda kept: kept.union(paths))
 
     def release_after_update(self) -> None:
         """Release what a rule ignores now, and what `keep_out` has added without need."""
         self._worktree.listings.forget()
         ignore = worktree_ignore(self._worktree)
 
-        def updated(record: Record) -> Record:
-            formerly_ignored = record.formerly_ignored - self._ignored(record.formerly_ignored)
-            added = formerly_ignored - self.record.formerly_ignored
-            needless = {
+        def still_kept(kept: frozenset[bytes]) -> frozenset[bytes]:
+            kept -= self._ignored(kept)
+            added = kept - self._kept.paths
+            return kept - {
                 path for path in added if not has_unignored_file(self._worktree, ignore, path)
             }
-            return replace(record, formerly_ignored=formerly_ignored - needless)
 
-        self._update(updated)
+        self._update_kept(still_kept)
 
     def _ignored(self, paths: Collection[bytes]) -> set[bytes]:
         ignore = worktree_ignore(self._worktree)
         is_folder = self._worktree.is_folder
         return {path for path in paths if ignore.is_ignored(path, is_dir=is_folder(path))}
 
-    def _update(self, change: Callable[[Record], Record]) -> None:
-        _RECORD.update(self._backend, change)
+    def _update_kept(self, change: Callable[[frozenset[bytes]], frozenset[bytes]]) -> None:
+        def updated(record: Record) -> Record:
+            return record._replace(kept=KeptOut(change(record.kept.paths), record.kept.reasons))
+
+        RECORD.update(self._backend, updated)
 
 
 def has_unignored_file(worktree: Worktree, ignore: Ignore, path: bytes) -> bool:
@@ -476,11 +359,11 @@ def has_unignored_file(worktree: Worktree, ignore: Ignore, path: bytes) -> bool:
     return any(not ignore.is_ignored(file.path, is_dir=False) for file in files)
 
 
-def _of_nearest_folders(
-    births: Mapping[bytes, int], paths: Collection[bytes]
-) -> Mapping[bytes, int]:
-    """Return the `births` of those folders that are among the `paths`, or contain one."""
-    return _without(births, births.keys() - {*paths, *map(folder_of, paths)})
+def _pruned(seen: Locations, paths: Collection[bytes]) -> Locations:
+    """Return the locations without some `paths`, and without the folders that no other needs."""
+    inodes = _without(seen.inodes, paths)
+    needless = seen.folder_births.keys() - {*inodes, *map(folder_of, inodes)}
+    return Locations(inodes, _without(seen.folder_births, needless), _without(seen.births, paths))
 
 
 def _without[Value](

@@ -15,7 +15,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from functools import cached_property, partial
 
-from pyvcs.merge.conflicts.names import parse_conflict_name
+from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.merge.rules.gitignore_pattern import Pattern, parse_line
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
@@ -252,6 +252,17 @@ def is_allowed_here(worktree: Worktree, path: bytes) -> bool:
     rules = _FolderRules(b"", {own: content_or_empty(own)}, inner=b"")
     rule = rules.last_match(path, base_name(path), is_dir=False)
     return rule is not None and not rule.pattern.ignores
+
+
+def is_ignored_edit(worktree: Worktree, ignore: Ignore, path: bytes) -> bool:
+    """Return whether a rule covers a committed file, and no `!` in .pyvcs/exclude allows it.
+
+    An ignore file syncs even under a rule such as `.*`, because other machines need its rules.
+    """
+    subject = subject_of(path)
+    if base_name(subject) in IGNORE_FILES:
+        return False
+    return ignore.is_ignored(subject, is_dir=False) and not is_allowed_here(worktree, subject)
 
 
 def _exclude_path(worktree: Worktree) -> bytes:

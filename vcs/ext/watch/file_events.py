@@ -16,7 +16,7 @@ from threading import Event
 from watchdog import events
 from watchdog.observers import Observer
 
-from pyvcs.operations.steps.released_paths import released_paths
+from pyvcs.operations.watched.released_paths import released_paths
 from pyvcs.replica import Replica
 from pyvcs.state.location import RepositoryLocation
 from pyvcs.worktree.git_excludes import content_or_empty, settings_paths

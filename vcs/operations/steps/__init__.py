@@ -6,9 +6,6 @@
     claims.py              lets only one of several machines make a change in a bucket
     commit_selection.py    selects the staged and unstaged changes that go into a commit
     recording.py           checks the files that `commit` or `add` is about to record
-    private_changes.py     holds back ignored edits and pasted secrets in a watched folder
-    unguarded_files.py     holds back its new files while an ignore file is not in force
-    released_paths.py      remembers what you have named in `add`, so that a watcher sends it
     git_attributes.py      warns when a commit adds `.gitattributes` rules that pyvcs ignores
     unfit_rules.py         finds merge rules that don't match the committed documents
     trial_merge.py         merges commits in memory, before anything is stored

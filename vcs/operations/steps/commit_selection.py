@@ -24,7 +24,7 @@ from pyvcs.paths.tree_paths import (
     join,
     with_folders,
 )
-from pyvcs.queries.taken_changes import Review, Selection, taken_changes
+from pyvcs.queries.taken_changes import Selection, taken_changes
 from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
 from pyvcs.refs.ref import Refs
 from pyvcs.refs.stage import staged_files
@@ -126,9 +126,9 @@ def _recordable(replica: Replica, scan: WorktreeScan) -> Selection:
     if not is_watched(replica.backend):
         return taken_changes(replica, scan)
     # Most commits are not in a watched folder, and needn't load these guards.
-    from pyvcs.operations.steps.private_changes import PRIVATE_CHANGES
+    from pyvcs.operations.watched.waiting_list import watched_review
 
-    return Review(replica, scan, PRIVATE_CHANGES).selection
+    return watched_review(replica, scan).finish()
 
 
 def tracked_changes(scan: WorktreeScan) -> set[bytes]:

@@ -30,10 +30,9 @@ from pyvcs.worktree.held_files import (
     new_sizes,
     tied_among,
 )
-from pyvcs.worktree.ignore_rules import worktree_ignore
+from pyvcs.worktree.ignore_rules import is_ignored_edit, worktree_ignore
 from pyvcs.worktree.marked_files import file_has_markers
 from pyvcs.worktree.obstacles import Obstacle, find_obstacles
-from pyvcs.worktree.private_edits import is_ignored_edit
 from pyvcs.worktree.repeated_folders import checkout_differences
 from pyvcs.worktree.update.plan_update import UpdatePlan
 

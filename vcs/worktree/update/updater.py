@@ -33,12 +33,16 @@ from pyvcs.paths.tree_paths import base_name, folders_above, path_prefixes
 from pyvcs.refs.operation_log import FileChanges
 from pyvcs.refs.ref import Refs
 from pyvcs.state.remote_state import recorded_heads
-from pyvcs.worktree.changes import changes
+from pyvcs.worktree.changes import changes, edited_paths
 from pyvcs.worktree.formerly_ignored import SkipTracker
 from pyvcs.worktree.git_excludes import settings_paths
-from pyvcs.worktree.ignore_rules import IGNORE_FILES, local_excludes, worktree_ignore
+from pyvcs.worktree.ignore_rules import (
+    IGNORE_FILES,
+    is_ignored_edit,
+    local_excludes,
+    worktree_ignore,
+)
 from pyvcs.worktree.obstacles import entered_repositories, is_open_database
-from pyvcs.worktree.private_edits import edited_paths, is_ignored_edit
 from pyvcs.worktree.private_files import LastPermissions
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.unread_links import link_for_watcher, remove_unwatched_links

@@ -8,6 +8,6 @@
     settling.py               holds back a file that is still being written
     closed_files.py           commits that a file has become private
 
-The guards of private files are in operations/steps/, because other commits have them, too.
+The guards of private files are in operations/watched/, because other commits have them, too.
 Tests: tests/vcs/ext/watch/guards/, tests/vcs/ext/watch/.
 """

@@ -1,7 +1,7 @@
 """Hold the changes of a watched folder that may be private. Elsewhere, commits take them like git.
 
-A watcher sends every commit within seconds, whoever has made it. So `add`, `commit` and the library
-have the `PRIVATE_CHANGES` guards, too.
+In git, an ignore rule has no effect on a committed file, but you see what you commit. With a
+watcher, people add a rule to stop the sync, and then write something private into the file.
 """
 
 from __future__ import annotations
@@ -9,13 +9,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from pyvcs.merge.conflicts.names import subject_of
-from pyvcs.operations.steps.unguarded_files import unguarded_files
-from pyvcs.queries.taken_changes import Guard, Review
-from pyvcs.worktree.changes import oid_if_readable
-from pyvcs.worktree.ignore_rules import committed_ignore, worktree_ignore
-from pyvcs.worktree.ignored_copies import Original, copies_of_ignored
-from pyvcs.worktree.private_edits import edited_paths, is_ignored_edit
-from pyvcs.worktree.skipped import HOW_TO_SHARE, Hold, SkipReason, as_arguments
+from pyvcs.operations.watched.ignored_copies import Original, copies_of_ignored
+from pyvcs.queries.taken_changes import Review
+from pyvcs.worktree.changes import edited_paths, oid_if_readable
+from pyvcs.worktree.ignore_rules import committed_ignore, is_ignored_edit, worktree_ignore
+from pyvcs.worktree.skipped import HOW_TO_SHARE, Hold, Notes, SkipReason, as_arguments
 from pyvcs.worktree.unwanted_files import edits_that_add_a_secret
 
 
@@ -32,14 +30,12 @@ def ignored_edits(review: Review) -> Iterator[Hold]:
     ignored = [
         path for path in edited if any(is_ignored_edit(scan.worktree, each, path) for each in rules)
     ]
-    for path in ignored:
-        scan.skips.note(path, is_dir=False)
     names = as_arguments(sorted(set(map(subject_of, ignored))))
     advice = (
         f"to stop syncing it, run `pyvcs rm --cached {names}`; `pyvcs add PATH` shares this edit,"
         " and the line `!/PATH` in .pyvcs/exclude shares all"
     )
-    yield Hold(SkipReason.IGNORED, ignored, advice=advice)
+    yield Hold(SkipReason.IGNORED, ignored, advice=advice, notes=Notes(followed=ignored))
 
 
 def uncovered_edits(review: Review) -> Iterator[Hold]:
@@ -50,9 +46,8 @@ def uncovered_edits(review: Review) -> Iterator[Hold]:
     skips = review.scan.skips
     edited = (change.path for change in review.changes if change.found)
     held = [path for path in edited if skips.holds_edit(subject_of(path))]
-    for path in held:
-        skips.note(path, is_dir=False)
-    yield Hold(SkipReason.FORMERLY_IGNORED, held)
+    notes = Notes(followed=held, kept_out=list(map(subject_of, held)))
+    yield Hold(SkipReason.FORMERLY_IGNORED, held, notes=notes)
 
 
 def pasted_secrets(review: Review) -> Iterator[Hold]:
@@ -62,20 +57,18 @@ def pasted_secrets(review: Review) -> Iterator[Hold]:
     yield Hold(SkipReason.SECRET, pasted, advice=f"take the secret out, or {HOW_TO_SHARE}")
 
 
-PRIVATE_CHANGES: tuple[Guard, ...] = ignored_edits, uncovered_edits, pasted_secrets, unguarded_files
-
-
 def copies(review: Review, remembered: Iterable[Original]) -> Iterator[Hold]:
     """Hold the copies of ignored files and of new secrets, and record them for all commits."""
     scan = review.scan
-    for path, reason in review.skipped.items():
-        is_new = path in scan.changes and scan.changes[path].before is None
-        if is_new and reason in (SkipReason.SECRET, SkipReason.FILTERED):
-            scan.skips.note(path, is_dir=False)  # Its copy may be called `.netrc.bak`.
-    found = copies_of_ignored(scan.worktree, scan.cache, scan.skips, review.changes, remembered)
-    for path in found:
-        scan.skips.hold(path, SkipReason.COPY)
-    yield Hold(SkipReason.COPY, found)
+    secrets = [  # The copy of one may be called `.netrc.bak`.
+        path
+        for path, reason in review.skipped.items()
+        if reason in (SkipReason.SECRET, SkipReason.FILTERED)
+        if path in scan.changes and scan.changes[path].before is None
+    ]
+    private = scan.skips.noted.union(secrets)
+    found = copies_of_ignored(scan, private, review.changes, remembered)
+    yield Hold(SkipReason.COPY, found, notes=Notes(followed=secrets, kept_out=found))
 
 
 def moved_edits(review: Review) -> Iterator[Hold]:

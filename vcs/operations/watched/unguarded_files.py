@@ -12,16 +12,14 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator
-from contextlib import suppress
 
 from pyvcs.conflicts.open_conflicts import conflicts_in_worktree
 from pyvcs.paths.tree_paths import base_name, folder_of, is_within
 from pyvcs.queries.taken_changes import Review
 from pyvcs.queries.worktree_scan import WorktreeScan
-from pyvcs.worktree.changes import new_files
+from pyvcs.worktree.changes import edited_paths, new_files
 from pyvcs.worktree.ignore_rules import IGNORE_FILES, has_rules, local_excludes, read_rules
-from pyvcs.worktree.private_edits import edited_paths
-from pyvcs.worktree.skipped import HOW_TO_SHARE_ANYWAY, Hold, SkipReason
+from pyvcs.worktree.skipped import HOW_TO_SHARE_ANYWAY, Hold, Notes, SkipReason
 from pyvcs.worktree.unusable_ignore_files import (
     IgnoreProblem,
     ignore_files_above,
@@ -39,9 +37,14 @@ def unguarded_files(review: Review) -> Iterator[Hold]:
     skipped = scan.worktree.skipped
     uncovered = [path for path in skipped if skipped[path] is SkipReason.FORMERLY_IGNORED]
     changes = scan.changes.values()
-    private_edits = scan.skips.record.inodes.keys() & edited_paths(scan.cache, changes)
+    private_edits = scan.skips.record.locations.inodes.keys() & edited_paths(scan.cache, changes)
     new = sorted([*new_files(scan.cache, changes), *uncovered, *private_edits])
-    emptied = _emptied_ignore_files(scan)
+    known = {path for path in scan.skips.record.scope.rule_files if not scan.is_committed(path)}
+    blank = {path for path in known if _is_blank(scan, path)}
+    at_work = {rule.source for rule in scan.skips.rules.values()}
+    rule_files = frozenset(path for path in at_work | blank if not scan.is_committed(path))
+    yield Hold(SkipReason.BROKEN_RULES, (), notes=Notes(rule_files=rule_files))
+    emptied = sorted(blank.union(_emptied_ignore_files(scan)))
     problems = dict.fromkeys(emptied, IgnoreProblem.EMPTIED)
     if new:
         problems |= _problems(scan, ignore_files_above(new))
@@ -57,19 +60,12 @@ def unguarded_files(review: Review) -> Iterator[Hold]:
         yield Hold(SkipReason.BROKEN_RULES, held, advice=advice)
 
 
-def _emptied_ignore_files(scan: WorktreeScan) -> list[bytes]:
-    """Return the ignore files that had rules, and are blank now. Remember those that have some."""
-    known = {path for path in scan.skips.record.rule_files if not scan.is_committed(path)}
-    emptied = {path for path in known if _is_blank(scan, path)}
-    at_work = {rule.source for rule in scan.skips.rules.values()}
-    uncommitted = {path for path in at_work if not scan.is_committed(path)}
-    with suppress(OSError):  # The disk may be full.
-        scan.skips.remember_rule_files(uncommitted | emptied)
+def _emptied_ignore_files(scan: WorktreeScan) -> Iterator[bytes]:
+    """Yield the committed ignore files that had rules, and are blank now."""
     for path, change in scan.changes.items():
         before = change.before if base_name(path) in IGNORE_FILES else None
         if before and _is_blank(scan, path) and has_rules(scan.store.blob(before.oid)):
-            emptied.add(path)
-    return sorted(emptied)
+            yield path
 
 
 def _is_blank(scan: WorktreeScan, path: bytes) -> bool:

@@ -20,12 +20,12 @@ from typing import NamedTuple
 
 from pyvcs.objects.oid import Oid
 from pyvcs.paths.tree_paths import base_name, folder_of, join
+from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.worktree.birth import birth_ns
 from pyvcs.worktree.changes import ChangedFile, oid_if_readable
 from pyvcs.worktree.formerly_ignored import SkipTracker
 from pyvcs.worktree.ignore_rules import is_temporary, worktree_ignore
 from pyvcs.worktree.ignored_folders import is_tool_folder, statuses_in
-from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.worktree import Worktree, WorktreeEntry, belongs_to_repository, entry_of_stat
 
 MIN_COPY_BYTES = 5
@@ -67,16 +67,16 @@ def originals_to_remember(
 
 
 def copies_of_ignored(
-    worktree: Worktree,
-    tracked: StatCache,
-    skips: SkipTracker,
+    scan: WorktreeScan,
+    private: Iterable[bytes],
     changes: Iterable[ChangedFile],
-    remembered: Iterable[Original] = (),
+    remembered: Iterable[Original],
 ) -> list[bytes]:
-    """Return the new files among `changes` that were copied from a file that `skips` has noted.
+    """Return the new files among `changes` that were copied from `private` files or folders.
 
     The versions that are `remembered` from the previous scan count, too.
     """
+    worktree, tracked = scan.worktree, scan.cache
     new_by_size: dict[int, list[WorktreeEntry]] = {}
     for change in changes:
         entry = None if change.before else change.found
@@ -86,7 +86,7 @@ def copies_of_ignored(
         return []
     oid_of = cache(partial(oid_if_readable, worktree))
     ignored_by_size: dict[int, list[WorktreeEntry]] = {}
-    for entry in _originals(worktree, skips, skips.noted, new_by_size):
+    for entry in _originals(worktree, scan.skips, private, new_by_size):
         ignored_by_size.setdefault(entry.stat.size, []).append(entry)
     present = (
         Original(entry, oid_of(entry), _created_ns(worktree, entry))

@@ -7,13 +7,22 @@ commit, its log, `status`, the notification and the note in the folder all come 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
+from contextlib import suppress
 from typing import NamedTuple
 
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.store.tree_files import Changes
-from pyvcs.operations.steps.private_changes import PRIVATE_CHANGES, copies, moved_edits
-from pyvcs.operations.steps.released_paths import related_names, released_paths
-from pyvcs.paths.tree_paths import path_prefixes
+from pyvcs.operations.watched.ignored_copies import Original, originals_to_remember
+from pyvcs.operations.watched.private_changes import (
+    copies,
+    ignored_edits,
+    moved_edits,
+    pasted_secrets,
+    uncovered_edits,
+)
+from pyvcs.operations.watched.released_paths import related_names, released_paths
+from pyvcs.operations.watched.unguarded_files import unguarded_files
+from pyvcs.paths.tree_paths import folders_above, path_prefixes
 from pyvcs.queries.renames import uncommitted_renames
 from pyvcs.queries.taken_changes import Review
 from pyvcs.queries.worktree_scan import WorktreeScan
@@ -23,8 +32,12 @@ from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.displaced_files import inseparable_from, pending
 from pyvcs.worktree.held_files import TiedPaths
-from pyvcs.worktree.ignored_copies import Original, originals_to_remember
-from pyvcs.worktree.skipped import Hold, SkipReason
+from pyvcs.worktree.skipped import Hold, Notes, SkipReason
+
+_FOR_ALL_COMMITS = ignored_edits, uncovered_edits, pasted_secrets, unguarded_files
+"""A watcher sends each commit, whoever has made it. So `add` and `commit` have these, too."""
+
+_FOR_THE_WATCHER = (moved_edits,)
 
 _REPLACES_NOTHING = SkipReason.DELETION, SkipReason.TIED
 
@@ -41,6 +54,14 @@ class Release(NamedTuple):
     """All that a commit could take now, except for the deletions that you have named."""
 
 
+def watched_review(replica: Replica, scan: WorktreeScan, *, is_unattended: bool = False) -> Review:
+    """Begin a review with the guards that each commit in a watched folder has."""
+    review = Review(replica, scan, is_unattended=is_unattended)
+    for guard in _FOR_ALL_COMMITS:
+        review.apply(guard(review))
+    return review
+
+
 class WatcherGuards:
     """The guards of one watcher, which remember the ignored files from one poll to the next."""
 
@@ -50,10 +71,16 @@ class WatcherGuards:
     def review(self, replica: Replica, named: Collection[bytes] = ()) -> Review:
         """Scan the working tree, and apply all guards."""
         scan = WorktreeScan(replica, replica.refs.position.commit, named)
-        guards = *PRIVATE_CHANGES, self._copies, moved_edits
-        review = Review(replica, scan, guards, is_unattended=True)
+        review = watched_review(replica, scan, is_unattended=True)
+        review.apply(copies(review, self._originals))
+        self._originals = originals_to_remember(scan.worktree, scan.skips, self._originals)
+        for guard in _FOR_THE_WATCHER:
+            review.apply(guard(review))
+        review.hold_dependents()
         review.apply(_deleted_together(review))
         review.hold_replacements()
+        with suppress(OSError):  # On a full disk, all deletions wait.
+            scan.skips.save(follows_moves=True)
         return review
 
     def release(self, review: Review, busy: Collection[bytes]) -> Release | None:
@@ -75,12 +102,6 @@ class WatcherGuards:
         unnamed = [change for change in taken if change.path not in added or not change.before]
         return Release(names, refs.position, changes, files, unnamed) if changes else None
 
-    def _copies(self, review: Review) -> Iterator[Hold]:
-        yield from copies(review, self._originals)
-        scan = review.scan
-        self._originals = originals_to_remember(scan.worktree, scan.skips, self._originals)
-        scan.skips.note_births()  # Nobody would see that a renamed file is about to be sent.
-
 
 def not_updated_yet(review: Review) -> Iterator[Hold]:
     """Hold the edits of files whose newer version a sync could not write. It reports them."""
@@ -101,4 +122,11 @@ def _deleted_together(review: Review) -> Iterator[Hold]:
         deleted.difference_update(uncommitted_renames(review.replica, review.changes).values())
     # To delete only a conflict file is a resolution.
     files = frozenset(path for path in deleted if subject_of(path) in deleted)
-    yield Hold(SkipReason.TIED, review.scan.skips.tie(arrivals, files))
+    ties, old = {}, review.scan.skips.record.waiting.ties
+    for path in arrivals:
+        # Once you commit a file of a skipped folder, the others are listed, but are not new.
+        if known := [each for each in (path, *folders_above(path)) if each in old]:
+            ties[path] = files & old[known[0]]
+    unexplained = files.difference(*ties.values())
+    ties = {path: ties.get(path, unexplained) for path in arrivals}
+    yield Hold(SkipReason.TIED, set().union(*ties.values()), notes=Notes(ties=ties))
