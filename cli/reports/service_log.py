@@ -9,7 +9,7 @@ from __future__ import annotations
 import logging
 import signal
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, suppress
 from itertools import chain
 from shlex import quote
@@ -166,7 +166,7 @@ class PeerLog:
         if self._failures.pop(address, ""):
             _log.info(f"{address}: in contact again")
         transfers = []
-        if files := _files_text(report.update.changed):
+        if files := _files_text(report.update.changed, report.update.renames):
             transfers.append(f"pulled {files}")
         elif report.pulled.has_changes:
             transfers.append(f"pulled {_transfer_text(report.pulled)}")
@@ -218,14 +218,16 @@ def _notes(report: SyncReport) -> list[str]:
     return [*(note for note in report.notes if note not in said), *refused]
 
 
-def _files_text(changed: FileChanges) -> str:
+def _files_text(changed: FileChanges, renames: Mapping[bytes, bytes]) -> str:
     """Name the first files that a sync has changed. Conflicts have their own lines."""
-    names = []
+    names, old_paths = [], set(renames.values())
     for path, (before, after) in sorted(changed.items()):
-        if parse_conflict_name(path):
+        if parse_conflict_name(path) or path in old_paths:
             continue
         name = path_text(path)
-        if before is None:
+        if path in renames:
+            name += f" (renamed from {path_text(renames[path])})"
+        elif before is None:
             name += " (new)"
         elif after is None:
             name += " (deleted)"

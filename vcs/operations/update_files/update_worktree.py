@@ -6,7 +6,7 @@ Receiving commits only moves refs. The files change only if the owner runs a com
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
@@ -40,6 +40,7 @@ from pyvcs.worktree.obstacles import local_only_test
 if TYPE_CHECKING:
     from pyvcs.operations.update_files.choose_held import HeldPathPlanner
     from pyvcs.worktree.update.plan_update import UpdatePlan
+    from pyvcs.worktree.update.updated_files import UpdatedFiles
 
 FOLLOW_KEY = "sync.follow"
 
@@ -53,6 +54,7 @@ class UpdateResult:
     `edit_conflict_files` record the conflicts between those edits and the new commit.
     `behind` says why the files were not updated, if they were not.
     `changed` has the old and new version of each file that was written or removed.
+    `renames` has the old path of each renamed one, by its new path.
     `marked` are the files that got conflict markers, because `pyvcs sync` has started a merge.
     """
 
@@ -61,7 +63,15 @@ class UpdateResult:
     edit_conflict_files: tuple[bytes, ...] = ()
     behind: Behind | None = None
     changed: FileChanges = field(default_factory=dict)
+    renames: Mapping[bytes, bytes] = field(default_factory=dict)
     marked: tuple[bytes, ...] = ()
+
+    @classmethod
+    def of(cls, commit: Oid | None, updated: UpdatedFiles | None) -> UpdateResult:
+        """Return the result for what an update has done to the files."""
+        if updated is None:
+            return cls(commit)
+        return cls(commit, changed=updated.changed, renames=updated.renames)
 
     @property
     def stop(self) -> Stop | None:
@@ -250,9 +260,8 @@ def _check_out(
 
         note_update(replica, update, before=old.commit)
     new_commit = None if tip == old.commit else tip
-    return UpdateResult(
-        new_commit,
-        changed=update.changed_files,
+    return replace(
+        UpdateResult.of(new_commit, tx.updated),
         merged_edits=update.edited_paths,
         edit_conflict_files=update.edit_conflict_files,
     )

@@ -12,6 +12,7 @@ from pyvcs.conflicts.stop import stop_at_unsent
 from pyvcs.errors import CannotSign, IdentityUnknown, WouldOverwrite
 from pyvcs.objects.store.tree_files import commit_differences
 from pyvcs.operations.update_files.update_worktree import UP_TO_DATE, UpdateResult, update_worktree
+from pyvcs.queries.renames import stored_renames
 from pyvcs.replica import Replica
 from pyvcs.state.config import ConflictPolicy
 from pyvcs.sync.results import wording
@@ -68,7 +69,8 @@ def _begin_merge(replica: Replica, unmerged: Unmerged | None) -> UpdateResult | 
         return None
     differences = commit_differences(replica.store, refs.position.commit, merged.tip)
     changed = {path: (old, new) for path, old, new in differences}
-    return UpdateResult(merged.tip, changed=changed, marked=merged.marked)
+    renames = stored_renames(replica, changed)
+    return UpdateResult(merged.tip, changed=changed, renames=renames, marked=merged.marked)
 
 
 def held_note(replica: Replica) -> str:

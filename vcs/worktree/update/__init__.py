@@ -10,6 +10,7 @@ A command gets a plan from `replica.planner`, and passes it to `Transaction.comm
     recover   roll_back.py       after an error or a crash, the old files come back
 
 merge_edit.py and conflicting_edits.py carry uncommitted edits over to the new commit.
+updated_files.py is the result, which `Transaction.updated` hands on.
 move_paths.py moves ignored files along with their folder.
 untracked_files.py finds the files that stay because someone ran `rm --cached`.
 check_edits.py warns if such a merge looks wrong.

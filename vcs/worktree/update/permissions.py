@@ -37,6 +37,7 @@ from pyvcs.paths.tree_paths import folder_of, folders_above, is_within, join, pa
 from pyvcs.state.access_lists import denies_someone
 from pyvcs.state.permissions import OWNER_ONLY_FILE, OWNER_ONLY_FOLDER, Permissions
 from pyvcs.worktree.private_files import LastPermissions, is_closed, permissions_reader, usual_mode
+from pyvcs.worktree.update.updated_files import UpdatedFiles
 from pyvcs.worktree.worktree import Worktree
 
 _MIN_SHORTENED = MAX_NAME - len(" (aside 3f2a9c1e00)")
@@ -65,7 +66,8 @@ class NewPermissions:
             return
         with suppress(PyvcsError, OSError):  # A damaged old commit must not stop the update.
             for files in steps:
-                self.follow_renames(store, files)
+                changed = {path: (before, after) for path, before, after in files}
+                self.follow_renames(store, UpdatedFiles(store, changed))
             self._last.record_renamed(
                 {
                     path: self._known(path, is_folder=S_ISDIR(brought.mode))
@@ -74,9 +76,9 @@ class NewPermissions:
                 }
             )
 
-    def follow_renames(self, store: ObjectStore, files: Collection[Difference]) -> None:
+    def follow_renames(self, store: ObjectStore, update: UpdatedFiles) -> None:
         """Let files and folders take their permissions along. Call this before any has changed."""
-        sources = self._find_sources(store, files)
+        sources = self._find_sources(store, update)
         for path, source in sources.items():
             left = self._folders_left(source, path)
             for old, new in zip(folders_above(source), folders_above(path), strict=False):
@@ -114,6 +116,10 @@ class NewPermissions:
             return own
         mode = limit.mode if own is None else limit.mode & own.mode
         return limit._replace(mode=mode | S_IWUSR)  # You can delete it, even if that is read-only.
+
+    def are_kept(self, source: bytes, path: bytes) -> bool:
+        """Return whether a file may keep the permissions that it has if it is renamed to `path`."""
+        return self.of_file(path) == self._now(source, is_folder=False)
 
     def of_folder(self, path: bytes) -> Permissions | None:
         """Return the permissions of a folder, or None for the default ones."""
@@ -209,12 +215,10 @@ class NewPermissions:
     def _is_readable_by_others(self, file: Difference) -> bool:
         return any(self._readers_of(file))
 
-    def _find_sources(
-        self, store: ObjectStore, files: Collection[Difference]
-    ) -> dict[bytes, bytes]:
-        """Return the old path of each file that gets the content of another one."""
-        changed = [file for file in files if file.before != file.after]
-        created = {file.path: file.after for file in changed if file.after and not file.before}
+    def _find_sources(self, store: ObjectStore, update: UpdatedFiles) -> dict[bytes, bytes]:
+        """Return the renames, and the old path of each other file that gets private content."""
+        changed = [Difference(path, *versions) for path, versions in update.changed.items()]
+        creates_files = not all(file.before for file in changed)
         arriving = {
             file.path: _content(file.after)
             for file in changed
@@ -224,7 +228,7 @@ class NewPermissions:
         candidates = (
             file
             for file in changed
-            if created or _content(file.before) in wanted or (arriving and not file.after)
+            if creates_files or _content(file.before) in wanted or (arriving and not file.after)
         )
         leaving = list(filter(self._may_be_source, candidates))
         removed = {file.path: file.before for file in leaving if file.before and not file.after}
@@ -234,11 +238,8 @@ class NewPermissions:
         by_content |= {_content(file.before): file.path for file in protected}
         sources = {path: by_content[each] for path, each in arriving.items() if each in by_content}
         gone = {file.path: removed[file.path] for file in protected if file.path in removed}
-        if created and gone:
-            from pyvcs.merge.tree.renames.detect import detect_renames  # Few updates need it.
-
-            with suppress(PyvcsError):  # A damaged old version must not stop the update.
-                sources |= detect_renames(store, removed, created)
+        if gone:
+            sources |= update.renames
         for source in sources.values():
             gone.pop(source, None)
         if gone:

@@ -131,11 +131,6 @@ class UpdatePlan:
         return tuple(path for path in conflict_files if subject_of(path) in edited)
 
     @property
-    def changed_files(self) -> FileChanges:
-        """The old and the new version of each file that is written or removed."""
-        return {path: (old, new) for path, _, old, new in self.replacements if old != new}
-
-    @property
     def old_files(self) -> dict[bytes, File | None]:
         """The files that are replaced, by path. They are in the store."""
         return {replacement.path: replacement.before for replacement in self.replacements}

@@ -8,6 +8,7 @@ tree changes, even if a symlink replaces a directory at the same time. Systems w
 from __future__ import annotations
 
 import os
+import time
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, closing, contextmanager, suppress
 from functools import partial
@@ -22,7 +23,7 @@ from pyvcs.objects.kind import Mode
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.objects.store.damage import reading_file
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.store.tree_files import Difference, File
+from pyvcs.objects.store.tree_files import File
 from pyvcs.paths.path_text import in_quotes
 from pyvcs.paths.tree_paths import base_name, folder_of, path_prefixes
 from pyvcs.state.permissions import EVERYONE, EXECUTE, OWNER_ONLY, Permissions, copy_permissions
@@ -31,6 +32,7 @@ from pyvcs.worktree.private_files import private_among
 from pyvcs.worktree.unread import mark_unread
 from pyvcs.worktree.update.permissions import NewPermissions
 from pyvcs.worktree.update.temporary_files import TemporaryNames, remove_temporary_files
+from pyvcs.worktree.update.updated_files import UpdatedFiles
 from pyvcs.worktree.worktree import FileStat, Worktree, WorktreeEntry, entry_of_stat
 
 HAS_DIR_FD = {os.open, os.mkdir, os.symlink, os.stat, os.unlink, os.rename} <= os.supports_dir_fd
@@ -62,6 +64,12 @@ class Replacement(NamedTuple):
     def is_creation(self) -> bool:
         """Whether a file is written where there was none."""
         return self.found is None and self.after is not None
+
+
+def updated_files(store: ObjectStore, replacements: Iterable[Replacement]) -> UpdatedFiles:
+    """Return what some replacements do to the files."""
+    changed = {path: (found and old, new) for path, found, old, new in replacements if old != new}
+    return UpdatedFiles(store, changed)
 
 
 def rename_paths(worktree: Worktree, moves: Sequence[tuple[bytes, bytes]]) -> None:
@@ -168,6 +176,7 @@ def same_name(path: bytes, existing: bytes) -> WouldOverwrite:
 class FileWriter:
     """Replaces files in two phases: `stage` writes them aside, and `put_all` moves them in.
 
+    A file that only gets a new name is renamed instead, so that it keeps its date.
     Use it in a `with` block, whose end removes the temporary files that are left. `NewPermissions`
     decides who may read what it creates, with the help of those that a journal has `recorded`.
     """
@@ -180,6 +189,8 @@ class FileWriter:
     ) -> None:
         self.untouched: set[bytes] = set()
         """The paths that were given to `stage`, and that this writer has not tried to change."""
+        self.stats: dict[bytes, FileStat] = {}
+        """The stat that each new file had before it got its name."""
         self.permissions = NewPermissions(worktree, recorded)
         self._store = store
         self._worktree = worktree
@@ -188,6 +199,8 @@ class FileWriter:
         self._names = TemporaryNames(store.backend, worktree)
         self._staging_folders = {b"": b""}  # where the files of each folder are written first
         self._staged: dict[bytes, bytes] = {}  # the temporary file for each path
+        self._sources: dict[bytes, Replacement] = {}  # the removal of each file that moves
+        self._moved: set[bytes] = set()  # both paths of those that have been renamed
 
     def __enter__(self) -> Self:
         return self
@@ -198,20 +211,38 @@ class FileWriter:
         self._worktree.listings.forget()
         remove_temporary_files(self._store.backend, self._worktree)
 
-    def stage(self, replacements: Collection[Replacement], progress: Progress = quiet) -> None:
+    def stage(
+        self,
+        replacements: Collection[Replacement],
+        update: UpdatedFiles,
+        progress: Progress = quiet,
+    ) -> None:
         """Write each new file beside its path, and flush it to disk."""
-        self.untouched = {file.path for file in replacements}
-        versions = [Difference(path, found and old, new) for path, found, old, new in replacements]
-        self.permissions.follow_renames(self._store, versions)
+        by_path = {file.path: file for file in replacements}
+        self.untouched = set(by_path)
+        self.permissions.follow_renames(self._store, update)
+        self._sources = {new: by_path[old] for new, old in update.moved.items()}
         self._names.reserve_beside(
             file.path for file in replacements if file.after not in (None, file.before)
         )
-        for number, (path, _, before, after) in enumerate(replacements):
-            progress("writing files", number, len(replacements))
+        self._stage_all([file for file in replacements if not self._can_move(file)], progress)
+
+    def _can_move(self, file: Replacement) -> bool:
+        """Return whether an old file can be renamed to this one before any other has changed."""
+        source, worktree = self._sources.get(file.path), self._worktree
+        if source is None or not self.permissions.are_kept(source.path, file.path):
+            return False
+        is_taken = worktree.clash(file.path) or worktree.is_blocked(file.path, leaving=())
+        return worktree.is_free(file.path) and not (is_taken or worktree.forbids(file.path))
+
+    def _stage_all(self, files: Sequence[Replacement], progress: Progress = quiet) -> None:
+        staged = []
+        for number, (path, _, before, after) in enumerate(files):
+            progress("writing files", number, len(files))
             if after is not None and after != before:
                 with reading_file(path):
                     self._stage_file(path, after.mode, self._store.blob_stream(after.oid))
-        staged = list(self.staged.values())
+                staged.append(self._worktree.absolute(self._staged[path]))
         mark_unread(staged)
         try:
             flush_paths(staged)
@@ -258,6 +289,11 @@ class FileWriter:
                     write_all(descriptor, piece)
         finally:
             os.close(descriptor)
+        with suppress(OSError):  # Some shares let only their owner set a date.
+            if (source := self._sources.get(path)) and source.found:
+                os.utime(name, ns=(time.time_ns(), source.found.stat.modified), dir_fd=directory)
+            elif stat := _stat_of(path, name, directory):
+                self.stats[path] = stat
 
     def _staging_folder(self, folder: bytes) -> bytes:
         """Return where to create a file, so that it gets what its `folder` gives to new files.
@@ -288,13 +324,17 @@ class FileWriter:
             raise
 
     def put_all(self, replacements: Sequence[Replacement]) -> None:
-        """Remove files, move the staged ones into place, and flush the folders that changed.
+        """Rename and remove files, put the staged ones in place, and flush the changed folders.
 
-        Removals come first, because a file may replace a folder. Raises ChangedWhileRead if a file
-        has changed since it was planned, and WouldOverwrite if something else has its path.
+        Removals come before writes, because a file may replace a folder. Raises ChangedWhileRead if
+        a file has changed since it was planned, and WouldOverwrite if something else has its path.
         """
         removals = [file for file in replacements if file.after is None]
         writes = [file for file in replacements if file.after is not None]
+        unstaged = self._sources.keys() - self._staged.keys()
+        moves = [file for file in writes if file.path in unstaged]
+        self._stage_all([file for file in moves if not self._move(file.path)])
+        self._temporary_folders.close()  # It may have a folder open that is about to be removed.
         changed_folders = self._remove_files(removals, writes)
         for file in writes:
             if file.is_creation and self._worktree.forbids(file.path):
@@ -302,6 +342,24 @@ class FileWriter:
             self._put(file)
             changed_folders.add(folder_of(file.path))
         flush_paths({self._existing_folder(folder) for folder in changed_folders})
+
+    def _move(self, path: bytes) -> bool:
+        """Rename an old file to `path`. Return False if it must be copied, as to another disk."""
+        source = self._sources[path]
+        try:
+            old = self._temporary_folders.locate(source.path)
+            new = self._folders.locate(path, create=True)
+            if _stat_of(path, *new) is not None:
+                return False
+            self._check_unchanged(source, _stat_of(source.path, *old))
+            self.untouched -= {source.path, path}
+            _replace(old, new)
+        except OSError:  # If the copy fails too, it reports the error.
+            return False
+        self._moved.update((source.path, path))
+        assert source.found is not None
+        self.stats[path] = source.found.stat
+        return True
 
     def _remove_files(
         self, removals: Sequence[Replacement], writes: Sequence[Replacement]
@@ -335,7 +393,7 @@ class FileWriter:
     def _put(self, replacement: Replacement) -> None:
         """Move one file into place, or remove it. Skips names that can't exist here."""
         path, entry, before, after = replacement
-        if before == after:
+        if before == after or path in self._moved:
             return
         try:
             if entry is None:

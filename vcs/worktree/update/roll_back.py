@@ -14,7 +14,7 @@ from pyvcs.worktree.obstacles import can_be_replaced
 from pyvcs.worktree.update.journal import Journal
 from pyvcs.worktree.update.plan_checkout import save_files
 from pyvcs.worktree.update.plan_update import UpdatePlan, replacement_at
-from pyvcs.worktree.update.replace_files import FileWriter, Replacement
+from pyvcs.worktree.update.replace_files import FileWriter, Replacement, updated_files
 from pyvcs.worktree.worktree import Worktree, WorktreeEntry
 from pyvcs.worktree.writers import Writers
 
@@ -56,7 +56,7 @@ def roll_back(
             # password file stays in `moved`, where the next commit would add it.
             record_ignored(UpdatePlan.of_edits(replacements))
             with FileWriter(store, worktree, journal.permissions) as writer:
-                writer.stage(replacements)
+                writer.stage(replacements, updated_files(store, replacements))
                 writer.put_all(replacements)
         except OSError as error:
             path = worktree.failed_path(error)

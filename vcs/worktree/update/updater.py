@@ -15,9 +15,11 @@ restores the files that `journal.py` lists.
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+import time
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import replace
+from stat import S_IROTH
 
 from pyvcs.errors import WouldOverwrite
 from pyvcs.history.commit_history import CommitHistory
@@ -26,7 +28,7 @@ from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.progress import Progress, Warn
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.store.tree_files import Difference
+from pyvcs.objects.store.tree_files import Difference, File
 from pyvcs.objects.tree import check_name
 from pyvcs.paths.path_text import in_quotes, some_in_quotes, some_of
 from pyvcs.paths.tree_paths import base_name, folders_above, path_prefixes
@@ -44,17 +46,18 @@ from pyvcs.worktree.ignore_rules import (
 )
 from pyvcs.worktree.obstacles import entered_repositories, is_open_database
 from pyvcs.worktree.private_files import LastPermissions
-from pyvcs.worktree.stat_cache import StatCache
+from pyvcs.worktree.stat_cache import StatCache, is_racy
 from pyvcs.worktree.unread_links import link_for_watcher, remove_unwatched_links
 from pyvcs.worktree.update.journal import read_journal, remove_journal, write_journal
 from pyvcs.worktree.update.move_paths import Moves, backwards, carry, move_paths
 from pyvcs.worktree.update.permissions import steps_between
 from pyvcs.worktree.update.plan_checkout import CheckoutPlan
 from pyvcs.worktree.update.plan_update import UpdatePlan, UpdatePlanner
-from pyvcs.worktree.update.replace_files import FileWriter
+from pyvcs.worktree.update.replace_files import FileWriter, updated_files
 from pyvcs.worktree.update.roll_back import roll_back
 from pyvcs.worktree.update.temporary_files import remove_temporary_files
-from pyvcs.worktree.worktree import Worktree, file_mode
+from pyvcs.worktree.update.updated_files import UpdatedFiles
+from pyvcs.worktree.worktree import FileStat, Worktree, entry_of_stat, file_mode
 from pyvcs.worktree.writers import Writers
 
 
@@ -81,6 +84,7 @@ class WorktreeUpdater:
         self._refs = refs
         self._progress = progress
         self._warn = warn
+        self._published_ns = 0  # when other programs could first see the new files
 
     @contextmanager
     def applying(
@@ -88,7 +92,7 @@ class WorktreeUpdater:
         plan: UpdatePlan,
         last_operation: Callable[[], int],
         log: Callable[[FileChanges], object],
-    ) -> Iterator[None]:
+    ) -> Iterator[UpdatedFiles]:
         """Change the files, and roll them back if the block fails before it has changed the refs.
 
         `last_operation` returns the number of the operation that made the current refs. It is
@@ -106,9 +110,10 @@ class WorktreeUpdater:
             self._worktree.arriving = plan.checkout.commit
         skips = self._record_ignored(plan)
         writer = FileWriter(self._store, self._worktree)
+        updated = updated_files(self._store, plan.replacements)
         try:
-            self._write_files(plan, writer, last_operation())
-            yield
+            self._write_files(plan, updated, writer, last_operation())
+            yield updated
         except BaseException:
             self.recover(last_operation(), log, writer.untouched)
             raise
@@ -122,7 +127,7 @@ class WorktreeUpdater:
         self._warn_of_failed_checks(plan)
         if plan.checkout is not None:
             self._warn_of_removed_markers(plan.checkout)
-            self._save_stat_cache(plan.checkout)
+            self._save_stat_cache(plan.checkout, updated, writer.stats)
 
     def recover(
         self,
@@ -182,7 +187,9 @@ class WorktreeUpdater:
         tracked = StatCache.load(backend) if plan.checkout is None else plan.checkout.cache
         return _record_paths_at_risk(self._worktree, tracked, plan)
 
-    def _write_files(self, plan: UpdatePlan, writer: FileWriter, last_operation: int) -> None:
+    def _write_files(
+        self, plan: UpdatePlan, updated: UpdatedFiles, writer: FileWriter, last_operation: int
+    ) -> None:
         """Write the journal, and then change the files."""
         removed = (file.path for file in plan.replacements if file.found and file.after is None)
         LastPermissions(self._worktree).record_removed(removed)
@@ -199,12 +206,13 @@ class WorktreeUpdater:
                     writer.put_all(plan.removed)
             return
         with writer:
-            writer.stage(plan.replacements, self._progress)
+            writer.stage(plan.replacements, updated, self._progress)
             link_for_watcher(self._worktree.repository_folder, last_operation + 1, writer.staged)
             write_journal(
                 self._store, self._worktree, plan.replacements, last_operation, plan.carried
             )
             self._carry(plan.carried)
+            self._published_ns = time.time_ns()
             writer.put_all(plan.replacements)
 
     def _steps_to_sources(self, plan: UpdatePlan) -> Iterator[list[Difference]]:
@@ -228,7 +236,9 @@ class WorktreeUpdater:
         if stayed := carry(self._worktree, moves):
             self._warn(f"could not move {some_in_quotes(stayed)} along with its folder")
 
-    def _save_stat_cache(self, checkout: CheckoutPlan) -> None:
+    def _save_stat_cache(
+        self, checkout: CheckoutPlan, updated: UpdatedFiles, written: Mapping[bytes, FileStat]
+    ) -> None:
         """Turn the stat cache of the old commit into that of the new one, and save it."""
         cache = checkout.cache
         for replacement, committed in checkout.steps:
@@ -237,14 +247,34 @@ class WorktreeUpdater:
                 cache.remove(path)
             elif entry is not None and before == after == committed:
                 cache.put(path, committed, entry.stat)
+            elif after == committed and path in written:
+                known_ns = cache.begun if path in updated.moved else self._published_ns
+                stat = self._lasting_stat(path, committed, written[path], known_ns)
+                cache.put(path, committed, stat, is_safe=True)
             else:
-                # The stat of a file that was just written is racy, so it is of no use.
                 cache.put(path, committed, None)
         cache.commit = checkout.commit
         cache.held = checkout.held
         cache.left_out = checkout.left_out
         cache.changed = True
         cache.save(self._store.backend)
+
+    def _lasting_stat(
+        self, path: bytes, file: File, old: FileStat, known_ns: int
+    ) -> FileStat | None:
+        """Return the stat of a new file, if every edit since `known_ns` would have changed it.
+
+        Renaming it has changed the `old` stat. But an edit also changes the date of the file.
+        """
+        if is_racy(old.modified, known_ns):
+            return None
+        with suppress(OSError):
+            status = os.lstat(self._worktree.absolute(path))
+            entry = entry_of_stat(path, status)
+            # A scan has to meet a private file, to remember its permissions.
+            if entry and entry.mode is file.mode and status.st_mode & S_IROTH:
+                return entry.stat if entry.stat._replace(changed=old.changed) == old else None
+        return None
 
     def _warn_of_displaced_edits(self, plan: UpdatePlan) -> None:
         for path, _, edit, after in plan.displaced:
