@@ -195,7 +195,10 @@ class DirectoryBackend:
         self._make_folder("")
         while True:
             name = f"tmp-{os.urandom(8).hex()}"
-            descriptor = self.folder.open(name, _NEW_FILE)
+            try:
+                descriptor = self.folder.open(name, _NEW_FILE)
+            except OSError as error:
+                raise _with_path(self.folder.root, error) from None
             try:
                 # Until the file is locked, `sweep` may take it for abandoned, and remove it.
                 is_ours = try_lock(descriptor) and os.fstat(descriptor).st_nlink > 0
@@ -280,12 +283,15 @@ class DirectoryBackend:
 
 
 class _DirectoryWriter:
-    """A stream to a file `tmp-…` of a DirectoryBackend."""
+    """A stream to a file `tmp-…` of a DirectoryBackend.
+
+    Its errors name the folder. With the random name, each retry would look like a new problem.
+    """
 
     def __init__(self, backend: DirectoryBackend) -> None:
         self._backend = backend
         self._name, descriptor = backend.new_file()
-        self._path = backend.folder.path(self._name)
+        self._path = backend.folder.root
         self._file = open(descriptor, "r+b", buffering=1 << 16)  # noqa: SIM115 - closed by `close`
 
     def write(self, data: bytes | memoryview) -> int:
