@@ -46,6 +46,7 @@ def undo_command(session: Session) -> None:
             "only a sync with the replica that pushed it" if operation.is_push else "the next sync"
         )
         info(f"hint: {sync} brings it back; to get it back now, run `pyvcs redo`")
+        info("hint: once it is back, `pyvcs revert COMMIT` undoes a change for everybody")
 
 
 def _describe(operation: LoggedOperation) -> str:
