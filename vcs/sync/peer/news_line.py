@@ -10,6 +10,7 @@ Invariant.   News only says when to sync. A line never carries commits, and neve
 from __future__ import annotations
 
 import math
+import random
 import time
 from contextlib import ExitStack
 from dataclasses import replace
@@ -34,7 +35,7 @@ from pyvcs.sync.peer.transports.open_url import open_news_transport
 from pyvcs.sync.peer.transports.pipe import is_old_login
 from pyvcs.sync.protocol.messages import MAX_WAIT_SECONDS, News
 
-SILENT_SECONDS = MAX_WAIT_SECONDS + 15
+SILENT_SECONDS = MAX_WAIT_SECONDS + 20
 """A remote that says nothing for this long counts as lost."""
 
 _MIN_CUT_SECONDS = 5.0
@@ -42,6 +43,9 @@ _MIN_CUT_SECONDS = 5.0
 
 _MIN_QUIET_SECONDS = 1.0
 """A wait without news takes at least this long, so that no server can keep us busy."""
+
+_MAX_LOGIN_DELAY_SECONDS = 2.0
+"""News reaches all watchers at once, but sshd drops connections beyond ten pending logins."""
 
 
 class NewsLine:
@@ -127,6 +131,7 @@ class NewsLine:
         answer = self._exchange(replace(last, summaries=self._sent))
         if answer != last and self._has_old_login():
             self._disconnect()
+            self._is_closed.wait(random.uniform(0, _MAX_LOGIN_DELAY_SECONDS))
             return replace(last, mark=answer.mark)  # The next login gets the summaries again.
         note_summaries(self._replica, answer.summaries)
         return answer
