@@ -84,14 +84,14 @@ _PYVCS = (sys.executable, "-P", "-m", "pyvcs")
 """A service starts in the home folder, which may sync. `-P` prevents imports from there."""
 
 _VARIABLES = ("XDG_CONFIG_HOME", "GIT_CONFIG_GLOBAL", "GIT_SSH_COMMAND", "PYVCS_SSH")
-"""What a unit copies from the environment, besides PATH. Secrets don't belong into a unit, and
-SSH_AUTH_SOCK usually changes with each login."""
+"""What a unit copies from the environment, besides PATH. Secrets don't belong into a unit."""
 
 _CERTIFICATE_VARIABLES = ("SSL_CERT_FILE", "SSL_CERT_DIR", "GIT_SSL_CAINFO", "GIT_SSL_CAPATH")
 """The paths of the certificates that pyvcs and git trust. A unit copies these, too."""
 
 _NOTIFY_HOOK = """\
 #!/bin/sh
+case "$1 $2" in "commit end" | "conflict end" | "machine end") exit 0 ;; esac
 timeout 30 notify-send -- "$PWD: $1 problem ${2}s" "$(cat)"
 """
 
@@ -260,6 +260,10 @@ def _environment() -> Iterator[str]:
     for name in _VARIABLES:
         if name in os.environ:
             yield f"{name}={os.environ[name]}"
+    # A desktop tells systemd of its agent only after our start. Other agents end with their login.
+    agent, runtime = os.environ.get("SSH_AUTH_SOCK", ""), os.environ.get("XDG_RUNTIME_DIR")
+    if runtime and Path(agent).is_relative_to(runtime):
+        yield f"SSH_AUTH_SOCK={agent}"
     for name in _CERTIFICATE_VARIABLES:
         if paths := os.environ.get(name):  # A service starts in another folder.
             yield f"{name}=" + os.pathsep.join(map(os.path.abspath, paths.split(os.pathsep)))
