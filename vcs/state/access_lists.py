@@ -44,36 +44,54 @@ def _linux_entries(lists: AccessLists) -> list[tuple[int, int]]:
 if sys.platform == "win32":
     _DACL_SECURITY_INFORMATION = 4
     _SDDL_REVISION = 1
-    _MAX_DESCRIPTOR_BYTES = 1 << 17
+    _SE_FILE_OBJECT = _TOKEN_USER = 1
+    _CURRENT_PROCESS_TOKEN = -4
     _NO_LISTS_ON_DISK = (1, 50)  # ERROR_INVALID_FUNCTION, ERROR_NOT_SUPPORTED
     _NOT_INHERITED = re.compile(r"^D:P|\(\w+;(?!\w*ID)")
 
-    OWNER_ONLY_LISTS: AccessLists = (("sddl", b"D:P(A;;FA;;;SY)(A;;FA;;;BA)(A;;FA;;;OW)"),)
-    """The system, the administrators and the owner, as Python has it for a folder with mode 700."""
+    _OWNER_ONLY = b"D:P(A;OICI;FA;;;SY)(A;OICI;FA;;;BA)(A;OICI;FA;;;OW)"
+    OWNER_ONLY_LISTS: AccessLists = (("sddl", _OWNER_ONLY),)
+    """The system, the administrators, and you. We write your SID for `OW`, the owner: ssh refuses
+    that entry, and you don't own what you have created in an administrator's terminal."""
+
+    @cache
+    def _user_sid() -> str:
+        import ctypes  # slow to load
+
+        api, token = ctypes.windll.advapi32, ctypes.c_void_p(_CURRENT_PROCESS_TOKEN)
+        user = (ctypes.c_void_p * 32)()  # a pointer to the SID, and room for the longest one
+        needed, text = ctypes.c_ulong(), ctypes.c_wchar_p()
+        if api.GetTokenInformation(
+            token, _TOKEN_USER, user, ctypes.sizeof(user), ctypes.byref(needed)
+        ):
+            api.ConvertSidToStringSidW(ctypes.c_void_p(user[0]), ctypes.byref(text))
+        return text.value or "OW"
 
     def read_access_lists(path: bytes) -> AccessLists:
         """Return the list at a path, unless it only has what it inherits from its folder."""
         import ctypes  # slow to load
 
-        api = ctypes.WinDLL("advapi32", use_last_error=True)
-        descriptor = ctypes.create_string_buffer(_MAX_DESCRIPTOR_BYTES)
-        needed, text = ctypes.c_ulong(), ctypes.c_wchar_p()
-        kind = _DACL_SECURITY_INFORMATION
-        if not (
-            api.GetFileSecurityW(
-                os.fsdecode(path), kind, descriptor, len(descriptor), ctypes.byref(needed)
-            )
-            and api.ConvertSecurityDescriptorToStringSecurityDescriptorW(
-                descriptor, _SDDL_REVISION, kind, ctypes.byref(text), None
-            )
+        api, kind = ctypes.windll.advapi32, _DACL_SECURITY_INFORMATION
+        descriptor, text = ctypes.c_void_p(), ctypes.c_wchar_p()
+        # Unlike GetFileSecurityW, this also marks inherited entries that are stored without a mark.
+        if error := api.GetNamedSecurityInfoW(
+            os.fsdecode(path), _SE_FILE_OBJECT, kind, *[None] * 4, ctypes.byref(descriptor)
         ):
-            return () if ctypes.get_last_error() in _NO_LISTS_ON_DISK else _UNREADABLE
+            return () if error in _NO_LISTS_ON_DISK else _UNREADABLE
+        is_converted = api.ConvertSecurityDescriptorToStringSecurityDescriptorW(
+            descriptor, _SDDL_REVISION, kind, ctypes.byref(text), None
+        )
+        ctypes.windll.kernel32.LocalFree(descriptor)
+        if not is_converted:
+            return _UNREADABLE
         sddl = text.value or ""
         ctypes.windll.kernel32.LocalFree(text)
         return (("sddl", sddl.encode()),) if _NOT_INHERITED.search(sddl) else ()
 
     def write_access_lists(lists: AccessLists, path: bytes, _descriptor: int, /) -> bool:
         """Give a new file or folder these lists, if there are any. Return whether that worked."""
+        if lists == OWNER_ONLY_LISTS:
+            lists = (("sddl", _OWNER_ONLY.replace(b"OW", _user_sid().encode())),)
         if not lists or lists == read_access_lists(path):
             return True
         import ctypes  # slow to load

@@ -7,7 +7,7 @@ import stat
 import sys
 from contextlib import suppress
 
-from pyvcs.state.access_lists import read_access_lists
+from pyvcs.state.access_lists import OWNER_ONLY_LISTS, read_access_lists, write_access_lists
 from pyvcs.state.trust import upwards
 
 
@@ -46,6 +46,8 @@ def create_closed(path: str) -> None:
         os.makedirs(parent, exist_ok=True)
         if not os.stat(parent).st_mode & stat.S_ISGID:
             os.mkdir(path, stat.S_IRWXU)
+            if sys.platform == "win32":  # Python's list names the owner, who may not be you.
+                write_access_lists(OWNER_ONLY_LISTS, os.fsencode(path), -1)
     with suppress(OSError):
         if not os.listdir(path):
             close_unless_opened(path)

@@ -71,3 +71,9 @@ def test_an_output_file_keeps_its_list(tmp_path: Path) -> None:
     own = close(file)
     replace_file(str(file), b"new")
     assert (file.read_bytes(), lists_of(file)) == (b"new", own)
+
+
+@pytest.mark.skipif(sys.platform != "win32", reason="only Windows has these entries")
+def test_what_is_only_for_you_names_you_and_not_its_owner(here: Terminal) -> None:
+    for lists in (close(here.folder / "key"), lists_of(here.folder / ".pyvcs")):
+        assert b";OW)" not in dict(lists)["sddl"]
