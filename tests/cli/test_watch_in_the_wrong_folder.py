@@ -83,3 +83,24 @@ def test_you_can_start_in_a_subfolder_but_not_name_it(home: Terminal, tmp_path: 
     assert watch(home, str(tmp_path / "stick"), folder="notes").code == 0
     assert watch(home.at(home.folder / "notes/recipes")).code == 0
     assert "inside the repository" in watch(home, folder="notes/recipes").err
+
+
+@pytest.mark.parametrize(
+    ("files", "program"),
+    [
+        ({"notes/.stfolder/marker": ""}, "Syncthing"),
+        ({".stfolder": "", ".stignore": "*.tmp\n"}, "Syncthing"),
+        ({".stfolder": "", ".stignore": ".pyvcs\n"}, None),
+        ({".dropbox": "{}"}, "Dropbox"),
+        ({".dropbox.cache/old": ""}, "Dropbox"),
+        ({".dropbox/info.json": "{}"}, None),
+    ],
+)
+def test_a_folder_that_another_program_syncs_is_refused(
+    home: Terminal, files: dict[str, str], program: str | None
+) -> None:
+    for path, content in files.items():
+        home.write(path, content)
+    done = watch(home, "../stick", folder="notes")
+    assert re.findall(r"error: (\w+) syncs", done.err) == ([program] if program else [])
+    assert (home.folder / "notes/.pyvcs").exists() == (program is None)

@@ -1,4 +1,4 @@
-"""Refuse to watch more than was meant: a repository further up, or a whole home folder."""
+"""Refuse to watch a repository further up, a whole home folder, or what another program syncs."""
 
 from __future__ import annotations
 
@@ -16,6 +16,7 @@ from pyvcs.paths.tree_paths import file_argument
 from pyvcs.replica import Replica
 from pyvcs.state.remote import Remote
 from pyvcs.sync.guards.receivers import watched_remotes
+from pyvcs.worktree.git_excludes import content_or_empty
 from pyvcs.worktree.unusable_ignore_files import contains_home, is_home_without_rules
 
 
@@ -47,4 +48,22 @@ def check_home_has_ignore_file(folder: FilePath) -> None:
             f"watching {path} would send your whole home folder, with its passwords and tokens",
             hint="change to the folder that should sync; to sync dotfiles, first choose them in"
             f" {path / '.pyvcsignore'}",
+        )
+
+
+def check_no_other_syncer(folder: FilePath) -> None:
+    """Raise Refused inside a folder of Syncthing or Dropbox, which copy `.pyvcs` in any order."""
+    path = Path(os.fsdecode(folder)).resolve()
+    for top in (path, *path.parents):
+        skips_us = b".pyvcs" in content_or_empty(bytes(top / ".stignore"))
+        if os.path.exists(top / ".stfolder") and not skips_us:
+            program, marker = "Syncthing", top / ".stfolder"
+        elif os.path.isfile(top / ".dropbox") or os.path.isdir(top / ".dropbox.cache"):
+            program, marker = "Dropbox", top / ".dropbox*"  # The folder ~/.dropbox is no marker.
+        else:
+            continue
+        raise Refused(
+            f"{program} syncs {top}, and could damage a repository in there",
+            hint="move your files elsewhere, and watch them there; only the remote may be in"
+            f" {program}. If {program} no longer syncs this folder, delete {marker}",
         )
