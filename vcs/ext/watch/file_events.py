@@ -11,6 +11,7 @@ from __future__ import annotations
 import logging
 import os
 import warnings
+from collections import deque
 from threading import Event
 
 from watchdog import events
@@ -20,7 +21,7 @@ from pyvcs.operations.watched.released_paths import released_paths
 from pyvcs.replica import Replica
 from pyvcs.state.location import RepositoryLocation
 from pyvcs.worktree.git_excludes import content_or_empty, settings_paths
-from pyvcs.worktree.ignore_rules import local_excludes
+from pyvcs.worktree.ignore_rules import local_excludes, worktree_ignore
 from pyvcs.worktree.mounts import Mount, mounts_of
 from pyvcs.worktree.stat_scan import QuietFolders
 from pyvcs.worktree.worktree import Worktree
@@ -41,7 +42,7 @@ _WRITES: list[type[events.FileSystemEvent]] = [
 ]
 """Linux also reports reads, so without this filter each scan would ask for the next one."""
 
-_LOSES_TRACK = (events.DirMovedEvent, events.DirDeletedEvent, events.EventsLostEvent)
+_FOLDER_EVENTS = (events.DirCreatedEvent, events.DirDeletedEvent, events.DirMovedEvent)
 
 _log = logging.getLogger(__name__)
 _inotify_log = logging.getLogger("watchdog.observers.inotify")
@@ -60,7 +61,10 @@ class FileEvents(events.FileSystemEventHandler):
         self._own_folder = os.fsdecode(RepositoryLocation.of_worktree(self._root).folder) + os.sep
         self._observer = Observer()
         self._written = Event()
-        self._folder_left = Event()
+        self._lost_track = Event()
+        self._folder_events: deque[events.FileSystemEvent] = deque()
+        self._has_new_folder = False
+        """Whether a folder that isn't ignored was created since we began to listen."""
         self._was_written = False
         self._location: object = None
         self._scan_inputs: object = None
@@ -74,7 +78,7 @@ class FileEvents(events.FileSystemEventHandler):
 
     def is_quiet(self, now_ms: int) -> bool:
         """Return whether the last scan is recent, and nothing hints at a change since then."""
-        has_event = self._written.is_set() or self._folder_left.is_set()
+        has_event = self._written.is_set() or self._lost_track.is_set() or self._folder_events
         if has_event or not (self._is_listening and self._is_scan_recent(now_ms)):
             return False
         try:
@@ -96,11 +100,9 @@ class FileEvents(events.FileSystemEventHandler):
     def needs_scan(self, replica: Replica) -> bool:
         """Return whether the status may have changed since the last call. If so, you must scan."""
         location = _, mounts = self._find_location()
-        # The system still reports on the folders that were here, and watchdog can lose a folder
-        # that moves into a new one.
-        if location != self._location or self._folder_left.is_set():
+        # After a change of location, the system still reports on the folders that were here.
+        if location != self._location or self._may_miss_a_folder(replica.worktree):
             self._location = location
-            self._folder_left.clear()
             self._listen(mounts)
             self._scanned_ms = -MAX_SCAN_AGE_MS  # Nobody listened for a moment.
 
@@ -121,6 +123,26 @@ class FileEvents(events.FileSystemEventHandler):
         self._scan_inputs = inputs
         return True
 
+    def _may_miss_a_folder(self, worktree: Worktree) -> bool:
+        """Return whether to listen anew, which lists all folders, even the ignored ones.
+
+        Watchdog can lose a folder that moves into a new one. It reports the new folder first, and
+        the move as a deletion, perhaps a round later. So an ignored folder that goes may matter,
+        but only after a new folder has come that isn't ignored.
+        """
+        ignore = worktree_ignore(worktree) if self._folder_events else None
+        while ignore and self._folder_events:
+            event = self._folder_events.popleft()
+            paths = [os.fsencode(os.path.relpath(path, self._root)) for path in _paths_of(event)]
+            is_ignored = all(
+                path != b"." and ignore.is_ignored(path, is_dir=True) for path in paths
+            )
+            if isinstance(event, events.DirCreatedEvent):
+                self._has_new_folder |= not is_ignored
+            elif self._has_new_folder or not is_ignored:
+                return True
+        return self._lost_track.is_set()
+
     def close(self) -> None:
         """Stop listening."""
         self._observer.stop()
@@ -128,10 +150,12 @@ class FileEvents(events.FileSystemEventHandler):
 
     def on_any_event(self, event: events.FileSystemEvent) -> None:
         """Note a write, in watchdog's thread. A checkout moves files out of our own folder."""
-        paths = [os.fsdecode(path) for path in (event.src_path, event.dest_path) if path]
+        paths = _paths_of(event)
         if not all(path.startswith(self._own_folder) for path in paths):
-            if isinstance(event, _LOSES_TRACK):
-                self._folder_left.set()
+            if isinstance(event, events.EventsLostEvent):
+                self._lost_track.set()
+            elif isinstance(event, _FOLDER_EVENTS):
+                self._folder_events.append(event)
             self._quiet.written.update(map(os.path.dirname, paths))
             if not self._written.is_set():
                 self._written.set()
@@ -144,7 +168,7 @@ class FileEvents(events.FileSystemEventHandler):
         """
         match record.args:
             case (bytes(path), OSError()) if os.fsdecode(path).startswith(self._root + os.sep):
-                self._folder_left.set()
+                self._lost_track.set()
                 return False
         return True
 
@@ -153,6 +177,9 @@ class FileEvents(events.FileSystemEventHandler):
 
     def _listen(self, mounts: tuple[Mount, ...]) -> None:
         self.close()
+        self._lost_track.clear()
+        self._folder_events.clear()
+        self._has_new_folder = False
         self._observer = Observer()
         if shared := next((mount for mount in mounts if mount.is_shared), None):
             _warn_of_polling(f"{shared.path} may be a network drive ({shared.type})")
@@ -165,6 +192,10 @@ class FileEvents(events.FileSystemEventHandler):
             self._observer.start()
         except OSError as error:
             _warn_of_polling(error.strerror or str(error))
+
+
+def _paths_of(event: events.FileSystemEvent) -> list[str]:
+    return [os.fsdecode(path) for path in (event.src_path, event.dest_path) if path]
 
 
 def _rule_files(worktree: Worktree) -> dict[bytes, bytes]:

@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 
 import pytest
+from watchdog.events import DirCreatedEvent, DirDeletedEvent
 
 from pyvcs.ext.watch.file_events import MAX_SCAN_AGE_MS, FileEvents
 from pyvcs.find_replica import find_replica
@@ -126,6 +127,35 @@ def test_a_folder_that_moves_into_a_new_one_stays_watched(here: Terminal) -> Non
         here.write("old/notes/a", "edited\n")
         watcher.wait_until_committed()
     assert "Warning" not in watcher.log.read_text()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("created", "deleted", "listens_anew"),
+    [("build/tmp", "build/tmp", False), ("out", "build/site", True), ("build/tmp", "notes", True)],
+)
+def test_ignored_folders_come_and_go_without_a_new_list_of_all_folders(
+    here: Terminal, created: str, deleted: str, *, listens_anew: bool
+) -> None:
+    here.write(".pyvcs/exclude", "build/\n")
+    replica = find_replica(os.fspath(here.folder))
+    with closing(FileEvents(os.fspath(here.folder))) as events:
+        events.needs_scan(replica)
+        with counted_calls() as calls:
+            events.on_any_event(DirCreatedEvent(os.path.realpath(here.folder / created)))
+            events.needs_scan(replica)  # A move into a new folder is reported half a second later.
+            events.on_any_event(DirDeletedEvent(os.path.realpath(here.folder / deleted)))
+            events.needs_scan(replica)
+    assert bool(calls["_listen"]) == listens_anew
+
+
+@pytest.mark.slow
+def test_a_second_watcher_says_that_there_is_one_already(here: Terminal) -> None:
+    with watching(here) as first:
+        first.wait_until_idle()
+        assert "already has a watcher" not in first.log.read_text()
+        with watching(here) as second:
+            second.wait_for_log("already has a watcher")
 
 
 @pytest.mark.slow
