@@ -15,6 +15,7 @@ from pyvcs.operations.status import status
 from pyvcs.paths.path_text import some_paths
 from pyvcs.paths.tree_paths import shell_word
 from pyvcs.queries.ignored import ignored_paths
+from pyvcs.queries.remotes import DEFAULT_REMOTE, remotes
 from pyvcs.replica import Replica
 from pyvcs.state.private_folders import is_open_to_all, is_own_home
 from pyvcs.state.remote import LocalPath, Remote
@@ -49,6 +50,18 @@ def open_remote_notes(replica: Replica, remote: Remote) -> list[str]:
         " On a disk without permissions, use an encrypted remote instead"
     )
     return [note]
+
+
+def typo_advice(replica: Replica, new: Remote, *, is_added: bool = False) -> str:
+    """Say how `new` can replace origin, if no commit has come from there yet, as after a typo."""
+    known, tip = remotes(replica), replica.refs.current_tip
+    if new.name or tip is None or [each.name for each in known] != [DEFAULT_REMOTE]:
+        return ""
+    commits = map(replica.store.commit, replica.history.latest_first([tip]))
+    if any(each.replica != replica.id for each in commits):
+        return ""
+    rename = " && pyvcs remote rename remote2 origin" if is_added else ""
+    return f"if {known[0]} was a mistake, run `pyvcs remote remove origin{rename}`, and try again"
 
 
 def global_excludes_notes(replica: Replica) -> list[str]:

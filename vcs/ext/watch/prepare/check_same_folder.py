@@ -12,6 +12,7 @@ from pyvcs.errors import (
     Refused,
 )
 from pyvcs.merge.file_format import RULES_PATH
+from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import files_of
 from pyvcs.operations.status import status
 from pyvcs.paths.path_text import some_paths
@@ -24,7 +25,9 @@ from pyvcs.sync.guards.receivers import watched_remotes
 from pyvcs.sync.peer.peers import PeerStore
 from pyvcs.sync.steps.integrate import store_objects
 from pyvcs.sync.transfer.merge_refs import are_related, heads_of, unrelated
+from pyvcs.worktree.changes import oid_of_file
 from pyvcs.worktree.ignore_rules import IGNORE_FILES
+from pyvcs.worktree.worktree import Worktree
 
 RULE_FILES = {RULES_PATH, *IGNORE_FILES}
 """A folder with only these files counts as empty."""
@@ -102,12 +105,16 @@ def check_join(
     if _is_new(replica, remote, theirs):
         return
     ours = [change.path for change in status(replica).changes if change.path not in RULE_FILES]
-    there = {path for tree in trees for path, _ in files_of(store, tree)}
+    there = {path: file.oid for tree in trees for path, file in files_of(store, tree)}
     our_files, their_files = _distinctive(ours) or set(ours), _distinctive(there)
-    common = our_files & there
-    if not ours or len(common) > _MIN_COMMON_SHARE * min(len(our_files), len(their_files)):
+    common = our_files & there.keys()
+    needed = _MIN_COMMON_SHARE * min(len(our_files), len(their_files))
+    if not ours or len(common) > needed:
         return
-    how_many = "no" if there.isdisjoint(ours) else "almost no"
+    moved = _contents(replica.worktree, our_files - common) & {there[each] for each in their_files}
+    if len(common) + len(moved) > needed:  # An old copy has a renamed folder under its old name.
+        return
+    how_many = "no" if there.keys().isdisjoint(ours) and not moved else "almost no"
     names = some_paths(sorted(ours, key=lambda path: path.startswith(b".")))
     problem = f"{remote} has {how_many} file in common with this folder, and would receive {names}"
     if not confirm(f"{problem}.\nCombine both folders on all machines?"):
@@ -116,3 +123,9 @@ def check_join(
             hint="check the address; to combine both folders on all machines,"
             " add --allow-unrelated-histories",
         )
+
+
+def _contents(worktree: Worktree, paths: Iterable[bytes]) -> set[Oid]:
+    """Return the ids of these files. Any two folders may have empty ones, so those are left out."""
+    entries = map(worktree.look, paths)
+    return {oid_of_file(worktree, each) for each in entries if each and each.stat.size}

@@ -8,7 +8,7 @@ from itertools import count
 
 from pyvcs.ext.filter.local_files import ignore_filtered_files
 from pyvcs.ext.watch.machines import add_machines, check_listed, find_history, was_reached
-from pyvcs.ext.watch.prepare.advice import open_remote_notes
+from pyvcs.ext.watch.prepare.advice import open_remote_notes, typo_advice
 from pyvcs.ext.watch.prepare.blank_history import is_blank
 from pyvcs.ext.watch.prepare.check_same_folder import (
     check_join,
@@ -59,6 +59,8 @@ def connect_remote(
     elif not remote.name:  # The first round integrates, because a sync reports what that does.
         may_join = options.allow_unrelated or is_blank(replica)
         probe(replica, remote, options._replace(allow_unrelated=may_join))
+        if may_join and (advice := typo_advice(replica, remote, is_added=True)):
+            notes.append(f"You now have two remotes; {advice}")
     return remote.name or add_new_remote(replica, remote, notes)
 
 

@@ -20,8 +20,10 @@ from pyvcs.errors import (
     ConnectionLost,
     IdentityUnknown,
     NotARepository,
+    RemoteMismatch,
     UnsafeFile,
 )
+from pyvcs.ext.watch.prepare.advice import typo_advice
 from pyvcs.ext.watch.prepare.blank_history import RULES
 from pyvcs.ext.watch.prepare.first_contact import (
     add_new_remote,
@@ -143,9 +145,11 @@ def prepare_watch(
         if remote is not None:
             try:
                 name = connect_remote(replica, remote, options, confirm, notes)
-            except NotARepository as error:
-                if isinstance(remote, Ssh):
+            except (NotARepository, RemoteMismatch) as error:
+                if isinstance(error, NotARepository) and isinstance(remote, Ssh):
                     error.set_hint(f"{error.hint}; to sync without a hub, list this folder, too")
+                if advice := typo_advice(replica, remote):
+                    error.set_hint(f"{error.hint}; {advice}")
                 raise
         else:
             for known in watched_remotes(replica):

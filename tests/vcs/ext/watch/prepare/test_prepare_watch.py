@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import platform
+import re
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import chdir
 from pathlib import Path
@@ -28,6 +29,7 @@ from pyvcs.sync.storage.file_codec import new_key
 from pyvcs.sync.storage.open_storage import init_folder
 from pyvcs.sync.sync import sync
 from support.replication.moto_service import moto_bucket
+from support.terminals.terminal import Terminal
 
 
 @pytest.fixture(autouse=True)
@@ -300,3 +302,32 @@ def test_the_address_of_another_history_is_not_saved(address: str) -> None:
     with pytest.raises(Refused, match="no commit in common"):
         prepare_watch("diary", parse_remote(address))
     assert [remote.name for remote in remotes(Replica.open("diary"))] == ["origin"]
+
+
+@pytest.mark.slow
+def test_an_old_copy_may_join_after_a_folder_was_renamed() -> None:
+    machine("desktop", {f"renamed-{number}": f"note {number}" for number in range(4)})
+    machine("backup", {f"original-{number}": f"note {number}" for number in range(4)})
+    assert Path("backup/renamed-1").exists()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("situation", ["joins", "joins without files", "starts"])
+def test_a_mistyped_remote_is_corrected_by_following_the_hint(situation: str) -> None:
+    def watch(here: Terminal, *words: str) -> str:
+        return here.run("watch", "--once", "--every=0.01", *words, check=False).err
+
+    if situation != "starts":
+        machine("desktop", {"one.md": "1"})
+    Path("laptop").mkdir()
+    laptop = Terminal(Path("laptop").absolute())
+    if situation != "joins without files":
+        laptop.write("two.md", "2")
+    watch(laptop, "../stikc")
+    (commands,) = re.findall("stikc.* mistake, run `(.*?)`", watch(laptop, "../stick"))
+    for command in commands.split(" && "):
+        laptop.run(*command.split()[1:])
+    assert "mistake" not in watch(laptop, "../stick", "--allow-unrelated-histories")
+    (origin,) = remotes(Replica.open("laptop"))
+    assert (origin.name, Path(origin.address).name) == ("origin", "stick")
+    assert "Up to date with origin" in laptop.run("status").out
