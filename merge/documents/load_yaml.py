@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass
 
 import yaml  # noqa: TID253 - only a command that reads YAML loads this module
 
-from pyvcs.errors import CannotWrite, OverLimit
+from pyvcs.errors import CannotWrite, InvalidDocument, OverLimit
 from pyvcs.merge.documents.node import Node
-from pyvcs.merge.documents.read_yaml import Event, Reader
+from pyvcs.merge.documents.read_yaml import Event, Reader, check_directives
 from pyvcs.merge.json.aliases import MERGE_KEY
-from pyvcs.merge.json.value import Json, check_depth
+from pyvcs.merge.json.value import Json, check_depth, check_level
 
 type Span = tuple[int, int]
 
@@ -27,6 +28,41 @@ def load_yaml(text: str) -> Json:
     data = _Loader(text).document().value
     check_depth(data)
     return data
+
+
+def load_yaml_data(text: str) -> Json:
+    """Like `load_yaml`, for any text, and faster if it has no aliases. Raises InvalidDocument."""
+    check_directives(text)
+    if not re.search(r"(?m)^[ \t]*[^#\s]", text):
+        return None  # It has only comments.
+    return load_yaml(text) if "&" in text and "*" in text else _PlainLoader(text).document().value
+
+
+class _PlainLoader(Reader):
+    """Makes no node for each value, which is three times as fast."""
+
+    def _value(self, event: Event, depth: int) -> Node:
+        return Node(self._text, self._data(event, depth), 0, 0)
+
+    def _data(self, event: Event, depth: int) -> Json:
+        if type(event) is yaml.ScalarEvent:
+            is_plain = not event.style and event.tag is None
+            return self._plain_scalar(event.value) if is_plain else str(event.value)
+        if type(event) is yaml.AliasEvent:
+            raise InvalidDocument(f"the alias *{event.anchor} has no anchor")
+        check_level(depth + 1)
+        if type(event) is yaml.SequenceStartEvent:
+            items = []
+            while type(event := self._next()) is not yaml.SequenceEndEvent:
+                items.append(self._data(event, depth + 1))
+            return items
+        members: dict[str, Json] = {}
+        while type(key := self._next()) is not yaml.MappingEndEvent:
+            if type(key) is not yaml.ScalarEvent or key.value in members:
+                line = key.start_mark.line + 1
+                raise InvalidDocument(f"the key on line {line:,} is repeated, or is not a scalar")
+            members[key.value] = self._data(self._next(), depth + 1)
+        return _with_inherited(members)
 
 
 @dataclass(frozen=True, slots=True, eq=False)

@@ -4,6 +4,7 @@ rules_file.py parses the Rules of a tree, and read_value_rule.py each rule for a
 that a program passes. `rules_for_path` selects the FileRules of one file, and their `rule_for`
 returns the ValueRule of one value. Rules are in the tree, and not in the user's settings, because
 every replica must compute the same merge. write_rules.py adds a rule to the text of that file.
+checks.py reads `unique` and `refers-to`, which judge data and change no merge.
 
 To add a merger, like `merge = "max"`:
 1. Write its function in merge/json/mergers.py, and list it in MERGERS.

@@ -87,12 +87,14 @@ def rule_table(pointer: str, rule: Any) -> dict[str, Any]:
     )
 
 
-def read_value_rule(table: Mapping[str, Any], where: str) -> tuple[PointerPattern, ValueRule]:
+def read_value_rule(
+    table: Mapping[str, Any], where: str, known_keys: set[str] = RULE_KEYS
+) -> tuple[PointerPattern, ValueRule]:
     """Return the rule that the keys of a table describe, and the pointers that it applies to.
 
     Errors begin with `where`.
     """
-    check_keys(table, RULE_KEYS, where)
+    check_keys(table, known_keys, where)
     pointer = text_value(table, "pointer", where)
     if pointer is None:
         raise InvalidRules(f"{where} needs a pointer, such as pointer = '/items'")

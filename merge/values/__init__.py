@@ -8,6 +8,7 @@
     tables.py         CSV and TSV
     match_records.py  which record was which, if some of their fields are damaged
     records_in_lists.py  prepares the items of a list for that
+    violations.py     which values break a rule such as `unique`; checked_data.py reads them
 
 Changes only apply to the two versions that they came from. Bringing them to a third one is a merge.
 The merge engine never imports this package, so its guesses can't change a stored merge.

@@ -191,6 +191,22 @@ def test_sentences_merge_where_lines_conflict(example: tuple[str, ...]) -> None:
 
 @pytest.mark.slow
 @pytest.mark.posix
+def test_a_rule_holds_back_the_member_of_a_deleted_team(tmp_path: Path) -> None:
+    ann, text = Terminal.init(tmp_path / "ann"), section("Check the result")
+    [rules] = Example(text).blocks("version", "toml")
+    teams, members = "id,name\nred,Red\n", "id,email,team\n1,ann@example.org,red\n"
+    files = {".pyvcs.toml": rules, "teams.csv": teams + "blue,Blue\n", "members.csv": members}
+    ann.commit("start", files)
+    ann.run("clone", ".", "../bob")
+    ann.commit("add Dan", {"members.csv": members + "2,dan@example.org,blue\n"})
+    bob = ann.at(tmp_path / "bob")
+    bob.commit("delete a team", {"teams.csv": teams})
+    check(text, bob)
+    assert ann.run("rev-parse", "main").out == bob.run("rev-parse", "main").out
+
+
+@pytest.mark.slow
+@pytest.mark.posix
 def test_the_hook_holds_back_a_wrong_merge_that_strict_accepts(tmp_path: Path) -> None:
     terminal = Terminal(tmp_path / "ann")
     terminal.run("init")
@@ -202,7 +218,7 @@ def test_the_hook_holds_back_a_wrong_merge_that_strict_accepts(tmp_path: Path) -
     terminal.commit("tax", {"plans.json": '{"solo": {"price": 5, "tax": 1}}'})
 
     # The terminal sees what a hook prints only if a shell runs the command.
-    check(section("Check the result").replace("sync -q", "sync -q 2>&1"), terminal)
+    check(section("Run your own check").replace("sync -q", "sync -q 2>&1"), terminal)
     assert "tax" not in bob.run("show", "main:plans.json").out
 
     plans = json.loads(terminal.read("plans.json"))

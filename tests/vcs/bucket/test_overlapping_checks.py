@@ -12,11 +12,19 @@ import pytest
 
 from pyvcs import Commit, Repository, Saved
 from pyvcs.api.repository import replica_of
-from pyvcs.errors import ConnectionLost, Locked, NothingToCommit, Refused, WouldConflict
+from pyvcs.errors import (
+    ConnectionLost,
+    FailedCheck,
+    Locked,
+    NothingToCommit,
+    Refused,
+    WouldConflict,
+)
 from pyvcs.ext.live.document_version import DocumentReader
 from pyvcs.ext.server.browse import conflicts
 from pyvcs.ext.server.browse.files import restore
 from pyvcs.ext.server.documents import Documents
+from pyvcs.ext.server.edit_together import EditRequest, edit_together
 from pyvcs.sync.peer.push_rules import Rights
 from pyvcs.sync.storage.remote import StorageRemote
 from support.people import ADA
@@ -204,3 +212,22 @@ def test_a_restore_counts_once_however_late_it_is_repeated() -> None:
         store.save({"a.json": [number]}, "edit", onto="main", author=ADA)
     assert restore(documents(store), request) == response
     assert store.read_json("a.json") == [201]
+
+
+def test_two_servers_cannot_both_save_a_unique_value(hall: Hall) -> None:
+    hall.one.set_rules("rooms.json", {"": {"unique": "room"}}, author=ADA)
+    seen = hall.one.save({"rooms.json": {}}, "open", author=ADA).merged
+
+    def book(store: Repository, name: str) -> None:
+        add = {"op": "add", "path": f"/{name}", "value": {"room": 1}}
+        body: Any = {"id": name, "rev": seen.rev, "ops": [add]}
+        request = EditRequest(documents(store), b"rooms.json", body)
+        [response] = edit_together(request.documents.reader, [request])
+        assert isinstance(response, dict), response
+
+    assert hall.two.is_ancestor(seen, "main")
+    hall.overtake(lambda: book(hall.two, "bob"))
+    with pytest.raises(FailedCheck):
+        book(hall.one, "ann")
+    book(hall.one, "bob")  # The page has lost the response, and tries the other server.
+    assert hall.open("reader").read_json("rooms.json") == {"bob": {"room": 1}}

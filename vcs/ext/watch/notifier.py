@@ -20,7 +20,10 @@ from threading import Thread
 
 from pyvcs.conflicts.open_conflicts import conflicts_without_pointers
 from pyvcs.errors import PyvcsError
+from pyvcs.history.violations import describe_violations, violations_in
 from pyvcs.hooks import Hooks
+from pyvcs.merge.values.violations import Violation
+from pyvcs.objects.oid import Oid
 from pyvcs.operations.remotes.other_machines import alarms
 from pyvcs.paths.path_text import path_text, printable, some_of, some_paths
 from pyvcs.replica import Replica
@@ -51,12 +54,14 @@ class Notifier:
         self._notified = WATCHER.read(replica.backend).notified
         self._current: dict[str, frozenset[str]] = {}
         self._thread: Thread | None = None
+        self._checked: Oid | None = None
+        self._violations: list[Violation] = []
 
     def poll(self, replica: Replica, problems: Problems, waiting: Collection[bytes] = ()) -> None:
         """Start the hook if the `problems` of this round call for it, unless it is still running.
 
-        The `waiting` paths are not committed. This adds the topics "conflict", "machine" and
-        "exit". A beginning that the hook fails to report is retried after the same delay.
+        The `waiting` paths are not committed. This adds the topics "conflict", "data", "machine"
+        and "exit". A beginning that the hook fails to report is retried after the same delay.
         """
         if Hooks(replica).find("notify") is None:
             return
@@ -69,6 +74,11 @@ class Notifier:
             paths = _conflict_paths(replica)
             items["conflict"] = _texts(paths)
             problems["conflict"] = _conflict_lines(paths)
+            if (tip := replica.refs.current_tip) and tip != self._checked:
+                self._checked, self._violations = tip, violations_in(replica.store, tip)
+            found = self._violations
+            items["data"] = [each.path for each in found]
+            problems["data"] = describe_violations("the data", found).split("\n") if found else []
         if not problems["sync"]:  # Until a sync works, the watcher may well exit again.
             problems["exit"] = []
         now = self._clock()

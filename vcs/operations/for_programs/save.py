@@ -19,6 +19,7 @@ from dataclasses import dataclass, field, replace
 
 from pyvcs.arguments import path_str
 from pyvcs.errors import NothingToCommit, Refused, WouldConflict
+from pyvcs.history.violations import may_refuse
 from pyvcs.identity import Identity
 from pyvcs.objects.commit import SAVE, Commit
 from pyvcs.objects.oid import Oid
@@ -144,6 +145,8 @@ def _attempt(
     if key and tip:
         # Only a commit records the request. Without one, a retry could overwrite a later save.
         edit = replace(edit, may_change_nothing=True)
+    if may_refuse(replica.store, tip):
+        policy = replace(policy, can_refuse=True)
     turn = claims.of_turn(tx.refs, branch) if policy.can_refuse else NO_CLAIM
     fields = (*turn.fields, (SAVE, key))
     try:
@@ -166,6 +169,7 @@ def _attempt(
         if tip and not replica.history.is_ancestor(tip, saved):
             saved = _merge_rival(replica, _merge_info(edit, author, tip, saved, fields), policy)
     moved = with_heads(replica, tx.refs, branch, {*ref.oids, saved})
+    tx.rules.refuse(moved.tips[branch], [tip])
     policy.check(moved.tips[branch])
     if key and not is_claimed:
         request.claimed.append(replica.claim_request(key, branch, saved, void=request.claimed))

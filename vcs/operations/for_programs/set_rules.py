@@ -6,10 +6,12 @@ from collections.abc import Mapping
 from contextlib import suppress
 from typing import Any
 
+from pyvcs.arguments import check_type
 from pyvcs.errors import InvalidRules, PathUnknown
 from pyvcs.identity import Identity
 from pyvcs.merge.file_format import RULES_PATH
-from pyvcs.merge.rules.read_value_rule import rule_table, rules_of_mapping
+from pyvcs.merge.rules.checks import CHECK_KEYS, read_checks
+from pyvcs.merge.rules.read_value_rule import RULE_KEYS, read_value_rule, rule_table
 from pyvcs.merge.rules.rules_file import path_matcher
 from pyvcs.merge.rules.write_rules import RuleTable, with_rules
 from pyvcs.objects.oid import Oid
@@ -30,8 +32,12 @@ def set_rules(
     """
     # Check the arguments first, so that an error names them, and not the file.
     path_matcher(pattern)
-    rules_of_mapping(rules)
+    check_type("rules", rules, Mapping)
     tables = [_table_to_store(pointer, rule) for pointer, rule in rules.items()]
+    for table in tables:
+        where = f"rules[{table['pointer']!r}]"
+        read_value_rule(table, where, RULE_KEYS | CHECK_KEYS)
+        list(read_checks(table, where))
     # Read under the lock, or we could overwrite the rules that another process is setting.
     with transaction(replica, "commit") as tx:
         tip = tx.refs.current_tip

@@ -55,11 +55,16 @@ class Claims:
     def run[Result](self, attempt: Callable[[], Result]) -> Result:
         """Repeat an attempt until it loses no claim. Raises Locked if that takes too long."""
         replica, deadline = self._replica, time.monotonic() + WAIT_SECONDS
+        has_lost = False
         while True:
             try:
                 return attempt()
             except _OvertakenError as overtaken:
                 key, branch, winner = overtaken.args
+            # The first attempt may have used up the time, and the second often ends with a refusal.
+            if has_lost and time.monotonic() > deadline:
+                raise Locked(f"other machines keep changing {branch} first", hint="try again")
+            has_lost = True
             replica.mark_refs_stale()
             with transaction(replica, "sync") as tx:
                 ref = tx.refs.branch(branch)
@@ -67,8 +72,6 @@ class Claims:
                     tx.commit(with_heads(replica, tx.refs, branch, {*ref.oids, winner}), "sync")
                 else:
                     self._void[key].append(winner)
-            if time.monotonic() > deadline:
-                raise Locked(f"other machines keep changing {branch} first", hint="try again")
 
     def of_request(self, key: bytes) -> Claim:
         """Return the claim of a request."""

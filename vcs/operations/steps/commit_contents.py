@@ -15,7 +15,9 @@ from typing import TYPE_CHECKING, Any
 from pyvcs.arguments import path_str
 from pyvcs.conflicts.stop import draft_conflicts
 from pyvcs.errors import PathUnknown, PyvcsError, Refused, RevisionUnknown, Usage
+from pyvcs.history.violations import may_refuse
 from pyvcs.identity import Identity
+from pyvcs.merge.tree.side import rules_in
 from pyvcs.objects import codec
 from pyvcs.objects.commit import NONCE, Commit, Timestamp
 from pyvcs.objects.kind import Mode
@@ -24,9 +26,9 @@ from pyvcs.objects.store.object_store import ObjectReader, ObjectStore
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import File, content_at, entry_at, files_of
 from pyvcs.objects.tree import is_too_deep
-from pyvcs.operations.steps.claims import NO_CLAIM, Claim
+from pyvcs.operations.steps.claims import NO_CLAIM, Claim, Claims
 from pyvcs.operations.steps.heads import with_heads
-from pyvcs.operations.steps.new_commit import CommitInfo, put_commit
+from pyvcs.operations.steps.new_commit import CommitInfo, put_commit, write_commit
 from pyvcs.paths.tree_paths import display, folder_of
 from pyvcs.queries.revision import is_included
 from pyvcs.refs.operation_log import LoggedCommand, OperationKind
@@ -101,13 +103,23 @@ def commit_together(replica: Replica, edits: Sequence[NewEdit]) -> list[Oid | Py
     """Commit several independent edits in one transaction, merging each branch only once.
 
     Returns one result for each edit: its commit, or the error that prevented it.
+    Raises FailedCheck, and commits none, if they break a rule such as `unique`.
     """
-    with transaction(replica, "commit") as tx:
-        return _commit_in(replica, tx, edits)
+    claims = Claims(replica)
+
+    def attempt() -> list[Oid | PyvcsError]:
+        with transaction(replica, "commit") as tx:
+            return _commit_in(replica, tx, edits, claims=claims)
+
+    return claims.run(attempt)
 
 
 def _commit_in(
-    replica: Replica, tx: Transaction, edits: Sequence[NewEdit], command: LoggedCommand | str = ""
+    replica: Replica,
+    tx: Transaction,
+    edits: Sequence[NewEdit],
+    command: LoggedCommand | str = "",
+    claims: Claims | None = None,
 ) -> list[Oid | PyvcsError]:
     """Commit `edits` in the transaction `tx`. Return the commit id, or the error, for each edit."""
     results: list[Oid | PyvcsError] = []
@@ -134,19 +146,39 @@ def _commit_in(
     for edit, own in zip(edits, results, strict=True):
         if isinstance(own, Oid):
             branch = _branch_or_current(refs, edit.branch)
-            edit.claim.take(branch, own)
             if edit.merger and (merge := edit.merger(tips[branch], own)):
                 tips[branch] = merge
                 new_heads[branch].append(merge)
     moved = refs
+    is_checked = False  # In a live document, any value may be half typed.
     for branch, oids in new_heads.items():
         moved = with_heads(replica, moved, branch, {*refs.branch(branch).oids, *oids})
+        tip = moved.tips[branch]
+        is_live = rules_in(replica.store, replica.store.commit(tip).tree).is_live
+        if not all(any(map(is_live, edit.changed)) for edit in edits):
+            is_checked = True
+            tx.rules.refuse(tip, [refs.tips.get(branch)])
+            if claims and not replica.has_lock and may_refuse(replica.store, tip):
+                turn = _take_turn(replica, claims.of_turn(refs, branch), branch, tip, edits[0])
+                moved = with_heads(replica, moved, branch, [turn])
+    for edit, result in zip(edits, results, strict=True):
+        if isinstance(result, Oid):
+            edit.claim.take(_branch_or_current(refs, edit.branch), result)
     messages = dict.fromkeys(commit.message.rstrip("\n") for commit in commits.values())
     are_live = all(commit.is_live_edit for commit in commits.values())
     if isinstance(command, str):
         command = LoggedCommand(command or f"commit {', '.join(messages)}", OperationKind.COMMIT)
-    tx.commit(moved, command, in_run=are_live)
+    tx.commit(moved, command, in_run=are_live, on_violation=None if is_checked else "ignore")
     return results
+
+
+def _take_turn(replica: Replica, turn: Claim, branch: str, tip: Oid, edit: NewEdit) -> Oid:
+    """Claim a turn with an empty commit, because an edit must be the same on every server."""
+    author = edit.author or replica.identity()
+    info = CommitInfo((tip,), "Check the rules", author, tip, extra=turn.fields)
+    commit, _ = write_commit(replica, replace(info, may_change_nothing=True), {}, worktree=None)
+    turn.take(branch, commit)
+    return commit
 
 
 def put_edit(replica: Replica, writer: StoreWriter, edit: NewEdit, refs: Refs) -> Commit:

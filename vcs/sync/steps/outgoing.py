@@ -25,6 +25,7 @@ remote. These are all the reasons why a branch may not be sent:
       - NOT_THERE   A git host lacks it, and may have deleted it. A push ignores this.
     It is refused, with a `Refusal`
       - The pre-push hook fails, or can't run because your files are not merged.
+      - You sync by hand, and its merge breaks a rule such as `unique`: see guards/merged_data.py.
       - The remote rejects it, because our token lacks the permission, a server-side check fails, or
         someone else has pushed first.
       - A git host would get a file that git would have converted: see git/attributes.py.
@@ -59,6 +60,7 @@ from pyvcs.state.config import ConflictPolicy
 from pyvcs.state.remote import Git, Remote
 from pyvcs.sync.connection import Connection, Sent
 from pyvcs.sync.guards.dropped import DroppedCommits
+from pyvcs.sync.guards.merged_data import check_merged_data
 from pyvcs.sync.guards.pre_push import PrePush, hook_input
 from pyvcs.sync.keys import check_key_not_forgotten
 from pyvcs.sync.results import wording
@@ -87,6 +89,8 @@ class SendRules:
     """The branches to force-push. They must already have passed `check_lease`."""
     named: Collection[str] = ()
     """The branches given with `sync -b`, which may be created on a git host."""
+    verify: bool = False
+    """See `SyncPolicy`."""
 
 
 class Outgoing(NamedTuple):
@@ -255,13 +259,17 @@ def send_checked(
         check_key_not_forgotten(replica, rules.remote)
     ours = offer(connection.theirs)
     refs, not_sent = choose_outgoing(replica, rules, ours=ours, theirs=connection.theirs)
-    if pre_push and not (rules.is_push and not_sent):
-        try:
-            pre_push(hook_input(ours=refs, theirs=connection.theirs))
-        except Refused as error:
-            if rules.is_push:
-                raise
-            return Sent(StepResult(refusal=wording.not_sent(error))), {}
+    hook = None if rules.is_push and not_sent else pre_push
+    try:
+        if rules.verify:
+            check_merged_data(replica, ours=refs, theirs=connection.theirs)
+        if hook:
+            hook(hook_input(ours=refs, theirs=connection.theirs))
+    except Refused as error:
+        if rules.is_push:
+            raise
+        return Sent(StepResult(refusal=wording.not_sent(error))), {}
+    if hook:
         # Others may have pushed meanwhile, and a folder or bucket can't reject an outdated push.
         # The hook hasn't seen their commits, so we receive nothing more.
         rules, theirs = replace(rules, has_pulled=False), connection.list_refs()

@@ -117,3 +117,14 @@ def test_a_watcher_that_keeps_exiting_reports_it_until_the_hook_succeeds(ann: Te
     restart(ann)
     told = [line.split()[:2] for line in ann.read("../told").splitlines()]
     assert told == [["exit", "begin"], ["exit", "begin"], ["exit", "end"]]
+
+
+@pytest.mark.slow
+def test_a_violation_is_reported_until_it_is_repaired(ann: Terminal) -> None:
+    rules = 'version = 1\n[[file]]\npath = "a.csv"\n[[file.place]]\npointer = ""\nunique = "id"\n'
+    ann.write(".pyvcs.toml", rules)
+    for ids in ("1", "1 1", "1 1 2", "1 2"):
+        ann.write("a.csv", "\n".join(["id", *ids.split()]))
+        ann.run("commit", "--no-verify", "-Am", "edit")
+        restart(ann)
+    assert ann.read("../told") == "data begin the data breaks a rule in .pyvcs.toml:\ndata end\n"

@@ -1,0 +1,27 @@
+"""Keep a sync by hand from sending its own merge, if that breaks a rule such as `unique`."""
+
+from __future__ import annotations
+
+from pyvcs.history.violations import may_refuse
+from pyvcs.refs.ref import Refs
+from pyvcs.replica import Replica
+from pyvcs.rule_guard import RuleGuard
+
+_HINT = "correct the data, commit, and sync again; `--no-verify` sends it as it is"
+
+
+def check_merged_data(replica: Replica, *, ours: Refs, theirs: Refs) -> None:
+    """Raise FailedCheck until the data is repaired, or another replica has got the merge."""
+    for branch, tip in ours.tips.items():
+        if not may_refuse(replica.store, tip):
+            continue
+        from pyvcs.operations.merge.branches import concurrent_merge_message  # loads the engine
+
+        sent = [*replica.shared.heads(), *filter(replica.store.has, theirs.branch(branch).oids)]
+        unsent = set(replica.history.missing(wants=[tip], haves=sent))
+        for oid in sorted(unsent):
+            commit = replica.store.commit(oid)
+            # Whoever has the parents of an automatic merge has that merge, too.
+            is_new_merge = commit.is_automatic and not unsent.isdisjoint(commit.parents)
+            if is_new_merge or commit.subject == concurrent_merge_message(branch):
+                RuleGuard(replica).refuse(tip, commit.parents, f"the merge on {branch}", _HINT)
