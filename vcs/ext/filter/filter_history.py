@@ -9,7 +9,9 @@ from collections.abc import Callable, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass, replace
 
+from pyvcs.errors import Refused
 from pyvcs.ext.filter.choose_filters import (
+    Apply,
     Request,
     applied_filters,
     has_been_through,
@@ -20,6 +22,8 @@ from pyvcs.ext.filter.local_files import DroppedFile, WorktreePlan, set_aside
 from pyvcs.ext.filter.rewrite import Changes
 from pyvcs.ext.filter.storage_copy import copy_of_storage, remove_copy
 from pyvcs.ext.filter.targets import RepositoryTarget, StorageTarget, Target
+from pyvcs.history.notices import DropPath
+from pyvcs.paths.path_text import path_argument, some_paths
 from pyvcs.replica import Replica
 from pyvcs.sync.storage.file_codec import StorageFiles
 from pyvcs.transaction import recover_checkout, transaction
@@ -64,8 +68,8 @@ def filter_history(
     """Filter a repository, and a `storage` alike. Return what was done, or None if nothing was.
 
     `confirm` may raise an error, and then nothing has changed. This also finishes an earlier run
-    that was interrupted. Raises Refused if a text is mistyped or another command is in progress,
-    and Corrupt or ObjectMissing for damage in what stays.
+    that was interrupted. Raises Refused if a text is mistyped, if the secret would stay, or if
+    another command is in progress. Raises Corrupt or ObjectMissing for damage in what stays.
     """
     if storage is not None:
         replica.check_may_send()
@@ -131,6 +135,24 @@ def _plan(
     if new and ours.notices and ours in repeating and not is_back:
         for target in targets:
             target.plan(applied, texts, stack)
+    if isinstance(request, Apply):  # A follower has to apply exactly what the others have.
+        for target in targets:
+            _check_nothing_stays(target, request, texts)
+
+
+def _check_nothing_stays(target: Target, request: Apply, texts: Texts) -> None:
+    """Raise Refused if the new history would still have what you have asked to remove."""
+    changes = target.rewrite.changes
+    typed = sorted(each.path for each in request.filters if isinstance(each, DropPath))
+    paths = sorted(target.forgotten_paths if typed else changes.in_utf16)
+    where = "under another name" if typed else "as UTF-16"
+    hint = f"`pyvcs filter -- {' '.join(map(path_argument, typed + paths))}` drops all of that"
+    if changes.names_with_text and not typed:
+        paths, where = sorted(map(texts.removed_from, changes.names_with_text)), "in a file name"
+        hint = "run `pyvcs filter PATTERN` first, with a pattern that doesn't spell out the text"
+    if paths:
+        names = some_paths(paths, len(paths))
+        raise Refused(f"nothing was changed: the content would stay {where}, in {names}", hint=hint)
 
 
 def _preview(ours: RepositoryTarget, theirs: StorageTarget | None, texts: Texts) -> Preview | None:

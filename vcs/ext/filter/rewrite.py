@@ -60,6 +60,8 @@ class Changes:
     """What a rewrite does. Versions are the ids of old files, by path."""
 
     dropped: dict[bytes, set[Oid]] = field(default_factory=partial(defaultdict, set))
+    first: dict[bytes, Oid] = field(default_factory=dict)
+    """The oldest of the dropped versions."""
     sizes: dict[Oid, int] = field(default_factory=dict)
     """The bytes of each dropped version that is still there."""
     replaced: dict[bytes, set[Oid]] = field(default_factory=partial(defaultdict, set))
@@ -81,19 +83,11 @@ class Changes:
         self.sizes |= other.sizes
         self.messages |= other.messages
         self.kept |= other.kept
-        self.names_with_text |= other.names_with_text
-        self.in_utf16 |= other.in_utf16
 
     @property
     def freed_bytes(self) -> int:
         """The uncompressed size of the dropped versions that stay at no other path."""
         return sum(size for oid, size in self.sizes.items() if oid not in self.kept)
-
-    @property
-    def copies_of_dropped(self) -> set[bytes]:
-        """The paths at which the content of a dropped version stays, as after a rename."""
-        dropped = (oid for versions in self.dropped.values() for oid in versions)
-        return {self.kept[oid] for oid in dropped if oid in self.kept}
 
     @property
     def is_empty(self) -> bool:
@@ -374,6 +368,7 @@ class _TreeRewrite:
             new = self._blobs[old]
         if new is None:
             self._changes.dropped[path].add(old)
+            self._changes.first.setdefault(path, old)
             with suppress(Corrupt, ObjectMissing):
                 self._changes.sizes[old] = self._store.blob_size(old)
             return None

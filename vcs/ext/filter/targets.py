@@ -11,6 +11,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
 from contextlib import ExitStack, suppress
 from dataclasses import replace
+from functools import cached_property
 
 from pyvcs.errors import Corrupt, ObjectMissing, Refused
 from pyvcs.ext.filter.local_files import DroppedFile, WorktreePlan, apply_to_worktree, plan_worktree
@@ -35,6 +36,8 @@ from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import Difference, commit_differences
 from pyvcs.operations.gc import reached_from
 from pyvcs.operations.steps.heads import reachable_heads
+from pyvcs.paths.tree_paths import base_name
+from pyvcs.queries.commit_files import find_entry
 from pyvcs.queries.remotes import remote_branches
 from pyvcs.queries.renames import renames_among
 from pyvcs.refs.operation_log import LoggedCommand
@@ -93,10 +96,31 @@ class Target:
         A filter must be the same on every replica, so it can't be widened to take these, too. The
         preview names them, and you decide whether to filter again before you sync.
         """
-        elsewhere = _in_other_histories(self.replica, self.rewrite, self.notices, texts)
-        paths = self.rewrite.all_filters().paths
-        renamed = _other_names(self.replica.store, self.rewrite.commits, paths)
-        return self.rewrite.changes.copies_of_dropped | renamed | elsewhere
+        others = _in_other_histories(self.replica, self.rewrite, self.notices, texts)
+        changes = self.rewrite.changes
+        dropped = set[Oid]().union(*changes.dropped.values())
+        copies = {path for oid, path in changes.kept.items() if oid in dropped}
+        return copies.union(self.forgotten_paths, changes.names_with_text, changes.in_utf16, others)
+
+    @cached_property
+    def forgotten_paths(self) -> set[bytes]:
+        """The other names and the copies of the dropped files, which have to go, too.
+
+        A copy may stay if it still exists, and is a template, or a namesake such as LICENSE.
+        """
+        changes, typed = self.rewrite.changes, self.rewrite.all_filters().paths
+        nontrivial = {oid for oid in changes.kept if changes.sizes.get(oid, 0) > len("{}\n")}
+        forgotten = _other_names(self.replica.store, self.rewrite.commits, typed)
+        frees_bytes = changes.freed_bytes > 0  # Otherwise, the whole folder has a copy.
+        for path, versions in changes.dropped.items():
+            for oid in versions & nontrivial:
+                copy = changes.kept[oid]
+                exists = any(find_entry(self.replica, commit, copy) for commit in self.current)
+                is_template = len(versions) > 1 and oid == changes.first[path]
+                is_namesake = path not in typed and base_name(copy) == base_name(path)
+                if not (exists and (is_template or (is_namesake and frees_bytes))):
+                    forgotten.add(copy)
+        return forgotten
 
     def originals(self) -> list[DroppedFile]:
         """Return the current files that may break when a text in them is replaced."""

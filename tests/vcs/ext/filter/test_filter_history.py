@@ -180,12 +180,38 @@ def test_a_typo_gets_a_warning(ann: Terminal) -> None:
 
 @pytest.mark.slow
 def test_it_says_where_the_content_stays(ann: Terminal) -> None:
-    ann.commit("copy", {"old-login": ann.read("keys/login"), f"{SECRET}.txt": "a name"})
-    assert "what is removed stays in old-login;" in run_filter(ann, "keys").err
+    ann.commit("vendor", {"LICENSE": "free", "lib/LICENSE": "free", "lib/code": "1"})
+    assert "what is removed stays in LICENSE;" in run_filter(ann, "lib").err
+    ann.commit("template", {"app.example": "token: none", "app": "token: none"})
+    ann.commit("token", {"app": "token: 123"})
+    assert "what is removed stays in app.example;" in run_filter(ann, "app").err
     ann.write("draft", SECRET)
-    warnings = run_filter(ann, "--text", texts=SECRET).err
-    assert "the text stays in the name of REMOVED.txt" in warnings
-    assert "what is removed stays in draft;" in warnings
+    assert "what is removed stays in draft;" in run_filter(ann, "--text", texts=SECRET).err
+
+
+def refused(ann: Terminal, *words: str, texts: str = "") -> str:
+    """Run a filter that must change nothing, and return its error."""
+    before = tip(ann)
+    done = run_filter(ann, *words, texts=texts, check=False)
+    assert (done.code, tip(ann)) == (REFUSED, before)
+    return done.err
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("path", "copy"), [("keys", "old-login"), ("keys", "old/login"), ("keys/login", "login")]
+)
+def test_it_refuses_to_leave_a_copy(ann: Terminal, path: str, copy: str) -> None:
+    ann.commit("copy", {copy: ann.read("keys/login")})
+    ann.type_line(refused(ann, path).split("`")[1].replace("filter", "filter --yes"))
+    assert own_files_with(ann) == []
+
+
+def test_it_refuses_to_leave_the_text_in_a_name(ann: Terminal) -> None:
+    ann.commit("name", {f"{SECRET}.txt": "a name"})
+    error = refused(ann, "--text", texts=SECRET)
+    assert "in a file name, in REMOVED.txt" in error
+    assert SECRET not in error
 
 
 @pytest.mark.slow
@@ -321,14 +347,17 @@ def test_all_other_names_of_an_edited_file_are_named(ann: Terminal) -> None:
     for name in "abcde":
         ann.commit(name, {name: lines + name})
         (ann.folder / name).unlink()
-    assert "what is removed stays in a, b, d, e;" in run_filter(ann, "c").err
+    assert "under another name, in a, b, d, e\n" in refused(ann, "c")
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("encoding", ["utf-16-le", "utf-16-be"])
 def test_a_file_that_keeps_the_text_in_utf16_is_named(ann: Terminal, encoding: str) -> None:
     ann.commit("script", {"deploy.ps1": SECRET.encode(encoding)})
-    assert "stays in deploy.ps1 as UTF-16" in run_filter(ann, "--text", texts=SECRET).err
+    assert "as UTF-16, in deploy.ps1" in refused(ann, "--text", texts=SECRET)
+    run_filter(ann, "deploy.ps1")
+    run_filter(ann, "--text", texts=SECRET)
+    assert own_files_with(ann) == []
 
 
 @pytest.mark.slow
