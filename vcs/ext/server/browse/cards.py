@@ -232,7 +232,7 @@ def _side(documents: Documents, details: ConflictDetails, number: int) -> dict[s
     origins = details.conflict.hunk.sides[index].origins
     shape: dict[str, Json] = {
         "take": number,
-        "yours": documents.rights.is_owner and index == details.ours,
+        "yours": documents.rights.is_owner and details.is_called_ours and index == details.ours,
         "authors": [{"name": origin.author, "machine": origin.machine} for origin in origins],
     }
     if (old_key := former_key(documents.replica.store, details, index)) is not None:
