@@ -46,7 +46,7 @@ def restore_command(
 
     pyvcs saves your uncommitted edits first, and tells you how to get them back. It removes a new
     file only if you give its name, and saves that, too. During a merge, a file in conflict gets its
-    markers back.
+    markers back. A file that a commit has deleted comes back in its last version that had content.
 
     With --pointer, you restore only some values of a document or table, and keep your other edits.
     In a pointer, `*` stands for any row, record or key.

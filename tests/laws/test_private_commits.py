@@ -84,6 +84,7 @@ def test_replicas_agree_whichever_commit_an_edited_conflict_file_names(
     save(ann, "water")
     conflict_file = tmp_path / "bob" / "menu.json.conflict"
     conflict_file.write_text(conflict_file.read_text().replace(shared, named))
+    commit_worktree(bob, "forge", paths=["menu.json.conflict"])
     save(bob, "soup")
 
     sync(bob, ann)

@@ -10,7 +10,6 @@ from pyvcs.conflicts.describe import with_copy_origins
 from pyvcs.conflicts.file_rules import rules_of_file
 from pyvcs.conflicts.open_conflicts import command_to_declare, command_to_resolve
 from pyvcs.conflicts.planned_files import PlannedFiles
-from pyvcs.conflicts.removed_markers import MAX_OPERATIONS
 from pyvcs.conflicts.side_commits import SideCommits
 from pyvcs.errors import WouldDropEdits
 from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, OpenConflict
@@ -32,6 +31,7 @@ from pyvcs.paths.path_text import in_quotes, key_text
 from pyvcs.refs.ref_codec import decode_position
 from pyvcs.replica import Replica
 from pyvcs.worktree.conflict_notes import CONFLICT_NOTES
+from pyvcs.worktree.edited_conflict_files import MAX_OPERATIONS
 
 
 def check_sides(

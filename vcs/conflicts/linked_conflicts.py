@@ -15,7 +15,6 @@ from typing import NamedTuple
 from pyvcs.conflicts.choose_sides import by_same_writer
 from pyvcs.conflicts.file_rules import is_table, rules_of_file
 from pyvcs.conflicts.planned_files import PlannedFiles
-from pyvcs.conflicts.removed_markers import MAX_OPERATIONS
 from pyvcs.errors import WouldDropEdits
 from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, OpenConflict
 from pyvcs.merge.conflicts.conflict_file import ConflictFile, parse_conflict_file
@@ -41,6 +40,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import content_at
 from pyvcs.paths.path_text import in_quotes
 from pyvcs.replica import Replica
+from pyvcs.worktree.edited_conflict_files import MAX_OPERATIONS
 
 type _Harm = tuple[DisputedCard[str], int]
 """A card, and how often a file would have it instead of once."""

@@ -209,7 +209,7 @@ def plan_resolutions(
         before = files.read(path) if is_checked else None
         resolved.update(_plan_group(files, group, sides, overwrite=overwrite))
         if before is not None:
-            _check_stays_valid(files, path, before=before)
+            check_stays_valid(files, path, before=before)
             if own := {each: checked[each] for each in group if each in checked}:
                 check_cards_in_lines(files, own, before)
     if checked:
@@ -376,7 +376,7 @@ def _with_quotes(
     return quote_typed_texts(old, new, conflict.pointer, sides=sides)
 
 
-def _check_stays_valid(files: PlannedFiles, path: bytes, *, before: bytes) -> None:
+def check_stays_valid(files: PlannedFiles, path: bytes, *, before: bytes) -> None:
     """Raise Refused if a resolution makes a valid data file invalid, as with a duplicate key."""
     rules = rules_of_file(files.replica, files.commit, path)
     if not is_valid_result(path, rules, files.read(path) or b"", ours=before, theirs=before):

@@ -9,8 +9,10 @@ from pyvcs.arguments import FilePath
 from pyvcs.conflicts.removed_markers import edited_conflicts
 from pyvcs.conflicts.stop import draft_conflicts
 from pyvcs.errors import PathUnknown, WouldOverwrite
+from pyvcs.history.later_names import name_in
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.conflicts.names import subject_of
+from pyvcs.objects.codec import encode, oid_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File, commit_differences
 from pyvcs.paths.path_text import in_quotes, path_argument
@@ -25,6 +27,9 @@ from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction, transaction
 from pyvcs.worktree.held_files import base_file, tied_among
 from pyvcs.worktree.linked_content import links_to_moved_files
+
+_BLANK = {oid_of(encode(text)) for text in (b"", b"\n", b"\r\n", b"\xef\xbb\xbf")}
+"""What an editor leaves of a file that you have emptied."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,9 +59,9 @@ def restore(
 
     Restoring a file from the default source also undoes an uncommitted conflict resolution. During
     a merge, the conflict markers are written again. A file that a sync had to leave at an old
-    version is brought up to date.
+    version is brought up to date. A file that a commit has deleted comes back as a new file.
 
-    Raises PathUnknown if the revision lacks one of `paths`, unless that is a new, uncommitted file.
+    Raises PathUnknown for any other path that the revision lacks, except a new, uncommitted file.
     """
     selected = replica.paths(paths)
     with replica.ref_store.one_command(), transaction(replica, "restore") as tx:
@@ -105,7 +110,7 @@ def _restore(
     name = (refs.index or "HEAD") if revision is None else revision
     source = resolve_revision(replica, refs, revision_text("revision", name))
     scan = WorktreeScan(replica, refs.index)
-    files = _files_to_restore(replica, scan, source, paths)
+    files = _files_to_restore(replica, scan, source, paths, revives=removes and revision is None)
     released = _held_to_restore(scan, paths)
     # A held file is on an older commit. It is either released and restored, or left alone.
     files = {path: file for path, file in files.items() if path not in refs.held}
@@ -118,7 +123,8 @@ def _restore(
         files = {path: file for path, file in files.items() if file is not None}
     _check_not_behind_link(scan, files)
     held = {path: commit for path, commit in refs.held.items() if path not in released}
-    update = replica.planner.plan_overwrite(refs.position.commit, files)
+    named = [path for path in files if is_selected(path, paths)]
+    update = replica.planner.plan_overwrite(refs.position.commit, files, discards=named)
     if stages:
         refs = with_staged(replica.store, refs, files)
     tx.commit(replace(refs, held=held), command_text("restore", paths), update)
@@ -195,7 +201,7 @@ def _held_to_restore(scan: WorktreeScan, paths: Collection[bytes]) -> set[bytes]
 
 
 def _files_to_restore(
-    replica: Replica, scan: WorktreeScan, source: Oid, paths: Collection[bytes]
+    replica: Replica, scan: WorktreeScan, source: Oid, paths: Collection[bytes], *, revives: bool
 ) -> dict[bytes, File | None]:
     """Return {path: version in `source`} for the files that `restore` may have to overwrite."""
     # A file may differ because it is edited, or because `source` is not the checked out commit.
@@ -203,11 +209,11 @@ def _files_to_restore(
     commit = scan.cache.commit
     target |= {path: after for path, _, after in commit_differences(replica.store, commit, source)}
     known = with_folders([*target, *scan.cache.held])
+    wanted: dict[bytes, File | None] = {}
     for asked in paths:
         if not (asked in known or scan.is_committed(asked)):
-            raise _nothing_to_restore(replica, source, asked)
+            wanted[asked] = _deleted_file(replica, source, asked, revives=revives)
     named = set(paths)
-    wanted = {}
     for path, file in target.items():
         change = scan.changes.get(path)
         is_new = change is not None and change.before is None and file is None
@@ -225,18 +231,26 @@ def _files_to_restore(
     return dict(sorted(wanted.items()))
 
 
-def _nothing_to_restore(replica: Replica, source: Oid, path: bytes) -> PathUnknown:
-    """Build the error for a path that is not in `source`, with a hint on how to recover it."""
-    if source == replica.refs.index and path in staged_files(replica.store, replica.refs):
-        return PathUnknown(
+def _deleted_file(replica: Replica, source: Oid, path: bytes, *, revives: bool) -> File:
+    """Return the last version with content of a file that `source` lacks.
+
+    Raises PathUnknown for a folder, a renamed file or a taken path, and always unless it `revives`.
+    """
+    store = replica.store
+    if source == replica.refs.index and path in staged_files(store, replica.refs):
+        raise PathUnknown(
             f"the removal of {in_quotes(path)} is staged",
             hint=f"`pyvcs checkout HEAD -- {path_argument(path)}` brings it back",
         )
     commit = last_commit_with(replica, [source], path)
     if commit is None:
-        return unknown_path(path)
-    command = f"pyvcs restore --source {commit.short()} -- {path_argument(path)}"
-    return PathUnknown(
-        f"{in_quotes(path)} is not in {source.short()}, because a commit deleted or moved it",
-        hint=f"`{command}` brings back its last version",
-    )
+        raise unknown_path(path)
+    hint = f"`pyvcs restore --source {commit.short()} -- {path_argument(path)}` brings it back"
+    name = name_in(store, replica.history, path, source=commit, target=source) or path
+    if find_entry(replica, source, name):
+        raise PathUnknown(f"{in_quotes(path)} was renamed to {in_quotes(name)}", hint=hint)
+    last = last_commit_with(replica, [source], name, skipped=_BLANK)
+    file = base_file(store, last, {}, name) or base_file(store, commit, {}, path)
+    if not (file and revives and replica.worktree.is_free(path)):  # It may be ignored now.
+        raise PathUnknown(f"a commit has deleted or moved {in_quotes(path)}", hint=hint)
+    return file

@@ -67,7 +67,7 @@ def remove(
                 " or use `pyvcs rm --force`, which saves them to the store",
             )
         files = dict.fromkeys(sorted(wanted))
-        update = replica.planner.plan_overwrite(refs.position.commit, files)
+        update = replica.planner.plan_overwrite(refs.position.commit, files, discards=files)
         staged = dict.fromkeys(without_local_deletions(scan, files))
         tx.commit(with_staged(replica.store, refs, staged), command_text("rm", selected), update)
     return describe_replaced(scan, update.old_files, files)

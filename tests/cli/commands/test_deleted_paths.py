@@ -31,7 +31,6 @@ def test_log_takes_a_deleted_file_but_no_typo(ada: Terminal) -> None:
 
 
 @pytest.mark.slow
-def test_restore_prints_the_command_for_the_last_version(ada: Terminal) -> None:
-    command = ada.run("restore", "my soup", check=False).err.split("`")[1]
-    assert ada.type_line(command).code == 0
+def test_restore_brings_back_the_last_version(ada: Terminal) -> None:
+    ada.run("restore", "my soup")
     assert ada.read("my soup") == "salt"

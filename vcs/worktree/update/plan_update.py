@@ -15,10 +15,11 @@ from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import File
 from pyvcs.objects.tree import folded
 from pyvcs.paths.tree_paths import in_the_way_of, path_prefixes
-from pyvcs.refs.operation_log import NO_FILES, FileChanges
+from pyvcs.refs.operation_log import NO_FILES, FileChanges, LoggedOperation
 from pyvcs.refs.ref import Held
 from pyvcs.worktree.changes import changes, store_file, version_of
 from pyvcs.worktree.disk import Limit
+from pyvcs.worktree.edited_conflict_files import edit_in_the_way, originals
 from pyvcs.worktree.held_files import WorktreeBase, base_file, still_held
 from pyvcs.worktree.ignore_rules import worktree_ignore
 from pyvcs.worktree.obstacles import local_only_test
@@ -162,7 +163,9 @@ class UpdatePlanner:
         worktree: Worktree,
         stat_cache: Callable[[Oid | None], StatCache],
         history: Callable[[], CommitHistory],
+        log: Callable[[], Iterable[LoggedOperation]],
     ) -> None:
+        self._log = log
         self._history = history
         self._store = store
         self._worktree = worktree
@@ -188,7 +191,9 @@ class UpdatePlanner:
             # Most syncs meet no such edit, and needn't load the merge of trees.
             from pyvcs.worktree.update.conflicting_edits import with_conflicting_edits
 
-            checkout = with_conflicting_edits(self._worktree, checkout, origin)
+            merged = with_conflicting_edits(self._worktree, checkout, origin)
+            if not self.edited_conflict_files(before, merged.merged_edits):
+                checkout = merged
         return UpdatePlan.of_checkout(checkout)
 
     def plan_undo(
@@ -207,12 +212,22 @@ class UpdatePlanner:
         """Plan a checkout that displaces the edits in its way. For `known`, see `plan_undo`."""
         return self._plan_displacing(before, after, OnEdit.BLOCK, known=known, held=held)
 
-    def plan_overwrite(self, commit: Oid | None, files: Mapping[bytes, File | None]) -> UpdatePlan:
+    def edited_conflict_files(self, commit: Oid | None, paths: Iterable[bytes]) -> dict[bytes, Oid]:
+        """Return the conflict files among `paths` that were edited, each with its original."""
+        entries = (self._worktree.look(path) for path in paths if path.endswith(b".conflict"))
+        files = {entry.path: version_of(self._worktree, entry).oid for entry in entries if entry}
+        return originals(self._store, files, self._stat_cache(commit), self._log()) if files else {}
+
+    def plan_overwrite(
+        self, commit: Oid | None, files: Mapping[bytes, File | None], discards: Iterable[bytes] = ()
+    ) -> UpdatePlan:
         """Plan to overwrite files (None removes one), and save the current ones to the store.
 
         `commit` is the one that is checked out. Raises WouldOverwrite if the disk can't tell a new
-        path from another one.
+        path from another one, and Refused for an edited conflict file that is not in `discards`.
         """
+        if edited := self.edited_conflict_files(commit, files.keys() - discards):
+            raise edit_in_the_way(min(edited))
         cache = self._stat_cache(commit)
         self._worktree.listings.forget()
         replacements = []
@@ -244,7 +259,7 @@ class UpdatePlanner:
         in_the_way = sorted(
             path for path in in_the_way_of(written, added) if not is_local_only(path)
         )
-        plan = self.plan_overwrite(commit, {**dict.fromkeys(in_the_way), **files})
+        plan = self.plan_overwrite(commit, {**dict.fromkeys(in_the_way), **files}, discards=files)
 
         def is_edit(file: Replacement) -> bool:
             committed = base_file(self._store, commit, cache.held, file.path)

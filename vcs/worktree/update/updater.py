@@ -32,7 +32,7 @@ from pyvcs.objects.store.tree_files import Difference, File
 from pyvcs.objects.tree import check_name
 from pyvcs.paths.path_text import in_quotes, some_in_quotes, some_of
 from pyvcs.paths.tree_paths import base_name, folders_above, path_prefixes
-from pyvcs.refs.operation_log import FileChanges
+from pyvcs.refs.operation_log import FileChanges, LoggedOperation
 from pyvcs.refs.ref import Refs
 from pyvcs.state.remote_state import recorded_heads
 from pyvcs.worktree.changes import changes, edited_paths
@@ -74,10 +74,11 @@ class WorktreeUpdater:
         stat_cache: Callable[[Oid | None], StatCache],
         history: Callable[[], CommitHistory],
         refs: Callable[[], Refs],
+        log: Callable[[], Iterable[LoggedOperation]],
         progress: Progress,
         warn: Warn,
     ) -> None:
-        self.planner = UpdatePlanner(store, worktree, stat_cache, history)
+        self.planner = UpdatePlanner(store, worktree, stat_cache, history, log)
         self._store = store
         self._worktree = worktree
         self._history = history
