@@ -6,6 +6,7 @@
     merged_file.py        the result, a `MergedFile`
     explain_conflict.py   says what is at stake in a conflict of values
     obstacles.py          says why a file can't be merged as finely as usual
+    stale_save.py         tells whether a file was saved from an old copy
 
 Tests: tests/merge/file/, tests/merge/.
 """

@@ -17,6 +17,7 @@ from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, ConflictS
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.names import ConflictName, short_id
 from pyvcs.merge.file.merge_file import merge_versions
+from pyvcs.merge.file.stale_save import undoes_a_line
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.sequence.diff3 import diff3_despite_moves
 from pyvcs.merge.text.lines import split_lines
@@ -67,7 +68,9 @@ def _conflict_of_lines(
     merged = _merge_preferring_theirs(merge, texts)
     if merged is None:
         return None
-    if merged == texts.ours or not _undoes_a_line(texts):
+    # `echo tea >> list` reads nothing either, and a merge would see two additions at one position.
+    is_kept = not undoes_a_line(old=texts.base, arrived=texts.theirs, save=texts.ours)
+    if is_kept or merged == texts.ours:
         return ConflictFile(ConflictForm.LINES, ())
     file = _conflicts_between(texts._replace(theirs=merged), origins)
     return join_conflict_files(merge, texts.ours, [*older, file]) if older else file
@@ -89,15 +92,6 @@ def _merge_preferring_theirs(merge: EntryMerge, texts: Versions[bytes]) -> bytes
     parts = [part if isinstance(part, bytes) else part.contents.theirs for part in merged.text]
     content = b"".join(parts) if parts else merged.content
     return content if merge.is_valid(content, ours=ours, theirs=theirs) else theirs
-
-
-def _undoes_a_line(texts: Versions[bytes]) -> bool:
-    """Return whether ours lacks a line that theirs has added, or has one that theirs has removed.
-
-    `echo tea >> list` reads nothing either, and a merge would see two additions at one position.
-    """
-    base, ours, theirs = (Counter(text.splitlines()) for text in texts)
-    return bool((theirs - base) & (theirs - ours) or (base - theirs) & (ours - theirs))
 
 
 def _conflicts_between(texts: Versions[bytes], origins: Versions[_Origins]) -> ConflictFile:

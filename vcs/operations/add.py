@@ -26,6 +26,7 @@ from pyvcs.operations.steps.new_commit import store_files
 from pyvcs.operations.steps.recording import (
     Contents,
     check_no_markers_left,
+    confirm_stale_saves,
     follow_renames,
     update_cache,
     warn_of_secrets,
@@ -100,6 +101,8 @@ def add(
         not_staged = {path: reason for path, reason in skipped.items() if path not in overridden}
         for summary in skipped_summaries(not_staged):
             replica.warn(f"not staged: {summary}")
+    if not (choose or replica.is_in_pre_commit):
+        confirm_stale_saves(replica, scan, named.intersection(typed))
     with replica.ref_store.one_command(command_text("add", typed)):
         resolved: Sequence[OpenConflict] = ()
         if links := set(held_behind_links(scan, [change.path for change in changes]).values()):

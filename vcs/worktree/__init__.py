@@ -7,7 +7,7 @@ Start with changes.py, which reports each difference from the commit as a `Chang
                             held_files.py has the files that stayed on an older commit, and
                             repeated_folders.py the folders that are too large to check out
     what pyvcs has marked   marked_files.py tells our markers from your edits, by conflict_notes.py
-    what nobody has read    unread.py, by the access time; unread_links.py
+    what has arrived        arrivals.py, to notice stale saves; unread.py, if nobody has read it
     what a state blocks     states.py, which every transaction asks
     what a hook stages      hook_index.py, while a pre-commit hook runs
     what must not change    obstacles.py, such as an open database; writers.py finds the programs

@@ -25,10 +25,13 @@ from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
 
 _REUSE_FACTOR = 20
-"""How much longer we use a list of descriptors than it took to make. A watcher has thousands."""
+"""How much longer we use a list of descriptors than it took to make. A server has thousands."""
 
 _unclosed: list[int] = []
 """The descriptors that we are done with, but whose files were in use then."""
+
+without_locks: set[int] = set()
+"""Descriptors that only keep a file in reach. Remove one from here before you close it."""
 
 
 class OwnFiles:
@@ -52,7 +55,7 @@ class OwnFiles:
         start = time.monotonic()
         if start > self._expiry:
             unclosed = _take_unclosed()
-            self._descriptors = _descriptors_by_inode(besides=unclosed)
+            self._descriptors = _descriptors_by_inode(besides=unclosed | without_locks)
             self._expiry = start + _REUSE_FACTOR * (time.monotonic() - start)
             for descriptor in unclosed:
                 self._close_if_unused(descriptor)

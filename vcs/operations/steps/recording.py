@@ -3,16 +3,17 @@
 from __future__ import annotations
 
 import functools
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 
 from pyvcs.conflicts.open_conflicts import (
     check_no_markers,
     check_no_markers_on_disk,
     conflicts_in_worktree,
 )
+from pyvcs.errors import Refused
 from pyvcs.merge.conflicts.names import moved_conflict_path, parse_conflict_name
 from pyvcs.objects.store.tree_files import Changes, File
-from pyvcs.paths.path_text import some_paths
+from pyvcs.paths.path_text import path_argument, some_paths
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile
@@ -47,6 +48,34 @@ def check_no_markers_left(replica: Replica, contents: Contents) -> None:
             check_no_markers(replica, path, content)
         elif isinstance(content, WorktreeEntry):
             check_no_markers_on_disk(replica, worktree(), content)
+
+
+def check_not_stale(replica: Replica, contents: Contents, confirmed: Collection[bytes]) -> None:
+    """Raise Refused if a file looks as if it was saved from a copy that lacks what has arrived."""
+    if paths := sorted(replica.arrivals().stale_saves(contents).keys() - confirmed):
+        names = " ".join(map(path_argument, paths))
+        raise Refused(
+            f"nothing was committed, because {_lacks_arrival(paths)}",
+            hint=f"`pyvcs diff HEAD -- {names}` shows what you would undo; put that back,"
+            f" or run `pyvcs add {names}` if you mean to drop it",
+            python='put these changes back, or drop them with `paths=[".", PATH]`',
+        )
+
+
+def confirm_stale_saves(replica: Replica, scan: WorktreeScan, named: Collection[bytes]) -> None:
+    """Let commits take the `named` files although they are stale, and warn of that."""
+    arrivals = replica.arrivals()
+    saves = {path: entry for path in named if (entry := scan.worktree.look(path))}
+    if paths := sorted(arrivals.stale_saves(saves)):
+        arrivals.forget(paths)
+        replica.warn(_lacks_arrival(paths))
+
+
+def _lacks_arrival(paths: Collection[bytes]) -> str:
+    return (
+        f"your save of {some_paths(paths)} undoes the changes that had last arrived there,"
+        " as if your editor had an old copy"
+    )
 
 
 def update_cache(cache: StatCache, recorded: Mapping[bytes, object], files: Changes) -> None:

@@ -254,11 +254,6 @@ class FileWriter:
                         raise _edited(path) from None
             raise
 
-    @property
-    def staged(self) -> dict[bytes, bytes]:
-        """The absolute path of the temporary file for each path."""
-        return {path: self._worktree.absolute(each) for path, each in self._staged.items()}
-
     def rewrite(self, entry: WorktreeEntry, content: Iterable[bytes]) -> None:
         """Replace one file in a single step, with content that is not in the store."""
         self._names.reserve_beside([entry.path])

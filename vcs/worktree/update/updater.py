@@ -47,7 +47,6 @@ from pyvcs.worktree.ignore_rules import (
 from pyvcs.worktree.obstacles import entered_repositories, is_open_database
 from pyvcs.worktree.private_files import LastPermissions
 from pyvcs.worktree.stat_cache import StatCache, is_racy
-from pyvcs.worktree.unread_links import link_for_watcher, remove_unwatched_links
 from pyvcs.worktree.update.journal import read_journal, remove_journal, write_journal
 from pyvcs.worktree.update.move_paths import Moves, backwards, carry, move_paths
 from pyvcs.worktree.update.permissions import steps_between
@@ -119,7 +118,6 @@ class WorktreeUpdater:
             self.recover(last_operation(), log, writer.untouched)
             raise
         remove_journal(self._store)
-        remove_unwatched_links(self._worktree.repository_folder)
         if skips is not None:
             with suppress(OSError):  # The update is done, and the next commit releases them, too.
                 skips.release_after_update()
@@ -208,7 +206,6 @@ class WorktreeUpdater:
             return
         with writer:
             writer.stage(plan.replacements, updated, self._progress)
-            link_for_watcher(self._worktree.repository_folder, last_operation + 1, writer.staged)
             write_journal(
                 self._store, self._worktree, plan.replacements, last_operation, plan.carried
             )

@@ -1,9 +1,8 @@
 """Keep the commits of a watcher, which no person reviews, from losing or leaking files.
 
-    unread_arrivals.py        notices a save over a version that no program has read
-    unread_record.py          hands those versions over to the next watcher
-    pinned_files.py           keeps their files in reach, even if a save replaces them
-    overwritten_versions.py   keeps that version in a conflict
+    stale_saves.py            finds the saves that lack what has arrived
+    unread_arrivals.py        tells it which versions no program has read
+    overwritten_versions.py   keeps these versions in a conflict
     own_writes.py             tells what a sync merged in from a further edit
     settling.py               holds back a file that is still being written
     closed_files.py           commits that a file has become private

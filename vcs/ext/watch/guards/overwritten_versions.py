@@ -1,11 +1,10 @@
-"""Commit conflicts for the versions that a commit has overwritten unseen."""
+"""Commit conflicts for the versions that stale saves have overwritten."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 
 from pyvcs.conflicts.open_conflicts import conflicts_without_pointers
-from pyvcs.ext.watch.guards.unread_record import UnseenVersion
 from pyvcs.merge.conflicts.conflict import ConflictForm, Origin
 from pyvcs.merge.conflicts.conflict_file import load_conflict_file
 from pyvcs.merge.conflicts.origins import Source, commit_origin, find_origins
@@ -18,10 +17,10 @@ from pyvcs.merge.versions import Versions
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.tree_files import File, file_at
-from pyvcs.operations.steps.commit_contents import NewEdit, commit_one
-from pyvcs.paths.path_text import path_argument, path_text, some_paths
+from pyvcs.operations.steps.new_commit import CommitInfo, write_commit
+from pyvcs.paths.path_text import some_paths
 from pyvcs.replica import Replica
-from pyvcs.transaction import transaction
+from pyvcs.worktree.arrivals import Overwritten
 from pyvcs.worktree.update.merge_edit import rules_for_edits
 
 MAX_SIDES = 10
@@ -31,37 +30,26 @@ Programs on two machines may keep overwriting a status file, and would add one e
 """
 
 
-def keep_as_conflicts(
-    replica: Replica, unseen: Mapping[bytes, UnseenVersion], *, parent: Oid | None, save: Oid | None
-) -> list[bytes]:
-    """Add conflict files to the commit `save`, and return the paths that they are about.
+def commit_conflicts(
+    replica: Replica, save: Oid, overwritten: Mapping[bytes, Overwritten]
+) -> tuple[Oid | None, list[bytes]]:
+    """Store a child of the commit `save` with conflict files. Return it, and the paths in conflict.
 
-    It must be a child of `parent`, unlike the result of a reset.
     The next update writes these files to the working tree, as if they had arrived.
     """
-    head = replica.refs.position.commit
-    if save is None or head is None or replica.store.commit(save).parents != (parent,):
-        return []
-    if not replica.history.is_ancestor(save, head):  # It was undone, or is on another branch.
-        return []
-    by_path = {path: _conflict_files(replica, save, path, unseen[path]) for path in sorted(unseen)}
-    paths = [path for path, files in by_path.items() if files]
+    by_path = {path: _conflict_files(replica, save, path, it) for path, it in overwritten.items()}
+    paths = sorted(path for path, files in by_path.items() if files)
     if not paths:
-        return []
+        return None, []
     changed = {name: content for path in paths for name, content in by_path[path].items()}
-    edit = NewEdit(f"Keep what was overwritten in {some_paths(paths)}", changed, onto=save)
-    with transaction(replica, "commit") as tx:
-        commit_one(replica, tx, edit)
-    for path in paths:
-        replica.warn(
-            f"{path_text(path)} was saved without the changes that had just arrived, so they are in"
-            f" a conflict; `pyvcs conflicts {path_argument(path)}` shows them"
-        )
-    return paths
+    message = f"Keep what was overwritten in {some_paths(paths)}"
+    info = CommitInfo((save,), message, replica.identity(), onto=save)
+    child, _ = write_commit(replica, info, changed, None)
+    return child, paths
 
 
 def _conflict_files(
-    replica: Replica, save: Oid, path: bytes, unseen: UnseenVersion
+    replica: Replica, save: Oid, path: bytes, overwritten: Overwritten
 ) -> Mapping[bytes, File | bytes | None]:
     overlay = OverlayStore(replica.store)
     tree = overlay.commit(save).tree
@@ -78,9 +66,13 @@ def _conflict_files(
     rules = rules_for_path(rules_for_edits(overlay, before=save, after=save), path)
     merge = EntryMerge(overlay, NewConflicts(overlay, SideSources(Source(), Source())), path, rules)
     writers = _last_writers(replica, overlay.commit(save).parents[0], path)
+    saved = file_at(overlay, tree, path)
+    if saved is None or not saved.mode.is_file:
+        return {}
+    base, theirs = (File(saved.mode, oid) if oid else None for oid in overwritten)
     return overwritten_conflicts(
         merge,
-        Versions(base=unseen.base, ours=file_at(overlay, tree, path), theirs=unseen.version),
+        Versions(base=base, ours=saved, theirs=theirs),
         origins=Versions(base=(), ours=(commit_origin(overlay, save),), theirs=writers),
         older=older_lines,
     )

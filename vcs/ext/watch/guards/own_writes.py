@@ -11,10 +11,12 @@ from contextlib import suppress
 from itertools import islice, takewhile
 
 from pyvcs.errors import PyvcsError
-from pyvcs.ext.watch.guards.unread_arrivals import MAX_OPERATIONS
 from pyvcs.refs.operation_log import LoggedOperation, OperationKind
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile, oid_if_readable
+
+MAX_OPERATIONS = 200
+"""How far to look back in the operation log."""
 
 
 def only_merged_into(

@@ -1,4 +1,4 @@
-"""What a save overwrites before any program has read it becomes a conflict."""
+"""What a stale save overwrites becomes a conflict. If it has no edit, only reads can tell."""
 
 from __future__ import annotations
 
@@ -13,10 +13,10 @@ from pathlib import Path
 import pytest
 
 from pyvcs.ext.watch.auto_commit import AutoCommitter
-from pyvcs.ext.watch.guards import overwritten_versions, pinned_files, unread_arrivals
+from pyvcs.ext.watch.guards import overwritten_versions, unread_arrivals
+from pyvcs.objects.codec import encode, oid_of
 from pyvcs.replica import Replica
 from pyvcs.worktree import unread
-from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.update.replace_files import FileWriter, Replacement
 from support.terminals.watched_machines import Machine, two_machines
 from support.waiting import wait_until
@@ -195,11 +195,46 @@ def test_more_may_arrive_before_the_save_is_committed(
         desktop.run("sync")
         follow(desktop)
     desktop.round()
-    assert has_conflict(desktop) != has_read
     assert desktop.read("trip.md") == STALE.replace("Packing", "Luggage")
-    if not has_read:
-        desktop.run("resolve", "--theirs", "trip.md")
-        assert desktop.read("trip.md") == BOTH.replace("Packing", "Luggage")
+    desktop.run("resolve", "--theirs", "trip.md")
+    assert desktop.read("trip.md") == BOTH.replace("Packing", "Luggage")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("has_read", [False, True])
+def test_a_save_without_an_edit_may_be_merged_with_what_arrives_next(
+    pair: Pair, *, has_read: bool
+) -> None:
+    laptop, desktop = pair
+    arrive(pair)
+    if has_read:
+        desktop.read("trip.md")
+    by_rename(desktop, "trip.md", OLD)
+    laptop.write("trip.md", ARRIVED.replace("Packing", "Bags"))
+    laptop.once()
+    desktop.run("sync")
+    desktop.round()
+    assert ("passports" in shown_conflicts(desktop)) != has_read
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_committed", [False, True])
+def test_a_second_stale_save_keeps_what_was_merged_into_the_first(
+    pair: Pair, *, is_committed: bool
+) -> None:
+    laptop, desktop = pair
+    arrive(pair)
+    desktop.write("trip.md", STALE)
+    laptop.write("trip.md", "maps\n\n" + ARRIVED)
+    laptop.once()
+    desktop.run("sync")
+    if is_committed:
+        desktop.round()
+    desktop.read("trip.md")
+    desktop.write("trip.md", STALE.replace("pegs", "poles"))
+    desktop.round()
+    desktop.run("resolve", "--theirs", "trip.md")
+    assert desktop.read("trip.md") == "maps\n\n" + BOTH.replace("pegs", "poles")
 
 
 @pytest.mark.slow
@@ -230,25 +265,23 @@ def test_what_you_have_pulled_by_hand_is_kept_too(
     laptop.write("trip.md", ARRIVED)
     laptop.once()
     desktop.run("pull")
+    desktop.poll()
     if has_read:
         desktop.read("trip.md")
-    save(desktop, "trip.md", STALE)
+    save(desktop, "trip.md", OLD)
     desktop.round()
     assert ("passports" in shown_conflicts(desktop)) != has_read
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("restarts", [False, True])
-def test_every_file_is_guarded_however_few_descriptors_there_are(
-    pair: Pair, monkeypatch: pytest.MonkeyPatch, *, restarts: bool
-) -> None:
-    monkeypatch.setattr(pinned_files, "MAX_OPEN_FILES", 2)
+def test_every_unread_file_is_guarded(pair: Pair, *, restarts: bool) -> None:
     laptop, desktop = pair
     names = [f"{number}.md" for number in range(6)]
     for name in names:
         laptop.write(name, f"{name} from the train\n")
     arrive(pair)
-    assert sum(file.stat().st_nlink == 1 for file in desktop.folder.glob("[0-9t]*.md")) == 2
+    assert {file.stat().st_nlink for file in desktop.folder.glob("*.md")} == {1}  # for `gzip`
     if restarts:
         restart(desktop)
         desktop.round()
@@ -259,18 +292,13 @@ def test_every_file_is_guarded_however_few_descriptors_there_are(
     desktop.round()
     shown = shown_conflicts(desktop)
     assert [name for name in names if f"{name} from the train" in shown] == names[1:5]
-    assert not links(desktop)
-
-
-def links(machine: Machine) -> list[Path]:
-    return list((machine.folder / ".pyvcs/unread-links").iterdir())
 
 
 @pytest.mark.slow
 def test_a_read_after_the_watcher_has_seen_the_save_changes_nothing(pair: Pair) -> None:
     _, desktop = pair
     arrive(pair)
-    desktop.write("trip.md", STALE)
+    desktop.write("trip.md", OLD)
     desktop.poll()
     desktop.read("trip.md")
     desktop.round()
@@ -278,29 +306,32 @@ def test_a_read_after_the_watcher_has_seen_the_save_changes_nothing(pair: Pair) 
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("save", "is_kept"), [(Machine.write, True), (by_rename, False)])
-def test_a_watcher_that_was_off_can_only_judge_a_save_in_place(
-    pair: Pair, save: Save, *, is_kept: bool
+@pytest.mark.parametrize(
+    ("save", "content", "is_kept"),
+    [(Machine.write, OLD, True), (by_rename, OLD, False), (by_rename, STALE, True)],
+)
+def test_a_watcher_that_was_off_needs_an_edit_to_judge_a_save_by_rename(
+    pair: Pair, save: Save, content: str, *, is_kept: bool
 ) -> None:
     laptop, desktop = pair
     laptop.write("trip.md", ARRIVED)
     laptop.once()
     desktop.once()
-    save(desktop, "trip.md", STALE)
+    save(desktop, "trip.md", content)
     desktop.once()
     assert has_conflict(desktop) == is_kept
 
 
 @pytest.mark.slow
-def test_only_what_has_arrived_since_the_last_read_is_kept(pair: Pair) -> None:
+def test_only_what_has_arrived_since_the_editor_loaded_the_file_is_kept(pair: Pair) -> None:
     _, desktop = pair
     arrive(pair)
     desktop.read("trip.md")
     arrive(pair, "Maps\n\n" + ARRIVED)
-    desktop.write("trip.md", STALE)
+    desktop.write("trip.md", BOTH.replace("stove\n", ""))
     desktop.round()
     desktop.run("resolve", "--theirs", "trip.md")
-    assert desktop.read("trip.md") == "Maps\n\n" + STALE
+    assert desktop.read("trip.md") == "Maps\n\n" + BOTH.replace("stove\n", "")
 
 
 # -- whatever else happens before the save is committed ------------------------------------------
@@ -330,61 +361,7 @@ def test_a_save_by_rename_may_come_before_the_sync_has_ended(
         desktop.once()
     desktop.once()
     assert desktop.committed("trip.md") == STALE
-    assert ("passports" in shown_conflicts(desktop)) != reloads
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("are_new", [False, True])
-def test_such_an_early_save_is_noticed_among_many_other_files(
-    pair: Pair, monkeypatch: pytest.MonkeyPatch, *, are_new: bool
-) -> None:
-    laptop, desktop = pair
-    put_all = FileWriter.put_all
-
-    def put_and_save(writer: FileWriter, files: list[Replacement]) -> None:
-        put_all(writer, files)
-        by_rename(desktop, "trip.md", STALE)
-
-    monkeypatch.setattr(pinned_files, "MAX_OPEN_FILES", 2)
-    names = [f"a/{number}.md" for number in range(5)]
-    if not are_new:
-        for name in names:
-            laptop.write(name, name)
-        arrive(pair, "newer\n", "other.md")
-    for name in names:
-        laptop.write(name, f"{name} is newer\n")
-    laptop.write("trip.md", ARRIVED)
-    laptop.once()
-    with monkeypatch.context() as patch:
-        patch.setattr(FileWriter, "put_all", put_and_save)
-        desktop.once()
-    desktop.once()
     assert "passports" in shown_conflicts(desktop)
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("reloads", [False, True])
-@pytest.mark.parametrize("save", [Machine.write, by_rename])
-def test_a_read_counts_even_while_the_watcher_compares_what_has_arrived(
-    pair: Pair, monkeypatch: pytest.MonkeyPatch, save: Save, *, reloads: bool
-) -> None:
-    _, desktop = pair
-    oid_of_file = unread_arrivals.oid_of_file
-    saves = [ARRIVED.replace("passports", "sunscreen")]  # Its size gives nothing away.
-
-    def save_and_compare(worktree, entry):
-        if saves:
-            if reloads:
-                assert desktop.read("trip.md") == ARRIVED
-            save(desktop, "trip.md", saves.pop())
-        return oid_of_file(worktree, entry)
-
-    monkeypatch.setattr(unread_arrivals, "oid_of_file", save_and_compare)
-    monkeypatch.setattr(StatCache, "_is_racy", lambda *_: True)
-    arrive(pair)
-    desktop.round()
-    assert "sunscreen" in desktop.committed("trip.md")
-    assert has_conflict(desktop) != reloads
 
 
 def follow(machine: Machine) -> None:
@@ -393,11 +370,8 @@ def follow(machine: Machine) -> None:
         machine.committer.unread.update(replica)
 
 
-def restart(machine: Machine, *, was_killed: bool = False) -> None:
-    machine.committer.unread.is_running = was_killed
-    follow(machine)
+def restart(machine: Machine) -> None:
     machine.committer = AutoCommitter()
-    machine.committer.unread.is_running = True
 
 
 def shown_conflicts(machine: Machine) -> str:
@@ -421,7 +395,7 @@ def test_an_arrival_stays_unread_through(pair: Pair, command: str, save: Save) -
     arrive(pair)
     assert desktop.type_line(command).code == 0
     desktop.round()
-    save(desktop, "trip.md", STALE)
+    save(desktop, "trip.md", OLD)
     desktop.round()
     assert "passports" in shown_conflicts(desktop)
 
@@ -463,35 +437,11 @@ def test_an_update_that_renames_a_conflict_file_resolves_nothing(pair: Pair) -> 
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("are_new", [False, True])
-def test_many_other_files_may_arrive(
-    pair: Pair, monkeypatch: pytest.MonkeyPatch, *, are_new: bool
-) -> None:
-    monkeypatch.setattr(pinned_files, "MAX_OPEN_FILES", 2)
-    laptop, desktop = pair
-    names = [f"z/{number}.md" for number in range(5)]
-    if not are_new:
-        for name in names:
-            laptop.write(name, name)
-    arrive(pair)
-    for name in names:
-        if not are_new:
-            desktop.read(name)
-        laptop.write(name, f"{name} is newer\n")
-    laptop.once()
-    desktop.round()
-    by_rename(desktop, "trip.md", STALE)
-    desktop.round()
-    assert "passports" in shown_conflicts(desktop)
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("was_killed", [False, True])
-def test_the_watcher_may_restart_after_two_arrivals(pair: Pair, *, was_killed: bool) -> None:
+def test_the_watcher_may_restart_after_two_arrivals(pair: Pair) -> None:
     _, desktop = pair
     arrive(pair)
     arrive(pair, "Maps\n\n" + ARRIVED)
-    restart(desktop, was_killed=was_killed)
+    restart(desktop)
     desktop.round()
     by_rename(desktop, "trip.md", STALE)
     desktop.round()
@@ -499,94 +449,7 @@ def test_the_watcher_may_restart_after_two_arrivals(pair: Pair, *, was_killed: b
     assert desktop.read("trip.md") == "Maps\n\n" + BOTH
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("is_committed", [False, True])
-def test_the_watcher_may_end_after_it_has_seen_the_save(pair: Pair, *, is_committed: bool) -> None:
-    _, desktop = pair
-    arrive(pair)
-    by_rename(desktop, "trip.md", STALE)
-    restart(desktop)
-    if is_committed:
-        desktop.run("commit", "-am", "the last act of that watcher")
-    desktop.round()
-    assert "passports" in shown_conflicts(desktop)
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("gap", ["short crash", "long crash", "stop"])
-def test_a_save_by_rename_between_two_watchers_counts_only_right_after_a_crash(
-    pair: Pair, monkeypatch: pytest.MonkeyPatch, gap: str
-) -> None:
-    _, desktop = pair
-    desktop.committer.unread.is_running = True
-    arrive(pair)
-    restart(desktop, was_killed=gap != "stop")
-    if gap == "long crash":
-        monkeypatch.setattr(unread_arrivals, "MAX_RESTART_MS", 0)
-    by_rename(desktop, "trip.md", STALE)
-    desktop.round()
-    assert has_conflict(desktop) == (gap == "short crash")
-
-
 # -- whom it must not hurt -----------------------------------------------------------------------
-
-
-@pytest.mark.slow
-@pytest.mark.skipif(sys.platform != "linux", reason="only Linux marks unread files")
-def test_large_updates_leave_the_watcher_descriptors_for_its_other_work(tmp_path: Path) -> None:
-    program = (
-        "import os\n"
-        "from resource import *\n"
-        "from pyvcs.ext.watch.guards.pinned_files import PinnedFiles\n"
-        "setrlimit(RLIMIT_NOFILE, (1024, 2000))\n"
-        "pins = PinnedFiles()\n"
-        "pins.attach(b'.')\n"
-        "open('file', 'w').close()\n"
-        "assert all(pins.pin(b'file', os.stat('file')) for _ in range(1500))\n"
-        "others = [os.open('.', os.O_RDONLY) for _ in range(700)]\n"
-        "print(len(os.listdir('unread-links')), getrlimit(RLIMIT_NOFILE)[0])"
-    )
-    shown = subprocess.check_output([sys.executable, "-c", program], cwd=tmp_path, text=True)
-    assert shown == "300 2000\n"
-
-
-@pytest.mark.slow
-def test_an_unread_file_has_no_second_name_that_would_stop_gzip(pair: Pair) -> None:
-    _, desktop = pair
-    arrive(pair)
-    assert (desktop.folder / "trip.md").stat().st_nlink == 1
-    assert (desktop.folder / ".pyvcs/unread-links").stat().st_mode & 0o077 == 0
-
-
-@pytest.mark.slow
-def test_without_a_watcher_a_pull_makes_no_links_and_removes_the_old_ones(
-    pair: Pair, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(pinned_files, "MAX_OPEN_FILES", 0)
-    laptop, desktop = pair
-    laptop.write("trip.md", ARRIVED)
-    laptop.once()
-    desktop.once()
-    assert links(desktop)
-    laptop.write("other.md", "newer\n")
-    laptop.once()
-    desktop.run("pull")
-    assert not links(desktop)
-
-
-@pytest.mark.slow
-def test_the_watcher_changes_no_stat_while_a_command_compares_them(pair: Pair) -> None:
-    laptop, desktop = pair
-    desktop.poll()
-    laptop.write("trip.md", ARRIVED)
-    laptop.once()
-    desktop.run("pull")
-    with Replica.open(desktop.folder) as replica, replica.locked("switch"):
-        before = replica.worktree.look(b"trip.md")
-        follow(desktop)
-        assert replica.worktree.look(b"trip.md") == before
-    follow(desktop)
-    assert not links(desktop)
 
 
 @pytest.mark.slow
@@ -595,9 +458,9 @@ def test_you_can_delete_a_line_that_you_have_seen(pair: Pair, save: Save) -> Non
     _, desktop = pair
     arrive(pair)
     desktop.read("trip.md")
-    save(desktop, "trip.md", STALE)
+    save(desktop, "trip.md", OLD)
     desktop.round()
-    assert desktop.committed("trip.md") == STALE
+    assert desktop.committed("trip.md") == OLD
     assert not has_conflict(desktop)
 
 
@@ -632,8 +495,8 @@ def test_you_can_delete_a_line_that_you_have_seen_before_a_crash(pair: Pair, com
     desktop.type_line(command)
     desktop.round()
     desktop.read("trip.md")
-    restart(desktop, was_killed=True)
-    by_rename(desktop, "trip.md", STALE)
+    restart(desktop)
+    by_rename(desktop, "trip.md", desktop.read("trip.md").replace("passports\n", ""))
     desktop.round()
     assert not has_conflict(desktop)
 
@@ -644,7 +507,7 @@ def test_a_save_that_you_have_committed_on_a_private_branch_stays_there(pair: Pa
     arrive(pair)
     desktop.write("trip.md", STALE)
     follow(desktop)
-    for command in ("switch -c diary", "commit -am private", "switch main"):
+    for command in ("switch -c diary", "add trip.md", "commit -am private", "switch main"):
         desktop.run(*command.split())
     desktop.round()
     laptop.once()
@@ -653,15 +516,46 @@ def test_a_save_that_you_have_committed_on_a_private_branch_stays_there(pair: Pa
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("content", ["", "{", '{"format": 1, "files": [[1, 2, 3, 4]]}'])
+@pytest.mark.parametrize(
+    "content",
+    ["{", '{"format": 1, "files": [[1, 2, 3, 4]]}', '{"format": 1, "arrivals": ["x, trip.md"]}'],
+)
 def test_a_damaged_record_does_no_harm(pair: Pair, content: str) -> None:
     _, desktop = pair
     arrive(pair)
     restart(desktop)
     desktop.write(".pyvcs/unread", content)
-    desktop.write("trip.md", STALE)
+    arrive(pair, "maps\n\n" + ARRIVED)
+    desktop.write("trip.md", BOTH)
+    desktop.round()
+    assert "maps" in shown_conflicts(desktop)
+
+
+@pytest.mark.slow
+def test_the_record_of_rc7_is_read_and_its_links_are_removed(pair: Pair) -> None:
+    _, desktop = pair
+    arrive(pair)
+    old, new = (f"FILE {oid_of(encode(text.encode()))}" for text in (OLD, ARRIVED))
+    record = {"format": 1, "operation": 3, "files": [["trip.md", old, new, False]], "running": None}
+    desktop.write(".pyvcs/unread", json.dumps(record))
+    desktop.write(".pyvcs/unread-links/link", "")
+    restart(desktop)
+    desktop.write("trip.md", OLD)
     desktop.round()
     assert "passports" in shown_conflicts(desktop)
+    assert not (desktop.folder / ".pyvcs/unread-links").exists()
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(sys.platform != "linux", reason="only Linux marks unread files")
+def test_pins_leave_the_watcher_descriptors_for_its_other_work() -> None:
+    program = (
+        "from resource import *\n"
+        f"from {unread_arrivals.__name__} import _make_room\n"
+        "setrlimit(RLIMIT_NOFILE, (1024, 2000))\n"
+        "print(_make_room(1500), getrlimit(RLIMIT_NOFILE)[0])"
+    )
+    assert subprocess.check_output([sys.executable, "-c", program], text=True) == "1200 2000\n"
 
 
 @pytest.mark.slow
@@ -764,9 +658,9 @@ def test_vim_loses_no_line_between_two_watchers(pair: Pair, *, reloads: bool) ->
         deliver(pair, "sign.md", "a later round\n")
         if reloads:
             type_line("edit! | g/passports/d")
-        type_line("%s/tent/tent and pegs/ | write")
+        type_line("write")
         type_line("y")  # "Do you really want to write to it?"
-        wait_until(lambda: laptop.read("trip.md") == STALE, "the save to arrive")
+        wait_until(lambda: laptop.read("trip.md") == OLD, "the save to arrive")
         desktop.write("sign.md", desktop.read("sign.md") + "the end\n")
         wait_until(lambda: "the end" in laptop.read("sign.md"), "all commits to arrive")
     assert ("passports" in laptop.run("conflicts", check=False).out) != reloads

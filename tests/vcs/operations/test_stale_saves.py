@@ -1,0 +1,87 @@
+"""`commit` stops at a file that lacks what has arrived, until you name that file to `add`."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from pyvcs import Repository
+from pyvcs.errors import Refused
+from support.terminals.terminal import Terminal
+
+pytestmark = pytest.mark.slow
+
+OLD = "id,item,count\nA1,beans,1\nB2,leeks,2\nC3,mint,3\n"
+ARRIVED = OLD + "D4,kale,4\n"
+STALE = OLD.replace("beans,1", "beans,9")
+
+
+@pytest.fixture
+def bob(tmp_path: Path) -> Terminal:
+    """A clone that has yet to pull a new row."""
+    ann = Terminal.init(tmp_path / "ann")
+    ann.commit("first", {"my orders.csv": OLD})
+    ann.run("clone", ".", "../bob")
+    ann.commit("kale", {"my orders.csv": ARRIVED})
+    return ann.at(tmp_path / "bob")
+
+
+def is_stopped(terminal: Terminal, line: str = "pyvcs commit -am edit") -> bool:
+    return "old copy" in terminal.type_line(line).err
+
+
+@pytest.mark.parametrize(
+    "line", ["commit -am x", "commit -m x *.csv", "add . && pyvcs commit -m x"]
+)
+def test_the_hints_show_the_loss_and_confirm_it(bob: Terminal, line: str) -> None:
+    bob.run("pull")
+    bob.write("my orders.csv", STALE)
+    stopped = bob.type_line(f"pyvcs {line}")
+    assert stopped.code
+    _, show, _, confirm, _ = stopped.err.split("`")
+    assert "kale" in bob.type_line(show).out
+    assert "my orders.csv" in bob.type_line(confirm).err
+    bob.run("commit", "-m", "drop the kale")
+    assert bob.run("cat", "HEAD:my orders.csv").out == STALE
+
+
+@pytest.mark.parametrize(
+    ("before", "line", "stops"),
+    [
+        ({"other": "x"}, "pyvcs pull --rebase", True),
+        ({"my orders.csv": OLD.replace("mint", "dill")}, "pyvcs pull", True),
+        ({}, "pyvcs pull && echo x > my*.csv && pyvcs restore .", True),
+        ({}, "pyvcs pull && pyvcs restore --source HEAD~ .", False),
+        ({}, "pyvcs pull && pyvcs revert HEAD", False),
+    ],
+)
+def test_an_arrival_counts_until_you_undo_it(
+    bob: Terminal, before: dict[str, str], line: str, *, stops: bool
+) -> None:
+    if before:
+        bob.commit("own", before)
+    buffer = bob.read("my orders.csv")
+    assert bob.type_line(line).code == 0
+    bob.write("my orders.csv", buffer.replace("beans,1", "beans,9"))
+    assert is_stopped(bob) == stops
+
+
+@pytest.mark.parametrize("is_stale", [False, True])
+def test_an_old_copy_resolves_no_markers(bob: Terminal, *, is_stale: bool) -> None:
+    bob.at(bob.folder.parent / "ann").commit("7", {"my orders.csv": ARRIVED.replace("1\n", "7\n")})
+    bob.commit("9", {"my orders.csv": STALE})
+    bob.run("pull", check=False)
+    assert "<<<<<<<" in bob.read("my orders.csv")
+    bob.write("my orders.csv", STALE.replace("leeks", "peas") + ("" if is_stale else "D4,kale,4\n"))
+    assert is_stopped(bob) == is_stale
+
+
+def test_a_program_confirms_by_naming_the_file(bob: Terminal) -> None:
+    bob.run("pull")
+    bob.write("my orders.csv", STALE)
+    with bob.inside(), Repository.open(bob.folder) as repository:
+        with pytest.raises(Refused, match="old copy"):
+            repository.commit("edit")
+        repository.commit("edit", paths=[".", "my orders.csv"])
+    assert bob.run("cat", "HEAD:my orders.csv").out == STALE

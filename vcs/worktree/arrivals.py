@@ -1,0 +1,281 @@
+"""Remember what has arrived in each file, and find the saves that would undo it.
+
+Idea.        An editor may still show a file as it was before a sync. So each update records the
+             versions that it has replaced, and every commit compares its files with them
+             (merge/file/stale_save.py). A person has to confirm a stale save, while a watcher keeps
+             what has arrived in a conflict.
+Invariant.   An arrival counts until a commit changes its file other than by appending to it, or
+             until pyvcs is told to undo it.
+
+The record is the file `unread`, a cache. It has a text for each `Arrival`, with the ids of blobs.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Collection, Mapping, Sequence
+from contextlib import suppress
+from functools import cached_property
+from itertools import zip_longest
+from typing import Any, NamedTuple
+
+from pyvcs.errors import PyvcsError
+from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
+from pyvcs.merge.file.stale_save import nearest_version, old_copy_of, undoes_a_line
+from pyvcs.merge.file_format import MAX_MERGE_BYTES
+from pyvcs.objects.kind import Mode
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.store.tree_files import File
+from pyvcs.refs.operation_log import FileChanges
+from pyvcs.refs.ref import Refs
+from pyvcs.state.state_file import StateFile
+from pyvcs.state.watcher import is_watched
+from pyvcs.worktree.held_files import base_file
+from pyvcs.worktree.worktree import Worktree, WorktreeEntry
+
+MAX_FILES = 10_000
+"""The record keeps the arrivals of so many files: those that were updated last."""
+
+MAX_OLD_VERSIONS = 20
+"""Of a longer run of updates, it keeps the first version and the last ones."""
+
+type Save = WorktreeEntry | File | bytes | None
+"""A file of a commit: on disk, in the store or in memory. None is a deletion."""
+
+
+class Arrival(NamedTuple):
+    """The `version` that updates have written over the `olds`, with no save in between."""
+
+    version: Oid
+    committed: Oid
+    """The same, unless it was merged with an uncommitted edit."""
+    olds: tuple[Oid, ...]
+    """Oldest first. A new file has none."""
+
+    def encode(self) -> str:
+        """Return its text in the record."""
+        return " ".join(map(str, (self.version, self.committed, *self.olds)))
+
+    @classmethod
+    def decode(cls, text: str) -> Arrival:
+        """Parse what `encode` has returned. Raises ValueError or InvalidObject."""
+        version, committed, *olds = map(Oid.from_hex, text.split())
+        return cls(version, committed, tuple(olds))
+
+
+class Overwritten(NamedTuple):
+    """A `version` that a save has overwritten, and the `base` that the save was made from."""
+
+    base: Oid | None
+    version: Oid
+
+
+type _Record = dict[bytes, list[str]]
+"""A file has several arrivals if each was merged with a save that is still uncommitted."""
+
+
+def _to_json(record: _Record) -> dict[str, Any]:
+    return {
+        "arrivals": [",".join((*texts, " ")) + os.fsdecode(path) for path, texts in record.items()]
+    }
+
+
+def _from_json(document: dict[str, Any]) -> _Record:
+    rows = (str(row).partition(", ") for row in document.get("arrivals", ()))
+    record = {os.fsencode(name): texts.split(",") for texts, _, name in rows}
+    for name, base, version, _ in document.get("files", ()):  # 1.0.0rc7 wrote "MODE OID".
+        new, old = (str(file).rpartition(" ")[2] for file in (version, base))
+        record[os.fsencode(name)] = [f"{new} {new} {old}"]
+    return record
+
+
+ARRIVALS = StateFile[_Record]("unread", _to_json, _from_json, dict)
+
+
+def versions_in(record: _Record) -> dict[bytes, list[str]]:
+    """Return the hex ids that each path has had, without parsing them. The newest comes first."""
+    return {path: " ".join(reversed(texts)).split() for path, texts in record.items()}
+
+
+class Arrivals:
+    """The recorded arrivals of a working tree that is checked out as `refs` say."""
+
+    def __init__(self, store: ObjectStore, worktree: Worktree, refs: Refs) -> None:
+        self._store = store
+        self._worktree = worktree
+        self._refs = refs
+        self._record = ARRIVALS.read(store.backend)
+
+    def stale_saves(
+        self,
+        saves: Mapping[bytes, Save],
+        renames: Callable[[], Mapping[bytes, bytes]] = dict,
+        is_unread: Callable[[bytes, str], bool] = lambda _path, _version: False,
+    ) -> dict[bytes, Overwritten]:
+        """Return what the stale ones among the files of a commit have overwritten.
+
+        `renames` returns their old paths by new path. If a version `is_unread`, no save
+        can be an edit of it, whatever it contains. To resolve a conflict is never a stale save.
+        """
+        if not self._record:
+            return {}
+        removed = {path for path, save in saves.items() if save is None}
+        old_paths = renames() if not removed.isdisjoint(self._record) else {}
+        found = {}
+        for path in saves.keys() - removed - _resolved(saves):
+            with suppress(PyvcsError, OSError):  # `gc` may have removed an uncommitted version.
+                source = old_paths.get(path, path)
+                if overwritten := self._overwritten(source, saves[path], is_unread):
+                    found[path] = overwritten
+        return found
+
+    def _overwritten(
+        self,
+        path: bytes,
+        save: Save,
+        is_unread: Callable[[bytes, str], bool],
+    ) -> Overwritten | None:
+        head = self._oid_in(self._refs, path)
+        name = path if path in self._record else self._former_names.get(str(head))
+        if head is None or name is None or not (name == path or self._worktree.is_free(name)):
+            return None
+        arrivals = self._current(name, head)
+        for arrival, later in zip_longest(arrivals, arrivals[1:]):
+            # HEAD has all that has arrived, but the merge with an edit also has that edit.
+            version = arrival.version if not later and head == arrival.committed else head
+            # An earlier arrival has met the save that the next one was merged with.
+            saves = [File(Mode.FILE, later.olds[0]), save] if later else [save]
+            arrived = arrival.version if later else version
+            olds = [old for old in arrival.olds if old != arrived and self._store.has(old)]
+            if is_unread(name, str(arrival.version)):
+                seen = [old for old in olds if not is_unread(name, str(old))]
+                return Overwritten(self._nearest(seen, saves[0]), version)
+            if base := self._old_copy(path, olds, arrived, saves):
+                return Overwritten(base, version)
+        return None
+
+    def _nearest(self, olds: Sequence[Oid], save: Save) -> Oid | None:
+        if len(olds) < 2:
+            return olds[0] if olds else None
+        return olds[nearest_version(list(map(self._text, olds)), self._content(save))]
+
+    def _old_copy(
+        self, path: bytes, olds: Sequence[Oid], arrived: Oid, saves: Sequence[Save]
+    ) -> Oid | None:
+        """Return what the first of the `saves` was made from, unless another has repaired it."""
+        if not olds or not (after := self._text(arrived)):
+            return None
+        before = list(map(self._text, olds))
+        first, *others = map(self._content, saves)
+        index = old_copy_of(path, olds=before, arrived=after, save=first)
+        if index is None:
+            return None
+        is_lost = all(undoes_a_line(old=before[index], arrived=after, save=it) for it in others)
+        return olds[index] if is_lost else None
+
+    def record_arrived(
+        self,
+        changed: FileChanges,
+        renames: Mapping[bytes, bytes],
+        *,
+        edited: FileChanges,
+        new: Refs,
+    ) -> None:
+        """Record what an update to `new` has `changed`. The `edited` files weren't committed."""
+        changed = {**edited, **changed}  # After a conflict, an edited file may be the same.
+        has_watcher = is_watched(self._store.backend)  # Only a watcher can guard a new file.
+        rows: _Record = {}
+        for path, (_, after) in changed.items():
+            if not (after and after.mode.is_file) or parse_conflict_name(path):
+                continue
+            source = renames.get(path, path)
+            before, _ = changed[source]
+            old = before.oid if before and before.mode.is_file else None
+            head = self._oid_in(self._refs, source) if source in edited else old
+            earlier = self._current(source, head) if head and old else []
+            if not earlier and (old == after.oid or not (old or has_watcher)):
+                continue
+            olds = [old] if old else []
+            if earlier and old in (head, earlier[-1].version):
+                olds = [*earlier.pop().olds, *olds]
+                del olds[1 : 1 - MAX_OLD_VERSIONS]
+            committed = self._oid_in(new, path) if source in edited else None
+            last = Arrival(after.oid, committed or after.oid, tuple(olds))
+            rows[path] = [arrival.encode() for arrival in (*earlier[-MAX_OLD_VERSIONS:], last)]
+        self._save(rows, without=changed)
+
+    def record_replaced(self, changed: FileChanges) -> None:
+        """Forget the arrivals that a command has undone, as `revert` or `switch` does."""
+        written = {path: new for path, (_, new) in changed.items() if new and path in self._record}
+        self.forget([path for path, new in written.items() if not self._is_kept(path, new.oid)])
+
+    def forget(self, paths: Collection[bytes]) -> None:
+        """Let the next save of these files count as an ordinary edit."""
+        self._save({}, without=paths)
+
+    def _save(self, rows: _Record, *, without: Collection[bytes]) -> None:
+        def updated(record: _Record) -> _Record:
+            kept = {path: texts for path, texts in record.items() if path not in without}
+            return dict(list((kept | rows).items())[-MAX_FILES:])
+
+        if rows or not self._record.keys().isdisjoint(without):
+            self._record = ARRIVALS.update(self._store.backend, updated)
+
+    def _of(self, path: bytes) -> list[Arrival]:
+        try:
+            return list(map(Arrival.decode, self._record.get(path, ())))
+        except ValueError, PyvcsError:
+            return []
+
+    def _current(self, path: bytes, head: Oid) -> list[Arrival]:
+        """Return the arrivals of a file that still count while its committed version is `head`."""
+        arrivals = self._of(path)
+        if not arrivals or head == arrivals[-1].version:
+            return arrivals[-1:]
+        last = arrivals[-1]
+        if head == last.committed:
+            return arrivals
+        with suppress(PyvcsError):
+            # `echo tea >> list` reloads no editor. But it may also undo the removal of that line.
+            arrived = self._text(last.version)
+            if arrived and self._text(head).startswith(arrived):
+                olds = map(self._text, last.olds)
+                return [] if any(old.startswith(arrived) for old in olds) else [last]
+        return []
+
+    def _is_kept(self, path: bytes, written: Oid) -> bool:
+        """Return whether a version has all that has arrived, as one with conflict markers may."""
+        for last in self._of(path)[-1:]:
+            if written == last.version or not last.olds:
+                return written == last.version
+            with suppress(PyvcsError):
+                old, arrived, save = map(self._text, (last.olds[0], last.version, written))
+                if old and arrived and save:
+                    return not undoes_a_line(old=old, arrived=arrived, save=save)
+        return False
+
+    @cached_property
+    def _former_names(self) -> dict[str, bytes]:
+        """The path of each version, to find it after you have renamed the file."""
+        return {versions[0]: path for path, versions in versions_in(self._record).items()}
+
+    def _oid_in(self, refs: Refs, path: bytes) -> Oid | None:
+        file = base_file(self._store, refs.position.commit, refs.held, path)
+        return file.oid if file and file.mode.is_file else None
+
+    def _text(self, oid: Oid | None) -> bytes:
+        """Return the content of a version, or nothing if it is too large to compare."""
+        return (oid and self._store.blob_up_to(oid, MAX_MERGE_BYTES)) or b""
+
+    def _content(self, save: Save) -> bytes:
+        if isinstance(save, WorktreeEntry):
+            return self._worktree.content(save) if save.stat.size <= MAX_MERGE_BYTES else b""
+        return self._text(save.oid) if isinstance(save, File) else save or b""
+
+
+def _resolved(saves: Mapping[bytes, Save]) -> set[bytes]:
+    """Return the files whose conflict files are gone. An update may only have renamed them."""
+    conflict_files = {path: new for path, new in saves.items() if parse_conflict_name(path)}
+    removed = {subject_of(path) for path, new in conflict_files.items() if new is None}
+    return removed - {subject_of(path) for path, new in conflict_files.items() if new is not None}
