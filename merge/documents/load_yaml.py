@@ -33,7 +33,7 @@ def load_yaml(text: str) -> Json:
 def load_yaml_data(text: str) -> Json:
     """Like `load_yaml`, for any text, and faster if it has no aliases. Raises InvalidDocument."""
     check_directives(text)
-    if not re.search(r"(?m)^[ \t]*[^#\s]", text):
+    if not re.search(r"(?m)^[ \t]*[^# \t\n]", text):
         return None  # It has only comments.
     return load_yaml(text) if "&" in text and "*" in text else _PlainLoader(text).document().value
 

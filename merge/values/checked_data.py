@@ -5,6 +5,7 @@ All values become text, so that 7 in JSON equals 7 in a table. A missing value i
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterator, Sequence
 from datetime import date, datetime, time
 from typing import Any
@@ -96,7 +97,7 @@ class CheckedData:
             raise InvalidDocument(f"the table has no column {steps[-1]!r}")
 
     def _find(self, steps: tuple[str, ...]) -> Iterator[tuple[Path, Any]]:
-        if steps[-2:-1] == ("*",) and steps[-1].isidentifier():  # This is four times as fast.
+        if steps[-2:-1] == ("*",) and re.fullmatch("[A-Za-z_-]+", steps[-1]):  # four times as fast
             for path, found in self._find(steps[:-2]):
                 for step, record in _members(found):
                     if isinstance(record, dict) and steps[-1] in record:
