@@ -31,6 +31,7 @@ from pyvcs.refs.operation_log import FileChanges
 from pyvcs.refs.ref import Refs
 from pyvcs.state.state_file import StateFile
 from pyvcs.state.watcher import is_watched
+from pyvcs.worktree.changes import oid_if_readable
 from pyvcs.worktree.held_files import base_file
 from pyvcs.worktree.worktree import Worktree, WorktreeEntry
 
@@ -50,18 +51,8 @@ class Arrival(NamedTuple):
     version: Oid
     committed: Oid
     """The same, unless it was merged with an uncommitted edit."""
-    olds: tuple[Oid, ...]
+    olds: list[Oid]
     """Oldest first. A new file has none."""
-
-    def encode(self) -> str:
-        """Return its text in the record."""
-        return " ".join(map(str, (self.version, self.committed, *self.olds)))
-
-    @classmethod
-    def decode(cls, text: str) -> Arrival:
-        """Parse what `encode` has returned. Raises ValueError or InvalidObject."""
-        version, committed, *olds = map(Oid.from_hex, text.split())
-        return cls(version, committed, tuple(olds))
 
 
 class Overwritten(NamedTuple):
@@ -76,9 +67,8 @@ type _Record = dict[bytes, list[str]]
 
 
 def _to_json(record: _Record) -> dict[str, Any]:
-    return {
-        "arrivals": [",".join((*texts, " ")) + os.fsdecode(path) for path, texts in record.items()]
-    }
+    rows = [f"{','.join(texts)}, {os.fsdecode(path)}" for path, texts in record.items()]
+    return {"arrivals": rows}
 
 
 def _from_json(document: dict[str, Any]) -> _Record:
@@ -131,10 +121,7 @@ class Arrivals:
         return found
 
     def _overwritten(
-        self,
-        path: bytes,
-        save: Save,
-        is_unread: Callable[[bytes, str], bool],
+        self, path: bytes, save: Save, is_unread: Callable[[bytes, str], bool]
     ) -> Overwritten | None:
         head = self._oid_in(self._refs, path)
         name = path if path in self._record else self._former_names.get(str(head))
@@ -174,13 +161,15 @@ class Arrivals:
         is_lost = all(undoes_a_line(old=before[index], arrived=after, save=it) for it in others)
         return olds[index] if is_lost else None
 
+    def has_replaced(self, old: WorktreeEntry, new: WorktreeEntry) -> bool:
+        """Return whether updates have turned `old` into `new`. We know only the size of `old`."""
+        for last in self._of(new.path)[-1:]:
+            sizes = map(self._store.blob_size, filter(self._store.has, last.olds))
+            return old.stat.size in sizes and oid_if_readable(self._worktree, new) == last.version
+        return False
+
     def record_arrived(
-        self,
-        changed: FileChanges,
-        renames: Mapping[bytes, bytes],
-        *,
-        edited: FileChanges,
-        new: Refs,
+        self, changed: FileChanges, renames: Mapping[bytes, bytes], edited: FileChanges, new: Refs
     ) -> None:
         """Record what an update to `new` has `changed`. The `edited` files weren't committed."""
         changed = {**edited, **changed}  # After a conflict, an edited file may be the same.
@@ -201,8 +190,11 @@ class Arrivals:
                 olds = [*earlier.pop().olds, *olds]
                 del olds[1 : 1 - MAX_OLD_VERSIONS]
             committed = self._oid_in(new, path) if source in edited else None
-            last = Arrival(after.oid, committed or after.oid, tuple(olds))
-            rows[path] = [arrival.encode() for arrival in (*earlier[-MAX_OLD_VERSIONS:], last)]
+            last = Arrival(after.oid, committed or after.oid, olds)
+            arrivals = *earlier[-MAX_OLD_VERSIONS:], last
+            rows[path] = [
+                " ".join(map(str, (it.version, it.committed, *it.olds))) for it in arrivals
+            ]
         self._save(rows, without=changed)
 
     def record_replaced(self, changed: FileChanges) -> None:
@@ -223,8 +215,9 @@ class Arrivals:
             self._record = ARRIVALS.update(self._store.backend, updated)
 
     def _of(self, path: bytes) -> list[Arrival]:
+        rows = (map(Oid.from_hex, text.split()) for text in self._record.get(path, ()))
         try:
-            return list(map(Arrival.decode, self._record.get(path, ())))
+            return [Arrival(version, committed, olds) for version, committed, *olds in rows]
         except ValueError, PyvcsError:
             return []
 
@@ -264,9 +257,9 @@ class Arrivals:
         file = base_file(self._store, refs.position.commit, refs.held, path)
         return file.oid if file and file.mode.is_file else None
 
-    def _text(self, oid: Oid | None) -> bytes:
+    def _text(self, oid: Oid) -> bytes:
         """Return the content of a version, or nothing if it is too large to compare."""
-        return (oid and self._store.blob_up_to(oid, MAX_MERGE_BYTES)) or b""
+        return self._store.blob_up_to(oid, MAX_MERGE_BYTES) or b""
 
     def _content(self, save: Save) -> bytes:
         if isinstance(save, WorktreeEntry):

@@ -1,9 +1,7 @@
 """Keep the commits of a watcher, which no person reviews, from losing or leaking files.
 
-    stale_saves.py            finds the saves that lack what has arrived
-    unread_arrivals.py        tells it which versions no program has read
-    overwritten_versions.py   keeps these versions in a conflict
-    own_writes.py             tells what a sync merged in from a further edit
+    unread_arrivals.py        finds the stale saves of a commit, also by what no program has read
+    overwritten_versions.py   keeps what they have overwritten in a conflict
     settling.py               holds back a file that is still being written
     closed_files.py           commits that a file has become private
 

@@ -18,7 +18,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.tree_files import File, file_at
 from pyvcs.operations.steps.new_commit import CommitInfo, write_commit
-from pyvcs.paths.path_text import some_paths
+from pyvcs.paths.path_text import path_argument, path_text, some_paths
 from pyvcs.replica import Replica
 from pyvcs.worktree.arrivals import Overwritten
 from pyvcs.worktree.update.merge_edit import rules_for_edits
@@ -30,22 +30,25 @@ Programs on two machines may keep overwriting a status file, and would add one e
 """
 
 
-def commit_conflicts(
-    replica: Replica, save: Oid, overwritten: Mapping[bytes, Overwritten]
-) -> tuple[Oid | None, list[bytes]]:
-    """Store a child of the commit `save` with conflict files. Return it, and the paths in conflict.
+def commit_conflicts(replica: Replica, save: Oid, lost: Mapping[bytes, Overwritten]) -> Oid | None:
+    """Store a child of the commit `save` with conflict files, and return it, unless none is needed.
 
     The next update writes these files to the working tree, as if they had arrived.
     """
-    by_path = {path: _conflict_files(replica, save, path, it) for path, it in overwritten.items()}
+    by_path = {path: _conflict_files(replica, save, path, it) for path, it in lost.items()}
     paths = sorted(path for path, files in by_path.items() if files)
     if not paths:
-        return None, []
+        return None
     changed = {name: content for path in paths for name, content in by_path[path].items()}
     message = f"Keep what was overwritten in {some_paths(paths)}"
     info = CommitInfo((save,), message, replica.identity(), onto=save)
     child, _ = write_commit(replica, info, changed, None)
-    return child, paths
+    for path in paths:
+        replica.warn(
+            f"{path_text(path)} was saved without the changes that had just arrived, so they are in"
+            f" a conflict; `pyvcs conflicts {path_argument(path)}` shows them"
+        )
+    return child
 
 
 def _conflict_files(

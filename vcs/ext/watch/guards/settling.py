@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from pyvcs.ext.watch.guards.own_writes import only_merged_into
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.skipped import Hold, SkipReason
@@ -31,7 +30,6 @@ class Settling:
         self.is_waiting = False
         """Whether a change would settle if only time passed."""
         self.backoff = HookBackoff()
-        self._last_operation = -1
         self._unsettled: set[bytes] = set()
         self._polls: dict[bytes, int] = {}
         """For each unsettled file, the number of polls in a row that found it changed."""
@@ -47,9 +45,9 @@ class Settling:
     def holds(self, replica: Replica, changes: list[ChangedFile]) -> list[Hold]:
         """Compare the `changes` of a new poll with the last ones, and hold what is not settled."""
         previous, now_ms = self.changes, replica.now_ms()
-        stable = only_merged_into(replica, changes, previous, since=self._last_operation)
+        stable = set(_only_merged_into(replica, changes, previous))
         stable.update(_settled(changes, previous))
-        self.changes, self._last_operation = changes, replica.refs.operation
+        self.changes = changes
         just_emptied = self._just_emptied(changes, now_ms)
         by_hook = self.backoff.hold(changes, now_ms)
         delayed = just_emptied.union(by_hook.paths)
@@ -120,6 +118,22 @@ class HookBackoff:
         )
         paths = [change.path for change in delayed]
         return Hold(SkipReason.BUSY, paths, advice=advice, is_listed=self._repeats > 1)
+
+
+def _only_merged_into(
+    replica: Replica, changes: list[ChangedFile], before: list[ChangedFile]
+) -> Iterator[ChangedFile]:
+    """Yield the changes that differ from those `before` only by what syncs have merged in.
+
+    While somebody else is typing in a file, every sync does that, and it would never settle.
+    """
+    earlier = {change.path: change.found for change in before}
+    edited = [each for each in changes if earlier.get(each.path, each.found) != each.found]
+    arrivals = replica.arrivals() if edited else None
+    for change in edited:
+        old, new = earlier[change.path], change.found
+        if arrivals and old and new and arrivals.has_replaced(old, new):
+            yield change
 
 
 def _settled(changes: list[ChangedFile], before: list[ChangedFile]) -> list[ChangedFile]:

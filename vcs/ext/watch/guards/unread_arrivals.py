@@ -1,4 +1,4 @@
-"""Notice the stale saves that their content doesn't give away, such as those of a binary file.
+"""Find the stale saves of a watcher's commit, even if their content doesn't give them away.
 
 Idea.        To edit what has arrived, a program must first read the file (worktree/unread.py). If
              none has, any save is stale. Many editors save by renaming a new file over the old
@@ -16,10 +16,14 @@ import threading
 import weakref
 from collections.abc import Collection
 from contextlib import suppress
-from dataclasses import dataclass
+from functools import partial
 from shutil import rmtree
+from typing import NamedTuple
 
 from pyvcs.errors import PyvcsError
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import commit_differences
+from pyvcs.queries.renames import stored_renames
 from pyvcs.replica import Replica
 from pyvcs.worktree.arrivals import ARRIVALS, versions_in
 from pyvcs.worktree.changes import oid_of_file
@@ -33,8 +37,7 @@ type _Version = tuple[bytes, str]
 """A path, and the hex id of what has arrived there."""
 
 
-@dataclass(slots=True)
-class _Pin:
+class _Pin(NamedTuple):
     descriptor: int
     modified: int
 
@@ -64,26 +67,38 @@ class UnreadArrivals:
                 rmtree(links, ignore_errors=True)  # 1.0.0rc7 kept hard links there.
             for version, pin in list(self._pins.items()):
                 status = os.fstat(pin.descriptor)
-                if not (
-                    is_unread(status) and status.st_nlink and status.st_mtime_ns == pin.modified
-                ):
+                is_written = not status.st_nlink or status.st_mtime_ns != pin.modified
+                if is_written or not is_unread(status):
                     self._release(worktree, version)
             last = {(path, versions[0]) for path, versions in self._versions.items()}
             self._pin_all(worktree, last - self._looked_at)
 
-    def has(self, path: bytes, version: str) -> bool:
-        """Return whether no program has read this version of a file."""
-        with self._lock:
-            if pin := self._pins.get((path, version)):
-                return is_unread(os.fstat(pin.descriptor))
-            return (path, version) in self._overwritten
+    def keep_overwritten(self, replica: Replica, save: Oid) -> Oid | None:
+        """Return a child of a new commit with conflicts for its stale saves, if it has any.
 
-    def committed(self, paths: Collection[bytes]) -> None:
-        """Look anew at files that were committed. After `echo >>`, one may still be unread."""
+        Both get onto the branch in one step, so that no crash, and no sync, comes between them.
+        """
+        differences = commit_differences(replica.store, replica.refs.position.commit, save)
+        changes = {path: (before, after) for path, before, after in differences}
+        saves = {path: after for path, (_, after) in changes.items()}
+        renames = partial(stored_renames, replica, changes)
         with self._lock:
-            overwritten = {(path, version) for path, version in self._overwritten if path in paths}
-            self._overwritten -= overwritten
-            self._looked_at -= overwritten
+            stale = replica.arrivals().stale_saves(saves, renames, self._is_unread)
+            # After `echo tea >> list`, the file may still be unread, so we look at it anew.
+            self._looked_at -= {each for each in self._overwritten if each[0] in saves}
+        kept = {file.oid for file in saves.values() if file}  # as after `mv note old; edit note`
+        lost = {path: each for path, each in stale.items() if each.version not in kept}
+        if not lost:
+            return None
+        # It loads the merge engine, which most runs of a watcher don't need.
+        from pyvcs.ext.watch.guards.overwritten_versions import commit_conflicts
+
+        return commit_conflicts(replica, save, lost)
+
+    def _is_unread(self, path: bytes, version: str) -> bool:
+        if pin := self._pins.get((path, version)):
+            return is_unread(os.fstat(pin.descriptor))
+        return (path, version) in self._overwritten
 
     def close(self) -> None:
         """Close all descriptors."""
@@ -112,6 +127,7 @@ class UnreadArrivals:
 
     def _pin_all(self, worktree: Worktree, versions: set[_Version]) -> None:
         self._looked_at |= versions
+        self._overwritten -= versions
         if sys.platform != "linux" or not versions:
             return
         limit = _make_room(len(self._pins) + len(versions))
