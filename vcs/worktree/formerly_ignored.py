@@ -32,6 +32,7 @@ from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
 from functools import cached_property
 from itertools import chain
+from operator import or_, sub
 
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.backends.directory import DirectoryBackend
@@ -41,8 +42,8 @@ from pyvcs.worktree.ignore_rules import Ignore, IgnoreRule, worktree_ignore
 from pyvcs.worktree.ignored_files import IgnoredFiles
 from pyvcs.worktree.ignored_folders import statuses_in
 from pyvcs.worktree.ignored_moves import IgnoredMoves
-from pyvcs.worktree.skip_record import RECORD, KeptOut, Locations, Record, Waiting
-from pyvcs.worktree.skipped import Hold, SkipReason
+from pyvcs.worktree.skip_record import RECORD, KeptOut, Locations, Record
+from pyvcs.worktree.skipped import Hold, Notes, SkipReason
 from pyvcs.worktree.stat_scan import scan
 from pyvcs.worktree.worktree import Numbers, Worktree
 
@@ -70,10 +71,7 @@ class SkipTracker:
         self.deletions: set[bytes] = set()
         """The deletions to record, with any new files in their place."""
         self.named_projects = {path for path in self.named if path and worktree.has_git(path)}
-        self._large: set[bytes] = set()
-        self._ignored_outside: set[bytes] = set()
-        self._rule_files: frozenset[bytes] | None = None
-        self._ties: Mapping[bytes, frozenset[bytes]] | None = None
+        self._notes, self._outdated = Notes(git_projects=self.named_projects), Notes()
         self._formerly_ignored: set[bytes] = set()
         self._reasons: dict[bytes, SkipReason] = {}
         self._released: set[bytes] = set()
@@ -220,18 +218,13 @@ class SkipTracker:
 
     def take_notes(self, hold: Hold) -> None:
         """Add the notes of a guard to what `save` will write."""
-        notes = hold.notes
-        for path in notes.followed:
+        for path in hold.followed:
             self.note(path, is_dir=self._worktree.is_folder(path))
-        for path in notes.kept_out:
+        for path in hold.kept_out:
             self.hold(path, hold.reason)
-        self.deletions.update(notes.deletions)
-        self._large.update(notes.large)
-        self._ignored_outside.update(notes.ignored_outside)
-        if notes.rule_files is not None:
-            self._rule_files = notes.rule_files
-        if notes.ties is not None:
-            self._ties = notes.ties
+        self.deletions |= hold.notes.deletions
+        self._notes = self._notes.combined(or_, hold.notes)
+        self._outdated = self._outdated.combined(or_, hold.outdated)
 
     def save(self, *, follows_moves: bool = False) -> None:
         """Add what the scan has learned to the record, and drop the deletions that were undone.
@@ -241,29 +234,20 @@ class SkipTracker:
         """
         outdated = self._seen.inodes.keys() - self._inodes.keys()
         forgotten = outdated if len(outdated) > _MAX_OUTDATED else self._found_elsewhere(outdated)
-        restored = set(filter(self._worktree.look, self.record.waiting.deletions - self.deletions))
+        restored = set(filter(self._worktree.look, self.record.notes.deletions - self.deletions))
+        added = self._notes._replace(deletions=self.deletions)
+        dropped = self._outdated._replace(deletions=restored)
 
         def updated(record: Record) -> Record:
-            kept, seen, waiting, scope = record
+            kept, seen, notes, is_new = record
             seen = Locations(
                 {**_without(seen.inodes, forgotten), **self._inodes},
                 {**seen.folder_births, **self._folder_births},
                 {} if follows_moves else seen.births,
             )
-            return Record(
-                KeptOut(kept.paths | self._formerly_ignored, {**kept.reasons, **self._reasons}),
-                _pruned(seen, ()) if forgotten else seen,
-                Waiting(
-                    (waiting.deletions - restored) | self.deletions,
-                    waiting.large | self._large,
-                    waiting.ties if self._ties is None else self._ties,
-                ),
-                scope._replace(
-                    ignored_outside=scope.ignored_outside | self._ignored_outside,
-                    git_projects=scope.git_projects | self.named_projects,
-                    rule_files=scope.rule_files if self._rule_files is None else self._rule_files,
-                ),
-            )
+            kept = KeptOut(kept.paths | self._formerly_ignored, {**kept.reasons, **self._reasons})
+            notes = notes.combined(sub, dropped).combined(or_, added)
+            return Record(kept, _pruned(seen, ()) if forgotten else seen, notes, is_new)
 
         if updated(self.record) != self.record:
             RECORD.update(self._backend, updated)
@@ -295,23 +279,23 @@ class SkipTracker:
         declined = set(filter(self.is_released, uncommitted))
         unseen = self._kept.reasons.keys() - self._inodes.keys()
         gone = set(filter(self._worktree.is_free, unseen)).difference(map(subject_of, uncommitted))
-        ended_deletions = self.record.waiting.deletions.difference(self.deletions, uncommitted)
-        no_longer_large = self.record.waiting.large - self._large
         # A path that is on disk, and no longer new, has been committed or ignored.
-        not_new = self.record.scope.ignored_outside.difference(*map(path_prefixes, uncommitted))
-        decided = {path for path in not_new if not self._worktree.is_free(path)}
+        not_new = set(self.record.notes.ignored_outside).difference(
+            *map(path_prefixes, uncommitted)
+        )
+        ended = Notes(
+            deletions=self.record.notes.deletions - self.deletions.union(uncommitted),
+            large=self.record.notes.large - self._notes.large,
+            ignored_outside={path for path in not_new if not self._worktree.is_free(path)},
+        )
 
         def updated(record: Record) -> Record:
-            kept, seen, waiting, scope = record
+            kept, seen, notes, _ = record
             released = named.union(filter(self.is_released, kept.paths))
             paths = (kept.paths - released - self._ignored(kept.paths) - gone) | declined
-            deletions = waiting.deletions - ended_deletions
-            return Record(
-                KeptOut(paths, _without(kept.reasons, kept.reasons.keys() - paths)),
-                _pruned(seen, outdated - paths),
-                Waiting(deletions, waiting.large - no_longer_large, waiting.ties),
-                scope._replace(ignored_outside=scope.ignored_outside - decided, new=False),
-            )
+            kept = KeptOut(paths, _without(kept.reasons, kept.reasons.keys() - paths))
+            seen = _pruned(seen, outdated - paths)
+            return Record(kept, seen, notes.combined(sub, ended), is_new=False)
 
         RECORD.update(self._backend, updated)
         for path in named:

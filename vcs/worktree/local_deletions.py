@@ -20,7 +20,7 @@ from pyvcs.worktree.worktree import Worktree
 
 def is_ignored_only_here(path: bytes, skips: SkipTracker, *, here: Ignore, shared: Ignore) -> bool:
     """Return whether this machine ignores a deleted file, or did so, but no committed rule does."""
-    is_ignored = path in skips.record.waiting.deletions or here.is_ignored(path, is_dir=False)
+    is_ignored = path in skips.record.notes.deletions or here.is_ignored(path, is_dir=False)
     return is_ignored and not shared.is_ignored(path, is_dir=False)
 
 

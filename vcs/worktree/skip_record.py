@@ -6,7 +6,7 @@ Secrets and databases need no record, because their files show them.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass, fields
+from dataclasses import dataclass
 from functools import cached_property, lru_cache
 from typing import Any, NamedTuple
 
@@ -14,7 +14,7 @@ from pyvcs.arguments import path_str
 from pyvcs.objects.backends.base import Backend
 from pyvcs.paths.tree_paths import base_name
 from pyvcs.state.state_file import StateFile
-from pyvcs.worktree.skipped import SkipReason
+from pyvcs.worktree.skipped import Notes, SkipReason
 
 
 class KeptOut(NamedTuple):
@@ -38,56 +38,33 @@ class Locations:
 
     @cached_property
     def paths_by_name(self) -> dict[bytes, dict[int, list[bytes]]]:
-        """The paths of `inodes` by their last name, and then by their inode."""
+        """The recorded paths by their last name, and then by their inode."""
         paths: dict[bytes, dict[int, list[bytes]]] = {}
         for path, inode in self.inodes.items():
             paths.setdefault(base_name(path), {}).setdefault(inode, []).append(path)
         return paths
 
 
-class Waiting(NamedTuple):
-    """The changes that go on waiting, although a later scan could not tell why."""
-
-    deletions: frozenset[bytes]
-    """The files that were ignored here when they were found to be deleted."""
-    large: frozenset[bytes]
-    """The files and folders that the watcher has skipped for their size."""
-    ties: Mapping[bytes, frozenset[bytes]]
-    """For each path that a watcher skips, the deletions that turned up together with it."""
-
-
-class Scope(NamedTuple):
-    """What decides which files belong to the repository, apart from its committed rules."""
-
-    ignored_outside: frozenset[bytes]
-    """The files and folders that an enclosing repository ignored before our first commit."""
-    git_projects: frozenset[bytes]
-    """The folders with a `.git` that you have named, so that commits take their files."""
-    rule_files: frozenset[bytes]
-    """The uncommitted ignore files whose rules a watcher has seen at work. Some are absolute."""
-    new: bool
-    """True from `init` until the first commit of these files. A pull or a save doesn't end it."""
-
-
 class Record(NamedTuple):
-    """The whole file. It has one flat object, with the fields of all four subjects."""
+    """The whole file. It has one flat object, with the fields of all subjects."""
 
     kept: KeptOut
     locations: Locations
-    waiting: Waiting
-    scope: Scope
+    notes: Notes
+    is_new: bool
+    """True from `init` until the first commit of these files. A pull or a save doesn't end it."""
 
 
 def _to_json(record: Record) -> dict[str, Any]:
-    kept, locations, waiting, scope = record
-    located = {each.name: getattr(locations, each.name) for each in fields(locations)}
-    values = kept._asdict() | located | waiting._asdict() | scope._asdict()
+    kept, seen, notes, is_new = record
+    values = kept._asdict() | notes._asdict() | {"ties": dict(notes.ties), "new": is_new}
+    values |= {"inodes": seen.inodes, "folder_births": seen.folder_births, "births": seen.births}
     return {name: _json_of(value) for name, value in values.items()}
 
 
 def _json_of(value: object) -> object:
     match value:
-        case frozenset():
+        case frozenset() | set():
             return sorted(map(path_str, value))
         case dict():
             return {path_str(path): _json_of(each) for path, each in value.items()}
@@ -99,24 +76,18 @@ def _json_of(value: object) -> object:
 def _from_json(document: dict[str, Any]) -> Record:
     """Parse the record. Older versions write only some of its fields."""
 
-    def paths(name: str) -> frozenset[bytes]:
-        return _paths_of(document.get(name, ()))
-
     def by_path[Value](name: str, parse: Callable[[Any], Value]) -> dict[bytes, Value]:
         return {_path_of(path): parse(each) for path, each in dict(document.get(name, {})).items()}
 
     known = SkipReason.__members__
     reasons = {path: known[name] for path, name in by_path("reasons", str).items() if name in known}
+    births = by_path("births", lambda pair: (int(pair[0]), int(pair[1])))
+    notes = {name: _paths_of(document.get(name, ())) for name in Notes._fields if name != "ties"}
     return Record(
         KeptOut(_paths_of(document["paths"]), reasons),
-        Locations(by_path("inodes", int), by_path("folder_births", int), by_path("births", _pair)),
-        Waiting(paths("deletions"), paths("large"), by_path("ties", _paths_of)),
-        Scope(
-            paths("ignored_outside"),
-            paths("git_projects"),
-            paths("rule_files"),
-            new=document.get("new") is True,
-        ),
+        Locations(by_path("inodes", int), by_path("folder_births", int), births),
+        Notes(**notes, ties=frozenset(by_path("ties", _paths_of).items())),
+        is_new=document.get("new") is True,
     )
 
 
@@ -126,11 +97,6 @@ def _path_of(text: str) -> bytes:
 
 def _paths_of(texts: Iterable[str]) -> frozenset[bytes]:
     return frozenset(map(_path_of, texts))
-
-
-def _pair(numbers: Iterable[int]) -> tuple[int, int]:
-    first, second = map(int, numbers)
-    return first, second
 
 
 class _RecordFile(StateFile[Record]):
@@ -152,4 +118,4 @@ RECORD = _RecordFile(
 
 def mark_as_new(backend: Backend) -> None:
     """Record that `init` has created this working tree. A clone starts without files of yours."""
-    RECORD.update(backend, lambda record: record._replace(scope=record.scope._replace(new=True)))
+    RECORD.update(backend, lambda record: record._replace(is_new=True))

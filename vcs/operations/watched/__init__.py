@@ -1,7 +1,7 @@
 """What only watched folders need. Nobody reviews their commits, and each is sent within seconds.
 
 Start with waiting_list.py, which lists the guards. A guard is a function that takes a `Review`
-(queries/taken_changes.py), and yields each `Hold`: paths, a reason, and its `Notes`.
+(queries/taken_changes.py), and yields each `Hold`: paths, a reason, and its notes.
 
     private_changes.py    ignored edits, pasted secrets, and copies (ignored_copies.py)
     unguarded_files.py    new files, while an ignore file is not in force

@@ -13,7 +13,7 @@ from pyvcs.operations.watched.ignored_copies import Original, copies_of_ignored
 from pyvcs.queries.taken_changes import Review
 from pyvcs.worktree.changes import edited_paths, oid_if_readable
 from pyvcs.worktree.ignore_rules import committed_ignore, is_ignored_edit, worktree_ignore
-from pyvcs.worktree.skipped import HOW_TO_SHARE, Hold, Notes, SkipReason, as_arguments
+from pyvcs.worktree.skipped import HOW_TO_SHARE, Hold, SkipReason, as_arguments
 from pyvcs.worktree.unwanted_files import edits_that_add_a_secret
 
 
@@ -35,7 +35,7 @@ def ignored_edits(review: Review) -> Iterator[Hold]:
         f"to stop syncing it, run `pyvcs rm --cached {names}`; `pyvcs add PATH` shares this edit,"
         " and the line `!/PATH` in .pyvcs/exclude shares all"
     )
-    yield Hold(SkipReason.IGNORED, ignored, advice=advice, notes=Notes(followed=ignored))
+    yield Hold(SkipReason.IGNORED, ignored, advice=advice, followed=ignored)
 
 
 def uncovered_edits(review: Review) -> Iterator[Hold]:
@@ -46,8 +46,9 @@ def uncovered_edits(review: Review) -> Iterator[Hold]:
     skips = review.scan.skips
     edited = (change.path for change in review.changes if change.found)
     held = [path for path in edited if skips.holds_edit(subject_of(path))]
-    notes = Notes(followed=held, kept_out=list(map(subject_of, held)))
-    yield Hold(SkipReason.FORMERLY_IGNORED, held, notes=notes)
+    for path in held:
+        subject = subject_of(path)
+        yield Hold(skips.reason(subject), [path], followed=[path], kept_out=[subject])
 
 
 def pasted_secrets(review: Review) -> Iterator[Hold]:
@@ -68,7 +69,7 @@ def copies(review: Review, remembered: Iterable[Original]) -> Iterator[Hold]:
     ]
     private = scan.skips.noted.union(secrets)
     found = copies_of_ignored(scan, private, review.changes, remembered)
-    yield Hold(SkipReason.COPY, found, notes=Notes(followed=secrets, kept_out=found))
+    yield Hold(SkipReason.COPY, found, followed=secrets, kept_out=found)
 
 
 def moved_edits(review: Review) -> Iterator[Hold]:

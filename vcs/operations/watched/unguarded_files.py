@@ -39,11 +39,11 @@ def unguarded_files(review: Review) -> Iterator[Hold]:
     changes = scan.changes.values()
     private_edits = scan.skips.record.locations.inodes.keys() & edited_paths(scan.cache, changes)
     new = sorted([*new_files(scan.cache, changes), *uncovered, *private_edits])
-    known = {path for path in scan.skips.record.scope.rule_files if not scan.is_committed(path)}
-    blank = {path for path in known if _is_blank(scan, path)}
+    recorded = scan.skips.record.notes.rule_files
+    blank = {path for path in recorded if not scan.is_committed(path) and _is_blank(scan, path)}
     at_work = {rule.source for rule in scan.skips.rules.values()}
-    rule_files = frozenset(path for path in at_work | blank if not scan.is_committed(path))
-    yield Hold(SkipReason.BROKEN_RULES, (), notes=Notes(rule_files=rule_files))
+    notes = Notes(rule_files={path for path in at_work | blank if not scan.is_committed(path)})
+    yield Hold(SkipReason.BROKEN_RULES, (), notes=notes, outdated=Notes(rule_files=recorded))
     emptied = sorted(blank.union(_emptied_ignore_files(scan)))
     problems = dict.fromkeys(emptied, IgnoreProblem.EMPTIED)
     if new:

@@ -122,11 +122,12 @@ def _deleted_together(review: Review) -> Iterator[Hold]:
         deleted.difference_update(uncommitted_renames(review.replica, review.changes).values())
     # To delete only a conflict file is a resolution.
     files = frozenset(path for path in deleted if subject_of(path) in deleted)
-    ties, old = {}, review.scan.skips.record.waiting.ties
+    ties, old = {}, dict(review.scan.skips.record.notes.ties)
     for path in arrivals:
         # Once you commit a file of a skipped folder, the others are listed, but are not new.
         if known := [each for each in (path, *folders_above(path)) if each in old]:
             ties[path] = files & old[known[0]]
     unexplained = files.difference(*ties.values())
     ties = {path: ties.get(path, unexplained) for path in arrivals}
-    yield Hold(SkipReason.TIED, set().union(*ties.values()), notes=Notes(ties=ties))
+    notes, outdated = Notes(ties=set(ties.items())), Notes(ties=old.items())
+    yield Hold(SkipReason.TIED, set().union(*ties.values()), notes=notes, outdated=outdated)
