@@ -11,7 +11,9 @@ import pytest
 
 from pyvcs.replica import Replica
 from pyvcs.worktree.birth import birth_ns
+from pyvcs.worktree.skip_record import RECORD
 from pyvcs.worktree.stat_cache import UNKNOWN
+from support.real_release import unpack_release, with_release
 from support.terminals.terminal import Terminal
 from support.waiting import wait_until
 
@@ -304,6 +306,19 @@ def test_a_nested_repository_comes_in_when_you_delete_its_git(here: Terminal) ->
 def test_the_record_of_version_0_5_0_still_counts(here: Terminal) -> None:
     here.write(".pyvcs/kept-ignored", '{"format": 1, "paths": ["app/cache", "app/local.json"]}')
     here.commit("no rules", {".gitignore": "", "app/.gitignore": ""})
+    here.commit("more", {"news": ""})
+    assert "secret" not in here.run("log", "-p").out
+
+
+@pytest.mark.slow
+def test_the_record_of_1_0_0rc7_is_read_and_written_as_it_was(here, tmp_path):
+    old = with_release(here, unpack_release("1.0.0rc7", tmp_path / "release"))
+    here.type_line("cp app/local.json copy; rm app/main.py; mv app shop")
+    old.run_process("watch", "--once", "--every", "0.01", "../there", check=False)
+    stored = here.read(".pyvcs/kept-ignored")
+    before, after = json.loads(stored), json.loads(RECORD.encode(RECORD.decode(stored.encode())))
+    assert all(before[field] for field in ("paths", "reasons", "inodes", "folder_births", "ties"))
+    assert before.items() <= after.items()
     here.commit("more", {"news": ""})
     assert "secret" not in here.run("log", "-p").out
 

@@ -7,7 +7,6 @@ commit, its log, `status`, the notification and the note in the folder all come 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
-from contextlib import suppress
 from typing import NamedTuple
 
 from pyvcs.merge.conflicts.names import subject_of
@@ -78,9 +77,7 @@ class WatcherGuards:
             review.apply(guard(review))
         review.hold_dependents()
         review.apply(_deleted_together(review))
-        review.hold_replacements()
-        with suppress(OSError):  # On a full disk, all deletions wait.
-            scan.skips.save(follows_moves=True)
+        review.finish()
         return review
 
     def release(self, review: Review, busy: Collection[bytes]) -> Release | None:
