@@ -25,22 +25,35 @@ class _Token(NamedTuple):
 
 
 _TOKENS = {
-    # A signed link has the id of a key, too, followed by `/`, `%2F` or `&`. A protein has no digit.
-    "AWS": [_Token(b"AKIA", rb"(?=[A-Z]{0,15}[2-7])[A-Z2-7]{16}(?![+/%&=])", rb"(?<![+/])")],
+    # A signed link has the id of a key, too, followed by `/`, `%2F` or `&`. A protein has no digit,
+    # and none of six letters.
+    "AWS": [
+        _Token(b"IA", rb"(?=\w{0,15}[2-7BJOUXZ])[A-Z2-7]{16}(?![+/%&=])", rb"(?<![+/])A[KS]"),
+        _Token(b"ABSK", rb"[A-Za-z0-9+/]{100,}", rb"(?<![+/])"),  # for Bedrock
+    ],
     "Anthropic": [_Token(b"sk-ant-", rb"[a-z]+\d\d-[\w-]{80,}")],
-    "Docker": [_Token(b"dckr_pat_", rb"[\w-]{27,}")],
+    "Docker": [_Token(b"dckr_", rb"[op]at_[\w-]{27,}")],
     "GitHub": [
-        _Token(b"gh", rb"[pousr]_[A-Za-z0-9]{36,}"),
+        _Token(b"gh", rb"(?:[pousr]_[A-Za-z0-9]{36,}|s_\d+_eyJ[\w.-]{100,})"),
         _Token(b"github_pat_", rb"[A-Za-z0-9]{22}_\w{59,}"),
     ],
-    "GitLab": [_Token(b"glpat-", rb"[\w-]{20,}")],
+    "GitLab": [_Token(b"gl", rb"(?:pat|dt|rt)-[\w-]{20,}")],
     # Each web page with a map has a key in a link, which is meant to be public.
-    "Google": [_Token(b"AIza", rb"[\w-]{35}", rb"(?<![?&;]key=)(?<![+/])")],
+    "Google": [
+        _Token(b"AIza", rb"[\w-]{35}", rb"(?<![?&;]key=)(?<![+/])"),
+        _Token(b"Ab8RN6", rb"[\w-]{40,}", rb"AQ\."),  # for Gemini, since 2026
+        _Token(b"GOCSPX-", rb"[\w-]{28}"),
+    ],
+    "Groq": [_Token(b"gsk_", rb"[A-Za-z0-9]{52}")],
     "Hugging Face": [_Token(b"hf_", rb"[A-Za-z0-9]{34}")],
     "npm": [_Token(b"npm_", rb"[A-Za-z0-9]{36}")],
     "OpenAI": [_Token(b"sk-", rb"(?:(?:proj|svcacct|admin)-[\w-]{40,}|[A-Za-z0-9]{48})")],
+    "OpenRouter": [_Token(b"sk-or-v1-", rb"[0-9a-f]{64}")],
     "PyPI": [_Token(b"pypi-AgE", rb"[\w-]{80,}")],
-    "Slack": [_Token(b"xox", rb"[bp]-(?:\d+-){1,3}[A-Za-z0-9]{24,}")],
+    "Slack": [
+        _Token(b"xox", rb"[bp]-(?:\d+-){1,3}[A-Za-z0-9]{24,}"),
+        _Token(b"xapp-", rb"\d-\w+-\d+-[A-Za-z0-9]{24,}"),
+    ],
     "Stripe": [_Token(b"k_live_", rb"[A-Za-z0-9]{24,}", rb"[sr]")],
 }
 

@@ -13,6 +13,11 @@ from support.made_up_tokens import made_up_token
 
 AWS = made_up_token("AKIA", 15, ascii_uppercase) + "7"
 GOOGLE = made_up_token("AIza", 35)
+OTHERS = [
+    made_up_token("AKIA", 15, ascii_uppercase) + "Z",
+    made_up_token("ASIA", 15, ascii_uppercase) + "7",
+    made_up_token("sk-or-v1-", 64, "0123456789abcdef"),
+]
 LENGTHS = {
     "sk-ant-api03-": 95,
     "dckr_pat_": 27,
@@ -21,6 +26,15 @@ LENGTHS = {
     made_up_token("github_pat_", 22) + "_": 59,
     "glpat-": 20,
     "AIza": 35,
+    "AQ.Ab8RN6": 44,
+    "GOCSPX-": 28,
+    "ABSK": 128,
+    "dckr_oat_": 32,
+    made_up_token("ghs_4711_eyJ", 33) + ".": 400,
+    "gldt-": 20,
+    "glrt-": 20,
+    "gsk_": 52,
+    "xapp-1-A04711-8192-": 64,
     "hf_": 34,
     "npm_": 36,
     "sk-proj-": 156,
@@ -32,7 +46,9 @@ LENGTHS = {
 }
 
 
-@pytest.mark.parametrize("token", [AWS, *map(made_up_token, LENGTHS, LENGTHS.values())], ids=len)
+@pytest.mark.parametrize(
+    "token", [AWS, *OTHERS, *map(made_up_token, LENGTHS, LENGTHS.values())], ids=len
+)
 def test_a_token_is_a_secret_in_any_text(token):
     for text in ("{}", "Use {}.", 'key="{}"', "https://ann:{}@host/", '"log in:\\n{}\\n"'):
         assert is_secret(b"note.md", text.format(token).encode())
