@@ -14,7 +14,10 @@ from pyvcs.cli.session import Session
 from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.errors import Usage
 from pyvcs.operations.restore import Restored, restore
+from pyvcs.operations.status import status
+from pyvcs.operations.watched.vanished_content import vanished_content
 from pyvcs.paths.path_text import path_text
+from pyvcs.paths.tree_paths import is_selected
 from pyvcs.queries.patterns import expand_tracked
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.replica import Replica
@@ -33,6 +36,7 @@ from pyvcs.replica import Replica
 @quiet_option
 @click.option("-S", "--staged", is_flag=True, help="Restore what is staged, and not the files.")
 @click.option("-W", "--worktree", is_flag=True, help="With --staged: restore both.")
+@click.option("--vanished", is_flag=True, help="Only files that are gone or damaged.")
 @click.pass_obj
 def restore_command(
     session: Session,
@@ -41,6 +45,7 @@ def restore_command(
     pointers: tuple[str, ...],
     staged: bool,
     worktree: bool,
+    vanished: bool,
 ) -> None:
     """Restore files from the staging area or a commit.
 
@@ -57,6 +62,11 @@ def restore_command(
       pyvcs restore people.csv --pointer '/*/zip'
     """
     replica, selected = session.replica, session.paths(paths)
+    if vanished:
+        lost = vanished_content(replica, status(replica).changes).lost
+        if not (selected := [path for path in sorted(lost) if is_selected(path, selected)]):
+            info("Nothing to restore: no file has vanished")
+            return
     if pointers and staged:
         raise Usage(
             "--pointer doesn't work with --staged",

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -210,6 +211,17 @@ def test_you_can_add_only_the_deletion(pair: Pair) -> None:
     laptop.run("add", "notes/a.md")
     assert arrived(pair, "notes/a.md") is None
     assert arrived(pair, "a.kdbx") is None
+
+
+@pytest.mark.slow
+def test_the_advice_of_a_pause_restores_only_what_has_vanished(pair: Pair) -> None:
+    laptop, _ = pair
+    laptop.commit("odd name", {"notes/[ab]*.md": "odd\n"})
+    laptop.type_line("rm notes/*; : > notes/a.md; echo '# later' >> app/src/main.py")
+    advice = re.findall("`(pyvcs restore .*?)`", laptop.once().err)[-1]
+    laptop.type_line(advice)
+    assert laptop.run("status", "--short").out == " M app/src/main.py\n"
+    assert "Nothing to restore" in laptop.type_line(advice).err
 
 
 @pytest.mark.slow
