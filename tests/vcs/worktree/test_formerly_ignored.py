@@ -323,6 +323,16 @@ def test_the_record_of_1_0_0rc7_is_read_and_written_as_it_was(here, tmp_path):
     assert "secret" not in here.run("log", "-p").out
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize(("mine", "is_adopted"), [("secret\n", True), ("mine\n", False)])
+def test_an_equal_file_arrives_when_its_rule_is_lifted(here, mine, is_adopted):
+    here.write("app/local.json", mine)
+    there = here.at(here.folder.parent / "there")
+    there.commit("share", {"app/.gitignore": "# none\n", "app/local.json": "secret\n"})
+    done = here.run("watch", "--once", "--every", "0.01", "../there", check=False)
+    assert ("local.json" not in done.err, here.read("app/local.json")) == (is_adopted, mine)
+
+
 NOTE = "".join(f"line {number}\n" for number in range(9))
 COMMITS = ["commit -Am x", "watch --once --every 0.01 ../there"]
 

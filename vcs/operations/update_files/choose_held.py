@@ -30,7 +30,7 @@ from pyvcs.worktree.held_files import (
     new_sizes,
     tied_among,
 )
-from pyvcs.worktree.ignore_rules import is_ignored_edit, worktree_ignore
+from pyvcs.worktree.ignore_rules import committed_ignore, is_ignored_edit, worktree_ignore
 from pyvcs.worktree.marked_files import file_has_markers
 from pyvcs.worktree.obstacles import Obstacle, find_obstacles
 from pyvcs.worktree.repeated_folders import checkout_differences
@@ -54,6 +54,7 @@ class HeldPathPlanner:
         self._store = replica.store
         self._worktree = replica.worktree
         self._cache = replica.stat_cache(replica.refs.position.commit)
+        self._arriving = committed_ignore(replica.store, tip)
         self._held_before = TiedPaths(self._cache.held)
         incoming = base_differences(replica.store, self._cache.base, WorktreeBase(tip, {})).found
         self._incoming = {difference.path: difference for difference in incoming}
@@ -106,7 +107,7 @@ class HeldPathPlanner:
 
         Open files whose update we are not allowed to postpone are also added to `in_use`.
         """
-        obstacles = find_obstacles(self._worktree, self._cache, wanted)
+        obstacles = find_obstacles(self._worktree, self._cache, wanted, self._arriving)
         for path, obstacle in obstacles.items():
             if obstacle is Obstacle.IN_USE and not self._may_hold(path):
                 self.in_use.add(path)

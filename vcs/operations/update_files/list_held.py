@@ -12,6 +12,7 @@ import shutil
 from pyvcs.paths.path_text import in_quotes, some_of
 from pyvcs.replica import Replica
 from pyvcs.worktree.held_files import WorktreeBase, base_differences, new_sizes
+from pyvcs.worktree.ignore_rules import committed_ignore
 from pyvcs.worktree.obstacles import Obstacle, find_obstacles
 
 
@@ -19,7 +20,8 @@ def held_files(replica: Replica) -> dict[bytes, str]:
     """Return the files that a sync had to leave at an old version, sorted, each with the reason."""
     cache = replica.stat_cache(replica.refs.position.commit)
     waiting = base_differences(replica.store, cache.base, WorktreeBase(cache.commit, {})).found
-    obstacles = find_obstacles(replica.worktree, cache, waiting)
+    rules = committed_ignore(replica.store, cache.commit)
+    obstacles = find_obstacles(replica.worktree, cache, waiting, rules)
     for path, size in new_sizes(replica.store, waiting).items():
         if size > shutil.disk_usage(os.fsdecode(replica.worktree.root)).free:
             obstacles.setdefault(path, Obstacle.NO_SPACE)

@@ -410,7 +410,7 @@ class _CheckoutPlanner:
 
     @functools.cached_property
     def _is_local_only_if_equal(self) -> Callable[[bytes], bool]:
-        return local_only_test(self._worktree, self._cache, if_equal=True)
+        return local_only_test(self._worktree, self._cache, arriving=self._ignore_afterwards)
 
     def _is_blocked(self, path: bytes) -> bool:
         return self._worktree.is_blocked(path, self._removed_paths)
