@@ -28,7 +28,7 @@ Not handled. A folder that is renamed before any scan has seen its ignored paths
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from contextlib import suppress
 from functools import cached_property
 from itertools import chain
@@ -137,9 +137,9 @@ class SkipTracker:
     def holds_edit(self, path: bytes) -> bool:
         """Return whether `hold_edit` has recorded a file, and nothing has released it.
 
-        An ignored file that was moved over a committed one is held like such an edit.
+        An ignored file that was moved or copied over a committed one is held like such an edit.
         """
-        is_edit = self._kept.reasons.get(path) is SkipReason.FORMERLY_IGNORED
+        is_edit = self._kept.reasons.get(path) not in (None, SkipReason.FILTERED)
         return self._moves.has_moved_to(path) or (is_edit and path in self._kept.paths)
 
     def reason(self, path: bytes) -> SkipReason:
@@ -265,9 +265,9 @@ class SkipTracker:
         return {path for path in paths if (self._seen.inodes[path], base_name(path)) in found}
 
     def forget_after_commit(
-        self, uncommitted: Collection[bytes], edited: Collection[bytes]
+        self, committed: Iterable[bytes], uncommitted: Collection[bytes], edited: Collection[bytes]
     ) -> None:
-        """Release what was named or is ignored again, and forget what the scan has not found.
+        """Release what is named, `committed` or ignored again, and forget what is not found.
 
         `uncommitted` are the changes that the commit left behind. You may have named one of them,
         and then declined it in `commit --patch`, so it stays out. Some of them are `edited` files,
@@ -276,6 +276,7 @@ class SkipTracker:
         """
         outdated = self._seen.inodes.keys() - self._inodes.keys() - set(edited)
         named = self.named.difference(uncommitted)
+        shared = set(committed).difference(uncommitted)
         declined = set(filter(self.is_released, uncommitted))
         unseen = self._kept.reasons.keys() - self._inodes.keys()
         gone = set(filter(self._worktree.is_free, unseen)).difference(map(subject_of, uncommitted))
@@ -291,7 +292,7 @@ class SkipTracker:
 
         def updated(record: Record) -> Record:
             kept, seen, notes, _ = record
-            released = named.union(filter(self.is_released, kept.paths))
+            released = named.union(shared, filter(self.is_released, kept.paths))
             paths = (kept.paths - released - self._ignored(kept.paths) - gone) | declined
             kept = KeptOut(paths, _without(kept.reasons, kept.reasons.keys() - paths))
             seen = _pruned(seen, outdated - paths)

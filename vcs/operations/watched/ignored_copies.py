@@ -1,10 +1,10 @@
-"""Recognize the new files that are copies of ignored ones, so that a watcher doesn't send them.
+"""Recognize the files that are copies of ignored ones, so that a watcher doesn't send them.
 
 Idea.        Equal content alone proves little: a build copies its sources, and every package has
              the same license. So the ignored file must be the older one, and must not belong to a
              tool. Content that is committed already is no secret.
-Cost.        Nothing without new files. Otherwise, one `lstat` for each ignored file that could be
-             an original. Only files of equal size are read, and only about as far as they are
+Cost.        One `lstat` for each ignored file that could be an original: for an ordinary edit, only
+             those beside it. Only files of equal size are read, and only about as far as they are
              equal. A running watcher also reads each small file that a rule names in full, whenever
              that has changed.
 """
@@ -26,6 +26,7 @@ from pyvcs.worktree.changes import ChangedFile, oid_if_readable
 from pyvcs.worktree.formerly_ignored import SkipTracker
 from pyvcs.worktree.ignore_rules import is_temporary, worktree_ignore
 from pyvcs.worktree.ignored_folders import is_tool_folder, statuses_in
+from pyvcs.worktree.unusable_ignore_files import contains_home
 from pyvcs.worktree.worktree import Worktree, WorktreeEntry, belongs_to_repository, entry_of_stat
 
 MIN_COPY_BYTES = 5
@@ -68,25 +69,28 @@ def originals_to_remember(
 
 def copies_of_ignored(
     scan: WorktreeScan,
-    private: Iterable[bytes],
-    changes: Iterable[ChangedFile],
+    private: set[bytes],
+    changes: list[ChangedFile],
     remembered: Iterable[Original],
 ) -> list[bytes]:
-    """Return the new files among `changes` that were copied from `private` files or folders.
+    """Return the files among `changes` that were copied from `private` files or folders.
 
     The versions that are `remembered` from the previous scan count, too.
     """
     worktree, tracked = scan.worktree, scan.cache
     new_by_size: dict[int, list[WorktreeEntry]] = {}
     for change in changes:
-        entry = None if change.before else change.found
+        entry = change.found
         if entry and _may_be_private(entry) and not tracked.tracks_subject_of(entry.path):
             new_by_size.setdefault(entry.stat.size, []).append(entry)
     if not new_by_size:
         return []
+    is_thorough = any(_is_new_content(scan, change) for change in changes if change.found)
+    folders = {folder_of(change.path) for change in changes}
+    private = {path for path in private if is_thorough or folder_of(path) in folders}
     oid_of = cache(partial(oid_if_readable, worktree))
     ignored_by_size: dict[int, list[WorktreeEntry]] = {}
-    for entry in _originals(worktree, scan.skips, private, new_by_size):
+    for entry in _originals(worktree, scan.skips, private, new_by_size, in_folders=is_thorough):
         ignored_by_size.setdefault(entry.stat.size, []).append(entry)
     present = (
         Original(entry, oid_of(entry), _created_ns(worktree, entry))
@@ -105,10 +109,20 @@ def copies_of_ignored(
         entry
         for size in sizes
         for entry in new_by_size[size]
-        if any(_came_first(worktree, each, entry) for each in originals.get(oid_of(entry), ()))
+        if any(_came_first(scan, each, entry) for each in originals.get(oid_of(entry), ()))
     ]
     committed = {file.oid for _, file in tracked.items()} if copies else set()
     return sorted(entry.path for entry in copies if oid_of(entry) not in committed)
+
+
+def _is_new_content(scan: WorktreeScan, change: ChangedFile) -> bool:
+    """Return whether a file is new, or has lost at least half of its lines."""
+    if change.before is None or not scan.store.has(change.before.oid):
+        return True
+    old = scan.store.blob_up_to(change.before.oid, _MAX_REMEMBERED_BYTES) or b""
+    lines = set(old.splitlines())
+    lost = lines.difference(scan.worktree.start_of(change.found, 2 * len(old)).splitlines())
+    return 2 * len(lost) >= len(lines)
 
 
 def _may_be_private(entry: WorktreeEntry) -> bool:
@@ -142,7 +156,7 @@ def _originals(
 ) -> Iterator[WorktreeEntry]:
     """Yield the files of these `sizes` among some noted `paths`, and in the folders among them.
 
-    The folders of a catch-all rule don't count: it can cover most of a home folder.
+    The folders of a rule like `/*` don't count, nor those of `.*` in a home folder.
     """
 
     @cache
@@ -150,6 +164,7 @@ def _originals(
         """Return whether neither a folder nor one above it belongs to a tool."""
         return not folder or (is_yours(folder_of(folder)) and not is_tool_folder(worktree, folder))
 
+    is_home = cache(partial(contains_home, worktree.root))
     for path in sorted(paths):
         if not is_yours(folder_of(path)) or (status := worktree.listed_status(path)) is None:
             continue
@@ -158,7 +173,7 @@ def _originals(
                 yield entry
         elif in_folders and is_yours(path) and not is_temporary(path, is_dir=True):
             rule = skips.rules.get(path)
-            if not (rule and rule.is_catch_all):
+            if not (rule and rule.is_catch_all and (b"." not in rule.text or is_home())):
                 yield from _files_below(worktree, path, sizes)
 
 
@@ -179,10 +194,12 @@ def _files_below(worktree: Worktree, top: bytes, sizes: Container[int]) -> Itera
                 yield entry
 
 
-def _came_first(worktree: Worktree, original: Original, copy: WorktreeEntry) -> bool:
+def _came_first(scan: WorktreeScan, original: Original, copy: WorktreeEntry) -> bool:
     """Return whether `original` was neither written nor created later. `cp -p` keeps one time."""
     arrival_ns = original.created_ns
-    head_start_ns = _created_ns(worktree, copy) - arrival_ns
+    head_start_ns = _created_ns(scan.worktree, copy) - arrival_ns
+    if scan.cache.get(copy.path):  # `cp` writes into a file that exists, so its birth says nothing.
+        head_start_ns = copy.stat.changed - original.entry.stat.changed
     if original.entry.stat.modified > copy.stat.modified or head_start_ns < 0:
         return False
     # An archive may have a build's result before its source, both with the time of that source.

@@ -373,6 +373,28 @@ def test_a_held_copy_may_still_be_private_after_a_rewrite_or_without_its_origina
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(
+    ("rule", "path", "committed"),
+    [("pay*", "pay", "# in euros\n"), ("own/", "own/2026/may", "salary:\n")],
+)
+def test_a_copy_over_a_committed_file_waits_until_you_name_it(ann, rule, path, committed):
+    ann.commit("template", {"template": committed})
+    ann.run("watch", "--once", "--every", "0.01", "../hub")
+    ann.ignoring(f"{rule}\n")
+    ann.write(path, "# in euros\nbonus: 7\n")
+    assert "template (a copy" in ann.then("true", f"cp {path} template", f"echo more >> {path}")
+    assert ann.run("cat", "main:template").out == committed
+    assert ann.then("echo bonus: > template; pyvcs add template", "echo tax: >> template") == ""
+    assert ann.run("cat", "main:template").out == "bonus:\ntax:\n"
+
+
+@pytest.mark.slow
+def test_a_source_that_is_copied_over_an_ignored_file_syncs(ann: Folder) -> None:
+    ann.ignoring("local\n", "local")
+    assert ann.then("echo tea only > list; sleep 0.02; cp -p list local") == ""
+
+
+@pytest.mark.slow
 def test_a_running_watcher_lets_you_remove_a_rule(ann: Folder) -> None:
     ann.ignoring("pay\n*.draft\n", "pay")
     assert ann.then("true", "echo '*.draft' > .pyvcsignore") == ""
@@ -484,6 +506,12 @@ def test_a_copy_from_a_folder_that_a_wildcard_ignores_stays_out(ann: Folder, rul
     ann.ignoring(f"{rule}\n", "pay.own/2026/may")
     assert "backup (a copy" in ann.then("cp pay.own/2026/may backup")
     assert ann.files == set()
+
+
+@pytest.mark.slow
+def test_a_copy_from_a_hidden_folder_stays_out(ann: Folder) -> None:
+    ann.ignoring(".*\n", ".own/may")
+    assert "backup (a copy" in ann.then("cp .own/may backup")
 
 
 @pytest.mark.slow
